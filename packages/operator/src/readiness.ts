@@ -22,12 +22,16 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
   const { transportSwap } = node as NodeStatus;
   if (transportSwap?.waiting !== undefined) return transportSwap.waiting;
   // A known cluster id proves nothing: a node that has lost its data learns it while all its groups still look new.
-  const hasOldGroup = Object.values(groups).some(({ isNew, admitted }) => !isNew && (admitted !== false || addition === 'awaits rollout'));
+  const hasOldGroup = Object.values(groups).some(
+    (status) => !status.isNew && (status.admitted !== false || isNonVoter(status) || addition === 'awaits rollout'),
+  );
   const needsNoVote = (status: GroupStatus): boolean =>
-    addition === 'awaits rollout' ? isNonMember(status) : addition === undefined && isPlacedElsewhere(status, groups);
+    isNonVoter(status) ||
+    (addition === 'awaits rollout' ? isNonMember(status) : addition === undefined && isPlacedElsewhere(status, groups));
   const problems = Object.entries(groups).flatMap(([group, status]) => {
     // After a restart, an emptied acceptor takes its group for new until a voter replies. A leader or a chosen slot disproves that.
-    const isUnformed = status.isNew && !(status.admitted === false && (status.leader !== undefined || (status.chosen ?? 0) > 0));
+    const isDisproved = status.admitted === false && (status.leader !== undefined || (status.chosen ?? 0) > 0);
+    const isUnformed = (status.isNew && !isDisproved) || status.obstacleDiagnosis?.code === 'AWAITING_REMOVED_NODES';
     if ((isUnformed && hasOldGroup) || status.lackedBy?.some((other) => status.members?.includes(other) ?? true)) return [];
     const problem = problemOf(status, needsNoVote(status), joinWaitReason);
     return problem === undefined ? [] : [oneLine(`group ${group}: ${problem}`)];
@@ -36,6 +40,9 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
   const more = problems.length - MAX_LISTED_GROUPS;
   return [...problems.slice(0, MAX_LISTED_GROUPS), ...(more > 0 ? [`and ${more} more groups`] : [])].join('\n');
 };
+
+/** True if the node is a member whose roles exclude voting, such as a read replica. */
+const isNonVoter = ({ noVoteDiagnosis }: GroupStatus): boolean => noVoteDiagnosis?.code === 'NOT_A_VOTER';
 
 const problemOf = (status: GroupStatus, needsNoVote: boolean, joinWaitReason: string | undefined): string | undefined => {
   const { noVote, admitted, onRecord, isBecomingVoter, catchingUp, chosen, applied } = status;

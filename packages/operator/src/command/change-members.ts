@@ -7,6 +7,7 @@ import { CliError, EXIT, type Exit, isTransient } from './cli-error.js';
 import { isBlocked, viewOf } from './cluster/cluster-view.js';
 import { fetchStatuses } from './cluster/fetch-statuses.js';
 import type { Invocation } from './command-interface.js';
+import { withoutStrandedGroups } from './diagnosis/stranded-groups.js';
 import { formatList, withCommands } from './format.js';
 import { interruptible } from './interrupt.js';
 import { type MembershipView, membershipViews } from './membership-views.js';
@@ -58,7 +59,7 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
   const growsSingleNode = change === 'add' && (names.length === 1 || resumesSecondNode);
   if (requestedChange.isAutomatic && growsSingleNode && unproven !== undefined)
     throw new CliError(EXIT.failure, `the only voter would depend on ${unproven.name}, so its program must first run for some seconds`);
-  for (const { name: group } of viewOf(answers).groups.filter(isBlocked))
+  for (const { name: group } of withoutStrandedGroups(viewOf(answers)).groups.filter(isBlocked))
     print(values.json ? JSON.stringify({ group, waitsFor: NO_MAJORITY }) : `group ${group}: ${NO_MAJORITY}`);
   const plan = await confirmPlan(invocation, requestedChange, planOf(views, invocation, requestedChange));
   const roles = values.roles?.split(',');

@@ -109,7 +109,7 @@ test('a group added after a membership change starts with the members that it na
   // By default the group has the initial members, including the removed node c.
   cluster.replace('a', jobsOf());
   expect(cluster.log.join('\n')).toMatch(
-    /group jobs is new on this node and has the initial members a, b, c, .*beginsWith\(\["a","b","d"\]\)/,
+    /group jobs is new on this node and has the initial members a, b, c, .*no longer has c.*initialMembers/,
   );
 
   const jobs = jobsOf(initialMembers(['a', 'b', 'd']));

@@ -13,22 +13,20 @@ import {
   type SchedulerLike,
   tap,
   throwError,
+  timeout,
   timer,
 } from 'rxjs';
 import { CHANGE_TIMEOUT_MS } from '../../consensus/multi-paxos/client/member-change-client.js';
 import { RefusedError } from '../../errors.js';
 import type { CatalogChannel } from './catalog-channel.js';
 import { type ChangeProgress, fixedMembers, GroupRefusedError } from './change-status.js';
-import { type LocalView, type Survey, survey$ } from './collect-group-lists.js';
+import { type LocalView, SURVEY_TIMEOUT_MS, type Survey, survey$ } from './collect-group-lists.js';
 import { type ChangeLocally, type DelegatedMembershipChanges, DelegateFailedError } from './delegated-membership-changes.js';
 import { MembershipChangePlanner, type Step, type Wait } from './membership-change-planner.js';
 import type { SerializedMemberChanges } from './messages.js';
 
-/**
- * Max time in ms to wait for a quorum of the members to list their groups. After it, the membership change reports that it is waiting for
- * them.
- */
-const SURVEY_TIMEOUT_MS = 2000;
+/** Time in ms after which the change of a stranded group is planned again, because the group may be proven unformed by then. */
+const STRANDED_STEP_TIMEOUT_MS = 2000;
 const REPLAN_DELAY_MS = 200;
 
 export interface ChangeContext {
@@ -76,7 +74,7 @@ export class ClusterMembershipChange {
     );
   }
 
-  #planAndRun$({ catalogs, hasQuorum, silent }: Survey): Observable<ChangeProgress> {
+  #planAndRun$({ catalogs, hasQuorum, silent, stranded }: Survey): Observable<ChangeProgress> {
     const { view } = this.context;
     const firstGroup = (): string => view.catalog().groups[0]?.name ?? '';
     if (!hasQuorum)
@@ -89,6 +87,7 @@ export class ClusterMembershipChange {
       deciders.map(({ node }) => node),
       this.changes,
       view.placedGroups(),
+      stranded,
     ).plan();
     if (plan.kind === 'fixed') throw fixedMembers(plan.group, plan.reason, [...this.#doneGroups]);
     if (plan.kind === 'wait') return this.#reportWait$(plan.group, plan);
@@ -104,17 +103,14 @@ export class ClusterMembershipChange {
     );
   }
 
-  #changeGroup$({ group, changes, delegates, waitsFor }: Step, isLocal: boolean): Observable<ChangeProgress> {
+  #changeGroup$({ group, changes, delegates, waitsFor, isStranded }: Step, isLocal: boolean): Observable<ChangeProgress> {
     const { scheduler, remote, changeLocally } = this.context;
     const delegate = delegates.toSorted((a, b) => this.#failedDelegates.lastIndexOf(a) - this.#failedDelegates.lastIndexOf(b))[0];
+    const replan$ = throwError(() => new DelegateFailedError());
     const change$ = defer(() => {
       const timeoutMs = Math.max(0, this.#stepDeadline - scheduler.now());
       if (isLocal) return changeLocally(group, changes, timeoutMs);
-      if (delegate === undefined)
-        return concat(
-          of('no node that accepts its calls answers'),
-          throwError(() => new DelegateFailedError()),
-        );
+      if (delegate === undefined) return concat(of('no node that accepts its calls answers'), replan$);
       return remote.change$(delegate, group, changes, timeoutMs);
     });
     const done$ = defer(() => {
@@ -124,7 +120,9 @@ export class ClusterMembershipChange {
     });
     return concat(
       waitsFor === undefined ? EMPTY : of(this.#progressOf(group, waitsFor)),
-      change$.pipe(map((waitsFor) => ({ group, waitsFor }))),
+      isStranded
+        ? change$.pipe(ignoreElements(), timeout({ first: STRANDED_STEP_TIMEOUT_MS, scheduler, with: () => replan$ }))
+        : change$.pipe(map((waitsFor) => ({ group, waitsFor }))),
       done$,
     ).pipe(
       catchError((error) => {

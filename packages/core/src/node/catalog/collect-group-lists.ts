@@ -4,7 +4,10 @@ import { isMemberOrJoining } from '../startup/resolved-group.js';
 import type { CatalogChannel } from './catalog-channel.js';
 import type { Catalog, SerializedMemberChanges } from './messages.js';
 import { namedIn } from './serializable-changes.js';
+import { findStrandedGroups, type StrandedGroups } from './stranded-groups.js';
 
+/** Max time in ms to wait for the members to list their groups. */
+export const SURVEY_TIMEOUT_MS = 2000;
 const RETRY_INTERVAL_MS = 200;
 
 /** Local knowledge of the cluster, from which a node starts when it asks the other members which groups they run. */
@@ -31,11 +34,13 @@ export interface Survey {
   readonly hasQuorum: boolean;
   /** The members that have not responded. */
   readonly silent: readonly string[];
+  readonly stranded: StrandedGroups;
 }
 
 /**
  * Asks the members, and the nodes that the change names, for their lists of groups (catalogs). Emits once: when all have responded, when a
- * quorum has responded and the rest missed one retry interval, or at the time `deadline`.
+ * quorum has responded and the rest missed one retry interval, or at the time `deadline`. A member whose response could prove a
+ * stranded group unformed is awaited until `deadline`.
  *
  * The quorum is a majority of the voters, or of the voters that remain after the change. A membership change needs such a majority anyway.
  * Without peer discovery, one member's answer is enough, because nodes of earlier releases never answer and would block the change.
@@ -64,11 +69,17 @@ export const survey$ = (
     // A client keeps asking nodes that it believes too old to answer, because an upgraded node notifies only the members of its restart.
     const isPending = (node: string): boolean => (isMemberOrJoining(identity) ? !hasResponded(node) : !catalogs.has(node));
     const pending = (): readonly string[] => [...targets].filter((node) => node !== identity.self && isPending(node));
+    let stranded = findStrandedGroups(catalogs, changes.remove);
+    /** The nodes that only stranded groups list are not members. */
+    const withoutRemoved = (nodes: readonly string[]): readonly string[] =>
+      nodes.filter((node) => ![...stranded.values()].some(({ removed }) => removed.includes(node)));
     const isMajority = (nodes: readonly string[]): boolean => 2 * nodes.filter(hasResponded).length > nodes.length;
+    const mayStopWaiting = (): boolean =>
+      scheduler.now() - start >= RETRY_INTERVAL_MS && [...stranded.values()].every(({ silent }) => silent.length === 0);
     const hasQuorum = (): boolean =>
       voters.length === 0 || view.legacyNodes() === undefined
         ? isMemberOrJoining(identity) || members.some(({ node }) => catalogs.has(node))
-        : isMajority(voters) || isMajority(staying);
+        : isMajority(withoutRemoved(voters)) || isMajority(withoutRemoved(staying));
     const requestCatalogs = (nodes: readonly string[]): void => {
       for (const node of nodes) channel.request(node, { kind: 'listGroups', id });
     };
@@ -81,6 +92,7 @@ export const survey$ = (
       tap(({ node, message }) => {
         const previousTargets = new Set(targets);
         catalogs.set(node, message);
+        stranded = findStrandedGroups(catalogs, changes.remove);
         addTargets(message);
         requestCatalogs(pending().filter((target) => !previousTargets.has(target)));
       }),
@@ -88,10 +100,11 @@ export const survey$ = (
     for (const catalog of catalogs.values()) addTargets(catalog);
     const retries$ = merge(of(0), timer(RETRY_INTERVAL_MS, RETRY_INTERVAL_MS, scheduler)).pipe(tap(() => requestCatalogs(pending())));
     return merge(responses$, retries$).pipe(
-      filter(
-        () => scheduler.now() >= deadline || (hasQuorum() && (pending().length === 0 || scheduler.now() - start >= RETRY_INTERVAL_MS)),
-      ),
+      filter(() => scheduler.now() >= deadline || (hasQuorum() && (pending().length === 0 || mayStopWaiting()))),
       take(1),
-      map(() => ({ catalogs, hasQuorum: hasQuorum(), silent: members.map(({ node }) => node).filter((node) => !hasResponded(node)) })),
+      map(() => {
+        const silent = withoutRemoved(members.map(({ node }) => node)).filter((node) => !hasResponded(node));
+        return { catalogs, hasQuorum: hasQuorum(), silent, stranded };
+      }),
     );
   });

@@ -1,6 +1,7 @@
 import type { ChangeProgress } from './change-status.js';
 import type { Catalog, CatalogEntry, SerializedMemberChanges } from './messages.js';
 import { namedIn } from './serializable-changes.js';
+import type { StrandedGroups } from './stranded-groups.js';
 
 /** One step of a cluster-wide membership change: the change to one group that has a log. */
 export interface Step {
@@ -12,9 +13,11 @@ export interface Step {
   readonly waitsFor: Wait | undefined;
   /**
    * True if the step may still change, so that it runs after the others: the group runs on a subset of the nodes, and a joining node has
-   * not yet reported whether it runs the group.
+   * not yet reported whether it runs the group; or the group may never form.
    */
   readonly isTentative: boolean;
+  /** True if the group waits for a removed node, and is not proven to be unformed. */
+  readonly isStranded: boolean;
 }
 
 export interface Wait extends Pick<ChangeProgress, 'lackedBy' | 'mayBeUnformed'> {
@@ -53,21 +56,26 @@ export class MembershipChangePlanner {
     private readonly deciders: readonly string[],
     private readonly changes: SerializedMemberChanges,
     private readonly placedGroups: readonly string[],
+    private readonly stranded: StrandedGroups,
   ) {
     // Leave out a group that only non-members run. Keep it if this node runs it, or if none of its members responded, since they may run
-    // it.
+    // it. A stranded group that is unformed has no data, and no members to change.
     this.#groups = mergeCatalogs(catalogs).filter(
-      ({ entry: { members }, hosts }) =>
-        hosts.has(self) || members.some((node) => hosts.has(node)) || !members.some((node) => catalogs.has(node)),
+      ({ entry: { name, members }, hosts }) =>
+        !stranded.get(name)?.isUnformed &&
+        (hosts.has(self) || members.some((node) => hosts.has(node)) || !members.some((node) => catalogs.has(node))),
     );
     this.#logs = this.#groups.filter(({ entry }) => entry.type === 'log');
-    this.#members = [...new Set(this.#logs.flatMap(({ entry }) => entry.members))];
+    this.#members = [...new Set(this.#logs.flatMap(({ entry }) => (stranded.has(entry.name) ? [] : entry.members)))];
   }
 
   plan(): Plan {
     for (const group of this.#groups) {
       const reason = this.#fixedMembersReason(group);
-      if (reason !== undefined && this.#affects(group)) return { kind: 'fixed', group: group.entry.name, reason };
+      if (reason === undefined || !this.#affects(group)) continue;
+      const { name } = group.entry;
+      const stranded = this.stranded.get(name);
+      return { kind: 'fixed', group: name, reason: stranded === undefined ? reason : `${stranded.reason}. Moreover, ${reason}` };
     }
     const obstacle = this.#unreachableGroup() ?? this.#incompleteProgram();
     if (obstacle !== undefined) return { kind: 'wait', ...obstacle };
@@ -78,8 +86,10 @@ export class MembershipChangePlanner {
   /**
    * Returns a group's rank in the order of membership changes. Groups on a subset of the nodes go first, while the other groups still keep
    * a leaving node reachable. A group that some voters or possible leaders do not run yet goes last, so that it does not delay the rest.
+   * Only the groups that may never form follow it.
    */
   #orderOf(log: ClusterGroup): number {
+    if (this.#mayNeverForm(log)) return 3;
     if (
       this.#nodesWithout(
         log,
@@ -101,18 +111,30 @@ export class MembershipChangePlanner {
       log,
       this.deciders.filter((node) => entry.members.includes(node)),
     );
+    const stranded = this.stranded.get(entry.name);
+    const formationWait = stranded === undefined ? this.#formationWait(log) : { reason: stranded.reason, mayBeUnformed: true };
     return {
       group: entry.name,
       changes: this.#changesFor(log),
       delegates: delegates.sort((a, b) => preference(a) - preference(b)),
-      waitsFor: missingOn.length > 0 ? notInProgram(missingOn) : this.#formationWait(log),
+      waitsFor: missingOn.length > 0 && stranded === undefined ? notInProgram(missingOn) : formationWait,
+      isStranded: stranded !== undefined,
       // A step is postponed (tentative) until the joining nodes have reported their groups. Removals are never postponed, because they must
       // reach the groups in the planned order.
       isTentative:
-        this.changes.remove.length === 0 &&
-        this.#runsOnSubset(log) &&
-        [...this.changes.add, ...this.changes.replace].some((node) => !entry.members.includes(node) && !this.catalogs.has(node)),
+        this.#mayNeverForm(log) ||
+        (this.changes.remove.length === 0 &&
+          this.#runsOnSubset(log) &&
+          [...this.changes.add, ...this.changes.replace].some((node) => !entry.members.includes(node) && !this.catalogs.has(node))),
     };
+  }
+
+  /** True if the group is stranded, or may be once the other groups have removed a node that is down. */
+  #mayNeverForm({ entry: { name, members, configuration }, hosts }: ClusterGroup): boolean {
+    if (this.stranded.has(name)) return true;
+    if (configuration !== undefined || !this.changes.remove.some((node) => members.includes(node) && !this.catalogs.has(node)))
+      return false;
+    return [...hosts.keys()].every((node) => this.catalogs.get(node)?.formation?.unformedGroups.some((group) => group.name === name));
   }
 
   /** A group forms only once all its voters run it. A node that adds itself must know if that may not have happened. */
@@ -182,6 +204,7 @@ export class MembershipChangePlanner {
         ({ name, members }) =>
           members.some((node) => named.includes(node)) &&
           !members.some((node) => this.catalogs.has(node)) &&
+          !this.stranded.has(name) &&
           !this.#groups.some(({ entry }) => entry.name === name),
       );
     if (group === undefined) return undefined;
@@ -197,6 +220,7 @@ export class MembershipChangePlanner {
    */
   #incompleteProgram(): Obstacle | undefined {
     for (const group of this.#groups) {
+      if (this.stranded.has(group.entry.name)) continue;
       const { add, replace } = this.#changesFor(group);
       const log = group.entry.type === 'follower' ? this.#membershipSourceOf(group) : undefined;
       const leaders = this.deciders.filter((node) => log?.entry.members.includes(node));

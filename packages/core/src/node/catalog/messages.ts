@@ -1,4 +1,4 @@
-import { ascii, flag, index, list, message, oneOf, orNone, since, structure, text } from '../../encoding/field-codecs.js';
+import { ascii, flag, index, list, message, oneOf, orNone, since, structure, text, trailing } from '../../encoding/field-codecs.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 import { type QuorumRule, ruleField } from '../../replication/log/membership.js';
 
@@ -44,6 +44,28 @@ export interface Catalog {
   readonly groups: readonly CatalogEntry[];
   /** Groups that do not include this node, as last advertised by other members. */
   readonly elsewhere: readonly GroupPlacement[];
+  /** Releases up to 0.9 neither send nor read it. */
+  readonly formation?: FormationReport | undefined;
+}
+
+/** A node's evidence for finding the groups that wait for removed nodes (`findStrandedGroups`). */
+export interface FormationReport {
+  /** The groups that this node has not formed, and has not seen formed, with its current data. */
+  readonly unformedGroups: readonly UnformedGroup[];
+  /** The groups of which this node has data, although its program lacks them. */
+  readonly retiredGroups: readonly string[];
+  /** The nodes that have left one of this node's groups. They may still be members of others. */
+  readonly formerMembers: readonly string[];
+  /** The added members that lack a role. `initialMembers` would give them every role. */
+  readonly restrictedMembers: readonly string[];
+}
+
+export interface UnformedGroup {
+  readonly name: string;
+  /** The initial acceptors. */
+  readonly voters: readonly string[];
+  /** The nodes whose data the reporting node's acceptor has on record. */
+  readonly registered: readonly string[];
 }
 
 /** `MemberChanges` in serializable form. */
@@ -114,10 +136,19 @@ const entry = structure<CatalogEntry>({
   configuration: orNone(structure<LogConfiguration>({ version: index, followers: names })),
 });
 
+const formation = trailing(
+  structure<FormationReport>({
+    unformedGroups: list(structure<UnformedGroup>({ name: ascii, voters: names, registered: names }), 9),
+    retiredGroups: names,
+    formerMembers: names,
+    restrictedMembers: names,
+  }),
+);
+
 /** Codecs of the messages that list a node's groups or ask it to change their members. Nodes of earlier releases drop these messages. */
 export const catalogWire: Readonly<Record<(CatalogRequest | CatalogResponse)['kind'], MessageCodec>> = {
   listGroups: since(4, message<ListGroups>('listGroups', correlated)),
-  groupList: since(4, message<GroupList>('groupList', { ...correlated, groups: list(entry, 9), elsewhere: placementsField })),
+  groupList: since(4, message<GroupList>('groupList', { ...correlated, groups: list(entry, 9), elsewhere: placementsField, formation })),
   changeGroup: since(
     4,
     message<Omit<ChangeGroupMembersRequest, 'unlessRemoved' | 'isApprovedJoin'>>('changeGroup', {

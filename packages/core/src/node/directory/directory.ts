@@ -287,7 +287,14 @@ export class Directory implements Role<DirectoryMessage> {
     const silent = [...this.#polls.keys()].filter((node) => !this.#isResponsive(node));
     const { groups: foreignGroups, legacyNodes } = this.#foreignGroups;
     const membership = { members: [...this.#groups.members], hasLeft: this.#hasLeft };
-    this.context.gauges.heard = { ...this.#gossipState, ...membership, silent, foreignGroups, legacyNodes } satisfies DirectoryView;
+    this.context.gauges.heard = {
+      ...this.#gossipState,
+      ...membership,
+      peers: [...this.#polls.keys()],
+      silent,
+      foreignGroups,
+      legacyNodes,
+    } satisfies DirectoryView;
   }
 
   // ── persistence ────────────────────────────────────────────────────────────────────────────────────────────────────

@@ -29,6 +29,12 @@ export class GroupMemberIndex {
     return this.#members.has(node);
   }
 
+  /** True if `node` is an initial member of a reconfigured group, and none of those groups needs it any more. */
+  wasRemoved(node: string): boolean {
+    const changed = this.changedMemberships;
+    return changed.some(({ group }) => this.groups.get(group)?.includes(node)) && !membersOf([], changed).includes(node);
+  }
+
   /** Returns the groups that this node runs and in which `node` is not a member, each with its members. */
   groupsWithout(node: string): readonly GroupPlacement[] {
     const all = [...this.groups].map(([name, initialMembers]) => ({ name, members: this.#neededNodes(name, initialMembers) }));

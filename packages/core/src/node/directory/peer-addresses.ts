@@ -143,7 +143,7 @@ export class PeerAddresses {
 
   /** Warns once if the member `node` has no known address. */
   warnIfUnknown(node: string): void {
-    if (this.#warned || this.has(node) || this.#configured.has(node) || !this.groups.has(node)) return;
+    if (this.#warned || this.has(node) || this.#configured.has(node) || !this.groups.has(node) || this.groups.wasRemoved(node)) return;
     this.#warned = true;
     this.context.logger.warn(
       `node ${node} has not advertised an address, so this node can only reply to it. If it is running, configure its transport with the host name of its machine, or run a version of Synod on it that advertises addresses`,

@@ -23,9 +23,15 @@ export const clientObstacle = (resolved: ResolvedGroup, brief: BriefStatus, inpu
       (leader === undefined && members.every((node) => directory?.silent.includes(node)));
     if (!isSilent) return undefined;
     const disconnected = members.filter(isDisconnected);
+    // Another node may know that the members were removed.
+    const [reportOfOther] = [...reports].flatMap(([node, report]) => {
+      const problem = !members.includes(node) && isCurrent(report) && report.problems.get(resolved.group.name);
+      return problem ? `node ${node} ${problem}` : [];
+    });
     const causes = [
       ...(disconnected.length > 0 ? [notConnectedReason(disconnected, traffic, true)] : []),
       ...(traffic.refusal === undefined ? [] : [`this node refuses frames: ${traffic.refusal}`]),
+      ...(reportOfOther === undefined ? [] : [reportOfOther]),
     ];
     // Some transports cannot distinguish a member with another cluster name from a silent one.
     const advice = `check that they run, and that their cluster is named ${JSON.stringify(identity.cluster)}: a restore renames it`;

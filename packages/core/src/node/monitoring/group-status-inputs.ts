@@ -1,6 +1,7 @@
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { AddressBook } from '../../actor/address.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
+import type { StrandedGroups } from '../catalog/stranded-groups.js';
 import type { DirectoryView } from '../directory/messages.js';
 import type { MissingGroups } from '../directory/missing-groups-probe.js';
 import type { FrameRouter } from '../network/frame-router.js';
@@ -12,6 +13,7 @@ export interface GroupStatusInputs {
   readonly system: ActorSystem | undefined;
   readonly traffic: FrameRouter;
   readonly lackedBy: MissingGroups | undefined;
+  readonly stranded: StrandedGroups | undefined;
   readonly directory: DirectoryView | undefined;
   /** The state of the node. */
   readonly state: string;

@@ -15,6 +15,7 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
     unformed: ___,
     stalled: ____,
     isGroupFormed: _____,
+    registeredNodes: ______,
     ...status
   } = resolved.protocol.status(gauges);
   const { obstacle, obstacleDiagnosis = { code: 'UNAVAILABLE' }, verdict } = briefStatusOf(resolved, groupStatusInputs, gauges);
@@ -25,7 +26,7 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
     roles: Object.keys(gauges),
     verdict,
     ...(obstacle !== undefined && { obstacle, obstacleDiagnosis }),
-    ...(isNew(gauges, groupStatusInputs) && { isNew: true }),
+    ...((obstacleDiagnosis.code === 'AWAITING_REMOVED_NODES' || isNew(gauges, groupStatusInputs)) && { isNew: true }),
     ...(obstacle !== undefined && lackedBy !== undefined && { lackedBy }),
   };
 };
@@ -36,7 +37,8 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
  */
 const isNew = ({ acceptor, ...others }: Gauges, { identity: { self, topology }, traffic: { peers } }: GroupStatusInputs): boolean => {
   if (acceptor?.isGroupFormed) return false;
-  if (acceptor?.unformed !== undefined) return acceptor.unformed === true;
+  // A refusal by an unformed acceptor clears `unformed`, but does not show that the group has served.
+  if (acceptor?.unformed !== undefined) return acceptor.unformed === true || acceptor.isGroupFormed === false;
   const isConnected = acceptor !== undefined || topology.playing('acceptor').some((node) => node !== self && peers[node] === 'connected');
   return isConnected && Object.values(others).some(({ unformed }) => unformed === true);
 };
@@ -51,19 +53,22 @@ export const briefStatusOf = (
   const { identity, traffic, lackedBy } = inputs;
   const reported: BriefStatus = (protocol.brief ?? protocol.status)(gauges);
   const stall = stallIn(gauges);
+  const stranded = inputs.stranded?.get(group.name);
   const refusal = isMemberOrJoining(identity) ? traffic.refusalOrHandshakeFailure : traffic.refusal;
   const brief: BriefStatus = {
     ...reported,
     obstacle:
       stall ??
+      stranded?.reason ??
       unavailableReason(identity, reported, traffic, refusal, lackedBy?.get(group.name)) ??
       clientObstacle(resolved, reported, inputs),
+    ...(stranded && { obstacleDiagnosis: { code: 'AWAITING_REMOVED_NODES', nodes: stranded.removed, isUnformed: stranded.isUnformed } }),
     ...(stall !== undefined && { obstacleDiagnosis: { code: 'THREAD_BLOCKED' } }),
   };
   return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs) };
 };
 
-const gaugesOf = ({ group, protocol }: ResolvedGroup, { identity, addresses, system }: GroupStatusInputs): Gauges => {
+export const gaugesOf = ({ group, protocol }: ResolvedGroup, { identity, addresses, system }: GroupStatusInputs): Gauges => {
   const gauges: Record<string, Gauges[string]> = {};
   for (const { name } of rolesOn(identity, protocol)) gauges[name] = system?.gauges(addresses.of(identity.self, group.name, name)) ?? {};
   return gauges;

@@ -17,14 +17,17 @@ export const newGroupWarnings = (
   changed: readonly GroupMembers[],
 ): readonly string[] => {
   const added = groups.filter(({ group: { name } }) => !storedGroups.has(name) && !changed.some(({ group }) => group === name));
-  const orphaned = [...storedGroups].filter((name) => isPlainName(name) && !groups.some(({ group }) => group.name === name));
   const followers = groups.filter(({ protocol }) => protocol.follows !== undefined);
   return [
-    ...renameWarnings(added, orphaned),
+    ...renameWarnings(added, retiredGroupsOf(groups, storedGroups)),
     ...added.flatMap((group) => removedAcceptorWarnings(group, changed)),
     ...followers.flatMap((follower) => checkFollower(follower, groups, storedGroups, changed)),
   ];
 };
+
+/** Returns the stored groups that the program lacks. */
+export const retiredGroupsOf = (groups: readonly ResolvedGroup[], storedGroups: ReadonlySet<string>): readonly string[] =>
+  [...storedGroups].filter((name) => isPlainName(name) && !groups.some(({ group }) => group.name === name));
 
 /**
  * For a group that inherits its members from another group's log, checks that the program names the same log that has recorded this
@@ -89,7 +92,7 @@ const removedAcceptorWarnings = ({ group: { name }, topology }: ResolvedGroup, c
   const removed = initialAcceptors.filter((node) => !members.includes(node));
   if (changed.length === 0 || removed.length === 0) return [];
   return [
-    `group ${name} is new on this node and has the initial members ${initialAcceptors.join(', ')}, but the cluster no longer has ${removed.join(', ')}. If no node has the group yet, set its initial members by adding this part to it: beginsWith(${JSON.stringify(members)})`,
+    `group ${name} is new on this node and has the initial members ${initialAcceptors.join(', ')}, but the cluster no longer has ${removed.join(', ')}. If the group is new, list current members in its part initialMembers([…])`,
   ];
 };
 

@@ -12,6 +12,7 @@ import { lowDiskSpace } from './low-disk-space.js';
 import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
 import { groupOutages, nodeOutages } from './outages.js';
 import { laggingNodes, notRunning, partitions, unreachableMembers, unresponsiveAddresses, withoutVote } from './reachability.js';
+import { strandedGroups, withoutStrandedGroups } from './stranded-groups.js';
 import { transportMismatches } from './transport-mismatch.js';
 import { transportSwaps } from './transport-swap.js';
 import { versionSkew } from './versions.js';
@@ -63,8 +64,11 @@ const CHECKS: readonly Check[] = [
 ];
 
 /** Runs all checks and returns their findings, most severe first. */
-export const findingsOf = (clusterView: ClusterView): readonly Finding[] =>
-  CHECKS.flatMap((check) => check(clusterView)).sort((a, b) => SEVERITIES.indexOf(a.weight) - SEVERITIES.indexOf(b.weight));
+export const findingsOf = (clusterView: ClusterView): readonly Finding[] => {
+  const rest = withoutStrandedGroups(clusterView);
+  const findings = [...strandedGroups(clusterView), ...CHECKS.flatMap((check) => check(rest))];
+  return findings.sort((a, b) => SEVERITIES.indexOf(a.weight) - SEVERITIES.indexOf(b.weight));
+};
 
 /** True if any finding is more severe than a note. */
 export const hasProblems = (findings: readonly Finding[]): boolean => findings.some(({ weight }) => weight !== 'note');
