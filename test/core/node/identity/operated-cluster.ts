@@ -1,4 +1,14 @@
-import { autoJoin, backupCopy, colocated, MemoryStorage, memoryStorage, type NodeOptions, replicated, restoreNode } from '@synod/core';
+import {
+  autoJoin,
+  backupCopy,
+  colocated,
+  initialMembers,
+  MemoryStorage,
+  memoryStorage,
+  type NodeOptions,
+  replicated,
+  restoreNode,
+} from '@synod/core';
 import { from, lastValueFrom, type Observable, toArray } from 'rxjs';
 import { type StartOptions, VirtualCluster } from '../../../support/virtual-cluster.js';
 
@@ -7,17 +17,20 @@ export type GroupName = (typeof GROUPS)[number];
 /** The only key of each group in the backup that `restore` uses. */
 export const BACKUP_KEY = 'from the backup';
 
-const keyList = (name: string) =>
-  replicated({
-    name,
-    initial: { keys: [] as string[] },
-    commands: {
-      put: (value, key: string) => {
-        value.keys.push(key);
-        return [...value.keys];
+const keyList = (name: string, members?: readonly string[]) =>
+  replicated(
+    {
+      name,
+      initial: { keys: [] as string[] },
+      commands: {
+        put: (value, key: string) => {
+          value.keys.push(key);
+          return [...value.keys];
+        },
       },
     },
-  });
+    ...(members === undefined ? [] : [initialMembers(members)]),
+  );
 const LISTS = { orders: keyList('orders'), stock: keyList('stock'), users: keyList('users') };
 
 let backup: Promise<Uint8Array[]> | undefined;
@@ -34,6 +47,9 @@ export class OperatedCluster extends VirtualCluster {
   seeds: readonly string[] = [];
   /** Returns the delay in ms of the frames on a link. */
   delayOf: (from: string, to: string) => number = () => 0;
+  /** The groups that later deployments have added, each with its `initialMembers`. A node has those of its latest start. */
+  readonly addedGroups = new Map<string, readonly string[] | undefined>();
+  readonly #addedLists = new Map<string, Record<string, ReturnType<typeof keyList>>>();
   #restores = 0;
 
   constructor(
@@ -50,14 +66,17 @@ export class OperatedCluster extends VirtualCluster {
     const { foundWith, seeds, topology } = this;
     for (const id of ids) {
       const place: StartOptions = topology.nodes.includes(id) ? { seeds } : { join: [...topology.nodes, ...seeds] };
-      this.start(id, { ...place, ...(foundWith && { foundWith }) });
+      const added = Object.fromEntries([...this.addedGroups].map(([name, members]) => [name, keyList(name, members)]));
+      this.#addedLists.set(id, added);
+      this.start(id, { ...place, ...(foundWith && { foundWith }), parts: [...Object.values({ ...LISTS, ...added }), autoJoin()] });
     }
     return this;
   }
 
   /** Appends a key, and emits all keys of the group. */
-  put$(at: string, key: string, group: GroupName): Observable<readonly string[]> {
-    return this.node(at).of(LISTS[group]).submit$(['put', key]) as Observable<readonly string[]>;
+  put$(at: string, key: string, group: string): Observable<readonly string[]> {
+    const list = this.#addedLists.get(at)?.[group] ?? LISTS[group as GroupName];
+    return this.node(at).of(list).submit$(['put', key]) as Observable<readonly string[]>;
   }
 
   put(at: string, key: string, group: GroupName = 'orders'): unknown {

@@ -1,11 +1,14 @@
 import type { NodeStatus } from '@synod/core';
 import { SeededRandom } from '@synod/core/simulation';
+import { whyNotReady } from '../../../../packages/operator/src/readiness.js';
 import { follow } from '../../../support/follow.js';
 import { GROUPS, OperatedCluster } from './operated-cluster.js';
 import { WeekInvariants } from './week-invariants.js';
 
 const NAMES = [...'abcdef'];
 const DAYS = 7;
+/** Max time in ms that the operator waits for the result of a step. */
+const STEP_TIMEOUT_MS = 30_000;
 const OBSERVATION_INTERVAL_MS = 250;
 /** Number of scheduler steps between observations while a membership change runs, which takes almost no virtual time. */
 const OBSERVATION_INTERVAL_STEPS = 8;
@@ -22,12 +25,14 @@ export class OperatorWeek {
   readonly #setting: 'list' | 'none' | 'unset';
   readonly #nodes: string[];
   readonly #up = new Set<string>();
+  /** The groups that must serve. */
+  readonly #groups: string[] = [...GROUPS];
   #writes = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, initialNodes?: number) {
     this.#random = new SeededRandom(seed);
     this.#setting = (['list', 'list', 'none', 'unset'] as const)[seed % 4]!;
-    const initial = NAMES.slice(0, this.#pick([1, 3]));
+    const initial = NAMES.slice(0, initialNodes ?? this.#pick([1, 3]));
     this.#nodes = NAMES.slice(0, initial.length + this.#below(3));
     this.cluster = new OperatedCluster(initial, this.#setting === 'unset' ? undefined : this.#nodes, seed);
     if (this.#pick([true, false])) this.cluster.seeds = NAMES.slice(initial.length, initial.length + 2);
@@ -49,6 +54,104 @@ export class OperatorWeek {
       if (!this.#serves()) await this.#recover();
     }
     return this;
+  }
+
+  /**
+   * Replaces every initial node under a new name. A group without `initialMembers` is added after the first replacement, and another after
+   * the last. Each is repaired sooner or later with the line that the nodes print.
+   */
+  playTurnover(): this {
+    const initial = this.cluster.topology.nodes;
+    const successors = NAMES.slice(initial.length, initial.length + 3);
+    this.#nodes.splice(0, this.#nodes.length, ...initial);
+    this.cluster.seeds = successors;
+    if (this.#setting !== 'unset') this.cluster.foundWith = this.#nodes;
+    this.#startAll();
+    this.#awaitService();
+    if (this.#setting === 'none') this.cluster.foundWith = 'none';
+    // A single node first grows to three, so that the cluster survives a lost disk.
+    while (successors.length > initial.length) this.#add(successors.pop()!);
+    for (const [i, id] of initial.entries()) {
+      this.#replaceMachine(id, successors[i]!);
+      if (i === 0) this.#deploy('jobs', undefined);
+      if (i === initial.length - 1) this.#deploy('locks', undefined);
+      if (this.#below(2) === 0) this.#loseDisk();
+      for (const group of this.cluster.addedGroups.keys())
+        if (!this.#groups.includes(group) && (i === initial.length - 1 || this.#below(3) === 0)) this.#repair(group);
+      this.#awaitService();
+    }
+    return this;
+  }
+
+  // ── the tasks of a turnover ────────────────────────────────────────────────────────────────────────────────────────
+
+  #add(id: string): void {
+    this.#nodes.push(id);
+    this.#startAndInterrupt(id);
+    for (const each of this.#nodes) if (!this.#up.has(each)) this.#start(each);
+    this.#awaitReadiness();
+  }
+
+  /** The old machine fails before its removal, stops after it, or is left running. */
+  #replaceMachine(old: string, successor: string): void {
+    this.#add(successor);
+    const end = this.#pick(['fails', 'stops', 'runs']);
+    if (end === 'fails') this.#crash(old);
+    this.#nodes.splice(this.#nodes.indexOf(old), 1);
+    const at = this.#pick(this.#nodes);
+    this.#note(`remove ${old} through ${at}`);
+    this.invariants.removed.add(old);
+    const removal = follow(this.cluster.node(at).members.change$({ remove: [old] }));
+    this.#await(`the removal of ${old}`, () => removal.completed);
+    if (end === 'runs') this.#up.delete(old);
+    else this.#empty(old);
+  }
+
+  #loseDisk(): void {
+    const id = this.#pick(this.#nodes);
+    this.#empty(id);
+    this.#start(id);
+    this.#awaitReadiness();
+  }
+
+  /** Deploys a group node by node, as a rolling update does. */
+  #deploy(group: string, members: readonly string[] | undefined): void {
+    this.#note(`deploy ${group} with the initial members ${members}`);
+    this.cluster.addedGroups.set(group, members);
+    for (const id of this.#pick([this.#nodes, this.#nodes.toReversed()])) {
+      this.#crash(id);
+      this.#start(id);
+      this.#awaitReadiness();
+    }
+  }
+
+  #repair(group: string): void {
+    const members = this.#nodes.toSorted();
+    const line = `initialMembers([${members.map((id) => `'${id}'`).join(', ')}])`;
+    const printsLine = ({ groups }: NodeStatus): boolean => {
+      const { obstacle, obstacleDiagnosis: diagnosis } = groups[group]!;
+      return diagnosis?.code === 'AWAITING_REMOVED_NODES' && diagnosis.isUnformed && obstacle!.includes(line);
+    };
+    this.#await(`the advice ${line}`, () => this.#observe().every(printsLine));
+    this.#deploy(group, members);
+    this.#groups.push(group);
+    this.#awaitService();
+    this.#awaitReadiness();
+  }
+
+  #awaitReadiness(): void {
+    const reasons = () => this.#nodes.flatMap((id) => whyNotReady(this.cluster.node(id).status()) ?? []);
+    this.#await('readiness', () => reasons().length === 0, reasons);
+  }
+
+  #awaitService(): void {
+    this.#await('a write to each group', () => this.#write());
+  }
+
+  /** Throws on timeout, since the later steps depend on this one. */
+  #await(result: string, isReached: () => boolean, reasons: () => readonly string[] = () => []): void {
+    for (const end = this.cluster.scheduler.now() + STEP_TIMEOUT_MS; !isReached(); this.#run(OBSERVATION_INTERVAL_MS))
+      if (this.cluster.scheduler.now() > end) throw new Error([...this.steps, `still waiting for ${result}`, ...reasons()].join('\n'));
   }
 
   // ── the operator's tasks ───────────────────────────────────────────────────────────────────────────────────────────
@@ -169,7 +272,7 @@ export class OperatorWeek {
     const served = new Set<string>();
     const before = this.invariants.acknowledged;
     for (const { node } of this.#observe())
-      for (const group of GROUPS)
+      for (const group of this.#groups)
         this.cluster.put$(node, String(++this.#writes), group).subscribe({
           next: (keys) => {
             served.add(group);
@@ -178,7 +281,7 @@ export class OperatorWeek {
           error: () => {},
         });
     this.#run(OBSERVATION_INTERVAL_MS);
-    return served.size === GROUPS.length;
+    return served.size === this.#groups.length;
   }
 
   #start(id: string): void {

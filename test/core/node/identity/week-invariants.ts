@@ -7,7 +7,7 @@ const DETECTION_MS = 6000;
 /** Min time in ms that the second voter of a cluster has run. */
 const MIN_SECOND_VOTER_MS = 2500;
 
-export type Rule = 'restored data' | 'second cluster' | 'addition' | 'readiness' | 'progress';
+export type Rule = 'restored data' | 'second cluster' | 'addition' | 'readiness' | 'progress' | 'advice';
 
 /** The observed past of one volume. */
 interface Volume {
@@ -65,6 +65,7 @@ export class WeekInvariants {
       if (status.identity !== undefined)
         for (const group of GROUPS) this.#checkAddition(`${status.identity} ${group}`, status.groups[group]!);
       if (whyNotReady(status) === undefined) this.#checkVotes(status);
+      this.#checkAdvice(status);
     }
   }
 
@@ -112,6 +113,12 @@ export class WeekInvariants {
       if (isFormed && !isExcused && (noVoteDiagnosis !== undefined || !admitted))
         this.report('readiness', `${node} is ready without a vote in ${group}: ${noVoteDiagnosis?.code ?? 'not admitted'}`);
     }
+  }
+
+  #checkAdvice({ node, identity, groups }: NodeStatus): void {
+    for (const [group, { obstacleDiagnosis: diagnosis }] of Object.entries(groups))
+      if (diagnosis?.code === 'AWAITING_REMOVED_NODES' && diagnosis.isUnformed && this.#keys.has(`${identity} ${group}`))
+        this.report('advice', `${node} reports ${group} as unformed, although it has acknowledged writes`);
   }
 
   #volumeOf(node: string): Volume {
