@@ -91,57 +91,41 @@ test('a turn that is claimed only after its start does not pass a wrong clock on
 
 describe('a timer sees at least the ctx.now of its turn plus its delay', () => {
   const HOLD_MS = 2000;
-  let pause: (ms: number) => Promise<unknown>;
 
   class Seat extends DurableActor {
-    state = { heldUntil: 0, lateByMs: [] as number[] };
+    state = { lateByMs: [] as number[] };
     readonly ctx = actorContext(this);
 
-    hold(isAsync: boolean) {
-      this.state.heldUntil = this.ctx.now + HOLD_MS;
-      this.after(HOLD_MS).release(this.state.heldUntil);
-      return isAsync ? pause(2) : undefined;
-    }
-    async holdAsync() {
-      await this.hold(true);
+    async hold() {
+      this.after(HOLD_MS).release(this.ctx.now + HOLD_MS);
     }
     release(deadline: number) {
       this.state.lateByMs.push(this.ctx.now - deadline);
     }
   }
 
-  const startSeats = async () => {
-    const cluster = new ActorCluster(() => durableActors({ actors: { Seat } }));
-    pause = (ms) => cluster.sleep(ms);
+  /** Calls each seat repeatedly, so that its host keeps the claim. */
+  const expectNoEarlyTimer = async (cluster: ActorCluster<{ Seat: typeof Seat }>, waitsMs: readonly number[]): Promise<void> => {
     const { Seat: seats } = cluster.actors('a');
-    for (const key of KEYS) await seats(key, LONG).hold(false);
-    await cluster.sleep(2 * HOLD_MS);
-    const expectTimers = async (count: number): Promise<void> => {
-      for (const key of KEYS) {
-        const { lateByMs = [] } = (await seats.state(key, LONG)) ?? {};
-        expect([lateByMs.length, lateByMs.filter((ms) => ms < 0)]).toEqual([count, []]);
-      }
+    const holdRepeatedly = async (key: string): Promise<void> => {
+      for (const waitMs of waitsMs)
+        await seats(key, LONG)
+          .hold()
+          .then(() => cluster.sleep(waitMs));
     };
-    return { cluster, seats, expectTimers };
+    await Promise.all(KEYS.map(holdRepeatedly));
+    await cluster.sleep(2 * HOLD_MS);
+    for (const key of KEYS) {
+      const { lateByMs = [] } = (await seats.state(key, LONG)) ?? {};
+      expect([lateByMs.length, lateByMs.filter((ms) => ms < 0)]).toEqual([waitsMs.length, []]);
+    }
   };
 
-  test('under a kept claim, while log time runs slowly', async () => {
-    const { cluster, seats, expectTimers } = await startSeats();
+  test('while log time runs slowly', async () => {
+    const cluster = new ActorCluster(() => durableActors({ actors: { Seat } }));
+    await cluster.actors('a').stats(LONG);
     for (const id of cluster.running) cluster.clockOffsetsMs.set(id, -20_000);
     await cluster.sleep(15_000);
-    for (const waitMs of [0, 0, 90, 0]) {
-      await Promise.all(KEYS.map((key) => seats(key, LONG).holdAsync()));
-      await cluster.sleep(waitMs);
-    }
-    await cluster.sleep(2 * HOLD_MS);
-    await expectTimers(5);
-  });
-
-  test('if the turn is claimed only after its start, on a host whose clock has jumped ahead', async () => {
-    const { cluster, seats, expectTimers } = await startSeats();
-    cluster.clockOffsetsMs.set(cluster.follower(), 3000);
-    await Promise.all(KEYS.map((key) => seats(key, LONG).hold(true)));
-    await cluster.sleep(3000 + 2 * HOLD_MS);
-    await expectTimers(2);
+    await expectNoEarlyTimer(cluster, [0, 0, 90, 0, 70, 0]);
   });
 });

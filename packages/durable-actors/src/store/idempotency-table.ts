@@ -16,7 +16,7 @@ export interface KeyRecord extends IdempotencyKey {
 export const KEY_RECORD_BYTES = 300;
 /** The factor by which the heap may outgrow the table, before it is rebuilt without the records that were replaced. */
 const MAX_HEAP_GROWTH = 1.5;
-/** The fraction of the records whose removal from the heap costs about as much as a pass over all of them. */
+/** The fraction of the records whose removal from the heap costs about as much as a scan of the table. */
 const MAX_POPPED_FRACTION = 1 / 32;
 
 export const sizeOfKeyRecord = ({ outcome = '' }: KeyRecord): number => KEY_RECORD_BYTES + outcome.length;
@@ -64,7 +64,7 @@ export class IdempotencyTable {
     }
   }
 
-  /** Removes the expired records in one pass over the table. */
+  /** Removes the expired records in one scan of the table. */
   #sweep(time: number): void {
     const [kept, expired]: [KeyRecord[], KeyRecord[]] = [[], []];
     for (const record of this.#records.values()) (record.expiresAt > time ? kept : expired).push(record);

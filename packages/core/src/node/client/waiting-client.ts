@@ -1,5 +1,5 @@
+import { LIFECYCLE_HOOKS, possibleProbe } from '../../consensus/calls/probes.js';
 import type { ClusterWait, MethodSignature } from './cluster-wait.js';
-import { LIFECYCLE_HOOKS, possibleProbe } from './probes.js';
 
 /** The index of the options in the methods of the built-in clients. Any other method waits for the default deadline. */
 const OPTIONS_AT: ReadonlyMap<string, number> = new Map(
