@@ -249,6 +249,18 @@ describe('a plug-in', () => {
     expect(seen.length).toBeGreaterThan(6);
   });
 
+  test('can also send itself the message of its timer', () => {
+    const leader = {
+      start({ context, effects }: RoleContext): void {
+        effects.startTimer('due', 700, { kind: 'due' });
+        effects.send(context.self, { kind: 'due' });
+      },
+      due: () => void seen.push('due'),
+    };
+    new VirtualCluster({ parts: [countersWith(multiPaxos(), plugin({ name: 'p/1', roles: { leader } }))] }).startAll();
+    expect(seen).toHaveLength(6);
+  });
+
   test('stops only its own timer', () => {
     const stopper = plugin({
       name: 'stopper/1',

@@ -70,7 +70,8 @@ const withPluginRole = (inner: Actor, role: ResolvedPluginRole, kinds: RoleKinds
     if (timer !== undefined) return timer.plugin === plugin;
     if (kinds.declared.has(kind)) return declared.has(kind);
     // A handler of the plug-in's timer must not swallow a built-in message that happens to have the same kind.
-    return (methods?.has(kind) ?? true) && !timerKinds.has(kind) && !kinds.common.has(kind) && !isAdmission(envelope);
+    if (timerKinds.has(kind) && kinds.builtIn.has(kind)) return false;
+    return (methods?.has(kind) ?? true) && !kinds.common.has(kind) && !isAdmission(envelope);
   };
   const isShared = ({ message: { kind } }: Envelope): boolean => !declared.has(kind) && !timerKinds.has(kind);
   const claim = (effect: Effect): Effect => {
