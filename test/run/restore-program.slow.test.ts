@@ -61,6 +61,9 @@ test('only directories that may lack acknowledged writes need a confirmation', a
     await expect(restore(sources)).rejects.toThrow(/^SYNOD_RESTORE_CONFIRM: found nothing.*SYNOD_RESTORE_CONFIRM=shop-2$/);
     expect(await restore(sources, { SYNOD_RESTORE_CONFIRM: 'shop-2' })).toBe(12);
   }
+  await expect(restore(['a'], { SYNOD_RESTORE_CONFIRM: 'shop' })).rejects.toThrow('SYNOD_RESTORE_CONFIRM: found "shop"');
+  // Repeating the second restore changes nothing.
+  expect(await restore(['b', 'c'], { SYNOD_DATA: join(root, 'new-2') })).toBe(12);
   await expect(restore(['b', 'c'], { SYNOD_DATA: root })).rejects.toThrow('Set SYNOD_DATA to a new, empty directory');
 });
 
