@@ -22,7 +22,7 @@ command can be interrupted and run again: the change continues.
   synod members remove c         members to remove; they may be down
   synod members replace b        members that lost their data, and run again with empty data
   synod members add e --roles learner,proposer       a node that keeps a copy, and never votes
-  synod members change a --roles acceptor,learner    a member that no longer leads
+  synod members change a --roles acceptor,learner,proposer    a member that no longer leads
   synod members change --quorums twoThirds           other quorums; add, remove and replace also take this option`,
   options: ['at', 'token', 'roles', 'quorums', 'force', 'yes', 'json', 'help'],
   words: Number.POSITIVE_INFINITY,
