@@ -464,7 +464,7 @@ test('if a majority lost its data, the node that still has data is trusted, and 
   );
   expect(finding).toMatchObject({
     text: expect.stringContaining('because of lost data'),
-    advice: expect.stringContaining('"synod recover"'),
+    advice: expect.stringMatching(/^Restore the previous data.*permanently lost.*SYNOD_RESTORE.*"synod recover"/),
   });
 });
 
