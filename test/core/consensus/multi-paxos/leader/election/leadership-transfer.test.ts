@@ -151,7 +151,7 @@ test('a retiring leader passes leadership to the furthest other node that the el
       t.context,
       t.effects,
       peers,
-      new LeaderPreference(t.context, peers.membershipView, () => preferred, true),
+      new LeaderPreference(t.context, peers.membershipView, () => preferred),
       () => {},
     ).transferAfterRemoval(leading);
     return [t.receiversOf('takeOver'), t.take('leaderIs')[0]?.node];
