@@ -1,5 +1,6 @@
 import { between, calm } from '@synod/core/simulation';
 import { actorContext, DurableActor, durableActors } from '@synod/durable-actors';
+import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { EPOCH_MS } from '../support/virtual-cluster.js';
 import { ActorCluster } from './actor-cluster.js';
@@ -105,19 +106,17 @@ describe('a timer sees at least the ctx.now of its turn plus its delay', () => {
   }
 
   /** Calls each seat repeatedly, so that its host keeps the claim. */
-  const expectNoEarlyTimer = async (cluster: ActorCluster<{ Seat: typeof Seat }>, waitsMs: readonly number[]): Promise<void> => {
+  const expectNoEarlyTimer = async (
+    cluster: ActorCluster<{ Seat: typeof Seat }>,
+    calls: number,
+    pause: (call: number) => Promise<unknown>,
+  ) => {
     const { Seat: seats } = cluster.actors('a');
-    const holdRepeatedly = async (key: string): Promise<void> => {
-      for (const waitMs of waitsMs)
-        await seats(key, LONG)
-          .hold()
-          .then(() => cluster.sleep(waitMs));
-    };
-    await Promise.all(KEYS.map(holdRepeatedly));
+    for (const key of KEYS) for (let call = 0; call < calls; await pause(call++)) await seats(key, LONG).hold();
     await cluster.sleep(2 * HOLD_MS);
     for (const key of KEYS) {
       const { lateByMs = [] } = (await seats.state(key, LONG)) ?? {};
-      expect([lateByMs.length, lateByMs.filter((ms) => ms < 0)]).toEqual([waitsMs.length, []]);
+      expect([lateByMs.length, lateByMs.filter((ms) => ms < 0)]).toEqual([calls, []]);
     }
   };
 
@@ -126,6 +125,18 @@ describe('a timer sees at least the ctx.now of its turn plus its delay', () => {
     await cluster.actors('a').stats(LONG);
     for (const id of cluster.running) cluster.clockOffsetsMs.set(id, -20_000);
     await cluster.sleep(15_000);
-    await expectNoEarlyTimer(cluster, [0, 0, 90, 0, 70, 0]);
+    await expectNoEarlyTimer(cluster, 6, (call) => cluster.sleep(call % 3 === 1 ? 80 : 0));
+  });
+
+  test('on the fast path, whose timestamps follow announcements that are sometimes delayed', async () => {
+    let delayMs = 0.2;
+    const network = { ...calm, delay: () => delayMs };
+    const cluster = new ActorCluster(() => durableActors({ actors: { Seat }, protocol: fastPaxos() }), { network });
+    await cluster.actors('a').stats(LONG);
+    await cluster.sleep(3000);
+    await expectNoEarlyTimer(cluster, 12, async (call) => {
+      if (call % 3 !== 2) return;
+      for (delayMs of [40, 0.2]) await cluster.sleep(36);
+    });
   });
 });

@@ -1,10 +1,7 @@
 import { SLOWEST } from '@synod/core/consensus';
 import type { Environment } from './environment.js';
 
-/**
- * Continues the log time between a host's commands on its monotonic clock, so that a wrong wall clock has no effect on claimed turns. It
- * assumes the slowest rate of log time, because a turn must not start after the time of its commit, from which its timers count.
- */
+/** Continues the log time between a host's commands on its monotonic clock, so that a wrong wall clock has no effect on claimed turns. */
 export class ClaimClock {
   #logTime = 0;
   #observedAt = Number.NEGATIVE_INFINITY;
@@ -17,11 +14,20 @@ export class ClaimClock {
     this.#observedAt = this.environment.scheduler.now();
   }
 
-  /** Never goes backwards, and is at most `leaseTimeout` ahead of a time that the log has had. */
+  /** Assumes the slowest rate of log time, so that a turn hardly ever starts ahead of the log. Never goes backwards. */
   now(): number {
+    return (this.#latest = Math.max(this.#latest, this.#continuedAt(SLOWEST)));
+  }
+
+  /** The log time if it has run at its usual rate. */
+  expected(): number {
+    return this.#continuedAt(1);
+  }
+
+  /** The result is at most `leaseTimeout` ahead of a time that the log has had. */
+  #continuedAt(rate: number): number {
     const { scheduler, options } = this.environment;
     const elapsedMs = scheduler.now() - this.#observedAt;
-    if (elapsedMs <= options.leaseTimeout) this.#latest = Math.max(this.#latest, this.#logTime + Math.floor(SLOWEST * elapsedMs));
-    return this.#latest;
+    return this.#logTime + (elapsedMs <= options.leaseTimeout ? Math.floor(rate * elapsedMs) : 0);
   }
 }

@@ -15,8 +15,10 @@ export interface TurnResult {
   readonly effects?: TurnEffects | undefined;
   /** An upper bound on the encoded size of the messages, timers, tasks, entries and cancellations in `effects`. */
   readonly effectBytes?: number;
-  /** The turn's time, if the method has read it and the local replica had not reached it. */
-  readonly estimatedNow?: number | undefined;
+  /** The turn's time, if the method has read it. */
+  readonly now?: number | undefined;
+  /** True if the local replica had not reached the turn's time. */
+  readonly isTimeEstimated?: boolean;
   readonly error?: RefusedError;
   /** Set if the method threw `FinalError`, or Synod has detected a programming error, so that running the turn again cannot help. */
   readonly isFinal?: true;
