@@ -24,6 +24,8 @@ const RESPONSES: Readonly<Record<string, string>> = {
   [Kind.snapshotWindow]: Kind.snapshotSizeOrGone,
   [Kind.comparisonStateRequest]: Kind.snapshotSizeOrGone,
   [Kind.checksumRequest]: Kind.checksumReport,
+  [Kind.progressReportRequest]: Kind.progressReport,
+  [Kind.reconfigurationSnapshotRequest]: Kind.progressReport,
   [Kind.stateRequest]: Kind.stateRefused,
   [Kind.changePageRequest]: Kind.changePageChunk,
   [Kind.proxyReadRequest]: Kind.queryResults,
