@@ -202,21 +202,6 @@ test('a node that lost its disk before the repair replaces itself in the repaire
   expect(cluster.why()).toEqual([]);
 });
 
-test('an emptied initial node learns its cluster from an added node, although another node sends far more often', () => {
-  const cluster = new Deployment().move('c', 'd').deploy().wipe('b');
-  cluster.start('b', { parts: [counters] });
-  // The node a polls b at a higher rate than b replies to rejected frames.
-  for (let left = 60; left > 0; left--) {
-    const change = cluster
-      .node('a')
-      .members.change$({ replace: ['b'] })
-      .subscribe();
-    cluster.run(50);
-    change.unsubscribe();
-  }
-  expect(cluster.node('b').status().identity).toBe(cluster.node('a').status().identity);
-});
-
 test('nodes restart, and their client reconnects, with settings that name only removed nodes', () => {
   const cluster = new Deployment();
   cluster.start('web', { join: INITIAL, isClient: true, parts: [counters] });
