@@ -4,11 +4,12 @@ import { type Ballot, NO_BALLOT, sameBallot } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
+import type { DiskHeadroom } from '../shared/disk-headroom.js';
 import { withinRetentionBudget } from '../shared/log-memory.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
 import { type AcceptorState, acceptorCheckpoint, headRecord } from './acceptor-log.js';
 import { DeferredCheckpoint } from './deferred-checkpoint.js';
-import type { VotingState } from './voting-state.js';
+import type { VotedLog } from './voted-log.js';
 
 /**
  * Max size of the log, as a fraction of the `logBytes` option, up to which the acceptor delays truncation until this node's learner has its
@@ -42,7 +43,7 @@ export class LogCompactor {
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly options: Pick<MultiPaxosOptions, 'snapshot' | 'logBytes'>,
     private readonly state: AcceptorState,
-    private readonly voting: Pick<VotingState, 'log' | 'promised' | 'room'>,
+    private readonly voting: { readonly log: VotedLog; readonly promised: Ballot; readonly room: DiskHeadroom },
   ) {
     this.loggedBytes = voting.log.bytes;
   }
