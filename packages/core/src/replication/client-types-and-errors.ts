@@ -26,6 +26,7 @@ export interface QueryOptions extends SubmitOptions {
   readonly atLeast?: number;
 }
 
+// For a log, `MultiPaxosClient` in ../consensus/multi-paxos/client/multi-paxos-client.ts implements it.
 /** The client that `node.of(group)` returns for a replicated state machine. */
 export interface ReplicatedClient<Command = unknown, Result = unknown, Query = unknown, Answer = unknown> {
   /**

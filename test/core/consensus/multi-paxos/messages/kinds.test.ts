@@ -39,3 +39,11 @@ test.each(['acceptor/acceptor.ts', 'proposer/proposer.ts'])('each handler in %s 
   const methods = [...textOf(file).matchAll(/^ {2}(?:\[Kind\.)?(\w+)\]?\(.*\): void \{$/gm)].map(([, name = '']) => name);
   expect(methods.filter((name) => !(name in Kind))).toEqual(file.startsWith('acceptor') ? ['start'] : []);
 });
+
+test('the comment of a kind names the file that handles it', () => {
+  const links = [...textOf('messages/kinds.ts').matchAll(/^ {2}(\w+): .* in \.\.\/(.+)$/gm)];
+  expect(links.length).toBeGreaterThan(15);
+  const isHandled = (file: string, name: string): boolean =>
+    new RegExp(`^ {2}(\\[Kind\\.${name}\\]|${name}\\()|kind === Kind\\.${name}\\)`, 'm').test(textOf(file));
+  expect(links.filter(([, name = '', file = '']) => !isHandled(file, name)).map(([, name]) => name)).toEqual([]);
+});

@@ -2,9 +2,12 @@ import type { Address } from '../../../actor/address.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { Reply } from '../messages.js';
 
-/** The learner's calls to its own role. The role passes them on to its features, and a subclass of the exported class can intercept them. */
+/**
+ * The learner's calls to its own role, [`LearnerRole`](../roles/learner-role.ts). The role passes them on to its features, and a subclass
+ * can intercept them.
+ */
 export interface LearnerHooks {
-  /** Executes buffered entries, and runs the checks that follow execution. */
+  /** Executes buffered entries, and runs the checks that follow execution, in [`Learner.onContinueExecution`](./learner.ts). */
   proceed(): void;
   afterSlot(entry: Entry): void;
   /** Called after a run of entries has been executed, before waiting queries are answered. */

@@ -85,7 +85,7 @@ export class LeaderRole implements Role<M.LeaderMessage> {
 addRoutedMethods(LeaderRole, LEADER_ROUTES);
 Object.defineProperty(LeaderRole, 'name', { value: 'Leader' });
 
-// The signatures of the routed methods are written out, because a subclass cannot override a member of a mapped type.
+// The signatures of the methods in `LEADER_ROUTES` are written out, because a subclass cannot override a member of a mapped type.
 // Tag a new one as internal, so that the API reference omits it.
 export interface LeaderRole {
   accepted(message: M.Accepted, from: Address): void;

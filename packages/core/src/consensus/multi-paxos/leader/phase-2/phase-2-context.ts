@@ -7,6 +7,7 @@ import type { MultiPaxosOptions } from '../../shared/options.js';
 import type { Placement } from '../../shared/role-placement.js';
 import type { LogTruncationPolicy } from '../log-truncation-policy.js';
 
+// `ActiveLeader.#phase2Context` in ../active-leader.ts implements it.
 /** The active leader's interface that phase 2 needs. */
 export interface Phase2Context {
   readonly context: ActorContext;
