@@ -85,6 +85,28 @@ test('equally slow disks leave the path open between regions', () => {
   expect(cluster.status).toMatchObject({ ballot, fast: true });
 });
 
+test('a slow link between a busy caller and one acceptor is retried ever more rarely, and reported as slow', () => {
+  const roundTripMs = (from: string, to: string): number => (from === 'a' || to === 'a' ? 4 : 40);
+  const cluster = new WideAreaCluster({ ...LOCAL, roundTripMs }, fastPaxos());
+  const before = roundOf(cluster);
+  const paths = new Set<unknown>();
+  for (let i = 0; i < 30; i++) {
+    cluster.measure(['b'], { durationMs: 1000, pauseMs: pathOf(cluster) === 'open' ? 1 : 150 });
+    paths.add(pathOf(cluster));
+  }
+  paths.delete('the ballot is starting');
+  expect([roundOf(cluster) - before, paths]).toEqual([4, new Set(['open', SLOW])]);
+});
+
+test('an idle group appends nothing while a slow link keeps the path closed', () => {
+  const roundTripMs = (from: string, to: string): number => (from === 'c' || to === 'c' ? 140 : 10);
+  const cluster = new WideAreaCluster({ ...LOCAL, roundTripMs }, fastPaxos());
+  trickle(cluster, 'b', 4000);
+  const { applied } = cluster.status;
+  cluster.world.runFor(4000);
+  expect(cluster.status).toMatchObject({ applied, fastClosedReason: SLOW });
+});
+
 test('a cut between a caller and one acceptor is retried ever more rarely, and not reported as collisions', () => {
   const deployment = equidistant(3, 20);
   const [classic, cluster] = [new WideAreaCluster(deployment, multiPaxos()), new WideAreaCluster(deployment, fastPaxos())];

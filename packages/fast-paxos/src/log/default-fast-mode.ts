@@ -8,6 +8,7 @@ import { SlowQuorumDetector } from './slow-quorum-detector.js';
 const LARGE_BATCH_HOLD_MS = 10_000;
 /** The weight of the latest recovery in `#timeoutShare`. */
 const RECOVERY_WEIGHT = 1 / 4;
+const SLOW_REASON = 'the fast quorum is slow';
 const TIMEOUTS_REASON = 'too many fast rounds time out';
 
 /**
@@ -34,12 +35,17 @@ export class DefaultFastMode extends CollisionRate {
 
   override reasonToClose(now: number): string | undefined {
     if (now - this.#largeBatchAt < LARGE_BATCH_HOLD_MS) return 'batches are large';
-    if (this.#heartbeats.isSlow || this.#votes.isSlow) return 'the fast quorum is slow';
+    if (this.#heartbeats.isSlow || this.#votes.isSlow) return SLOW_REASON;
     if (this.#contention.isContended(now)) return COLLISIONS_REASON;
     const reason = super.reasonToClose(now);
-    // If a proposer cannot reach an acceptor, classic votes are quick again, and only the backoff keeps the path closed.
-    const followsRecoveries = reason === COLLISIONS_REASON || (reason !== undefined && this.#wasClosedBySlowVotes);
-    return followsRecoveries && this.#timeoutShare > 0.5 ? TIMEOUTS_REASON : reason;
+    // If a proposer's link to an acceptor is slow or cut, classic votes are quick again, and only the backoff keeps the path closed.
+    if (reason !== COLLISIONS_REASON && (reason === undefined || !this.#wasClosedBySlowVotes)) return reason;
+    if (this.#timeoutShare > 0.5) return TIMEOUTS_REASON;
+    return reason === COLLISIONS_REASON ? reason : SLOW_REASON;
+  }
+
+  protected override get mayResetBackoff(): boolean {
+    return !this.#votes.isLastSampleSlow;
   }
 
   override decided(how: 'fast' | 'after a collision', losers = 0): void {

@@ -11,13 +11,15 @@ const WINDOW_SAMPLES = 8;
 /** Decides from latency samples whether the fast quorum is too slow, compared with a classic one. */
 export class SlowQuorumDetector {
   isSlow = false;
+  isLastSampleSlow = false;
   #window: { readonly startedAt: number; samples: number; slowSamples: number } | undefined;
 
   record(now: number, classicMs: number, fastMs: number): void {
     const { ratio, marginMs } = this.isSlow ? LIMIT_TO_REOPEN : LIMIT_TO_CLOSE;
     const window = (this.#window ??= { startedAt: now, samples: 0, slowSamples: 0 });
     window.samples++;
-    if (fastMs > Math.max(ratio * classicMs, classicMs + marginMs)) window.slowSamples++;
+    this.isLastSampleSlow = fastMs > Math.max(ratio * classicMs, classicMs + marginMs);
+    if (this.isLastSampleSlow) window.slowSamples++;
     if (window.samples < WINDOW_SAMPLES || now - window.startedAt < WINDOW_MS) return;
     // Closing costs a new ballot, so every sample must be slow. To reopen, most must be below the lower limit.
     this.isSlow = window.slowSamples >= (this.isSlow ? window.samples / 2 : window.samples);
