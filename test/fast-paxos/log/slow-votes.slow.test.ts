@@ -49,6 +49,17 @@ describe('one slow disk', () => {
     expect(cluster.status).toMatchObject({ ballot, fast: true });
   });
 
+  test('does not keep the path closed after its recovery if the link to its node is nearly too slow', () => {
+    const roundTripMs = (from: string, to: string): number => (from === 'c' || to === 'c' ? 85 : 60);
+    const cluster = new WideAreaCluster({ ...LOCAL, roundTripMs }, fastPaxos());
+    const recover = slowDisk(cluster, 'c', 50);
+    cluster.measure(['a'], { durationMs: 9000, pauseMs: 400 });
+    expect(pathOf(cluster)).toBe(SLOW);
+    recover();
+    trickle(cluster, 'a', 7000);
+    expect(pathOf(cluster)).toBe('open');
+  });
+
   test.each([
     ['four of five nodes are a fast quorum', equidistant(5, 1), 50],
     ['it costs less than the round trip that the fast path saves', equidistant(3, 60), 25],

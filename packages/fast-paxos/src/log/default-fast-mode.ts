@@ -2,7 +2,7 @@ import { COLLISIONS_REASON, CollisionRate } from './collision-rate.js';
 import { ContentionDetector } from './contention-detector.js';
 import type { FastOptions } from './options.js';
 import type { QuorumLatency } from './quorum-timer.js';
-import { SlowQuorumDetector } from './slow-quorum-detector.js';
+import { SlowQuorumDetector, VOTE_LIMIT_TO_REOPEN } from './slow-quorum-detector.js';
 
 /** How long a large batch keeps the fast path closed. */
 const LARGE_BATCH_HOLD_MS = 10_000;
@@ -19,7 +19,7 @@ export class DefaultFastMode extends CollisionRate {
   readonly #contention: ContentionDetector;
   /** Heartbeats show a slow link even in an idle group, but only votes wait for a disk. */
   readonly #heartbeats = new SlowQuorumDetector();
-  readonly #votes = new SlowQuorumDetector();
+  readonly #votes = new SlowQuorumDetector(VOTE_LIMIT_TO_REOPEN);
   #classicQuorumMs = 0;
   #fastQuorumMs = 0;
   #largeBatchAt = Number.NEGATIVE_INFINITY;

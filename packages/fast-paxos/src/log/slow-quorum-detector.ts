@@ -4,6 +4,8 @@
  */
 const LIMIT_TO_CLOSE = { ratio: 1.5, marginMs: 5 };
 const LIMIT_TO_REOPEN = { ratio: 1.35, marginMs: 3 };
+/** A lower ratio would keep the path closed after a disk has recovered, if the links alone come close to the limit. */
+export const VOTE_LIMIT_TO_REOPEN = { ...LIMIT_TO_REOPEN, ratio: LIMIT_TO_CLOSE.ratio };
 /** The min length of a window of latency samples. */
 const WINDOW_MS = 2000;
 const WINDOW_SAMPLES = 8;
@@ -14,8 +16,10 @@ export class SlowQuorumDetector {
   isLastSampleSlow = false;
   #window: { readonly startedAt: number; samples: number; slowSamples: number } | undefined;
 
+  constructor(private readonly limitToReopen = LIMIT_TO_REOPEN) {}
+
   record(now: number, classicMs: number, fastMs: number): void {
-    const { ratio, marginMs } = this.isSlow ? LIMIT_TO_REOPEN : LIMIT_TO_CLOSE;
+    const { ratio, marginMs } = this.isSlow ? this.limitToReopen : LIMIT_TO_CLOSE;
     const window = (this.#window ??= { startedAt: now, samples: 0, slowSamples: 0 });
     window.samples++;
     this.isLastSampleSlow = fastMs > Math.max(ratio * classicMs, classicMs + marginMs);
