@@ -411,11 +411,14 @@ test('a node whose join request gets no answer soon reports that it is waiting',
 });
 
 test.each([
-  ['is refused at a connection limit keeps trying', { code: 'TOO_MANY_CLIENTS' } as const, []],
-  ['gets no answer fails', undefined, ['CANNOT_JOIN']],
-])('after the join timeout, a client that %s', (_, diagnosis, expected) => {
+  ['is refused at a connection limit keeps trying', () => true, []],
+  ['is refused at a connection limit outlasts a restart of the member', (now: number) => now < 60_000 || now > 80_000, []],
+  ['was refused at a connection limit fails once the member is gone', (now: number) => now < 60_000, ['CANNOT_JOIN']],
+  ['gets no answer fails', () => false, ['CANNOT_JOIN']],
+])('after the join timeout, a client that %s', (_, isRefusedAt, expected) => {
   const scheduler = new VirtualTimeScheduler(undefined, 100_000);
-  const whoIs = () => throwError(() => new SynodError('NOBODY_ANSWERS', 'refused', { diagnosis }));
+  const diagnosis = () => (isRefusedAt(scheduler.now()) ? ({ code: 'TOO_MANY_CLIENTS' } as const) : undefined);
+  const whoIs = () => throwError(() => new SynodError('NOBODY_ANSWERS', 'refused', { diagnosis: diagnosis() }));
   const transport = { start: () => EMPTY, status$: NEVER, whoIs } as unknown as Transport;
   const identity = { self: 'web', cluster: 'shop', join: ['10.0.0.1:7101'] } as unknown as NodeIdentity;
   const codes: string[] = [];
