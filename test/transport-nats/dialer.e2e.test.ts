@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
-import { type AddressInfo, connect } from 'node:net';
+import { type AddressInfo, connect, createServer as createPlainServer } from 'node:net';
 import { join } from 'node:path';
 import { createServer } from 'node:tls';
 import { nkeys, usernamePasswordAuthenticator } from 'nats';
@@ -119,6 +119,18 @@ test('a server certificate from an unknown authority is an immediate error', asy
   await expect(startWith({ servers: `tls://127.0.0.1:${port}`, tls: { ca: (await authority()).certificate } })).rejects.toMatchObject(
     failure,
   );
+});
+
+test('a full server that answers a TLS handshake in plain text does not fail the start, even if it has room right afterwards', async () => {
+  const server = createPlainServer((socket) => {
+    socket.on('error', () => {}).write('INFO {"proto":1,"tls_required":true}\r\n');
+    socket.once('data', () => socket.end("-ERR 'maximum connections exceeded'\r\n"));
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const a = probe('a', { servers: `tls://127.0.0.1:${(server.address() as AddressInfo).port}` });
+  const status = await Promise.race([reported(a, 'unreachable'), a.transport.start()]);
+  expect(status).toMatchObject({ reason: expect.stringContaining('connection limit') });
 });
 
 test('a server without TLS fails the start if the URL or the tls option requires TLS', async () => {

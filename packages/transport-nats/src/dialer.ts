@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { randomBelow, SynodError, systemRandom } from '@synod/core';
 import { DnsResolver, describeDnsError } from '@synod/core/transport';
 import { connect } from 'nats';
-import { abandon, isConnectionLimit, isTlsFailure, isUnauthorized, type NatsConnection } from './nats-client-api.js';
+import { abandon, isConnectionLimit, isPlainTextReply, isTlsFailure, isUnauthorized, type NatsConnection } from './nats-client-api.js';
 import type { ServerAccess } from './options.js';
 import { hostAndPort } from './server-addresses.js';
 import { offersTls, probe, readRefusal } from './server-probe.js';
@@ -184,7 +184,11 @@ export class Dialer {
       noEcho: true,
       reconnect: false,
       timeout: CONNECT_TIMEOUT_MS,
-    }).catch((error: unknown) => throwExplained(error, at, signal));
+    }).catch((error: unknown) => {
+      // The greeting offered TLS, so plain text in its place is a refusal. The server may have room again before it could be asked why.
+      if (offersTls(greeting) && isPlainTextReply(error)) throw new ConnectionLimitError();
+      return throwExplained(error, at, signal);
+    });
   }
 
   /** Servers advertise IP addresses, which certificates rarely list. Such a server may present a configured host name instead. */
