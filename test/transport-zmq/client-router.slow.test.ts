@@ -2,6 +2,7 @@ import { ControlFrames } from '@synod/core/transport';
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
 import { Dealer } from 'zeromq';
+import { endpoints, keys, nodes, optionsOfA, withKeys } from './curve-deployment.js';
 import {
   bytes,
   connected,
@@ -195,6 +196,20 @@ test('frames in the name of a member or a joining node are refused, and a client
   for (const node of ['a', 'b', 'd']) await refusals(a, new RegExp(`a frame in the name of node ${node}`), 2);
   joiner.transport.reach('a', a.transport.reachedAt as string);
   await resendUntil(() => joiner.transport.send('a', frameFrom('d')), received(a, Buffer.from(frameFrom('d')).toString()));
+});
+
+test.each([
+  ['a node that has a CURVE key, and whose address is not known yet', 'd'],
+  ['an instance of a member, which shares its request ids', 'b.0a1b2c3d'],
+])('a client cannot send in the name of %s', async (_, sender) => {
+  const at = await endpoints();
+  const a = await started('a', optionsOfA(at, { nodes: { ...nodes, d: keys.stranger.publicKey } }));
+  const client = new Dealer({ linger: 0, routingId: 'b-shop', ...withKeys(keys.shop) });
+  onTestFinished(() => client.close());
+  client.connect(at.door);
+  await client.send(frameFrom(sender));
+  await client.send(frameFrom('b-shop'));
+  expect(await frames(a)).toEqual([frameFrom('b-shop')]);
 });
 
 test('a client cannot announce an endpoint, which would displace those of joining nodes', async () => {

@@ -1,5 +1,5 @@
 import type { NodeIdentity } from '@synod/core';
-import { ControlFrames, DROP_REASONS, type DropCounter, isPlainName, senderOf } from '@synod/core/transport';
+import { ControlFrames, DROP_REASONS, type DropCounter, isPlainName, senderOf, sharedNameOf } from '@synod/core/transport';
 import type { Router } from 'zeromq';
 import { ANNOUNCE_ENDPOINT, CLUSTER_NAME, IDENTITY_REQUEST } from './control-frames.js';
 
@@ -86,7 +86,7 @@ export class ClientRouter {
     if (sender === undefined || sender === client) return true;
     const { from = sender, sign, text = '' } = this.#controlFrames.read(frame) ?? {};
     const hasEndpoint = sign === ANNOUNCE_ENDPOINT || (sign === IDENTITY_REQUEST && text.includes(' '));
-    if (this.#isNode(from)) this.#dropCounter.refused(`at the client endpoint: a frame in the name of node ${from}`);
+    if (this.#isNode(sharedNameOf(from) ?? from)) this.#dropCounter.refused(`at the client endpoint: a frame in the name of node ${from}`);
     else if (hasEndpoint) this.#dropCounter.refused("at the client endpoint: a frame that announces a node's endpoint");
     else {
       const reply = this.#controlFrames.writeToOtherCluster(frame, CLUSTER_NAME, this.#clusterName);
