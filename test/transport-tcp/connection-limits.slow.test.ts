@@ -94,6 +94,12 @@ test('a surplus client of 0.9 receives no hello, which would reset its backoff, 
   expect(delivered).toEqual(['from the first', 'last']);
 });
 
+test('the refusal of surplus clients omits their addresses, which would give each a log line of its own', async () => {
+  const { a, client } = await fullNode();
+  await client('second');
+  expect((await reported(a, 'refused')).reason).toMatch(/^a client: node a is at its limit/);
+});
+
 test('with TLS, the connection of a surplus client of 0.9 stays open and silent, to delay its next handshake', async () => {
   const { a, peers, tlsOf } = await fullNode(true);
   const { key, cert, ca } = (await tlsOf('old')).tls as TcpTls;
