@@ -47,11 +47,13 @@ const FROM_PROPOSERS: readonly string[] = [
 /**
  * Returns the roles that may send each kind of a log protocol, by receiving role. Leaders, acceptors and learners may send each other's
  * kinds, because a plug-in may relay them. The kinds that a variant adds or redefines come from any role, unless it declares `senders`.
+ * With `relaysAccepts`, acceptors may also forward `accept` to each other, and must then pass it on with the leader's address.
  */
-export const sendersOf = ({ wire, senders }: LogProtocol): Readonly<Record<RoleName, Senders>> => {
+export const sendersOf = ({ wire, senders }: LogProtocol, relaysAccepts: boolean): Readonly<Record<RoleName, Senders>> => {
   const sendersOfKind = (kind: string): readonly string[] => {
     const response = RESPONSES[kind];
-    if (response !== undefined) return ROLES.filter((role) => response in wire[role] || response in laterWire[role]);
+    const relays = (role: RoleName): boolean => relaysAccepts && kind === Kind.accept && role === 'acceptor';
+    if (response !== undefined) return ROLES.filter((role) => response in wire[role] || response in laterWire[role] || relays(role));
     return senders === undefined || FROM_PROPOSERS.includes(kind) ? ROLES : MEMBER_ROLES;
   };
   const sendersTo = (role: RoleName, builtIn: LogProtocol['wire'][RoleName]): Senders => {
