@@ -151,7 +151,10 @@ export const structure = <T extends object>(fields: FieldsOf<T>, create: () => o
  * Returns the codec for one message kind, encoded field by field. The order of `fields` is the wire format. Add new fields after all of
  * these (`withLater`), never inside a nested structure, because decoders skip only the trailing bytes of a message.
  */
-export const message = <M extends Message>(kind: M['kind'], fields: FieldsOf<M>): MessageCodec<M> => structure<M>(fields, () => ({ kind }));
+export const message = <M extends Message>(kind: M['kind'], fields: FieldsOf<M>): MessageCodec<M> => ({
+  ...structure<M>(fields, () => ({ kind })),
+  kind,
+});
 
 /**
  * Extends a message codec with optional trailing fields; only ever append to them. Absent fields after the last present one are omitted, so
@@ -191,6 +194,7 @@ export const withLater = <M extends Message, Later extends object>(
       return message;
     },
     layout: layoutOf(codec) + layoutOfFields(names, codecs),
+    kind: codec.kind,
   };
 };
 

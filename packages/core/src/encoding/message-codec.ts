@@ -35,6 +35,8 @@ export interface MessageCodec<M extends Message = Message> {
   isValidFrom?(role: string, message: M): boolean;
   /** @internal The names and types of the fields, if `fields` built this codec. Optional trailing fields only append to it. */
   readonly layout?: string;
+  /** @internal The kind of the messages that `read` returns, if `fields` built this codec. */
+  readonly kind?: string | undefined;
 }
 
 /**

@@ -1,9 +1,11 @@
 import { colocated, decorate, group, multiPaxos, type Part, quorums, type RunningNode, register } from '@synod/core';
-import { type Address, type Envelope, fields, type Message } from '@synod/core/consensus';
+import { type Address, type Effect, type Envelope, fields, type Message } from '@synod/core/consensus';
 import {
   ACCEPTOR,
+  type Accept,
   election,
   Kind,
+  LEADER,
   type LogVariant,
   type PluginOptions,
   plugin,
@@ -202,6 +204,29 @@ describe.each([
   });
 });
 
+test.each(['bound role', 'rolling variant'])('the acceptors of a %s can forward proposals to each other', (form) => {
+  const relay = (message: Accept, from: Address, { context, effects, delegate }: RoleContext): void => {
+    if (from.role === 'leader') for (const node of NODES) if (node !== from.node) effects.send(context.address('acceptor', node), message);
+    delegate(message, context.address('leader', message.ballot.node));
+  };
+  const acceptor: NonNullable<LogVariant['besides']>['acceptor'] = (role, context, effects) => ({
+    accept: (message: Accept, from: Address) =>
+      relay(message, from, { context, effects, delegate: role.accept.bind(role) } as unknown as RoleContext),
+  });
+  const onlyLocalAccepts = decorate(
+    'leader',
+    (inner) => (mailbox$, context) =>
+      inner(mailbox$, context).pipe(
+        filter((effect) => effect.effect !== 'send' || effect.message.kind !== Kind.accept || effect.to.node === context.self.node),
+      ),
+  );
+  expectToServe(
+    form === 'bound role'
+      ? countersWith(multiPaxos(), onlyLocalAccepts, constantPart(ACCEPTOR, { [Kind.accept]: relay }))
+      : countersWith(replicatedLog({ name: 'relay/1', rolling: true, besides: { acceptor } }), onlyLocalAccepts),
+  );
+});
+
 describe.each(PAIRS)('with the forms %s and %s', (first, second) => {
   test('a message passes the decorators, the plug-ins from last to first, and then a bound role', () => {
     const counters = countersWith(
@@ -213,6 +238,28 @@ describe.each(PAIRS)('with the forms %s and %s', (first, second) => {
     );
     expectToServe(counters);
     expect(seen.slice(0, 4)).toEqual(['decorator', 'second', 'first', 'bound']);
+  });
+
+  test('a message sent after delegating follows the record of the built-in role, and so waits for the disk', () => {
+    const acceptor = {
+      [Kind.prepare](message: Message, from: Address, { delegate, effects }: RoleContext): void {
+        delegate(message, from);
+        effects.send(from, { kind: 'ping', x: 7 });
+      },
+    };
+    const order: string[] = [];
+    const record = (effect: Effect) => order.push(effect.effect === 'send' ? effect.message.kind : effect.effect);
+    const counters = countersWith(
+      multiPaxos(),
+      plugin({ name: 'first/1', roles: { acceptor: FORMS[first]('first', Kind.prepare) } }),
+      plugin({ name: 'sender/1', messages: { leader: { ping } }, roles: { acceptor } }),
+      plugin({ name: 'second/1', roles: { acceptor: FORMS[second]('second', Kind.prepare) } }),
+      decorate('acceptor', (inner) => (mailbox$, context) => inner(mailbox$, context).pipe(tap(record))),
+    );
+    new VirtualCluster({ parts: [counters] }).startAll();
+    const promise = order.indexOf(Kind.promise);
+    const relevant = order.slice(0, promise + 2).filter((each) => ['persist', Kind.promise, 'ping'].includes(each));
+    expect(relevant.slice(-3)).toEqual(['persist', Kind.promise, 'ping']);
   });
 
   // The last two kinds are those of a built-in timer and of a common handler.
@@ -249,16 +296,17 @@ describe('a plug-in', () => {
     expect(seen.length).toBeGreaterThan(6);
   });
 
-  test('can also send itself the message of its timer', () => {
-    const leader = {
+  test('can also send itself the message of its timer, although another plug-in and a bound role use that kind', () => {
+    const selfSender = (label: string) => ({
       start({ context, effects }: RoleContext): void {
-        effects.startTimer('due', 700, { kind: 'due' });
         effects.send(context.self, { kind: 'due' });
+        effects.startTimer('due', 700, { kind: 'due' });
       },
-      due: () => void seen.push('due'),
-    };
-    new VirtualCluster({ parts: [countersWith(multiPaxos(), plugin({ name: 'p/1', roles: { leader } }))] }).startAll();
-    expect(seen).toHaveLength(6);
+      due: () => void seen.push(label),
+    });
+    const plugins = ['p', 'q'].map((name) => plugin({ name, roles: { leader: selfSender(name) } }));
+    new VirtualCluster({ parts: [countersWith(multiPaxos(), ...plugins, constantPart(LEADER, selfSender('bound')))] }).startAll(['a']);
+    expect(seen.sort()).toEqual(['bound', 'bound', 'p', 'p', 'q', 'q']);
   });
 
   test('stops only its own timer', () => {
@@ -375,7 +423,7 @@ describe('a plug-in', () => {
 const isNoPrepare = ({ message }: Envelope): boolean => message.kind !== Kind.prepare;
 
 describe('a node refuses to start with', () => {
-  const declaring = (role: string, kind: string, name = 'p/1') => plugin({ name, messages: { [role]: { [kind]: ping } } });
+  const declaring = (role: string, kind: string) => plugin({ name: 'p/1', messages: { [role]: { [kind]: fields.message(kind, {}) } } });
   const withRoles = (roles: PluginOptions['roles'] = {}) => countersWith(fastPaxos(), plugin({ name: 'p/1', roles }));
   const twice: RoleActor = (mailbox$, context, builtIn) => merge(builtIn(mailbox$, context), builtIn(mailbox$, context));
   const recovering = (name: string) => plugin({ name }, recovery(mostVotes));
@@ -423,6 +471,8 @@ test.each<[string, unknown, ...unknown[]]>([
   ['roles names the unknown role voter', { name: 'p/1', roles: { voter: {} } }],
   ['messages names the unknown role ping', { name: 'p/1', messages: { ping } }],
   ['messages.leader.ping is not a codec', { name: 'p/1', messages: { leader: { ping: { x: fields.u32 } } } }],
+  ['messages.leader.pong is a codec of the kind "ping"', { name: 'p/1', messages: { leader: { pong: ping } } }],
+  ['is a codec of the kind "ping"', { name: 'p/1', messages: { leader: { pong: fields.withLater(ping, { y: fields.u32 }) } } }],
   ['roles.leader is not a role', { name: 'p/1', roles: { leader: 5 } }],
   ['roles.leader is not a role', { name: 'p/1', roles: { leader: { inject: [] } } }],
   ['part 1 of plug-in p/1 is not a part', { name: 'p/1' }, mostVotes],

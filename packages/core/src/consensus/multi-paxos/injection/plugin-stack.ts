@@ -1,5 +1,6 @@
 import { defer, filter, map, Subject } from 'rxjs';
 import type { Actor } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
 import type { Effect } from '../../../actor/effect.js';
 import type { Envelope, Message } from '../../../actor/envelope.js';
 import { methodsOf, type RoleFactory, react } from '../../../actor/role-to-actor.js';
@@ -36,7 +37,8 @@ export const withPluginRoles = (
   };
   const create = recordingKinds(builtIn.create, kinds.builtIn, plugins);
   const base = actorOf({ ...builtIn, create, createCommon: recordingKinds(builtIn.createCommon, kinds.common, plugins) });
-  const bottom: Actor = (mailbox$, context) => base(mailbox$.pipe(map(untagged)), context).pipe(map((effect) => tagged(effect, undefined)));
+  const bottom: Actor = (mailbox$, context) =>
+    base(mailbox$.pipe(map(untagged)), context).pipe(map((effect) => tagged(effect, undefined, context.self, kinds)));
   return plugins.reduce((inner, plugin) => withPluginRole(inner, plugin, kinds), bottom);
 };
 
@@ -66,20 +68,22 @@ const withPluginRole = (inner: Actor, role: ResolvedPluginRole, kinds: RoleKinds
   const timerKinds = new Set<string>();
 
   const receives = (envelope: Envelope): boolean => {
-    const { kind, [TIMER]: timer } = envelope.message as TimerMessage;
-    if (timer !== undefined) return timer.plugin === plugin;
+    const { kind, [OWNER]: owner } = envelope.message as PrivateMessage;
+    if (owner !== undefined) return owner.plugin === plugin;
     if (kinds.declared.has(kind)) return declared.has(kind);
     // A handler of the plug-in's timer must not swallow a built-in message that happens to have the same kind.
     if (timerKinds.has(kind) && kinds.builtIn.has(kind)) return false;
     return (methods?.has(kind) ?? true) && !kinds.common.has(kind) && !isAdmission(envelope);
   };
   const isShared = ({ message: { kind } }: Envelope): boolean => !declared.has(kind) && !timerKinds.has(kind);
-  const claim = (effect: Effect): Effect => {
-    if (effect.effect === 'startTimer' && !(TIMER in effect)) timerKinds.add(effect.message.kind);
-    return tagged(effect, plugin);
+  const claim = (effect: Effect, self: Address): Effect => {
+    if (effect.effect === 'startTimer' && !(OWNER in effect)) timerKinds.add(effect.message.kind);
+    return tagged(effect, plugin, self, kinds);
   };
   const isolated: RoleActor = (mailbox$, context, builtIn) =>
-    actor(mailbox$.pipe(map(untagged)), context, (delegated$) => builtIn(delegated$.pipe(filter(isShared)), context)).pipe(map(claim));
+    actor(mailbox$.pipe(map(untagged)), context, (delegated$) => builtIn(delegated$.pipe(filter(isShared)), context)).pipe(
+      map((effect) => claim(effect, context.self)),
+    );
   return inFrontOf(inner, isolated, receives);
 };
 
@@ -100,27 +104,34 @@ const handlersActor =
     return together(builtIn(delegated$, context), own$);
   };
 
-/** Marks a timer's effects as having an owner, and holds that owner in the timer's message. */
-const TIMER = Symbol('timer');
+/** Marks a timer's effects as having an owner, and holds the owner of a private message. */
+const OWNER = Symbol('owner');
 
-interface TimerMessage extends Message {
-  /** The plug-in that started the timer, or undefined for the role below all plug-ins, and the message as it was given. */
-  readonly [TIMER]?: { readonly plugin: string | undefined; readonly message: Message };
+/** The message of a timer, or an undeclared message that a role sends itself. */
+interface PrivateMessage extends Message {
+  /** The plug-in that will receive the message, or undefined for the role below all plug-ins, and the message as it was given. */
+  readonly [OWNER]?: { readonly plugin: string | undefined; readonly message: Message };
 }
 
 /** Returns the name under which the node runs a plug-in's timer. */
 export const pluginTimerName = (plugin: string, name: string): string => `plug-in ${plugin}: ${name}`;
 
-/** Makes `plugin` the owner of a timer's effect, unless the effect has come from further down the stack. */
-const tagged = (effect: Effect, plugin: string | undefined): Effect => {
-  if ((effect.effect !== 'startTimer' && effect.effect !== 'stopTimer') || TIMER in effect) return effect;
-  const owned = { ...effect, [TIMER]: true, name: plugin === undefined ? effect.name : pluginTimerName(plugin, effect.name) };
-  if (owned.effect === 'stopTimer') return owned;
-  const message: TimerMessage = { ...owned.message, [TIMER]: { plugin, message: owned.message } };
-  return { ...owned, message };
+/** Makes `plugin` the owner of a timer or a private message, unless the effect has come from further down the stack. */
+const tagged = (effect: Effect, plugin: string | undefined, self: Address, { builtIn, common, declared }: RoleKinds): Effect => {
+  if (effect.effect === 'send') {
+    const { to, message } = effect;
+    if (to.role !== self.role || to.node !== self.node || to.group !== self.group || OWNER in message) return effect;
+    const isKnown = builtIn.has(message.kind) || common.has(message.kind) || declared.has(message.kind);
+    return isKnown ? effect : { ...effect, message: ownedBy(plugin, message) };
+  }
+  if ((effect.effect !== 'startTimer' && effect.effect !== 'stopTimer') || OWNER in effect) return effect;
+  const owned = { ...effect, [OWNER]: true, name: plugin === undefined ? effect.name : pluginTimerName(plugin, effect.name) };
+  return owned.effect === 'stopTimer' ? owned : { ...owned, message: ownedBy(plugin, owned.message) };
 };
 
+const ownedBy = (plugin: string | undefined, message: Message): PrivateMessage => ({ ...message, [OWNER]: { plugin, message } });
+
 const untagged = (envelope: Envelope): Envelope => {
-  const timer = (envelope.message as TimerMessage)[TIMER];
-  return timer === undefined ? envelope : { ...envelope, message: timer.message };
+  const owner = (envelope.message as PrivateMessage)[OWNER];
+  return owner === undefined ? envelope : { ...envelope, message: owner.message };
 };
