@@ -70,6 +70,11 @@ export class CallBatcher {
     return true;
   }
 
+  /** Records that the member to which a batch was forwarded does not respond, so that the batch does not delay later ones. */
+  markStalled(command: Command): void {
+    this.waiting.markStalled(batchOf(command));
+  }
+
   /** Returns the latest deadline among the callers that wait for this batch, or minus infinity if there are none. */
   latestDeadline(command: Command): number {
     return this.waiting.awaitedUntil(batchOf(command));

@@ -120,7 +120,10 @@ export class CommandForwarder {
   /** Retransmits unanswered `Forward` and `ForwardHello` messages. */
   resend(): void {
     this.#dropAbandoned();
-    if (this.#forwarded.size > 0 && this.#retransmissions++ >= MAX_RETRANSMISSIONS) this.#forwardTarget = undefined;
+    if (this.#forwarded.size > 0 && this.#retransmissions++ >= MAX_RETRANSMISSIONS) {
+      this.#forwardTarget = undefined;
+      for (const { command } of this.#forwarded.values()) this.calls.markStalled(command);
+    }
     for (const [call, pending] of this.#forwarded) this.#sendForward(call, pending);
     if (this.#forwardTarget === undefined && this.#unsent.size > 0) this.#sendHello();
   }

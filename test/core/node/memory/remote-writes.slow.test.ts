@@ -103,6 +103,16 @@ test.each(['EPaxos', 'Speculative Paxos'] as const)('with %s, a client sends all
   expect(read('a')).toBe(6_000_000);
 });
 
+test.each(SERVERS)('with EPaxos, large commands that were forwarded to a crashed %s do not block later writes', (crashed) => {
+  const { cluster, client, write } = setUp(PROTOCOLS.EPaxos);
+  cluster.start('web');
+  write('web');
+  cluster.crash(crashed);
+  for (let i = 0; i < 30; i++) follow(client('web').submit$('x'.repeat(100_000), { deadline: 60_000 }));
+  cluster.run(2000);
+  expect(write('web')).toEqual(expect.any(Number));
+});
+
 test('a client that joins by address knows before its first write', () => {
   const { cluster, fill, write } = setUp(undefined, {});
   fill();

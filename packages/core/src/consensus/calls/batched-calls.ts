@@ -61,6 +61,8 @@ interface InFlightCall<Details> {
   readonly batch: CallBatch;
   /** The waiting call. Undefined once its caller has been given an unknown outcome. */
   call: Call<Details> | undefined;
+  /** The call's share of `MAX_REMOTE_BYTES_IN_FLIGHT`. 0 for a query, and for a command that has timed out or stalled. */
+  countedBytes: number;
 }
 
 /**
@@ -78,7 +80,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
   /** True while a `flush` message is pending. */
   #isFlushPending = false;
   #lastNumber = 0;
-  /** Payload bytes of the commands in flight whose callers are waiting. */
+  /** The sum of `countedBytes` over the calls in flight. */
   #bytesInFlight = 0;
   /** True if the last flush left commands queued because of `MAX_REMOTE_BYTES_IN_FLIGHT`. */
   #isThrottled = false;
@@ -159,6 +161,14 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     return false;
   }
 
+  /** Stops counting a batch whose receiver does not respond against the limit of bytes in flight, so that later commands can go elsewhere. */
+  markStalled({ first, size }: CallBatch): void {
+    for (let number = first; number < first + size; number++) {
+      const inFlight = this.#inFlight.get(number);
+      if (inFlight !== undefined) this.#releaseBytes(inFlight);
+    }
+  }
+
   /**
    * Handles a caller's retry of a command that timed out: returns the original command's outcome or waits for it, without running it again.
    */
@@ -172,7 +182,6 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     // Answer the retry with "unknown" if the original command is no longer tracked, or if another caller is already waiting for it.
     if (inFlight === undefined || inFlight.call !== undefined) return this.#settle(call, { outcome: 'unknown', number });
     inFlight.call = call;
-    this.#countInFlight(call);
     this.#armTimer(call.deadline);
   }
 
@@ -197,7 +206,8 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
       const inFlight = this.#inFlight.get(first + i);
       if (inFlight === undefined) continue;
       this.#inFlight.delete(first + i);
-      if (inFlight.call !== undefined) this.#settle(this.#release(inFlight.call), outcome);
+      this.#releaseBytes(inFlight);
+      if (inFlight.call !== undefined) this.#settle(inFlight.call, outcome);
       else this.#unclaimed.set(first + i, outcome);
     }
     for (const number of this.#unclaimed.keys()) {
@@ -209,9 +219,8 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
   /** Stops tracking a batch whose outcomes can no longer be determined, and reports an unknown outcome to each waiting caller. */
   abandonBatch({ first, size }: CallBatch): void {
     for (let number = first; number < first + size; number++) {
-      const call = this.#inFlight.get(number)?.call;
-      this.#inFlight.delete(number);
-      if (call !== undefined) this.#settle(this.#release(call), { outcome: 'unknown', number });
+      const call = this.#remove(number);
+      if (call !== undefined) this.#settle(call, { outcome: 'unknown', number });
     }
   }
 
@@ -247,21 +256,26 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
   #startBatch(type: Type, calls: readonly Call<Details>[]): void {
     const batch = { first: this.#lastNumber + 1, size: calls.length };
     for (const call of calls) {
-      this.#inFlight.set(++this.#lastNumber, { batch, call });
-      this.#countInFlight(call);
+      const countedBytes = call.type === 'command' ? call.payload.length : 0;
+      this.#inFlight.set(++this.#lastNumber, { batch, call, countedBytes });
+      this.#bytesInFlight += countedBytes;
     }
     this.taker.begin(type, batch, calls);
   }
 
-  #countInFlight({ type, payload }: Call<Details>): void {
-    if (type === 'command') this.#bytesInFlight += payload.length;
+  /** Stops tracking a call. Returns it if its caller is still waiting. */
+  #remove(number: number): Call<Details> | undefined {
+    const inFlight = this.#inFlight.get(number);
+    if (inFlight === undefined) return undefined;
+    this.#inFlight.delete(number);
+    this.#releaseBytes(inFlight);
+    return inFlight.call;
   }
 
-  /** Reverses `#countInFlight`, and returns the call. */
-  #release(call: Call<Details>): Call<Details> {
-    if (call.type === 'command') this.#bytesInFlight -= call.payload.length;
+  #releaseBytes(inFlight: InFlightCall<Details>): void {
+    this.#bytesInFlight -= inFlight.countedBytes;
+    inFlight.countedBytes = 0;
     if (this.#isThrottled) this.flushSoon();
-    return call;
   }
 
   #refuseIfMemoryFull(call: Call<Details>): boolean {
@@ -277,7 +291,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     // Report "no effect" to the caller only if the protocol guarantees that the batch will never execute. Otherwise the outcome is unknown.
     // Spec rule "tell: it never happens only if it was not sent, or is too late"
     if (this.taker.giveUp?.(batch)) return this.#requeueOrRefuse(batch);
-    this.#release(call);
+    this.#releaseBytes(inFlight);
     inFlight.call = undefined;
     this.#settle(call, { outcome: 'unknown', number });
   }
@@ -290,8 +304,8 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
       // Spec rule "send: nobody was told that it never happens"
       if (call === undefined || call.deadline <= this.context.now()) this.settleCalls(number, [TOO_LATE]);
       else {
-        this.#inFlight.delete(number);
-        this.#queued.push(this.#release(call));
+        this.#remove(number);
+        this.#queued.push(call);
       }
     }
     this.flushSoon();
