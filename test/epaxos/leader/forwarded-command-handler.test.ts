@@ -141,7 +141,11 @@ test('a guest ignores outcomes that were meant for its previous incarnation', ()
       now: () => 0,
       address: () => host,
     } as unknown as ActorContext;
-    const calls = { isAbandoned: () => false, onBatchEnded: () => ended.push(life) } as unknown as CallBatcher;
+    const calls = {
+      isAbandoned: () => false,
+      withdrawIfMemoryFull: () => false,
+      onBatchEnded: () => ended.push(life),
+    } as unknown as CallBatcher;
     const hosts = new CommandForwarder(context, new Effects(record), ['guest', 'host'], calls);
     hosts.forwardOrQueue({ type: 'query', classes: [1], life, call: 1, time: 0, payloads: [new Uint8Array(1)] });
     // Both incarnations receive the same hello reply, because it is duplicated.
@@ -188,7 +192,11 @@ test("a guest reads a host's clock again after possible drift, unless the host r
   const clock = { time: 0, now: () => clock.time };
   const self = book.of('guest', 'g', 'leader');
   const context = { self, random: { uint32: () => 0 }, now: clock.now, address: () => host } as unknown as ActorContext;
-  const calls = { isAbandoned: () => false, latestDeadline: () => clock.time + 1000 } as unknown as CallBatcher;
+  const calls = {
+    isAbandoned: () => false,
+    withdrawIfMemoryFull: () => false,
+    latestDeadline: () => clock.time + 1000,
+  } as unknown as CallBatcher;
   const effects = new Effects((effect) => effect.effect === 'send' && record(effect));
   const lead = (hosts: CommandForwarder, call: number): string | undefined => {
     hosts.forwardOrQueue(commandOf(8, call));
@@ -227,6 +235,8 @@ describe('a guest whose host does not reply', () => {
       isAbandoned: () => false,
       latestDeadline: () => 5000,
       onBatchEnded: () => {},
+      withdrawIfMemoryFull: () => false,
+      markStalled: () => {},
       outcomeUnknown: ({ call }: Command) => unknown.push(call),
     };
     const hosts = new CommandForwarder(
