@@ -169,6 +169,16 @@ test('while a member is down, nothing is proven, and a change completes only in 
   expect(cluster.change({ remove: ['b'] })).toBe('done');
 });
 
+test('a removal waits for a group whose members are all down, although its callers have not seen it formed', () => {
+  const placed = jobsOf(initialMembers(['c']));
+  const cluster = new Deployment(placed);
+  expect(cluster.increment('a', placed)).toBe(3);
+  cluster.stop('a', 'b', 'c').launch('a', 'b');
+  expect(cluster.change({ remove: ['c'] })).not.toBe('done');
+  expect(cluster.why().join()).not.toContain('never formed');
+  expect(cluster.launch('c').increment('a', placed)).toBe(6);
+});
+
 /** Returns a cluster whose group `jobs` has data, and was not in the program while c was replaced. */
 const withRetiredData = (): Deployment => {
   const cluster = new Deployment(jobs);

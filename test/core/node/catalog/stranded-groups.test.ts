@@ -34,6 +34,9 @@ const find = (responses: Responses, leaving?: readonly string[]) => {
   return findStrandedGroups(new Map(all.flatMap(([node, known]) => (known ? [[node, catalogOf(known)]] : []))), leaving).get('jobs');
 };
 
+/** The founder x is a member of no other group. */
+const WITH_X: Responses = { a: { founders: 'acx' }, b: { founders: 'acx' }, d: { founders: 'acx' } };
+
 test.each<[string, Responses]>([
   ['every member has answered', {}],
   ['an added member has neither the group nor data of it', { d: { jobs: 'lacking' } }],
@@ -46,9 +49,13 @@ test.each<[string, Responses]>([
   ['no response from b', { b: undefined }],
   ['no response from d', { d: undefined }],
   ['no response from c, x', { a: { elsewhere: [{ name: 'stock', members: ['c', 'x'] }] } }],
+  ['no response from x', WITH_X],
+  ['an older version of Synod runs on x', { ...WITH_X, x: { founders: 'acx', isOlder: true } }],
+  ['it is missing from the program of x', { ...WITH_X, x: { jobs: 'retired' } }],
   ['an older version of Synod runs on b', { b: { isOlder: true } }],
   ['it is missing from the program of b', { b: { jobs: 'lacking' } }],
   ['it is missing from the program of d', { d: { jobs: 'retired' } }],
+  ['it is missing from the program of c', { c: { jobs: 'retired' } }],
   ['its initial members differ between the nodes: finish the rollout', { b: { founders: 'abd' } }],
   ['it has run on c', { b: { registered: 'abc' } }],
 ])('a group may hold data (%s)', (doubt, responses) => {

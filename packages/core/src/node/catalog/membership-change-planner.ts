@@ -134,6 +134,8 @@ export class MembershipChangePlanner {
     if (this.stranded.has(name)) return true;
     if (configuration !== undefined || !this.changes.remove.some((node) => members.includes(node) && !this.catalogs.has(node)))
       return false;
+    // A node that only calls the group does not know whether it has formed.
+    if (!members.some((node) => hosts.has(node))) return false;
     return [...hosts.keys()].every((node) => this.catalogs.get(node)?.formation?.unformedGroups.some((group) => group.name === name));
   }
 

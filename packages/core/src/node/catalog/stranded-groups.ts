@@ -39,7 +39,7 @@ export const findStrandedGroups = (catalogs: ReadonlyMap<string, Catalog>, leavi
   const members = membersOf(groups);
   // A node that has left all reported groups may still be a member of one that no responding node runs.
   const unreported = [...catalogs.values()].flatMap(({ elsewhere }) => elsewhere).filter(({ name }) => !groups.has(name));
-  const silent = [...new Set([...members, ...unreported.flatMap(({ members }) => members)])].filter((node) => !catalogs.has(node));
+  const otherMembers = unreported.flatMap(({ members }) => members);
   const restricted = new Set(reports.flatMap(({ restrictedMembers }) => restrictedMembers));
   const remedy = remedyFor(members.filter((node) => !restricted.has(node)));
   const isRemoved = (node: string): boolean =>
@@ -49,7 +49,10 @@ export const findStrandedGroups = (catalogs: ReadonlyMap<string, Catalog>, leavi
     const voters = new Set([...hosts.values()].flatMap(({ unformed }) => unformed?.voters ?? []));
     const removed = [...voters].filter((node) => isRemoved(node) && !hosts.has(node)).sort();
     if (removed.length === 0) continue;
-    const doubt = silent.length > 0 ? `no response from ${silent.join(', ')}` : doubtAbout(name, hosts, removed, members, catalogs);
+    // An initial voter may be a member of this group alone.
+    const required = [...new Set([...members, ...[...voters].filter((node) => !removed.includes(node))])];
+    const silent = [...new Set([...required, ...otherMembers])].filter((node) => !catalogs.has(node));
+    const doubt = silent.length > 0 ? `no response from ${silent.join(', ')}` : doubtAbout(name, hosts, removed, required, catalogs);
     const cause = `waits for ${removed.join(', ')}, which ${removed.length === 1 ? 'was' : 'were'} removed from the cluster`;
     const reason =
       doubt === undefined
@@ -72,8 +75,9 @@ const doubtAbout = (
   if (older.length > 0) return `an older version of Synod runs on ${older.join(', ')}`;
   const lists = [...hosts.values()].map(({ entry }) => entry.members.toSorted());
   if (new Set(lists.map(String)).size > 1) return 'its initial members differ between the nodes: finish the rollout';
-  const mayHaveData = (node: string): boolean => lists[0]?.includes(node) || !!catalogs.get(node)?.formation?.retiredGroups.includes(name);
-  const lacking = members.filter((node) => !hosts.has(node) && mayHaveData(node));
+  const mayHaveData = (node: string): boolean =>
+    (members.includes(node) && lists[0]?.includes(node)) || !!catalogs.get(node)?.formation?.retiredGroups.includes(name);
+  const lacking = [...catalogs.keys()].filter((node) => !hosts.has(node) && mayHaveData(node)).sort();
   if (lacking.length > 0) return `it is missing from the program of ${lacking.join(', ')}`;
   // Voters that were removed may have formed the group while the remaining ones were still waiting for a reply.
   const registered = new Set([...hosts.values()].flatMap(({ unformed }) => unformed?.registered ?? []));
