@@ -71,6 +71,16 @@ test.each(['no', 'OFF', '0', 'replicas'])('SYNOD_FOUND_WITH=%s is refused, unles
   expect(foundWith({ SYNOD_PEERS: 'a,b', SYNOD_FOUND_WITH: `a,b,${name}` })).toEqual(['a', 'b', name]);
 });
 
+test('a node with data starts with SYNOD_FOUND_WITH=off, which it does not use', () => {
+  const SYNOD_DATA = mkdtempSync(join(tmpdir(), 'synod-found-with-'));
+  onTestFinished(() => removeTree(SYNOD_DATA));
+  const read = () => deploymentIn({ ...CLUSTER, SYNOD_DATA, SYNOD_FOUND_WITH: 'off' });
+  mkdirSync(join(SYNOD_DATA, 'b'));
+  expect(read).toThrow('SYNOD_FOUND_WITH: found "off"');
+  writeFileSync(join(SYNOD_DATA, 'b/IDENTITY'), '');
+  expect(read().contacts.foundWith).toEqual(['off']);
+});
+
 test('a security setting that would have no effect is refused', () => {
   const operator = { host: '127.0.0.1', port: 0 };
   expect(() => new OperatorPort({ operator }, { SYNOD_TOKEN_ALTERNATE: 'new-token' })).toThrow('found without SYNOD_TOKEN');

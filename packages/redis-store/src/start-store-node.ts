@@ -17,7 +17,7 @@ import {
   topology,
 } from '@synod/core';
 import { recorder, systemdWatchdog } from '@synod/operator';
-import { contactsIn, flagIn, joinContacts, maxmemoryOf } from '@synod/run/settings';
+import { contactsIn, flagIn, hasEntries, joinContacts, maxmemoryOf } from '@synod/run/settings';
 import { ContainerModule } from 'inversify';
 import { ConfigError, type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 import { hasHeapFlag } from './memory/heap-size.js';
@@ -64,10 +64,12 @@ export const unorderedGroup = (machine: () => TimestampedMachine) => group(STORE
 const recorderOf = (config: KvConfig, self: NodeConfig): ContainerModule =>
   recorder(config.storage === 'memory' ? {} : { directory: join(dataDirectoryOf(config, self), 'traces') });
 
-const startOptionsOf = (config: KvConfig, { id, address }: NodeConfig): NodeOptions | JoinOptions => {
+const startOptionsOf = (config: KvConfig, self: NodeConfig): NodeOptions | JoinOptions => {
+  const { id, address } = self;
   // A node that joins by address does not know the names of the members.
   const mayBeNode = (name: string): boolean => config.join !== undefined || config.nodes.some((node) => node.id === name);
-  const contacts = contactsIn(process.env, config.transport === 'nats', [], mayBeNode);
+  const isAccepted = (name: string): boolean => mayBeNode(name) || hasEntries(dataDirectoryOf(config, self));
+  const contacts = contactsIn(process.env, config.transport === 'nats', [], isAccepted);
   const remark = remarkOf(config);
   return config.join === undefined
     ? { ...optionsOf(config, id), ...contacts, remark }

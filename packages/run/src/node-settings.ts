@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { Topology } from '@synod/core';
 import type { TcpTls } from '@synod/transport-tcp';
+import { hasEntries } from './settings/checked-read.js';
 import { ConfigError } from './settings/config-error.js';
 import { type Contacts, contactsIn } from './settings/contacts.js';
 import { describeValue } from './settings/describe-value.js';
@@ -99,16 +100,17 @@ export const deploymentIn = (given: Environment): Deployment => {
   if (new Set(ids).size < ids.length) throw wrongVariable('SYNOD_PEERS', ids.join(), 'each node only once');
   const peers = placement.isJoining ? [{ id: self, address: placement.address }] : placement.peers;
   const operator = nonEmpty(env.SYNOD_OPERATOR);
+  const directory = resolve(nonEmpty(env.SYNOD_DATA) ?? '.synod', self);
   return {
     placement,
     topology: topologyIn(env, ids),
-    contacts: contactsIn(env, placement.address === self, placement.peers, (name) => name === self),
+    contacts: contactsIn(env, placement.address === self, placement.peers, (name) => name === self || hasEntries(directory)),
     settings: {
       self,
       cluster: checkName('SYNOD_CLUSTER', nonEmpty(env.SYNOD_CLUSTER) ?? 'synod'),
       peers: Object.fromEntries(peers.map(({ id, address }) => [id, address])),
       listen: placement.listen,
-      directory: resolve(nonEmpty(env.SYNOD_DATA) ?? '.synod', self),
+      directory,
     },
     // The probes of Kubernetes come from outside the pod.
     operator: checkHostPort('SYNOD_OPERATOR', operator ?? `${isPod ? '0.0.0.0' : '127.0.0.1'}:${DEFAULT_OPERATOR_PORT}`),

@@ -36,4 +36,4 @@ export const checkedRead = async <Settings>(
   return settings;
 };
 
-const hasEntries = (directory: string): boolean => existsSync(directory) && readdirSync(directory).length > 0;
+export const hasEntries = (directory: string): boolean => existsSync(directory) && readdirSync(directory).length > 0;

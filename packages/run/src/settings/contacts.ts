@@ -35,14 +35,15 @@ const entriesIn = (env: Environment, name: string, isValid: (entry: Entry) => bo
   });
 
 /**
- * Reads SYNOD_SEEDS and SYNOD_FOUND_WITH. With `allowsNames`, a name is the address of a seed on a broker. `mayBeNode` returns true for
- * the names that nodes besides the peers and seeds may have. Throws `ConfigError`.
+ * Reads SYNOD_SEEDS and SYNOD_FOUND_WITH. With `allowsNames`, a name is the address of a seed on a broker. `isAccepted` exempts a
+ * word such as "off" from refusal: another node may have that name, or this node has data, and so ignores SYNOD_FOUND_WITH.
+ * Throws `ConfigError`.
  */
 export const contactsIn = (
   env: Environment,
   allowsNames: boolean,
   peers: readonly Entry[] = [],
-  mayBeNode: (name: string) => boolean = () => false,
+  isAccepted: (name: string) => boolean = () => false,
 ): Contacts => {
   const seeds = entriesIn(
     env,
@@ -54,7 +55,7 @@ export const contactsIn = (
   const isNone = value === 'none';
   const isSwitch = (name: string): boolean =>
     /^(none|true|false)$/i.test(name) ||
-    (name === value && SWITCH_WORD.test(name) && !mayBeNode(name) && ![...peers, ...seeds].some(({ id }) => id === name));
+    (name === value && SWITCH_WORD.test(name) && !isAccepted(name) && ![...peers, ...seeds].some(({ id }) => id === name));
   const listed = entriesIn(
     isNone ? {} : env,
     'SYNOD_FOUND_WITH',

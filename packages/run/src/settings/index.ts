@@ -1,7 +1,7 @@
 // Internal: only Synod's own packages and tests need these. This entry point loads no node, so that commands start quickly.
 
 /** @internal */
-export { checkedRead } from './checked-read.js';
+export { checkedRead, hasEntries } from './checked-read.js';
 /** @internal */
 export { ConfigError } from './config-error.js';
 /** @internal */
