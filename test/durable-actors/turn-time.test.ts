@@ -140,3 +140,46 @@ describe('a timer sees at least the ctx.now of its turn plus its delay', () => {
     });
   });
 });
+
+describe('the timers of overlapping commits under a kept claim', () => {
+  const DELAY_MS = 500;
+
+  class Reminders extends DurableActor {
+    state = { fired: [] as number[], setAt: 0, visits: 0 };
+    readonly ctx = actorContext(this);
+
+    async visit() {
+      this.state.visits++;
+    }
+    add(id: number, readsNow: boolean) {
+      if (readsNow) this.state.setAt = this.ctx.now;
+      this.after(DELAY_MS).fire(id);
+    }
+    fire(id: number) {
+      this.state.fired.push(id);
+    }
+  }
+
+  test.each<[string, (id: number) => boolean, number?]>([
+    ['every turn', () => true],
+    ['some turns, but not the first', (id: number) => id % 3 !== 0],
+    ['some turns, after a pause', (id: number) => id % 3 === 0, 40],
+  ])('fire in the order in which they were set, if ctx.now is read by %s', async (_, readsNow, pauseMs = 0) => {
+    const cluster = new ActorCluster(() => durableActors({ actors: { Reminders } }), { network: { ...calm, delay: () => 5 } });
+    const { Reminders: reminders } = cluster.actors('a');
+    const ids = [0, 1, 2, 3, 4, 5, 6, 7];
+    for (const key of KEYS) {
+      const actor = reminders(key, LONG);
+      for (let i = 0; i < 3; i++) await actor.visit();
+      await cluster.sleep(pauseMs);
+      const calls: Promise<unknown>[] = [];
+      for (const id of ids) {
+        calls.push(actor.add(id, readsNow(id)));
+        await cluster.sleep(3);
+      }
+      await Promise.all(calls);
+    }
+    await cluster.sleep(2 * DELAY_MS);
+    for (const key of KEYS) expect((await reminders.state(key, LONG))?.fired).toEqual(ids);
+  });
+});
