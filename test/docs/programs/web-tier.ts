@@ -39,6 +39,13 @@ export const WEB_TIER_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     { before: CLIENT, replace: WITH_VARIABLES, after: observe('await server.of(counters).add(2)'), expected: 3 },
     {
       before: `${CLIENT}
+const node = await connect([counters], { env });
+const [name, amount, notFound] = ['upgrade' as string, 2, () => 404];`,
+      after: observe('result'),
+      expected: 404,
+    },
+    {
+      before: `${CLIENT}
 const codes: number[] = [];
 const reply = { status: (code: number) => ({ send: (_?: string) => codes.push(code) }) };
 let probe = () => {};
