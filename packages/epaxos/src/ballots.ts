@@ -3,6 +3,8 @@
  * assigned to the members round-robin. 0 is below every ballot.
  */
 
+import { ownerOf } from './instance-numbering.js';
+
 export const NO_BALLOT = 0;
 export const OWNERS_BALLOT = 1;
 
@@ -14,4 +16,4 @@ export const ownBallotAbove = (seen: number, self: number, members: number): num
 
 /** Returns the index of the only member that uses `ballot` in `instance`. */
 export const ballotOwnerOf = (instance: number, ballot: number, members: number): number =>
-  (ballot === OWNERS_BALLOT ? instance : ballot) % members;
+  ballot === OWNERS_BALLOT ? ownerOf(instance, members) : ballot % members;
