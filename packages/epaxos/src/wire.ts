@@ -35,9 +35,11 @@ export const prefixesField = fields.list(fields.index, 8);
 const decision = { instance: fields.index, command: commandField, dependencies: prefixesField };
 const reads = { life: fields.index, call: fields.index };
 const carry = { life: fields.index, guest: fields.index, floor: fields.index, command: commandField };
-/** No-ops and upgrades come only from a member's acceptor. */
-const isValidFrom = (_: string, { command }: Pick<ForwardCommand, 'command'>): boolean =>
-  command.type !== 'no-op' && command.type !== 'upgrade';
+/** No-ops and upgrades come only from a member's acceptor. The headroom is for key classes and dependencies. */
+const carryChecks = {
+  isValidFrom: (_: string, { command }: Pick<ForwardCommand, 'command'>): boolean => command.type !== 'no-op' && command.type !== 'upgrade',
+  headroomBytes: 4096,
+};
 const proposal = { ...instanceAndBallot, command: commandField, dependencies: prefixesField };
 
 /**
@@ -81,7 +83,7 @@ export const leaderWire: WireMessages<
   surveyed: fields.message<DependencyReply>('surveyed', { ...reads, dependencies: prefixesField }),
   greet: fields.message<ForwardHello>('greet', {}),
   greeted: fields.message<ForwardHelloReply>('greeted', { life: fields.index, guest: fields.index }),
-  carry: { ...fields.message<Omit<ForwardCommand, 'until'>>('carry', carry), isValidFrom },
+  carry: { ...fields.message<Omit<ForwardCommand, 'until'>>('carry', carry), ...carryChecks },
   carried: fields.message<ForwardResult>('carried', {
     life: fields.index,
     guest: fields.index,
@@ -105,7 +107,7 @@ export const laterLeaderWire = {
   carry: fields.since(
     7,
     fields.newForm<ForwardCommand>(
-      { ...fields.message<ForwardCommand>('carry', { ...carry, until: fields.orNone(fields.index) }), isValidFrom },
+      { ...fields.message<ForwardCommand>('carry', { ...carry, until: fields.orNone(fields.index) }), ...carryChecks },
       'until',
     ),
   ),

@@ -33,6 +33,11 @@ export interface MessageCodec<M extends Message = Message> {
   readonly forStrangers?: true;
   /** @internal Returns false if `role` may send this kind, but not with this content. The message is then dropped. */
   isValidFrom?(role: string, message: M): boolean;
+  /**
+   * @internal The bytes that must remain free in a frame with this message, because its receiver passes the content on in a larger one. A
+   * proposal that no frame can carry would block its slot for good.
+   */
+  readonly headroomBytes?: number;
   /** @internal The names and types of the fields, if `fields` built this codec. Optional trailing fields only append to it. */
   readonly layout?: string;
   /** @internal The kind of the messages that `read` returns, if `fields` built this codec. */

@@ -32,7 +32,7 @@ export const acceptorWire: WireMessages<
   prepare,
   accept,
   any: message<M.Any>('any', { ballot }),
-  proposal: message<M.Proposal>('proposal', { value: blob }),
+  proposal: { ...message<M.Proposal>('proposal', { value: blob }), headroomBytes: 1024 },
   accepted,
   ask,
   probe,

@@ -30,7 +30,7 @@ export const proposerWire: WireMessages<M.Promise1b | M.Accepted | M.Nack | M.Pr
     accepted,
     nack: message<M.Nack>('nack', { ballot, promised: ballot }),
     probed: message<Omit<M.PromisedBallotResponse, 'by'>>('probed', probed),
-    request: message<M.Request>('request', { origin: ascii, proposes: flag, value: blob }),
+    request: { ...message<M.Request>('request', { origin: ascii, proposes: flag, value: blob }), headroomBytes: 2048 },
     enrolled: enrolWire.enrolled,
   };
 
