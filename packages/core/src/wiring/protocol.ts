@@ -105,6 +105,8 @@ export interface RoleDefinition {
   readonly later?: Readonly<Record<string, MessageCodec>>;
   /** @internal The roles that may send each kind. A node drops the messages of other roles before it decodes them. */
   readonly senders?: Senders;
+  /** @internal Replaces `senders` if the group has a plug-in, an implementation or a decorator for the role. */
+  readonly sendersIfExtended?: Senders;
   /** @internal The codec for the messages of rolling plug-ins, if the protocol can have any. */
   readonly plugins?: PluginCodec;
   /** True if nodes outside the topology also run the role, which is how clients reach the group. */

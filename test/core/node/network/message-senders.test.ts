@@ -1,11 +1,14 @@
 import { decorate, group, multiPaxos, type Part } from '@synod/core';
-import { type Ballot, EntryType, type Envelope, type Message } from '@synod/core/consensus';
-import { SeededRandom } from '@synod/core/simulation';
+import { type Address, type Ballot, EntryType, type Envelope, type Message } from '@synod/core/consensus';
+import { type Accept, plugin, type RoleContext } from '@synod/core/multi-paxos';
+import { calm, SeededRandom } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
 import { map, merge, NEVER, tap, timer } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { ROLE_TOKENS } from '../../../../packages/core/src/consensus/multi-paxos/injection/role-tokens.js';
 import { deliveryOf } from '../../../../packages/core/src/node/user-actors/messages.js';
 import { counter } from '../../../support/counters.js';
+import { part } from '../../../support/part.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 import { MessageFuzzer } from './message-fuzzer.js';
 
@@ -147,4 +150,60 @@ describe('Fast Paxos', () => {
     expect(times.length).toBeGreaterThan(0);
     expect(Math.max(...times)).toBeLessThan(2 ** 50);
   });
+});
+
+test('Fast Paxos keeps its fast path in log format 1 while the clock of an acceptor is slow', async () => {
+  const counters = group('counters', fastPaxos({ format: 1 }), counter);
+  const cluster = new VirtualCluster({ parts: [counters], network: calm });
+  cluster.clockOffsetsMs.set('c', -3_600_000);
+  cluster.startAll();
+  const web = cluster.start('web');
+  const add = (): Promise<number> => cluster.settle(web.of(counters).submit({ add: 1 }));
+  for (let i = 0; i < 3; i++) await add();
+  const before = cluster.scheduler.now();
+  for (let i = 0; i < 10; i++) await add();
+  expect(cluster.scheduler.now() - before).toBeLessThan(100);
+});
+
+describe('an acceptor that the program extends receives the accept that a peer relays', () => {
+  /** The acceptor of c ignores the leader's proposals, and b relays them. */
+  const relaying = (received: string[]) =>
+    class {
+      accept(message: Accept, from: Address, { delegate, effects, context }: RoleContext): void {
+        if (context.self.node === 'b') effects.send(context.address('acceptor', 'c'), message);
+        if (context.self.node === 'c' && from.role === 'leader') return;
+        received.push(`${from.role} to ${context.self.node}`);
+        delegate(message, context.address('leader', message.ballot.node));
+      }
+    };
+
+  test.each([
+    ['a plug-in', (received: string[]) => plugin({ name: 'relay/1', roles: { acceptor: relaying(received) } })],
+    [
+      'a bound role',
+      (received: string[]) => part(({ bind }) => void bind(ROLE_TOKENS.acceptor).toConstantValue(new (relaying(received))())),
+    ],
+  ])('%s', async (_, extension) => {
+    const received: string[] = [];
+    await start(multiPaxos, extension(received));
+    expect(received).toContain('acceptor to c');
+  });
+
+  test('but no other acceptor does', async () => {
+    const { send, refused } = await start();
+    send('acceptor', 'acceptor', { kind: 'accept', ballot: BALLOT, first: 9, entries: [], commit: 3, truncate: 0 });
+    expect(refused('role')).toBe(1);
+  });
+});
+
+test('a decorated proposer receives the messages that a peer relays, but no request that needs a response', async () => {
+  const { send, refused } = await start(
+    multiPaxos,
+    decorate('proposer', (actor) => actor),
+  );
+  send('proposer', 'proposer', { kind: 'busy', session: 77, seq: 3 });
+  send('proposer', 'leader', { kind: 'wake' });
+  expect(refused('role')).toBe(0);
+  send('proposer', 'acceptor', { kind: 'prepare', ballot: BALLOT, nonce: 7, from: 3 });
+  expect(refused('role')).toBe(1);
 });
