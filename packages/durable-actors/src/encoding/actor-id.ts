@@ -23,7 +23,11 @@ export const isTask = (actor: ActorId): boolean => {
   return mark >= 0 && mark < actor.indexOf('/');
 };
 
-export const classNameOf = (actor: ActorId): string => (isTask(actor) ? actor.slice(0, actor.indexOf(TASK_MARK)) : prefixOf(actor));
+export const classNameOf = (actor: ActorId): string => {
+  const mark = actor.indexOf(TASK_MARK);
+  const slash = actor.indexOf('/');
+  return actor.slice(0, mark >= 0 && mark < slash ? mark : slash);
+};
 
 export const keyOf = (actor: ActorId): string => actor.slice(actor.indexOf('/') + 1);
 
