@@ -1,4 +1,4 @@
-import { OverloadedError, type QueryOptions, RefusedError, type SubmitOptions } from '@synod/core';
+import { MemoryFullError, OverloadedError, type QueryOptions, RefusedError, type SubmitOptions } from '@synod/core';
 import { concatMap, first, interval, type Observable, of, type Subscription, take } from 'rxjs';
 import { batchesOf } from '../encoding/batches.js';
 import { operationField } from '../store/command-codec.js';
@@ -19,6 +19,10 @@ const MAX_LINGER_MS = 5;
 const CATCH_UP_POLL_MS = 10;
 /** The size by which the result of an operation may exceed the operation, as the message of a refusal does. */
 const RESULT_OVERHEAD_BYTES = 300;
+
+/** Replaces the log's error, which says "this node" and names an option that actors lack. The caller may be on another node. */
+const memoryRefusalOf = (host: string): OverloadedError =>
+  new OverloadedError(`node ${host} is almost out of memory. Delete actors, or raise the memory budget (docs/performance.md)`);
 
 /** This host's session, as its commands and claims use it. */
 export interface Session {
@@ -218,7 +222,8 @@ export class StoreClient {
         const resubmitted = new Set(allowed.length < batch.length ? allowed : []);
         this.checkHealth();
         this.pendingOperations -= batch.length - resubmitted.size;
-        for (const queued of batch) if (!resubmitted.has(queued)) queued.onEnd(error, 0);
+        const reported = error instanceof MemoryFullError ? memoryRefusalOf(this.environment.self) : error;
+        for (const queued of batch) if (!resubmitted.has(queued)) queued.onEnd(reported, 0);
         if (resubmitted.size > 0) this.#submitBatch(allowed, session);
       },
     });
