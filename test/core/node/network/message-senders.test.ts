@@ -207,3 +207,19 @@ test('a decorated proposer receives the messages that a peer relays, but no requ
   send('proposer', 'acceptor', { kind: 'prepare', ballot: BALLOT, nonce: 7, from: 3 });
   expect(refused('role')).toBe(1);
 });
+
+test.each([
+  ['Multi-Paxos', multiPaxos],
+  ['Fast Paxos', fastPaxos],
+])('%s survives a relayed request that an extended acceptor passes on with the wrong sender', async (_, protocol) => {
+  const { add, send, refused } = await start(
+    protocol,
+    decorate('acceptor', (actor) => actor),
+  );
+  const ballot = { round: 900, node: 'a' };
+  send('acceptor', 'acceptor', { kind: 'accept', ballot, first: 9, entries: [], commit: 3, truncate: 0 });
+  send('acceptor', 'acceptor', { kind: 'heartbeat', ballot, round: 7, commit: 3, truncate: 0 });
+  if (protocol === fastPaxos) send('acceptor', 'acceptor', { kind: 'any', ballot, from: 9 });
+  expect(refused('role')).toBeGreaterThanOrEqual(2);
+  for (const [i, member] of MEMBERS.entries()) expect(await add(member)).toBe(i + 2);
+});
