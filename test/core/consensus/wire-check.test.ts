@@ -11,5 +11,5 @@ test('a message that its receiver would reject fails the test when it is sent', 
       message: { kind: 'slower', bytes } as Message,
     });
   expect(send(4_075_729)).not.toThrow();
-  expect(send(4_075_729.23)).toThrow('B would refuse slower of A: malformed: expected a whole number');
+  expect(send(4_075_729.23)).toThrow('B would refuse slower of A: malformed: a slower from A: expected a whole number');
 });
