@@ -33,11 +33,16 @@ export const withRollingPlugin = (base: LogProtocol, name: string, wire: Partial
 /** Cache of `withPlugin`. Thousands of groups may have the same protocol and plug-ins, and then share their codecs. */
 const combined = new WeakMap<LogProtocol, WeakMap<PluginWire, LogProtocol>>();
 
+const withoutVersion = (name: string): string => name.replace(/\/\d[\d.]*$/, '');
+
 /** Adds the name and the messages of a `plugin(…)` part to `base`. Throws `ConfigurationError` (`OVERLAPPING_PARTS`, `BAD_OPTION`). */
 export const withPlugin = (base: LogProtocol, plugin: PluginWire): LogProtocol => {
   const { name, messages } = plugin;
   if (`${base.name}+`.includes(`+${name}+`))
     throw new ConfigurationError('OVERLAPPING_PARTS', `a group has two plug-ins named ${name}. Remove one, or give each its own name`);
+  const other = base.name.split('+').find((each, i) => i > 0 && withoutVersion(each) === withoutVersion(name));
+  if (other !== undefined)
+    throw new ConfigurationError('OVERLAPPING_PARTS', `a group has two versions of one plug-in, ${other} and ${name}. Remove one`);
   const byPlugin = combined.get(base) ?? new WeakMap<PluginWire, LogProtocol>();
   const protocol = byPlugin.get(plugin) ?? withRollingPlugin(base, name, messages, {});
   combined.set(base, byPlugin.set(plugin, protocol));

@@ -397,6 +397,18 @@ describe('a plug-in', () => {
     expect(failures[0]).toMatchObject({ code: 'ACTOR_FAILED', role: 'acceptor', message: expect.stringContaining('broken') });
   });
 
+  test.each([
+    ['no role', {}],
+    ['another role', { learner: { ping } }],
+  ])('fails its node if it sends a message that %s declares', (_, messages) => {
+    const parts = [countersWith(multiPaxos(), plugin({ name: 'p/1', messages, roles: { acceptor: pinger('leader') } }))];
+    const { failures } = new VirtualCluster({ parts, mayFail: true }).startAll();
+    expect(failures[0]).toMatchObject({
+      code: 'BAD_PART',
+      message: expect.stringMatching(/group counters.*plug-in p\/1, declare ping in messages\.leader/),
+    });
+  });
+
   test.each(NODES)('carries a strategy, which makes %s the leader', (node) => {
     const preferring = plugin(
       { name: 'p/1' },
@@ -427,6 +439,11 @@ describe('a node refuses to start with', () => {
   const withRoles = (roles: PluginOptions['roles'] = {}) => countersWith(fastPaxos(), plugin({ name: 'p/1', roles }));
   const twice: RoleActor = (mailbox$, context, builtIn) => merge(builtIn(mailbox$, context), builtIn(mailbox$, context));
   const recovering = (name: string) => plugin({ name }, recovery(mostVotes));
+  class Ticker {
+    start({ effects }: RoleContext): void {
+      effects.startTimer('tick', 700, { kind: 'tick' });
+    }
+  }
   const lacking = plugin({ name: 'p/1', messages: { leader: { ping } }, roles: { leader: { start() {} } as never } });
 
   test.each<[string, Part[], string, string]>([
@@ -446,6 +463,19 @@ describe('a node refuses to start with', () => {
     ['a plug-in outside a group', [countersWith(), pings()], 'BAD_PART', 'plug-in pings/1 is a part of the node'],
     ['a strategy of another protocol', [countersWith(multiPaxos(), recovering('p/1'))], 'OVERLAPPING_PARTS', 'does not accept recovery'],
     ['one strategy in two plug-ins', [countersWith(fastPaxos(), recovering('p/1'), recovering('q/1'))], 'OVERLAPPING_PARTS', 'recovery'],
+    [
+      'one plug-in with a strategy twice',
+      [countersWith(fastPaxos(), recovering('p/1'), recovering('p/1'))],
+      'OVERLAPPING_PARTS',
+      'two plug-ins named p/1',
+    ],
+    ['two versions of a plug-in', [countersWith(fastPaxos(), recovering('p/1'), recovering('p/2'))], 'OVERLAPPING_PARTS', 'p/1 and p/2'],
+    [
+      'a timer without its method',
+      [withRoles({ leader: Ticker })],
+      'BAD_PART',
+      'plug-in p/1 in group counters has no method tick for the message of its timer. Add that method to class Ticker',
+    ],
     ['a message without its method', [countersWith(fastPaxos(), lacking)], 'BAD_PART', 'plug-in p/1 in group counters has no method ping'],
     ['a class without a handler', [withRoles({ acceptor: class {} })], 'BAD_PART', 'handles none of its messages'],
     ['an async handler', [withRoles({ acceptor: { async prepare() {} } })], 'BAD_PART', 'has an async method prepare'],

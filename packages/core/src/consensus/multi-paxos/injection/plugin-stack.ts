@@ -77,7 +77,12 @@ const withPluginRole = (inner: Actor, role: ResolvedPluginRole, kinds: RoleKinds
   };
   const isShared = ({ message: { kind } }: Envelope): boolean => !declared.has(kind) && !timerKinds.has(kind);
   const claim = (effect: Effect, self: Address): Effect => {
-    if (effect.effect === 'startTimer' && !(OWNER in effect)) timerKinds.add(effect.message.kind);
+    if (effect.effect === 'startTimer' && !(OWNER in effect)) {
+      const { kind } = effect.message;
+      if (methods?.has(kind) === false)
+        refuseRole(self, plugin, `has no method ${kind} for the message of its timer. Add that method to ${describe(implementation)}`);
+      timerKinds.add(kind);
+    }
     return tagged(effect, plugin, self, kinds);
   };
   const isolated: RoleActor = (mailbox$, context, builtIn) =>
@@ -86,6 +91,9 @@ const withPluginRole = (inner: Actor, role: ResolvedPluginRole, kinds: RoleKinds
     );
   return inFrontOf(inner, isolated, receives);
 };
+
+/** Names a plug-in's object with handlers in an error message. */
+const describe = ({ constructor: type }: object): string => (type?.name && type !== Object ? `class ${type.name}` : 'its handlers');
 
 /** Turns a plug-in's object with handlers into an actor. It starts after the roles below it, so that it can read their state. */
 const handlersActor =
