@@ -9,7 +9,10 @@ interface LagReport {
 
 const lagReport = fields.message<LagReport>('lagReport', { ms: fields.u32 });
 
-/** An RxJS pipeline: runs the built-in acceptor, and reports the node's lag to the leader once a second. */
+/**
+ * An RxJS pipeline: runs the built-in acceptor, and reports the node's lag to the leader once a second. `Effect<LagReport>` makes the
+ * compiler check the message's fields. In a class, use `effects.send<LagReport>(to, message)`.
+ */
 const lagSender: RoleActor = (mailbox$, context, builtIn) => {
   const reports$ = interval(1000, context.scheduler).pipe(
     map(() => VotingState.of(context).promised),

@@ -81,6 +81,13 @@ ${commandWith('new ContainerModule(({ bind }) => void bind(Audit).toConstantValu
 export const observed = audit.promises[0];`,
       expected: { group: 'counters', node: 'a', ballot: '1.a' },
     },
+    {
+      before: [DECORATING, COUNTER, ALONE].join('\n'),
+      after: `const counters = group('counters', multiPaxos(), counter, zones);
+${commandWith('')}
+export const observed = total;`,
+      expected: 2,
+    },
   ],
   'docs/replace-a-role.md': [{ file: 'examples/dependency-injection/src/own-acceptor.ts' }],
   'docs/write-a-transport.md': [
