@@ -144,3 +144,15 @@ describe('a probe', () => {
     expect(await getter()).toBe('getter');
   });
 });
+
+test('a call that reaches no member names the cluster, which a restore may have renamed', async () => {
+  const { cluster, actors } = await start();
+  for (const node of ['a', 'b', 'c']) cluster.crash(node);
+  const call = () => actors.Account('ada', { deadline: 30_000 }).add(1);
+  // The first call is sent before the client notices the silence.
+  await expect(call()).rejects.toThrow();
+  await expect(call()).rejects.toMatchObject({
+    code: 'UNAVAILABLE',
+    message: expect.stringMatching(/nothing happened \(no member answers/),
+  });
+});
