@@ -108,7 +108,7 @@ export const sqliteDatabase = (
   options: SqliteDatabaseOptions = {},
   ...parts: ContainerModule[] | [index: number, ...unknown[]]
 ): SqliteDatabase => {
-  const groupParts = productParts(parts);
+  const groupParts = productParts(parts, options);
   const allowed = 'from' in options ? ['from'] : ['name', 'protocol', 'settings'];
   const unknown = Object.keys(options).find((name) => !allowed.includes(name));
   if (unknown !== undefined)

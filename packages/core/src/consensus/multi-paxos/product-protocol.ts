@@ -1,6 +1,7 @@
-import type { ContainerModule } from 'inversify';
+import { ContainerModule } from 'inversify';
 import { ConfigurationError } from '../../errors.js';
 import { ProtocolPart, type ReplicatesStateMachine } from '../../wiring/group.js';
+import { PART_AS_OPTIONS } from '../../wiring/part-as-options.js';
 import { PROTOCOL } from '../../wiring/protocol.js';
 import { multiPaxos } from './protocol.js';
 import type { MultiPaxosSettings } from './shared/options.js';
@@ -42,6 +43,11 @@ export const productProtocol = (
   });
 };
 
-/** Returns the parts that follow a product's options. As the callback of `map`, its factory receives an index instead. */
-export const productParts = (rest: ContainerModule[] | [index: number, ...unknown[]]): ContainerModule[] =>
-  typeof rest[0] === 'number' ? [] : (rest as ContainerModule[]);
+/**
+ * Returns the parts that follow a product's `options`. As the callback of `map`, its factory receives an index instead. A part in place of
+ * the options stays ignored, because a group may have formed without it, and causes a startup warning.
+ */
+export const productParts = (rest: ContainerModule[] | [index: number, ...unknown[]], options?: object): ContainerModule[] => [
+  ...(typeof rest[0] === 'number' ? [] : (rest as ContainerModule[])),
+  ...(options instanceof ContainerModule ? [new ContainerModule(({ bind }) => void bind(PART_AS_OPTIONS).toConstantValue(true))] : []),
+];

@@ -87,7 +87,7 @@ const doubtAbout = (
 const remedyFor = (members: readonly string[]): string =>
   members.length === 0
     ? 'add members that have every role, and list them in its part initialMembers([…])'
-    : `give it the part initialMembers([${members.map((node) => `'${node}'`).join(', ')}]) on every node and client`;
+    : `give it the part initialMembers([${members.map((node) => `'${node}'`).join(', ')}]) on every node and client. Parts follow the options, as in coordination({}, part)`;
 
 const mayBeUnformed = (hosts: Hosts): boolean =>
   [...hosts.values()].every(({ hasSeenFormed }) => !hasSeenFormed) && [...hosts.values()].some(({ unformed }) => unformed !== undefined);

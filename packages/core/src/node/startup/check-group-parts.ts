@@ -19,6 +19,7 @@ import {
   WALL_CLOCK,
 } from '../../wiring/injection-tokens.js';
 import { LOCAL_REPLICA } from '../../wiring/local-replica.js';
+import { PART_AS_OPTIONS } from '../../wiring/part-as-options.js';
 import { PROTOCOL } from '../../wiring/protocol.js';
 import { SERVICE } from '../background-services.js';
 import { THREADS } from '../threads/port.js';
@@ -43,6 +44,9 @@ const NODE_PARTS: readonly NamedToken[] = [
   ['a certificate', CERTIFICATES],
   ['another group', GROUP],
 ];
+
+const PART_AS_OPTIONS_PROBLEM =
+  'a part is given in place of the options, where it is ignored. Put the options first, even if they are empty: ({}, part). If the group has already served, remove the part instead';
 
 /** Returns true if the group's protocol was built by `replicatedLog`, and so takes injected roles and strategies. */
 const isReplicatedLog = ({ protocol }: WiredGroup): boolean => protocol.roles.some(({ isInjectable }) => isInjectable);
@@ -103,6 +107,7 @@ const problemsOf = (wired: WiredGroup): readonly string[] => {
     if (container.isCurrentBound(LOCAL_REPLICA) && container.getAll(LOCAL_REPLICA).includes(true)) ignored.push('localReplica()');
   }
   return [
+    ...(container.isCurrentBound(PART_AS_OPTIONS) ? [PART_AS_OPTIONS_PROBLEM] : []),
     ...given(NODE_PARTS).map((name) => `${name} is a part of the group, where the node ignores it. Pass it to startNode instead`),
     ...ignored.map((name) => `${protocol.name} ignores ${name}. Remove it`),
   ];

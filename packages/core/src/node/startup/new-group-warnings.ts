@@ -92,7 +92,7 @@ const removedAcceptorWarnings = ({ group: { name }, topology }: ResolvedGroup, c
   const removed = initialAcceptors.filter((node) => !members.includes(node));
   if (changed.length === 0 || removed.length === 0) return [];
   return [
-    `group ${name} is new on this node and has the initial members ${initialAcceptors.join(', ')}, but the cluster no longer has ${removed.join(', ')}. If the group is new, list current members in its part initialMembers([…])`,
+    `group ${name} is new on this node and has the initial members ${initialAcceptors.join(', ')}, but the cluster no longer has ${removed.join(', ')}. If the group is new, list current members in its part initialMembers([…]). Parts follow the options, as in coordination({}, part)`,
   ];
 };
 
