@@ -58,7 +58,7 @@ test('only directories that may lack acknowledged writes need a confirmation', a
   expect(await restore(['shop.backup'])).toBe(7);
   expect(await restore(['b', 'c'])).toBe(12);
   for (const sources of [['a'], ['a', 'a'], ['shop.backup', 'a']]) {
-    await expect(restore(sources)).rejects.toThrow(/^SYNOD_RESTORE_CONFIRM: found nothing.*SYNOD_RESTORE_CONFIRM=shop-2$/);
+    await expect(restore(sources)).rejects.toThrow(/^SYNOD_RESTORE_CONFIRM is not set.*SYNOD_RESTORE_CONFIRM=shop-2$/);
     expect(await restore(sources, { SYNOD_RESTORE_CONFIRM: 'shop-2' })).toBe(12);
   }
   await expect(restore(['a'], { SYNOD_RESTORE_CONFIRM: 'shop' })).rejects.toThrow('SYNOD_RESTORE_CONFIRM: found "shop"');

@@ -100,7 +100,7 @@ const lostQuorums: Explainer = (outages, view) => {
 
 /** It follows the advice to bring the old data back, because an unmounted volume looks like a lost disk. */
 const RECOVERY_STEPS =
-  'stop all nodes, and give them a new SYNOD_CLUSTER and an empty SYNOD_DATA. Run the first node once with SYNOD_RESTORE set to the surviving data directories and the newest backup, and then start all nodes and clients. For details and other programs, see "synod recover".';
+  'stop all nodes, and give them a new SYNOD_CLUSTER and an empty SYNOD_DATA. Run the first node once with SYNOD_RESTORE set to the surviving data directories and the newest backup, and then start all nodes and clients. SYNOD_PEERS must list the initialMembers of every group. For details and other programs, see "synod recover".';
 
 const quorumAdvice = (view: ClusterView, code: LostQuorum['code'], unreachable: readonly string[]): string => {
   const RESUMES = 'the group resumes once a majority of the voting nodes is connected';
@@ -143,7 +143,7 @@ const cutOffNodes: Explainer = (outages, { nodes }) => {
     const names = formatList(cutOff);
     // The refused frames may come from another cluster, so the network remains a possible cause.
     const advice = nodes.some(({ name, status }) => cutOff.includes(name) && status?.refusal !== undefined)
-      ? `Give ${names} the same cluster name, groups, protocol options and maxFrameBytes as the other nodes; until then, send requests to them. If the settings already match, check the network.`
+      ? `Give ${names} the same cluster name, groups, protocol options, initialMembers and maxFrameBytes as the other nodes; until then, send requests to them. If the settings already match, check the network.`
       : `Repair the network between ${names} and the other nodes; until then, send requests to them.`;
     return [{ ...findingOf({ ...outage, nodes: cutOff }, advice), code: 'SERVES_NOBODY', short: 'unavailable' }];
   });

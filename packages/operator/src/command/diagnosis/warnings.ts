@@ -112,7 +112,7 @@ export const refusals: Check = ({ nodes }) =>
             weight: 'may soon',
             text: `Node ${name} refuses messages from other nodes: ${status.refusal}.`,
             advice:
-              'Nodes of one cluster need the same cluster name, groups, protocols and maxFrameBytes; other nodes need different addresses.',
+              'Nodes of one cluster need the same cluster name, groups, protocols and maxFrameBytes; other nodes need different addresses. A rollout that adds initialMembers to a group also causes this: finish it.',
             short: 'refuses messages',
             nodes: [name],
           },
