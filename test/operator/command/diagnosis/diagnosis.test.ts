@@ -202,6 +202,11 @@ test('log time that is behind is reported with the command that resynchronizes i
   });
 });
 
+test('a refusal at the limit of clients points to that limit', () => {
+  const warning = { event: 'transport', status: 'refused', reason: 'a client', diagnosis: { code: 'TOO_MANY_CLIENTS' }, at: 998_000 };
+  expect(foundIn(answer('a', { warnings: [warning] }))).toMatchObject([{ advice: expect.stringContaining('raise maxConnections') }]);
+});
+
 test('a refusal is reported while it recurs, and points to the certificates if one has expired', () => {
   const refused = (ago: number) => ({
     warnings: [{ event: 'transport', status: 'refused', reason: 'from 10.0.0.2: it ended the connection', at: 1_000_000 - ago }],

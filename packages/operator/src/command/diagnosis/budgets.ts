@@ -90,7 +90,7 @@ export const nearlyFullMemory: Check = ({ nodes }) =>
         code: 'MEMORY_NEARLY_FULL',
         weight: 'may soon',
         text: `Node ${name} uses ${percentText(usedBytes / limitBytes)} of its memory budget (${bytesText(limitBytes)}). At that limit, commands that add data are refused.`,
-        advice: 'Delete data, or raise the budget: memoryBudget(), or maxmemory in the store.',
+        advice: 'Delete data, or raise the budget: SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store.',
         short: 'memory nearly full',
         nodes: [name],
       },

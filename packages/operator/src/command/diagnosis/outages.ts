@@ -195,5 +195,7 @@ const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
   REPLICA_STALLED: stalledReplicas,
   DISKS_FULL: fullDisks,
   LOG_FULL: advise('Start the replicas that are down, or remove them from the members. If all are up, check why their snapshots fail.'),
-  MEMORY_FULL: advise('Reads and deletions still work. Delete data, or raise the budget: memoryBudget(), or maxmemory in the store.'),
+  MEMORY_FULL: advise(
+    'Reads and deletions still work, but one full voting replica refuses the other writes of all clients. Delete data (a replicated value must declare that command in "removes"), or raise the budget: SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store.',
+  ),
 };

@@ -81,7 +81,7 @@ export const warnings: Check = ({ nodes }) => {
         ? 'All messages go through that broker: restart it, or repair the network to it.'
         : kind === 'refused' && (code === 'TLS_UNTRUSTED' || nodes.some(hasExpiredCertificate))
           ? CERTIFICATE_ADVICE
-          : (ADVICE[kind] ?? ''),
+          : (ADVICE[code ?? kind] ?? ADVICE[kind] ?? ''),
       short: isBroker ? 'has no broker' : '',
       nodes: names,
     };
@@ -91,7 +91,9 @@ export const warnings: Check = ({ nodes }) => {
 /** Advice for when one end of a TLS connection does not trust the other. */
 export const CERTIFICATE_ADVICE = 'Check the certificates of both ends: their expiry, their names and their issuer.';
 
+/** Advice by diagnosis code, or else by kind of warning. */
 const ADVICE: Readonly<Record<string, string>> = {
+  TOO_MANY_CLIENTS: 'Check that each process calls connect() only once, or raise maxConnections on every member.',
   refused: 'Another program connects to that port, or a node of another cluster: check addresses, keys and cluster names.',
   'frame refused': "Check the addresses and cluster names: nodes of another cluster may be configured with this node's address.",
   'log time behind':
