@@ -51,7 +51,7 @@ const sourceAt = async (path: string, isOnlySource: boolean): Promise<string> =>
   }
   const inner = entries.filter(isDataDirectory);
   if (inner.length > 0) throw wrongSource(path, 'is the parent of data directories', inner.join());
-  throw wrongSource(path, 'has no file named *.backup, and is no data directory of the file storage (other storages need restoreNode)');
+  throw wrongSource(path, 'has no file named *.backup, and is not a data directory of the file storage (other storages need restoreNode)');
 };
 
 const wrongSource = (path: string, problem: string, example = '/backups/shop.backup,/old/c'): ConfigError =>

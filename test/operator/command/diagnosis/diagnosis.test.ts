@@ -203,7 +203,13 @@ test('log time that is behind is reported with the command that resynchronizes i
 });
 
 test('a refusal at the limit of clients points to that limit', () => {
-  const warning = { event: 'transport', status: 'refused', reason: 'a client', diagnosis: { code: 'TOO_MANY_CLIENTS' }, at: 998_000 };
+  const warning = {
+    event: 'transport',
+    status: 'refused',
+    reason: 'a client',
+    diagnosis: { code: 'TOO_MANY_CLIENTS' as const },
+    at: 998_000,
+  };
   expect(foundIn(answer('a', { warnings: [warning] }))).toMatchObject([{ advice: expect.stringContaining('raise maxConnections') }]);
 });
 
