@@ -6,7 +6,7 @@ import { FrameRouter } from '../../../../packages/core/src/node/network/frame-ro
 /** A router that rejects every frame during the cluster-id handshake. A frame consists of its sender's name. */
 const rejectingRouter = () => {
   const [scheduler, inbound$, replies] = [new VirtualScheduler(), new Subject<string>(), [] as string[]];
-  const transport = { inbound$, answer: (node: string) => replies.push(node) };
+  const transport = { inbound$, capabilities: { maxFrameBytes: 4096 }, answer: (node: string) => replies.push(node) };
   const codec = {
     decode: (node: string, _: unknown, refuse: (why: string, detail: string, replyTo: string) => void) => refuse('introduction', '', node),
     clusterIdFrame: (node: string) => node,
