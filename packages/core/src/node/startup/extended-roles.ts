@@ -14,8 +14,7 @@ export const withSendersOfExtendedRoles = (protocol: Protocol, container: Contai
       container.isBound(PLUGIN_ROLES[name as RoleName]) ||
       decorators.some(({ role }) => role === name || role === ALL_ROLES));
   if (!protocol.roles.some(isExtended)) return protocol;
-  return {
-    ...protocol,
-    roles: protocol.roles.map((role) => (isExtended(role) ? { ...role, senders: role.sendersIfExtended ?? {} } : role)),
-  };
+  const roles = protocol.roles.map((role) => (isExtended(role) ? { ...role, senders: role.sendersIfExtended ?? {} } : role));
+  // A wrapped protocol may inherit its members, which a spread would lose.
+  return Object.assign(Object.create(protocol), { roles });
 };
