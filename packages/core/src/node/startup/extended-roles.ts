@@ -4,6 +4,7 @@ import { ROLE_TOKENS, type RoleName } from '../../consensus/multi-paxos/injectio
 import { ACTOR_DECORATOR } from '../../wiring/decorate-actors.js';
 import type { Protocol, RoleDefinition } from '../../wiring/protocol.js';
 import { ALL_ROLES } from '../../wiring/topology.js';
+import { copyProtocol } from './copy-protocol.js';
 
 /** Lets each role that the program extends in the group's `container` receive the messages that its peers relay. */
 export const withSendersOfExtendedRoles = (protocol: Protocol, container: Container): Protocol => {
@@ -15,6 +16,5 @@ export const withSendersOfExtendedRoles = (protocol: Protocol, container: Contai
       decorators.some(({ role }) => role === name || role === ALL_ROLES));
   if (!protocol.roles.some(isExtended)) return protocol;
   const roles = protocol.roles.map((role) => (isExtended(role) ? { ...role, senders: role.sendersIfExtended ?? {} } : role));
-  // A wrapped protocol may inherit its members, which a spread would lose.
-  return Object.assign(Object.create(protocol), { roles });
+  return copyProtocol(protocol, { roles });
 };
