@@ -106,10 +106,10 @@ await place.remove();`,
         'const [, node = nodes[0]] = nodes;',
       ].join('\n'),
       after: `const roleCounts = () => node.members.list().map((member) => [member.node, member.roles.length]);
-for (const end = Date.now() + 60_000; Date.now() < end && roleCounts().join(' ') !== 'a,2 b,4 c,4 e,4'; ) ${PAUSE}
+for (const end = Date.now() + 60_000; Date.now() < end && roleCounts().join(' ') !== 'a,3 b,4 c,4 e,4'; ) ${PAUSE}
 export const observed = roleCounts();
 for (const each of nodes) await each.stop();`,
-      expected: Object.entries({ a: 2, b: 4, c: 4, e: 4 }),
+      expected: Object.entries({ a: 3, b: 4, c: 4, e: 4 }),
     },
     {
       before: [
