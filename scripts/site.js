@@ -4,7 +4,7 @@
  */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { join, parse } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { root } from './packages.js';
 
@@ -33,6 +33,21 @@ const withoutDeprecatedMembers = {
   transform: {
     filter: { id: /\/packages\/(core|storage-file)\/.*\/(index|deprecated)\.[jt]s$/ },
     handler: (code) => ({ code, map: null, moduleSideEffects: false }),
+  },
+};
+
+/** A lesson has no worker threads, and restores no data directory. Each of these modules has one class, which only such a node creates. */
+const UNUSED_IN_LESSONS = { 'worker-pool': 'WorkerPool', 'log-salvage': 'LogSalvage' };
+
+const withoutUnusedInLessons = {
+  name: 'without-unused-in-lessons',
+  enforce: 'pre',
+  load: {
+    filter: { id: new RegExp(`/packages/core/.*/(${Object.keys(UNUSED_IN_LESSONS).join('|')})\\.[jt]s$`) },
+    handler: (id) => {
+      const name = UNUSED_IN_LESSONS[parse(id).name];
+      return `export class ${name} { constructor() { throw new Error('${name} is not available in a lesson'); } }`;
+    },
   },
 };
 
@@ -118,7 +133,8 @@ const bundleScripts = async (to) => {
       `globalThis.synodWorkers = { ...globalThis.synodWorkers, '${name}': function () {${script}\n} };\n`,
     );
   for (const [name, input] of Object.entries(WORKERS)) writeWorker(name, await bundle(input));
-  for (const [i, { name }] of STAGES.entries()) writeWorker(`nodes-${name}`, await bundle('src/page/worker.ts', onlyStage(i)));
+  for (const [i, { name }] of STAGES.entries())
+    writeWorker(`nodes-${name}`, await bundle('src/page/worker.ts', onlyStage(i), withoutUnusedInLessons));
 };
 
 const copyScripts = (from, to) => {
