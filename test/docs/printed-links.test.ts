@@ -1,0 +1,25 @@
+// Released versions name these places in error messages, alerts and `--help`. Their users read today's manual, so none may disappear.
+import { expect, test } from 'vitest';
+import { textOf } from './blocks.js';
+
+/** Each printed path or anchor, with text that shows that the page still covers, or links to, what the messages promise. */
+const PRINTED: Readonly<Record<string, readonly string[]>> = {
+  'docs/backup.md': ['# Restore a backup', '# Disaster recovery'],
+  'docs/calls.md': ['lease'],
+  'docs/change-a-deployment.md': ['change its protocol', '# Change the storage', 'quorums'],
+  'docs/choose-a-protocol.md': ['Fast Paxos'],
+  'docs/deprecated.md': ['# Logs of earlier releases\n', '# Protocols without log formats\n'],
+  'docs/install.md': ['bundle'],
+  'docs/membership.md': ['# Replace a failed node'],
+  'docs/performance.md': ['memory budget', '# When a node runs out of memory'],
+  'docs/security.md': ['Create the certificates'],
+  'docs/troubleshooting.md#undo-a-repair': ['# Undo a repair\n'],
+  'docs/upgrade-your-application.md': ['version', 'REPLAY_DIFFERS'],
+  'docs/upgrade.md': ['upgrade(', 'log format', 'Logs of earlier releases', 'Protocols without log formats'],
+  'examples/deploy/README.md': ['# Back up and restore'],
+};
+
+test.each(Object.entries(PRINTED))('%s still has what released versions refer to', (link, topics) => {
+  const text = textOf(link.replace(/#.*/, ''));
+  expect(topics.filter((topic) => !text.includes(topic))).toEqual([]);
+});
