@@ -1,4 +1,16 @@
-import { defer, firstValueFrom, lastValueFrom, merge, NEVER, type Observable, type ObservableInput, timer } from 'rxjs';
+import {
+  catchError,
+  defer,
+  firstValueFrom,
+  ignoreElements,
+  lastValueFrom,
+  merge,
+  NEVER,
+  type Observable,
+  type ObservableInput,
+  of,
+  timer,
+} from 'rxjs';
 import { check } from './assertions.js';
 
 /** Default timeout in ms for any single wait in a conformance test. The `timeout` of the storage or transport under test overrides it. */
@@ -32,15 +44,21 @@ export class Waiter {
     }
   }
 
-  /** Awaits a call to the component under test that is expected to fail, and returns its error. */
-  async failure(what: string, call: () => ObservableInput<unknown>): Promise<unknown> {
-    const succeeded = {};
-    const outcome = await this.result(what, call).then(
-      () => succeeded,
-      (error: unknown) => error,
+  /** Awaits a call that may complete or fail, and returns its error, if any. A timeout is neither outcome, so it is thrown. */
+  outcome(what: string, call: () => ObservableInput<unknown>): Promise<{ readonly error: unknown } | undefined> {
+    return this.result(what, () =>
+      defer(call).pipe(
+        ignoreElements(),
+        catchError((error: unknown) => of({ error })),
+      ),
     );
-    check(outcome !== succeeded, `${what}: it completed`);
-    return outcome;
+  }
+
+  /** Awaits a call to the component under test that is expected to fail, and returns its error. Throws if it completes or times out. */
+  async failure(what: string, call: () => ObservableInput<unknown>): Promise<unknown> {
+    const failed = await this.outcome(what, call);
+    check(failed !== undefined, `${what}: it completed`);
+    return failed.error;
   }
 
   /**
