@@ -18,6 +18,8 @@ export interface NatsServer {
   /** Suspends the process. Its connections stay open. */
   pause(): void;
   resume(): void;
+  /** Makes the server refuse new connections, and announce its shutdown to its clients. */
+  enterLameDuckMode(): void;
 }
 
 /** Resolves once the server accepts connections. */
@@ -74,6 +76,7 @@ const natsServerAt = async (port: number, configuration = ''): Promise<NatsServe
     kill,
     pause: () => void running!.kill('SIGSTOP'),
     resume: () => void running!.kill('SIGCONT'),
+    enterLameDuckMode: () => void running!.kill('SIGUSR2'),
   };
 };
 

@@ -33,6 +33,13 @@ test('a node leaves a silent server although its socket is full', async () => {
   await resendUntil(() => a.transport.send('b', bytes('moved')), received(b, 'moved'));
 });
 
+test('a node leaves a server in lame duck mode before that closes the connection', async () => {
+  const { a, b, one } = await acrossServers();
+  one.enterLameDuckMode();
+  expect((await reported(a, 'unreachable')).reason).toBe('the server is shutting down (lame duck mode)');
+  await resendUntil(() => b.transport.send('a', bytes('moved')), received(a, 'moved'));
+});
+
 test('a silent server behind a load balancer is not mistaken for a slow one', async () => {
   const [one, two] = [await runningNatsServer(), await runningNatsServer()];
   let target = one;

@@ -115,6 +115,7 @@ export class ManagedUplink implements Uplink {
       this.#dialer.setAdvertisedServers(connection.info?.connect_urls);
       link.watchStatus((change) => {
         if (change === 'updated') this.#dialer.setAdvertisedServers(connection.info?.connect_urls);
+        if (change === 'lame duck') void monitor.leaveIfPossible('the server is shutting down (lame duck mode)');
         // Reconnect rather than wait for the permission, because another server may still grant it.
         const { denial } = link;
         if (denial !== undefined && this.link === link) monitor.leave(denial.message);
