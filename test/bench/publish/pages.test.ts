@@ -22,6 +22,7 @@ const RESULTS: Results = {
   ],
   actors: [...pointsOf(`${ACTORS}, synchronous`, 40, { p50ms: 2.5 }), ...pointsOf('workerd 9.9.9, async', 20)],
   restate: [...pointsOf(`${ACTORS}, synchronous`, 150), ...pointsOf(`${ACTORS}, async`, 90), ...pointsOf('Restate 9.9.9', 30)],
+  transports: [...pointsOf('TCP', 3, { ofTcp: 1 }), ...pointsOf('NATS', 2, { ofTcp: 0.667, ofBare: 0.9 })],
   networks: [...pointsOf('carrier pigeon', 2, { delayMs: 30 }), ...pointsOf('`multiPaxos`, TCP', 2, { delayMs: 0, p50ms: 3 })],
   failover: [
     ...pointsOf(FAILURES.crash, 1, { transport: 'tcp', longestMs: 123 }),
@@ -52,7 +53,10 @@ test('a full run replaces every block of the page and the README, and draws both
   expect(after('README.md')).toContain('a durable actor takes 2.5 ms, and 256 callers reach 10,000 per second');
   expect(after('README.md')).toContain('3.0 times the rate of Restate 9.9.9');
   expect(after(PAGE)).toContain('| Its machine stops responding | 460; 460; 460; 460 |  | 790; 790; 790; 790 |');
-  expect(after('README.md')).toContain('460 ms if its machine stops responding');
+  expect(after('README.md')).toContain(
+    'takes 120 ms over TCP. If its machine stops responding, it takes 460 ms over TCP and 790 ms over NATS.',
+  );
+  expect(after(PAGE)).toContain('| NATS | **2** (1.2 / 5.7) | **130** (1.2 / 5.7) | 0.67; 0.67 | 0.90; 0.90 |');
   for (const [chart, lines] of [
     ['docs/throughput.svg', 6],
     ['docs/rivals.svg', 4],
@@ -71,10 +75,18 @@ test('a run of one section keeps the other blocks', () => {
 
 test('the rounds of a load are merged into the median of each figure', () => {
   const rounds = [9, 1, 2].flatMap((n) =>
-    [false, true].map((isRead) => ({ system: STORE, callers: 1, isRead, perSecond: isRead ? 10 * n : n, p50ms: 10 - n, p99ms: 20 })),
+    [false, true].map((isRead) => ({
+      system: STORE,
+      callers: 1,
+      isRead,
+      perSecond: isRead ? 10 * n : n,
+      p50ms: 10 - n,
+      p99ms: 20,
+      ofTcp: n / 4,
+    })),
   );
   expect(mediansOf(rounds)).toEqual([
-    { system: STORE, callers: 1, isRead: false, perSecond: 2, p50ms: 8, p99ms: 20 },
-    { system: STORE, callers: 1, isRead: true, perSecond: 20, p50ms: 8, p99ms: 20 },
+    { system: STORE, callers: 1, isRead: false, perSecond: 2, p50ms: 8, p99ms: 20, ofTcp: 0.5 },
+    { system: STORE, callers: 1, isRead: true, perSecond: 20, p50ms: 8, p99ms: 20, ofTcp: 0.5 },
   ]);
 });

@@ -4,7 +4,7 @@ import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve
 import { WorkerProcess } from '../worker-process.js';
 import type { LibraryNodeOptions } from './library-node.js';
 
-export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport' | 'natsUrls'>;
+export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport' | 'isBare' | 'natsUrls'>;
 type Setting = Deployment & Pick<LibraryNodeOptions, 'directory' | 'bytes'>;
 
 const IDS = ['a', 'b', 'c'];

@@ -11,6 +11,7 @@ import { cellClassOf } from '../actors/cell.js';
 import type { Target } from '../closed-loop.js';
 import { distant } from '../distance/delayed.js';
 import { databaseOf, targetOf } from '../sqlite/node.js';
+import { bareNats, bareZmq } from './bare-transport.js';
 
 type Values = Map<string, string>;
 type Write = readonly [key: string, value: string];
@@ -77,6 +78,8 @@ const APPLICATIONS = {
 export interface LibraryNodeOptions {
   readonly application: keyof typeof APPLICATIONS;
   readonly transport: 'tcp' | 'zmq' | 'nats';
+  /** Replaces the ZeroMQ or NATS transport with its bare library. */
+  readonly isBare?: boolean;
   readonly self: string;
   /** The address of each node, as `tcp://host:port`. */
   readonly peers: Readonly<Record<string, string>>;
@@ -92,7 +95,8 @@ export interface LibraryNode {
   delayMs: number;
 }
 
-const transportOf = ({ transport, self, peers, natsUrls }: LibraryNodeOptions): Part => {
+const transportOf = ({ transport, isBare, self, peers, natsUrls }: LibraryNodeOptions): Part => {
+  if (isBare) return transport === 'nats' ? bareNats(self, natsUrls!) : bareZmq(self, peers);
   if (transport === 'nats') return natsTransport({ servers: natsUrls! });
   return transport === 'zmq' ? zmqTransport({ bind: peers[self]!, peers }) : tcpTransport({ listen: peers[self]!, peers });
 };

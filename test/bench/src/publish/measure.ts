@@ -23,7 +23,7 @@ const savedResults = (): Partial<Results> => {
 const methodOf = ({ bytes, seconds, warmup, pairs }: BenchOptions): string =>
   `Measured for Synod ${RELEASE} on Node.js ${process.versions.node} and ${type()}, with ${availableParallelism()} cores (${cpus()[0]?.model}).\n` +
   `Values have ${bytes} bytes. A cluster warms up for up to ${warmup} s, and the loads then take turns of ${seconds} s.\n` +
-  `A cell is the median of ${pairs} rounds, or in the table of network delays one longer round.`;
+  `A cell is the median of ${pairs} rounds. Transports take three times as many of half the length, and network delays one longer round.`;
 
 /** Measures sections of the benchmarks page, and rewrites the pages after each. Returns false if a measurement failed. */
 export const publish = async (sections: readonly SectionName[], options: BenchOptions): Promise<boolean> => {

@@ -52,8 +52,24 @@ const idleTableOf = (points: readonly Point[]): string =>
     (own) => own.map(({ p50ms }) => figure(p50ms)),
   );
 
-const outagesOf = (points: readonly Point[], system: string): readonly number[] =>
-  points.filter((point) => point.system === system && point.transport === 'tcp').map(({ longestMs }) => longestMs!);
+const transportTableOf = (points: readonly Point[]): string =>
+  tableOf(points, ['Transport', '1 caller', `${NETWORK_CALLERS} callers`, 'Relative to TCP', 'Relative to the bare library'], (own) => {
+    const loads = [1, NETWORK_CALLERS].map((callers) => find(own, { callers }));
+    const ratios = (key: 'ofTcp' | 'ofBare'): string => loads.flatMap((point) => point?.[key]?.toFixed(2) ?? []).join('; ');
+    return [...loads.map(cellOf), ratios('ofTcp'), ratios('ofBare')];
+  });
+
+const outagesOf = (points: readonly Point[], system: string, transport: string): readonly number[] =>
+  points.filter((point) => point.system === system && point.transport === transport).map(({ longestMs }) => longestMs!);
+
+/** Lists the median outage over TCP and over NATS, if they were measured. */
+const failoverTimesOf = (points: readonly Point[], system: string): string =>
+  (['tcp', 'nats'] as const)
+    .flatMap((transport) => {
+      const outages = outagesOf(points, system, transport);
+      return outages.length === 0 ? [] : `${figure(median(outages))} ms over ${TRANSPORT_LABELS[transport]}`;
+    })
+    .join(' and ');
 
 const MAX_CALLERS = CALLERS.at(-1)!;
 
@@ -80,13 +96,13 @@ const headlinesOf = ({
   );
   const follower = find(networks, { system: '`multiPaxos`, TCP', callers: 1, delayMs: 0 });
   const [store, overHttp] = [compare(sustained(etcd), STORE, 'etcd'), compare(restate, `${ACTORS}, async`, 'Restate')];
-  const [crash, hang] = [outagesOf(failover, FAILURES.crash), outagesOf(failover, FAILURES.hang)];
-  if (!lone || !busy || !loneActor || !busyActor || !follower || !store || !overHttp || hang.length === 0) return undefined;
+  const [crash, hang] = [failoverTimesOf(failover, FAILURES.crash), failoverTimesOf(failover, FAILURES.hang)];
+  if (!lone || !busy || !loneActor || !busyActor || !follower || !store || !overHttp || !crash || !hang) return undefined;
   return [
     `- A write to a \`replicated\` value takes ${figure(lone.p50ms)} ms from the leader's process, and ${figure(follower.p50ms)} ms from a follower's. In the leader's process, ${MAX_CALLERS} concurrent callers reach ${figure(busy.perSecond)} writes per second.`,
     `- A synchronous write to a durable actor takes ${figure(loneActor.p50ms)} ms, and ${MAX_CALLERS} callers reach ${figure(busyActor.perSecond)} per second. Over HTTP/2, async methods run at ${overHttp.busy} times the rate of ${overHttp.rival} with ${MAX_CALLERS} callers, and at ${overHttp.lone} times its rate with one. The shared cores handicap Restate, which is multithreaded.`,
     `- The Redis-compatible store writes at ${store.busy} times the rate of ${store.rival} with ${MAX_CALLERS} connections, and at ${store.lone} times its rate with one. Both have clients written in C.`,
-    `- Failover takes ${figure(median(crash))} ms if the leader's process exits, and ${figure(median(hang))} ms if its machine stops responding.`,
+    `- If the leader's process exits, failover takes ${crash}. If its machine stops responding, it takes ${hang}.`,
   ].join('\n');
 };
 
@@ -101,7 +117,7 @@ const fill = (file: string, blocks: Readonly<Record<string, string | undefined>>
 
 /** Writes the tables, the charts and the README's headline figures into the checkout at `root`. Skips those that lack a section. */
 export const writePages = (root: string, results: Results): void => {
-  const { method, products, etcd, rivals, actors, restate, networks, failover } = results;
+  const { method, products, etcd, rivals, actors, restate, transports, networks, failover } = results;
   const writes = rivals?.filter(({ isRead }) => !isRead);
   const reads = rivals?.filter(({ isRead }) => isRead);
   const libraries = products?.filter(({ system }) => system !== PLAIN_SQLITE);
@@ -122,6 +138,7 @@ export const writePages = (root: string, results: Results): void => {
     rivals: writes && reads && `${loadTableOf(writes, 'Writes', CALLERS)}\n\n${loadTableOf(reads, 'Reads', READERS)}`,
     actors: actors && loadTableOf(actors, 'Writes', CALLERS),
     restate: restate && loadTableOf(restate, 'Writes over HTTP/2', CALLERS),
+    transports: transports && transportTableOf(transports),
     networks:
       networks &&
       tableOf(networks, ['Protocol and transport', ...DELAYS_MS.map((ms) => (ms === 0 ? 'No delay' : `${ms} ms delay`))], (points) =>

@@ -1,12 +1,12 @@
 import { median } from '../report.js';
 
-export const SECTION_NAMES = ['products', 'etcd', 'rivals', 'actors', 'restate', 'networks', 'failover'] as const;
+export const SECTION_NAMES = ['products', 'etcd', 'rivals', 'actors', 'restate', 'transports', 'networks', 'failover'] as const;
 export type SectionName = (typeof SECTION_NAMES)[number];
 
 export const CALLERS = [1, 16, 64, 256] as const;
 export const READERS = [1, 64] as const;
 export const DELAYS_MS = [0, 1, 30] as const;
-/** The number of callers that measure the throughput at each network delay. */
+/** The number of callers that measure the throughput of each transport, and at each network delay. */
 export const NETWORK_CALLERS = 64;
 /** Longer than the five seconds after which a session counts as idle. */
 export const IDLE_SECONDS = 6;
@@ -35,6 +35,9 @@ export interface Point {
   readonly p50ms: number;
   readonly p99ms: number;
   readonly longestMs?: number;
+  /** The rate relative to TCP's, and to the bare library's, in the same round. */
+  readonly ofTcp?: number;
+  readonly ofBare?: number;
 }
 
 /** Merges the rounds of each load into one point, which has the median of each figure. */
@@ -45,8 +48,8 @@ export const mediansOf = (points: readonly Point[]): readonly Point[] => {
     loads.set(load, [...(loads.get(load) ?? []), point]);
   }
   return [...loads.values()].map((rounds) => {
-    const of = (figure: 'perSecond' | 'p50ms' | 'p99ms'): number => median(rounds.map((round) => round[figure]));
-    return { ...rounds[0]!, perSecond: of('perSecond'), p50ms: of('p50ms'), p99ms: of('p99ms') };
+    const figures = (['perSecond', 'p50ms', 'p99ms', 'ofTcp', 'ofBare'] as const).filter((figure) => rounds[0]![figure] !== undefined);
+    return { ...rounds[0]!, ...Object.fromEntries(figures.map((figure) => [figure, median(rounds.map((round) => round[figure]!))])) };
   });
 };
 

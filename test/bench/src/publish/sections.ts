@@ -34,6 +34,8 @@ const MAX_FILL_SECONDS = 60;
 const MAX_FAILOVER_TRIALS = 3;
 /** A load that runs only once runs for this multiple of `seconds`. */
 const SINGLE_ROUND_FACTOR = 2;
+/** The transports differ by less than one round varies, so they take more and shorter turns. */
+const TRANSPORT_TURNS = { perPair: 3, secondsFactor: 0.5 };
 
 const DEFAULT: Deployment = { application: 'multiPaxos', transport: 'tcp' };
 
@@ -42,10 +44,16 @@ const PRODUCTS: Readonly<Record<string, Deployment>> = {
   SQLite: { ...DEFAULT, application: 'sqlite' },
 };
 
+const TRANSPORTS: readonly (readonly [system: string, deployment: Deployment])[] = [
+  [TRANSPORT_LABELS.tcp, DEFAULT],
+  [TRANSPORT_LABELS.zmq, { ...DEFAULT, transport: 'zmq' }],
+  ['Bare `zeromq`', { ...DEFAULT, transport: 'zmq', isBare: true }],
+  [TRANSPORT_LABELS.nats, { ...DEFAULT, transport: 'nats' }],
+  ['Bare `nats`', { ...DEFAULT, transport: 'nats', isBare: true }],
+];
+
 const NETWORKS: Readonly<Record<string, Deployment>> = {
   '`multiPaxos`, TCP': DEFAULT,
-  '`multiPaxos`, ZeroMQ': { ...DEFAULT, transport: 'zmq' },
-  '`multiPaxos`, NATS': { ...DEFAULT, transport: 'nats' },
   '`fastPaxos`, TCP': { ...DEFAULT, application: 'fastPaxos' },
   '`epaxos`, TCP': { ...DEFAULT, application: 'epaxos' },
   '`speculativePaxos`, NATS': { application: 'speculativePaxos', transport: 'nats' },
@@ -81,6 +89,30 @@ const measure = async <T>(target: { run(load: Load): Promise<T> }, load: Load): 
 
 const withCluster = (run: Run, name: string, deployment: Deployment, work: (cluster: LibraryCluster) => Promise<void>): Promise<void> =>
   run.attempt(name, () => LibraryCluster.use({ ...deployment, directory: run.newDirectory(), bytes: run.bytes }, work));
+
+/** Runs all deployments at once, and passes their clusters to `work` in the same order. */
+const withClusters = (run: Run, [first, ...rest]: readonly Deployment[], work: (all: LibraryCluster[]) => Promise<void>): Promise<void> =>
+  first === undefined
+    ? work([])
+    : LibraryCluster.use({ ...first, directory: run.newDirectory(), bytes: run.bytes }, (cluster) =>
+        withClusters(run, rest, (others) => work([cluster, ...others])),
+      );
+
+const followerOf = async (cluster: LibraryCluster): Promise<WorkerProcess> => cluster.node((await cluster.roles()).follower);
+
+/** Gives each transport one turn under a load. The order rotates with the round. */
+const compareTransports = async (run: Run, clusters: readonly LibraryCluster[], load: Load, round: number): Promise<void> => {
+  const figures: ReturnType<typeof figuresOf>[] = [];
+  for (const turn of clusters.keys()) {
+    const i = (round + turn) % clusters.length;
+    figures[i] = figuresOf(await measure(await followerOf(clusters[i]!), load));
+  }
+  for (const [i, [system, { transport, isBare }]] of TRANSPORTS.entries()) {
+    const ratioTo = (other: number): number => figures[i]!.perSecond / figures[other]!.perSecond;
+    const bare = isBare ? -1 : TRANSPORTS.findIndex(([, other]) => other.isBare && other.transport === transport);
+    run.record({ system, callers: load.clients, ...figures[i]!, ofTcp: ratioTo(0), ...(bare >= 0 && { ofBare: ratioTo(bare) }) });
+  }
+};
 
 export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>> = {
   async products(run) {
@@ -156,15 +188,28 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
   restate: ({ attempt, newDirectory, record, bytes, seconds, warmup, pairs }) =>
     attempt('Restate', () => measureRestate({ directory: newDirectory(), bytes, seconds, warmup, pairs }, record)),
 
+  transports: (run) =>
+    run.attempt('transports', () =>
+      withClusters(
+        run,
+        TRANSPORTS.map(([, deployment]) => deployment),
+        async (clusters) => {
+          for (const cluster of clusters) await (await followerOf(cluster)).run(loadOf(run, WARM_UP_CALLERS, run.warmup * 0.75));
+          for (let round = 0; round < run.pairs * TRANSPORT_TURNS.perPair; round++)
+            for (const callers of [1, NETWORK_CALLERS])
+              await compareTransports(run, clusters, loadOf(run, callers, run.seconds * TRANSPORT_TURNS.secondsFactor), round);
+        },
+      ),
+    ),
+
   async networks(run) {
     for (const [system, deployment] of Object.entries(NETWORKS))
       await withCluster(run, system, deployment, async (cluster) => {
-        const follower = async () => cluster.node((await cluster.roles()).follower);
-        await (await follower()).run(loadOf(run, WARM_UP_CALLERS, run.warmup * 0.75));
+        await (await followerOf(cluster)).run(loadOf(run, WARM_UP_CALLERS, run.warmup * 0.75));
         for (const delayMs of DELAYS_MS) {
           await cluster.setDelay(delayMs);
           for (const callers of [1, NETWORK_CALLERS]) {
-            const measured = await measure(await follower(), loadOf(run, callers, run.seconds * SINGLE_ROUND_FACTOR));
+            const measured = await measure(await followerOf(cluster), loadOf(run, callers, run.seconds * SINGLE_ROUND_FACTOR));
             run.record({ system, callers, delayMs, ...figuresOf(measured) });
           }
         }
