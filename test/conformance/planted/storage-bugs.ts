@@ -1,6 +1,8 @@
 import type { LogRecord, Recovered, StorageIdentity } from '@synod/core/storage';
 import { type Data, type ReferencePlace, ReferenceStorage } from './reference-storage.js';
 
+const NEVER_SETTLES = new Promise<never>(() => {});
+
 /** Planted bugs, each with the conformance cases that detect it. */
 export const storageBugs: readonly [bug: string, Storage: new (place: ReferencePlace) => ReferenceStorage, cases: readonly string[]][] = [
   [
@@ -272,5 +274,86 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
       }
     },
     ['can be opened again when a crash interrupted its opening, first or later'],
+  ],
+  [
+    'hangs instead of failing once its disk has failed',
+    class extends ReferenceStorage {
+      override append(records: readonly LogRecord[]): Promise<void> {
+        return super.append(records).catch((error) => (this.place.failing ? NEVER_SETTLES : Promise.reject(error)));
+      }
+    },
+    [
+      'acknowledges nothing more after an error of append, and loses nothing',
+      'acknowledges nothing more after an error of checkpoint, and loses nothing',
+      'acknowledges nothing more after a write that failed, though the disk works again',
+    ],
+  ],
+  [
+    'never settles the calls that are in flight at close',
+    class extends ReferenceStorage {
+      #isClosing = false;
+      protected override async busy(work: () => Promise<void>): Promise<void> {
+        await super.busy(work);
+        if (this.#isClosing) await NEVER_SETTLES;
+      }
+      override close(): Promise<void> {
+        this.#isClosing = true;
+        return super.close();
+      }
+    },
+    [
+      'keeps acknowledged records when it is closed during an append',
+      'keeps the older or the newer checkpoint when it is closed during a checkpoint',
+    ],
+  ],
+  [
+    'stores a checkpoint that it refuses after close',
+    class extends ReferenceStorage {
+      override async checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Promise<void> {
+        if (!this.isOpen && this.place.data.identity) await this.replace(role, { covers, pieces: [...state] });
+        await super.checkpoint(role, covers, state);
+      }
+    },
+    ['acknowledges nothing before open and after close'],
+  ],
+  [
+    'releases the lock of another storage when it is closed after a failed open',
+    class extends ReferenceStorage {
+      override async close(): Promise<void> {
+        await super.close();
+        this.place.locked = false;
+      }
+    },
+    ['refuses a second open, and the first keeps working'],
+  ],
+  [
+    'keeps its lock after a failed open',
+    class extends ReferenceStorage {
+      override open(identity: StorageIdentity): Promise<Recovered> {
+        return super.open(identity).finally(() => (this.place.locked = true));
+      }
+    },
+    ['refuses to open the data of another node or cluster, and leaves it unchanged'],
+  ],
+  [
+    'continues after a failed checkpoint once the disk works again',
+    class extends ReferenceStorage {
+      override async checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Promise<void> {
+        if (this.place.failing) throw new Error('the disk is broken');
+        await super.checkpoint(role, covers, state);
+      }
+    },
+    ['acknowledges nothing more after a write that failed, though the disk works again'],
+  ],
+  [
+    'takes its position from the checkpoint of one role if no record is left',
+    class extends ReferenceStorage {
+      protected override recovered(data: Data, identity: StorageIdentity): Recovered {
+        const recovered = super.recovered(data, identity);
+        const hasRecords = [...recovered.roles.values()].some(({ records }) => [...records].length > 0);
+        return hasRecords ? recovered : { ...recovered, position: data.checkpoints.get('g/acceptor')?.covers ?? 0 };
+      }
+    },
+    ['continues positions after checkpoints have replaced all records'],
   ],
 ];

@@ -57,3 +57,14 @@ test('a storage that keeps older checkpoints forever is detected', async () => {
   const cases = ['reclaims the space of older checkpoints'];
   expect(await brokenBy(KeepingOldCheckpoints, cases, CountingOldCheckpoints)).toEqual(cases);
 });
+
+test('a place without crash images is detected', async () => {
+  class WithoutImages extends ReferencePlace {
+    override async crashes(): Promise<never[]> {
+      return [];
+    }
+  }
+  expect(await brokenBy(ReferenceStorage, [], WithoutImages)).toContain(
+    'recovers all, a prefix or none of a batch that a crash interrupted',
+  );
+});

@@ -34,6 +34,17 @@ export const checkpointCases = (storageCases: StorageCases): void => {
     await fixture.reopen();
   });
 
+  storageCases.addTest('continues positions after checkpoints have replaced all records', async (fixture) => {
+    for (let round = 0; round < 2; round++) {
+      const incarnation = await fixture.reopen();
+      await fill(incarnation, `round ${round}`);
+      await incarnation.checkpoint('g/learner', incarnation.model.position, `learner, round ${round}`);
+      // The checkpoint that is written last does not cover the most.
+      await incarnation.checkpoint('g/acceptor', incarnation.model.position - 1, `acceptor, round ${round}`);
+    }
+    await fixture.reopen();
+  });
+
   storageCases.addTest('returns a checkpoint in the chunks in which it was written', async (fixture) => {
     const incarnation = await fixture.open();
     await fill(incarnation, 'records');

@@ -1,5 +1,6 @@
 import { StorageError } from '../../errors.js';
 import { check, checkErrorType } from '../assertions.js';
+import type { StoragePlace } from '../storage-under-test.js';
 import { ReferenceModel } from './reference-model.js';
 import { IDENTITY, type StorageCases } from './storage-fixture.js';
 import { record, StorageIncarnation } from './storage-incarnation.js';
@@ -25,13 +26,24 @@ export const refusalCases = (storageCases: StorageCases): void => {
       recovered.position === 1,
       `refused records must not be stored: one record was acknowledged, and the position is ${recovered.position}`,
     );
+    check(recovered.roles.get('g/learner')?.checkpoint === undefined, 'a checkpoint that was refused after close must not be stored');
   });
 
   storageCases.addTest('keeps acknowledged records when it is closed during an append', async (fixture) => {
     for (let i = 0; i < 5; i++) {
       const incarnation = await fixture.open();
-      const appended = incarnation.append(record('g/acceptor', `run ${i}`), record('g/learner', `run ${i}`)).catch(() => {});
-      await Promise.all([appended, fixture.close()]);
+      await Promise.all([incarnation.tryAppend(record('g/acceptor', `run ${i}`), record('g/learner', `run ${i}`)), fixture.close()]);
+    }
+    await fixture.open();
+  });
+
+  storageCases.addTest('keeps the older or the newer checkpoint when it is closed during a checkpoint', async (fixture) => {
+    for (let i = 0; i < 3; i++) {
+      const incarnation = await fixture.open();
+      await incarnation.append(record('g/acceptor', `run ${i}`));
+      await incarnation.checkpoint('g/acceptor', incarnation.model.position - 1, `the older of run ${i}`);
+      const written = incarnation.tryCheckpoint('g/acceptor', incarnation.model.position, `the newer of run ${i}, `, 'in two chunks');
+      await Promise.all([written, fixture.close()]);
     }
     await fixture.open();
   });
@@ -41,8 +53,11 @@ export const refusalCases = (storageCases: StorageCases): void => {
     await incarnation.append(record('g/acceptor', 'before'));
     const what = 'open of data that is in use';
     for (let i = 0; i < 2; i++) {
-      const error = await fixture.waiter.failure(`${what} fails`, () => fixture.place.storage().open(fixture.identity()));
+      const second = fixture.place.storage();
+      const error = await fixture.waiter.failure(`${what} fails`, () => second.open(fixture.identity()));
       checkErrorType(StorageError, error, what);
+      // A node closes a storage that failed to open. The next round shows whether that has released the lock of the first.
+      if (second !== incarnation.storage) await fixture.waiter.result('close after a failed open completes', () => second.close());
       await incarnation.append(record('g/acceptor', 'after'));
     }
     await fixture.reopen();
@@ -69,26 +84,38 @@ export const refusalCases = (storageCases: StorageCases): void => {
       const incarnation = await fixture.open();
       for (let i = 0; i < 3; i++) await incarnation.append(record('g/acceptor', `acknowledged ${i}`));
       await incarnation.checkpoint('g/acceptor', 2, 'acknowledged');
-      if (fixture.place.fail === undefined) throw new Error('the subject declares `failing`, but its `place` has no `fail`');
-      await fixture.place.fail();
+      await injectFailure(fixture.place);
       const work = async (): Promise<void> => {
         await incarnation.expectRefusal(first, 'when it cannot be written');
         await incarnation.expectAllRefused(`after an error of ${first}`);
       };
       if (storageCases.subject.capabilities.durable) await fixture.crashDuring(work);
       else await work();
+      if (await repair(fixture.place)) await fixture.reopen();
     });
 
   storageCases.addTest('acknowledges nothing more after a write that failed, though the disk works again', async (fixture) => {
-    const { fail } = fixture.place;
-    const repair = fixture.place.mend ?? fixture.place.repair;
-    if (fail === undefined || repair === undefined) return;
-    const incarnation = await fixture.open();
-    await incarnation.append(record('g/acceptor', 'acknowledged'));
-    await fail.call(fixture.place);
-    await incarnation.expectRefusal('append', 'when it cannot be written');
-    await repair.call(fixture.place);
-    await incarnation.expectAllRefused('after a write that failed, though the disk works again: its contents are now unknown');
+    if ((fixture.place.mend ?? fixture.place.repair) === undefined) return;
+    for (const call of ['append', 'checkpoint'] as const) {
+      const incarnation = await fixture.reopen();
+      await incarnation.append(record('g/acceptor', 'acknowledged'));
+      await injectFailure(fixture.place);
+      await incarnation.expectRefusal(call, 'when it cannot be written');
+      await repair(fixture.place);
+      await incarnation.expectAllRefused(`after an error of ${call}, though the disk works again: its contents are now unknown`);
+    }
     await fixture.reopen();
   });
+};
+
+const injectFailure = async (place: StoragePlace): Promise<void> => {
+  if (place.fail === undefined) throw new Error('the subject declares `failing`, but its `place` has no `fail`');
+  await place.fail();
+};
+
+/** Ends an injected failure. Returns false if the place cannot do that. */
+const repair = async (place: StoragePlace): Promise<boolean> => {
+  const end = place.mend ?? place.repair;
+  await end?.call(place);
+  return end !== undefined;
 };

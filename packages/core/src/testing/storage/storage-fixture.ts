@@ -1,4 +1,5 @@
 import type { Storage, StorageIdentity } from '../../storage/storage.js';
+import { check } from '../assertions.js';
 import type { StoragePlace, StorageUnderTest } from '../storage-under-test.js';
 import type { TestRunner } from '../test-runner-interface.js';
 import { DEFAULT_TIMEOUT_MS, Waiter, yieldToEventLoop } from '../waiter.js';
@@ -78,6 +79,7 @@ export class StorageFixture {
       await yieldToEventLoop();
     }
     await done;
+    check(crashed.length > 0, 'the `crashes` of the place returned no crash image, so recovery cannot be tested');
     let failure: unknown;
     for (const { image, model, least: required } of crashed) {
       if (failure === undefined)

@@ -35,6 +35,20 @@ export class StorageIncarnation {
     acknowledged();
   }
 
+  /** Like `append`, but the call may also fail. It must not hang. */
+  async tryAppend(...records: readonly LogRecord[]): Promise<void> {
+    const acknowledged = this.model.append(records);
+    if (!(await this.waiter.outcome('append completes or fails', () => this.storage.append(records)))) acknowledged();
+  }
+
+  /** Like `checkpoint`, but the call may also fail. It must not hang. */
+  async tryCheckpoint(role: string, covers: number, ...chunks: readonly string[]): Promise<void> {
+    const state = chunks.map((chunk) => bytesOf(chunk));
+    const acknowledged = this.model.checkpoint(role, covers, state);
+    const call = () => this.storage.checkpoint(role, covers, oneByOne(state));
+    if (!(await this.waiter.outcome('checkpoint completes or fails', call))) acknowledged();
+  }
+
   async expectRefusal(call: 'append' | 'checkpoint', when: string): Promise<void> {
     const { storage, model, waiter } = this;
     const rule = `${call} fails ${when}`;
