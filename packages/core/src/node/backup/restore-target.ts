@@ -1,7 +1,7 @@
-import { from, lastValueFrom, type ObservableInput } from 'rxjs';
 import { randomHex, systemRandom } from '../../actor/random.js';
 import { StorageError } from '../../errors.js';
 import type { StateOnDisk } from '../../replication/state-machine.js';
+import { awaitLast } from '../../storage/await-last.js';
 import type { Recovered, Storage } from '../../storage/storage.js';
 import { doneMark, IN_PROGRESS, isHalfRestored, RESTORE_ROLE, type RestoreManifest } from './restore-mark.js';
 import { StagingDirectory } from './staging-directory.js';
@@ -79,5 +79,3 @@ export class RestoreTarget {
     return [...roles.keys()].every((role) => role === RESTORE_ROLE || this.checkpoints.has(role));
   }
 }
-
-const awaitLast = <T>(work: ObservableInput<T>): Promise<T | undefined> => lastValueFrom(from(work), { defaultValue: undefined });

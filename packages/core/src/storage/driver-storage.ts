@@ -1,0 +1,156 @@
+import { ConfigurationError, StoppedError, StorageError } from '../errors.js';
+import type { PersistedData } from './offline-reader-interface.js';
+import { recoverStoredData } from './recover-stored-data.js';
+import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from './storage.js';
+import type { StorageDriver, StorageHost, StorageOwner } from './storage-driver.js';
+import { storageFailure } from './storage-failure.js';
+
+const METHODS = ['lock', 'create', 'load', 'append', 'checkpoint', 'close'] as const;
+
+/** Implements `Storage` on a `StorageDriver`: the lifecycle, the owner check, positions and error types. It can be opened once. */
+export class DriverStorage implements Storage {
+  readonly capabilities: StorageCapabilities = { durable: true };
+  readonly freeBytes?: () => number;
+  readonly #driver: StorageDriver;
+  /** Aborts with the first error, or on `close`. Its reason is the error of every later call. */
+  readonly #ended = new AbortController();
+  readonly #pending = new Set<Promise<unknown>>();
+  #state: 'new' | 'opening' | 'open' = 'new';
+  #position = 0;
+  #identity: StorageIdentity | undefined;
+  #closed: Promise<unknown> | undefined;
+
+  /** Throws `ConfigurationError` (`BAD_PART`) if the driver lacks a method. */
+  constructor(createDriver: (host: StorageHost) => StorageDriver) {
+    this.#driver = createDriver({ signal: this.#ended.signal, fail: (cause) => void this.#fail(cause) });
+    const missing = METHODS.filter((name) => typeof this.#driver?.[name] !== 'function');
+    if (missing.length > 0)
+      throw new ConfigurationError(
+        'BAD_PART',
+        `defineStorage: the driver lacks ${missing.join(', ')}. Return an object with these methods, and not a promise of one`,
+      );
+    if (this.#driver.freeBytes !== undefined) this.freeBytes = this.#driver.freeBytes.bind(this.#driver);
+  }
+
+  get stateDirectory(): string | undefined {
+    return this.#driver.stateDirectory;
+  }
+
+  async open(identity: StorageIdentity): Promise<Recovered> {
+    if (this.#state !== 'new') throw new StorageError('STORAGE_LOCKED', 'this storage was already opened. Give every node its own');
+    this.#state = 'opening';
+    const { cluster, node, newGeneration } = identity;
+    try {
+      const owner = await this.#lock();
+      if (owner === undefined) await this.#call(async () => this.#driver.create({ cluster, node, generation: newGeneration }));
+      else if (owner.cluster !== cluster || owner.node !== node)
+        throw new StorageError(
+          'FOREIGN_STORAGE',
+          `the storage holds the data of node "${owner.node}" of cluster "${owner.cluster}", but was given to node "${node}" of cluster "${cluster}". Give each node its own`,
+        );
+      const { position, roles } = await this.#load();
+      if (owner === undefined && roles.size > 0)
+        throw new StorageError(
+          'DAMAGED_LOG',
+          "the storage has data, but the driver's lock returned no owner. Correct it, or replace the node",
+        );
+      this.#ended.signal.throwIfAborted();
+      this.#position = position;
+      this.#identity = identity;
+      this.#state = 'open';
+      return { generation: owner?.generation ?? newGeneration, position, roles };
+    } catch (error) {
+      await this.close().catch(() => {});
+      throw error;
+    }
+  }
+
+  /** Reads the data of a stopped node without changing it, and closes the driver. Implements `DataCopy.read`. */
+  async read(label: string): Promise<PersistedData> {
+    try {
+      const owner = await this.#lock();
+      if (owner === undefined) throw new StorageError('NO_DATA', `${label} holds no node data`);
+      const { cluster, node, generation } = owner;
+      const { stateDirectory } = this;
+      return { ...(await this.#load()), cluster, node, generation, ...(stateDirectory !== undefined && { stateDirectory }) };
+    } finally {
+      // Nothing was written, so an error of `close` loses nothing, and must not hide the outcome.
+      await this.close().catch(() => {});
+    }
+  }
+
+  append(records: readonly LogRecord[]): Promise<unknown> {
+    return this.#write(async () => {
+      if (records.length > 0) await this.#driver.append(records.map(({ role, bytes }) => ({ position: this.#position++, role, bytes })));
+    });
+  }
+
+  checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Promise<unknown> {
+    const { signal } = this.#ended;
+    let isComplete = false;
+    function* chunks(): Generator<Uint8Array> {
+      for (const chunk of state) {
+        signal.throwIfAborted();
+        yield chunk;
+      }
+      isComplete = true;
+    }
+    return this.#write(async () => {
+      await this.#driver.checkpoint(role, covers, chunks());
+      if (!isComplete) throw new Error(`the driver's checkpoint of ${role} completed before it had read all chunks`);
+    });
+  }
+
+  close(): Promise<unknown> {
+    this.#ended.abort(new StoppedError('STOPPED', 'the storage is closed'));
+    // The microtask lets a call register as pending if it has caused this `close` synchronously, through `host.fail`.
+    this.#closed ??= Promise.resolve()
+      .then(() => Promise.allSettled(this.#pending))
+      .then(() => this.#driver.close())
+      .catch((cause) => Promise.reject(storageFailure(cause)));
+    return this.#closed;
+  }
+
+  #lock(): Promise<StorageOwner | undefined> {
+    return this.#call(async () => {
+      const owner = (await this.#driver.lock()) ?? undefined;
+      if (owner === undefined || [owner.cluster, owner.node, owner.generation].every((field) => typeof field === 'string')) return owner;
+      throw new Error("the driver's lock must return undefined, or the cluster, node and generation that create has stored");
+    });
+  }
+
+  #load(): Promise<Omit<Recovered, 'generation'>> {
+    return this.#call(async () => recoverStoredData(await this.#driver.load()));
+  }
+
+  #write(work: () => Promise<void>): Promise<void> {
+    if (this.#state === 'open') return this.#call(work);
+    return Promise.reject(new StorageError('STORAGE_NOT_OPEN', 'the storage is not open. Wait for open to complete first'));
+  }
+
+  /** Calls the driver through the async function `work`. Fails if the storage has closed or failed, before or during the call. */
+  async #call<T>(work: () => Promise<T>): Promise<T> {
+    const { signal } = this.#ended;
+    signal.throwIfAborted();
+    const call = work();
+    this.#pending.add(call);
+    try {
+      const result = await call;
+      signal.throwIfAborted();
+      return result;
+    } catch (cause) {
+      this.#fail(cause);
+      throw signal.reason;
+    } finally {
+      this.#pending.delete(call);
+    }
+  }
+
+  /** Before the storage is open, the failure reaches the node as the error of `open`. */
+  #fail(cause: unknown): void {
+    if (this.#ended.signal.aborted) return;
+    const failure = storageFailure(cause);
+    this.#ended.abort(failure);
+    this.#identity?.fail?.(failure);
+  }
+}
