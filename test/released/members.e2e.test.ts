@@ -2,7 +2,9 @@ import { fileURLToPath } from 'node:url';
 import { LastSeen } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
 import { textOf } from '../docs/blocks.js';
+import { byTier } from '../support/tier.js';
 import { ReleasedBuild } from './released-build.js';
+import { FIRST_AND_LAST_RELEASE, RELEASES } from './releases.js';
 
 const { publicMembersOf } = (await import(new URL('./public-members.js', import.meta.url).href)) as {
   publicMembersOf(root: string): readonly string[];
@@ -25,15 +27,12 @@ const current = new Set(publicMembersOf(fileURLToPath(new URL('../../', import.m
 /** Returns true for the constant of a message kind that the manual does not list, which may be renamed. */
 const isInternalKind = (name = ''): boolean => /^(Fast)?Kind\./.test(name) && !textOf('docs/replace-a-role.md').includes(`| \`${name}\` |`);
 
-test.each(['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20', '74f5653d', 'b13e0776', '935859d5', '529466f9'])(
-  'every export of %s still has its members',
-  (commit) => {
-    const released = publicMembersOf(fileURLToPath(ReleasedBuild.of(commit).url('.')));
-    expect(released).toContain('core Node.status');
-    const missing = released.filter((line) => !current.has(line)).map((line) => line.split(' ')[1]);
-    expect([...new Set(missing)].filter((name) => !isInternalKind(name)).sort()).toEqual(REMOVED[commit] ?? []);
-  },
-);
+test.each(byTier(FIRST_AND_LAST_RELEASE, RELEASES))('every export of %s still has its members', (commit) => {
+  const released = publicMembersOf(fileURLToPath(ReleasedBuild.of(commit).url('.')));
+  expect(released).toContain('core Node.status');
+  const missing = released.filter((line) => !current.has(line)).map((line) => line.split(' ')[1]);
+  expect([...new Set(missing)].filter((name) => !isInternalKind(name)).sort()).toEqual(REMOVED[commit] ?? []);
+});
 
 test('a renamed member works under its former name', () => {
   const lastSeen = new LastSeen(['a', 'b'], 0);

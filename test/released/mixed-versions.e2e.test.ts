@@ -5,22 +5,12 @@ import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { byTier } from '../support/tier.js';
 import { ReleasedBuild } from './released-build.js';
+import { FIRST_AND_LAST_RELEASE, RELEASES, type Release } from './releases.js';
 
-const RELEASES = ['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20', '74f5653d', 'b13e0776', '935859d5', '529466f9'] as const;
-type Release = (typeof RELEASES)[number];
 const [FIRST] = RELEASES;
 /** The result of `math.random()` in a script. The first release has no scripts, and the second always returns 0. */
-const RANDOM_RESULT = {
-  '524464f': /SYNOD UPGRADE/,
-  '8803312': /^0$/,
-  '3ac3ade5': /^0\.\d+$/,
-  d4863737: /^0\.\d+$/,
-  '10b70c20': /^0\.\d+$/,
-  '74f5653d': /^0\.\d+$/,
-  b13e0776: /^0\.\d+$/,
-  '935859d5': /^0\.\d+$/,
-  '529466f9': /^0\.\d+$/,
-};
+const RANDOM_RESULT: Partial<Record<Release, RegExp>> = { '524464f': /SYNOD UPGRADE/, '8803312': /^0$/ };
+const FRACTION = /^0\.\d+$/;
 const RANDOM_SCRIPT = "redis.call('SET', 'drawn', tostring(math.random())) return redis.call('GET', 'drawn')";
 const WRITERS = 3;
 /** How many writes must succeed before and after each step. */
@@ -64,17 +54,17 @@ const rollingUpgrade = async (release: Release, config: object): Promise<void> =
   await underLoad('commands behave as in the release', async () => {
     // The first release has no hashes.
     expect(await reply('HSET', 'hash', 'old', 'value')).toMatch(release === FIRST ? /SYNOD UPGRADE/ : /^1$/);
-    expect(await reply('EVAL', RANDOM_SCRIPT, '0')).toMatch(RANDOM_RESULT[release]);
+    expect(await reply('EVAL', RANDOM_SCRIPT, '0')).toMatch(RANDOM_RESULT[release] ?? FRACTION);
   });
   await underLoad('leader upgraded', () => upgrade(leader));
   await underLoad('log format switched', async () => {
     expect(await reply('SYNOD', 'UPGRADE')).toBe('format 10');
-    expect(await reply('EVAL', RANDOM_SCRIPT, '0')).toMatch(/^0\.\d+$/);
+    expect(await reply('EVAL', RANDOM_SCRIPT, '0')).toMatch(FRACTION);
     expect(await reply('HSET', 'hash', 'field', 'value')).toBe('1');
   });
 };
 
-test.each(RELEASES)('a rolling upgrade from release %s under load loses no write', (release) =>
+test.each(byTier(FIRST_AND_LAST_RELEASE, RELEASES))('a rolling upgrade from release %s under load loses no write', (release) =>
   rollingUpgrade(release, { protocol: 'multi-paxos', storage: 'file', transport: 'zmq' }),
 );
 

@@ -6,6 +6,7 @@ export const CHART = `${FOLDER}helm`;
 
 export const RELEASE_0_7 = 'b13e0776';
 export const RELEASE_0_8 = '935859d5';
+export const RELEASE_0_9 = '529466f9';
 
 type Labels = Readonly<Record<string, string>>;
 
