@@ -1,12 +1,12 @@
 /** One node with durable actors, from the build at the URL `root`. It reports each async turn, and makes the calls that its parent requests. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const { root, self, peers, directory, onDisk, hasCallbacks } = JSON.parse(process.argv[2]);
+const { root, self, members, transport, directory, onDisk, hasCallbacks } = JSON.parse(process.argv[2]);
 const load = (name) => import(new URL(`packages/${name}/dist/index.js`, root));
 const { colocated, logger, silentLogger, startNode } = await load('core');
 const { actorContext, DurableActor, durableActors } = await load('durable-actors');
 const { fileStorage } = await load('storage-file');
-const { tcpTransport } = await load('transport-tcp');
+const createTransport = (await load(`transport-${transport.kind}`))[`${transport.kind}Transport`];
 
 const LONG = { deadline: 120_000 };
 
@@ -38,11 +38,10 @@ class Account extends DurableActor {
 }
 
 const bank = durableActors({ actors: { Account }, ...(onDisk && { onDisk }) });
-const members = Object.keys(peers);
 const isMember = members.includes(self);
 const node = await startNode(
   { self, cluster: colocated(members) },
-  tcpTransport({ peers, ...(isMember && { listen: peers[self] }) }),
+  createTransport(transport.options),
   ...(isMember ? [fileStorage({ directory })] : []),
   logger(silentLogger),
   bank,

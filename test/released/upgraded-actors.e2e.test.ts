@@ -3,13 +3,19 @@ import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { directory, freePorts } from '../support/machine.js';
+import { directory } from '../support/machine.js';
+import { byTier } from '../support/tier.js';
+import { type Network, natsWithTlsAndNkeys, plainTcp, tcpWithTls, zmqWithCurve } from './networks.js';
 import { ReleasedBuild } from './released-build.js';
+import { LAST_RELEASE } from './releases.js';
 
 const NODES = ['a', 'b', 'c'];
+const CLIENTS = ['web', 'worker'];
 const KEYS = ['k1', 'k2', 'k3', 'k4', 'k5', 'k6'];
-const PAYMENTS_PER_STEP = 12;
+/** How many payments each client makes after each step. */
+const PAYMENTS_PER_STEP = byTier(6, 60);
 const PAYMENT_INTERVAL_MS = 50;
+const STORE_VERSION = 4;
 const CURRENT = new URL('../../', import.meta.url);
 
 /** A process of `actors-node.js`. */
@@ -44,44 +50,80 @@ class ActorsNode {
   }
 }
 
-test.each([
+/** Starts the members of a release whose store has `version`, and two clients that pay continuously. */
+const startRelease = async (released: URL, version: number, network: Network, clientRoots: readonly [URL, URL]) => {
+  const [data, transports] = [await directory(), await network(NODES, CLIENTS)];
+  const turnIds: string[] = [];
+  const start = (self: string, root: URL): ActorsNode => {
+    const onDisk = (root === CURRENT || version > 1) && self !== 'c';
+    const settings = { root, self, members: NODES, transport: transports[self], directory: `${data}/${self}` };
+    return new ActorsNode({ ...settings, onDisk, hasCallbacks: version > 1 }, (id) => turnIds.push(id));
+  };
+  const members = NODES.map((self) => start(self, released));
+  const clients = CLIENTS.map((self, i) => start(self, clientRoots[i]!));
+
+  const payments = CLIENTS.map(() => 0);
+  let isPaying = true;
+  const paying = CLIENTS.map(async (_, client) => {
+    for (let i = 0; isPaying; payments[client] = ++i, await sleep(PAYMENT_INTERVAL_MS))
+      await clients[client]!.ask('pay', KEYS[i % 6], KEYS[(i * 5) % 6]);
+  });
+  const morePayments = (): Promise<unknown> => {
+    const before = [...payments];
+    const fewest = (): number => Math.min(...payments.map((count, client) => count - before[client]!));
+    return Promise.race([expect.poll(fewest).toBeGreaterThanOrEqual(PAYMENTS_PER_STEP), ...paying]);
+  };
+  await morePayments();
+  for (const member of members) await expect.poll(() => member.ask('version')).toBe(version);
+
+  return {
+    members,
+    clients,
+    fileCounts: (): number[] =>
+      NODES.map((self) => readdirSync(`${data}/${self}`, { recursive: true }).filter((name) => String(name).endsWith('.lmdb')).length),
+    replace: async (index: number, root: URL): Promise<void> => {
+      await members[index]!.stop();
+      await (members[index] = start(NODES[index]!, root)).ask('stats');
+      await morePayments();
+    },
+    /** As in a rolling update of a web tier, the new process runs beside the old one, under the same name. */
+    upgradeClient: async (index: number): Promise<void> => {
+      const [old, upgraded] = [clients[index]!, start(CLIENTS[index]!, CURRENT)];
+      await upgraded.ask('stats');
+      clients[index] = upgraded;
+      await morePayments();
+      await old.stop();
+    },
+    /** Stops the payments, and checks that each has had all its effects once. */
+    verify: async (): Promise<void> => {
+      isPaying = false;
+      await Promise.all(paying);
+      const paid = payments.reduce((sum, count) => sum + count);
+      for (const client of clients) {
+        await expect.poll(() => client.ask('stats')).toMatchObject({ messages: 0, timers: 0, deadLetters: 0 });
+        const states = await Promise.all(KEYS.map((key) => client.ask<Record<string, number>>('state', key)));
+        const totals = ['calls', 'messages', 'timers', 'callbacks'].map((field) =>
+          states.reduce((sum, state) => sum + (state[field] ?? 0), 0),
+        );
+        expect(totals).toEqual([paid, paid, paid, version > 1 ? paid : 0]);
+      }
+      expect(new Set(turnIds).size).toBe(paid);
+    },
+  };
+};
+
+/** The releases with an earlier version of the store. */
+const EARLIER_STORES = [
   ['0.6', '74f5653d', 1],
   ['0.7', 'b13e0776', 2],
   ['0.8', '935859d5', 3],
-])(
+] as const;
+
+test.each(EARLIER_STORES.slice(byTier(-1, 0)))(
   'durable actors of %s lose and double nothing in a rolling upgrade, and its client nodes work afterwards',
   async (_, commit, version) => {
     const released = ReleasedBuild.of(commit).url('/');
-    const [data, ports] = [await directory(), await freePorts(NODES.length)];
-    const peers = Object.fromEntries(NODES.map((self, i) => [self, `127.0.0.1:${ports[i]}`]));
-    const turnIds: string[] = [];
-    const start = (self: string, root: URL): ActorsNode => {
-      const onDisk = (root === CURRENT || version > 1) && self !== 'c';
-      return new ActorsNode({ root, self, peers, directory: `${data}/${self}`, onDisk, hasCallbacks: version > 1 }, (id) =>
-        turnIds.push(id),
-      );
-    };
-    const fileCounts = (): number[] =>
-      NODES.map((self) => readdirSync(`${data}/${self}`, { recursive: true }).filter((name) => String(name).endsWith('.lmdb')).length);
-    const members = NODES.map((self) => start(self, released));
-    const clients = [start('old', released), start('new', CURRENT)];
-
-    let [paid, isPaying] = [0, true];
-    const paying = clients.map(async (client) => {
-      for (let i = 0; isPaying; i++, paid++, await sleep(PAYMENT_INTERVAL_MS)) await client.ask('pay', KEYS[i % 6], KEYS[(i * 5) % 6]);
-    });
-    const morePayments = (): Promise<unknown> => {
-      const target = paid + PAYMENTS_PER_STEP;
-      return Promise.race([expect.poll(() => paid).toBeGreaterThan(target), ...paying]);
-    };
-    const replace = async (index: number, root: URL): Promise<void> => {
-      await members[index]?.stop();
-      await (members[index] = start(NODES[index] as string, root)).ask('stats');
-      await morePayments();
-    };
-
-    await morePayments();
-    for (const member of members) await expect.poll(() => member.ask('version')).toBe(version);
+    const { members, clients, fileCounts, replace, verify } = await startRelease(released, version, plainTcp, [released, CURRENT]);
     expect(await clients[1]?.ask('remindOnce', 'keyed')).toBe('NEWER_VERSION');
     await replace(0, CURRENT);
     await replace(1, CURRENT);
@@ -91,22 +133,29 @@ test.each([
     expect(await members[0]?.ask('version')).toBe(version);
     expect(fileCounts()).toEqual(version > 1 ? [1, 1, 0] : [0, 0, 0]);
     await replace(2, CURRENT);
-    for (const member of members) await expect.poll(() => member.ask('version')).toBe(4);
+    for (const member of members) await expect.poll(() => member.ask('version')).toBe(STORE_VERSION);
     await expect.poll(fileCounts).toEqual([1, 1, 0]);
     await replace(1, CURRENT);
-    isPaying = false;
-    await Promise.all(paying);
+    await verify();
     for (const node of [clients[1], members[0]]) await node?.ask('remindOnce', 'keyed');
     expect(await clients[0]?.ask('state', 'keyed')).toMatchObject({ timers: 1 });
+  },
+);
 
-    for (const client of clients) {
-      await expect.poll(() => client.ask('stats')).toMatchObject({ messages: 0, timers: 0, deadLetters: 0 });
-      const states = await Promise.all(KEYS.map((key) => client.ask<Record<string, number>>('state', key)));
-      const totals = ['calls', 'messages', 'timers', 'callbacks'].map((field) =>
-        states.reduce((sum, state) => sum + (state[field] ?? 0), 0),
-      );
-      expect(totals).toEqual([paid, paid, paid, version > 1 ? paid : 0]);
-    }
-    expect(new Set(turnIds).size).toBe(paid);
+test.each([
+  ['TCP with TLS', tcpWithTls],
+  ['NATS with TLS and nkeys', natsWithTlsAndNkeys],
+  ['ZeroMQ with CURVE', zmqWithCurve],
+])(
+  'nodes and clients of the last release are upgraded one at a time over %s, and actors on disk lose and double nothing',
+  async (_, network) => {
+    const released = ReleasedBuild.of(LAST_RELEASE).url('/');
+    const { fileCounts, replace, upgradeClient, verify } = await startRelease(released, STORE_VERSION, network, [released, released]);
+    // A client of each version pays through every mix of members.
+    await upgradeClient(0);
+    for (const index of NODES.keys()) await replace(index, CURRENT);
+    await upgradeClient(1);
+    await verify();
+    expect(fileCounts()).toEqual([1, 1, 0]);
   },
 );
