@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ReleasedBuild } from '../../released/released-build.js';
 import { BUNDLED } from '../../support/program.js';
-import { RELEASE_0_7, RELEASE_0_8 } from '../support/chart.js';
+import { RELEASE_0_7, RELEASE_0_8, RELEASE_0_9 } from '../support/chart.js';
 import { image } from '../support/files.js';
 import type { Image } from './container-runtime.js';
 
@@ -42,14 +42,18 @@ export const imagesIn = (directory: string): Readonly<Record<string, Image>> => 
   });
   const store = storeIn(install(join(directory, 'store'), BUNDLED, inRepository(SYNOD)));
   const chat = program('chat', 'examples/chat/dist/node.js');
+  const list = program('list', 'test/deploy/kubernetes/list-program.mjs');
   return {
     'store:0.7': released(RELEASE_0_7),
     'store:0.8': released(RELEASE_0_8),
+    'store:0.9': released(RELEASE_0_9),
     'store:1': store,
     'store:2': store,
     'store:broken': { ...store, command: ['node', 'missing.js'] },
     'chat:1': chat,
     'chat:2': chat,
+    'list:1': list,
+    'list:2': list,
     'sql:1': program('sql', 'test/deploy/kubernetes/sql-server.mjs'),
   };
 };

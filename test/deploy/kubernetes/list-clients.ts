@@ -34,13 +34,22 @@ export const storeList = (namespace: Namespace, password: () => string | undefin
   };
 };
 
-const request = async (namespace: Namespace, path: string, options?: RequestInit): Promise<string> => {
-  const url = `http://${namespace.addressOf('synod-http')}:8080${path}`;
-  const response = await fetch(url, { ...options, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+const requestAt = async (ip: string, path: string, options?: RequestInit): Promise<string> => {
+  const response = await fetch(`http://${ip}:8080${path}`, { ...options, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
   const text = await response.text();
   if (!response.ok) throw new Error(`${response.status} ${text}`);
   return text;
 };
+
+const request = async (namespace: Namespace, path: string, options?: RequestInit): Promise<string> =>
+  requestAt(namespace.addressOf('synod-http'), path, options);
+
+/** The list of `list-program.mjs`, through the client pod at `ip`. */
+export const webList = (ip: string): ListClient => ({
+  append: async (body) => void (await requestAt(ip, '/', { method: 'POST', body })),
+  read: async () => JSON.parse(await requestAt(ip, '/')),
+  close: () => {},
+});
 
 /** Executes a statement in `sql-server.mjs`. */
 export const executeSql = async (namespace: Namespace, body: string): Promise<readonly { readonly id: string }[]> =>

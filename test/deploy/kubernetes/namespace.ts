@@ -6,8 +6,8 @@ import { type Checker, checker } from '../../support/checkers.js';
 import { CHART } from '../support/chart.js';
 import type { ApiClient } from './api-client.js';
 import type { Kubelet } from './kubelet.js';
-import type { Claim, Pod, StatefulSet, Strings } from './objects.js';
-import { pathOf } from './objects.js';
+import type { Claim, Container, NetworkPolicy, Pod, StatefulSet, Strings } from './objects.js';
+import { isReady, pathOf } from './objects.js';
 import type { NetworkOptions } from './pod-network.js';
 
 /** Only a failure reaches this timeout, which is also Helm's. */
@@ -64,6 +64,25 @@ export class Namespace {
   async setSecret(name: string, stringData: Strings): Promise<void> {
     await this.api.call('DELETE', pathOf('secrets', this.name, name));
     await this.api.call('POST', pathOf('secrets', this.name, ''), { metadata: { name }, stringData });
+  }
+
+  /** Starts a pod outside the release, and resolves with it once it is ready. */
+  async runPod(name: string, labels: Strings, container: Omit<Container, 'name'>): Promise<Pod> {
+    const securityContext = {
+      runAsNonRoot: true,
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: ['ALL'] },
+      seccompProfile: { type: 'RuntimeDefault' },
+    };
+    const spec = { automountServiceAccountToken: false, containers: [{ name, securityContext, ...container }] };
+    if (!(await this.api.call('POST', pathOf('pods', this.name, ''), { metadata: { name, labels }, spec })))
+      throw new Error(`the API server has refused the pod ${name}`);
+    return until(() => this.#allPods().find((pod) => pod.metadata.name === name && isReady(pod)));
+  }
+
+  /** Returns the release's policy, as the API server has stored it. */
+  async networkPolicy(): Promise<NetworkPolicy> {
+    return (await this.api.call<NetworkPolicy>('GET', `/apis/networking.k8s.io/v1/namespaces/${this.name}/networkpolicies/synod`))!;
   }
 
   /** Evicts a pod, as `kubectl drain` does. Resolves with false if the disruption budget forbids it. */

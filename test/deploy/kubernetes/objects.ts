@@ -98,6 +98,20 @@ export interface StatefulSet {
   readonly status: Readonly<Partial<Record<'observedGeneration' | 'replicas' | 'readyReplicas' | 'updatedReplicas', number>>>;
 }
 
+interface LabelSelector {
+  readonly matchLabels: Strings;
+}
+
+export interface NetworkPolicy {
+  readonly spec: {
+    readonly podSelector: LabelSelector;
+    readonly ingress: readonly {
+      readonly from?: readonly { readonly podSelector?: LabelSelector }[];
+      readonly ports?: readonly { readonly port: string | number }[];
+    }[];
+  };
+}
+
 export const pathOf = (kind: string, namespace: string, name: string): string => `/api/v1/namespaces/${namespace}/${kind}/${name}`;
 
 export const isFinished = ({ status }: Pod): boolean => status.phase === 'Succeeded' || status.phase === 'Failed';

@@ -3,11 +3,12 @@ import { statSync } from 'node:fs';
 import { describe, expect } from 'vitest';
 import { natsServer } from '../../support/nats-server.js';
 import { isDeep } from '../../support/tier.js';
-import { RELEASE_0_7, RELEASE_0_8 } from '../support/chart.js';
+import { RELEASE_0_7, RELEASE_0_8, RELEASE_0_9 } from '../support/chart.js';
 import { failedReleaseScenarios } from './failed-release-scenarios.js';
 import { inRelease } from './images.js';
-import { chatList, executeSql, sqlList, storeList } from './list-clients.js';
+import { chatList, executeSql, sqlList, storeList, webList } from './list-clients.js';
 import { until } from './namespace.js';
+import { admits, remoteEndpointsOf } from './network-policy.js';
 import { isReady } from './objects.js';
 import { PASSWORD, SECRET, useControlPlane } from './scenario.js';
 import { backUpAndRestore, createCertificate, deleteAllPods, loseVolume, podNames, scale, untilFoundingWaits } from './steps.js';
@@ -223,6 +224,60 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     const addresses = (await k.statusOf('synod-0')).members?.list.map(({ at }) => at).sort();
     expect(addresses).toEqual(podNames(5).map((pod) => `${pod}.synod.${k.name}.svc:7101`));
   });
+
+  scenario('from-0-9', 'a release of 0.9 with TLS gets the new chart and image at once, and can roll back', async (k, install) => {
+    await createCertificate(k, ['*.synod']);
+    const chart = inRelease(RELEASE_0_9, 'examples/deploy/helm');
+    const load = await install('image=store:0.9,backup.enabled=true,tls.volume.secret.secretName=tls,tls.wildcard=true', { chart });
+    await k.upgrade('image=store:1');
+    await load.check('new chart and image');
+    await k.helm('rollback synod --wait');
+    await k.settle(3);
+    expect(k.pods().map(({ spec }) => spec.containers[0].image)).toEqual(Array(3).fill('store:0.9'));
+    await load.check('rollback');
+    await k.upgrade('image=store:1');
+    await load.check('second upgrade');
+    await backUpAndRestore(k, load);
+  });
+
+  scenario(
+    'client-pod',
+    '"clients.from" admits a pod that uses "connect", which follows the nodes to new addresses',
+    async (k, install) => {
+      // The client starts before its cluster exists.
+      const web = await k.runPod(
+        'web',
+        { app: 'web' },
+        {
+          image: 'list:1',
+          args: ['node', 'dist/list-program.mjs', 'web'],
+          env: [
+            { name: 'SYNOD_CLUSTER', value: 'shop' },
+            { name: 'SYNOD_PEERS', value: 'synod:7101' },
+          ],
+        },
+      );
+      /** Returns the distinct verdicts of the policy on the open connections from the client to the nodes. */
+      const verdicts = async (source = web): Promise<readonly boolean[]> => {
+        const policy = await k.networkPolicy();
+        const each = remoteEndpointsOf(web).flatMap(({ ip, port }) =>
+          k.pods().flatMap((target) => (target.status.podIP === ip ? [admits(policy, source, target, port)] : [])),
+        );
+        return [...new Set(each)];
+      };
+      const load = await install('image=list:1', { connect: () => webList(web.status.podIP!) });
+      expect(await verdicts()).toEqual([false]);
+      await k.upgrade('clients.from[0].podSelector.matchLabels.app=web');
+      await load.check('admitted');
+      expect(await verdicts()).toEqual([true]);
+      expect(await verdicts({ ...web, metadata: { ...web.metadata, labels: { app: 'reports' } } })).toEqual([false]);
+      await k.upgrade('image=list:2');
+      await load.check('update');
+      await deleteAllPods(k);
+      await load.check('all pods deleted', FULL_STOP);
+      expect(await verdicts()).toEqual([true]);
+    },
+  );
 
   for (const kind of ['host-names', 'wildcard'])
     scenario(`tls-${kind}`, 'the nodes connect with such a certificate', async (k, install) => {
