@@ -1,12 +1,26 @@
 import { DURATION_BOUNDS, type Durations } from '@synod/core';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import { type Distribution, type HistogramMetric, type Labels, METRICS, type MetricsSnapshot, type ScalarMetric } from './catalogue.js';
+import { type EventLoopDelay, EventLoopDelaySampler } from './event-loop-delay-sampler.js';
+
+/** prom-client cannot turn off its event loop monitor, so the monitor gets an interval in which it costs nothing. */
+const DORMANT_MONITOR_INTERVAL_MS = 24 * 3_600_000;
+const DELAY_HELP: Readonly<Record<keyof EventLoopDelay, string>> = {
+  min: 'Minimum',
+  max: 'Maximum',
+  mean: 'Mean',
+  stddev: 'Standard deviation',
+  p50: 'Median',
+  p90: '90th percentile',
+  p99: '99th percentile',
+};
 
 /** Creates a prom-client registry with all metrics of a node and its process, for export in the Prometheus format. */
 export const prometheus = (takeSnapshot: () => MetricsSnapshot): Registry => {
   const registers = [new Registry()] as const;
   const [registry] = registers;
-  collectDefaultMetrics({ register: registry });
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: DORMANT_MONITOR_INTERVAL_MS });
+  replaceEventLoopGauges(registry);
   // All metrics of one scrape share a single snapshot of the node.
   let cached: MetricsSnapshot | undefined;
   const snapshot = (): MetricsSnapshot => {
@@ -22,6 +36,25 @@ export const prometheus = (takeSnapshot: () => MetricsSnapshot): Registry => {
     if (metric.type === 'histogram') registry.registerMetric(new PrecountedHistogram(metric, snapshot));
     else registerScalar(metric, snapshot, registers);
   return registry;
+};
+
+/** Replaces the gauges of prom-client's event loop monitor with ones that cost nothing while the node is not scraped. */
+const replaceEventLoopGauges = (registry: Registry): void => {
+  const sampler = new EventLoopDelaySampler();
+  for (const statistic of Object.keys(DELAY_HELP) as (keyof EventLoopDelay)[]) {
+    const name = `nodejs_eventloop_lag_${statistic}_seconds`;
+    // The gauge is absent on a runtime without an event loop monitor.
+    if (registry.getSingleMetric(name) === undefined) continue;
+    registry.removeSingleMetric(name);
+    new Gauge({
+      name,
+      help: `${DELAY_HELP[statistic]} of the event loop delay since the previous scrape`,
+      registers: [registry],
+      async collect() {
+        this.set((await sampler.read())[statistic] / 1e9);
+      },
+    });
+  }
 };
 
 const registerScalar = (
