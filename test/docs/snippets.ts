@@ -69,15 +69,6 @@ export const ALONE = `const cluster = colocated(['a']);
 const network = new MemoryNetwork();
 const lines: string[] = [];`;
 
-/** The definitions for a block that starts its own node. */
-export const IN_AN_APPLICATION = `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode } from '@synod/core';
-const counters = replicated({
-  initial: { total: 0 },
-  commands: { add: (value, by: number) => (value.total += by) },
-});
-const cluster = colocated(['a']);
-const network = new MemoryNetwork();`;
-
 /** Runs one command on a single node that has these additional parts. */
 export const commandWith = (
   parts: string,

@@ -206,7 +206,7 @@ describe('the distribution', () => {
       console.log(await node.of(counters).Counter('c', { deadline: 60_000 }).add(), page.includes('<div id="page">'));
       await node.stop();`,
     );
-    const [, options] = /^npx esbuild (.+?)^```/ms.exec(await readFile(join(ROOT, 'docs/install.md'), 'utf8')) ?? [];
+    const [, options] = /^npx esbuild (.+?)^```/ms.exec(await readFile(join(ROOT, 'docs/install-workarounds.md'), 'utf8')) ?? [];
     const esbuild = join(downloadedPackage(`@esbuild/${process.platform}-${process.arch}@0.28.2`, 'bin/esbuild'), 'bin/esbuild');
     await project.execute('sh', '-c', `"$0" ${options}`, esbuild);
 

@@ -1,15 +1,12 @@
+import { blocksOf } from '../blocks.js';
 import type { Program } from '../program.js';
 
 export const CONCEPTS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/actors.md': [
     {
       before: 'export const observed: unknown[] = [];',
-      replace: { 'console.log(effect)': 'observed.push(effect)' },
-      expected: [
-        { effect: 'persist', record: Uint8Array.of(2) },
-        { effect: 'send', to: 'a', message: { kind: 'promise' } },
-        { effect: 'send', to: 'b', message: { kind: 'reject' } },
-      ],
+      replace: { 'console.log(': 'observed.push(' },
+      expected: blocksOf('docs/actors.md')[1]?.code.trim().split('\n'),
     },
   ],
   'docs/architecture.md': [

@@ -1,6 +1,5 @@
 import { expect } from 'vitest';
 import type { Program } from '../program.js';
-import { IN_AN_APPLICATION } from '../snippets.js';
 import { CLIENT_ON_FIRST_USE } from './web-tier.js';
 
 const imports = (names: string): string => `import { ${names} } from '@synod/core';`;
@@ -8,14 +7,12 @@ const imports = (names: string): string => `import { ${names} } from '@synod/cor
 /** The exports that start a node in memory. */
 const IN_MEMORY = 'colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode';
 
-/** The value that calls.md and changes.md define in their first block. */
+/** The value that calls.md defines in its first block. */
 const COUNTERS = `const counters = replicated({
   initial: { total: 0 },
   commands: { add: (value, by: number) => (value.total += by) },
   reads: { total: (value) => value.total },
 });`;
-
-const DEFINES_COUNTERS: Program = { before: imports('replicated'), after: 'export const observed = counters.commands;', expected: ['add'] };
 
 /** Starts a single `node` with one part. */
 const nodeWith = (part: string): string =>
@@ -40,7 +37,7 @@ await Promise.all(nodes.map((node) => node.stop()));`,
   expected: 2,
 };
 
-/** The definitions at the top of frameworks.md, for blocks that have their own imports. */
+/** The definitions that frameworks.md assumes, for blocks that have their own imports. */
 const APPLICATION = `${imports('colocated, MemoryNetwork, replicated')}
 ${COUNTERS}
 const [cluster, network] = [colocated(['a']), new MemoryNetwork()];`;
@@ -50,8 +47,7 @@ const transport = memoryTransport(new MemoryNetwork());`;
 
 export const DEVELOP_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/calls.md': [
-    DEFINES_COUNTERS,
-    printing(RUNNING, [2, 2], 'await node.stop();'),
+    printing('', [2, 2]),
     {
       before: `${RUNNING}\nconst counter = node.of(counters);`,
       after: 'export const observed = [await add(2)];\nawait node.stop();\nobserved.push(await add(2));',
@@ -74,7 +70,6 @@ const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);`,
     },
   ],
   'docs/changes.md': [
-    DEFINES_COUNTERS,
     {
       before: `${RUNNING}
 for (const by of [2, 3]) await node.of(counters).add(by);
@@ -86,12 +81,17 @@ export const observed: unknown[] = [];`,
       after: 'await node.stop();',
       expected: [['add', 2], 2, ['add', 3], 5],
     },
-    { ...DEFINES_COUNTERS, before: imports('multiPaxos, replicated') },
     {
       before: `${imports(`${IN_MEMORY}, group, multiPaxos, state`)}
 import { places } from '../../docs/addresses.js';
 const place = await places();
-const [cluster, network] = [colocated(['a']), new MemoryNetwork()];`,
+type Order = { id: string; customer: string };
+const orders = group('orders', multiPaxos(), state({
+  initial: { all: [] as Order[] },
+  apply: (value, order: Order) => value.all.push(order),
+  read: (value, _query: 'all') => value.all,
+}));
+${nodeWith('orders')}`,
       replace: {
         "import { DatabaseSync } from 'node:sqlite';": "import { Database as DatabaseSync } from '@ansvar/mcp-sqlite';",
         "const db = new DatabaseSync('orders.db');": `for (const [id, customer] of [['1', 'ada'], ['2', 'bob'], ['last', '']] as const)
@@ -149,9 +149,7 @@ for (const start of [overZmq, overNats]) {
 await place.remove();`,
       expected: [2, 2],
     },
-    { before: `${imports('MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode')}\n${COUNTERS}`, ...ADDS_IN_CLUSTER },
     { before: `${imports(IN_MEMORY)}\nconst cluster = colocated(['a', 'b', 'c', 'd', 'e']);`, ...ADDS_IN_CLUSTER },
-    { before: IN_AN_APPLICATION, after: 'export const observed = await node.of(counters).add(2);\nawait node.stop();', expected: 2 },
   ],
   'docs/replicated-values.md': [
     printing('', ['ada', 'ada', 'ada']),
@@ -163,51 +161,44 @@ await node.stop();`,
       expected: [{ error: 'no names' }, { winner: 'ada' }],
     },
     printing(`${imports('replicated')}\n${COUNTERS}`, [2, 2]),
-    printing(imports(IN_MEMORY), [2, 2]),
     {
       before: imports(IN_MEMORY),
-      after: `${nodeWith('stock')}
-export const observed = [await node.of(stock).add('nail'), await node.of(stock).add('nail'), await node.of(stock).count('screw')];
+      after: `${nodeWith('counter')}
+export const observed = [await node.of(counter).submit({ add: 2 }), await node.of(counter).query('total')];
 await node.stop();`,
-      expected: [1, 2, 0],
+      expected: [2, 2],
     },
   ],
   'docs/sharding.md': [
     printing('', [2, 2]),
-    printing(imports(`${IN_MEMORY}, multiPaxos, partitioned, state`), [true]),
-    printing(imports(`${IN_MEMORY}, initialMembers, replicated`), [1, undefined]),
+    {
+      before: imports(`${IN_MEMORY}, initialMembers, replicated`),
+      after: `const [cluster, network] = [colocated(['a', 'b', 'c', 'd', 'e']), new MemoryNetwork()];
+const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), east, west)));
+const a = nodes[0]!;
+export const observed = [await a.of(west).order(undefined, { deadline: 60_000 }), a.status().groups.west?.applied];
+await a.of(west).changeMembers({ add: ['a'], remove: ['c'] });
+await Promise.all(nodes.map((node) => node.stop()));`,
+      expected: [1, undefined],
+    },
   ],
   'docs/frameworks.md': [
-    { after: 'export const observed = [counters.commands, cluster.nodes, network !== undefined];', expected: [['add'], ['a'], true] },
     {
       before: APPLICATION,
       after: `const node = app.get<RunningNode>(NODE);
-const total = await app.get(Counter).add(2);
-const health = app.get(Counter).health();
+const total = await node.of(counters).add(2);
 await app.close();
-export const observed = [total, health, node.status().state];`,
-      expected: [2, 'ok', 'stopped'],
+export const observed = [total, node.status().state];`,
+      expected: [2, 'stopped'],
     },
-    {
-      before: `${IN_AN_APPLICATION}\nimport type { RunningNode } from '@synod/core';\nimport { Container } from 'inversify';`,
-      after: 'export const observed = [total, node.status().state];',
-      expected: [1, 'stopped'],
-    },
-    { excerptOf: 'test/docs/hosts/cluster-mode.mjs' },
     { excerptOf: 'test/docs/hosts/pm2.mjs' },
     { excerptOf: 'test/docs/hosts/synod.mjs' },
     CLIENT_ON_FIRST_USE,
     { excerptOf: 'test/docs/hosts/instrumentation.mjs' },
-    { excerptOf: 'test/docs/hosts.e2e.test.ts' },
-    {
-      before: `${IN_AN_APPLICATION}\nimport { STORAGE } from '@synod/core';\nimport { ContainerModule } from 'inversify';`,
-      after: `await node.of(counters).add(2);\nawait node.stop();\nexport const observed = records > 0;`,
-      expected: true,
-    },
     { excerptOf: 'test/docs/run/events.mjs' },
   ],
   'docs/upgrade-your-application.md': [
-    ...new Array(3).fill({ excerptOf: 'test/docs/ledgers.ts' }),
+    ...new Array(2).fill({ excerptOf: 'test/docs/ledgers.ts' }),
     {
       before: "import { first, withTransfer } from '../../docs/ledgers.js';",
       replace: { '  storage:': '  runs: 2,\n  storage:' },
@@ -260,17 +251,6 @@ export const observed = removed[0];`,
     { file: 'examples/dependency-injection/src/services.ts' },
     { file: 'examples/dependency-injection/src/ledger.ts' },
     { file: 'examples/dependency-injection/src/main.ts' },
-    {
-      before: "import { colocated, logger, MemoryNetwork, memoryTransport, replicated, silentLogger, startNode } from '@synod/core';",
-      after: `${START}
-const lines: string[] = [];
-const counters = replicated({ initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });
-const node = await startNode(options, transport, loggingStorage, counters, logger({ ...silentLogger, debug: (line) => lines.push(line) }));
-const total = await node.of(counters).add(2, { deadline: 60_000 });
-await node.stop();
-export const observed = [total, lines.some((line) => line.startsWith('appending'))];`,
-      expected: [2, true],
-    },
   ],
   'docs/state-machines-on-disk.md': [
     {

@@ -19,39 +19,19 @@ import {
   ZMQ,
 } from '../snippets.js';
 
-const AUDITED_ACCEPTOR = { "'./audited-acceptor.js'": "'../../../examples/dependency-injection/src/audited-acceptor.js'" };
-
 export const EXTEND_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/write-an-actor.md': [
     { file: 'examples/custom-actor/src/tickets.ts' },
     { file: 'examples/custom-actor/src/main.ts' },
     {
       before: "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
-      after: `const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), batcher, echo);
-const replies = await Promise.all([1, 2].map((n) => node.of(batcher).ask({ kind: 'item', n })));
-export const observed = [...replies, await node.of(echo).ask({ kind: 'ping' })];
+      after: `const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), echo);
+export const observed = await node.of(echo).ask({ kind: 'ping' });
 await node.stop();`,
-      expected: [
-        { kind: 'sum', sum: 3 },
-        { kind: 'sum', sum: 3 },
-        { kind: 'pong', node: 'a' },
-      ],
+      expected: { kind: 'pong', node: 'a' },
     },
-    { file: 'examples/custom-actor/src/simulate.ts' },
   ],
   'docs/decorate.md': [
-    {
-      before: [DECORATING, "import { tap } from 'rxjs';", COUNTERS, ALONE].join('\n'),
-      replace: { 'console.log': 'lines.push' },
-      after: `await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\nawait node.stop();\nexport const observed = lines.includes('a → a: reply');`,
-      expected: true,
-    },
-    {
-      before: [DECORATING, "import { tap } from 'rxjs';", COUNTERS, ALONE].join('\n'),
-      replace: { 'console.log': 'lines.push' },
-      after: `${commandWith('delays')}\nexport const observed = lines.some((line) => /^accepted from a after \\d+\\.\\d ms$/.test(line));`,
-      expected: true,
-    },
     {
       before: [DECORATING, "import { delay } from 'rxjs';", COUNTERS, ALONE].join('\n'),
       after: `const begin = performance.now();\n${commandWith('farAway')}\nexport const observed = performance.now() - begin > 20;`,
@@ -62,33 +42,8 @@ await node.stop();`,
       after: `${commandWith('lossy')}\nexport const observed = total;`,
       expected: 2,
     },
-    {
-      before: [DECORATING, "import { type Metrics, meter } from '@synod/core';\nimport { tap } from 'rxjs';", ...[COUNTERS, ALONE]].join(
-        '\n',
-      ),
-      after: `${commandWith('meter(metrics), messages')}\nexport const observed = totals.get('learner.decided') !== undefined;`,
-      expected: true,
-    },
   ],
-  'docs/plugins.md': [
-    { file: 'examples/dependency-injection/src/audited-acceptor.ts' },
-    {
-      before: [DECORATING, "import { ContainerModule } from 'inversify';", COUNTER, ALONE].join('\n'),
-      replace: AUDITED_ACCEPTOR,
-      after: `const audit = new Audit();
-const counters = group('counters', multiPaxos(), counter, auditedActor);
-${commandWith('new ContainerModule(({ bind }) => void bind(Audit).toConstantValue(audit))')}
-export const observed = audit.promises[0];`,
-      expected: { group: 'counters', node: 'a', ballot: '1.a' },
-    },
-    {
-      before: [DECORATING, COUNTER, ALONE].join('\n'),
-      after: `const counters = group('counters', multiPaxos(), counter, zones);
-${commandWith('')}
-export const observed = total;`,
-      expected: 2,
-    },
-  ],
+  'docs/plugins.md': [{ file: 'examples/dependency-injection/src/audited-acceptor.ts' }],
   'docs/replace-a-role.md': [{ file: 'examples/dependency-injection/src/own-acceptor.ts' }],
   'docs/write-a-transport.md': [
     { excerptOf: 'examples/custom-transport/src/web-socket-transport.ts' },
@@ -114,7 +69,7 @@ const it: TestRunner['it'] = (name) => { if (name.startsWith('carries frames bet
       expected: ['the transport WebSocket', 'carries frames between two nodes, both ways'],
     },
   ],
-  'docs/simulation.md': Array.from({ length: 5 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
+  'docs/simulation.md': Array.from({ length: 4 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
   'docs/write-a-storage.md': [
     {
       before: `import { StorageError } from '@synod/core';
@@ -155,15 +110,18 @@ const it = (name: string) => void cases.push(name);`,
     {
       before: [
         ...[CORE, FILE, ZMQ, REGISTER, TEST_PLACES, COUNTERS],
-        namesIn('docs/write-a-protocol.md', 'Consensus building blocks', '@synod/core/consensus'),
-        namesIn('docs/write-a-protocol.md', 'Extend Multi-Paxos', '@synod/core/multi-paxos'),
+        namesIn('docs/protocol-reference.md', 'Consensus building blocks', '@synod/core/consensus'),
+        namesIn('docs/protocol-reference.md', 'Building blocks of a variant', '@synod/core/multi-paxos'),
         OTHERS.replace(' counters)', " counters, group('config', atomicRegister<{ motd: string }>()))"),
       ].join('\n'),
-      replace: NODE_A,
-      after: `export const observed = [await node.of(config).read(), await node.of(counters).query('total')];\n${STOP}`,
+      after: `const node = await startNode(
+  { self: 'a', cluster: colocated(['a', 'b', 'c']) }, zmqTransport({ bind: peers.a, peers }), fileStorage({ directory: place.directory + '/a' }), counters, config);
+await node.of(config).write({ motd: 'hello' }, { deadline: 60_000 });
+await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });
+export const observed = [await node.of(config).read(), await node.of(counters).query('total')];
+${STOP}`,
       expected: [{ motd: 'hello' }, 2],
     },
-    { excerptOf: 'examples/custom-protocol/src/acceptor.ts' },
   ],
   'packages/epaxos/README.md': [
     {

@@ -1,7 +1,7 @@
 import type { Program } from '../program.js';
 
 const SERVER = `import { colocated, memoryStorage, startNode } from '@synod/core';
-import { openTelemetryTracing, whyNotReady } from '@synod/operator';
+import { whyNotReady } from '@synod/operator';
 import { tcpTransport } from '@synod/transport-tcp';
 import { counters, locks, shop as served } from '../../run/shop.js';
 import { freePorts } from '../../support/machine.js';
@@ -54,6 +54,5 @@ const app = { get: (_: string, handle: (request: null, response: typeof reply) =
       after: `${TOP_UP};\nprobe();\nawait node.stop();\nprobe();\n${observe('codes')}`,
       expected: [200, 503],
     },
-    { before: CLIENT, replace: WITH_VARIABLES, after: observe(TOP_UP), expected: 6 },
   ],
 };
