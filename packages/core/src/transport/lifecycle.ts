@@ -2,13 +2,16 @@ import { StoppedError } from '../errors.js';
 
 /** For transports: a start/stop lifecycle that opens once, closes once and never reopens. A failed start leaves nothing open. */
 export class Lifecycle {
+  readonly #closing = new AbortController();
   #running = false;
+  #isStopped = false;
   #started: Promise<void> | undefined;
   #stopped: Promise<void> | undefined;
 
   constructor(
-    private readonly open: () => Promise<void>,
-    /** Releases the transport's resources. Called at most once, after `open` has completed or failed. */
+    /** Opens the transport. `signal` aborts before `close` is called. A pending call must then settle, because `stop` waits for it. */
+    private readonly open: (signal: AbortSignal) => Promise<void>,
+    /** Releases the transport's resources. Called at most once, and never while `open` is pending. */
     private readonly close: () => Promise<void>,
   ) {}
 
@@ -19,25 +22,33 @@ export class Lifecycle {
 
   /** True once `stop` has been called. */
   get stopped(): boolean {
-    return this.#stopped !== undefined;
+    return this.#isStopped;
   }
 
   /** Implements `Transport.start`. */
   start(): Promise<void> {
     if (this.stopped) return Promise.reject(new StoppedError('STOPPED', 'this transport was stopped; start a new one'));
-    return (this.#started ??= this.#begin());
+    if (this.#started !== undefined) return this.#started;
+    // `open` may report a status before it returns, and a subscriber may then call `stop`, which must find the pending start.
+    let follow: (opening: Promise<void>) => void = () => {};
+    this.#started = new Promise((resolve) => (follow = resolve));
+    follow(this.#begin());
+    return this.#started;
   }
 
   /** Implements `Transport.stop`. */
   stop(): Promise<void> {
     this.#running = false;
+    this.#isStopped = true;
+    this.#closing.abort();
     return (this.#stopped ??= this.#started === undefined ? this.close() : this.#started.then(() => this.close()).catch(() => {}));
   }
 
   async #begin(): Promise<void> {
     try {
-      await this.open();
+      await this.open(this.#closing.signal);
     } catch (error) {
+      this.#closing.abort();
       await this.close();
       throw error;
     }
