@@ -1,0 +1,22 @@
+import { ContainerModule } from 'inversify';
+import { ConfigurationError } from '../errors.js';
+import { DriverTransport } from '../transport/driver-transport.js';
+import type { TransportDriver, TransportHost } from '../transport/transport-driver-interface.js';
+import { LOGGER, NODE_IDENTITY, TRANSPORT } from './injection-tokens.js';
+import { onNetwork } from './unique-client-name.js';
+
+/**
+ * Creates a transport part from a driver. `create` is called for each node that is given the part. It must open nothing, because some
+ * drivers are never used, such as the old one in the last step of a swap. The node's start rejects an incomplete driver with `BAD_PART`.
+ *
+ *     const myTransport = (url: string) => defineTransport((host) => ({ kind: 'mine', open, send, close }));
+ */
+export const defineTransport = (create: (host: TransportHost) => TransportDriver): ContainerModule => {
+  if (typeof create !== 'function')
+    throw new ConfigurationError('BAD_PART', 'defineTransport: pass a function, such as (host) => ({ kind, open, send, close })');
+  return new ContainerModule(({ bind }) => {
+    bind(TRANSPORT)
+      .toResolvedValue((identity, logger) => new DriverTransport(onNetwork(identity), logger, create), [NODE_IDENTITY, LOGGER])
+      .inSingletonScope();
+  });
+};
