@@ -1,7 +1,7 @@
 import type { MemoryNetwork } from '@synod/core';
 import type { TransportNetwork, TransportSetting } from '@synod/core/testing';
 import type { Transport } from '@synod/core/transport';
-import { BehaviorSubject, concatMap, EMPTY, first, Subject, skip } from 'rxjs';
+import { BehaviorSubject, concatMap, EMPTY, first, ReplaySubject, Subject, skip, takeUntil } from 'rxjs';
 import { memoryTransports } from '../memory.js';
 
 export const MAX_FRAME_BYTES = 1024 * 1024;
@@ -27,7 +27,8 @@ const limited = (memory: Transport, node: string, { inbound, running, broker }: 
   memory.inbound$.subscribe((frame) => frames.next(frame));
   memory.status$.subscribe((event) => status.next(event));
   const away = { status: 'unreachable', at: 'the broker', reason: 'it is away' } as const;
-  broker.pipe(skip(1)).subscribe((there) => status.next(there ? { status: 'listening', at: 'the broker' } : away));
+  const stopped = new ReplaySubject<void>();
+  broker.pipe(skip(1), takeUntil(stopped)).subscribe((there) => status.next(there ? { status: 'listening', at: 'the broker' } : away));
   inbound.set(node, [...(inbound.get(node) ?? []), frames]);
   const transport: Transport = {
     inbound$: frames,
@@ -41,7 +42,7 @@ const limited = (memory: Transport, node: string, { inbound, running, broker }: 
       };
       if (broker.value) return begin();
       status.next(away);
-      return broker.pipe(first(Boolean), concatMap(begin));
+      return broker.pipe(first(Boolean), takeUntil(stopped), concatMap(begin));
     },
     send: (to, frame) => {
       if (!broker.value) return false;
@@ -52,7 +53,10 @@ const limited = (memory: Transport, node: string, { inbound, running, broker }: 
     },
     broadcast: (frame) => broker.value && frame.length <= MAX_FRAME_BYTES && memory.broadcast?.(frame) === true,
     hearBroadcasts: () => memory.hearBroadcasts?.(),
-    stop: () => memory.stop(),
+    stop: () => {
+      stopped.next();
+      return memory.stop();
+    },
     unwrap: () => memory,
     reachedAt: memory.reachedAt,
     reach: (to, at) => memory.reach?.(to, at),
@@ -83,6 +87,7 @@ export const faultyNetwork = async (setting: TransportSetting, fault: Fault): Pr
   return {
     ...sound,
     broker: { stall: leave, kill: leave },
+    intrude: async (node) => around.inbound.get(node)?.at(-1)?.next(new Uint8Array(1)),
     transport: (node) => faulty(sound.transport(node), node),
     newcomer: (node) => faulty(sound.newcomer?.(node) as Transport, node),
     stall: async (node) => {

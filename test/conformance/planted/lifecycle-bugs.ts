@@ -220,6 +220,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
       'reports that its broker has exited, and resumes once it is back',
       'reports that its broker hangs, and resumes once the broker does',
       'delays its start while its broker is absent, and reports that',
+      'keeps a bounded queue while its broker hangs',
       'stops while its broker hangs',
     ],
   ],
@@ -240,11 +241,11 @@ export const lifecycleBugs: readonly TransportBug[] = [
         return sound.start();
       },
     }),
-    ['delays its start while its broker is absent, and reports that'],
+    ['delays its start while its broker is absent, and reports that', 'stops while its start waits for its broker'],
   ],
   [
     'hangs in stop while its broker is down',
     (sound, _, { broker }) => ({ stop: () => (broker.value ? sound.stop() : NEVER) }),
-    ['stops while its broker hangs'],
+    ['stops while its start waits for its broker', 'stops while its broker hangs'],
   ],
 ];

@@ -1,4 +1,4 @@
-import { transportSuite } from '@synod/core/testing';
+import { type TestRunner, type TransportUnderTest, transportSuite } from '@synod/core/testing';
 import { expect, test, vi } from 'vitest';
 import { broadcastBugs } from './broadcast-bugs.js';
 import { brokenRules } from './broken-rules.js';
@@ -6,22 +6,31 @@ import { type Fault, faultyNetwork } from './faulty-network.js';
 import { frameBugs } from './frame-bugs.js';
 import { lifecycleBugs } from './lifecycle-bugs.js';
 import { memberBugs } from './member-bugs.js';
+import { singleCaseBugs } from './single-case-bugs.js';
+
+const subjectWith = (fault: Fault, timeout: number): TransportUnderTest => ({
+  name: 'on trial',
+  capabilities: { clients: true },
+  broker: true,
+  reaches: true,
+  broadcasts: true,
+  timeout,
+  create: (setting) => faultyNetwork(setting, fault),
+});
+
+/** Returns the bodies of all conformance cases, including those for peer reports and garbage, by title. */
+const casesFor = (fault: Fault): Map<string, () => Promise<void>> => {
+  const cases = new Map<string, () => Promise<void>>();
+  const runner: TestRunner = { describe: (_, body) => body(), it: (name, body) => cases.set(name, body) };
+  transportSuite(runner, { ...subjectWith(fault, 3_000), capabilities: { clients: true, tellsPeers: true }, strangers: true });
+  return cases;
+};
 
 /** Returns the titles of the conformance cases that fail for a transport with this fault. */
 const brokenBy = (fault: Fault, expected: readonly string[]): Promise<string[]> =>
-  brokenRules(
-    (runner, patience) =>
-      transportSuite(runner, {
-        name: 'on trial',
-        capabilities: { clients: true },
-        broker: true,
-        reaches: true,
-        broadcasts: true,
-        patience,
-        create: (setting) => faultyNetwork(setting, fault),
-      }),
-    expected,
-  );
+  brokenRules((runner, timeout) => transportSuite(runner, subjectWith(fault, timeout)), expected);
+
+const bugs = [...broadcastBugs, ...frameBugs, ...lifecycleBugs, ...memberBugs];
 
 // Most bugs are detected by a timeout, so the tests wait concurrently.
 vi.setConfig({ maxConcurrency: 10 });
@@ -30,9 +39,15 @@ test('a correct transport passes every case', async () => {
   expect(await brokenBy(() => ({}), [])).toEqual([]);
 });
 
-test.concurrent.each([...broadcastBugs, ...frameBugs, ...lifecycleBugs, ...memberBugs])(
-  'a transport that %s is detected',
-  async (_, fault, cases) => {
-    expect(await brokenBy(fault, cases)).toEqual(cases);
-  },
-);
+test.concurrent.each(bugs)('a transport that %s is detected', async (_, fault, cases) => {
+  expect(await brokenBy(fault, cases)).toEqual(cases);
+});
+
+test.concurrent.each(singleCaseBugs)('a transport that %s is detected', async (_, fault, title, message) => {
+  await expect(casesFor(fault).get(title)?.()).rejects.toThrow(message);
+});
+
+test('every case detects a planted bug', () => {
+  const detecting = [...bugs.flatMap(([, , cases]) => cases), ...singleCaseBugs.map(([, , title]) => title)];
+  expect([...casesFor(() => ({})).keys()].filter((title) => !detecting.includes(title))).toEqual([]);
+});

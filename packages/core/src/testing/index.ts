@@ -4,5 +4,6 @@ export { storageSuite } from './storage-suite.js';
 export type { StoragePlace, StorageUnderTest } from './storage-under-test.js';
 export type { TestRunner } from './test-runner-interface.js';
 export { type TestValue, type TestValueOptions, testValue } from './test-value.js';
+export { type TransportDriverTestOptions, transportDriverUnderTest } from './transport-driver-under-test.js';
 export { transportSuite } from './transport-suite.js';
 export type { Broker, TransportNetwork, TransportSetting, TransportUnderTest } from './transport-under-test.js';

@@ -11,8 +11,8 @@ import { TransportCases } from './transport/transport-fixture.js';
 import type { TransportUnderTest } from './transport-under-test.js';
 
 /**
- * Conformance suite for a `Transport`. Registers a `describe` block with one test for each rule that the transport must follow. The author
- * of a transport writes one file:
+ * Conformance suite for a `Transport`. Registers a `describe` block with tests of the rules that the transport must follow. For a driver,
+ * `transportDriverUnderTest` creates the second argument. The author of a transport writes one file:
  *
  *     import { transportSuite } from '@synod/core/testing';
  *     import { describe, it } from 'vitest';

@@ -61,6 +61,8 @@ export interface TransportUnderTest {
   readonly strangers?: boolean;
   /** True if all frames go through a server. The network must then have `broker`. */
   readonly broker?: boolean;
+  /** @internal True if only the broker queues frames for a hung node, so that the test of that queue does not apply. */
+  readonly brokerQueuesForNodes?: boolean;
   /** True if the transport has `broadcast` and `hearBroadcasts`. */
   readonly broadcasts?: boolean;
   /** Timeout in ms for any single wait in a test. The default of 20,000 is ample even on a busy machine. */

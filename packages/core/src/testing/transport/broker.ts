@@ -1,7 +1,12 @@
+import { check } from '../assertions.js';
 import { bytesOf } from '../test-bytes.js';
 import type { Broker } from '../transport-under-test.js';
+import { yieldToEventLoop } from '../waiter.js';
 import type { TransportEventRecorder } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
+
+/** A queue must drop frames before it has this size. */
+const MAX_QUEUE_BYTES = 256 * 1024 * 1024;
 
 export const brokerOf = ({ network }: TransportFixture): Broker => {
   if (network.broker === undefined) throw new Error('the subject declares `broker`, but its network has no `broker`');
@@ -45,12 +50,53 @@ export const brokerCases = (transportCases: TransportCases): void => {
     const restart = await brokerOf(fixture).kill();
     const a = fixture.createProbe('a');
     const started = fixture.start(a);
-    // Prevents an unhandled rejection. The `await` below reports the failure.
-    started.catch(() => {});
-    await Promise.race([awaitUnreachable(fixture, a, 'b', 'a broker that is absent at the start'), started]);
-    await restart();
+    const startedEarly = started.then(() => check(false, 'start completed while the broker was absent'));
+    try {
+      await Promise.race([awaitUnreachable(fixture, a, 'b', 'a broker that is absent at the start'), startedEarly]);
+      // Allows for a start that completes right after its report.
+      await Promise.race([yieldToEventLoop(), startedEarly]);
+    } finally {
+      await restart();
+    }
     await started;
     await fixture.checkBothWays(a, await fixture.startNode('b'), 'once the broker is there frames arrive');
+  });
+
+  transportCases.addTest('stops while its start waits for its broker', { nodes }, async (fixture) => {
+    const restart = await brokerOf(fixture).kill();
+    const a = fixture.createProbe('a');
+    const starting = fixture.tryStart(a, 'a start that waits for the broker ends when the transport is stopped');
+    try {
+      await awaitUnreachable(fixture, a, 'b', 'a broker that is absent at the start');
+      a.stopping = true;
+      await fixture.waiter.result('stop completes while start waits for the broker; `open` must obey its signal', () => a.transport.stop());
+      await starting;
+    } finally {
+      await restart();
+    }
+    await fixture.checkBothWays(await fixture.startNode('a'), await fixture.startNode('b'), 'the next incarnation is reached');
+  });
+
+  transportCases.addTest('keeps a bounded queue while its broker hangs', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    await fixture.checkBothWays(a, b, 'frames arrive');
+    const resume = await brokerOf(fixture).stall();
+    const size = Math.min(65_536, a.transport.capabilities.maxFrameBytes);
+    const statusCount = a.statuses.length;
+    const rule = `the queue for a broker that hangs must be bounded: frames are dropped before ${MAX_QUEUE_BYTES >> 20} MiB are queued`;
+    try {
+      // The loop does not yield, so that no heartbeat can close the connection and empty the queue.
+      let acceptedBytes = 0;
+      while (acceptedBytes < MAX_QUEUE_BYTES && a.transport.send('b', new Uint8Array(size))) acceptedBytes += size;
+      const firstReport = () => a.statuses.slice(statusCount).find(({ status }) => status === 'dropped' || status === 'unreachable');
+      if (acceptedBytes >= MAX_QUEUE_BYTES) {
+        await fixture.waiter.until(rule, () => firstReport() !== undefined);
+        check(firstReport()?.status === 'dropped', rule);
+      }
+    } finally {
+      await resume();
+    }
+    await fixture.checkBothWays(a, b, 'once the broker resumes frames arrive');
   });
 
   transportCases.addTest('stops while its broker hangs', { nodes }, async (fixture) => {

@@ -68,6 +68,14 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     for (let i = 0; i < 20; i++) await fixture.checkBothWays(a, b, 'frames arrive');
   });
 
+  transportCases.addTest('never delivers a frame during the call of send', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    await fixture.checkBothWays(a, b, 'frames arrive');
+    const receivedCount = a.received.length + b.received.length;
+    for (let i = 0; i < 10; i++) a.transport.send('b', bytesOf('not yet'));
+    check(a.received.length + b.received.length === receivedCount, 'inbound$ emitted before send had returned');
+  });
+
   transportCases.addTest('never delivers frames that a node sends to itself', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     for (let i = 0; i < 5; i++) {
@@ -120,8 +128,12 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
     await fixture.checkBothWays(a, b, 'frames arrive');
     const maxBytes = a.transport.capabilities.maxFrameBytes;
-    check(!a.transport.send('b', new Uint8Array(maxBytes + 1)), `send of ${maxBytes + 1} bytes, one over the limit, returned true`);
-    await fixture.waiter.until('a frame over the limit is reported as dropped on status$', () => a.hasDropped('b'));
+    const tooLarge = new Uint8Array(maxBytes + 1);
+    // More than the frames that may have been dropped while the nodes connected, whose report would otherwise satisfy the test.
+    const count = 100;
+    for (let i = 0; i < count; i++)
+      check(!a.transport.send('b', tooLarge), `send of ${maxBytes + 1} bytes, one over the limit, returned true`);
+    await fixture.waiter.until('each frame over the limit is counted as dropped on status$', () => a.droppedCount('b') >= count);
     await fixture.checkBothWays(a, b, 'after a frame over the limit others arrive');
     const over = b.received.find(({ length }) => length > maxBytes);
     check(over === undefined, `a frame over the limit of ${maxBytes} bytes arrived`);

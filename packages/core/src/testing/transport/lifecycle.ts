@@ -3,7 +3,7 @@ import { check, checkErrorType, formatError } from '../assertions.js';
 import { bytesOf } from '../test-bytes.js';
 import { yieldToEventLoop } from '../waiter.js';
 import type { TransportEventRecorder } from './transport-event-recorder.js';
-import type { TransportCases, TransportFixture } from './transport-fixture.js';
+import type { TransportCases } from './transport-fixture.js';
 
 const checkSendRefused = (probe: TransportEventRecorder, to: string, when: string): void => {
   let accepted: boolean;
@@ -32,12 +32,6 @@ const load = (...pairs: [from: TransportEventRecorder, to: TransportEventRecorde
   };
 };
 
-const errorOf = (fixture: TransportFixture, what: string, call: () => ReturnType<TransportEventRecorder['transport']['start']>) =>
-  fixture.waiter.result(what, call).then(
-    () => undefined,
-    (error: unknown) => error,
-  );
-
 /** Registers the transport conformance tests for `start` and `stop`. */
 export const lifecycleCases = (transportCases: TransportCases): void => {
   const nodes = ['a', 'b'];
@@ -50,17 +44,18 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     await fixture.checkBothWays(a, b, 'once started, frames arrive');
     await fixture.stop(a);
     for (const to of ['b', 'a', 'nobody']) checkSendRefused(a, to, 'after stop');
-    const receivedCount = a.received.length;
+    const [receivedCount, statusCount] = [a.received.length, a.statuses.length];
     for (let i = 0; i < 20; i++) b.transport.send('a', bytesOf('too late'));
     const next = await fixture.startNode('a');
     await fixture.checkBothWays(next, b, 'the next incarnation is reached');
     check(a.received.length === receivedCount, 'after stop nothing arrives any more: the stopped transport received a frame');
+    check(a.statuses.length === statusCount, `after stop no status is reported any more: ${JSON.stringify(a.statuses.at(-1))} was`);
     check(!b.hasReceived('before start ') && !b.hasReceived('after stop '), 'a frame that send did not accept arrived');
   });
 
   transportCases.addTest('may be started twice: the second start changes nothing', { nodes }, async (fixture) => {
     const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-    const error = await errorOf(fixture, 'a second start of a transport ends', () => a.transport.start());
+    const error = await fixture.tryStart(a, 'a second start of a transport ends');
     if (error !== undefined) checkErrorType(SynodError, error, 'a second start that is refused');
     await fixture.checkBothWays(a, b, 'after a second start frames arrive');
   });
@@ -89,7 +84,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
 
   transportCases.addTest('releases its address if it is stopped while it starts', { nodes }, async (fixture) => {
     const first = fixture.createProbe('a');
-    const starting = errorOf(fixture, 'start of a transport that is stopped meanwhile ends', () => first.transport.start());
+    const starting = fixture.tryStart(first, 'start of a transport that is stopped meanwhile ends');
     await fixture.stop(first);
     await starting;
     checkSendRefused(first, 'b', 'after stop');

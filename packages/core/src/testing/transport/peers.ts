@@ -39,39 +39,41 @@ export const peerCases = (transportCases: TransportCases): void => {
     );
   });
 
-  transportCases.addTest(
-    'keeps a bounded queue for a peer that reads nothing, and delays no other peer',
-    { nodes: ['a', 'b', 'c'] },
-    async (fixture) => {
-      const resume = await fixture.network.stall('c');
-      const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-      await fixture.checkBothWays(a, b, 'frames arrive');
-      const size = Math.min(65_536, a.transport.capabilities.maxFrameBytes);
-      const bound = 256 * 1024 * 1024;
-      let acceptedBytes = 0;
-      let refused = false;
-      const send = () => {
-        if (a.transport.send('c', new Uint8Array(size))) acceptedBytes += size;
-        else refused = true;
-      };
-      for (let i = 1; !refused && !a.hasDropped('c') && acceptedBytes < bound; i++) {
-        send();
-        // Check periodically that other peers are still served.
-        if (i % 256 === 0) await fixture.checkBothWays(a, b, 'a peer that reads nothing delays no other');
-      }
-      await fixture.waiter.until(
-        `the queue for a peer that reads nothing must be bounded: send returns false, or a drop is reported, before ${bound >> 20} MiB are queued`,
-        () => refused || a.hasDropped('c'),
-        send,
-        () => `${acceptedBytes >> 20} MiB were accepted`,
-      );
-      await fixture.waiter.until('a drop is reported on status$', () => a.hasDropped('c'), send);
-      await fixture.checkBothWays(a, b, 'a peer that reads nothing, with a full queue, delays no other');
-      await resume();
-      const c = await fixture.startNode('c');
-      await fixture.checkBothWays(a, c, 'the replacement of a peer that read nothing is reached');
-    },
-  );
+  if (transportCases.subject.brokerQueuesForNodes !== true)
+    transportCases.addTest(
+      'keeps a bounded queue for a peer that reads nothing, and delays no other peer',
+      { nodes: ['a', 'b', 'c'] },
+      async (fixture) => {
+        const resume = await fixture.network.stall('c');
+        const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+        await fixture.checkBothWays(a, b, 'frames arrive');
+        const size = Math.min(65_536, a.transport.capabilities.maxFrameBytes);
+        const bound = 256 * 1024 * 1024;
+        let acceptedBytes = 0;
+        let refused = false;
+        const send = () => {
+          if (a.transport.send('c', new Uint8Array(size))) acceptedBytes += size;
+          else refused = true;
+        };
+        for (let i = 1; !refused && !a.hasDropped('c') && acceptedBytes < bound; i++) {
+          send();
+          // Check periodically that other peers are still served.
+          if (i % 256 === 0) await fixture.checkBothWays(a, b, 'a peer that reads nothing delays no other');
+        }
+        await fixture.waiter.until(
+          `the queue for a peer that reads nothing must be bounded: send returns false, or a drop is reported, before ${bound >> 20} MiB are queued`,
+          () => refused || a.hasDropped('c'),
+          // A further frame would be dropped once the heartbeats have closed the connection, even if the queue has no bound.
+          undefined,
+          () => `${acceptedBytes >> 20} MiB were accepted`,
+        );
+        await fixture.waiter.until('a drop is reported on status$', () => a.hasDropped('c'), send);
+        await fixture.checkBothWays(a, b, 'a peer that reads nothing, with a full queue, delays no other');
+        await resume();
+        const c = await fixture.startNode('c');
+        await fixture.checkBothWays(a, c, 'the replacement of a peer that read nothing is reached');
+      },
+    );
 
   if (transportCases.subject.capabilities.tellsPeers)
     transportCases.addTest('reports when a peer connects and disconnects', { nodes }, async (fixture) => {

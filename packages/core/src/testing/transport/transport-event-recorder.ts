@@ -28,9 +28,14 @@ export class TransportEventRecorder {
     return this.received.some((frame) => same(frame, wanted));
   }
 
+  /** Returns how many frames for `node` were reported as dropped. */
+  droppedCount(node: string): number {
+    return this.statuses.reduce((sum, event) => sum + (event.status === 'dropped' && event.node === node ? event.count : 0), 0);
+  }
+
   /** Returns true if a status event reported dropped frames for `node`. */
   hasDropped(node: string): boolean {
-    return this.statuses.some((event) => event.status === 'dropped' && event.node === node && event.count > 0);
+    return this.droppedCount(node) > 0;
   }
 
   /** Returns how many times `node` was reported with this status. */

@@ -1,4 +1,4 @@
-import { Subject } from 'rxjs';
+import { catchError, defer, ignoreElements, of, Subject } from 'rxjs';
 import type { Transport } from '../../transport/transport.js';
 import { bytesOf, textOf } from '../test-bytes.js';
 import type { TestRunner } from '../test-runner-interface.js';
@@ -28,8 +28,7 @@ export class TransportFixture {
 
   /** Creates a transport for the node as if it ran on a new machine, which knows no other node's address. Does not start it. */
   createUnconfiguredNode(node: string): TransportEventRecorder {
-    if (this.network.newcomer === undefined)
-      throw new Error('the subject declares `reaches`, but its network has no `createUnconfiguredNode`');
+    if (this.network.newcomer === undefined) throw new Error('the subject declares `reaches`, but its network has no `newcomer`');
     return this.#probe(node, this.network.newcomer(node));
   }
 
@@ -37,6 +36,19 @@ export class TransportFixture {
     return this.waiter.result(`start of ${probe.node} completes once frames can be received, also while peers are absent`, () =>
       probe.transport.start(),
     );
+  }
+
+  /** Starts a transport whose start may fail, but must not hang. Resolves to the error, if there is one. */
+  tryStart(probe: TransportEventRecorder, rule: string): Promise<unknown> {
+    const outcome = this.waiter.result(rule, () =>
+      defer(() => probe.transport.start()).pipe(
+        ignoreElements(),
+        catchError((error: unknown) => of(error)),
+      ),
+    );
+    // Prevents an unhandled rejection if the test fails before it awaits the outcome.
+    outcome.catch(() => {});
+    return outcome;
   }
 
   /** Creates and starts a transport for the node, as a newly started process would. Returns the `TransportEventRecorder` that records its events. */
@@ -86,8 +98,10 @@ export class TransportFixture {
   }
 
   async end(): Promise<void> {
-    for (const probe of this.#probes) if (!probe.stopping) await this.stop(probe);
+    const stops = await Promise.allSettled(this.#probes.filter(({ stopping }) => !stopping).map((probe) => this.stop(probe)));
+    // A server that outlived a failed stop would keep the test process alive.
     await this.network.close();
+    for (const stop of stops) if (stop.status === 'rejected') throw stop.reason;
   }
 }
 
