@@ -1,10 +1,12 @@
 import { X509Certificate } from 'node:crypto';
+import type { Topology } from '@synod/core';
 import { envFileMistakes } from '@synod/core/text';
 import { addressFileOf } from './local-address.js';
 import { checkName, deploymentIn, type NodeSettings, productionReasonIn, requireVariables } from './node-settings.js';
 import { ConfigError } from './settings/config-error.js';
 import { clientContactsIn } from './settings/contacts.js';
 import { readPem } from './settings/pem-file.js';
+import { topologyIn } from './settings/roles.js';
 import { type Environment, NODE_VARIABLES, nonEmpty, refuseMisspelledVariables } from './settings/variables.js';
 
 /** A client's settings from the environment, for building a transport. */
@@ -35,6 +37,16 @@ export const clientDeploymentIn = (env: Environment): ClientDeployment => {
   if (env.SYNOD_PEERS !== undefined) requireVariables(env, ['SYNOD_PEERS'], 'because the environment has SYNOD_PEERS');
   const addressFile = addressFileOf(deploymentIn({ SYNOD_DATA: env.SYNOD_DATA }).settings);
   return { settings, join: [addressFile], namesByAddress, addressFile };
+};
+
+/** Reads the servers' initial topology, for a transport with fixed peers, over which a client cannot ask for it. Throws `ConfigError`. */
+export const fixedTopologyIn = (env: Environment): Topology => {
+  const { members, hasUnnamedPeers } = clientContactsIn(env);
+  if (members.length === 0 || hasUnnamedPeers)
+    throw new ConfigError(
+      'SYNOD_PEERS: the transport has a fixed set of peers, so this variable must name every initial node, such as SYNOD_PEERS=a,b,c',
+    );
+  return topologyIn(env, members);
 };
 
 /** A script that runs beside a member inherits that member's SYNOD_NODE, which a client must not use. */

@@ -22,7 +22,7 @@ const MAX_START_WAIT_MS = 1000;
  * until their deadlines. An error after that point goes to `failure$`.
  */
 export const startClient = async (
-  options: JoinOptions & Pick<NodeOptions, 'namesByAddress'>,
+  options: (JoinOptions & Pick<NodeOptions, 'namesByAddress'>) | NodeOptions,
   ...parts: ContainerModule[]
 ): Promise<RunningNode> => {
   const scope = nodeScopeOf(parts);

@@ -82,6 +82,7 @@ export const clientContactsIn = (env: Environment) => {
     join: [...peers.flatMap(({ id, address }) => address ?? id ?? []), ...seeds],
     namesByAddress,
     members: peers.flatMap(({ id }) => id ?? []),
+    hasUnnamedPeers: peers.some(({ id }) => id === undefined),
   };
 };
 
