@@ -176,9 +176,9 @@ importers:
 
   examples/custom-transport:
     dependencies:
-      inversify:
-        specifier: ^8.2.3
-        version: 8.2.3(reflect-metadata@0.2.2)
+      ioredis:
+        specifier: ^6.0.0
+        version: 6.0.0
       ws:
         specifier: ^8.23.0
         version: 8.23.4
@@ -737,6 +737,9 @@ importers:
       '@synod/transport-zmq':
         specifier: workspace:^
         version: link:../packages/transport-zmq
+      '@types/ws':
+        specifier: ^8.18.1
+        version: 8.18.2
       better-auth:
         specifier: 1.7.30
         version: 1.7.30(@opentelemetry/api@1.9.1)(drizzle-orm@0.45.4(@libsql/client@0.15.15)(@opentelemetry/api@1.9.1)(better-sqlite3@12.9.0)(kysely@0.29.10))(vitest@4.1.12)
@@ -788,6 +791,9 @@ importers:
       selfsigned:
         specifier: ^5.5.0
         version: 5.5.0
+      ws:
+        specifier: ^8.23.0
+        version: 8.23.4
       yaml:
         specifier: ^2.9.1
         version: 2.9.1

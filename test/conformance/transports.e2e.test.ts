@@ -1,7 +1,7 @@
 import { type TransportUnderTest, transportSuite } from '@synod/core/testing';
 import { firstValueFrom, from, lastValueFrom, type Observable } from 'rxjs';
 import { describe, expect, it, test } from 'vitest';
-import { webSocketTransports as workedExample } from '../../examples/custom-transport/src/testing/index.js';
+import { redisTransports, webSocketTransports as workedExample } from '../../examples/custom-transport/src/testing/index.js';
 import { memoryTransports } from './memory.js';
 import { natsTransports } from './nats.js';
 import { tcpTransports, tlsTransports } from './tcp.js';
@@ -13,6 +13,7 @@ const transports: readonly TransportUnderTest[] = [
   tcpTransports,
   zmqTransports,
   workedExample,
+  redisTransports,
   tlsTransports,
   curveTransports,
 ];

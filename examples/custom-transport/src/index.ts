@@ -1,1 +1,2 @@
-export { type WebSocketOptions, WebSocketTransport, webSocketTransport } from './web-socket-transport.js';
+export { redisTransport } from './redis-transport.js';
+export { type WebSocketOptions, webSocketTransport } from './web-socket-transport.js';

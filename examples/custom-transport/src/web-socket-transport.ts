@@ -1,7 +1,6 @@
 import { once } from 'node:events';
-import { ContainerModule } from 'inversify';
-import { ConfigurationError, LOGGER, type Logger, NODE_IDENTITY, type NodeIdentity, SynodError } from 'synod';
-import { DROP_REASONS, type DropReason, Lifecycle, onNetwork, TRANSPORT, type Transport, TransportStreams } from 'synod/core/transport';
+import { ConfigurationError } from 'synod';
+import { DROP_REASONS, type DropReason, defineTransport, type TransportDriver, type TransportHost } from 'synod/core/transport';
 import { WebSocket, WebSocketServer } from 'ws';
 
 export interface WebSocketOptions {
@@ -23,16 +22,12 @@ const REDIAL_MS = { min: 20, max: 1_000 };
 const SETTINGS = { maxPayload: MAX_BYTES.frame, perMessageDeflate: false };
 
 /** Each node dials the others to send its own frames. A client dials too, and receives replies over the connection that it opened. */
-export class WebSocketTransport implements Transport {
+class WebSocketDriver implements TransportDriver {
   readonly kind = 'WebSocket';
-  readonly capabilities = { maxFrameBytes: MAX_BYTES.frame, clients: true, tellsPeers: true };
-  readonly self: string;
-  readonly #streams: TransportStreams;
-  readonly #lifecycle = new Lifecycle(
-    () => this.#open(),
-    () => this.#close(),
-  );
-  /** The connection over which each node is reached. */
+  readonly maxFrameBytes = MAX_BYTES.frame;
+  /** The address of each other node. */
+  readonly #peers: ReadonlyMap<string, string>;
+  /** The connection over which each node or client is reached. */
   readonly #routes = new Map<string, WebSocket>();
   /** All connections, with the number of heartbeats since each last received data. */
   readonly #missedHeartbeats = new Map<WebSocket, number>();
@@ -40,92 +35,78 @@ export class WebSocketTransport implements Transport {
   #server: WebSocketServer | undefined;
 
   constructor(
-    private readonly identity: NodeIdentity,
+    private readonly host: TransportHost,
     private readonly options: WebSocketOptions,
-    logger: Logger,
   ) {
-    this.self = identity.self;
-    this.#streams = new TransportStreams('webSocketTransport', logger);
-    const { nodes } = identity.topology;
-    const invalid = nodes.find((node) => node !== this.self && !/^wss?:\/\/./.test(options.peers[node] ?? ''));
-    if (invalid !== undefined)
-      throw new ConfigurationError(
-        'BAD_OPTION',
-        `webSocketTransport: peers.${invalid} is ${options.peers[invalid]}; expected ws://HOST:PORT`,
-      );
-    if (nodes.includes(this.self) !== (options.port !== undefined))
-      throw new ConfigurationError('BAD_OPTION', 'webSocketTransport: nodes of the topology need "port", and clients have none');
+    this.#peers = new Map(Object.entries(options.peers).filter(([node]) => node !== host.self));
+    for (const [node, at] of this.#peers)
+      if (!/^wss?:\/\/./.test(at))
+        throw new ConfigurationError('BAD_OPTION', `webSocketTransport: peers.${node} is ${at}; expected ws://HOST:PORT`);
+    if (Object.hasOwn(options.peers, host.self) && options.port === undefined)
+      throw new ConfigurationError('BAD_OPTION', 'webSocketTransport: a node that is listed in "peers" needs "port"');
   }
 
-  readonly start = () => this.#lifecycle.start();
-  readonly stop = () => this.#lifecycle.stop();
-  readonly unwrap = () => this.#server;
-
-  get inbound$() {
-    return this.#streams.inbound$;
-  }
-
-  get status$() {
-    return this.#streams.status$;
-  }
-
-  send(node: string, frame: Uint8Array): boolean {
-    if (!this.#lifecycle.running) return false;
-    const socket = this.#routes.get(node);
-    if (frame.length > MAX_BYTES.frame) return this.#drop(node, DROP_REASONS.frameTooLarge);
-    if (socket?.readyState !== WebSocket.OPEN) return this.#drop(node, DROP_REASONS.notConnected);
-    if (socket.bufferedAmount + frame.length > MAX_BYTES.queue) return this.#drop(node, 'queue full');
-    socket.send(frame);
-    return true;
-  }
-
-  #drop(node: string, reason: DropReason): false {
-    this.#streams.tally.dropped(node, reason);
-    return false;
-  }
-
-  async #open(): Promise<void> {
-    const { port, peers } = this.options;
-    if (port !== undefined) await this.#listen(port);
-    for (const node of this.identity.topology.nodes) if (node !== this.self) this.#dial(node, peers[node] as string, REDIAL_MS.min);
+  async open(signal: AbortSignal): Promise<void> {
+    if (this.options.port !== undefined) await this.#listen(this.options.port);
+    for (const node of this.#peers.keys()) this.#dial(node, REDIAL_MS.min, signal);
     this.#timers.add(setInterval(() => this.#sendHeartbeats(), HEARTBEAT_MS));
   }
 
+  send(node: string, frame: Uint8Array): DropReason | undefined {
+    const socket = this.#routes.get(node);
+    if (socket?.readyState !== WebSocket.OPEN) return DROP_REASONS.notConnected;
+    if (socket.bufferedAmount + frame.length > MAX_BYTES.queue) return 'queue full';
+    socket.send(frame);
+    return undefined;
+  }
+
+  async close(): Promise<void> {
+    for (const timer of this.#timers) clearTimeout(timer);
+    const server = this.#server;
+    const sockets = [...this.#missedHeartbeats.keys()];
+    const closed = sockets.map((socket) => new Promise((done) => socket.once('close', done)));
+    for (const socket of sockets) socket.terminate();
+    await Promise.all([...closed, server && new Promise((done) => server.close(done))]);
+  }
+
   async #listen(port: number): Promise<void> {
+    const { host } = this;
     const verifyClient: WebSocketServer['options']['verifyClient'] = ({ req }, answer) => {
       const { cluster, from, to } = parseHandshake(req.url);
-      const isAccepted = cluster === this.identity.cluster && to === this.self && from !== '' && from !== this.self;
-      if (!isAccepted) this.#streams.tally.refused(`${from} looked for ${to} of the cluster ${cluster}`);
+      const isAccepted = cluster === host.cluster && to === host.self && from !== '' && from !== host.self;
+      if (!isAccepted) host.report({ status: 'refused', reason: `${from} looked for ${to} of the cluster ${cluster}` });
       answer(isAccepted, 403);
     };
     const server = new WebSocketServer({ port, host: this.options.host, verifyClient, ...SETTINGS });
     server.on('connection', (socket, { url }) => {
       const { from } = parseHandshake(url);
       // Frames to nodes use outbound connections. Frames to a client use its inbound connection: the newest, if it reconnects.
-      if (!this.identity.topology.nodes.includes(from)) this.#routes.get(from)?.terminate();
-      if (!this.identity.topology.nodes.includes(from)) this.#routes.set(from, socket);
+      if (!this.#peers.has(from)) {
+        this.#routes.get(from)?.terminate();
+        this.#routes.set(from, socket);
+      }
       this.#attach(socket, () => this.#routes.get(from) === socket && this.#routes.delete(from));
     });
-    await once(server, 'listening').catch((cause: Error) => {
-      throw new SynodError('BIND_FAILED', `cannot listen at port ${port}: ${cause.message}`, { cause });
-    });
-    this.#server = server.on('error', ({ message }) => this.#streams.tally.refused(message));
-    this.#streams.reportStatus({ status: 'listening', at: `port ${port}` });
+    // A port that is in use rejects this, which also keeps a second node of this name from starting.
+    await once(server, 'listening');
+    this.#server = server.on('error', ({ message }) => host.report({ status: 'refused', reason: message }));
+    host.report({ status: 'listening', at: `port ${port}` });
   }
 
-  #dial(node: string, at: string, delayMs: number): void {
-    const query = new URLSearchParams({ cluster: this.identity.cluster, from: this.self, to: node });
-    const socket = new WebSocket(`${at}?${query}`, { handshakeTimeout: MAX_MISSED_HEARTBEATS * HEARTBEAT_MS, ...SETTINGS });
+  #dial(node: string, delayMs: number, signal: AbortSignal): void {
+    const query = new URLSearchParams({ cluster: this.host.cluster, from: this.host.self, to: node });
+    const handshakeTimeout = MAX_MISSED_HEARTBEATS * HEARTBEAT_MS;
+    const socket = new WebSocket(`${this.#peers.get(node)}?${query}`, { handshakeTimeout, ...SETTINGS });
     let next = Math.min(2 * delayMs, REDIAL_MS.max);
     socket.on('open', () => {
       next = REDIAL_MS.min;
       this.#routes.set(node, socket);
-      this.#streams.reportStatus({ status: 'connected', node });
+      this.host.report({ status: 'connected', node });
     });
     this.#attach(socket, () => {
-      if (this.#routes.delete(node)) this.#streams.reportStatus({ status: 'disconnected', node });
-      if (this.#lifecycle.stopped) return;
-      const timer = setTimeout(() => this.#timers.delete(timer) && this.#dial(node, at, next), delayMs * (0.5 + Math.random() / 2));
+      if (this.#routes.delete(node)) this.host.report({ status: 'disconnected', node });
+      if (signal.aborted) return;
+      const timer = setTimeout(() => this.#timers.delete(timer) && this.#dial(node, next, signal), delayMs * (0.5 + Math.random() / 2));
       this.#timers.add(timer);
     });
   }
@@ -136,11 +117,11 @@ export class WebSocketTransport implements Transport {
     socket.on('ping', markAlive).on('pong', markAlive);
     socket.on('message', (frame: Buffer) => {
       markAlive();
-      if (this.#lifecycle.running) this.#streams.deliver(frame);
+      this.host.receive(frame);
     });
     // `close` follows. An unreachable node is routine; only a protocol error is reported.
     socket.on('error', ({ code, message }: NodeJS.ErrnoException) => {
-      if (!this.#lifecycle.stopped && !code?.startsWith('E')) this.#streams.tally.refused(message);
+      if (!code?.startsWith('E')) this.host.report({ status: 'refused', reason: message });
     });
     socket.on('close', () => {
       this.#missedHeartbeats.delete(socket);
@@ -155,28 +136,13 @@ export class WebSocketTransport implements Transport {
       else if (socket.readyState === WebSocket.OPEN) socket.ping();
     }
   }
-
-  async #close(): Promise<void> {
-    for (const timer of this.#timers) clearTimeout(timer);
-    const closed = [...this.#missedHeartbeats.keys()].map((socket) => new Promise((done) => socket.once('close', done)));
-    for (const socket of this.#missedHeartbeats.keys()) socket.terminate();
-    await Promise.all(closed);
-    const server = this.#server;
-    if (server !== undefined) await new Promise((done) => server.close(done));
-    this.#streams.close();
-  }
 }
 
 /** Parses the URL's query, which names the cluster, the dialing node and the target. */
 const parseHandshake = (url = '') => {
-  const query = new URL(url, 'ws://here').searchParams;
+  const query = new URLSearchParams(url.split('?')[1]);
   return { cluster: query.get('cluster'), from: query.get('from') ?? '', to: query.get('to') };
 };
 
 /** The transport as a part of a deployment. */
-export const webSocketTransport = (options: WebSocketOptions): ContainerModule =>
-  new ContainerModule(({ bind }) => {
-    bind(TRANSPORT)
-      .toResolvedValue((identity, logger) => new WebSocketTransport(onNetwork(identity), options, logger), [NODE_IDENTITY, LOGGER])
-      .inSingletonScope();
-  });
+export const webSocketTransport = (options: WebSocketOptions) => defineTransport((host) => new WebSocketDriver(host, options));

@@ -1,27 +1,19 @@
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
-import { colocated, silentLogger } from 'synod';
-import type { TransportNetwork, TransportSetting, TransportUnderTest } from 'synod/core/testing';
+import { connect } from 'node:net';
+import { type TransportDriverTestOptions, transportDriverUnderTest } from 'synod/core/testing';
 import { WebSocket, WebSocketServer } from 'ws';
-import { WebSocketTransport } from '../web-socket-transport.js';
+import { webSocketTransport } from '../web-socket-transport.js';
+import { freePorts } from './free-ports.js';
 
-const freePorts = async (count: number): Promise<number[]> => {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
-};
-
-const create = async ({ cluster, nodes, clients }: TransportSetting): Promise<TransportNetwork> => {
+const create: TransportDriverTestOptions['create'] = async ({ cluster, nodes, clients }) => {
   const ports = new Map((await freePorts(nodes.length)).map((port, i) => [nodes[i] as string, port]));
   const peers = Object.fromEntries([...ports].map(([node, port]) => [node, `ws://127.0.0.1:${port}`]));
   return {
-    transport: (self, name = cluster) => {
+    transport: (self) => {
       const port = clients.includes(self) ? {} : { host: '127.0.0.1', port: ports.get(self) as number };
-      return new WebSocketTransport({ self, cluster: name, topology: colocated(nodes) }, { ...port, peers }, silentLogger);
+      return webSocketTransport({ ...port, peers });
     },
-    stall: async (node) => {
+    stallNode: async (node) => {
       const server = new WebSocketServer({ host: '127.0.0.1', port: ports.get(node) as number });
       server.on('connection', (socket) => socket.pause());
       await once(server, 'listening');
@@ -31,7 +23,7 @@ const create = async ({ cluster, nodes, clients }: TransportSetting): Promise<Tr
       };
     },
     // Garbage that is not WebSocket, a WebSocket message of another protocol, and an oversized message.
-    intrude: async (node) => {
+    sendGarbage: async (node) => {
       for (const noise of ['', 'GET / HTTP/1.1\r\n\r\n', '\xff'.repeat(100_000)]) {
         const socket = connect(ports.get(node) as number, '127.0.0.1').on('error', () => {});
         const closed = new Promise((done) => socket.once('close', done));
@@ -44,14 +36,8 @@ const create = async ({ cluster, nodes, clients }: TransportSetting): Promise<Tr
         await new Promise((done) => socket.once('close', done));
       }
     },
-    close: async () => {},
   };
 };
 
 /** The transport under test. */
-export const webSocketTransports: TransportUnderTest = {
-  name: 'WebSocket',
-  capabilities: { clients: true, tellsPeers: true },
-  strangers: true,
-  create,
-};
+export const webSocketTransports = transportDriverUnderTest({ name: 'WebSocket', reportsPeers: true, create });

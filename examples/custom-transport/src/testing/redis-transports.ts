@@ -1,0 +1,13 @@
+import { transportDriverUnderTest } from 'synod/core/testing';
+import { redisTransport } from '../redis-transport.js';
+import { startRedis } from './redis-server.js';
+
+export const redisTransports = transportDriverUnderTest({
+  name: 'Redis',
+  broker: true,
+  addressing: true,
+  async create() {
+    const broker = await startRedis();
+    return { transport: () => redisTransport(broker.url), broker, close: () => broker.kill() };
+  },
+});
