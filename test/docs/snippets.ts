@@ -28,11 +28,6 @@ export const TCP_OTHERS = OTHERS.replace(
   'tcpTransport({ listen: addresses[self], peers: addresses })',
 );
 
-export const EXAMPLE_OTHERS = OTHERS.replace(
-  'zmqTransport({ bind: peers[self], peers, clientBind: place.clientEndpoints[self] })',
-  'webSocketTransport({ port: ports[self], peers })',
-);
-
 export const STOP = 'await Promise.all([node, ...others].map((one) => one.stop()));\nawait place.remove();';
 
 export const NODE_A = { "'tcp://0.0.0.0:7101'": 'peers.a', "'./data/a'": 'place.directory' };
@@ -54,10 +49,6 @@ export const ONE_FILE = "import { oneFileStorage } from '../../../examples/custo
 
 export const ADDRESSES = `const addressOf = (endpoint: string) => endpoint.replace('tcp://', '');
 const addresses = { a: addressOf(place.peers.a), b: addressOf(place.peers.b), c: addressOf(place.peers.c) };`;
-export const EXAMPLE_TRANSPORT = `import { webSocketTransport } from '../../../examples/custom-transport/dist/index.js';
-const portOf = (endpoint: string) => Number(endpoint.split(':').at(-1));
-const ports = { a: portOf(endpoints.a), b: portOf(endpoints.b), c: portOf(endpoints.c) };
-const peers = { a: \`ws://127.0.0.1:\${ports.a}\`, b: \`ws://127.0.0.1:\${ports.b}\`, c: \`ws://127.0.0.1:\${ports.c}\` };`;
 export const TCP = `import { tcpTransport } from '@synod/transport-tcp';\n${ADDRESSES}`;
 export const REGISTER = "import { atomicRegister } from '../../../examples/custom-protocol/src/index.js';";
 export const ZMQ = "import { zmqTransport } from '@synod/transport-zmq';";

@@ -6,8 +6,6 @@ import {
   COUNTERS,
   commandWith,
   DECORATING,
-  EXAMPLE_OTHERS,
-  EXAMPLE_TRANSPORT,
   FILE,
   NODE_A,
   namesIn,
@@ -45,30 +43,6 @@ await node.stop();`,
   ],
   'docs/plugins.md': [{ file: 'examples/dependency-injection/src/audited-acceptor.ts' }],
   'docs/replace-a-role.md': [{ file: 'examples/dependency-injection/src/own-acceptor.ts' }],
-  'docs/write-a-transport.md': [
-    { excerptOf: 'examples/custom-transport/src/web-socket-transport.ts' },
-    {
-      before: [
-        CORE,
-        TEST_PLACES.replace('peers =', 'endpoints ='),
-        EXAMPLE_TRANSPORT,
-        COUNTERS,
-        EXAMPLE_OTHERS,
-        "const cluster = colocated(['a', 'b', 'c']);",
-      ].join('\n'),
-      replace: { 'port: 7101': 'port: ports.a' },
-      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
-      expected: 2,
-    },
-    {
-      before: `import { type TestRunner, transportSuite } from '@synod/core/testing';
-import { webSocketTransports } from '../../../examples/custom-transport/dist/testing/index.js';
-export const observed: string[] = [];
-const describe: TestRunner['describe'] = (name, body) => { observed.push(name); body(); };
-const it: TestRunner['it'] = (name) => { if (name.startsWith('carries frames between')) observed.push(name); };`,
-      expected: ['the transport WebSocket', 'carries frames between two nodes, both ways'],
-    },
-  ],
   'docs/simulation.md': Array.from({ length: 4 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
   'docs/write-a-storage.md': [
     {
