@@ -8,11 +8,14 @@ import { ProcessCluster } from '../support/process-cluster.js';
 import type { Program } from '../support/program.js';
 import { blocksOf } from './blocks.js';
 
-const PAGES = ['docs/operate.md', 'docs/troubleshooting.md', 'docs/monitoring.md', 'docs/time.md'];
+const PAGES = ['docs/operate.md', 'docs/membership.md', 'docs/troubleshooting.md', 'docs/monitoring.md', 'docs/time.md'];
 const path = (relative: string): string => fileURLToPath(new URL(`../../${relative}`, import.meta.url));
 
+/** The commands that take a backup. Those of a restore need a stopped cluster. */
+const BACKUP = blocksOf('docs/backup.md').slice(0, 1);
+
 /** The commands of the pages, in order and without comments. */
-const COMMANDS = PAGES.flatMap(blocksOf)
+const COMMANDS = [...BACKUP, ...PAGES.flatMap(blocksOf)]
   .filter(({ language }) => language === 'sh')
   .flatMap(({ code }) => code.trim().split('\n'))
   .map((line) => line.replace(/\s+#.*$/, ''));

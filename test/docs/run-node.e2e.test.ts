@@ -1,6 +1,7 @@
 // Runs the programs that call `runNode` in the production tutorial, in frameworks.md and in the packages' READMEs.
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { deploymentIn } from '../../packages/run/src/node-settings.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
@@ -69,6 +70,26 @@ test('the encrypted storage keeps a post across a restart, and refuses another k
     expect(await program.kill('SIGTERM')).toBe(0);
   }
   expect(await launch('encrypted', withKey(8)).code).toBeGreaterThan(0);
+});
+
+test("the operating manual's counter continues after a restart", async () => {
+  const { start, url } = await open();
+  for (const total of ['1\n', '2\n']) {
+    const program = await start('counter');
+    expect(await (await fetch(url)).text()).toBe(total);
+    expect(await program.kill('SIGTERM')).toBe(0);
+  }
+});
+
+test('the program that swaps the transport keeps its posts at each step', async () => {
+  const { start, url } = await open();
+  const [oldPort, newPort] = await freePorts(2);
+  for (const [posts, port] of [oldPort, oldPort, newPort].entries()) {
+    const variables = { STEP: `${posts + 1}`, NEW_PORT: `${newPort}`, SYNOD_NODE: 'a', SYNOD_PEERS: `a=127.0.0.1:${port}` };
+    const program = await start('swap', variables);
+    expect(await (await fetch(`${url}/hello`, { method: 'POST' })).text()).toBe(`${posts}`);
+    expect(await program.kill('SIGTERM')).toBe(0);
+  }
 });
 
 test('a program with worker threads executes a command, and stops cleanly', async () => {

@@ -5,7 +5,8 @@ import { COUNTERS, FILE, TEST_PLACES, ZMQ } from '../snippets.js';
 const PAUSE = 'await new Promise((resolve) => setTimeout(resolve, 5));';
 
 export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/backup.md': [
+  'docs/operate.md': [{ file: 'test/docs/run/counter.mjs' }],
+  'docs/recovery-reference.md': [
     {
       before: [
         "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
@@ -39,7 +40,7 @@ export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
       expected: 2,
     },
   ],
-  'docs/membership.md': [
+  'docs/membership-reference.md': [
     {
       before: [
         "import { colocated, group, memoryStorage, multiPaxos, startNode, state } from '@synod/core';",
@@ -83,22 +84,6 @@ for (const each of [a, b, c, d]) await each.stop();`,
     },
     {
       before: [
-        "import { colocated, group, memoryStorage, multiPaxos, startNode, state } from '@synod/core';",
-        ...[ZMQ, "import { places } from '../../docs/addresses.js';", COUNTERS],
-        "const [cluster, place] = [colocated(['a', 'b', 'c']), await places()];",
-        'const { peers, clientEndpoints } = place;',
-        'const start = (self: keyof typeof peers) =>',
-        '  startNode({ self, cluster }, zmqTransport({ bind: peers[self], peers, clientBind: clientEndpoints[self] }), memoryStorage(), counters);',
-        "const members = await Promise.all([start('a'), start('b'), start('c')]);",
-      ].join('\n'),
-      replace: { "'tcp://10.0.0.1:7201'": 'clientEndpoints.a', "'tcp://10.0.0.2:7201'": 'clientEndpoints.b' },
-      after: `export const observed = await members[0].of(counters).query('total');
-await Promise.all([shop, ...members].map((node) => node.stop()));
-await place.remove();`,
-      expected: 2,
-    },
-    {
-      before: [
         "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
         ...[COUNTERS, "const cluster = colocated(['a', 'b', 'c']);", 'const network = new MemoryNetwork();'],
         'const start = (self: string, joins = false) => startNode({ self, cluster, joins }, memoryTransport(network), memoryStorage(), counters);',
@@ -133,7 +118,7 @@ for (const each of nodes) await each.stop();`,
     {
       before: "import { replicated } from '@synod/core';\nimport { fastPaxos } from '@synod/fast-paxos';",
       after: 'export const observed = customers.commands;',
-      expected: ['claim', 'takeOver'],
+      expected: ['takeOver'],
     },
     {
       before: `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode } from '@synod/core';
@@ -154,6 +139,7 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
       after: 'export const observed = await node.of(customers).all();\nawait node.stop();',
       expected: { t1: 'ada', t2: 'eve' },
     },
+    { file: 'test/docs/run/swap.mjs' },
     {
       before: `import { changedStorage } from '../../docs/changed-storage.js';\nconst { node, theOthers } = await changedStorage();`,
       after: 'export const observed = await theOthers();',
