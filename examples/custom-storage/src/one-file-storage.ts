@@ -1,19 +1,23 @@
 import { setImmediate } from 'node:timers/promises';
 import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
-import { ContainerModule } from 'inversify';
-import { from, lastValueFrom, type ObservableInput } from 'rxjs';
-import { StoppedError, StorageError, SynodError } from 'synod';
-import { type Disk, type DiskFile, type LogRecord, type Recovered, STORAGE, type Storage, type StorageIdentity } from 'synod/core/storage';
+import { StorageError } from 'synod';
+import {
+  awaitLast,
+  type Disk,
+  type DiskFile,
+  defineStorage,
+  type LogRecord,
+  type StorageDriver,
+  type StorageOwner,
+} from 'synod/core/storage';
 import { NodeDisk } from 'synod/storage-file';
 
 type Role = { checkpoint?: Uint8Array[]; records: { position: number; bytes: Uint8Array }[] };
 /** The full state of the storage, stored in the first frame. Every other frame is a batch of records. */
-type StoredState = { cluster: string; node: string; generation: string; position: number; roles: Map<string, Role> };
+type StoredState = StorageOwner & { position: number; roles: Map<string, Role> };
 
 const [FILE, TEMPORARY_FILE, HEADER_BYTES] = ['data', 'data.next', 12];
-
-const toPromise = <T>(input: ObservableInput<T>): Promise<T> => lastValueFrom(from(input), { defaultValue: undefined as T });
 
 const add = (stored: StoredState, batch: readonly LogRecord[]): void => {
   for (const { role, bytes } of batch) {
@@ -40,143 +44,103 @@ const bodyAt = (bytes: Buffer, at: number): Buffer | undefined => {
 };
 
 /**
- * Keeps everything in memory and in one file: the state at the last checkpoint, then a frame for each batch. An incomplete frame is the last batch, torn
- * by a crash, unless a complete one follows it. Damage to the very last batch looks the same: `synod/storage-file` writes a mark after it.
+ * Returns the state, and the end of the last complete frame. An incomplete frame is the last batch, torn by a crash, unless a complete one
+ * follows it. Damage to the very last batch looks the same: `synod/storage-file` writes a mark after it.
  */
-export class OneFileStorage implements Storage {
-  readonly capabilities = { durable: true };
-  /** Serializes operations. An error breaks the promise chain, so nothing after it is ever acknowledged. */
-  #queue: Promise<unknown> = Promise.resolve();
-  #locked = false;
-  #open: { readonly file: DiskFile; readonly stored: StoredState; end: number } | undefined;
-  #closed: Promise<void> | undefined;
-
-  constructor(readonly disk: Disk) {}
-
-  open({ cluster, node, newGeneration }: StorageIdentity): Promise<Recovered> {
-    return this.#enqueue(async () => {
-      this.#locked = await toPromise(this.disk.lock());
-      if (!this.#locked) throw new StorageError('STORAGE_LOCKED', 'another storage has this directory open; stop it first');
-      try {
-        if ((await toPromise(this.disk.list())).includes(FILE)) await this.#read();
-        else await this.#rewrite({ cluster, node, generation: newGeneration, position: 0, roles: new Map() });
-        const { stored } = this.#opened;
-        if (stored.cluster !== cluster || stored.node !== node)
-          throw new StorageError('FOREIGN_STORAGE', `the data belongs to node ${stored.node} of cluster ${stored.cluster}`);
-        const { generation, position } = stored;
-        const roles = [...stored.roles].map(
-          ([name, role]) => [name, { ...role, records: role.records.map(({ bytes }) => bytes) }] as const,
-        );
-        return { generation, position, roles: new Map(roles) };
-      } catch (error) {
-        await this.#release();
-        throw error;
-      }
-    });
+const parse = (bytes: Buffer): { stored: StoredState; end: number } => {
+  const damaged = (at: number) => new StorageError('DAMAGED_LOG', `${FILE} is damaged at byte ${at}: acknowledged records are lost`);
+  const first = bodyAt(bytes, 0);
+  // The file was renamed only once it was complete.
+  if (first === undefined) throw damaged(0);
+  const stored: StoredState = deserialize(first);
+  let end = HEADER_BYTES + first.length;
+  for (let body = bodyAt(bytes, end); body; body = bodyAt(bytes, end)) {
+    add(stored, deserialize(body));
+    end += HEADER_BYTES + body.length;
   }
-
-  append(records: readonly LogRecord[]): Promise<void> {
-    return this.#enqueue(async () => {
-      const open = this.#opened;
-      if (records.length === 0) return;
-      const bytes = frame(open.end, records);
-      await toPromise(open.file.writeDurably(open.end, bytes));
-      open.end += bytes.length;
-      add(open.stored, records);
-    });
-  }
-
-  async checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Promise<void> {
-    const collected = collectChunks(state);
-    // Appends continue meanwhile. A failure here breaks the chain too.
-    await collected.catch(() => {});
-    return this.#enqueue(async () => {
-      const { stored, file } = this.#opened;
-      const records = (stored.roles.get(role)?.records ?? []).filter(({ position }) => position >= covers);
-      await this.#rewrite({ ...stored, roles: new Map(stored.roles).set(role, { checkpoint: await collected, records }) });
-      await toPromise(file.close());
-    });
-  }
-
-  close(): Promise<void> {
-    const release = () => this.#release();
-    this.#closed ??= this.#queue.then(release, release);
-    this.#queue = this.#closed.then(() => Promise.reject(new StoppedError('STOPPED', 'the storage is closed')));
-    this.#queue.catch(() => {});
-    return this.#closed;
-  }
-
-  async #read(): Promise<void> {
-    const file = await toPromise(this.disk.open(FILE, 'existing'));
-    const { buffer, byteOffset, length } = await toPromise(file.read(0, file.size));
-    const bytes = Buffer.from(buffer, byteOffset, length);
-    const damaged = (at: number) => new StorageError('DAMAGED_LOG', `${FILE} is damaged at byte ${at}: acknowledged records are lost`);
-    const first = bodyAt(bytes, 0);
-    // The file was renamed only once it was complete.
-    if (first === undefined) throw damaged(0);
-    const stored: StoredState = deserialize(first);
-    let end = HEADER_BYTES + first.length;
-    for (let body = bodyAt(bytes, end); body; body = bodyAt(bytes, end)) {
-      add(stored, deserialize(body));
-      end += HEADER_BYTES + body.length;
-    }
-    // The last batch may be torn, but was never acknowledged. No batch starts before the previous one is durable.
-    for (let at = end + 1; at < length; at++) if (bodyAt(bytes, at)) throw damaged(end);
-    await toPromise(file.truncate(end));
-    // The writes of a crashed process are visible, but neither the contents nor the directory entry need be on disk yet.
-    await toPromise(file.sync());
-    await toPromise(this.disk.syncDirectory());
-    this.#open = { file, stored, end };
-  }
-
-  /** Writes a new file, and makes it durable before it replaces the old one. */
-  async #rewrite(stored: StoredState): Promise<void> {
-    if ((await toPromise(this.disk.list())).includes(TEMPORARY_FILE)) await toPromise(this.disk.remove(TEMPORARY_FILE));
-    const file = await toPromise(this.disk.open(TEMPORARY_FILE, 'create'));
-    const bytes = frame(0, stored);
-    await toPromise(file.writeDurably(0, bytes));
-    await toPromise(this.disk.rename(TEMPORARY_FILE, FILE));
-    await toPromise(this.disk.syncDirectory());
-    this.#open = { file, stored, end: bytes.length };
-  }
-
-  get #opened() {
-    if (this.#open) return this.#open;
-    throw new StorageError('STORAGE_NOT_OPEN', 'wait for open to complete first');
-  }
-
-  async #release(): Promise<void> {
-    const open = this.#open;
-    this.#open = undefined;
-    if (open) await toPromise(open.file.close());
-    if (this.#locked) await toPromise(this.disk.unlock());
-    this.#locked = false;
-  }
-
-  #enqueue<T>(work: () => Promise<T>): Promise<T> {
-    const next = this.#queue.then(work).catch((error) => {
-      throw error instanceof SynodError ? error : new StorageError('STORAGE_FAILED', `the disk failed: ${error}`, { cause: error });
-    });
-    this.#queue = next;
-    next.catch(() => {});
-    return next;
-  }
-}
-
-/** Reads the state chunk by chunk, yielding to other work in between. */
-const collectChunks = async (state: Iterable<Uint8Array>): Promise<Uint8Array[]> => {
-  const chunks: Uint8Array[] = [];
-  for (const chunk of state) {
-    chunks.push(chunk);
-    await setImmediate();
-  }
-  return chunks;
+  for (let at = end + 1; at < bytes.length; at++) if (bodyAt(bytes, at)) throw damaged(end);
+  return { stored, end };
 };
 
-/** The storage as a part of a deployment. */
-export const oneFileStorage = (options: { readonly directory: string }): ContainerModule =>
-  new ContainerModule(({ bind }) => {
-    bind(STORAGE)
-      .toDynamicValue(() => new OneFileStorage(new NodeDisk(options.directory)))
-      .inSingletonScope();
-  });
+/** Keeps everything in memory and in one file: the state at the last checkpoint, then a frame for each batch. */
+export const oneFileDriver = (disk: Disk): StorageDriver => {
+  let isLocked = false;
+  let file: DiskFile;
+  let stored: StoredState;
+  let end = 0;
+  /** Appends and checkpoints may overlap, but share the file, so they take turns. */
+  let queue = Promise.resolve();
+  const inTurn = (write: () => Promise<void>) => (queue = queue.then(write));
+
+  /** Writes a new file, and makes it durable before it replaces the old one. */
+  const rewrite = async (state: StoredState): Promise<void> => {
+    if ((await awaitLast(disk.list())).includes(TEMPORARY_FILE)) await awaitLast(disk.remove(TEMPORARY_FILE));
+    const replaced = file;
+    file = await awaitLast(disk.open(TEMPORARY_FILE, 'create'));
+    if (replaced) await awaitLast(replaced.close());
+    const bytes = frame(0, state);
+    await awaitLast(file.writeDurably(0, bytes));
+    await awaitLast(disk.rename(TEMPORARY_FILE, FILE));
+    await awaitLast(disk.syncDirectory());
+    [stored, end] = [state, bytes.length];
+  };
+
+  return {
+    async lock() {
+      isLocked = await awaitLast(disk.lock());
+      if (!isLocked) throw new StorageError('STORAGE_LOCKED', 'another storage has this directory open; stop it first');
+      if (!(await awaitLast(disk.list())).includes(FILE)) return undefined;
+      file = await awaitLast(disk.open(FILE, 'existing'));
+      const { buffer, byteOffset, length } = await awaitLast(file.read(0, file.size));
+      ({ stored, end } = parse(Buffer.from(buffer, byteOffset, length)));
+      return stored;
+    },
+    create: (owner) => rewrite({ ...owner, position: 0, roles: new Map() }),
+    async load() {
+      // The writes of a crashed process are visible, but neither the contents nor the directory entry need be on disk yet.
+      await awaitLast(file.sync());
+      await awaitLast(disk.syncDirectory());
+      const roles = [...stored.roles];
+      return {
+        // The file does not store `covers`. A checkpoint covers everything before its role's first remaining record.
+        checkpoints: roles.flatMap(([role, { checkpoint, records }]) =>
+          checkpoint ? [{ role, covers: records[0]?.position ?? stored.position, chunks: checkpoint }] : [],
+        ),
+        records: roles.flatMap(([role, { records }]) => records.map((record) => ({ role, ...record }))),
+      };
+    },
+    append: (records) =>
+      inTurn(async () => {
+        // Remove a batch that a crash has torn, so that none of its sectors can become part of a later frame.
+        if (file.size > end) {
+          await awaitLast(file.truncate(end));
+          await awaitLast(file.sync());
+        }
+        const bytes = frame(end, records);
+        await awaitLast(file.writeDurably(end, bytes));
+        end += bytes.length;
+        add(stored, records);
+      }),
+    async checkpoint(role, covers, chunks) {
+      const checkpoint: Uint8Array[] = [];
+      for (const chunk of chunks) {
+        checkpoint.push(chunk);
+        await setImmediate();
+      }
+      await inTurn(() => {
+        const records = (stored.roles.get(role)?.records ?? []).filter(({ position }) => position >= covers);
+        return rewrite({ ...stored, roles: new Map(stored.roles).set(role, { checkpoint, records }) });
+      });
+    },
+    async close() {
+      try {
+        if (file) await awaitLast(file.close());
+      } finally {
+        if (isLocked) await awaitLast(disk.unlock());
+      }
+    },
+  };
+};
+
+export const oneFileStorage = ({ directory }: { readonly directory: string }) =>
+  defineStorage(() => oneFileDriver(new NodeDisk(directory)));
