@@ -7,6 +7,7 @@ import { OPERATE_PROGRAMS } from './programs/operate.js';
 import { PACKAGES_PROGRAMS } from './programs/packages.js';
 import { REFERENCE_PROGRAMS } from './programs/reference.js';
 import { SQLITE_PROGRAMS } from './programs/sqlite.js';
+import { STORAGE_PROGRAMS } from './programs/storage.js';
 import { TRANSPORT_PROGRAMS } from './programs/transports.js';
 import { TUTORIALS_PROGRAMS } from './programs/tutorials.js';
 import { WEB_TIER_PROGRAMS } from './programs/web-tier.js';
@@ -21,6 +22,7 @@ export const PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   ...PACKAGES_PROGRAMS,
   ...REFERENCE_PROGRAMS,
   ...SQLITE_PROGRAMS,
+  ...STORAGE_PROGRAMS,
   ...TRANSPORT_PROGRAMS,
   ...TUTORIALS_PROGRAMS,
   ...WEB_TIER_PROGRAMS,

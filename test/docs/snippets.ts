@@ -45,7 +45,6 @@ const cluster = colocated(['a', 'b', 'c']);`;
 export const CORE = "import { colocated, group, memoryStorage, multiPaxos, startNode, state } from '@synod/core';";
 export const FILE = "import { fileStorage } from '@synod/storage-file';";
 export const NATS = "import { natsTransport } from '@synod/transport-nats';";
-export const ONE_FILE = "import { oneFileStorage } from '../../../examples/custom-storage/src/one-file-storage.js';";
 
 export const ADDRESSES = `const addressOf = (endpoint: string) => endpoint.replace('tcp://', '');
 const addresses = { a: addressOf(place.peers.a), b: addressOf(place.peers.b), c: addressOf(place.peers.c) };`;

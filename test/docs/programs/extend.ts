@@ -9,7 +9,6 @@ import {
   FILE,
   NODE_A,
   namesIn,
-  ONE_FILE,
   OTHERS,
   REGISTER,
   STOP,
@@ -44,40 +43,6 @@ await node.stop();`,
   'docs/plugins.md': [{ file: 'examples/dependency-injection/src/audited-acceptor.ts' }],
   'docs/replace-a-role.md': [{ file: 'examples/dependency-injection/src/own-acceptor.ts' }],
   'docs/simulation.md': Array.from({ length: 4 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
-  'docs/write-a-storage.md': [
-    {
-      before: `import { StorageError } from '@synod/core';
-import { NodeDisk } from '@synod/storage-file';
-import { firstValueFrom, lastValueFrom } from 'rxjs';
-import { places } from '../../docs/addresses.js';
-const place = await places();`,
-      replace: {
-        "'./data/a'": 'place.directory',
-        '// Here the storage opens its files, appends, and closes them.':
-          "const others = await firstValueFrom(new NodeDisk(place.directory, 'owner.lock').lock());",
-      },
-      after: 'export const observed = others;\nawait place.remove();',
-      expected: false,
-    },
-    {
-      // Another test runs the cases.
-      replace: {
-        "'./place.js'": "'../../../examples/custom-storage/src/place.js'",
-        "import { describe, it } from 'vitest';": `const cases: string[] = [];
-const describe = (_: string, body: () => void) => body();
-const it = (name: string) => void cases.push(name);`,
-      },
-      after: 'export const observed = cases.length > 0;',
-      expected: true,
-    },
-    { excerptOf: 'examples/custom-storage/src/one-file-storage.ts' },
-    {
-      before: [CORE, ZMQ, ONE_FILE, TEST_PLACES, COUNTERS, OTHERS].join('\n'),
-      replace: NODE_A,
-      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
-      expected: 2,
-    },
-  ],
   'docs/write-a-protocol.md': [
     { excerptOf: 'test/simulator/src/subjects/replaced-parts.ts' },
     { excerptOf: 'examples/ring-paxos/src/ring-paxos.ts' },
