@@ -7,7 +7,6 @@ import {
   commandWith,
   DECORATING,
   FILE,
-  NODE_A,
   namesIn,
   OTHERS,
   REGISTER,
