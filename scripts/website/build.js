@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { readSynod, root, writeFiles } from '../packages.js';
 import { apiPages } from './api-pages.js';
-import { imagesOf, manualPages, navigation, sitePathOf, titleOf } from './pages.js';
+import { GUIDE, imagesOf, manualPages, navigation, sitePathOf, titleOf } from './pages.js';
 
 const website = join(root, 'website');
 
@@ -16,11 +16,19 @@ const installTools = () => {
 
 const escapeHtml = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
 
+const sidebarItem = (page) => {
+  const number = GUIDE.includes(page) ? `${GUIDE.indexOf(page) + 1}. ` : '';
+  return { text: number + escapeHtml(titleOf(page)), link: `/${sitePathOf(page)}` };
+};
+
 const manualSidebar = () =>
-  navigation().map(({ group, pages }, i) => ({
-    text: group,
+  navigation().map(({ part, pages, sections }, i) => ({
+    text: part,
     collapsed: i > 0,
-    items: pages.map((page) => ({ text: escapeHtml(titleOf(page)), link: `/${sitePathOf(page)}` })),
+    items: [
+      ...pages.map(sidebarItem),
+      ...sections.map(({ section, pages }) => ({ text: section, collapsed: true, items: pages.map(sidebarItem) })),
+    ],
   }));
 
 /** Copies the pages into `folder`, and generates the API reference and the configuration there. */

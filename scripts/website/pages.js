@@ -27,51 +27,95 @@ const docs = (...names) => names.map((name) => `docs/${name}.md`);
 const durableActors = (...names) => names.map((name) => `packages/durable-actors/${name}.md`);
 const packages = (...names) => names.map((name) => `packages/${name}/`);
 
-/** The sidebar. An entry that ends with a slash stands for all pages below that folder. */
+/** The pages of the guide, in reading order. */
+export const GUIDE = [
+  ...docs('getting-started', 'replicated-values', 'calls', 'actors', 'compose', 'tutorial-deployment'),
+  ...docs('write-a-transport', 'write-a-storage', 'write-a-fast-paxos-plugin', 'roll-out-a-plugin'),
+];
+
+/** The sidebar: the five parts of the manual, and their sections. An entry that ends with a slash stands for all pages below that folder. */
 const NAVIGATION = {
-  Tutorials: [
-    'README.md',
-    ...docs('install', 'getting-started', 'tutorial-deployment', 'write-a-fast-paxos-plugin'),
-    ...docs('tutorial-durable-actors', 'tutorial-sqlite', 'tutorial-bullmq', 'tutorial-production'),
-  ],
-  'Durable actors': [
-    ...durableActors('README', 'calls', 'state', 'messages-and-timers', 'histories-and-tasks'),
-    ...durableActors('outside-effects', 'testing', 'operations'),
-  ],
-  Develop: [
-    ...docs('which-api', 'compose', 'replicated-values', 'calls', 'changes', 'sharding', 'dependency-injection', 'web-tier', 'frameworks'),
-    ...docs('upgrade-your-application'),
-    ...packages('sqlite', 'redis-store', 'coordination', 'threads'),
-  ],
-  Operate: [
-    ...docs('operate', 'production-checklist', 'troubleshooting', 'monitoring', 'backup', 'membership', 'change-a-deployment'),
-    ...docs('security', 'performance', 'upgrade'),
-    ...packages('run', 'operator', 'encryption'),
-  ],
-  Extend: [
-    ...docs('write-an-actor', 'decorate', 'plugins', 'write-a-transport', 'write-a-storage', 'write-a-protocol', 'simulation'),
-    ...docs('state-machines-on-disk', 'contributing', 'host-the-playground'),
-    ...packages('playground'),
-  ],
-  Concepts: [
-    ...docs('concepts', 'actors', 'guarantees', 'time', 'comparison', 'choose-a-protocol', 'protocols'),
-    ...packages('fast-paxos', 'epaxos', 'speculative-paxos'),
-    ...docs('architecture', 'correctness'),
-  ],
-  Reference: [
-    ...docs('README', 'options', 'errors', 'cli', 'metrics', 'replace-a-role', 'redis-compatibility'),
-    ...packages('core', 'transport-tcp', 'transport-zmq', 'transport-nats', 'storage-file', 'storage-level'),
-    ...docs('benchmarks', 'glossary', 'licences'),
-  ],
-  Examples: ['examples/'],
+  Guide: {
+    pages: ['README.md', ...docs('README'), ...GUIDE],
+    sections: {
+      'How to': [
+        ...docs('install', 'which-api', 'choose-a-protocol', 'changes', 'sharding', 'web-tier', 'frameworks', 'dependency-injection'),
+        ...docs('state-machines-on-disk', 'upgrade-your-application', 'write-an-actor', 'decorate', 'plugins', 'write-a-protocol'),
+        ...docs('simulation'),
+      ],
+      Background: docs('concepts', 'guarantees', 'time', 'protocols', 'architecture', 'correctness', 'comparison'),
+      Examples: ['examples/'],
+    },
+  },
+  Operating: {
+    pages: [
+      ...docs('operate'),
+      'examples/deploy/README.md',
+      ...docs('security', 'monitoring', 'backup', 'membership', 'change-a-deployment', 'upgrade', 'performance', 'troubleshooting'),
+      ...docs('production-checklist'),
+    ],
+  },
+  Reference: {
+    pages: [...docs('options', 'errors', 'glossary', 'benchmarks', 'licences', 'contributing'), ...packages('core')],
+    sections: {
+      Applications: [
+        ...docs('value-reference', 'call-reference', 'group-reference', 'integration-reference', 'install-workarounds'),
+        ...packages('threads'),
+      ],
+      Extensions: docs(
+        'actor-reference',
+        'replace-a-role',
+        'plugin-reference',
+        'protocol-reference',
+        'transport-contract',
+        'storage-contract',
+      ),
+      Operation: [
+        ...docs('cli', 'metrics', 'membership-reference', 'recovery-reference', 'operations-reference'),
+        ...packages('run', 'operator'),
+      ],
+      Transports: packages('transport-nats', 'transport-zmq', 'transport-tcp'),
+      Storages: packages('storage-file', 'storage-level', 'encryption'),
+      Protocols: packages('fast-paxos', 'epaxos', 'speculative-paxos'),
+    },
+  },
+  Products: {
+    sections: {
+      'Durable actors': [
+        ...durableActors('README'),
+        ...docs('tutorial-durable-actors'),
+        ...durableActors('calls', 'state', 'messages-and-timers', 'histories-and-tasks', 'outside-effects', 'testing', 'operations'),
+        ...docs('tutorial-production'),
+      ],
+      SQLite: ['packages/sqlite/README.md', ...docs('tutorial-sqlite'), ...packages('sqlite')],
+      'Redis-compatible store': [
+        'packages/redis-store/README.md',
+        ...docs('tutorial-bullmq'),
+        ...packages('redis-store'),
+        ...docs('redis-compatibility'),
+      ],
+      'Locks and scheduled jobs': packages('coordination'),
+      Playground: [...packages('playground'), ...docs('host-the-playground')],
+    },
+  },
+  Releases: {
+    pages: [
+      ...docs('releases'),
+      ...['0.9', '0.8', '0.7', '0.6', '0.5', '0.4'].map((release) => `docs/upgrade-from-${release}.md`),
+      ...docs('deprecated'),
+    ],
+  },
 };
 
-/** Returns the groups of the sidebar, each with the repository paths of its pages. Entries without a file are left out. */
+/** Returns the parts of the sidebar, with the repository paths of their pages. A folder omits the pages that have an entry of their own. */
 export const navigation = () => {
-  const pages = manualPages();
-  return Object.entries(NAVIGATION).map(([group, entries]) => ({
-    group,
-    pages: entries.flatMap((entry) => pages.filter((page) => (entry.endsWith('/') ? page.startsWith(entry) : page === entry))),
+  const named = Object.values(NAVIGATION).flatMap(({ pages = [], sections = {} }) => [...pages, ...Object.values(sections).flat()]);
+  const others = manualPages().filter((page) => !named.includes(page));
+  const expand = (entries) => entries.flatMap((entry) => (entry.endsWith('/') ? others.filter((page) => page.startsWith(entry)) : [entry]));
+  return Object.entries(NAVIGATION).map(([part, { pages = [], sections = {} }]) => ({
+    part,
+    pages: expand(pages),
+    sections: Object.entries(sections).map(([section, entries]) => ({ section, pages: expand(entries) })),
   }));
 };
 

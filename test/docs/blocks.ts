@@ -37,8 +37,8 @@ export const PAGES: readonly string[] = [
   ...readmesBelow('examples'),
 ];
 
-/** Pages outside the navigation: the files that belong to the repository, and the page that a new user does not need. */
-export const UNLISTED_PAGES: readonly string[] = ['CHANGELOG.md', 'SECURITY.md', 'docs/deprecated.md'];
+/** Pages outside the navigation: the files that belong to the repository. */
+export const UNLISTED_PAGES: readonly string[] = ['CHANGELOG.md', 'SECURITY.md'];
 
 /** The notes for maintainers that are kept beside the code. */
 export const NOTES: readonly string[] = [

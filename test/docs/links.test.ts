@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { NOTES, PAGES, textOf, UNLISTED_PAGES } from './blocks.js';
+import { NOTES, PAGES, textOf } from './blocks.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -53,9 +53,9 @@ test('links to the sections that the page of durable actors had in 0.6 and 0.7 s
   expect(anchors.filter((anchor) => released.includes(anchor)).sort()).toEqual(released.sort());
 });
 
-test('every current page of docs/ is in the table of README.md', () => {
-  const linked = [...linksOf('README.md'), ...UNLISTED_PAGES];
-  expect(PAGES.filter((page) => page.startsWith('docs/') && !linked.includes(page))).toEqual([]);
+test('every page of docs/ and every package is in the index', () => {
+  const linked = ['docs/README.md', ...linksOf('docs/README.md')];
+  expect(PAGES.filter((page) => /^docs\/|^packages\/[^/]+\/README/.test(page) && !linked.includes(page))).toEqual([]);
 });
 
 test('every package and example in the tables of docs/README.md has a page of its own', () => {

@@ -56,10 +56,11 @@ const sendRefund = async (who: string) => observed.push(who);`,
       after: "observed.push((await db.execute('SELECT * FROM seats')).rows);\nawait node.stop();",
       expected: ['ada', []],
     },
-    { before: SHOP_WITH_BOOKING, after: 'await node.stop();\nexport const observed = pairs.values;', expected: [[1]] },
-    ORM_PROGRAM,
-    ORM_PROGRAM,
   ],
+  'packages/sqlite/limits.md': [
+    { before: SHOP_WITH_BOOKING, after: 'await node.stop();\nexport const observed = pairs.values;', expected: [[1]] },
+  ],
+  'packages/sqlite/orms.md': [ORM_PROGRAM, ORM_PROGRAM],
   'docs/tutorial-sqlite.md': [
     schemaWith(['seat', 'who']),
     {
