@@ -4,6 +4,7 @@ import { fastDecreeWorld, fastLogWorld, fastPaxosSpecification } from '@synod/fa
 import { expect, test } from 'vitest';
 import { type Ballot, beginOf } from '../../../packages/core/src/consensus/ballot.js';
 import { expectSafe, expectViolation } from '../../core/specification/assertions.js';
+import { byTier } from '../../support/tier.js';
 
 /** Ascending ballots in these eras, each with a different coordinator. */
 const ballots = (...eras: readonly number[]): readonly Ballot[] =>
@@ -39,7 +40,7 @@ const MODELS = {
   ],
   'acceptor replacement': [
     fastPaxosSpecification((era) => eras[era] as (typeof eras)[number]),
-    fastLogWorld({ acceptors: ['a', 'b'], ballots: ballots(0, 1, 1), slots: 5, commands: ['x'] }),
+    fastLogWorld({ acceptors: ['a', 'b'], ballots: byTier(ballots(0, 1), ballots(0, 1, 1)), slots: 5, commands: ['x'] }),
   ],
 } as const;
 
@@ -49,7 +50,7 @@ test.each<[keyof typeof MODELS, number]>([
   ['four acceptors and three ballots', 14_878],
   ['reads', 5854],
   ['reads at another leader', 5869],
-  ['acceptor replacement', 205_518],
+  ['acceptor replacement', byTier(2002, 205_518)],
 ])('Fast Paxos violates no invariant (model: %s)', (name, states) => {
   const [specification, model] = MODELS[name];
   expectSafe(specification, model, states);

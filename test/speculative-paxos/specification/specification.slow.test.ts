@@ -12,9 +12,16 @@ import { byTier, FIRST_SEED } from '../../support/tier.js';
 const three = ['a', 'b', 'c'];
 const five = [...three, 'd', 'e'];
 
-test.each<[string, Omit<SpeculativePaxosWorld, 'members'>, number]>([
+type Model = [name: string, options: Omit<SpeculativePaxosWorld, 'members'>, states: number];
+
+test.each<Model>([
   ['two commands and two views', { commands: ['x', 'y'], views: ['network'] }, 35_958],
-  ['one command, three views and restarts', { commands: ['x'], views: ['network', 'leader'], restarts: true }, 62_749],
+  ['one command, restarts and a second view in network order', { commands: ['x'], views: ['network'], restarts: true }, 337],
+  ['one command, restarts and a second view in leader order', { commands: ['x'], views: ['leader'], restarts: true }, 636],
+  ...byTier<Model[]>(
+    [],
+    [['one command, three views and restarts', { commands: ['x'], views: ['network', 'leader'], restarts: true }, 62_749]],
+  ),
 ])('Speculative Paxos with three replicas violates no invariant (model: %s)', (_, options, states) => {
   expectSafe(speculativePaxosSpecification(three), speculativePaxosWorld({ members: three, ...options }), states);
 });

@@ -1,5 +1,6 @@
 import { lateCommandsSpecification, lateCommandsWorld, rulesOf, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
+import { byTier } from '../../../support/tier.js';
 import { expectSafe, expectViolation, unreduced } from '../assertions.js';
 
 const MODELS = {
@@ -13,7 +14,7 @@ test.each<[keyof typeof MODELS, number]>([
   ['failures', 11_596],
   ['questions', 20_637],
   ['questions and failures', 8936],
-  ['three ballots with questions and failures', 98_677],
+  ...byTier<[keyof typeof MODELS, number][]>([], [['three ballots with questions and failures', 98_677]]),
 ])('an abandoned command takes effect within two elections or never (model: %s)', (name, states) => {
   expectSafe(lateCommandsSpecification(MODELS[name]), lateCommandsWorld(MODELS[name]), states);
 });

@@ -2,6 +2,7 @@ import { rulesOf, snapshotSpecification, snapshotWorld, type Value, without } fr
 import { expect, test } from 'vitest';
 import type { Ballot } from '../../../../packages/core/src/consensus/ballot.js';
 import type { AppliedState } from '../../../../packages/core/src/specification/multi-paxos/snapshot-specification.js';
+import { byTier } from '../../../support/tier.js';
 import { expectSafe, expectViolation } from '../assertions.js';
 
 const [first, second] = [1, 2].map((round) => Object.freeze({ round, node: `leader ${round}` })) as [Ballot, Ballot];
@@ -23,7 +24,10 @@ const short = LOG.slice(0, 4);
 
 test.each<[string, readonly string[], readonly Value[], number]>([
   ['two replicas, six slots', two, LOG, 18_102],
-  ['three replicas, five slots', ['a', 'b', 'c'], [...LOG.slice(0, 2), ...LOG.slice(3)], 87_026],
+  byTier(
+    ['three replicas, three slots', ['a', 'b', 'c'], LOG.slice(0, 3), 4261],
+    ['three replicas, five slots', ['a', 'b', 'c'], [...LOG.slice(0, 2), ...LOG.slice(3)], 87_026],
+  ),
 ])('replicas that save and transfer snapshots violate no invariant (model: %s)', (_, replicas, log, states) => {
   expectSafe(snapshotSpecification(replicas, 2), snapshotWorld({ replicas, log }), states);
 });

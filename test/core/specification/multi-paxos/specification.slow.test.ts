@@ -11,6 +11,7 @@ import {
 } from '@synod/core/specification';
 import { expect, test } from 'vitest';
 import { type Ballot, ballotName, beginOf } from '../../../../packages/core/src/consensus/ballot.js';
+import { byTier } from '../../../support/tier.js';
 import { expectExactSymmetry, expectSafe, expectSameVerdictWithoutSymmetry, expectViolation } from '../assertions.js';
 
 const majorityOf = (members: readonly string[]): Electorate => {
@@ -67,7 +68,7 @@ const MODELS = {
 test.each<[keyof typeof MODELS, number]>([
   ['leader reads', 26_205],
   ['truncation', 1619],
-  ['truncation in two slots', 181_019],
+  ...byTier<[keyof typeof MODELS, number][]>([], [['truncation in two slots', 181_019]]),
   ['truncation with two acceptors', 8770],
   ['quorum reads', 26_664],
   ['quorum reads and truncation', 9822],

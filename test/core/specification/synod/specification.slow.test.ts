@@ -8,18 +8,25 @@ import {
 } from '@synod/core/specification';
 import { test } from 'vitest';
 import { baseRoundOfPhase } from '../../../../packages/core/src/consensus/membership/reconfiguration-phase-numbering.js';
+import { byTier, isDeep } from '../../../support/tier.js';
 import { expectExactSymmetry, expectSafe, expectSameVerdictWithoutSymmetry, expectViolation } from '../assertions.js';
 
 const isMajority = ({ size }: ReadonlySet<string>): boolean => size >= 2;
 const synod = synodSpecification({ isPhase1: isMajority, isPhase2: isMajority });
 
-/** A model with three acceptors, two values, and one ballot for each of these proposers. */
-const modelOf = (...nodes: readonly string[]) =>
-  synodWorld({ acceptors: ['a1', 'a2', 'a3'], ballots: nodes.map((node) => Object.freeze({ round: 1, node })), values: ['x', 'y'] });
-const twoBallots = modelOf('A', 'B');
+/** A model with two values, and one ballot for each of these proposers. */
+const modelOf = (acceptors: readonly string[], ...nodes: readonly string[]) =>
+  synodWorld({ acceptors, ballots: nodes.map((node) => Object.freeze({ round: 1, node })), values: ['x', 'y'] });
+const twoBallots = modelOf(['a1', 'a2', 'a3'], 'A', 'B');
 
-test('the Synod violates no invariant with three acceptors and three ballots', () => {
-  expectSafe(synod, modelOf('A', 'B', 'C'), 78_300);
+// One vote decides, so the third ballot can find different values at the two acceptors.
+test('the Synod violates no invariant with two acceptors and three ballots', () => {
+  const specification = synodSpecification({ isPhase1: ({ size }) => size === 2, isPhase2: ({ size }) => size > 0 });
+  expectSafe(specification, modelOf(['a1', 'a2'], 'A', 'B', 'C'), 1600);
+});
+
+test.runIf(isDeep)('the Synod violates no invariant with three acceptors and three ballots', () => {
+  expectSafe(synod, modelOf(['a1', 'a2', 'a3'], 'A', 'B', 'C'), 78_300);
 });
 
 test.each(rulesOf(synod))('removing the rule "%s: %s" violates an invariant', (action, rule) => {
@@ -50,7 +57,7 @@ const replacementModel = (...terms: readonly number[]) =>
   });
 
 test('the Synod violates no invariant while an acceptor is replaced', () => {
-  expectSafe(replacement, replacementModel(0, 1, 1, 2), 81_128);
+  expectSafe(replacement, replacementModel(...byTier([0, 1, 2], [0, 1, 1, 2])), byTier(7160, 81_128));
 });
 
 test.each(rulesOf(replacement))('removing the rule "%s: %s" violates an invariant while an acceptor is replaced', (action, rule) => {
