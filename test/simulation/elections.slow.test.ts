@@ -66,8 +66,8 @@ describe('three nodes elect one stable leader, and another after it crashes,', (
     electsOnce({ seed: 1, network: slowNetwork(delay) }, expected);
   });
 
-  test('within 20 s on a network that takes 600 ms one way, for each of ten seeds', () => {
-    for (let seed = 2; seed < 12; seed++) {
+  test('within 20 s on a network that takes 600 ms one way, for each of several seeds', () => {
+    for (let seed = 2; seed < byTier(6, 12); seed++) {
       const { world, leaders } = cluster({ seed, network: slowNetwork(600) });
       world.boot();
       world.runFor(20_000);

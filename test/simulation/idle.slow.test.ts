@@ -6,7 +6,7 @@ import { byTier } from '../support/tier.js';
 
 /** The length of a pause in ms, as on a busy machine. */
 const PAUSE_MS = 200;
-const MINUTES = byTier(60, 240);
+const MINUTES = byTier(20, 240);
 
 test('an idle cluster whose nodes occasionally pause for 200 ms keeps its leader', () => {
   const ids = ['a', 'b', 'c'];

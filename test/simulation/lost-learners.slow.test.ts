@@ -1,6 +1,7 @@
 import { topology } from '@synod/core';
 import { always, type Fault, listWorkload, simulate } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
+import { byTier } from '../support/tier.js';
 import { plainList } from './plain-list.js';
 
 const dying = (name: string, nodes: readonly string[]): Fault => ({
@@ -27,7 +28,7 @@ test("learners that all lose the entries chosen before the current leader's term
     y: ['learner', 'proposer'],
   });
   const faults = [dying('the leader dies', ['l']), dying('the learners die', ['x', 'y'])];
-  for (let seed = 0; seed < 5; seed++) {
+  for (let seed = 0; seed < byTier(2, 5); seed++) {
     const {
       verdict,
       operations,

@@ -54,7 +54,7 @@ const putBack = (setting: ClusterSetting) => {
 
 describe('a node that restarts on an old copy of its disk', () => {
   test('refuses every start while the other nodes serve, and serves again on its newest data', () => {
-    for (let seed = 0; seed < 4; seed++) {
+    for (let seed = 0; seed < byTier(2, 4); seed++) {
       const { world, workload, disk, newest, status, ids } = putBack({ seed });
       expect([seed, Object.keys(world.failures)]).toEqual([seed, ['OLD_DATA']]);
       world.restart('a');
@@ -95,7 +95,7 @@ describe('a node that restarts on an old copy of its disk', () => {
 describe('nodes that restart', () => {
   test('repeatedly on a lossy network are never mistaken for old copies of themselves', () => {
     let starts = 0;
-    const runs = seeds(12, 24);
+    const runs = seeds(4, 24);
     for (const seed of runs) {
       const { world, clients, ids, status } = cluster({
         seed,

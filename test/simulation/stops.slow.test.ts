@@ -2,6 +2,7 @@ import { colocated } from '@synod/core';
 import { crashes, delayBursts, type Fault, lossBursts, partitions, pauses, simulate, slowDisks, type World } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
 import { listOn } from '../simulator/src/subjects/lists.js';
+import { byTier } from '../support/tier.js';
 
 /** Stops and restarts nodes at random, as a service manager does. `onStopped` receives the duration of each stop in ms. */
 const stopping =
@@ -33,7 +34,7 @@ test.each<[string, readonly Fault[]]>([
   ['alone', []],
   ['among faults', [crashes, partitions, pauses, slowDisks, lossBursts, delayBursts]],
 ])('nodes that are stopped under load, %s, report correct outcomes to all clients and stop promptly', (_, faults) => {
-  for (const seed of [1, 2, 3]) {
+  for (const seed of byTier([1], [1, 2, 3])) {
     const stops: number[] = [];
     const { verdict } = simulate({
       ...listOn(colocated(['a', 'b', 'c'])),

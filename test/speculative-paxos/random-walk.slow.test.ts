@@ -7,5 +7,5 @@ test.each<[string, Walk]>([
   ['three replicas that truncate', { nodes: 'ABC', commands: 20, steps: 300, tail: 2 }],
   ['five replicas', { nodes: 'ABCDE', commands: 6, steps: 300, tail: 100 }],
 ])('%s converge on one log despite lost, delayed and duplicated messages', (_, walk) => {
-  for (const seed of seeds(500)) expect(() => runRandomWalk(seed, walk), `seed ${seed}`).not.toThrow();
+  for (const seed of seeds(150, 2000)) expect(() => runRandomWalk(seed, walk), `seed ${seed}`).not.toThrow();
 });

@@ -26,7 +26,7 @@ const changeAndDeploy = (deployment: Deployment, change: Parameters<Node['member
 /** A seed at which a node catches up by snapshot after it has received the last report of a removed one. */
 const LATE_COPY_SEED = 19;
 
-describe.each([...new Set([LATE_COPY_SEED, ...seeds(8, 100)])])(
+describe.each([...new Set([LATE_COPY_SEED, ...seeds(4, 100)])])(
   'a new majority with a changed program undoes no acknowledged write: seed %i',
   (seed) => {
     const delayMs = (seed % 4) * 500;

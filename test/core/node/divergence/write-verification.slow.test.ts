@@ -13,7 +13,7 @@ const writeCountOf = (seed: number): number => 1 + ((seed - 1) % 160);
 describe('a program that skips writes is deployed without a new version', () => {
   /** A seed at which one node first executes an acknowledged write with the skipping program. */
   const LATE_EXECUTION_SEED = 987_600_002;
-  const cutSeeds = [...new Set([LATE_EXECUTION_SEED, ...seeds(40)])];
+  const cutSeeds = [...new Set([LATE_EXECUTION_SEED, ...seeds(12, 160)])];
 
   test.each(cutSeeds)('after a power cut right after an acknowledgment, no read lacks it and a rollback has it: seed %i', (seed) => {
     const deployment = new Deployment(seed);
@@ -38,7 +38,7 @@ describe('a program that skips writes is deployed without a new version', () => 
     expect(deployment.missing()).toEqual([[], [], []]);
   });
 
-  test.each(seeds(40))('after orderly stops under load, one by one, every node has every acknowledged write: seed %i', (seed) => {
+  test.each(seeds(12, 160))('after orderly stops under load, one by one, every node has every acknowledged write: seed %i', (seed) => {
     const deployment = new Deployment(seed);
     deployment.startLoad();
     deployment.runUntilAcknowledged(writeCountOf(seed));
@@ -246,7 +246,7 @@ describe('verification keeps the group available', () => {
     expect(deployment.failures).toEqual([]);
   });
 
-  test.each(seeds(20))('under message loss and crashes, and repairs no replica: seed %i', (seed) => {
+  test.each(seeds(6, 80))('under message loss and crashes, and repairs no replica: seed %i', (seed) => {
     const deployment = new Deployment(seed);
     deployment.world.heal({ ...calm, loss: 0.1 });
     for (const id of IDS) {
@@ -272,7 +272,7 @@ const UNCONTRADICTED_DONOR_SEED = 620;
 
 const REGRESSION_SEEDS = [...DISPUTED_COPY_SEEDS, DISPUTED_STOP_SEED, ...STRANDED_MAJORITY_SEEDS, UNCONTRADICTED_DONOR_SEED];
 
-test.each([...new Set([...REGRESSION_SEEDS, ...seeds(40, 1000)])])(
+test.each([...new Set([...REGRESSION_SEEDS, ...seeds(10, 1000)])])(
   'a rolling deployment of a changed program, with outages, loses no acknowledged write: seed %i',
   (seed) => {
     const random = new SeededRandom(seed);
