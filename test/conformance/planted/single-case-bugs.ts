@@ -128,12 +128,12 @@ export const singleCaseBugs: readonly (readonly [bug: string, fault: Fault, titl
     'delivers only the text frames of tests',
     (sound) => ({ inbound$: sound.inbound$.pipe(map((frame) => new TextEncoder().encode(textOf(frame)))) }),
     'carries a deployment of three nodes, one of which starts again',
-    '3000 ms',
+    'no leader accepted',
   ],
   [
     'lets a node of another deployment displace a member',
     (sound, self, { running }) => ({ send: (node, frame) => (self === 'c' || !running.has('c')) && sound.send(node, frame) }),
     'isolates a deployment from a node of another deployment',
-    '3000 ms',
+    'no leader accepted',
   ],
 ];

@@ -78,7 +78,7 @@ export const transportDriverUnderTest = (options: TransportDriverTestOptions): T
         Promise.reject(new Error(`\`create\` must return \`${member}\`, unless the option \`broker\` is true`));
       return {
         transport: (node, cluster) => resolve(network.transport(node), node, cluster),
-        newcomer: (node) => resolve(network.transportAtNewAddress?.(node) ?? network.transport(node), node),
+        ...(addressing && { newcomer: (node: string) => resolve(network.transportAtNewAddress?.(node) ?? network.transport(node), node) }),
         stall: (node) => network.stallNode?.(node) ?? missing('stallNode'),
         intrude: (node) => network.sendGarbage?.(node) ?? missing('sendGarbage'),
         ...(network.broker && { broker: network.broker }),
