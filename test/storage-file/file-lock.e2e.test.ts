@@ -158,3 +158,24 @@ test('without the addon, SQLite locks the directory, or locking fails with NO_LO
   const hasSqlite = process.getBuiltinModule('node:sqlite') !== undefined;
   expect(JSON.parse(stdout)).toEqual(hasSqlite ? [true, false, true, ['LOCK']] : ['NO_LOCK', 'NO_LOCK', 'NO_LOCK', []]);
 });
+
+const moduleAt = (path: string): string => `(await import(${JSON.stringify(new URL(`../../${path}`, import.meta.url).href)}))`;
+
+test.each([
+  ['fileStorage', 'packages/storage-file/dist/index.js'],
+  ['levelStorage', 'packages/storage-level/dist/index.js'],
+  ['oneFileStorage', 'examples/custom-storage/dist/one-file-storage.js'],
+])('an idle node on %s fails when its helper process is killed', async (storage, path) => {
+  const text = `${WITHOUT_ADDON} ${BEGINNING}
+    const { execFileSync } = await import('node:child_process');
+    const { colocated, logger, MemoryNetwork, memoryTransport, replicated, silentLogger, startNode } = ${moduleAt('packages/core/dist/index.js')};
+    const counter = replicated({ initial: { total: 0 }, commands: { add: (value) => ++value.total }, reads: { total: (value) => value.total } });
+    const storage = ${moduleAt(path)}.${storage}({ directory });
+    const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, counter, logger(silentLogger));
+    await node.of(counter).add(undefined, { deadline: 60_000 });
+    process.kill(Number(/^\\s*(\\d+) synod: keeps /m.exec(execFileSync('ps', ['-o', 'pid=,args=', '--ppid', process.pid]))[1]), 'SIGKILL');
+    console.log((await done(node.failure$)).code, await node.of(counter).total().catch(() => 'refused'));
+    await node.stop().catch(() => {});`;
+  const { stdout } = await run(node, program(text, join(await directory(), 'data')), { timeout: 60_000 });
+  expect(stdout).toBe('NO_LOCK refused\n');
+});

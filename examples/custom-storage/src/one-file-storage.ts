@@ -9,6 +9,7 @@ import {
   defineStorage,
   type LogRecord,
   type StorageDriver,
+  type StorageHost,
   type StorageOwner,
 } from 'synod/core/storage';
 import { NodeDisk } from 'synod/storage-file';
@@ -63,7 +64,7 @@ const parse = (bytes: Buffer): { stored: StoredState; end: number } => {
 };
 
 /** Keeps everything in memory and in one file: the state at the last checkpoint, then a frame for each batch. */
-export const oneFileDriver = (disk: Disk): StorageDriver => {
+export const oneFileDriver = (disk: Disk, host: StorageHost): StorageDriver => {
   let isLocked = false;
   let file: DiskFile;
   let stored: StoredState;
@@ -87,7 +88,7 @@ export const oneFileDriver = (disk: Disk): StorageDriver => {
 
   return {
     async lock() {
-      isLocked = await awaitLast(disk.lock());
+      isLocked = await awaitLast(disk.lock(host.fail));
       if (!isLocked) throw new StorageError('STORAGE_LOCKED', 'another storage has this directory open; stop it first');
       if (!(await awaitLast(disk.list())).includes(FILE)) return undefined;
       file = await awaitLast(disk.open(FILE, 'existing'));
@@ -143,4 +144,4 @@ export const oneFileDriver = (disk: Disk): StorageDriver => {
 };
 
 export const oneFileStorage = ({ directory }: { readonly directory: string }) =>
-  defineStorage(() => oneFileDriver(new NodeDisk(directory)));
+  defineStorage((host) => oneFileDriver(new NodeDisk(directory), host));

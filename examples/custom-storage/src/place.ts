@@ -40,4 +40,4 @@ export const storagesOnDisk = (name: string, storageOn: (disk: Disk) => Storage)
   },
 });
 
-export const oneFileStorages = storagesOnDisk('one file', (disk) => defineStorage(() => oneFileDriver(disk)).storage());
+export const oneFileStorages = storagesOnDisk('one file', (disk) => defineStorage((host) => oneFileDriver(disk, host)).storage());

@@ -111,14 +111,17 @@ export class NodeDisk implements Disk {
     this.directory = resolve(directory);
   }
 
-  lock(): Observable<boolean> {
+  lock(onLost?: (error: Error) => void): Observable<boolean> {
     return defer(async () => {
       await makeDirectory(this.directory);
       this.#inodeGuard = await InodeGuard.of(this.directory);
       // Open the directory before taking the lock, so that running out of file descriptors here does not leave the lock held.
       const handle = await openDirectory(this.directory);
       try {
-        this.#lock = await lockFile(this.#path(this.lockName), (error) => this.#onLockLost(error));
+        this.#lock = await lockFile(this.#path(this.lockName), (error) => {
+          this.#onLockLost(error);
+          onLost?.(error);
+        });
       } finally {
         if (this.#lock) this.#handle = handle;
         else await handle?.close();

@@ -152,7 +152,7 @@ export class LevelStorage implements Storage {
 
   async #open(identity: StorageIdentity): Promise<Recovered> {
     const { directory, writeBufferBytes: writeBufferSize, logger } = this.#options;
-    const lockedDirectory = await LockedDirectory.acquire(directory);
+    const lockedDirectory = await LockedDirectory.acquire(directory, (error) => identity.fail?.(error));
     try {
       await lockedDirectory.discardUnfinishedDatabase();
       const originalLogs = await OriginalLogs.read(directory);

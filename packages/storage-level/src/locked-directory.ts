@@ -33,9 +33,9 @@ export class LockedDirectory {
   private constructor(readonly disk: NodeDisk) {}
 
   /** Locks the directory, creating it if needed. Rejects if it is in use, or if LevelDB would create a new database over existing data. */
-  static async acquire(directory: string): Promise<LockedDirectory> {
+  static async acquire(directory: string, onLost?: (error: Error) => void): Promise<LockedDirectory> {
     const disk = new NodeDisk(directory, LOCK);
-    if (!(await firstValueFrom(disk.lock()))) throw lockedError(disk.directory);
+    if (!(await firstValueFrom(disk.lock(onLost)))) throw lockedError(disk.directory);
     const locked = new LockedDirectory(disk);
     try {
       await locked.#refuseIncompleteData();

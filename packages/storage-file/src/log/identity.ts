@@ -68,8 +68,8 @@ export const missingIdentityError = (label: string, what: string): StorageError 
   corruptIdentityError(label, `there is ${what}, but no ${pathOf(label, IDENTITY_FILE)}`);
 
 /** Locks the directory for this process. */
-export function* lockDirectory(disk: Disk, label: string): Steps<void> {
-  if (yield* wait(disk.lock())) return;
+export function* lockDirectory(disk: Disk, label: string, identity: StorageIdentity): Steps<void> {
+  if (yield* wait(disk.lock((error) => identity.fail?.(error)))) return;
   throw new StorageError(
     'STORAGE_LOCKED',
     `${label} is in use by another process, running or suspended, or by another node in this process. Stop that process or node, or give this node a directory of its own`,
