@@ -135,6 +135,14 @@ describe('the lifecycle of a storage driver', () => {
     await expect(storage.checkpoint('g/learner', 0, [bytes])).rejects.toThrow('before it had read all chunks');
   });
 
+  test('a checkpoint that covers records that do not exist yet never reaches the driver', async () => {
+    const { part, calls } = database();
+    const storage = part.storage();
+    await open(storage);
+    await storage.append(RECORDS);
+    expect([await codeOf(awaitLast(storage.checkpoint('g/acceptor', 2, [bytes]))), calls.at(-1)]).toEqual(['INVALID_CHECKPOINT', 'append']);
+  });
+
   test('a driver without a method is refused', () => {
     const part = defineStorage(() => ({ lock: async () => undefined }) as StorageDriver);
     expect(part.storage).toThrow('the driver lacks create, load, append, checkpoint, close');

@@ -96,6 +96,12 @@ export class DriverStorage implements Storage {
       isComplete = true;
     }
     return this.#write(async () => {
+      // Recovery would take the records that are appended later, up to `covers`, as replaced.
+      if (covers > this.#position)
+        throw new StorageError(
+          'INVALID_CHECKPOINT',
+          `the checkpoint of ${role} covers all records below ${covers}, but the log ends at ${this.#position}. A checkpoint may cover only durable records`,
+        );
       await this.#driver.checkpoint(role, covers, chunks());
       if (!isComplete) throw new Error(`the driver's checkpoint of ${role} completed before it had read all chunks`);
     });
