@@ -18,7 +18,7 @@ export interface Data {
 const EMPTY: Data = { identity: undefined, log: [], checkpoints: new Map() };
 
 /** Waits for the next turn of the event loop, during which a crash may happen. */
-const moment = (): Promise<void> => new Promise((done) => setTimeout(done, 0));
+export const moment = (): Promise<void> => new Promise((done) => setTimeout(done, 0));
 
 export const sizeOf = ({ pieces }: Checkpoint): number => pieces.reduce((sum, { length }) => sum + length, 0);
 

@@ -1,5 +1,5 @@
 import type { LogRecord, Recovered, StorageIdentity } from '@synod/core/storage';
-import { type Data, type ReferencePlace, ReferenceStorage } from './reference-storage.js';
+import { type Data, moment, type ReferencePlace, ReferenceStorage } from './reference-storage.js';
 
 const NEVER_SETTLES = new Promise<never>(() => {});
 
@@ -325,6 +325,16 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
       }
     },
     ['refuses a second open, and the first keeps working'],
+  ],
+  [
+    'continues to open after close',
+    class extends ReferenceStorage {
+      override async open(identity: StorageIdentity): Promise<Recovered> {
+        await moment();
+        return super.open(identity);
+      }
+    },
+    ['releases its lock when it is closed during open'],
   ],
   [
     'keeps its lock after a failed open',

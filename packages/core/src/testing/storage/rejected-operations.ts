@@ -1,6 +1,7 @@
 import { StorageError } from '../../errors.js';
 import { check, checkErrorType } from '../assertions.js';
 import type { StoragePlace } from '../storage-under-test.js';
+import { yieldToEventLoop } from '../waiter.js';
 import { ReferenceModel } from './reference-model.js';
 import { IDENTITY, type StorageCases } from './storage-fixture.js';
 import { record, StorageIncarnation } from './storage-incarnation.js';
@@ -27,6 +28,22 @@ export const refusalCases = (storageCases: StorageCases): void => {
       `refused records must not be stored: one record was acknowledged, and the position is ${recovered.position}`,
     );
     check(recovered.roles.get('g/learner')?.checkpoint === undefined, 'a checkpoint that was refused after close must not be stored');
+  });
+
+  storageCases.addTest('releases its lock when it is closed during open', async (fixture) => {
+    const { place, waiter } = fixture;
+    await (await fixture.open()).append(record('g/acceptor', 'before'));
+    await fixture.close();
+    for (let turns = 0; turns < 3; turns++) {
+      const storage = place.storage();
+      const close = async (): Promise<void> => {
+        for (let i = 0; i < turns; i++) await yieldToEventLoop();
+        await waiter.result('close during open completes', () => storage.close());
+      };
+      await Promise.all([waiter.outcome('open completes or fails after close', () => storage.open(fixture.identity())), close()]);
+      await fixture.open();
+      await fixture.close();
+    }
   });
 
   storageCases.addTest('keeps acknowledged records when it is closed during an append', async (fixture) => {
