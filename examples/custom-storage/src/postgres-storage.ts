@@ -35,7 +35,7 @@ export const postgresStorage = ({ url, schema }: { url: string; schema: string }
       async load() {
         const checkpoints = await query('SELECT role, covers::float8, id FROM checkpoints');
         for (const checkpoint of checkpoints) {
-          const rows = await query('SELECT bytes FROM chunks WHERE id = $1 ORDER BY index', checkpoint.id);
+          const rows = await query('SELECT bytes FROM chunks WHERE role = $1 AND id = $2 ORDER BY index', checkpoint.role, checkpoint.id);
           checkpoint.chunks = rows.map((row) => row.bytes);
         }
         return { checkpoints, records: await query('SELECT position::float8, role, bytes FROM records') };
