@@ -18,13 +18,20 @@ const source = (path: string): string => fileURLToPath(new URL(path, import.meta
  * Each `e2e` file has its own process. The other files share processes, which saves loading the packages for each of them.
  */
 const SLOW = 'test/**/*.slow.test.ts';
-/** These files may run on another version of Node, so they cannot load SQLite's driver. See `simulationNode`. */
+/**
+ * These files only compute. `.ci/run` runs them at a low priority, so they must not wait in real time, and on another version of Node, so
+ * they cannot load SQLite's driver. See `simulationNode`.
+ */
 const SIMULATED = [
-  'test/{coordination,epaxos,simulation,speculative-paxos}/**/*.slow.test.ts',
-  'test/core/{consensus,simulation,specification}/**/*.slow.test.ts',
-  'test/core/node/{admin,directory,divergence,identity,quarantine,transport-swap}/**/*.slow.test.ts',
-  'test/{durable-actors,fast-paxos}/specification/**/*.slow.test.ts',
-];
+  '{coordination,epaxos,playground,simulation,speculative-paxos}/**/*',
+  'core/{consensus,simulation,specification,wiring}/**/*',
+  'core/node/**/!(backup-archive)',
+  'core/replication/{replica,versioned-machine}',
+  'durable-actors/**/!(blocking-turns|on-disk|lmdb-directory|row-files|scratch-files|scrubber)',
+  'examples/{audited-acceptor,chat,custom-protocol,fast-paxos-plugin,ring-paxos}',
+  'fast-paxos/**/!(products|sockets)',
+  '{redis-store/store,redis-store/unordered,storage-file/log}/**/*',
+].map((pattern) => `test/${pattern}.slow.test.ts`);
 const E2E = 'test/**/*.e2e.test.ts';
 const GENERATED = ['**/node_modules/**', '**/dist/**'];
 const MINUTE_MS = 60_000;
@@ -32,6 +39,7 @@ const MINUTE_MS = 60_000;
 const QUICK_TIMEOUT_MS = 4 * MINUTE_MS;
 const LONG_TIMEOUT_MS = byTier(10, 120) * MINUTE_MS;
 const LONG_RUN = { exclude: GENERATED, testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS };
+const REPORTS_FAILURES_EARLY = process.env.npm_lifecycle_event === 'test:long:built' || process.env.SYNOD_TESTS_EARLY_FAILURES === '1';
 const E2E_PRELOADS = ['load-bundled-modules.cjs', 'tune-v8.cjs'].map((name) => `--require "${source(`test/support/${name}`)}"`);
 const E2E_ENVIRONMENT = {
   NODE_OPTIONS: [process.env.NODE_OPTIONS ?? '', ...E2E_PRELOADS].join(' '),
@@ -81,7 +89,7 @@ export default defineConfig(({ mode }) => ({
     // `minimal` prints only failures and the summary. `default` adds a line per file, as progress.
     reporters: [
       process.env.npm_lifecycle_event === 'test' ? 'minimal' : 'default',
-      ...(process.env.npm_lifecycle_event === 'test:long:built' ? [new EarlyFailureReporter()] : []),
+      ...(REPORTS_FAILURES_EARLY ? [new EarlyFailureReporter()] : []),
       new RunJournal(process.env.SYNOD_TESTS_JOURNAL ?? source('.synod/test-times.tsv')),
     ],
     silent: 'passed-only',

@@ -3,6 +3,7 @@ import type { Mutant } from '../simulator/src/mutants/index.js';
 import type { ProfileName } from '../simulator/src/mutation/profiles.js';
 import type { Outcome } from '../simulator/src/mutation/trial.js';
 import { TrialRunner } from '../simulator/src/mutation/trial-runner.js';
+import { simulationNode } from '../support/simulation-node.js';
 import { seeds } from '../support/tier.js';
 
 const ACCEPTOR = 'packages/core/src/consensus/multi-paxos/acceptor';
@@ -26,10 +27,10 @@ const OMIT_VOTES: Mutant = {
 
 const scenarioOf = (seed: number, profile: ProfileName) => ({ protocol: 'multi-paxos', nodes: 3, seed, profile });
 const scenarios = [
-  ...seeds(10).flatMap((seed) => [scenarioOf(seed, 'busy-restarts'), scenarioOf(seed, 'all-faults')]),
+  ...seeds(5, 40).flatMap((seed) => [scenarioOf(seed, 'busy-restarts'), scenarioOf(seed, 'all-faults')]),
   ...seeds(0, 20).map((seed) => scenarioOf(seed, 'standard')),
 ];
-const runner = new TrialRunner([ALWAYS_DEFER, OMIT_VOTES]);
+const runner = new TrialRunner([ALWAYS_DEFER, OMIT_VOTES], { execPath: simulationNode() });
 
 afterAll(() => runner.close());
 

@@ -39,7 +39,7 @@ test('each planted bug without a history fails its directed test', async () => {
   const options = ['--config', 'test/simulation/directed-mutants.config.ts', '--reporter', 'json', '--outputFile', report];
   // The preloaded bundles would bypass the mutants.
   const vitest = processes.spawn(
-    [process.execPath, 'node_modules/vitest/vitest.mjs', 'run', ...options],
+    [simulationNode(), 'node_modules/vitest/vitest.mjs', 'run', ...options],
     { NODE_OPTIONS: undefined },
     ROOT,
   );
