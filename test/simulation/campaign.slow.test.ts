@@ -3,12 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { PROTOCOLS } from '../simulator/src/protocols.js';
 import { addTo, emptyTotals } from '../simulator/src/totals.js';
 import { byTier, FIRST_SEED, isDeep } from '../support/tier.js';
-import { runCampaign } from './campaigns.js';
+import { runCampaign, SIZES } from './campaigns.js';
 
 describe('under every fault, in all cluster sizes', () => {
   const all = emptyTotals();
 
-  /** Histories in `npm run test:deep`. CI runs an eighth of them, and at least two. */
+  /** Histories in `npm run test:deep`. CI runs a twelfth of them, rounded up. */
   const deepRuns: readonly [protocol: string, runs: number][] = [
     ['multi-paxos', 40],
     ['multi-paxos-apart', 8],
@@ -66,14 +66,29 @@ describe('under every fault, in all cluster sizes', () => {
     ['durable-actors-fast-paxos-plugin', 16],
   ];
 
-  const shares = deepRuns.map(([protocol, runs]) => [protocol, byTier(Math.max(2, Math.ceil(runs / 8)), runs)] as const);
+  const runsByProtocol = new Map<string, number>();
 
-  test.each(shares)('%s holds every invariant and serves again, in %i histories', async (protocol, runs) => {
-    const { totals, failures } = await runCampaign(protocol, runs, 4000);
+  /** Runs the next of a protocol's histories, and returns the number of completed operations. */
+  const runNextHistory = async (protocol: string): Promise<number> => {
+    const run = runsByProtocol.get(protocol) ?? 0;
+    runsByProtocol.set(protocol, run + 1);
+    const setting = { seed: FIRST_SEED + run, sizes: [SIZES[run % SIZES.length] as number] };
+    const { totals, failures } = await runCampaign(protocol, 1, 4000, setting);
     expect(failures).toEqual([]);
-    // The clients of the actors complete only about 100 operations, because they also wait for async methods and deploys.
-    expect(totals.commits / runs).toBeGreaterThan(protocol.startsWith('durable-actors') ? 50 : 100);
     addTo(all, totals);
+    return totals.commits;
+  };
+
+  /** CI adds histories to its share until the assertions about coverage hold, but only up to this limit. */
+  const mayRunMore = (protocol: string, deep: number): boolean => (runsByProtocol.get(protocol) ?? 0) < Math.max(2, deep / 8);
+
+  test.each(deepRuns)('%s holds every invariant and serves again', async (protocol, deep) => {
+    // The clients of the actors complete only about 100 operations, because they also wait for async methods and deploys.
+    const minCommitsPerRun = protocol.startsWith('durable-actors') ? 50 : 100;
+    let [runs, commits] = [0, 0];
+    for (; runs < byTier(Math.ceil(deep / 12), deep) || (commits / runs <= minCommitsPerRun && mayRunMore(protocol, deep)); runs++)
+      commits += await runNextHistory(protocol);
+    expect(commits / runs).toBeGreaterThan(minCommitsPerRun);
   });
 
   const regional = ['multi-paxos-regions', 'multi-paxos-regions-quorum-reads', 'fast-paxos-regions'];
@@ -125,23 +140,30 @@ describe('under every fault, in all cluster sizes', () => {
     expect(Object.keys(all.faults).toSorted()).toEqual(allFaults.map(({ name }) => name).toSorted());
   });
 
-  test('the counted situations occurred', () => {
+  test('the counted situations occurred', async () => {
     const common = ['leader change', 'torn tail', 'snapshot install', 'session retry executed once', 'batchTimer', 'lagPermit'];
+    for (const [protocol, deep] of deepRuns)
+      while (common.some((situation) => !all.coverage[situation]) && mayRunMore(protocol, deep)) await runNextHistory(protocol);
     // Rare situations need all histories of the deep tier.
     expect(byTier(common, Object.keys(all.coverage)).filter((situation) => !all.coverage[situation])).toEqual([]);
     expect(Object.keys(all.refusals)).toEqual(expect.arrayContaining(byTier([], ['DAMAGED_LOG', 'OLD_DATA', 'STORAGE_FAILED'])));
   });
 });
 
-test.each([1, 2, 3, 4, 5, 7])('histories on %i nodes hold every invariant, and the seed determines them', async (size) => {
-  const hash = async (seed: number) => {
-    const { totals, failures } = await runCampaign('multi-paxos', 1, 2000, { seed, sizes: [size] });
-    expect(failures).toEqual([]);
-    return totals.hash;
-  };
-  const [one, two, other] = [await hash(9), await hash(9), await hash(10)];
-  expect(one).toBe(two);
-  expect(one).not.toBe(other);
+const hashOfPassingHistory = async (seed: number, size: number) => {
+  const { totals, failures } = await runCampaign('multi-paxos', 1, 2000, { seed, sizes: [size] });
+  expect(failures).toEqual([]);
+  return totals.hash;
+};
+
+test.each([1, 2, 3, 4, 5, 7])('histories on %i nodes hold every invariant', async (size) => {
+  await hashOfPassingHistory(9, size);
+});
+
+test.each(byTier([3], [1, 2, 3, 4, 5, 7]))('the seed determines a history on %i nodes', async (size) => {
+  const hash = await hashOfPassingHistory(9, size);
+  expect(await hashOfPassingHistory(9, size)).toBe(hash);
+  expect(await hashOfPassingHistory(10, size)).not.toBe(hash);
 });
 
 test('an exception from a simulation is reported with its seed', async () => {

@@ -4,7 +4,7 @@ import { turn } from '../simulator/src/yield-event-loop.js';
 import { FIRST_SEED } from '../support/tier.js';
 
 /** The usual sizes come first, since a short campaign reaches only these. */
-const SIZES = [3, 5, 2, 4, 1, 7, 3, 5];
+export const SIZES = [3, 5, 2, 4, 1, 7, 3, 5];
 
 /** Runs histories sequentially, and returns their totals and failures. */
 export const runCampaign = async (
