@@ -240,44 +240,42 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     await backUpAndRestore(k, load);
   });
 
-  scenario(
-    'client-pod',
-    '"clients.from" admits a pod that uses "connect", which follows the nodes to new addresses',
-    async (k, install) => {
-      // The client starts before its cluster exists.
-      const web = await k.runPod(
-        'web',
-        { app: 'web' },
-        {
-          image: 'list:1',
-          args: ['node', 'dist/list-program.mjs', 'web'],
-          env: [
-            { name: 'SYNOD_CLUSTER', value: 'shop' },
-            { name: 'SYNOD_PEERS', value: 'synod:7101' },
-          ],
-        },
+  scenario('client-pod', '"clients.from" admits a pod that uses "connect", which follows the nodes', async (k, install) => {
+    // The client starts before its cluster exists.
+    const web = await k.runPod(
+      'web',
+      { app: 'web' },
+      {
+        image: 'list:1',
+        args: ['node', 'dist/list-program.mjs', 'web'],
+        env: [
+          { name: 'SYNOD_CLUSTER', value: 'shop' },
+          { name: 'SYNOD_PEERS', value: 'synod:7101' },
+        ],
+      },
+    );
+    /** Returns the distinct verdicts of the policy on the open connections from the client to the nodes. */
+    const verdicts = async (source = web): Promise<readonly boolean[]> => {
+      const policy = await k.networkPolicy();
+      const each = remoteEndpointsOf(web).flatMap(({ ip, port }) =>
+        k.pods().flatMap((target) => (target.status.podIP === ip ? [admits(policy, source, target, port)] : [])),
       );
-      /** Returns the distinct verdicts of the policy on the open connections from the client to the nodes. */
-      const verdicts = async (source = web): Promise<readonly boolean[]> => {
-        const policy = await k.networkPolicy();
-        const each = remoteEndpointsOf(web).flatMap(({ ip, port }) =>
-          k.pods().flatMap((target) => (target.status.podIP === ip ? [admits(policy, source, target, port)] : [])),
-        );
-        return [...new Set(each)];
-      };
-      const load = await install('image=list:1', { connect: () => webList(web.status.podIP!) });
-      expect(await verdicts()).toEqual([false]);
-      await k.upgrade('clients.from[0].podSelector.matchLabels.app=web');
-      await load.check('admitted');
-      expect(await verdicts()).toEqual([true]);
-      expect(await verdicts({ ...web, metadata: { ...web.metadata, labels: { app: 'reports' } } })).toEqual([false]);
-      await k.upgrade('image=list:2');
-      await load.check('update');
-      await deleteAllPods(k);
-      await load.check('all pods deleted', FULL_STOP);
-      expect(await verdicts()).toEqual([true]);
-    },
-  );
+      return [...new Set(each)];
+    };
+    const load = await install('image=list:1', { connect: () => webList(web.status.podIP!) });
+    expect(await verdicts()).toEqual([false]);
+    await k.upgrade('clients.from[0].podSelector.matchLabels.app=web');
+    await load.check('admitted');
+    expect(await verdicts()).toEqual([true]);
+    expect(await verdicts({ ...web, metadata: { ...web.metadata, labels: { app: 'reports' } } })).toEqual([false]);
+    await k.upgrade('image=list:2');
+    await load.check('update');
+    // The service that led the client to one node now leads to another.
+    await until(() => k.pods().every(({ status }) => remoteEndpointsOf(web).some(({ ip }) => ip === status.podIP)));
+    await deleteAllPods(k);
+    await load.check('all pods deleted', FULL_STOP);
+    expect(await verdicts()).toEqual([true]);
+  });
 
   for (const kind of ['host-names', 'wildcard'])
     scenario(`tls-${kind}`, 'the nodes connect with such a certificate', async (k, install) => {

@@ -20,13 +20,21 @@ class MovingCluster extends VirtualCluster {
   /** Addresses that nodes listen at and advertise, but that others can reach only through `tunnel-<address>`. */
   readonly hidden = new Set<string>();
   readonly transports = new Map<string, MemoryTransport>();
+  /** The address that `service` currently leads to. */
+  service = 'nowhere';
 
   startAt(self: string, config: Config): void {
     const { probes, hidden } = this;
-    const route = (at: string): string => (hidden.has(at) ? 'nowhere' : at.replace('tunnel-', ''));
+    const route = (at: string): string => (at === 'service' ? this.service : hidden.has(at) ? 'nowhere' : at.replace('tunnel-', ''));
+    const inUse = new Map<string, string>();
     class Routed extends MemoryTransport {
       override reach(node: string, at: string) {
+        inUse.set(node, at);
         super.reach(node, route(at));
+      }
+      override send(node: string, frame: Uint8Array) {
+        if (inUse.get(node) === 'service') super.reach(node, route('service'));
+        return super.send(node, frame);
       }
       override whoIs(at: string) {
         probes.push(at);
@@ -162,6 +170,19 @@ describe('a cluster that grew by join', () => {
     cluster.startAt('b', { at: 'b-2', join: ['a-1'] });
     cluster.run(100_000);
     expect(cluster.log.filter((line) => line.includes('"join"'))).toEqual([expect.stringContaining('"join" address a-1')]);
+  });
+
+  test('reaches the member that answered a join request at its own address, once the join address leads to another', () => {
+    const cluster = grown();
+    for (const self of ['a', 'b', 'c']) startGrown(cluster, self, 1);
+    cluster.service = 'a-1';
+    cluster.startAt('d', { at: 'd-1', join: ['service'] });
+    cluster.run(SETTLE_MS);
+    cluster.service = 'b-1';
+    // The memory transport has no connections, so only a routine request reveals the change.
+    cluster.run(30_000 + SETTLE_MS);
+    const members = cluster.node('d').members.list();
+    expect(members.filter(({ answers }) => answers).map(({ node }) => node)).toEqual(expect.arrayContaining(['a', 'b', 'c']));
   });
 
   test('does not use join addresses while all members answer', () => {

@@ -45,6 +45,8 @@ export interface DirectoryContext {
   readonly topology: Topology;
   /** The nodes whose addresses the program has given to the transport. */
   readonly given: readonly string[];
+  /** The node that answered the join request. The transport reaches it at the join address. */
+  readonly joinedThrough?: string | undefined;
   /** This node's groups, each with its initial members. */
   readonly groups: ReadonlyMap<string, readonly string[]>;
   /** True if this node is a member or may become one. Other nodes must then be able to reach it, and it persists the initial topology. */
@@ -101,7 +103,14 @@ export class Directory implements Role<DirectoryMessage> {
     this.#groups = new GroupMemberIndex(directoryContext.topology.nodes, directoryContext.groups);
     for (const each of before.groups) this.#groups.learn(each);
     this.#foreignGroups = new ForeignGroups(before.advertised?.filter(({ node }) => this.#groups.has(node)));
-    this.#peerAddresses = new PeerAddresses(context, effects, this.#groups, directoryContext.given, before.places);
+    this.#peerAddresses = new PeerAddresses(
+      context,
+      effects,
+      this.#groups,
+      directoryContext.given,
+      before.places,
+      directoryContext.joinedThrough,
+    );
     this.#seeds = new SeedAddresses(context, effects, seeds);
     this.#rolesCheck = new InitialRolesCheck(directoryContext.topology, context.logger);
     this.#checkpointer = new EagerCheckpointer(effects, () => encodeDirectoryRecord(this.#record));

@@ -31,7 +31,7 @@ export class PeerAddresses {
 
   /**
    * `configured` are the nodes whose addresses the program gave to the transport. `before` are the addresses known at startup, from storage
-   * or from joining.
+   * or from joining. The address of `joinedThrough` is configured too, but it may be that of a service, which later leads to another node.
    */
   constructor(
     private readonly context: ActorContext,
@@ -39,9 +39,10 @@ export class PeerAddresses {
     private readonly groups: GroupMemberIndex,
     configured: readonly string[],
     before: readonly PeerAddress[],
+    private readonly joinedThrough?: string,
   ) {
     this.#self = context.self.node;
-    this.#configured = new Set(configured);
+    this.#configured = new Set(joinedThrough === undefined ? configured : [...configured, joinedThrough]);
     for (const address of before) if (isPeerAddress(address)) this.#advertised.set(address.node, address);
   }
 
@@ -117,7 +118,8 @@ export class PeerAddresses {
   probeAdvertised(node: string): void {
     const address = this.#advertised.get(node);
     if (address === undefined) return;
-    if ((address.moves > 0 || !this.#configured.has(node)) && (this.#inUse.get(node) !== address.at || parseDualAddress(address.at)))
+    const mayBeElsewhere = address.moves > 0 || !this.#configured.has(node) || node === this.joinedThrough;
+    if (mayBeElsewhere && (this.#inUse.get(node) !== address.at || parseDualAddress(address.at)))
       this.effects.send(this.context.address('node'), { kind: 'probe', at: address.at });
   }
 
