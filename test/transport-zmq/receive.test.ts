@@ -4,6 +4,7 @@ import type { Pull } from 'zeromq';
 import { receive } from '../../packages/transport-zmq/src/receive.js';
 
 test.each([
+  [128, false],
   [129, true],
   [8_192, true],
   [8_193, false],
