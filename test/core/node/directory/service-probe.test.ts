@@ -55,3 +55,9 @@ test.each([0, 1000, 2000])('one poll reveals a problem that all members report, 
   for (const node of cluster.topology.nodes) cluster.restart(node, { parts: [group('jobs', multiPaxos(), counter)] });
   expect(problemOf(cluster.run(1000))).toMatch(/does not have this group/);
 });
+
+test.each([0, 1000, 2000])('the rotation does not delay the report of a silent majority, %i ms into a rotation', (offsetMs) => {
+  const cluster = withIdleClient().run(offsetMs);
+  for (const node of ['a', 'b']) cluster.pause(node, 60_000);
+  expect(problemOf(cluster.run(6000))).toMatch(/node c reports this group as unavailable/);
+});
