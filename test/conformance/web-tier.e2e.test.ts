@@ -169,5 +169,8 @@ test.each([
   await add(running.node);
   await before.stopAll();
   await membersOn(network, 'shop-2').startAll();
+  // Over ZeroMQ, each member counts as connected from its handshake until its first reply, which would hide the reason from a call.
+  const reasons = (): string[] => Object.values(running.node.status().whyDisconnected ?? {});
+  await expect.poll(reasons, POLL).toEqual(IDS.map(() => expect.stringMatching(reason)));
   await Promise.all([expectReason(running, reason), expectReason(await clientOn(network), reason)]);
 });
