@@ -1,7 +1,9 @@
+import { once } from 'node:events';
+import { createConnection } from 'node:net';
 import { colocated, logger, memoryStorage, replicated, silentLogger, startNode } from '@synod/core';
 import { transportSuite } from '@synod/core/testing';
 import { connect } from '@synod/run';
-import { describe, expect, it, test } from 'vitest';
+import { describe, expect, it, onTestFinished, test } from 'vitest';
 import { webSocketTransport } from '../../examples/custom-transport/src/index.js';
 import { freePorts } from '../../examples/custom-transport/src/testing/free-ports.js';
 import { webSocketTransports } from '../../examples/custom-transport/src/testing/index.js';
@@ -26,11 +28,24 @@ transportSuite(
   },
 );
 
+const counter = replicated({ initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });
+
+test('the example stops while a connection has not sent its handshake', async () => {
+  const [port] = (await freePorts(1)) as [number];
+  const transport = webSocketTransport({ host: '127.0.0.1', port, peers: {} });
+  const node = await startNode({ self: 'a', cluster: colocated(['a']) }, transport, memoryStorage(), counter, logger(silentLogger));
+  const silent = createConnection(port, '127.0.0.1').on('error', () => {});
+  onTestFinished(() => void silent.destroy());
+  await once(silent, 'connect');
+  // Connections are accepted in order, so this response proves that the server holds the silent one.
+  expect((await fetch(`http://127.0.0.1:${port}`)).status).toBe(426);
+  await expect(node.stop()).resolves.toBeUndefined();
+});
+
 test.each([
   ['the example', webSocketTransport],
   ['the example of release 0.9', releasedTransport],
 ])('connect reaches a cluster over %s, whose peers are fixed', async (_, clientTransport) => {
-  const counter = replicated({ initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });
   const names = ['a', 'b', 'c'];
   const ports = await freePorts(3);
   const peers = Object.fromEntries(names.map((node, i) => [node, `ws://127.0.0.1:${ports[i]}`]));

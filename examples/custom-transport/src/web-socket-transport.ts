@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { ConfigurationError } from 'synod';
 import { DROP_REASONS, type DropReason, defineTransport, type TransportDriver, type TransportHost } from 'synod/core/transport';
 import { WebSocket, WebSocketServer } from 'ws';
@@ -32,7 +33,7 @@ class WebSocketDriver implements TransportDriver {
   /** All connections, with the number of heartbeats since each last received data. */
   readonly #missedHeartbeats = new Map<WebSocket, number>();
   readonly #timers = new Set<NodeJS.Timeout>();
-  #server: WebSocketServer | undefined;
+  readonly #server = createServer((_, response) => response.writeHead(426).end());
 
   constructor(
     private readonly host: TransportHost,
@@ -62,11 +63,13 @@ class WebSocketDriver implements TransportDriver {
 
   async close(): Promise<void> {
     for (const timer of this.#timers) clearTimeout(timer);
-    const server = this.#server;
     const sockets = [...this.#missedHeartbeats.keys()];
     const closed = sockets.map((socket) => new Promise((done) => socket.once('close', done)));
     for (const socket of sockets) socket.terminate();
-    await Promise.all([...closed, server && new Promise((done) => server.close(done))]);
+    const serverClosed = new Promise((done) => this.#server.close(done));
+    // The server would wait indefinitely for a connection that has not finished its handshake.
+    this.#server.closeAllConnections();
+    await Promise.all([...closed, serverClosed]);
   }
 
   async #listen(port: number): Promise<void> {
@@ -77,7 +80,7 @@ class WebSocketDriver implements TransportDriver {
       if (!isAccepted) host.report({ status: 'refused', reason: `${from} looked for ${to} of the cluster ${cluster}` });
       answer(isAccepted, 403);
     };
-    const server = new WebSocketServer({ port, host: this.options.host, verifyClient, ...SETTINGS });
+    const server = new WebSocketServer({ server: this.#server.listen(port, this.options.host), verifyClient, ...SETTINGS });
     server.on('connection', (socket, { url }) => {
       const { from } = parseHandshake(url);
       // Frames to nodes use outbound connections. Frames to a client use its inbound connection: the newest, if it reconnects.
@@ -89,7 +92,7 @@ class WebSocketDriver implements TransportDriver {
     });
     // A port that is in use rejects this, which also keeps a second node of this name from starting.
     await once(server, 'listening');
-    this.#server = server.on('error', ({ message }) => host.report({ status: 'refused', reason: message }));
+    server.on('error', ({ message }) => host.report({ status: 'refused', reason: message }));
     host.report({ status: 'listening', at: `port ${port}` });
   }
 
