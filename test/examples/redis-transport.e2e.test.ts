@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { colocated, logger, memoryStorage, replicated, silentLogger, startNode } from '@synod/core';
 import { connect } from '@synod/run';
+import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
 import { redisTransport } from '../../examples/custom-transport/src/index.js';
 import { startRedis } from '../../examples/custom-transport/src/testing/index.js';
@@ -58,4 +59,20 @@ test('a wrong password fails the start, and is not in the message', async () => 
   const transport = redisTransport(url.replace('//', '//:mistaken@'));
   const starting = startNode({ self: 'a', cluster: colocated(['a']) }, transport, memoryStorage(), counter, logger(silentLogger));
   await expect(starting).rejects.toMatchObject({ code: 'TRANSPORT_FAILED', message: expect.stringMatching(/^(?!.*mistaken).*WRONGPASS/) });
+});
+
+test('two nodes that start together under one name do not both run', async () => {
+  const { url } = await redisForTest();
+  const admin = new Redis(url);
+  onTestFinished(() => admin.disconnect());
+  const transport = redisTransport(url, 60_000);
+  const start = () => startNode({ self: 'a', cluster: colocated(['a']) }, transport, memoryStorage(), counter, logger(silentLogger));
+  // Redis holds back both probes, so that neither node finishes its start before the other has begun.
+  await admin.call('CLIENT', 'PAUSE', 60_000, 'WRITE');
+  const starting = Promise.allSettled([start(), start()]);
+  await expect.poll(() => admin.info('clients'), { timeout: 30_000 }).toContain('blocked_clients:2');
+  await admin.call('CLIENT', 'UNPAUSE');
+  const outcomes = await starting;
+  for (const outcome of outcomes) if (outcome.status === 'fulfilled') await outcome.value.stop();
+  expect(outcomes).toContainEqual({ status: 'rejected', reason: expect.objectContaining({ code: 'DUPLICATE_NODE' }) });
 });

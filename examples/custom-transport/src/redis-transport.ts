@@ -31,7 +31,8 @@ export const redisTransport = (url: string, heartbeatMs = 1_000) =>
       try {
         await redis.subscribe(replyTo);
         const subscribers = await redis.publish(`${channelOf(node)}:probe`, replyTo);
-        return subscribers > 0 && (await Promise.race([replied, sleep(1_000, false, { ref: false })]));
+        const others = node === host.self ? subscribers - 1 : subscribers;
+        return others > 0 && (await Promise.race([replied, sleep(1_000, false, { ref: false })]));
       } finally {
         probes.delete(replyTo);
         redis.unsubscribe(replyTo).catch(ignore);
@@ -46,8 +47,8 @@ export const redisTransport = (url: string, heartbeatMs = 1_000) =>
     });
     redis.on('messageBuffer', (channel: Buffer, message: Buffer) => {
       if (`${channel}` === own) host.receive(message);
-      else if (`${channel}` === `${own}:probe`) redis.publish(`${message}`, '').catch(ignore);
-      else probes.get(`${channel}`)?.();
+      else if (`${channel}` !== `${own}:probe`) probes.get(`${channel}`)?.();
+      else if (!probes.has(`${message}`)) redis.publish(`${message}`, '').catch(ignore);
     });
 
     return {
@@ -56,6 +57,7 @@ export const redisTransport = (url: string, heartbeatMs = 1_000) =>
         heartbeat = setInterval(() => redis.ping().catch(ignore), heartbeatMs);
         redis.connect().catch(ignore);
         while (redis.status !== 'ready') await sleep(20, undefined, { signal });
+        await redis.subscribe(`${own}:probe`);
         if (await isRunning(host.self)) throw alreadyRunningError(host.self, at);
         await subscribe();
         redis.on('ready', () => subscribe().catch(ignore));
@@ -73,7 +75,7 @@ export const redisTransport = (url: string, heartbeatMs = 1_000) =>
         own: host.self,
         format: 'the name of a node',
         isValid: isPlainName,
-        identify: async (node) => ((await isRunning(node)) ? node : undefined),
+        identify: async (node) => (node === host.self || (await isRunning(node)) ? node : undefined),
       },
     };
   });
