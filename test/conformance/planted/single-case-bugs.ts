@@ -115,12 +115,7 @@ export const singleCaseBugs: readonly (readonly [bug: string, fault: Fault, titl
   ],
   [
     'queues without limit while its broker hangs',
-    (sound, _, { broker }) => ({
-      send: (node, frame) => {
-        if (!broker.value) queueMicrotask(() => broker.value || broker.next(false));
-        return !broker.value || sound.send(node, frame);
-      },
-    }),
+    (sound, _, { broker }) => ({ send: (node, frame) => !broker.value || sound.send(node, frame) }),
     'keeps a bounded queue while its broker hangs',
     'must be bounded',
   ],

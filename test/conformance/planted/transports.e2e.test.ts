@@ -1,4 +1,5 @@
 import { type TestRunner, type TransportUnderTest, transportSuite } from '@synod/core/testing';
+import { filter, map, merge, skip } from 'rxjs';
 import { expect, test, vi } from 'vitest';
 import { broadcastBugs } from './broadcast-bugs.js';
 import { brokenRules } from './broken-rules.js';
@@ -37,6 +38,22 @@ vi.setConfig({ maxConcurrency: 10 });
 
 test('a correct transport passes every case', async () => {
   expect(await brokenBy(() => ({}), [])).toEqual([]);
+});
+
+test('a transport may report the drops of its bounded queue after it has reported the outage', async () => {
+  const dropped = { status: 'dropped', node: 'b', count: 7, reason: 'queue full' } as const;
+  const reportsLate: Fault = (sound, _, { broker }) => ({
+    status$: merge(
+      sound.status$,
+      broker.pipe(
+        skip(1),
+        filter(Boolean),
+        map(() => dropped),
+      ),
+    ),
+    send: (node, frame) => !broker.value || sound.send(node, frame),
+  });
+  await expect(casesFor(reportsLate).get('keeps a bounded queue while its broker hangs')?.()).resolves.toBeUndefined();
 });
 
 test.concurrent.each(bugs)('a transport that %s is detected', async (_, fault, cases) => {

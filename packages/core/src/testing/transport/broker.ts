@@ -82,20 +82,23 @@ export const brokerCases = (transportCases: TransportCases): void => {
     await fixture.checkBothWays(a, b, 'frames arrive');
     const resume = await brokerOf(fixture).stall();
     const size = Math.min(65_536, a.transport.capabilities.maxFrameBytes);
-    const statusCount = a.statuses.length;
-    const rule = `the queue for a broker that hangs must be bounded: frames are dropped before ${MAX_QUEUE_BYTES >> 20} MiB are queued`;
+    const droppedBefore = a.droppedCount('b');
+    let isRefused = false;
+    const hasDropped = () => isRefused || a.droppedCount('b') > droppedBefore;
     try {
-      // The loop does not yield, so that no heartbeat can close the connection and empty the queue.
-      let acceptedBytes = 0;
-      while (acceptedBytes < MAX_QUEUE_BYTES && a.transport.send('b', new Uint8Array(size))) acceptedBytes += size;
-      const firstReport = () => a.statuses.slice(statusCount).find(({ status }) => status === 'dropped' || status === 'unreachable');
-      if (acceptedBytes >= MAX_QUEUE_BYTES) {
-        await fixture.waiter.until(rule, () => firstReport() !== undefined);
-        check(firstReport()?.status === 'dropped', rule);
+      for (let i = 1; i * size <= MAX_QUEUE_BYTES && !hasDropped(); i++) {
+        isRefused = !a.transport.send('b', new Uint8Array(size));
+        // A library may write to its socket only in a later turn, and the transport may measure that socket's queue.
+        if (i % 256 === 0) await yieldToEventLoop();
       }
     } finally {
+      // Resumes before the wait, because missed heartbeats would close the connection, which drops even an unbounded queue.
       await resume();
     }
+    await fixture.waiter.until(
+      `the queue for a broker that hangs must be bounded: frames are dropped before ${MAX_QUEUE_BYTES >> 20} MiB are queued`,
+      hasDropped,
+    );
     await fixture.checkBothWays(a, b, 'once the broker resumes frames arrive');
   });
 
