@@ -34,7 +34,8 @@ export interface TransportDriver {
   open(signal: AbortSignal): void | Promise<void>;
   /**
    * Sends a frame to another node without waiting, or returns the reason for dropping it. The frame belongs to the driver, and may be a view
-   * of a larger buffer. An exception or a rejection counts as a drop. The next call does not wait for a promise, so bound the queue.
+   * of a larger buffer. An exception or a rejection counts as a drop. A promise's value is ignored, and the next call does not wait for
+   * it, so bound the queue.
    */
   send(node: string, frame: Uint8Array): SendResult;
   /** Releases all sockets and timers without waiting for a peer or broker. Called once, even if `open` has failed or was never called. */
