@@ -50,9 +50,9 @@ const actors = node.of(bank);
 
 const requests = {
   pay: (from, to) => actors.Account(from, LONG).pay(to),
-  remindOnce: (key) =>
+  remindOnce: (key, options = LONG) =>
     actors
-      .Account(key, { ...LONG, idempotencyKey: 'request-17' })
+      .Account(key, { ...options, idempotencyKey: 'request-17' })
       .remind()
       .catch(({ code }) => code),
   state: (key) => actors.Account.state(key, LONG),

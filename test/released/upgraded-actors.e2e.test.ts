@@ -124,7 +124,9 @@ test.each(EARLIER_STORES.slice(byTier(-1, 0)))(
   async (_, commit, version) => {
     const released = ReleasedBuild.of(commit).url('/');
     const { members, clients, fileCounts, replace, verify } = await startRelease(released, version, plainTcp, [released, CURRENT]);
-    expect(await clients[1]?.ask('remindOnce', 'keyed')).toBe('NEWER_VERSION');
+    // A call whose host was suspected is in doubt, so it can no longer be refused, and waits for its deadline.
+    const refusal = () => clients[1]?.ask('remindOnce', 'keyed', { deadline: 5_000 });
+    await expect.poll(refusal).toBe('NEWER_VERSION');
     await replace(0, CURRENT);
     await replace(1, CURRENT);
     // Until the last member is upgraded, the others can return to the release.
