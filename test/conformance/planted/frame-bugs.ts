@@ -53,7 +53,9 @@ export const frameBugs: readonly TransportBug[] = [
   ],
   [
     'delivers frames over its limit',
-    (sound) => ({ send: (node, frame) => (sound.unwrap() as Transport).send(node, frame) }),
+    (sound) => ({
+      send: (node, frame) => (frame.length > sound.capabilities.maxFrameBytes ? (sound.unwrap() as Transport) : sound).send(node, frame),
+    }),
     ['drops a frame over its limit at once, reports that, and carries the next'],
   ],
   [
