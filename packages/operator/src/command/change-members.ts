@@ -4,9 +4,10 @@ import { votersOf } from '../voters-after-change.js';
 import type { AdminAddress } from './admin-address.js';
 import { linesOf, sendRequest, throwIfError } from './admin-http-client.js';
 import { CliError, EXIT, type Exit, isTransient } from './cli-error.js';
-import { isBlocked, viewOf } from './cluster/cluster-view.js';
+import { type ClusterView, isBlocked, viewOf } from './cluster/cluster-view.js';
 import { fetchStatuses } from './cluster/fetch-statuses.js';
 import type { Invocation } from './command-interface.js';
+import { withoutVote } from './diagnosis/reachability.js';
 import { withoutStrandedGroups } from './diagnosis/stranded-groups.js';
 import { formatList, withCommands } from './format.js';
 import { interruptible } from './interrupt.js';
@@ -59,7 +60,8 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
   const growsSingleNode = change === 'add' && (names.length === 1 || resumesSecondNode);
   if (requestedChange.isAutomatic && growsSingleNode && unproven !== undefined)
     throw new CliError(EXIT.failure, `the only voter would depend on ${unproven.name}, so its program must first run for some seconds`);
-  for (const { name: group } of withoutStrandedGroups(viewOf(answers)).groups.filter(isBlocked))
+  const cluster = withoutStrandedGroups(viewOf(answers));
+  for (const { name: group } of cluster.groups.filter(isBlocked))
     print(values.json ? JSON.stringify({ group, waitsFor: NO_MAJORITY }) : `group ${group}: ${NO_MAJORITY}`);
   const plan = await confirmPlan(invocation, requestedChange, planOf(views, invocation, requestedChange));
   const roles = values.roles?.split(',');
@@ -70,10 +72,21 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
     // Set `force` automatically when adding to a single-node cluster, because the node refuses to grow such a cluster without it.
     force: values.force === true || growsSingleNode,
   };
-  return interruptible((interrupted) =>
+  const exit = await interruptible((interrupted) =>
     runChange(invocation, requestedChange, plan, body, signal ? AbortSignal.any([interrupted, signal]) : interrupted),
   );
+  if (change === 'replace' && !values.json)
+    for (const node of nodesWithLostData(cluster).filter((node) => names.includes(node) && !nodes.includes(node)))
+      print(
+        `warning: ${node} had no vote when this command started, because its data was lost or replaced. If "synod why" still reports that, run "synod members replace ${node}"`,
+      );
+  return exit;
 };
+
+/** Returns the responding nodes that have no vote because their data was lost. For an intended non-voter, the finding is only a note. */
+const nodesWithLostData = (cluster: ClusterView): readonly string[] => [
+  ...new Set(withoutVote(cluster).flatMap(({ code, weight, nodes = [] }) => (code === 'NO_VOTE' && weight !== 'note' ? nodes : []))),
+];
 
 /**
  * Picks the node to contact: preferably a running one that the change does not affect. A node that is leaving could not report the outcome,

@@ -631,6 +631,23 @@ test('a membership change is sent to a running node, and reports at once that it
   expect(out).toMatch(/^group counters: nothing can be decided now, so the change waits until a majority of the voting nodes responds/);
 });
 
+test('a replacement names the other members that have lost their data', async () => {
+  const noVoteDiagnosis = { code: 'DATA_REPLACED' } as const;
+  const emptied = answer('b', { groups: { counters: { ...counters, noVote: 'its data was lost', noVoteDiagnosis } } });
+  const at = await Promise.all(
+    [answer('a'), emptied, answer('c')].map((each) =>
+      served((request) => (request.method !== 'POST' && 'status' in each ? each.status : { done: true })),
+    ),
+  );
+  const replace = (...words: string[]) => called('members', 'replace', ...words, '--yes', '--at', at.join(','));
+  expect(await replace('c')).toMatchObject({
+    exit: 0,
+    out: expect.stringMatching(/^done: c .*\nwarning: b had no vote.*"synod members replace b"\n$/),
+  });
+  expect((await replace('b')).out).toMatch(/^done: b .*\n$/);
+  expect((await replace('c', '--json')).out).toBe('{"done":true}\n');
+});
+
 test('two of four replicas are no majority, although only one other was compared', () => {
   const members = [...NODES, 'd'];
   const holding = (node: string, at: number, digest: string): StatusResult =>
