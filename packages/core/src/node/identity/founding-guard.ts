@@ -156,7 +156,8 @@ export class FoundingGuard {
         if (decision !== 'wait') return of({ decision, report: evidence.report });
         if (round.number !== rollCall?.round) round = { number: rollCall?.round, since: scheduler.now() };
         // Name the missing nodes only once they have had time to answer.
-        if (rollCall !== undefined && scheduler.now() - round.since >= INQUIRY_MS) onWait(waitOf(evidence, rollCall.missing));
+        if (rollCall !== undefined && scheduler.now() - round.since >= INQUIRY_MS)
+          onWait(waitOf(evidence, rollCall.missing, inquirer.conditions));
         return EMPTY;
       }),
       take(1),

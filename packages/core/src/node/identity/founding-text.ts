@@ -2,7 +2,7 @@ import { StorageError } from '../../errors.js';
 import type { FoundingWait } from '../node-status-type.js';
 import type { ClusterReport } from './cluster-inquiry.js';
 import type { LocalData } from './founding-decision.js';
-import { type Evidence, membersIn } from './founding-evidence.js';
+import { type Evidence, type FoundingConditions, membersIn } from './founding-evidence.js';
 
 const OPTION = '"foundWith" (SYNOD_FOUND_WITH)';
 
@@ -26,7 +26,11 @@ export const restoredBesideClusterError = (self: string, by: string): StorageErr
   );
 
 /** Explains the decision `wait`. Returns undefined if the wait ends by itself. */
-export const waitOf = ({ kind, report }: Evidence, missing: readonly string[]): FoundingWait | undefined => {
+export const waitOf = (
+  { kind, report }: Evidence,
+  missing: readonly string[],
+  conditions?: FoundingConditions,
+): FoundingWait | undefined => {
   const silent = `${missing.join(', ')} ${missing.length === 1 ? 'has' : 'have'} not answered`;
   if (report !== undefined)
     return {
@@ -39,9 +43,11 @@ export const waitOf = ({ kind, report }: Evidence, missing: readonly string[]): 
       advice: 'Start the nodes that have data, or restore a backup. To found an empty cluster, list all nodes in that setting instead',
     };
   if (missing.length === 0) return undefined;
+  // The initial voters must answer whatever the option lists.
+  const isRemovable = missing.some((node) => conditions?.listed.includes(node) && !conditions.initialVoters.includes(node));
   return {
     reason: `${silent}, and may have data of an existing cluster`,
-    advice: `Start ${missing.join(', ')}, or check the addresses, cluster name and certificates. Remove a node from ${OPTION} only if its data is gone for good`,
+    advice: `Start ${missing.join(', ')}, or check the addresses, cluster name and certificates${isRemovable ? `. Remove a node from ${OPTION} only if its data is gone for good` : ''}`,
   };
 };
 
