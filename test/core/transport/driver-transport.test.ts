@@ -79,13 +79,14 @@ describe('in virtual time', () => {
     expect(statuses.map(({ status }) => status)).toEqual(['refused', 'refused', 'refused']);
   });
 
-  test('an outage is reported once for each reason, until the driver listens again', async () => {
-    const { host, statuses } = await started();
+  test('an outage is reported once for each reason and logged once, until the driver listens again', async () => {
+    const { host, statuses, warnings } = await started();
     const [refused, closed] = ['refused', 'closed'].map((reason) => ({ status: 'unreachable', at: 'x', reason }) as const);
     const listening = { status: 'listening', at: 'x' } as const;
     for (const status of [refused, closed, refused, closed, listening, closed]) host.report(status as TransportStatus);
     await nextReport();
     expect(statuses).toEqual([refused, closed, listening, closed]);
+    expect(warnings).toEqual(['the test transport cannot reach x: refused', 'the test transport cannot reach x: closed']);
   });
 
   test('after a stop, the host ignores the driver and starts no timer', async () => {

@@ -191,6 +191,7 @@ export class DriverTransport implements Transport {
     if (status.status === 'listening') this.#outageReasons.clear();
     if (status.status === 'unreachable') {
       if (this.#outageReasons.has(status.reason)) return;
+      if (this.#outageReasons.size === 0) this.logger.warn(`the ${this.kind} transport cannot reach ${status.at}: ${status.reason}`);
       this.#outageReasons.add(status.reason);
     }
     this.#streams.reportStatus(status);
