@@ -18,7 +18,7 @@ export const redisTransport = (url: string, heartbeatMs = 1_000) =>
       socketTimeout: 5 * heartbeatMs,
       retryStrategy: (attempt) => Math.min(20 * 2 ** attempt, 1_000) * (0.5 + Math.random() / 2),
     });
-    const at = `${redis.options.host}:${redis.options.port}`;
+    const at = `redis://${redis.options.host}:${redis.options.port}`;
     const channelOf = (node: string) => `synod:${host.cluster}:${node}`;
     const own = channelOf(host.self);
     const probes = new Map<string, () => void>();
