@@ -51,6 +51,7 @@ export class LeaderLogTime {
    * Reports when log time deviates from the wall clocks, and when it is correct again.
    *
    * Log time may be ahead because of an earlier leader's wrong clock. It then never goes back, but runs slower until the clocks catch up.
+   * It also appears to be ahead while the acceptors' clock readings arrive late.
    * It is behind if all clocks were set forward or all machines were suspended. It must not jump forward then, since everything would
    * expire if the clocks were wrong.
    */
@@ -63,7 +64,7 @@ export class LeaderLogTime {
     const seconds = Math.round(by / 1000);
     const reason =
       direction === 'ahead'
-        ? `log time is ${seconds} s ahead of the clocks, because a clock was wrong earlier: absolute deadlines expire early until the clocks catch up, in about ${8 * seconds} s`
+        ? `log time is ${seconds} s ahead of the clocks, or appears so because messages are delayed: if a clock was wrong earlier, absolute deadlines expire early until the clocks catch up, in about ${8 * seconds} s`
         : `log time is ${seconds} s behind the clocks, because the clocks were set forward, all machines were suspended, or messages of the previous leader were delayed: deadlines expire late until it has caught up, in about ${8 * seconds} s; if the clocks are correct and you cannot wait, ${legacyText.BELIEVE_CLOCKS_ADVICE}`;
     if (direction === 'ahead') this.effects.notify({ event: 'log time ahead', by, reason });
     else this.effects.notify({ event: 'log time behind', by, reason });
