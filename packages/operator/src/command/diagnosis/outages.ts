@@ -116,7 +116,7 @@ const quorumAdvice = (view: ClusterView, code: LostQuorum['code'], unreachable: 
   const unsynced = view.nodes.filter(({ status }) => (status?.unsynced ?? 0) > 0).map(({ name }) => name);
   if (unsynced.length > 0 && view.nodes.every(({ missedBy }) => missedBy.length === 0))
     return `All nodes are connected, but writes to disk are pending on ${formatList(unsynced)}. If that lasts, check those disks.`;
-  return `Fix the cause above; ${RESUMES}.`;
+  return `Fix the cause that this report names; ${RESUMES}.`;
 };
 
 /** Returns advice on how to bring unreachable nodes back. */
