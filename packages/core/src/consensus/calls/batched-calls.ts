@@ -150,6 +150,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
   /**
    * Withdraws a batch that the protocol has not sent, if the memory of a replica is full and the batch may grow the state. Returns true in
    * that case: the protocol must drop the batch, and its calls are refused or batched again.
+   * @internal
    */
   withdrawIfMemoryFull(batch: CallBatch): boolean {
     for (let number = batch.first; number < batch.first + batch.size; number++) {
@@ -161,7 +162,10 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     return false;
   }
 
-  /** Stops counting a batch whose receiver does not respond against the limit of bytes in flight, so that later commands can go elsewhere. */
+  /**
+   * Stops counting a batch whose receiver does not respond against the limit of bytes in flight, so that later commands can go elsewhere.
+   * @internal
+   */
   markStalled({ first, size }: CallBatch): void {
     for (let number = first; number < first + size; number++) {
       const inFlight = this.#inFlight.get(number);
