@@ -1,9 +1,11 @@
 export {
   aliasMembers,
+  awaitLast,
   crc32,
   type DataCopy,
   type Disk,
   type DiskFile,
+  defineStorage,
   type LeftData,
   type LogRecord,
   type PersistedData,
@@ -13,5 +15,11 @@ export {
   STORAGE,
   type Storage,
   type StorageCapabilities,
+  type StorageDriver,
+  type StorageHost,
   type StorageIdentity,
+  type StorageOwner,
+  type StoragePart,
+  type StoredData,
+  type StoredRecord,
 } from '@synod/core/storage';

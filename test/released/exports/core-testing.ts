@@ -9,9 +9,11 @@ export {
   type TestRunner,
   type TestValue,
   type TestValueOptions,
+  type TransportDriverTestOptions,
   type TransportNetwork,
   type TransportSetting,
   type TransportUnderTest,
   testValue,
+  transportDriverUnderTest,
   transportSuite,
 } from '@synod/core/testing';
