@@ -9,7 +9,10 @@ test.each([
   ['--replace 10 --protocol epaxos', '--replace does not work with --protocol epaxos, whose members are fixed'],
   ['--scale 1 --protocol epaxos', '--scale does not work with --protocol epaxos, whose nodes have all roles'],
   ['--only lone', '--only requires --counts or --publish'],
-  ['--publish --only lone', '--only: found "lone"; expected one of products, etcd, rivals, actors, restate, transports, networks, failover'],
+  [
+    '--publish --only lone',
+    '--only: found "lone"; expected one of products, etcd, rivals, actors, restate, transports, networks, failover',
+  ],
 ])('the combination %s is refused', (args, message) => {
   expect(() => parseBenchOptions(onlyOptions(OPTIONS, args.split(' ')))).toThrow(message);
 });
