@@ -1,5 +1,5 @@
 import { colocated, type Node, service } from '@synod/core';
-import { EMPTY, throwError } from 'rxjs';
+import { EMPTY, Subject, throwError } from 'rxjs';
 import { expect, test } from 'vitest';
 import { counters } from '../../support/counters.js';
 import { follow } from '../../support/follow.js';
@@ -35,6 +35,18 @@ test('a node whose service cannot start does not start, and leaves nothing open'
   const taken = new Error('the port is taken');
   expect(() => cluster.start('a', { parts: [counters, watching(calls), watching(calls, taken)] })).toThrow(taken);
   expect(calls).toEqual(['start starting', 'start starting', 'stop failed', 'stop failed']);
+});
+
+test('a node that stops while a service is starting starts no further service', () => {
+  const calls: string[] = [];
+  const slowStart$ = new Subject<never>();
+  const slow = service(() => ({ start: () => slowStart$, stop: () => EMPTY }));
+  const node = new VirtualCluster({ topology: colocated(['a']), parts: [counters, slow, watching(calls)] }).create('a');
+  const started = follow(node.start$());
+  expect(follow(node.stop$()).completed).toBe(true);
+  slowStart$.complete();
+  expect(started.completed).toBe(true);
+  expect(calls).toEqual(['stop stopped']);
 });
 
 test('the leave hook of a service runs while the node still serves, and its failure does not prevent the stop', async () => {

@@ -42,13 +42,15 @@ export const service = (create: (node: Node, logger: Logger) => Service): Contai
 export class BackgroundServices {
   #running: readonly Service[] = [];
   readonly #leaving = new Set<Service>();
+  #isStopped = false;
 
   constructor(private readonly create: readonly CreateService[]) {}
 
   start$(node: Node): Observable<never> {
     return defer(() => {
       this.#running = this.create.map((each) => each(node));
-      return concat(...this.#running.map((each) => defer(() => each.start()))).pipe(ignoreElements());
+      // Nothing would stop a service that starts after its `stop`.
+      return concat(...this.#running.map((each) => defer(() => (this.#isStopped ? EMPTY : each.start())))).pipe(ignoreElements());
     });
   }
 
@@ -73,6 +75,7 @@ export class BackgroundServices {
   }
 
   stop$(): Observable<never> {
+    this.#isStopped = true;
     return closeAll$(...this.#running.map((each) => () => each.stop()));
   }
 }
