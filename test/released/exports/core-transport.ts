@@ -13,6 +13,7 @@ export {
   type DropReason,
   defineTransport,
   describeDnsError,
+  FLUSH,
   HostNames,
   isPlainName,
   LIMITS,
