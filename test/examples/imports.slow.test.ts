@@ -14,7 +14,7 @@ const filesIn = (folder: string): string[] => readdirSync(join(ROOT, folder), { 
 const importsOf = (example: string) =>
   filesIn(`examples/${example}/src`)
     .filter((file) => file.endsWith('.ts'))
-    .flatMap((file) => [...textOf(file).matchAll(/^import (?:type )?\{([^}]*)\} from '([^.][^']*)';/gm)])
+    .flatMap((file) => [...textOf(file).matchAll(/^import (?:type )?(\{[^}]*\}|\w+) from '([^.][^']*)';/gm)])
     .flatMap(([, names = '', from = '']) =>
       [...names.matchAll(/(?:type )?([\w$]+)(?: as \w+)?/g)].map(([, name]) => ({ example, from, name })),
     );
