@@ -17,7 +17,7 @@ each batch to two other processes over ZeroMQ, syncs it in all three, and replie
 
 Modes:
   --publish                measure everything in docs/benchmarks.md, and rewrite its tables, its charts and the README's figures.
-                           Takes about ten minutes, downloads miniflare and Restate once, and exits with 1 if a measurement fails
+                           Takes about 15 minutes, downloads miniflare and Restate once, and exits with 1 if a measurement fails
   --overview               one line each for a cold and a warm client, 1 MB values, and 100 groups
   --counts                 count work and compare it with budgets; exits with 1 if one is exceeded. Needs Linux, but no idle machine
   --connections 1,50,500   SET, then GET, over this many connections to the leader, compared with other servers. If the first number is
