@@ -1,5 +1,16 @@
 /** The commits of all releases, from the first to the last. */
-export const RELEASES = ['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20', '74f5653d', 'b13e0776', '935859d5', '529466f9'] as const;
+export const RELEASES = [
+  '524464f',
+  '8803312',
+  '3ac3ade5',
+  'd4863737',
+  '10b70c20',
+  '74f5653d',
+  'b13e0776',
+  '935859d5',
+  '529466f9',
+  'eec9f61d',
+] as const;
 
 export type Release = (typeof RELEASES)[number];
 
