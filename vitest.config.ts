@@ -23,7 +23,7 @@ const SLOW = 'test/**/*.slow.test.ts';
  * they cannot load SQLite's driver. See `simulationNode`.
  */
 const SIMULATED = [
-  '{coordination,epaxos,playground,simulation,speculative-paxos}/**/*',
+  '{coordination,epaxos,operator-week,playground,simulation,speculative-paxos}/**/*',
   'core/{consensus,simulation,specification,wiring}/**/*',
   'core/node/**/!(backup-archive)',
   'core/replication/{replica,versioned-machine}',

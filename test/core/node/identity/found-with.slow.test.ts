@@ -1,8 +1,8 @@
 import { calm } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { BACKUP_KEY, GROUPS, OperatedCluster } from '../../../operator-week/operated-cluster.js';
 import { counters } from '../../../support/counters.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
-import { BACKUP_KEY, GROUPS, OperatedCluster } from './operated-cluster.js';
 
 const ALL = [...'abcde'];
 const FOUNDERS = [...'abc'];

@@ -10,7 +10,7 @@ import {
   restoreNode,
 } from '@synod/core';
 import { from, lastValueFrom, type Observable, toArray } from 'rxjs';
-import { type StartOptions, VirtualCluster } from '../../../support/virtual-cluster.js';
+import { type StartOptions, VirtualCluster } from '../support/virtual-cluster.js';
 
 export const GROUPS = ['orders', 'stock', 'users'] as const;
 export type GroupName = (typeof GROUPS)[number];

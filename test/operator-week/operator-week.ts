@@ -1,7 +1,7 @@
 import type { NodeStatus } from '@synod/core';
 import { SeededRandom } from '@synod/core/simulation';
-import { whyNotReady } from '../../../../packages/operator/src/readiness.js';
-import { follow } from '../../../support/follow.js';
+import { whyNotReady } from '../../packages/operator/src/readiness.js';
+import { follow } from '../support/follow.js';
 import { GROUPS, OperatedCluster } from './operated-cluster.js';
 import { WeekInvariants } from './week-invariants.js';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { seeds } from '../../../support/tier.js';
+import { seeds } from '../support/tier.js';
 import { OperatorWeek } from './operator-week.js';
 
 test.each(seeds(4, 200))("an operator's week keeps the rules of founding and joining (seed %i)", async (seed) => {

@@ -1,5 +1,5 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
-import { whyNotReady } from '../../../../packages/operator/src/readiness.js';
+import { whyNotReady } from '../../packages/operator/src/readiness.js';
 import { BACKUP_KEY, GROUPS, type OperatedCluster } from './operated-cluster.js';
 
 /** Time in ms for which a leader may still count a crashed node as responding. */
