@@ -265,7 +265,7 @@ test('a node that restarted on an empty disk is not given as the reason why othe
     answer('a', { groups: { counters: { roles: ['acceptor'], obstacle, members: NODES } }, peers: { b: 'disconnected', c: 'connected' } }),
     silence('b', NOTHING_LISTENS),
   );
-  expect(finding).toMatchObject({ code: 'NO_LEADER', advice: expect.stringMatching(/^Start b, or/) });
+  expect(finding).toMatchObject({ code: 'NO_LEADER', step: 'START_NODES', advice: expect.stringMatching(/^Start b, or/) });
 });
 
 test('a node that has resumed after a suspension is reported as neither overloaded nor slow on disk', () => {

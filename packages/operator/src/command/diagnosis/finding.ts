@@ -4,6 +4,9 @@ import type { ClusterView } from '../cluster/cluster-view.js';
 export const SEVERITIES = ['nothing commits', 'may soon', 'work fails', 'slow', 'note'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
+/** The step that a finding advises. After `START_NODES` and `RETURN_DATA`, the advice is a restore if the data is permanently lost. */
+export type AdvisedStep = 'START_NODES' | 'RETURN_DATA' | 'SET_INITIAL_MEMBERS' | 'MATCH_TRANSPORTS' | 'CHECK_DISKS' | 'WAIT';
+
 /** A problem that `synod why` has diagnosed. */
 export interface Finding {
   /** A stable, machine-readable identifier. */
@@ -13,6 +16,8 @@ export interface Finding {
   readonly text: string;
   /** The remedy, in full sentences. */
   readonly advice: string;
+  /** The machine-readable form of `advice`, if `code` has several remedies. */
+  readonly step?: AdvisedStep;
   /** A summary of a few words, printed after a node's name in the status table. */
   readonly short: string;
   /** The names of the nodes that the diagnosed problem affects. */

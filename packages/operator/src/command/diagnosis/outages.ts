@@ -90,7 +90,7 @@ const lostQuorums: Explainer = (outages, view) => {
       code: 'NO_LEADER',
       weight: 'nothing commits',
       text: `Nothing can be decided in ${groupsText(groups)}. ${sentence(withCommands(text))}`,
-      advice: quorumAdvice(view, code, unreachable),
+      ...quorumAdvice(view, code, unreachable),
       short: '',
       nodes: unreachable,
       groups,
@@ -102,21 +102,31 @@ const lostQuorums: Explainer = (outages, view) => {
 const RECOVERY_STEPS =
   'stop all nodes, and give them a new SYNOD_CLUSTER and an empty SYNOD_DATA. Run the first node once with SYNOD_RESTORE set to the surviving data directories and the newest backup, and then start all nodes and clients. SYNOD_PEERS must list the initialMembers of every group. For details and other programs, see "synod recover".';
 
-const quorumAdvice = (view: ClusterView, code: LostQuorum['code'], unreachable: readonly string[]): string => {
+const quorumAdvice = (view: ClusterView, code: LostQuorum['code'], unreachable: readonly string[]): Pick<Finding, 'advice' | 'step'> => {
   const RESUMES = 'the group resumes once a majority of the voting nodes is connected';
   if (code === 'VOTERS_LOST_DATA')
-    return `Restore the previous data of these nodes: check that their volumes are mounted. If it is permanently lost, the cluster has lost its majority: ${RECOVERY_STEPS}`;
-  if (haveSeveralTransports(view.nodes)) return 'See below: the nodes use different transports.';
+    return {
+      step: 'RETURN_DATA',
+      advice: `Restore the previous data of these nodes: check that their volumes are mounted. If it is permanently lost, the cluster has lost its majority: ${RECOVERY_STEPS}`,
+    };
+  if (haveSeveralTransports(view.nodes)) return { step: 'MATCH_TRANSPORTS', advice: 'See below: the nodes use different transports.' };
   if (unreachable.length > 0)
-    return awaitsBootstrap(view)
-      ? `${restartAdvice(view, unreachable)}. No data is lost: nothing has been written yet.`
-      : `${restartAdvice(view, unreachable)}: ${RESUMES}. If their disks are permanently lost, ${RECOVERY_STEPS}`;
+    return {
+      step: 'START_NODES',
+      advice: awaitsBootstrap(view)
+        ? `${restartAdvice(view, unreachable)}. No data is lost: nothing has been written yet.`
+        : `${restartAdvice(view, unreachable)}: ${RESUMES}. If their disks are permanently lost, ${RECOVERY_STEPS}`,
+    };
   const starting = view.nodes.filter(isWarmingUp).map(({ name }) => name);
-  if (starting.length > 0) return `Wait: ${formatList(starting)} ${starting.length === 1 ? 'is' : 'are'} starting.`;
+  if (starting.length > 0)
+    return { step: 'WAIT', advice: `Wait: ${formatList(starting)} ${starting.length === 1 ? 'is' : 'are'} starting.` };
   const unsynced = view.nodes.filter(({ status }) => (status?.unsynced ?? 0) > 0).map(({ name }) => name);
   if (unsynced.length > 0 && view.nodes.every(({ missedBy }) => missedBy.length === 0))
-    return `All nodes are connected, but writes to disk are pending on ${formatList(unsynced)}. If that lasts, check those disks.`;
-  return `Fix the cause that this report names; ${RESUMES}.`;
+    return {
+      step: 'CHECK_DISKS',
+      advice: `All nodes are connected, but writes to disk are pending on ${formatList(unsynced)}. If that lasts, check those disks.`,
+    };
+  return { advice: `Fix the cause that this report names; ${RESUMES}.` };
 };
 
 /** Returns advice on how to bring unreachable nodes back. */

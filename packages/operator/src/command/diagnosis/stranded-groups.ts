@@ -31,6 +31,7 @@ export const strandedGroups: Check = ({ groups }) =>
       advice: report.isUnformed
         ? 'Deploy that change node by node. No member has data of the group, and membership changes skip it until then.'
         : 'Start the members that are down, and finish any rollout or upgrade, so that all members can report whether they have data of the group. Keep the data of the removed nodes until then.',
+      step: report.isUnformed ? 'SET_INITIAL_MEMBERS' : 'START_NODES',
       short: '',
       nodes: [],
       groups: names,
