@@ -25,7 +25,7 @@ const SLOW = 'test/**/*.slow.test.ts';
 const SIMULATED = [
   '{coordination,epaxos,operator-week,playground,simulation,speculative-paxos}/**/*',
   'core/{consensus,simulation,specification,wiring}/**/*',
-  'core/node/**/!(backup-archive)',
+  'core/{cluster,memory,node,operations,replicated,threads}/**/*',
   'core/replication/{replica,versioned-machine}',
   'durable-actors/**/!(blocking-turns|on-disk|lmdb-directory|row-files|scratch-files|scrubber)',
   'examples/{audited-acceptor,chat,custom-protocol,fast-paxos-plugin,ring-paxos}',

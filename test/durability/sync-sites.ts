@@ -150,7 +150,7 @@ export const SYNC_SITES: Readonly<Record<string, SyncSite>> = {
   ),
   'the fdatasync of the WAL thread': site('sqlite/wal-checkpointer', 'fdatasyncSync(file)', '0', 'an SQLite database with a slow reader'),
   'the sync of the state directory after a restore': site(
-    'core/node/backup/staging-directory',
+    'core/operations/backup/staging-directory',
     'createDurableDirectory(parent, name)',
     '0',
     RESTORE,
@@ -169,8 +169,8 @@ export const SYNC_SITES: Readonly<Record<string, SyncSite>> = {
     '0',
     'a node whose state machine has a directory',
   ),
-  'the sync of a saved state': site('core/node/backup/backup-archive', "syncPath(path, 'r+')", '0', 'a saved state'),
-  'the sync of the directories of a saved state': site('core/node/backup/backup-archive', 'syncDirectory(each)', '0', 'a saved state'),
+  'the sync of a saved state': site('core/deployment/backup-archive', "syncPath(path, 'r+')", '0', 'a saved state'),
+  'the sync of the directories of a saved state': site('core/deployment/backup-archive', 'syncDirectory(each)', '0', 'a saved state'),
   'the fsync of the backup command': site(
     'operator/command/backup-file',
     'promisify(fs.fsync)(handle.fd)',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { IDENTITY_KEY, storedBootstrapSet, storedRivalAddresses } from '../../packages/core/src/node/identity/stored-identity.js';
+import { IDENTITY_KEY, storedBootstrapSet, storedRivalAddresses } from '../../packages/core/src/cluster/identity/stored-identity.js';
 
 // No data set can contain this record, because its node refuses to start.
 test('the record in which release 0.8 names a rival cluster is readable', () => {

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import type { MessageCodec } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
+import { NODES_WIRE } from '../../packages/core/src/cluster/messages/directory.js';
 import { laterWire as multiPaxos } from '../../packages/core/src/consensus/multi-paxos/messages.js';
 import { laterWire as register } from '../../packages/core/src/consensus/register/wire.js';
 import { laterWire as synod } from '../../packages/core/src/consensus/synod/wire.js';
-import { NODES_WIRE } from '../../packages/core/src/node/directory/messages.js';
 import { laterLeaderWire as epaxosLeader } from '../../packages/epaxos/src/wire.js';
 import { laterWire as speculativePaxos } from '../../packages/speculative-paxos/src/wire.js';
 

@@ -5,7 +5,7 @@ import { sqlite, sqliteDatabase } from '@synod/sqlite';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { lastValueFrom } from 'rxjs';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { RestoreTarget } from '../../packages/core/src/node/backup/restore-target.js';
+import { RestoreTarget } from '../../packages/core/src/operations/backup/restore-target.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';

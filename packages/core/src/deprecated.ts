@@ -38,6 +38,12 @@ export type {
   /** @deprecated Import it from `@synod/core/tracing` instead. */
   TracedEvent,
 } from './actor/tracer.js';
+export type {
+  /** @deprecated Use `ResyncLogTimeOptions`. */
+  ResyncLogTimeOptions as BelieveClocksOptions,
+  /** @deprecated Use `TransferLeadershipOptions`. */
+  TransferLeadershipOptions as HandOverOptions,
+} from './api/admin-options.js';
 export {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   fields,
@@ -72,12 +78,6 @@ export type {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   WireMessages,
 } from './encoding/message-codec.js';
-export type {
-  /** @deprecated Use `ResyncLogTimeOptions`. */
-  ResyncLogTimeOptions as BelieveClocksOptions,
-  /** @deprecated Use `TransferLeadershipOptions`. */
-  TransferLeadershipOptions as HandOverOptions,
-} from './node/admin/options.js';
 export type {
   /** @deprecated Write verification exists only for the deprecated named writes of SQLite. */
   WriteVerification,

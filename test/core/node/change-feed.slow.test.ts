@@ -1,8 +1,8 @@
 import { type Changes, colocated, decorate, group, type MemoryStorage, multiPaxos, StoppedError, state, topology } from '@synod/core';
 import { filter, firstValueFrom } from 'rxjs';
 import { describe, expect, test } from 'vitest';
-import { bootstrapSetField, encodeField } from '../../../packages/core/src/node/identity/founding-nodes.js';
-import { IDENTITY_KEY } from '../../../packages/core/src/node/identity/stored-identity.js';
+import { bootstrapSetField, encodeField } from '../../../packages/core/src/cluster/identity/founding-nodes.js';
+import { IDENTITY_KEY } from '../../../packages/core/src/cluster/identity/stored-identity.js';
 import { follow } from '../../support/follow.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 

@@ -5,7 +5,7 @@ import { leaderWire } from '../../../packages/core/src/consensus/multi-paxos/mes
 import { recordOf } from '../../../packages/core/src/consensus/storage-records.js';
 import { ByteReader } from '../../../packages/core/src/encoding/byte-reader-writer.js';
 import { type Field, index, message, u32 } from '../../../packages/core/src/encoding/field-codecs.js';
-import { DurationHistogram } from '../../../packages/core/src/node/monitoring/duration-histogram.js';
+import { DurationHistogram } from '../../../packages/core/src/operations/monitoring/duration-histogram.js';
 import { batchOf } from '../../../packages/core/src/replication/codec.js';
 import { entriesField } from '../../../packages/core/src/replication/log/entry.js';
 import { SessionTable } from '../../../packages/core/src/replication/log/session-table.js';

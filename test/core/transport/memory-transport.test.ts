@@ -2,7 +2,7 @@ import { ConfigurationError, MemoryNetwork, StoppedError } from '@synod/core';
 import { VirtualScheduler } from '@synod/core/simulation';
 import type { TransportStatus } from '@synod/core/transport';
 import { describe, expect, test } from 'vitest';
-import { monotonicScheduler } from '../../../packages/core/src/node/monotonic-scheduler.js';
+import { monotonicScheduler } from '../../../packages/core/src/actor/monotonic-scheduler.js';
 import { MemoryTransport } from '../../../packages/core/src/transport/memory-transport.js';
 
 const joined = (...nodes: string[]) => {

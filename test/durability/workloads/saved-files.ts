@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Container } from 'inversify';
-import { BackupArchive } from '../../../packages/core/dist/node/backup/backup-archive.js';
+import { BackupArchive } from '../../../packages/core/dist/deployment/backup-archive.js';
 import { GROUP_NAME, NODE_IDENTITY, STORAGE } from '../../../packages/core/dist/wiring/injection-tokens.js';
 import { PROTOCOL } from '../../../packages/core/dist/wiring/protocol.js';
 import { OriginalLogs } from '../../../packages/storage-level/dist/original-logs.js';

@@ -1,28 +1,29 @@
 import { concat, defer, firstValueFrom, map, type Observable, of, takeUntil, throwIfEmpty, timer } from 'rxjs';
 import type { Envelope } from '../actor/envelope.js';
 import type { TracedEvent } from '../actor/tracer.js';
+import type { RepairOptions, ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from '../api/admin-options.js';
+import type { Measures } from '../api/measures.js';
+import type { Members } from '../api/members.js';
+import type { NamedGroups, Node, OffersClient } from '../api/node.js';
+import type { NodeEvent } from '../api/node-event.js';
+import type { NodeStatus } from '../api/node-status.js';
+import { NODES } from '../cluster/messages/directory.js';
+import { NODE_METADATA } from '../cluster/messages/node-metadata.js';
+import { adminAddresses$, pollNodeMetadata } from '../cluster/peers/node-metadata-exchange.js';
+import type { Deployment } from '../deployment/load-deployment.js';
 import { ConfigurationError, StoppedError } from '../errors.js';
+import { repairInThread$, repairRequestOf } from '../operations/admin/repair-others.js';
+import { resyncLogTime$ } from '../operations/admin/resync-log-time.js';
+import { skipInThread$, skipRequestOf } from '../operations/admin/skip-batch.js';
+import { transferLeadership$ } from '../operations/admin/transfer-leadership.js';
+import { askEverywhere$ } from '../threads/admin-fan-out.js';
 import type { Group } from '../wiring/group.js';
 import { type NodeIdentity, WALL_CLOCK } from '../wiring/injection-tokens.js';
 import type { Partitioned } from '../wiring/partitioned.js';
-import type { Members } from './admin/members-admin.js';
-import type { RepairOptions, ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './admin/options.js';
-import { repairOthers$ } from './admin/repair-others.js';
-import { resyncLogTime$ } from './admin/resync-log-time.js';
-import { skip$ } from './admin/skip-batch.js';
-import { transferLeadership$ } from './admin/transfer-leadership.js';
-import { NODES } from './directory/messages.js';
-import { adminAddresses$, pollNodeMetadata } from './directory/node-metadata-exchange.js';
-import { NODE_METADATA } from './directory/node-metadata-messages.js';
-import type { Measures } from './monitoring/metrics-registry.js';
-import type { NamedGroups, Node, OffersClient } from './node.js';
-import type { NodeEvent } from './node-event.js';
+import { get } from '../wiring/resolve-dependencies.js';
+import type { WiredGroup } from '../wiring/resolved-group.js';
 import { NodeLifecycle } from './node-lifecycle.js';
 import { NodeRuntime } from './node-runtime.js';
-import type { NodeStatus } from './node-status-type.js';
-import { type Deployment, get } from './startup/load-deployment.js';
-import type { WiredGroup } from './startup/resolved-group.js';
-import { askEverywhere$ } from './threads/admin-fan-out.js';
 import { isActorPart } from './user-actors/actor-part.js';
 
 /** Interval in ms between updates on `status$`. */
@@ -149,14 +150,19 @@ export class ComposedNode implements Node {
 
   repairOthers(options: RepairOptions): Promise<readonly string[]> {
     return firstValueFrom(
-      defer(() => repairOthers$(this.#runtime.adminContext(), this.#runtime.threads, options)).pipe(
+      defer(() =>
+        askEverywhere$(this.#runtime.adminContext(), this.#runtime.threads, 'repair', repairInThread$, repairRequestOf(options)),
+      ).pipe(
+        map((copied) => copied.get(options.group) ?? []),
         takeUntil(this.#lifecycle.ended$),
         throwIfEmpty(() => new StoppedError('STOPPED', 'the node stopped before the repair had finished')),
       ),
     );
   }
 
-  skip(options: SkipOptions): Promise<void> {
-    return firstValueFrom(defer(() => skip$(this.#runtime.adminContext(), this.#runtime.threads, options)));
+  async skip(options: SkipOptions): Promise<void> {
+    await firstValueFrom(
+      askEverywhere$(this.#runtime.adminContext(), this.#runtime.threads, 'skip', skipInThread$, skipRequestOf(options)),
+    );
   }
 }

@@ -1,18 +1,19 @@
 import { ContainerModule } from 'inversify';
 import { firstValueFrom, lastValueFrom, race, timer } from 'rxjs';
+import { ClusterWait } from '../api/cluster-wait.js';
+import type { Node, RunningNode } from '../api/node.js';
+import type { JoinOptions, NodeOptions } from '../api/node-options.js';
+import type { NodeStatus } from '../api/node-status.js';
+import { nodeScopeOf } from '../deployment/load-deployment.js';
 import { ConfigurationError, StoppedError } from '../errors.js';
 import type { LogClient } from '../replication/client-types-and-errors.js';
 import { GROUP, type Group } from '../wiring/group.js';
 import { SCHEDULER, STORAGE } from '../wiring/injection-tokens.js';
 import { Partitioned, partitionedClient } from '../wiring/partitioned.js';
 import { runEagerly } from '../wiring/setup-steps.js';
-import { ClusterWait } from './client/cluster-wait.js';
-import { waitingClient } from './client/waiting-client.js';
-import { compose, type JoinOptions, type NodeOptions } from './create-node.js';
-import type { Node, RunningNode } from './node.js';
-import type { NodeStatus } from './node-status-type.js';
-import { nodeScopeOf } from './startup/load-deployment.js';
+import { compose } from './create-node.js';
 import { isActorPart } from './user-actors/actor-part.js';
+import { waitingClient } from './waiting-client.js';
 
 /** Max time for which the start waits for the cluster, so that a mistake in the configuration usually rejects it. */
 const MAX_START_WAIT_MS = 1000;

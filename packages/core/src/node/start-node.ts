@@ -1,11 +1,12 @@
 import type { ContainerModule } from 'inversify';
 import { concat, defer, lastValueFrom, timer } from 'rxjs';
+import type { RunningNode } from '../api/node.js';
+import type { NodeEvent } from '../api/node-event.js';
+import type { JoinOptions, NodeOptions } from '../api/node-options.js';
+import { nodeScopeOf } from '../deployment/load-deployment.js';
+import { unclaimReplicas } from '../deployment/resolve-groups.js';
 import { runEagerly } from '../wiring/setup-steps.js';
-import { compose, type JoinOptions, type NodeOptions } from './create-node.js';
-import type { RunningNode } from './node.js';
-import type { NodeEvent } from './node-event.js';
-import { nodeScopeOf } from './startup/load-deployment.js';
-import { unclaimReplicas } from './startup/resolve-groups.js';
+import { compose } from './create-node.js';
 
 /**
  * Creates a node from its parts and starts it. Modules and bindings may be async. Rejects with `ConfigurationError` if the parts do not fit

@@ -1,9 +1,9 @@
 import type { TracedEvent } from '../actor/tracer.js';
+import { type CompositePart, isComposite } from '../api/composite-part.js';
+import type { Node } from '../api/node.js';
 import type { Invariant, Operation } from '../consensus/simulation-observer-types.js';
 import { ConfigurationError } from '../errors.js';
-import { type CompositePart, isComposite } from '../node/composite-part.js';
 import { createNode } from '../node/create-node.js';
-import type { Node } from '../node/node.js';
 import type { ActorWithClient } from '../node/user-actors/actor-part.js';
 import type { Group } from '../wiring/group.js';
 import { type GroupLike, groupOf } from '../wiring/group-like.js';

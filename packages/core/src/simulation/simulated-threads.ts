@@ -1,8 +1,8 @@
 import { ContainerModule } from 'inversify';
 import { EMPTY, type Observable, type SchedulerLike, Subject } from 'rxjs';
 import type { Random } from '../actor/random.js';
-import { THREADS, type ThreadPort, type Threads } from '../node/threads/port.js';
-import { runGroups } from '../node/threads/worker-runtime.js';
+import { THREADS, type ThreadPort, type Threads } from '../api/thread-port.js';
+import { runGroups } from '../threads/worker-runtime.js';
 import { MEMORY, type Memory, RANDOM, SCHEDULER, WALL_CLOCK, type WallClock } from '../wiring/injection-tokens.js';
 
 /**

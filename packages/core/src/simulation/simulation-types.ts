@@ -1,7 +1,7 @@
 import type { ContainerModule } from 'inversify';
+import type { CompositePart } from '../api/composite-part.js';
 import type { Quorums } from '../consensus/quorum.js';
 import type { Coverage, Invariant, Operation } from '../consensus/simulation-observer-types.js';
-import type { CompositePart } from '../node/composite-part.js';
 import type { ActorWithClient } from '../node/user-actors/actor-part.js';
 import type { Phrasebook } from '../tracing/message-templates.js';
 import type { Group } from '../wiring/group.js';

@@ -5,7 +5,7 @@ import { fastPaxos, fastPaxosLog } from '@synod/fast-paxos';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { counter } from '../../../support/counters.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
-import { FakeWorker } from '../../node/threads/fake-worker.js';
+import { FakeWorker } from '../../threads/fake-worker.js';
 
 const { u32, index, withLater } = fields;
 const codec = (kind: string, layout: object = { x: u32, y: u32 }): MessageCodec => fields.message<Message>(kind, layout);

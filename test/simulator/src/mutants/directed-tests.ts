@@ -8,9 +8,9 @@ export interface DirectedTest {
 }
 
 const LOG = 'core/consensus/multi-paxos';
-const FOUNDING = 'core/node/identity/founding-guard.slow.test.ts';
-const FOUND_WITH = 'core/node/identity/found-with.slow.test.ts';
-const AUTO_JOIN = 'core/node/admin/auto-join.slow.test.ts';
+const FOUNDING = 'core/cluster/identity/founding-guard.slow.test.ts';
+const FOUND_WITH = 'core/cluster/identity/found-with.slow.test.ts';
+const AUTO_JOIN = 'core/node/auto-join.slow.test.ts';
 const WHY = 'operator/command/why.slow.test.ts';
 const LEASE_RULES = 'durable-actors/claims/lease-rules.test.ts';
 const CLAIM_RULES = 'durable-actors/store/claim-rules.test.ts';

@@ -1,7 +1,7 @@
 import type { Mutant } from './mutant.js';
 
-const guard = 'packages/core/src/node/identity/founding-guard.ts';
-const evidence = 'packages/core/src/node/identity/founding-evidence.ts';
+const guard = 'packages/core/src/cluster/identity/founding-guard.ts';
+const evidence = 'packages/core/src/cluster/identity/founding-evidence.ts';
 
 /** Simulated histories never grow a cluster from one node, so these have directed tests. */
 export const foundingMutants: readonly Mutant[] = [
@@ -21,28 +21,28 @@ export const foundingMutants: readonly Mutant[] = [
   },
   {
     name: 'stale-answer-counts',
-    file: 'packages/core/src/node/identity/roll-call.ts',
+    file: 'packages/core/src/cluster/identity/roll-call.ts',
     find: 'this.#current.get(node) === this.#previous.get(node)',
     replace: 'true',
     breaks: 'the answers of the nodes in foundWith all held at one instant',
   },
   {
     name: 'restored-data-adopts-an-id',
-    file: 'packages/core/src/node/identity/cluster-identity.ts',
+    file: 'packages/core/src/cluster/identity/cluster-identity.ts',
     find: '!isOwn',
     replace: 'false',
     breaks: 'restored data never adopts the id of another cluster',
   },
   {
     name: 'lone-founder-called-rarely',
-    file: 'packages/core/src/node/failure-detector/failure-detector.ts',
+    file: 'packages/core/src/cluster/failure-detector/failure-detector.ts',
     find: 'this.loneFounders.has(node)',
     replace: 'false',
     breaks: 'a lone founder is called within its wait',
   },
   {
     name: 'founds-despite-a-caller',
-    file: 'packages/core/src/node/identity/cluster-inquiry.ts',
+    file: 'packages/core/src/cluster/identity/cluster-inquiry.ts',
     find: '!this.#awaitsCaller',
     replace: 'true',
     breaks: 'a node does not found a cluster while a caller has not replied',
@@ -63,7 +63,7 @@ export const foundingMutants: readonly Mutant[] = [
   },
   {
     name: 'waits-at-every-start',
-    file: 'packages/core/src/node/identity/stored-identity.ts',
+    file: 'packages/core/src/cluster/identity/stored-identity.ts',
     find: "key.includes('/')",
     replace: 'false',
     breaks: 'only the first start waits',
@@ -84,7 +84,7 @@ export const foundingMutants: readonly Mutant[] = [
   },
   {
     name: 'rival-ignored',
-    file: 'packages/core/src/node/identity/cluster-identity.ts',
+    file: 'packages/core/src/cluster/identity/cluster-identity.ts',
     find: 'this.onForeignCaller(from);',
     replace: '',
     breaks: 'a sole member stops when a rival calls',
@@ -105,7 +105,7 @@ export const foundingMutants: readonly Mutant[] = [
   },
   {
     name: 'removed-node-adds-itself',
-    file: 'packages/core/src/node/admin/auto-join.ts',
+    file: 'packages/core/src/node/auto-join.ts',
     find: 'directory?.hasLeft',
     replace: 'false',
     breaks: 'a removed node never adds itself',

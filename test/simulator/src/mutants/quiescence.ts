@@ -9,7 +9,7 @@ import type { Mutant } from './mutant.js';
 export const restMutants: readonly Mutant[] = [
   {
     name: 'nobody-told-of-silent-nodes',
-    file: 'packages/core/src/node/failure-detector/failure-detector.ts',
+    file: 'packages/core/src/cluster/failure-detector/failure-detector.ts',
     find: 'for (const listener of this.listeners)',
     replace: 'for (const listener of [])',
     breaks: 'a quiescent group is notified when the node of its leader is silent or has restarted',

@@ -43,14 +43,14 @@ export const repairMutants: readonly Mutant[] = [
   },
   {
     name: 'encrypted-state-not-saved',
-    file: `${CORE}/node/backup/backup-archive.ts`,
+    file: `${CORE}/deployment/backup-archive.ts`,
     find: 'storage?.savedStates?.directory ?? storage?.stateDirectory',
     replace: 'storage?.stateDirectory',
     breaks: 'an encrypted file storage saves an outvoted state too',
   },
   {
     name: 'saved-as-plaintext',
-    file: `${CORE}/node/backup/backup-archive.ts`,
+    file: `${CORE}/deployment/backup-archive.ts`,
     find: 'savedStates === undefined',
     replace: 'true',
     breaks: 'an encrypted storage saves no plaintext',

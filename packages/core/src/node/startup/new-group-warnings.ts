@@ -1,10 +1,10 @@
+import { restoreManifestIn } from '../../cluster/identity/restore-mark.js';
+import { dataAtFirstStart, storedBootstrapSet } from '../../cluster/identity/stored-identity.js';
+import type { GroupMembers } from '../../cluster/messages/directory.js';
 import { ConfigurationError } from '../../errors.js';
 import type { Recovered } from '../../storage/storage.js';
 import { isPlainName } from '../../wiring/name-validation.js';
-import { restoreManifestIn } from '../backup/restore-mark.js';
-import type { GroupMembers } from '../directory/messages.js';
-import { dataAtFirstStart, storedBootstrapSet } from '../identity/stored-identity.js';
-import type { ResolvedGroup } from './resolved-group.js';
+import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 
 /**
  * Returns startup warnings for a node that has data and starts with groups that it did not have before. `storedGroups` are the groups for

@@ -2,7 +2,15 @@ import type { SchedulerLike } from 'rxjs';
 import { AddressBook } from '../../actor/address.js';
 import type { Logger } from '../../actor/logger.js';
 import { Tracer } from '../../actor/tracer.js';
+import { SERVICE } from '../../api/service.js';
+import { THREADS, type Threads } from '../../api/thread-port.js';
+import { FrameRouter } from '../../cluster/network/frame-router.js';
+import { type Deployment, tracingOf } from '../../deployment/load-deployment.js';
 import { ConfigurationError } from '../../errors.js';
+import { NodeMemory } from '../../memory/node-memory.js';
+import { CertificateMonitor } from '../../operations/monitoring/certificate-monitor.js';
+import { EventReporter } from '../../operations/monitoring/event-reporter.js';
+import { MetricsRegistry } from '../../operations/monitoring/metrics-registry.js';
 import type { Storage } from '../../storage/storage.js';
 import type { Transport } from '../../transport/transport.js';
 import { ACTOR_DECORATOR } from '../../wiring/decorate-actors.js';
@@ -17,14 +25,8 @@ import {
   TRANSPORT,
   WALL_CLOCK,
 } from '../../wiring/injection-tokens.js';
-import { BackgroundServices, SERVICE } from '../background-services.js';
-import { NodeMemory } from '../memory/node-memory.js';
-import { CertificateMonitor } from '../monitoring/certificate-monitor.js';
-import { EventReporter } from '../monitoring/event-reporter.js';
-import { MetricsRegistry } from '../monitoring/metrics-registry.js';
-import { FrameRouter } from '../network/frame-router.js';
-import { THREADS, type Threads } from '../threads/port.js';
-import { type Deployment, get, optional, tracingOf } from './load-deployment.js';
+import { get, optional } from '../../wiring/resolve-dependencies.js';
+import { BackgroundServices } from './background-services.js';
 
 /**
  * The components that a node has for its whole lifetime, even before it knows its cluster: transport, storage, scheduler, logger and

@@ -1,12 +1,12 @@
 import { ContainerModule, type ContainerModuleLoadOptions, type ServiceIdentifier } from 'inversify';
 import type { SchedulerLike } from 'rxjs';
 import type { Logger } from '../../actor/logger.js';
+import { monotonicScheduler } from '../../actor/monotonic-scheduler.js';
 import { ConfigurationError } from '../../errors.js';
 import type { Transport } from '../../transport/transport.js';
 import { SWAP } from '../../transport/transport-swap-interface.js';
 import { LOGGER, NODE_IDENTITY, type NodeIdentity, SCHEDULER, TRANSPORT } from '../../wiring/injection-tokens.js';
-import { monotonicScheduler } from '../monotonic-scheduler.js';
-import { isMemberOrJoining } from '../startup/resolved-group.js';
+import { isMemberOrJoining } from '../../wiring/resolved-group.js';
 import { DualTransport } from './dual-transport.js';
 import { type Side, sidesOf } from './swap-plan.js';
 

@@ -8,10 +8,11 @@ import { type Role, react } from '../../actor/role-to-actor.js';
 import { Timers } from '../../actor/timers.js';
 import { BackOff } from '../../consensus/back-off.js';
 import { ConfigurationError } from '../../errors.js';
+import type { ActorDefinition } from '../../wiring/actor-definition.js';
+import { ACTORS } from '../../wiring/actor-definition.js';
 import { isPlainName } from '../../wiring/name-validation.js';
 import { ActorJournal, type Compact, type Compacted } from './actor-journal.js';
-import type { ActorDefinition } from './actor-part.js';
-import { ACTORS, type AskRejection, contentOf, type Delivery, deliveryOf, REPLY_PREFIX, ROUTER, rejectionOf } from './messages.js';
+import { type AskRejection, contentOf, type Delivery, deliveryOf, REPLY_PREFIX, ROUTER, rejectionOf } from './messages.js';
 
 /** Timer message: the restart backoff has elapsed. */
 interface Restart {

@@ -5,14 +5,14 @@ import type { AddressBook } from '../../actor/address.js';
 import type { Message } from '../../actor/envelope.js';
 import { randomHex } from '../../actor/random.js';
 import { withSingleSubscriptionPerCall } from '../../actor/single-subscription.js';
+import { decorated } from '../../deployment/load-deployment.js';
 import { ConfigurationError, OverloadedError } from '../../errors.js';
 import type { Recovered } from '../../storage/storage.js';
+import { ACTORS, type ActorDefinition, actorsIn } from '../../wiring/actor-definition.js';
 import { LIMITS, RANDOM, SCHEDULER } from '../../wiring/injection-tokens.js';
-import { decorated } from '../startup/load-deployment.js';
-import { get } from '../startup/resolve-dependencies.js';
-import { type ActorDefinition, actorsIn } from './actor-part.js';
+import { get } from '../../wiring/resolve-dependencies.js';
 import { type ActorClient, AskClient } from './ask-client.js';
-import { ACTORS, ASKER, type Delivery, type ForwardToActor, ROUTER, type RouterMessage } from './messages.js';
+import { ASKER, type Delivery, type ForwardToActor, ROUTER, type RouterMessage } from './messages.js';
 import { router } from './router.js';
 import { supervised } from './supervisor.js';
 

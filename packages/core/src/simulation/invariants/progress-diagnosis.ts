@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../node/node-status-type.js';
+import type { NodeStatus } from '../../api/node-status.js';
 import type { GroupStatus } from '../../wiring/protocol.js';
 
 /** The subset of a host that is needed to diagnose a lack of progress. */

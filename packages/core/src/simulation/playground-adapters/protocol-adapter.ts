@@ -1,8 +1,8 @@
 import type { Observable } from 'rxjs';
 import type { TracedEvent } from '../../actor/tracer.js';
+import type { Node } from '../../api/node.js';
 import type { Quorums } from '../../consensus/quorum.js';
 import type { Invariant } from '../../consensus/simulation-observer-types.js';
-import type { Node } from '../../node/node.js';
 import type { Phrasebook } from '../../tracing/message-templates.js';
 import type { Group } from '../../wiring/group.js';
 import type { Topology } from '../../wiring/topology.js';

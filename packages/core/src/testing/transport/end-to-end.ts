@@ -1,7 +1,7 @@
 import { ContainerModule } from 'inversify';
+import type { RunningNode } from '../../api/node.js';
 import { multiPaxos } from '../../consensus/multi-paxos/protocol.js';
-import { memoryStorage } from '../../node/in-memory-modules.js';
-import type { RunningNode } from '../../node/node.js';
+import { memoryStorage } from '../../deployment/in-memory-modules.js';
 import { startNode } from '../../node/start-node.js';
 import { MemoryStorage } from '../../storage/memory-storage.js';
 import { group, state } from '../../wiring/group.js';

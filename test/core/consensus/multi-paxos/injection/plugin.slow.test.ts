@@ -22,7 +22,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { counter } from '../../../../support/counters.js';
 import { constantPart } from '../../../../support/part.js';
 import { startSingleNode, VirtualCluster } from '../../../../support/virtual-cluster.js';
-import { FakeWorker } from '../../../node/threads/fake-worker.js';
+import { FakeWorker } from '../../../threads/fake-worker.js';
 
 interface Ping {
   readonly kind: 'ping';

@@ -1,0 +1,56 @@
+import type { SchedulerLike, Subscription } from 'rxjs';
+import type { SerializedMemberChanges, StrandedGroups } from '../messages/catalog.js';
+import type { CatalogChannel } from './catalog-channel.js';
+import { type LocalView, SURVEY_TIMEOUT_MS, survey$ } from './collect-group-lists.js';
+import { findStrandedGroups } from './stranded-groups.js';
+
+/** Time in ms until the next survey, after the other nodes have shown that no group is stranded. */
+const RECHECK_INTERVAL_MS = 10_000;
+const NO_CHANGES: SerializedMemberChanges = { add: [], remove: [], replace: [], roles: [], quorums: undefined, force: false };
+
+/** Keeps a member's list of stranded groups current, for its status. It asks the other members only while a group looks stranded here. */
+export class StrandedGroupMonitor {
+  #suspected: StrandedGroups = new Map();
+  #surveyed: StrandedGroups | undefined;
+  #survey: Subscription | undefined;
+  #nextSurveyAt = Number.NEGATIVE_INFINITY;
+  #groups: StrandedGroups = this.#suspected;
+
+  constructor(
+    private readonly channel: CatalogChannel,
+    private readonly scheduler: SchedulerLike,
+    private readonly view: LocalView,
+  ) {}
+
+  get groups(): StrandedGroups {
+    return this.#groups;
+  }
+
+  /** Must be called periodically. */
+  check(): void {
+    const { channel, scheduler, view } = this;
+    this.#suspected = findStrandedGroups(new Map([[view.identity().self, view.catalog()]]));
+    if (this.#suspected.size === 0) this.stop();
+    this.#update();
+    if (this.#suspected.size === 0 || this.#survey?.closed === false || scheduler.now() < this.#nextSurveyAt) return;
+    const deadline = scheduler.now() + SURVEY_TIMEOUT_MS;
+    this.#survey = survey$(channel, scheduler, view, NO_CHANGES, deadline).subscribe({
+      next: ({ stranded }) => {
+        this.#surveyed = stranded;
+        this.#update();
+        if (this.#groups.size === 0) this.#nextSurveyAt = scheduler.now() + RECHECK_INTERVAL_MS;
+      },
+      // The channel fails only if the node has stopped.
+      error: () => this.stop(),
+    });
+  }
+
+  stop(): void {
+    this.#survey?.unsubscribe();
+    this.#surveyed = undefined;
+  }
+
+  #update(): void {
+    this.#groups = new Map([...(this.#surveyed ?? this.#suspected)].filter(([name]) => this.#suspected.has(name)));
+  }
+}

@@ -1,0 +1,58 @@
+import { ByteReader } from '../../encoding/byte-reader-writer.js';
+import { concatBytes } from '../../encoding/concat-bytes.js';
+import { list, text } from '../../encoding/field-codecs.js';
+import type { Recovered } from '../../storage/storage.js';
+import { ANNOUNCER } from '../messages/announcer.js';
+import { NODES } from '../messages/directory.js';
+import { type BootstrapSet, bootstrapSetField, decodeField, encodeField } from './founding-nodes.js';
+import { RESTORE_ROLE, restoreManifestIn } from './restore-mark.js';
+
+/** Storage key of the role that persists the cluster id. */
+export const IDENTITY_KEY = `${NODES}/${ANNOUNCER}`;
+
+const addressesField = list(text, 1);
+
+/** Encodes the founding nodes and, if a rival cluster has stopped this node, that cluster's addresses, which releases up to 0.7 ignore. */
+export const encodeIdentityRecord = (bootstrapSet: BootstrapSet, rivalAddresses?: readonly string[]): Uint8Array => {
+  const founding = encodeField(bootstrapSetField, bootstrapSet);
+  return rivalAddresses === undefined ? founding : concatBytes([founding, encodeField(addressesField, rivalAddresses)]);
+};
+
+const lastRecordIn = ({ roles }: Pick<Recovered, 'roles'>): Uint8Array | undefined => {
+  const recovered = roles.get(IDENTITY_KEY);
+  return [...(recovered?.checkpoint ?? []), ...(recovered?.records ?? [])].at(-1);
+};
+
+/**
+ * Returns the persisted set of nodes that had met when the cluster got its id, or undefined if the data predates cluster ids. Throws
+ * `MalformedError`.
+ */
+export const storedBootstrapSet = (recovered: Pick<Recovered, 'roles'>): BootstrapSet | undefined => {
+  const last = lastRecordIn(recovered);
+  return last && decodeField(bootstrapSetField, last);
+};
+
+/** Returns the kind of data on which no node has run yet, or undefined if one has. */
+export const dataAtFirstStart = ({ roles }: Pick<Recovered, 'roles'>): 'nothing' | 'restored' | undefined => {
+  const keys = [...roles.keys()];
+  if (roles.has(RESTORE_ROLE)) return keys.some((key) => key.startsWith(`${NODES}/`)) ? undefined : 'restored';
+  return keys.some((key) => key.includes('/')) ? undefined : 'nothing';
+};
+
+/**
+ * Returns the generation of each node that was restored with this data, or undefined if it was not restored. Early releases recorded none, and
+ * their data may have served for long without a cluster id, so it counts as restored only at its first start.
+ */
+export const restoredGenerations = (recovered: Pick<Recovered, 'roles'>): ReadonlyMap<string, string> | undefined => {
+  const manifest = restoreManifestIn(recovered);
+  return manifest !== undefined || dataAtFirstStart(recovered) === 'restored' ? new Map(manifest?.generations) : undefined;
+};
+
+/** Returns the addresses of the rival cluster that has stopped this node, or undefined if none has. Throws `MalformedError`. */
+export const storedRivalAddresses = (recovered: Pick<Recovered, 'roles'>): readonly string[] | undefined => {
+  const last = lastRecordIn(recovered);
+  if (last === undefined) return undefined;
+  const reader = new ByteReader(last);
+  bootstrapSetField.read(reader);
+  return reader.remaining > 0 ? addressesField.read(reader) : undefined;
+};

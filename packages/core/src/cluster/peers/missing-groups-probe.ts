@@ -1,0 +1,101 @@
+import type { ActorContext } from '../../actor/actor.js';
+import type { ActorSystem } from '../../actor/actor-system.js';
+import type { Address } from '../../actor/address.js';
+import type { Effects } from '../../actor/effect.js';
+import { type Role, react } from '../../actor/role-to-actor.js';
+import { hash32 } from '../../encoding/hash32.js';
+import { fingerprintOf, type ResolvedGroup } from '../../wiring/resolved-group.js';
+import type { StrandedGroups } from '../messages/catalog.js';
+import {
+  type GroupsUnavailable,
+  MISSING_GROUPS,
+  type MissingGroupsMessage,
+  type MissingGroupsRequest,
+  type MissingGroupsResponse,
+} from '../messages/missing-groups.js';
+
+/** Number of health checks after which an outage is reported to clients. Elections take less. */
+const CHECKS_UNTIL_REPORTED = 4;
+
+/** For each group, the nodes whose program does not have it. */
+export type MissingGroups = ReadonlyMap<string, readonly string[]>;
+
+/**
+ * Asks other nodes whether they run the groups that are unavailable here. During a rolling upgrade to a program with different groups, a
+ * group may lack a majority only because some nodes do not have it. (`docs/upgrade-your-application.md`)
+ * It also answers the `ServiceProbe` of clients.
+ */
+class MissingGroupsProbe implements Role<MissingGroupsMessage> {
+  /** The unavailable groups, each with the number of consecutive health checks that have reported it. */
+  #unavailable = new Map<string, number>();
+  #stranded: StrandedGroups = new Map();
+  /** For each peer, the groups that it last reported not running, among those that this node asked about. */
+  readonly #missingByNode = new Map<string, readonly string[]>();
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MissingGroupsMessage>,
+    private readonly localGroups: ReadonlyMap<string, ResolvedGroup & { readonly fingerprint: number }>,
+  ) {}
+
+  start(): void {}
+
+  groupsUnavailable({ groups, nodes, stranded }: GroupsUnavailable): void {
+    this.#stranded = stranded;
+    this.#unavailable = new Map(groups.map((group) => [group, (this.#unavailable.get(group) ?? 0) + 1]));
+    for (const node of this.#missingByNode.keys()) if (!nodes.includes(node)) this.#missingByNode.delete(node);
+    if (groups.length > 0)
+      for (const node of nodes) this.effects.send(this.context.address(MISSING_GROUPS, node), { kind: 'missingGroupsRequest', groups });
+    this.#updateGauges();
+  }
+
+  missingGroupsRequest({ groups, fingerprints }: MissingGroupsRequest, from: Address): void {
+    const checks = fingerprints && groups.map((group, i) => ({ group, problem: this.#problemOf(group, fingerprints[i]) }));
+    this.effects.send(from, { kind: 'missingGroupsResponse', groups: groups.filter((group) => !this.localGroups.has(group)), checks });
+  }
+
+  missingGroupsResponse({ groups }: MissingGroupsResponse, { node }: Address): void {
+    this.#missingByNode.set(node, groups);
+    this.#updateGauges();
+  }
+
+  #problemOf(group: string, fingerprint: number | undefined): string {
+    const local = this.localGroups.get(group);
+    if (local !== undefined && local.fingerprint !== fingerprint)
+      return `has other settings for this group. Give the client's group the same "protocol" option (${local.protocol.name}) with the same settings, and its transport the same maxFrameBytes. If the client passes a topology, it must list the initial nodes (${local.topology.nodes.join(', ')}) and their roles. If the members' group has the part initialMembers([…]), the client's needs the same`;
+    const stranded = this.#stranded.get(group);
+    if (stranded !== undefined) return `reports: ${stranded.reason}`;
+    return (this.#unavailable.get(group) ?? 0) >= CHECKS_UNTIL_REPORTED ? 'reports this group as unavailable. Run "synod why" there' : '';
+  }
+
+  #updateGauges(): void {
+    const missingByGroup = [...this.#unavailable.keys()].map((group): [string, readonly string[]] => [
+      group,
+      [...this.#missingByNode].flatMap(([node, missing]) => (missing.includes(group) ? [node] : [])).sort(),
+    ]);
+    this.context.gauges.heard = new Map(missingByGroup.filter(([, nodes]) => nodes.length > 0)) satisfies MissingGroups;
+  }
+}
+
+/** Adds the missing-groups probe to a node. `localGroups` are the groups that the node runs. */
+export const addMissingGroupsProbe = (system: ActorSystem, address: Address, localGroups: readonly ResolvedGroup[]): void => {
+  const byName = new Map(localGroups.map((each) => [each.group.name, { ...each, fingerprint: hash32(fingerprintOf(each)) }]));
+  const actor = react<MissingGroupsMessage>((context, effects) => new MissingGroupsProbe(context, effects, byName));
+  system.add(address, actor as Parameters<ActorSystem['add']>[1]);
+};
+
+/** Reports the unavailable groups to the missing-groups probe, which then queries `nodes`. */
+export const reportUnavailableGroups = (
+  system: ActorSystem,
+  address: Address,
+  groups: readonly string[],
+  nodes: readonly string[],
+  stranded: StrandedGroups,
+): void => {
+  const message: GroupsUnavailable = { kind: 'groupsUnavailable', groups, nodes: nodes.filter((node) => node !== address.node), stranded };
+  system.deliver({ from: address, to: address, message });
+};
+
+/** Returns, for each unavailable group, the nodes that reported not having it. */
+export const missingGroupsOf = (system: ActorSystem, address: Address): MissingGroups =>
+  (system.gauges(address).heard as MissingGroups | undefined) ?? new Map();

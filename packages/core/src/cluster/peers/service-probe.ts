@@ -1,0 +1,136 @@
+import type { ActorContext } from '../../actor/actor.js';
+import type { ActorSystem } from '../../actor/actor-system.js';
+import type { Address } from '../../actor/address.js';
+import type { Effects } from '../../actor/effect.js';
+import { type Role, react } from '../../actor/role-to-actor.js';
+import { hash32 } from '../../encoding/hash32.js';
+import { fingerprintOf, type ResolvedGroup } from '../../wiring/resolved-group.js';
+import type { Topology } from '../../wiring/topology.js';
+import type { DirectoryView } from '../messages/directory.js';
+import { MISSING_GROUPS, type MissingGroupsMessage, type MissingGroupsResponse } from '../messages/missing-groups.js';
+
+/** The interval starts short, so that a client with wrong settings does not appear ready after its start. */
+const FIRST_POLL_INTERVAL_MS = 10;
+const POLL_INTERVAL_MS = 1_000;
+/** Polls are counted instead of time, so that a suspended client does not blame the members. */
+const MAX_UNANSWERED_POLLS = 5;
+/** A client with more groups asks about them in turn. */
+const MAX_GROUPS_PER_POLL = 100;
+/** While all members can serve the client, they take turns, and each is asked at least once in this many polls. */
+const MAX_POLLS_PER_ROTATION = 3;
+
+interface MemberReport {
+  /** The number of polls since the member's last response, including those in which it was not its turn. */
+  unansweredPolls: number;
+  /** Why the member cannot serve this client, by group. */
+  readonly problems: Map<string, string>;
+}
+
+/** The report of each polled member that has answered. */
+export type MemberReports = ReadonlyMap<string, MemberReport>;
+
+export const isCurrent = ({ unansweredPolls }: MemberReport): boolean => unansweredPolls <= MAX_UNANSWERED_POLLS;
+
+const isHealthy = (report: MemberReport | undefined, period: number): boolean =>
+  report !== undefined && report.unansweredPolls < period && report.problems.size === 0;
+
+type ProbeMessage = MissingGroupsMessage | { readonly kind: 'pollTimer' };
+
+/**
+ * A client's counterpart of `MissingGroupsProbe`: asks the members whether they can serve its groups. A client receives no heartbeats, and
+ * members drop the messages of a group with other settings, so nothing else would reveal a problem before a call times out.
+ *
+ * One healthy member is enough to serve a client, so healthy members are asked in rotation. Once a member reports a problem or misses its
+ * turn, all are asked.
+ */
+class ServiceProbe implements Role<ProbeMessage> {
+  readonly #reports = new Map<string, MemberReport>();
+  #intervalMs = FIRST_POLL_INTERVAL_MS;
+  #nextGroup = 0;
+  #polls = 0;
+  /** The members that the latest poll left out. */
+  #skipped: string[] = [];
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<ProbeMessage>,
+    private readonly groups: readonly { readonly name: string; readonly fingerprint: number }[],
+    private readonly members: () => readonly string[],
+  ) {
+    context.gauges.reports = this.#reports;
+  }
+
+  start(): void {
+    this.effects.startTimer('poll', this.#intervalMs, { kind: 'pollTimer' });
+  }
+
+  pollTimer(): void {
+    const isStarting = this.#intervalMs < POLL_INTERVAL_MS;
+    const members = this.members();
+    for (const node of this.#reports.keys()) if (!members.includes(node)) this.#reports.delete(node);
+    if (isStarting) this.#ask(members.filter((node) => !this.#reports.has(node)));
+    else this.#poll(members);
+    this.#intervalMs = Math.min(2 * this.#intervalMs, POLL_INTERVAL_MS);
+    this.start();
+  }
+
+  #poll(members: readonly string[]): void {
+    const rotation = Math.min(members.length, MAX_POLLS_PER_ROTATION);
+    const mayRotate = this.groups.length <= MAX_GROUPS_PER_POLL && members.every((node) => isHealthy(this.#reports.get(node), rotation));
+    const period = mayRotate ? rotation : 1;
+    const turn = this.#polls++ % period;
+    this.#ask(members.filter((_, i) => i % period === turn));
+    this.#skipped = members.filter((_, i) => i % period !== turn);
+    for (const report of this.#reports.values()) report.unansweredPolls++;
+    this.#nextGroup += MAX_GROUPS_PER_POLL;
+    if (this.#nextGroup >= this.groups.length) this.#nextGroup = 0;
+  }
+
+  #ask(nodes: readonly string[]): void {
+    const asked = this.groups.slice(this.#nextGroup, this.#nextGroup + MAX_GROUPS_PER_POLL);
+    const groups = asked.map(({ name }) => name);
+    const fingerprints = asked.map(({ fingerprint }) => fingerprint);
+    for (const node of nodes)
+      this.effects.send(this.context.address(MISSING_GROUPS, node), { kind: 'missingGroupsRequest', groups, fingerprints });
+  }
+
+  missingGroupsResponse({ groups, checks }: MissingGroupsResponse, { node }: Address): void {
+    if (!this.members().includes(node)) return;
+    // Releases up to 0.8 list only the missing groups, so their response replaces the previous one.
+    const problems = (checks && this.#reports.get(node)?.problems) ?? new Map<string, string>();
+    for (const { group, problem } of checks ?? [])
+      if (problem === '') problems.delete(group);
+      else problems.set(group, problem);
+    for (const group of groups) problems.set(group, 'does not have this group. Deploy it to the members first, or check its name');
+    this.#reports.set(node, { unansweredPolls: 0, problems });
+    if (problems.size > 0) this.#ask(this.#skipped.splice(0));
+  }
+
+  /** The polls already cover every group. */
+  groupsUnavailable(): void {}
+
+  /** Only members are asked. */
+  missingGroupsRequest(): void {}
+}
+
+/** Returns the members of a client's groups and, if none of them responds, the other nodes, which may know that they were removed. */
+export const nodesToPoll = (directory: DirectoryView | undefined, topology: Topology): readonly string[] => {
+  if (directory === undefined) return topology.nodes;
+  const { members, silent, peers = [] } = directory;
+  return members.every((node) => silent.includes(node)) ? [...new Set([...members, ...peers])] : members;
+};
+
+export const addServiceProbe = (
+  system: ActorSystem,
+  address: Address,
+  groups: readonly ResolvedGroup[],
+  members: () => readonly string[],
+): void => {
+  const hashed = groups.map((each) => ({ name: each.group.name, fingerprint: hash32(fingerprintOf(each)) }));
+  const actor = react<ProbeMessage>((context, effects) => new ServiceProbe(context, effects, hashed, members));
+  system.add(address, actor as Parameters<ActorSystem['add']>[1]);
+};
+
+/** Returns undefined on a node without a `ServiceProbe`. */
+export const memberReportsOf = (system: ActorSystem, address: Address): MemberReports | undefined =>
+  system.gauges(address).reports as MemberReports | undefined;

@@ -1,0 +1,53 @@
+import type { FoundingWait, NodeStatus } from '../api/node-status.js';
+import { statusOf } from '../operations/monitoring/group-status.js';
+import type { GroupStatusInputs } from '../operations/monitoring/group-status-inputs.js';
+import { SWAP } from '../transport/transport-swap-interface.js';
+import { VERSION } from '../version.js';
+import type { ResolvedGroup } from '../wiring/resolved-group.js';
+import type { NodeComponents } from './startup/node-components.js';
+
+interface NodeStatusInputs extends Pick<NodeStatus, 'node' | 'state' | 'lag'> {
+  /** The cluster id; undefined until all voting nodes have met. */
+  readonly identity: string | undefined;
+  readonly foundingWait: FoundingWait | undefined;
+  readonly groups: readonly ResolvedGroup[];
+}
+
+/** Builds the status of a node and its groups. */
+export const nodeStatus = (
+  components: NodeComponents,
+  groupStatusInputs: GroupStatusInputs,
+  { node, state, lag, identity, foundingWait, groups }: NodeStatusInputs,
+): NodeStatus => {
+  const { transport, storage, traffic, counters, certificates } = components;
+  const { refusal, oversizedMessage } = traffic;
+  const freeBytes = state === 'running' ? storage.freeBytes?.() : undefined;
+  const stateBytes = state === 'running' ? storage.stateBytes?.() : undefined;
+  const memory = state === 'running' ? components.memory.status() : undefined;
+  return {
+    node,
+    version: VERSION,
+    cluster: groupStatusInputs.identity.cluster,
+    ...(identity !== undefined && { identity }),
+    state,
+    ...(foundingWait !== undefined && state === 'starting' && { foundingWait }),
+    ...(transport.kind !== undefined && { transport: transport.kind }),
+    ...(transport[SWAP] !== undefined && { transportSwap: transport[SWAP].status() }),
+    ...(oversizedMessage !== undefined && { oversizedMessage }),
+    groups: Object.fromEntries(groups.map((each) => [each.group.name, statusOf(each, groupStatusInputs)])),
+    handled: groupStatusInputs.system?.handledCount ?? 0,
+    queue: groupStatusInputs.system?.queuedCount ?? 0,
+    unsynced: groupStatusInputs.system?.unsyncedCount ?? 0,
+    peers: { ...traffic.peers },
+    whyDisconnected: { ...traffic.whyDisconnected },
+    disconnectDiagnoses: { ...traffic.disconnectDiagnoses },
+    ...(refusal !== undefined && { refusal }),
+    ...(freeBytes !== undefined && Number.isFinite(freeBytes) && { freeBytes }),
+    ...(stateBytes !== undefined && { stateBytes }),
+    ...(memory !== undefined && { memory }),
+    ...(certificates.all.length > 0 && { certificates: certificates.all }),
+    lag,
+    counters: counters.all,
+    durations: counters.durations,
+  };
+};

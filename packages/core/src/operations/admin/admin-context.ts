@@ -1,0 +1,49 @@
+import type { SchedulerLike } from 'rxjs';
+import type { ActorSystem } from '../../actor/actor-system.js';
+import type { Address, AddressBook } from '../../actor/address.js';
+import { ConfigurationError } from '../../errors.js';
+import { oneLine } from '../../text/sanitize-line.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
+import type { RoleDefinition } from '../../wiring/protocol.js';
+import { nameOf, type ResolvedGroup, rolesOn } from '../../wiring/resolved-group.js';
+
+/** The components of a node that operator calls, such as a leadership transfer, need to reach the roles that lead its groups. */
+export interface AdminContext {
+  readonly identity: NodeIdentity;
+  readonly groups: readonly ResolvedGroup[];
+  readonly addresses: AddressBook;
+  readonly system: ActorSystem;
+  readonly scheduler: SchedulerLike;
+  leaderOf(group: ResolvedGroup): string | undefined;
+}
+
+/**
+ * Rejects unknown options, because a misspelled one would make the call do more than intended. Throws `ConfigurationError` (`BAD_OPTION`).
+ */
+export const checkOptions = (options: object, allowed: readonly string[]): void => {
+  const unknown = Object.keys(options).find((name) => !allowed.includes(name));
+  if (unknown !== undefined)
+    throw new ConfigurationError('BAD_OPTION', `there is no option ${oneLine(unknown)}; there are ${allowed.join(', ')}`);
+};
+
+/** Returns the groups with these names, or all groups if `names` is undefined. Throws `ConfigurationError` (`UNKNOWN_GROUP`). */
+export const groupsNamed = ({ identity, groups }: AdminContext, names: readonly string[] | undefined): readonly ResolvedGroup[] => {
+  for (const name of names ?? [])
+    if (!groups.some(({ group }) => group.name === name))
+      throw new ConfigurationError('UNKNOWN_GROUP', `node ${nameOf(identity)} has no group ${JSON.stringify(name)}`);
+  return groups.filter(({ group }) => names?.includes(group.name) ?? true);
+};
+
+/** Returns the addresses of the group's roles on this node that match `matches`. */
+export const matchingRoles = (
+  { identity, addresses }: AdminContext,
+  { group, protocol }: ResolvedGroup,
+  matches: (role: RoleDefinition) => boolean | undefined,
+): readonly Address[] =>
+  rolesOn(identity, protocol)
+    .filter(matches)
+    .map(({ name }) => addresses.of(identity.self, group.name, name));
+
+/** Formats group names for a message, or only their count if there are more than three. */
+export const formatGroupNames = (groups: readonly string[]): string =>
+  groups.length > 3 ? `${groups.length} groups` : groups.length === 1 ? `group ${groups[0]}` : `groups ${groups.join(', ')}`;

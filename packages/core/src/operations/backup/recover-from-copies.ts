@@ -1,0 +1,185 @@
+import type { ContainerModule } from 'inversify';
+import { from, lastValueFrom } from 'rxjs';
+import type { RecoveredRole } from '../../actor/actor.js';
+import { type BootstrapSet, formatClusterId, isSameCluster } from '../../cluster/identity/founding-nodes.js';
+import { refuseHalfRestored } from '../../cluster/identity/restore-mark.js';
+import { storedBootstrapSet } from '../../cluster/identity/stored-identity.js';
+import { NODES } from '../../cluster/messages/directory.js';
+import { groupsOf } from '../../deployment/load-deployment.js';
+import { refuseEncrypted } from '../../deployment/refuse-encrypted-data.js';
+import { ConfigurationError, StorageError } from '../../errors.js';
+import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
+import { ACTORS } from '../../wiring/actor-definition.js';
+import type { ContainerScope } from '../../wiring/container-scope.js';
+import { INITIAL_MEMBERS } from '../../wiring/initial-members.js';
+import { LIMITS, NODE_IDENTITY, type NodeIdentity, STATE_MACHINES, STORAGE } from '../../wiring/injection-tokens.js';
+import { loadParts } from '../../wiring/load-parts.js';
+import type { WiredGroup } from '../../wiring/resolved-group.js';
+import type { Purpose } from '../../wiring/salvage-interfaces.js';
+import { runAsync } from '../../wiring/setup-steps.js';
+import { streamOf } from './backup-source.js';
+import { GroupRecovery, type LabelledCopy, type RecoveredGroup, type RecoveryContext } from './group-recovery.js';
+import { storageWithDirectory } from './staging-directory.js';
+
+/** The cluster and nodes whose data was read. */
+export interface SourceCluster {
+  readonly cluster: string;
+  /** The cluster id, as in `NodeStatus.identity`; absent if the data predates cluster ids. */
+  readonly identity?: string;
+  /** The name of the node that each data copy came from, in the order of the copies. */
+  readonly nodes: readonly string[];
+}
+
+/** The groups recovered from data copies, and their origin. */
+export interface RecoveredGroups extends SourceCluster {
+  /** The recovered groups by name, in the order in which they were given. */
+  readonly groups: ReadonlyMap<string, RecoveredGroup>;
+}
+
+/** The inputs of `recoverFromCopies`. */
+export interface Recovery {
+  readonly purpose: Purpose;
+  /** Returns the identity to resolve the groups for. It is called with the first copy's data, preferring a node's data to a backup. */
+  identityOf(first: PersistedData, label: string): NodeIdentity;
+  /** Called once the parts are loaded. Returns the directories for the state machines' files, which are temporary by default. */
+  stateDirectories?(): Promise<RecoveryContext['stateDirectoryOf']>;
+  onReading?(label: string): void;
+}
+
+/**
+ * Recovers groups from data copies: reads the copies one at a time and merges the data of each group. Throws `StorageError` or
+ * `ConfigurationError`.
+ */
+export const recoverFromCopies = async (
+  scope: ContainerScope,
+  copies: readonly DataCopy[],
+  groups: readonly ContainerModule[],
+  recovery: Recovery,
+): Promise<RecoveredGroups> => {
+  let recoveries: ReadonlyMap<string, GroupRecovery> | undefined;
+  let first: LabelledCopy | undefined;
+  const nodes: string[] = [];
+  let firstIdentified: { readonly founding: BootstrapSet; readonly label: string } | undefined;
+  const waiting: LabelledCopy[] = [];
+  const checkCluster = ({ label, data }: LabelledCopy): void => {
+    first ??= { label, data: { ...data, roles: new Map() } };
+    if (data.cluster !== first.data.cluster)
+      throw new StorageError(
+        'FOREIGN_STORAGE',
+        `${first.label} holds data of cluster "${first.data.cluster}", and ${label} of cluster "${data.cluster}". Use copies from a single cluster`,
+      );
+  };
+  const openRecoveries = async ({ label, data }: LabelledCopy): Promise<ReadonlyMap<string, GroupRecovery>> =>
+    (recoveries ??= await recoveriesOf(scope, recovery.identityOf(data, label), groups, recovery));
+  // Read the backups last. They stream into the state machines, and creating those needs the cluster's initial topology, which only a
+  // node's data may record.
+  const ordered = [...copies.entries()].sort(([, a], [, b]) => Number(streamOf(a) !== undefined) - Number(streamOf(b) !== undefined));
+  for (const [nth, [index, copy]] of ordered.entries()) {
+    const { label } = copy;
+    recovery.onReading?.(label);
+    const streamed = streamOf(copy)?.(async (origin) => {
+      checkCluster({ label, data: origin });
+      const opened = await openRecoveries({ label, data: origin });
+      // Discard the chunks of a group that was not given, which `addTo` then reports.
+      return (group, role) => (opened.has(group) ? opened.get(group)?.backupChunkSink(origin.node, role) : () => {});
+    });
+    const data = await (streamed ?? lastValueFrom(from(copy.read())));
+    refuseEncrypted(data.node, data);
+    refuseHalfRestored(data.node, data);
+    checkCluster({ label, data });
+    const founding = storedBootstrapSet(data);
+    if (firstIdentified !== undefined && founding !== undefined && !isSameCluster(firstIdentified.founding, founding))
+      throw differentClustersError(data.cluster, firstIdentified.label, label);
+    if (founding !== undefined) firstIdentified ??= { founding, label };
+    nodes[index] = data.node;
+    waiting.push({ label, data });
+    // For the same reason, hold back a backup that the caller has wrapped in another copy.
+    if (recoveries === undefined && data.isBackup && nth < copies.length - 1) continue;
+    const opened = await openRecoveries({ label, data });
+    for (const each of waiting.splice(0)) addTo(opened, each);
+  }
+  if (recoveries === undefined || first === undefined) throw new ConfigurationError('MISSING_PART', 'no backup or data copy was given');
+  const { cluster } = first.data;
+  const identity = firstIdentified && formatClusterId(firstIdentified.founding);
+  const recovered = new Map<string, RecoveredGroup>();
+  for (const [group, each] of recoveries) recovered.set(group, await each.finish());
+  return { cluster, ...(identity !== undefined && { identity }), nodes, groups: recovered };
+};
+
+const differentClustersError = (cluster: string, one: string, another: string): StorageError =>
+  new StorageError(
+    'FOREIGN_STORAGE',
+    `${one} and ${another} hold data of different clusters, though both are named "${cluster}". Use copies from a single cluster`,
+  );
+
+const addTo = (recoveries: ReadonlyMap<string, GroupRecovery>, { label, data }: LabelledCopy): void => {
+  const roles = byGroup(data);
+  for (const group of roles.keys())
+    if (!recoveries.has(group))
+      throw new ConfigurationError(
+        'UNKNOWN_GROUP',
+        `${label} holds group ${JSON.stringify(group)} too, which was not given; the given groups are ${[...recoveries.keys()].join(', ')}`,
+      );
+  for (const [group, each] of recoveries) each.add({ label, data }, roles.get(group));
+};
+
+const recoveriesOf = async (
+  scope: ContainerScope,
+  identity: NodeIdentity,
+  parts: readonly ContainerModule[],
+  { purpose, stateDirectories }: Recovery,
+): Promise<ReadonlyMap<string, GroupRecovery>> => {
+  const { container } = scope;
+  container.bind(NODE_IDENTITY).toConstantValue(identity);
+  // Recovery from copies sends no network frames, so their size needs no limit.
+  container.bind(LIMITS).toConstantValue({ maxFrameBytes: Number.POSITIVE_INFINITY });
+  await runAsync(loadParts(scope, 'the groups', parts));
+  const stateDirectoryOf = (await stateDirectories?.()) ?? (() => undefined);
+  // Shadow any storage in the parent container, so that the recovered state machines do not get the directory of the node that owns that
+  // storage.
+  if (!container.isCurrentBound(STORAGE))
+    container
+      .bind(STORAGE)
+      .toDynamicValue((group) => {
+        const initialMembers = group.get(INITIAL_MEMBERS, { optional: true });
+        return storageWithDirectory(() => stateDirectoryOf(initialMembers));
+      })
+      .inTransientScope();
+  const groups = await runAsync(groupsOf(scope, identity));
+  if (purpose === 'read') refuseOwnFiles(groups);
+  const context = { scope, identity, purpose, stateDirectoryOf };
+  return new Map(groups.map((wired) => [wired.group.name, new GroupRecovery(context, wired)]));
+};
+
+/**
+ * Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if an on-disk state machine chooses its own path and already has data there. Reading a
+ * data copy would overwrite these files, which may belong to a live node. A restore is exempt, because its state machine belongs to the
+ * node that is being replaced.
+ */
+const refuseOwnFiles = (groups: readonly WiredGroup[]): void => {
+  const refused = groups.filter(
+    ({ machine, container }) => (machine?.onDisk?.bytes() ?? 0) > 0 && container.get(STATE_MACHINES, { optional: true }) === undefined,
+  );
+  if (refused.length === 0) return;
+  for (const { machine } of refused) machine?.onDisk?.close();
+  throw new ConfigurationError(
+    'BAD_STATE_MACHINE',
+    `the state machine of group ${refused.map(({ group }) => group.name).join(', ')} has onDisk and chooses its own path, so reading a copy would overwrite the files of a node. For this call, take the location from the factory: stateMachine(({ directory }) => new MyMachine(directory)). Nothing was written`,
+  );
+};
+
+/**
+ * Splits a node's stored data by group, using the key format `group/role`. Data under other keys is dropped: it belongs to no group, and
+ * includes the old nodes' addresses, which are of no use to new ones.
+ */
+const byGroup = ({ roles }: PersistedData): ReadonlyMap<string, ReadonlyMap<string, RecoveredRole>> => {
+  const groups = new Map<string, Map<string, RecoveredRole>>();
+  for (const [key, recovered] of roles) {
+    const [group = '', role] = key.split('/');
+    if (role === undefined || group === NODES || group === ACTORS) continue;
+    const groupRoles = groups.get(group);
+    if (groupRoles === undefined) groups.set(group, new Map([[role, recovered]]));
+    else groupRoles.set(role, recovered);
+  }
+  return groups;
+};

@@ -1,0 +1,227 @@
+import type { ContainerModule } from 'inversify';
+import type { NodeOptions } from '../../api/node-options.js';
+import { lastDirectoryRecord } from '../../cluster/directory/directory-record.js';
+import { withStoredTopology } from '../../cluster/directory/initial-topology.js';
+import { DIRECTORY, NODES } from '../../cluster/messages/directory.js';
+import { ConfigurationError, StorageError } from '../../errors.js';
+import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
+import type { Storage } from '../../storage/storage.js';
+import { ContainerScope } from '../../wiring/container-scope.js';
+import { STORAGE } from '../../wiring/injection-tokens.js';
+import { loadParts } from '../../wiring/load-parts.js';
+import type { Part } from '../../wiring/node-module.js';
+import { parentAmong } from '../../wiring/parent-container.js';
+import { resolve } from '../../wiring/resolve-dependencies.js';
+import type { SalvageReport } from '../../wiring/salvage-interfaces.js';
+import { runAsync } from '../../wiring/setup-steps.js';
+import type { Topology } from '../../wiring/topology.js';
+import type { RecoveredGroup } from './group-recovery.js';
+import { recoverFromCopies, type SourceCluster } from './recover-from-copies.js';
+import { RestoreTarget } from './restore-target.js';
+
+/** Options of `restoreNode`. */
+export interface RestoreOptions extends NodeOptions {
+  /** The name of the new cluster. It must differ from the name of the cluster whose data is being restored. */
+  readonly name: string;
+  /**
+   * The storages of further nodes to restore, by node name. They are needed if `self` does not vote and keep a replica in every group. Each
+   * group goes to `self` if possible, and otherwise to the first of these nodes that is one of its initial members.
+   */
+  readonly otherNodes?: Readonly<Record<string, ContainerModule>>;
+  /** Progress callback, called before each copy is read and before each group is written. */
+  readonly onProgress?: (progress: { readonly reading: string } | { readonly writing: string }) => void;
+  /** @deprecated Use `onProgress`. */
+  readonly tell?: (progress: { readonly reading: string } | { readonly writing: string }) => void;
+  /**
+   * Called with the recovered state's summary before anything is written, so that an operator can decide whether it is sufficient. If it
+   * returns false, `restoreNode` rejects with `ConfigurationError` (`NOT_CONFIRMED`).
+   */
+  readonly confirm?: (summary: Restored) => boolean | Promise<boolean>;
+  /** @internal Called before the groups are assigned to nodes, so that `runNode` can check its variables. It may throw. */
+  readonly checkMembers?: (members: {
+    /** The argument of `initialMembers`, for each group that has one. */
+    readonly initialMembers: ReadonlyMap<string, readonly string[]>;
+    /** The last known addresses of the old cluster's members. Empty unless the copies record a membership change. */
+    readonly addresses: ReadonlyMap<string, string>;
+  }) => void;
+}
+
+/** A summary of the restored data. */
+export interface Restored extends SourceCluster {
+  /** The recovery report of each group, by name. */
+  readonly groups: ReadonlyMap<string, SalvageReport>;
+}
+
+/**
+ * Disaster recovery: creates the data of the first node of a new cluster from copies of an old cluster's data. Pass copies of as many nodes
+ * as you have, made at any time; they are only read. The other nodes start empty, and catch up from this one.
+ *
+ * Every group needs its data on one of its initial members. If no node is a member of all groups, add more nodes with `otherNodes`.
+ *
+ * Never start nodes on the copies themselves: two of them may both lack commands that the third has. With copies of a majority, every
+ * command that was acknowledged before the first copy was made is restored; some later commands may be too.
+ *
+ * `parts` are the groups, and the parts that bind their services. Rejects with `ConfigurationError` or `StorageError`. After a failure or
+ * an interruption, call it again on the same storage.
+ *
+ *     await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, fileStorage({ directory: './data/a' }), counters);
+ */
+export const restoreNode = async (
+  options: RestoreOptions,
+  copies: readonly DataCopy[],
+  storagePart: ContainerModule,
+  ...parts: readonly Part[]
+): Promise<Restored> => {
+  const scope = new ContainerScope(parentAmong(parts));
+  const targets: RestoreTarget[] = [];
+  try {
+    const summary = await restore(scope, targets, options, copies, storagePart, parts);
+    await scope.close();
+    return summary;
+  } catch (error) {
+    await scope.abort();
+    throw error;
+  } finally {
+    for (const { staging } of targets.toReversed()) staging.remove();
+  }
+};
+
+/** Adds the nodes that it writes to `targets`, with `self` first. */
+const restore = async (
+  scope: ContainerScope,
+  targets: RestoreTarget[],
+  { self, name, cluster, otherNodes = {}, tell = () => {}, onProgress = tell, confirm = () => true, checkMembers }: RestoreOptions,
+  copies: readonly DataCopy[],
+  storagePart: ContainerModule,
+  parts: readonly Part[],
+): Promise<Restored> => {
+  checkOtherNodes(Object.keys(otherNodes), self, cluster);
+  const identity = { self, cluster: name, topology: cluster };
+  let addresses: ReadonlyMap<string, string> = new Map();
+  const identityOf = (first: PersistedData, label: string) => {
+    if (first.cluster === name) throw sameNameError(name, label);
+    addresses = memberAddressesIn(first);
+    return withStoredTopology(identity, first);
+  };
+  const { groups, ...origin } = await recoverFromCopies(scope, copies, parts, {
+    purpose: 'restore',
+    identityOf,
+    stateDirectories: async () => {
+      for (const [node, part] of [[self, storagePart] as const, ...Object.entries(otherNodes)])
+        targets.push(new RestoreTarget(node, await storageOf(new ContainerScope(scope), part)));
+      return (members) => targetAmong(targets, nodesWithRole(cluster, members, 'learner'))?.staging.create();
+    },
+    onReading: (reading) => onProgress({ reading }),
+  });
+  checkMembers?.({
+    initialMembers: new Map([...groups].flatMap(([group, { initialMembers }]) => (initialMembers ? [[group, initialMembers]] : []))),
+    addresses,
+  });
+  for (const [group, recovered] of groups) refuseLostGroup(group, recovered);
+  for (const [group, recovered] of groups) assignGroup(group, recovered, targets, cluster);
+  const summary: Restored = { ...origin, groups: new Map([...groups].map(([group, { salvaged }]) => [group, extractOf(salvaged)])) };
+  if (!(await confirm(summary))) throw new ConfigurationError('NOT_CONFIRMED', 'the restore was not confirmed. Nothing was written');
+  const restoredGroups = [...groups].flatMap(([group, { hasData }]) => (hasData ? [group] : []));
+  await write(targets, name, restoredGroups, (writing) => onProgress({ writing }));
+  return summary;
+};
+
+const memberAddressesIn = ({ roles }: PersistedData): ReadonlyMap<string, string> => {
+  const { places = [], groups = [] } = lastDirectoryRecord(roles.get(`${NODES}/${DIRECTORY}`)) ?? {};
+  const members = new Set(groups.flatMap(({ membership }) => membership.newest.members.map(({ node }) => node)));
+  return new Map(places.filter(({ node }) => members.has(node)).map(({ node, at }) => [node, at]));
+};
+
+const checkOtherNodes = (nodes: readonly string[], self: string, cluster: Topology): void => {
+  const allowed = cluster.nodes.filter((node) => node !== self);
+  const wrong = nodes.find((node) => !allowed.includes(node));
+  if (wrong === undefined) return;
+  throw new ConfigurationError(
+    'BAD_OPTION',
+    `restoreNode: "otherNodes" has the key ${JSON.stringify(wrong)}. Its keys must be nodes of the cluster other than ${self}: ${allowed.join(', ')}`,
+  );
+};
+
+const storageOf = async (scope: ContainerScope, storagePart: ContainerModule): Promise<Storage> => {
+  await runAsync(loadParts(scope, 'the storage', [storagePart]));
+  return runAsync(resolve(scope.container, STORAGE));
+};
+
+/** Throws `StorageError` (`NO_DATA`) if the group would start from its initial state, although the old cluster may have had data in it. */
+const refuseLostGroup = (group: string, { salvaged: { next, missing }, isCovered }: RecoveredGroup): void => {
+  if (next > 0 || (isCovered && missing === 0)) return;
+  throw new StorageError(
+    'NO_DATA',
+    `no copy has the state of group ${group}, so it would start empty. Add a backup that includes it, or the directory of a node that had a replica of it. To start it empty, leave the group out of this call. Nothing was written`,
+  );
+};
+
+/** Returns the nodes that start with `role` in a group, given the argument of its `initialMembers`. */
+const nodesWithRole = (cluster: Topology, members: readonly string[] | undefined, role: string): readonly string[] =>
+  cluster.playing(role).filter((node) => members?.includes(node) ?? true);
+
+const targetAmong = (targets: readonly RestoreTarget[], nodes: readonly string[]): RestoreTarget | undefined =>
+  targets.find(({ node }) => nodes.includes(node));
+
+/**
+ * Gives each checkpoint of a group to a node that starts with its role. The group's first start waits for all of its acceptors and for no
+ * other node, so data on a non-member would be ignored. Throws `ConfigurationError` (`MISSING_ROLE`).
+ */
+const assignGroup = (group: string, recovered: RecoveredGroup, targets: readonly RestoreTarget[], cluster: Topology): void => {
+  const { salvaged, machine, initialMembers } = recovered;
+  const targetOf = (role: string): RestoreTarget => {
+    const nodes = nodesWithRole(cluster, initialMembers, role);
+    const target = targetAmong(targets, nodes);
+    if (target !== undefined) return target;
+    throw missingRoleError(group, role, nodes, targets);
+  };
+  const replicaTarget = targetOf('learner');
+  const onDisk = machine?.onDisk;
+  if (replicaTarget.staging.has(group) && onDisk?.isRelocatable?.()) replicaTarget.files.set(group, onDisk);
+  for (const [role, state] of salvaged.beginnings(replicaTarget.files.has(group)))
+    targetOf(role).checkpoints.set(`${group}/${role}`, state);
+};
+
+const write = async (
+  targets: readonly RestoreTarget[],
+  cluster: string,
+  groups: readonly string[],
+  onWriting: (role: string) => void,
+): Promise<void> => {
+  try {
+    const generations: [string, string][] = [];
+    for (const target of targets) generations.push([target.node, await target.open(cluster, targets[0]?.isRetry === true)]);
+    for (const target of targets) await target.markInProgress();
+    for (const target of targets) await target.write(onWriting);
+    // Complete the first node last, so that its mark shows whether the whole restore has completed.
+    for (const target of targets.toReversed()) await target.markDone({ groups, generations });
+  } finally {
+    await Promise.all(targets.map((target) => target.close()));
+  }
+};
+
+const missingRoleError = (group: string, role: string, nodes: readonly string[], targets: readonly RestoreTarget[]): ConfigurationError => {
+  const restored = targets.map(({ node }) => node).join(', ');
+  const problem = `${targets.length === 1 ? `node ${restored} does not have` : `none of the nodes ${restored} has`} the role ${role} in group ${group}, so the group would start without its data`;
+  const advice =
+    nodes.length === 0
+      ? 'No node of the cluster has it: correct "cluster", or the initial members of the group'
+      : `Restore a node that has this role (${nodes.join(', ')}), either as "self" or in addition with the option "otherNodes" of restoreNode`;
+  return new ConfigurationError('MISSING_ROLE', `${problem}. ${advice}. Nothing was written`);
+};
+
+const sameNameError = (name: string, label: string): ConfigurationError =>
+  new ConfigurationError(
+    'SAME_CLUSTER',
+    `${label} holds data of cluster "${name}", which is also the name of the new cluster. To keep nodes with old data from connecting to it, give the new one another name`,
+  );
+
+const extractOf = ({ next, time, unproven, missing, leftOut, isQuorum, onlyUntilBackup = false }: SalvageReport): SalvageReport => ({
+  next,
+  time,
+  unproven,
+  missing,
+  leftOut,
+  isQuorum,
+  onlyUntilBackup,
+});

@@ -1,0 +1,82 @@
+import type { Verdict } from '../../text/verdict.js';
+import type { BriefStatus, Gauges, GroupStatus } from '../../wiring/protocol.js';
+import { isMemberOrJoining, type ResolvedGroup, rolesOn } from '../../wiring/resolved-group.js';
+import { clientObstacle } from './client-obstacle.js';
+import type { GroupStatusInputs } from './group-status-inputs.js';
+import { verdictOf } from './group-verdict.js';
+import { unavailableReason } from './unavailable-reason.js';
+
+/** Returns a group's status, built from the gauges of its roles on this node. */
+export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): GroupStatus => {
+  const gauges = gaugesOf(resolved, groupStatusInputs);
+  const {
+    obstacle: _,
+    obstacleDiagnosis: __,
+    unformed: ___,
+    stalled: ____,
+    isGroupFormed: _____,
+    registeredNodes: ______,
+    ...status
+  } = resolved.protocol.status(gauges);
+  const { obstacle, obstacleDiagnosis = { code: 'UNAVAILABLE' }, verdict } = briefStatusOf(resolved, groupStatusInputs, gauges);
+  const lackedBy = groupStatusInputs.lackedBy?.get(resolved.group.name);
+  return {
+    ...status,
+    protocol: resolved.protocol.name,
+    roles: Object.keys(gauges),
+    verdict,
+    ...(obstacle !== undefined && { obstacle, obstacleDiagnosis }),
+    ...((obstacleDiagnosis.code === 'AWAITING_REMOVED_NODES' || isNew(gauges, groupStatusInputs)) && { isNew: true }),
+    ...(obstacle !== undefined && lackedBy !== undefined && { lackedBy }),
+  };
+};
+
+/**
+ * True if the group has never served, because its acceptors have not finished their initial bootstrap. A founding acceptor knows this
+ * directly. Other roles know only that they have seen no bootstrapped acceptor, which counts on a client only while it is connected to one.
+ */
+const isNew = ({ acceptor, ...others }: Gauges, { identity: { self, topology }, traffic: { peers } }: GroupStatusInputs): boolean => {
+  if (acceptor?.isGroupFormed) return false;
+  // A refusal by an unformed acceptor clears `unformed`, but does not show that the group has served.
+  if (acceptor?.unformed !== undefined) return acceptor.unformed === true || acceptor.isGroupFormed === false;
+  const isConnected = acceptor !== undefined || topology.playing('acceptor').some((node) => node !== self && peers[node] === 'connected');
+  return isConnected && Object.values(others).some(({ unformed }) => unformed === true);
+};
+
+/** Returns the few fields of a group's status that the node polls continuously, including the verdict. */
+export const briefStatusOf = (
+  resolved: ResolvedGroup,
+  inputs: GroupStatusInputs,
+  gauges = gaugesOf(resolved, inputs),
+): BriefStatus & { readonly verdict: Verdict } => {
+  const { group, protocol } = resolved;
+  const { identity, traffic, lackedBy } = inputs;
+  const reported: BriefStatus = (protocol.brief ?? protocol.status)(gauges);
+  const stall = stallIn(gauges);
+  const stranded = inputs.stranded?.get(group.name);
+  const refusal = isMemberOrJoining(identity) ? traffic.refusalOrHandshakeFailure : traffic.refusal;
+  const brief: BriefStatus = {
+    ...reported,
+    obstacle:
+      stall ??
+      stranded?.reason ??
+      unavailableReason(identity, reported, traffic, refusal, lackedBy?.get(group.name)) ??
+      clientObstacle(resolved, reported, inputs),
+    ...(stranded && { obstacleDiagnosis: { code: 'AWAITING_REMOVED_NODES', nodes: stranded.removed, isUnformed: stranded.isUnformed } }),
+    ...(stall !== undefined && { obstacleDiagnosis: { code: 'THREAD_BLOCKED' } }),
+  };
+  return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs) };
+};
+
+export const gaugesOf = ({ group, protocol }: ResolvedGroup, { identity, addresses, system }: GroupStatusInputs): Gauges => {
+  const gauges: Record<string, Gauges[string]> = {};
+  for (const { name } of rolesOn(identity, protocol)) gauges[name] = system?.gauges(addresses.of(identity.self, group.name, name)) ?? {};
+  return gauges;
+};
+
+/**
+ * Returns the description of a blocked worker thread, if one runs any of the group's roles. The other status values of these roles are then
+ * stale.
+ */
+const stallIn = (gauges: Gauges): string | undefined =>
+  Object.values(gauges).find(({ stalled }) => stalled !== undefined)?.stalled as string | undefined;

@@ -1,0 +1,63 @@
+import { nodeVerdict, type Verdict } from '../../text/verdict.js';
+import type { BriefStatus } from '../../wiring/protocol.js';
+import type { ResolvedGroup } from '../../wiring/resolved-group.js';
+import { ALL_ROLES } from '../../wiring/topology.js';
+import type { GroupStatusInputs } from './group-status-inputs.js';
+
+/** Collects this node's evidence about a group, and returns the verdict. `roles` are the group's roles on this node. */
+export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], brief: BriefStatus, inputs: GroupStatusInputs): Verdict => {
+  const { group, protocol, topology } = resolved;
+  const {
+    obstacle,
+    obstacleDiagnosis,
+    members = topology.nodes,
+    mayLead,
+    unexecutedSlot,
+    quarantined,
+    health,
+    stallReason,
+    fullDisks,
+  } = brief;
+  const isMember = members.includes(inputs.identity.self);
+  const replicaRole = protocol.roles.find(({ savesState }) => savesState)?.name;
+  const hasReplica = isMember && replicaRole !== undefined && roles.includes(replicaRole);
+  const playing = (role: string): readonly string[] => members.filter((node) => hasRole(resolved, node, role, inputs));
+  const replicas = isMember && !hasReplica && replicaRole !== undefined ? playing(replicaRole) : [];
+  // A group without a log has no leader, and sends no heartbeats. Its proposers can judge only by the node's connections.
+  const isProposer = protocol.follows !== undefined && isMember && roles.includes('proposer');
+  return nodeVerdict({
+    state: inputs.state,
+    blockedThread: obstacleDiagnosis?.code === 'THREAD_BLOCKED' ? obstacle : undefined,
+    noQuorum: obstacle ?? (isProposer ? missingQuorum(resolved, playing('acceptor'), inputs) : undefined),
+    watchesQuorum: mayLead ?? (protocol.follows === undefined ? roles.includes('acceptor') : isProposer),
+    hasReplica,
+    unreachableReplicas: replicas.length > 0 && !replicas.some((node) => responds(node, inputs)) ? replicas : undefined,
+    quarantined,
+    health,
+    stallReason,
+    stalledAt: hasReplica && unexecutedSlot === inputs.stalledSlot(group.name) ? unexecutedSlot : undefined,
+    fullDisks,
+    isLogFull: brief.isLogFull,
+    isSplit: brief.isSplit,
+    isMemoryFull: replicaRole !== undefined && roles.includes(protocol.entry) ? inputs.isMemoryFull() : undefined,
+  });
+};
+
+export const hasRole = ({ group, topology }: ResolvedGroup, node: string, role: string, { directory }: GroupStatusInputs): boolean => {
+  const changed = directory?.groups.find((each) => each.group === group.name)?.membership.newest.members;
+  const roles =
+    changed?.find((member) => member.node === node)?.roles ?? (topology.nodes.includes(node) ? topology.roles(node) : undefined);
+  return roles === undefined || roles.includes(ALL_ROLES) || roles.includes(role);
+};
+
+const responds = (node: string, { identity, traffic, directory }: GroupStatusInputs): boolean => {
+  if (node === identity.self) return true;
+  // Some transports report no connections.
+  return traffic.peers[node] === undefined ? directory?.silent.includes(node) !== true : traffic.peers[node] === 'connected';
+};
+
+const missingQuorum = ({ protocol }: ResolvedGroup, acceptors: readonly string[], inputs: GroupStatusInputs): string | undefined => {
+  const reachable = acceptors.filter((node) => responds(node, inputs));
+  if (reachable.length === acceptors.length || protocol.follows?.refuses(acceptors, reachable) === undefined) return undefined;
+  return `no quorum of the voting nodes responds; not connected to ${acceptors.filter((node) => !reachable.includes(node)).join(', ')}`;
+};

@@ -1,0 +1,90 @@
+import { type SchedulerLike, type Subscription, timer } from 'rxjs';
+import type { Verdict } from '../../text/verdict.js';
+import type { BriefStatus } from '../../wiring/protocol.js';
+import type { ResolvedGroup } from '../../wiring/resolved-group.js';
+import type { EventReporter } from './event-reporter.js';
+import type { MetricsRegistry } from './metrics-registry.js';
+
+/** Interval in ms between measurements of event-loop lag. */
+const LAG_SAMPLE_INTERVAL_MS = 250;
+/** Number of lag measurements per check of the groups and certificates. */
+const SAMPLES_PER_CHECK = 4;
+/**
+ * Max number of groups whose availability one periodic health check examines. With a thousand groups, each is examined every ten seconds.
+ */
+const MAX_GROUPS_PER_CHECK = 100;
+/**
+ * Number of consecutive checks that must find the same chosen slot unexecuted before the replica counts as stalled. Checks are counted
+ * instead of time, so that a suspended process does not blame its replica.
+ */
+const CHECKS_UNTIL_STALLED = 5;
+
+/**
+ * The health monitor of a running node. Measures event-loop lag, and polls for each group's verdict, stalled replicas, membership
+ * changes, expiring certificates and nearly full memory.
+ */
+export class HealthMonitor {
+  #lag = 0;
+  #nextGroupIndex = 0;
+  /** Names of the unavailable groups, in which nothing can be decided. */
+  readonly #unavailable = new Set<string>();
+  /** For each group whose replica is behind: its next slot, and the number of checks that have found it there. */
+  readonly #unexecuted = new Map<string, { readonly slot: number; readonly checks: number }>();
+
+  constructor(
+    private readonly scheduler: SchedulerLike,
+    private readonly eventReporter: EventReporter,
+    private readonly metricsRegistry: MetricsRegistry,
+    private readonly monitors: readonly { check(now: number): void }[],
+    private readonly statusOf: (group: ResolvedGroup) => BriefStatus & { readonly verdict: Verdict },
+    /** Called periodically while any group is unavailable, and once more when all are available again. */
+    private readonly onUnavailable: (groups: readonly string[]) => void,
+  ) {}
+
+  /** The last measured event-loop lag, in ms. */
+  get lag(): number {
+    return this.#lag;
+  }
+
+  /** Returns the chosen slot that the group's replica has failed to execute during the last checks, if there is one. */
+  stalledSlot(group: string): number | undefined {
+    const { slot, checks = 0 } = this.#unexecuted.get(group) ?? {};
+    return checks >= CHECKS_UNTIL_STALLED ? slot : undefined;
+  }
+
+  start(groups: readonly ResolvedGroup[]): Subscription {
+    const { scheduler } = this;
+    let due = scheduler.now() + LAG_SAMPLE_INTERVAL_MS;
+    return timer(LAG_SAMPLE_INTERVAL_MS, LAG_SAMPLE_INTERVAL_MS, scheduler).subscribe((count) => {
+      const now = scheduler.now();
+      this.#lag = Math.max(0, now - due);
+      this.metricsRegistry.duration('lag', this.#lag);
+      due = now + LAG_SAMPLE_INTERVAL_MS;
+      if (count % SAMPLES_PER_CHECK !== 0) return;
+      for (const monitor of this.monitors) monitor.check(now);
+      this.#checkGroups(groups, now);
+    });
+  }
+
+  #checkGroups(groups: readonly ResolvedGroup[], now: number): void {
+    const before = this.#unavailable.size;
+    for (let left = Math.min(MAX_GROUPS_PER_CHECK, groups.length); left > 0; left--) {
+      this.#nextGroupIndex = (this.#nextGroupIndex + 1) % groups.length;
+      const each = groups[this.#nextGroupIndex] as ResolvedGroup;
+      const status = this.statusOf(each);
+      this.#trackExecution(each.group.name, status.unexecutedSlot);
+      this.eventReporter.trackVerdict(each.group.name, status.verdict, now);
+      this.metricsRegistry.updateMembershipGauges(each.group.name, status);
+      if (status.obstacle === undefined) this.#unavailable.delete(each.group.name);
+      else this.#unavailable.add(each.group.name);
+    }
+    if (before + this.#unavailable.size > 0) this.onUnavailable([...this.#unavailable].slice(0, MAX_GROUPS_PER_CHECK));
+    this.eventReporter.flushLog();
+  }
+
+  #trackExecution(group: string, slot: number | undefined): void {
+    const before = this.#unexecuted.get(group);
+    if (slot === undefined) this.#unexecuted.delete(group);
+    else this.#unexecuted.set(group, { slot, checks: before?.slot === slot ? before.checks + 1 : 1 });
+  }
+}

@@ -1,0 +1,25 @@
+import type { Logger } from '../../actor/logger.js';
+import type { MemoryBudget } from '../../memory/memory-budget.js';
+
+const NEARLY_FULL_FRACTION = 0.8;
+const REPEAT_INTERVAL_MS = 600_000;
+const MIB = 1024 * 1024;
+
+/** Logs a warning at intervals while the node's memory budget is nearly full. */
+export class MemoryMonitor {
+  #nextWarningAt = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    private readonly budget: Pick<MemoryBudget, 'usedBytes' | 'limitBytes'> | undefined,
+    private readonly logger: Pick<Logger, 'warn'>,
+  ) {}
+
+  check(now: number): void {
+    if (this.budget === undefined || now < this.#nextWarningAt) return;
+    const { usedBytes, limitBytes } = this.budget;
+    if (usedBytes < NEARLY_FULL_FRACTION * limitBytes) return;
+    this.#nextWarningAt = now + REPEAT_INTERVAL_MS;
+    const usage = `this node uses ${Math.floor((100 * usedBytes) / limitBytes)}% of its memory budget (${Math.round(limitBytes / MIB)} MiB)`;
+    this.logger.warn(`${usage}. At that limit, commands that add data are refused. Delete data, or raise the budget`);
+  }
+}

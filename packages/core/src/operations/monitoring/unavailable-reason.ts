@@ -1,0 +1,43 @@
+import type { NodeStatus } from '../../api/node-status.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
+import type { BriefStatus } from '../../wiring/protocol.js';
+
+type Connections = Pick<NodeStatus, 'peers' | 'whyDisconnected' | 'disconnectDiagnoses'>;
+
+/**
+ * Returns a human-readable reason why a group is unavailable: the reason that its roles report, the disconnected nodes, and why this node
+ * recently rejected frames. Returns undefined if the group has a leader, or no reason is known.
+ */
+export const unavailableReason = (
+  { self, topology }: NodeIdentity,
+  { leader, obstacle, members = topology.nodes }: BriefStatus,
+  connections: Connections,
+  refusal: string | undefined,
+  lackedBy: readonly string[] = [],
+): string | undefined => {
+  if (leader !== undefined) return undefined;
+  const { peers } = connections;
+  const disconnected = members.filter((node) => node !== self && peers[node] === 'disconnected');
+  // A client's roles never report why a group is unavailable, so detect here that a client is connected to no node.
+  const isCutOff = !members.includes(self) && disconnected.length > 0 && !Object.values(peers).includes('connected');
+  if (obstacle === undefined && !isCutOff) return undefined;
+  return [
+    ...(obstacle !== undefined ? [obstacle] : []),
+    ...(disconnected.length > 0 ? [notConnectedReason(disconnected, connections, isCutOff)] : []),
+    ...(lackedBy.length > 0 ? [`this group is missing from the program of ${lackedBy.join(', ')}`] : []),
+    ...(refusal !== undefined ? [`this node refuses frames: ${refusal}`] : []),
+  ].join('; ');
+};
+
+/** Lists the disconnected `nodes` with their reasons. `isCutOff` is true on a non-member that reaches no member. */
+export const notConnectedReason = (
+  nodes: readonly string[],
+  { whyDisconnected = {}, disconnectDiagnoses = {} }: Connections,
+  isCutOff: boolean,
+): string => {
+  const isRenamed = isCutOff && nodes.some((node) => disconnectDiagnoses[node]?.code === 'OTHER_CLUSTER');
+  const advice = isRenamed ? '; after a restore, restart this process with the new cluster name (SYNOD_CLUSTER)' : '';
+  return `not connected to ${nodes.map((node) => node + reasonSuffix(whyDisconnected[node])).join(', ')}${advice}`;
+};
+
+const reasonSuffix = (reason: string | undefined): string => (reason === undefined ? '' : ` (${reason})`);

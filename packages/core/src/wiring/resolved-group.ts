@@ -1,0 +1,58 @@
+import type { Container } from 'inversify';
+import type { Actor } from '../actor/actor.js';
+import type { StateMachine } from '../replication/state-machine.js';
+import type { Group } from './group.js';
+import type { NodeIdentity } from './injection-tokens.js';
+import type { Protocol, RoleDefinition } from './protocol.js';
+import type { Topology } from './topology.js';
+
+/** The groups of a node after their parts are resolved, and the roles that the node has in them. */
+
+/** A group, and its protocol. */
+export interface ResolvedGroup {
+  readonly group: Group<unknown>;
+  readonly protocol: Protocol;
+  /** The group's initial topology. */
+  readonly topology: Topology;
+}
+
+/**
+ * A resolved group with the container that creates its actors. The container uses more memory than the actors, so it is released once they
+ * are created.
+ */
+export interface WiredGroup extends ResolvedGroup {
+  readonly container: Container;
+  readonly machine: StateMachine | undefined;
+  /**
+   * The group's actors, by role name, if they were created ahead of the node's synchronous assembly because their dependencies may be
+   * async.
+   */
+  readonly actors?: ReadonlyMap<string, Actor<never>>;
+}
+
+/** Returns the groups without their containers, so that these can be garbage-collected. */
+export const withoutContainers = (groups: readonly WiredGroup[]): readonly ResolvedGroup[] =>
+  groups.map(({ group, protocol, topology }) => ({ group, protocol, topology }));
+
+/** Identifies the settings of a group on which all its nodes and clients must agree. */
+export const fingerprintOf = ({ protocol, topology }: ResolvedGroup): string =>
+  `${protocol.wireName ?? protocol.name} ${protocol.fingerprint(topology)}`;
+
+/** Returns the name that the program gave the node, which differs from `self` if the transport has assigned another id. */
+export const nameOf = ({ self, called = self }: NodeIdentity): string => called;
+
+/** True if the node is a member or may become one. All other nodes are clients. */
+export const isMemberOrJoining = ({ self, topology, joins = false }: NodeIdentity): boolean => joins || topology.nodes.includes(self);
+
+/** Returns the roles of a protocol that this node has. */
+export const rolesOn = ({ self, topology, joins = false }: NodeIdentity, { roles, isClientOnly }: Protocol): readonly RoleDefinition[] => {
+  if (!isClientOnly && topology.nodes.includes(self)) return roles.filter(({ name }) => topology.plays(self, name));
+  return joins && !isClientOnly ? roles : roles.filter(({ onClients }) => onClients);
+};
+
+/**
+ * Returns those of this node's roles in a protocol that can move to a worker thread. The role that takes client requests and roles marked
+ * `withCallers` must stay in the main thread.
+ */
+export const offloadableRoles = (identity: NodeIdentity, protocol: Protocol): readonly RoleDefinition[] =>
+  rolesOn(identity, protocol).filter(({ name, withCallers }) => name !== protocol.entry && !withCallers);

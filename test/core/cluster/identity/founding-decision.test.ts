@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import type { ClusterReport } from '../../../../packages/core/src/cluster/identity/cluster-inquiry.js';
+import { decide } from '../../../../packages/core/src/cluster/identity/founding-decision.js';
+import { evidenceOf } from '../../../../packages/core/src/cluster/identity/founding-evidence.js';
+import { RollCall } from '../../../../packages/core/src/cluster/identity/roll-call.js';
+
+const data = { round: 7, generation: 'f00d', isRestored: false, isFounder: false };
+const empty = (by: string): ClusterReport => ({
+  kind: 'topologyResponse',
+  by,
+  founders: [],
+  places: [],
+  groups: [],
+  clusterId: undefined,
+  isLegacy: false,
+  data,
+});
+const restored = (by: string): ClusterReport => ({ ...empty(by), data: { ...data, isRestored: true } });
+const founders = ['a', 'b', 'c'].map((node) => ({ node, roles: ['*'] }));
+const formed = (by: string): ClusterReport => ({ ...empty(by), founders, clusterId: 'beef', data: { ...data, isFounder: true } });
+const learner: ClusterReport = {
+  ...formed('b'),
+  founders: [
+    { node: 'a', roles: ['*'] },
+    { node: 'b', roles: ['learner'] },
+  ],
+};
+
+// The decisions are those for no data, restored data, the data of a sole member, and the data of one member among several.
+// biome-ignore format: aligned as a table
+test.each<[string, ClusterReport[], 'all' | 'some' | 'all, with none', string, string]>([
+  ['a learner of a cluster with no other voter', [learner], 'some', 'lostOnlyVoter', 'stop stop stop found'],
+  ['a founder', [restored('b'), formed('c')], 'some', 'cluster', 'join stop stop found'],
+  ['a founder on 0.8', [{ ...formed('b'), data: undefined }], 'all, with none', 'cluster', 'join stop stop found'],
+  ['a release without cluster ids', [{ ...empty('b'), founders, data: undefined, isLegacy: true }], 'all', 'cluster', 'join stop stop found'],
+  ['a listed non-member with data', [restored('b'), formed('d')], 'all', 'otherData', 'wait stop found found'],
+  ['an emptied founder that has adopted the id', [{ ...formed('b'), data }], 'all', 'otherData', 'wait stop found found'],
+  ['only some nodes', [restored('b'), empty('c')], 'some', 'silence', 'wait wait wait found'],
+  ['a restored voter', [restored('b'), empty('c')], 'all, with none', 'restoredPeer', 'found found found found'],
+  ['empty voters', [empty('b'), empty('c'), restored('d')], 'all, with none', 'emptyButForbidden', 'wait found found found'],
+  ['empty nodes and an old client', [empty('b'), formed('client')], 'all', 'empty', 'found found found found'],
+])('node a decides on the answer of %s', (_, reports, answered, row, decisions) => {
+  const conditions = { listed: ['b', 'c', 'd'], initialVoters: ['a', 'b', 'c'], logs: ['orders'], forbidsEmpty: answered === 'all, with none' };
+  const { kind } = evidenceOf({ reports, isComplete: answered !== 'some' }, { self: 'a', conditions });
+  expect(kind).toBe(row);
+  expect((['nothing', 'restored', 'ownAlone', 'ownShared'] as const).map((own) => decide(own, kind)).join(' ')).toBe(decisions);
+});
+
+test('a roll call completes only after two consecutive rounds with the same data directories', () => {
+  const rollCall = new RollCall(['b', 'c'], 40);
+  const completions = ['first disk', 'second disk', 'second disk'].map((generation) => {
+    rollCall.record('b', generation);
+    expect([rollCall.missing, rollCall.isComplete]).toEqual([['c'], false]);
+    rollCall.record('c', 'only disk');
+    return rollCall.isComplete;
+  });
+  expect([completions, rollCall.round]).toEqual([[false, false, true], 42]);
+});

@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { MemoryMonitor } from '../../../../packages/core/src/operations/monitoring/memory-monitor.js';
+
+const MIB = 1024 * 1024;
+
+test('a node warns from 80% of its memory budget, at most every ten minutes', () => {
+  const warnings: string[] = [];
+  const budget = { usedBytes: 159 * MIB, limitBytes: 200 * MIB };
+  const monitor = new MemoryMonitor(budget, { warn: (message) => warnings.push(message) });
+  monitor.check(1000);
+  expect(warnings).toEqual([]);
+  budget.usedBytes = 160 * MIB;
+  for (const now of [2000, 3000, 601_000, 602_000]) monitor.check(now);
+  expect(warnings).toEqual(Array(2).fill(expect.stringContaining('uses 80% of its memory budget (200 MiB)')));
+});
