@@ -20,3 +20,11 @@ test('while the replicas are full, a client renews and releases its lock, but ac
   await client.release(held!);
   expect(await client.holderOf('x')).toBeNull();
 });
+
+test.each(['a', 'b', 'c'])('a client acquires a lock while only %s is full', async (full) => {
+  const locks = group('locks', multiPaxos(), lockTable());
+  const parts = (id: string) => [locks, constantPart(MEMORY, { isShort: () => id === full })];
+  const client = new LockClient(clusterOnFakeTimers({ parts }).startAll().start('web').of(locks), 'web');
+  await sleep(5000);
+  expect(await client.acquire('x', { lease: LEASE })).toBeTruthy();
+});

@@ -1,9 +1,23 @@
-import { group, type LogClient, MEMORY, MemoryFullError, multiPaxos, type Part, replicated, state, topology } from '@synod/core';
+import {
+  colocated,
+  decorate,
+  group,
+  type LogClient,
+  MEMORY,
+  MemoryFullError,
+  multiPaxos,
+  type Part,
+  replicated,
+  state,
+  topology,
+} from '@synod/core';
 import { calm } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
-import { describe, expect, test } from 'vitest';
+import { tap } from 'rxjs';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { metadataWire } from '../../../packages/core/src/cluster/messages/node-metadata.js';
 import { follow } from '../../support/follow.js';
 import { constantPart } from '../../support/part.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../../support/virtual-cluster.js';
@@ -61,6 +75,33 @@ describe.each(Object.entries(PROTOCOLS))('with %s', (_name, create) => {
     cluster.run(600);
     expect(write('web')).toBe(3);
     expect(cluster.log.filter((line) => !line.startsWith('group data '))).toEqual([]);
+  });
+
+  test.each(SERVERS)('a full %s alone refuses only its own callers', (node) => {
+    const { cluster, fill, write } = setUp(create);
+    cluster.start('web');
+    fill([node]);
+    expect([write('web'), write(node)]).toEqual([3, expect.any(MemoryFullError)]);
+    cluster.run(10_000);
+    expect(write('web')).toBe(6);
+  });
+
+  test('a client is refused while one replica is full and another is full or silent', () => {
+    const { cluster, full, fill, write } = setUp(create);
+    cluster.start('web');
+    fill();
+    expect(write('web')).toBeInstanceOf(MemoryFullError);
+    full.delete('a');
+    cluster.run(600);
+    expect(write('web')).toMatchObject({ message: expect.stringMatching(/^nodes b, c are/) });
+    full.delete('b');
+    cluster.run(600);
+    expect(write('web')).toBe(3);
+    cluster.crash('b').run(4000);
+    expect(write('web')).toMatchObject({ message: expect.stringMatching(/^node c is/) });
+    cluster.start('b');
+    cluster.run(2000);
+    expect(write('web')).toBe(6);
   });
 
   test('a new or restarted client knows before its first write, and still opens its session', () => {
@@ -121,16 +162,68 @@ test('a client that joins by address knows before its first write', () => {
   expect(write('web')).toBeInstanceOf(MemoryFullError);
 });
 
-test('one full voting replica refuses the writes of clients until its report expires, but not those of other members', () => {
-  const { cluster, fill, write } = setUp(undefined, {});
-  const follower = cluster.follower();
+test('of five replicas, three with room suffice, and a full one that misses the polls counts as neither full nor having room', () => {
+  const { cluster, fill, write } = setUp(undefined, { topology: colocated(['a', 'b', 'c', 'd', 'e']) });
   cluster.start('web');
-  fill([follower]);
-  cluster.run(1000);
-  expect(write('web')).toMatchObject({ message: expect.stringContaining(`node ${follower} is almost out of memory`) });
-  expect(write(cluster.leader())).toBe(3);
-  cluster.crash(follower).run(4000);
+  fill(['d', 'e']);
+  cluster.run(4000);
+  expect(write('web')).toBe(3);
+  fill(['c']);
+  cluster.crash('d', 'e').run(8000);
+  expect(write('web')).toMatchObject({ message: expect.stringContaining('node c is almost out of memory') });
+});
+
+test.each<[string, Record<string, string[]>]>([
+  ['one replica', { a: ['*'] }],
+  ['two replicas', { a: ['*'], b: ['*'] }],
+  ['two replicas and a witness', { a: ['*'], b: ['*'], witness: ['acceptor'] }],
+])('with %s, one full replica refuses clients', (_name, roles) => {
+  const { cluster, fill, write } = setUp(undefined, { topology: topology(roles) });
+  cluster.start('web');
+  fill(['a']);
+  cluster.run(4000);
+  expect(write('web')).toMatchObject({ message: expect.stringContaining('node a is almost out of memory') });
+});
+
+test('clients write again when the only full replica has stopped responding', () => {
+  const { cluster, fill, write } = setUp(undefined, { topology: topology({ a: ['*'], b: ['*'], witness: ['acceptor'] }) });
+  cluster.start('web');
+  fill(['b']);
+  cluster.run(4000);
+  expect([write('web'), write('a')]).toEqual([expect.any(MemoryFullError), 3]);
+  cluster.crash('b').run(4000);
   expect(write('web')).toBe(6);
+});
+
+test('nodes poll only while a node is full, and then count a replica as having room until it misses these polls', () => {
+  const { cluster, full, fill, write } = setUp(undefined, {});
+  const requests = vi.spyOn(metadataWire.metadataRequest, 'write');
+  onTestFinished(() => requests.mockRestore());
+  cluster.start('web');
+  cluster.run(2000).crash('c').run(10_000);
+  expect([write('web'), requests.mock.calls.length]).toEqual([3, 0]);
+  for (const total of [6, 9]) {
+    fill(['b']);
+    cluster.run(2000);
+    expect(write('web')).toBe(total);
+    cluster.run(3000);
+    expect(write('web')).toBeInstanceOf(MemoryFullError);
+    full.clear();
+    cluster.run(2000);
+    requests.mockClear();
+    cluster.run(5000);
+    expect(requests).not.toHaveBeenCalled();
+  }
+});
+
+test('a decorator can log a command without the configuration of its group', () => {
+  const lines: string[] = [];
+  const logging = decorate(
+    'proposer',
+    (actor) => (mailbox$, context) => actor(mailbox$.pipe(tap(({ message }) => lines.push(JSON.stringify(message)))), context),
+  );
+  setUp(() => group('data', multiPaxos(), machine(), logging)).write('a');
+  expect(lines.find((line) => line.includes('"submit"'))?.length).toBeLessThan(300);
 });
 
 test('a member with only the proposer role is refused by full replicas, but not by a read replica or a witness', () => {

@@ -2,7 +2,6 @@ import type { SchedulerLike } from 'rxjs';
 import type { MemoryShare } from '../actor/actor.js';
 import type { MemoryStatus } from '../api/node-status.js';
 import type { Memory } from '../wiring/injection-tokens.js';
-import { FullPeers } from './full-peers.js';
 import { MemoryBudget, type ThreadUsage } from './memory-budget.js';
 
 /** Min interval in ms at which the worker threads are sent the node's memory usage. */
@@ -20,10 +19,8 @@ export class NodeMemory implements Memory {
   threads: ThreadMemory | undefined;
   /** Undefined if the program bound a monitor of its own, or if memory cannot be measured. */
   readonly budget: MemoryBudget | undefined;
-  readonly fullPeers = new FullPeers();
-  /** Called when `isShort` finds that memory has become full, or has room again. */
-  onChange: (isFull: boolean) => void = () => {};
-  #isFull = false;
+  /** Called with each result of `isShort`. */
+  onCheck: (isFull: boolean, now: number) => void = () => {};
   #sharedAt = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -40,10 +37,7 @@ export class NodeMemory implements Memory {
       budget.otherThreads = threads.exchangeMemoryUsage(budget.thisThread);
     }
     const isFull = this.monitor.isShort(now) || (threads?.isShortOfMemory ?? false);
-    if (isFull !== this.#isFull) {
-      this.#isFull = isFull;
-      this.onChange(isFull);
-    }
+    this.onCheck(isFull, now);
     return isFull;
   }
 

@@ -69,7 +69,7 @@ export interface VerdictEvidence {
   readonly fullDisks?: readonly string[] | undefined;
   /** True if the log that cannot be truncated has reached its limit. Only the leader knows that. */
   readonly isLogFull?: boolean | undefined;
-  /** Absent if the node admits no commands to the group, or admits them regardless of its memory. */
+  /** Absent if the node neither executes nor admits the group's commands, or admits them regardless of its memory. */
   readonly isMemoryFull?: boolean | undefined;
 }
 

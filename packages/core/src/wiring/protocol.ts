@@ -72,6 +72,16 @@ export interface GroupStatus {
    * unavailable.
    */
   readonly lackedBy?: readonly string[];
+  /**
+   * The replicas with full memory, while those with room are no majority. The commands of clients that may add data are then refused.
+   * @internal
+   */
+  readonly clientsRefusedBy?: readonly string[];
+  /**
+   * True while this node's replica copies the state of another node.
+   * @internal
+   */
+  readonly isCopyingState?: boolean;
   readonly [detail: string]: unknown;
 }
 
@@ -217,8 +227,12 @@ export interface SaveState {
 export interface RemoteReplicas {
   /** Returns true if this node has no replica of the group, so that its own memory does not grow with the state. */
   areAllRemote(): boolean;
-  /** Returns the voting replicas that have reported full memory. Empty if this node has a replica. */
+  /** Returns the voting replicas that report full memory. Empty if those with room are a majority, or if this node has a replica. */
   fullNodes(): readonly string[];
+  /** Returns true if this node has a replica, and a majority of the voting replicas is known to have room. */
+  isOutnumbered(): boolean;
+  /** Returns true if `node` is full, and the pending reports of the other replicas decide whether this node is refused. */
+  awaitsReportsBeside(node: string): boolean;
 }
 
 /** The interface through which a group's client reaches the protocol on this node. */
@@ -229,8 +243,8 @@ export interface ClientPort {
    */
   send(message: Message): void;
   /**
-   * Returns true if the process is low on memory, or if it has no replica and a voting replica is. Commands that may grow the state should
-   * then be refused, because running out of memory would stop reads too. Cheap to call. `now` is the time from this port's `now()`.
+   * Returns true if the process is low on memory, or if it has no replica and too many voting replicas are. Commands that may grow the state
+   * should then be refused, because running out of memory would stop reads too. Cheap to call. `now` is the time from this port's `now()`.
    */
   isShortOfMemory(now: number): boolean;
   /** @internal */

@@ -64,8 +64,8 @@ export class CallBatcher {
   }
 
   /** Returns true if an unsent batch must be dropped, because the memory of a replica is full. Its calls are refused or batched again. */
-  withdrawIfMemoryFull(command: Command): boolean {
-    if (!this.waiting.withdrawIfMemoryFull(batchOf(command))) return false;
+  withdrawIfMemoryFull(command: Command, host: string): boolean {
+    if (!this.waiting.withdrawIfMemoryFull(batchOf(command), host)) return false;
     this.#lingers.command.end(command.call);
     return true;
   }

@@ -79,8 +79,12 @@ export class CommandForwarder {
   onHelloReply({ life, guest }: ForwardHelloReply, address: Address): void {
     this.#retransmissions = 0;
     if (this.#forwardTarget !== undefined) return;
-    this.#forwardTarget = { address, life, guest, clock: this.#clock?.life === life ? this.#clock : undefined };
-    for (const command of this.takeWaiting()) if (!this.calls.withdrawIfMemoryFull(command)) this.#forward(command, this.#forwardTarget);
+    const host = { address, life, guest, clock: this.#clock?.life === life ? this.#clock : undefined };
+    this.#forwardTarget = host;
+    // After a withdrawal, the next member is asked, so that a new client learns before its first command whether all are full.
+    for (const command of this.takeWaiting())
+      if (this.calls.withdrawIfMemoryFull(command, address.node)) this.#forwardTarget = undefined;
+      else this.#forward(command, host);
   }
 
   onResult({ life, guest, call, outcomes }: ForwardResult): void {

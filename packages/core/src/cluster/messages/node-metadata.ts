@@ -43,12 +43,12 @@ export interface ReportMemory {
   readonly nodes: readonly string[];
 }
 
-/** Timer: ask the peers that have reported full memory whether it still is. */
-interface FullPeerTimer {
-  readonly kind: 'fullPeerTimer';
+/** Timer: ask the full peers, and the other replicas of their groups, for their memory. */
+interface MemoryPollTimer {
+  readonly kind: 'memoryPollTimer';
 }
 
-export type MetadataMessage = PublishAdminAddress | MetadataRequest | MetadataResponse | RefreshMetadata | ReportMemory | FullPeerTimer;
+export type MetadataMessage = PublishAdminAddress | MetadataRequest | MetadataResponse | RefreshMetadata | ReportMemory | MemoryPollTimer;
 
 /**
  * Codecs of the request and reply that fetch a node's metadata string (its `remark` option). Nodes of older releases drop these messages.

@@ -1,42 +1,91 @@
 import type { RoleGauges } from '../../actor/actor.js';
 import { hasRole } from '../../consensus/membership/configuration-helpers.js';
-import type { FullPeers } from '../../memory/full-peers.js';
 import type { Member } from '../../replication/log/membership.js';
 import type { RemoteReplicas } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
+import type { MemoryReports } from './memory-reports.js';
 
 type MemberRoles = Pick<Member, 'node' | 'roles'>;
 
+/** A node's knowledge of one group. */
+interface GroupSource {
+  gaugesOf(role: string): Readonly<RoleGauges>;
+  /** Returns the members that gossip has reported, if they have ever changed. */
+  changedMembers(): readonly MemberRoles[] | undefined;
+}
+
 const NONE: readonly string[] = [];
 
-/** Relates the memory reports of a node's peers to the current members of one group. */
+const isMajority = (nodes: readonly string[], holds: (node: string) => boolean): boolean => 2 * nodes.filter(holds).length > nodes.length;
+
+/** Relates the memory reports that a node knows, including its own, to the current members of one group. */
 export class GroupReplicas implements RemoteReplicas {
-  /** `entryGauges` returns the gauges of the group's entry role, which has `memberRoles` if the membership can change. */
+  readonly #replicaRole: string | undefined;
+
   constructor(
     private readonly self: string,
     private readonly group: ResolvedGroup,
-    private readonly fullPeers: FullPeers,
-    private readonly entryGauges: () => Readonly<RoleGauges>,
-  ) {}
+    private readonly reports: MemoryReports,
+    private readonly source: GroupSource,
+  ) {
+    this.#replicaRole = group.protocol.roles.find(({ savesState }) => savesState)?.name;
+  }
+
+  /** True while this node's replica copies the state of another node. */
+  get isCopyingState(): boolean {
+    return this.#replicaRole !== undefined && this.source.gaugesOf(this.#replicaRole).isCopyingState === true;
+  }
 
   areAllRemote(): boolean {
     return !this.#replicas().some(({ node }) => node === this.self);
   }
 
   fullNodes(): readonly string[] {
-    if (this.fullPeers.isEmpty || !this.areAllRemote()) return NONE;
+    return this.reports.isAnyFull && this.areAllRemote() ? this.#refusingNodes() : NONE;
+  }
+
+  isOutnumbered(): boolean {
+    return !this.areAllRemote() && this.#isRoomConfirmed();
+  }
+
+  awaitsReportsBeside(node: string): boolean {
+    return this.reports.isFull(node) && this.areAllRemote() && !this.#isRoomConfirmed() && this.#refusingNodes().length === 0;
+  }
+
+  /** Returns the full replicas for which clients are refused. A group without replicas, such as a register, refuses no client. */
+  clientsRefusedBy(): readonly string[] {
+    return this.#replicaRole === undefined ? NONE : this.#refusingNodes();
+  }
+
+  /** Returns the replicas whose memory counts for clients, or none while none of them is full. */
+  nodesToPoll(): readonly string[] {
+    if (!this.reports.isAnyFull) return NONE;
     const replicas = this.#replicas();
     const voting = replicas.filter((member) => hasRole(member, 'acceptor'));
     // If the acceptors run on nodes of their own, the group depends on its other replicas.
-    return (voting.length > 0 ? voting : replicas).map(({ node }) => node).filter((node) => this.fullPeers.has(node));
+    const counted = (voting.length > 0 ? voting : replicas).map(({ node }) => node);
+    return counted.some((node) => this.reports.isFull(node)) ? counted : NONE;
+  }
+
+  /** Replicas with equal budgets become full together, so the first report is often followed by the others. */
+  #isRoomConfirmed(): boolean {
+    const counted = this.nodesToPoll();
+    return counted.length === 0 || isMajority(counted, (node) => this.reports.hasConfirmedRoom(node));
+  }
+
+  /** Returns the full replicas, unless the replicas with room are a majority. */
+  #refusingNodes(): readonly string[] {
+    const counted = this.nodesToPoll();
+    return isMajority(counted, (node) => this.reports.hasRoom(node)) ? NONE : counted.filter((node) => this.reports.isFull(node));
   }
 
   #replicas(): readonly MemberRoles[] {
     const { topology, protocol } = this.group;
+    const role = this.#replicaRole;
     const members =
-      (this.entryGauges().memberRoles as readonly MemberRoles[] | undefined) ??
+      (this.source.gaugesOf(protocol.entry).memberRoles as readonly MemberRoles[] | undefined) ??
+      this.source.changedMembers() ??
       topology.nodes.map((node) => ({ node, roles: topology.roles(node) }));
-    const replicaRole = protocol.roles.find(({ savesState }) => savesState);
-    return replicaRole === undefined ? members : members.filter((member) => hasRole(member, replicaRole.name));
+    return role === undefined ? members : members.filter((member) => hasRole(member, role));
   }
 }

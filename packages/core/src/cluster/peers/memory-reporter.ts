@@ -1,6 +1,6 @@
 import type { SchedulerLike } from 'rxjs';
 import type { ClusterIdHandshake } from '../../transport/cluster-handshake-interface.js';
-import type { Memory } from '../../wiring/injection-tokens.js';
+import type { MemoryReports } from './memory-reports.js';
 
 /** Min interval in ms between reports to one peer. A report is a frame too, so two full nodes would otherwise exchange them forever. */
 const MIN_REPORT_INTERVAL_MS = 100;
@@ -17,17 +17,18 @@ export class MemoryReporter {
   readonly #reportedAt = new Map<string, number>();
 
   constructor(
-    private readonly memory: Memory,
+    private readonly reports: MemoryReports,
     private readonly scheduler: SchedulerLike,
     private readonly report: (nodes: readonly string[]) => void,
-  ) {}
+  ) {
+    reports.onChange = (isFull) => this.#onChange(isFull);
+  }
 
-  /** Handles a change from room to full memory, or back. */
-  onChange(isFull: boolean): void {
+  #onChange(isFull: boolean): void {
     const peers = [...this.#reportedAt.keys()];
     // The peers that still run will poll this node, and so be added again.
     if (isFull) this.#reportedAt.clear();
-    if (peers.length > 0) this.report(peers);
+    this.report(peers);
   }
 
   /** Returns a handshake that also passes the sender of each frame to this reporter, before the frame's messages are delivered. */
@@ -48,7 +49,7 @@ export class MemoryReporter {
 
   #onFrame(from: string): void {
     const now = this.scheduler.now();
-    const isFull = this.memory.isShort(now);
+    const isFull = this.reports.ownReport(now);
     const reportedAt = this.#reportedAt.get(from);
     if (reportedAt === undefined) {
       if (this.#reportedAt.size >= MAX_PEERS) this.#reportedAt.delete(this.#reportedAt.keys().next().value as string);

@@ -5,8 +5,6 @@ import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import { type Role, react } from '../../actor/role-to-actor.js';
-import { FULL_PEER_POLL_INTERVAL_MS } from '../../memory/full-peers.js';
-import type { NodeMemory } from '../../memory/node-memory.js';
 import {
   type MetadataMessage,
   type MetadataRequest,
@@ -16,6 +14,7 @@ import {
   type RefreshMetadata,
   type ReportMemory,
 } from '../messages/node-metadata.js';
+import { MEMORY_POLL_INTERVAL_MS, type MemoryReports } from './memory-reports.js';
 
 /** The last metadata string (the `remark` option) received from each node. */
 export type MetadataByNode = ReadonlyMap<string, string>;
@@ -35,15 +34,18 @@ const NONE: Replies = new Map();
 /** Exchanges node metadata: serves this node's `remark` string and memory reports to other nodes, and caches their latest replies. */
 class NodeMetadataExchange implements Role<MetadataMessage> {
   #adminAddress: string | undefined;
+  #isPolling = false;
 
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MetadataMessage>,
     private readonly ownRemark: string,
-    private readonly memory: NodeMemory,
+    private readonly reports: MemoryReports,
   ) {}
 
-  start(): void {}
+  start(): void {
+    this.#startPolling();
+  }
 
   publishAdminAddress({ adminAddress }: PublishAdminAddress): void {
     this.#adminAddress = adminAddress;
@@ -61,6 +63,7 @@ class NodeMetadataExchange implements Role<MetadataMessage> {
     // A peer that has just asked for the address takes the report for the reply.
     const report = this.#response(this.#adminAddress);
     for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), report);
+    this.#startPolling();
   }
 
   metadataResponse(reply: MetadataResponse, { node }: Address): void {
@@ -68,23 +71,24 @@ class NodeMetadataExchange implements Role<MetadataMessage> {
     // A reply that carries only the remark must not erase the address.
     const adminAddress = reply.adminAddress ?? replies.get(node)?.adminAddress;
     this.context.gauges.heard = new Map([...replies, [node, { ...reply, adminAddress }]]);
-    const { fullPeers } = this.memory;
-    if (reply.isMemoryFull && fullPeers.isEmpty) this.#startFullPeerTimer();
-    fullPeers.record(node, reply.isMemoryFull === true);
+    this.reports.record(node, reply.isMemoryFull === true);
+    this.#startPolling();
   }
 
-  fullPeerTimer(): void {
-    const nodes = this.memory.fullPeers.startPoll();
-    for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), { kind: 'metadataRequest' });
-    if (nodes.length > 0) this.#startFullPeerTimer();
+  memoryPollTimer(): void {
+    const nodes = this.reports.startPoll();
+    // A caller that waits for the address takes any reply for the one to its request.
+    this.refreshMetadata({ kind: 'refreshMetadata', nodes, wantsAdminAddress: true });
+    this.#isPolling = this.reports.isAnyFull;
+    if (this.#isPolling) this.effects.startTimer('memory', MEMORY_POLL_INTERVAL_MS, { kind: 'memoryPollTimer' });
   }
 
-  #startFullPeerTimer(): void {
-    this.effects.startTimer('fullPeers', FULL_PEER_POLL_INTERVAL_MS, { kind: 'fullPeerTimer' });
+  #startPolling(): void {
+    if (!this.#isPolling && this.reports.isAnyFull) this.memoryPollTimer();
   }
 
   #response(adminAddress: string | undefined): MetadataResponse {
-    const isMemoryFull = this.memory.isShort(this.context.now()) || undefined;
+    const isMemoryFull = this.reports.ownReport(this.context.now()) || undefined;
     return { kind: 'metadataResponse', text: this.ownRemark, adminAddress, isMemoryFull };
   }
 }
@@ -95,8 +99,8 @@ const repliesIn = (gauges: Readonly<Record<string, unknown>>): Replies => (gauge
  * Adds the actor that exchanges metadata strings with other nodes. `ownRemark` is the string that this node publishes (its `remark`
  * option).
  */
-export const addNodeMetadata = (system: ActorSystem, address: Address, ownRemark: string, memory: NodeMemory): void => {
-  const actor = react<MetadataMessage>((context, effects) => new NodeMetadataExchange(context, effects, ownRemark, memory));
+export const addNodeMetadata = (system: ActorSystem, address: Address, ownRemark: string, reports: MemoryReports): void => {
+  const actor = react<MetadataMessage>((context, effects) => new NodeMetadataExchange(context, effects, ownRemark, reports));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };
 

@@ -149,13 +149,14 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
 
   /**
    * Withdraws a batch that the protocol has not sent, if the memory of a replica is full and the batch may grow the state. Returns true in
-   * that case: the protocol must drop the batch, and its calls are refused or batched again.
+   * that case: the protocol must drop the batch, and its calls are refused or batched again. It is also withdrawn if its `receiver` is
+   * full, while the reports of the other replicas are pending.
    * @internal
    */
-  withdrawIfMemoryFull(batch: CallBatch): boolean {
+  withdrawIfMemoryFull(batch: CallBatch, receiver: string): boolean {
     for (let number = batch.first; number < batch.first + batch.size; number++) {
       const call = this.#inFlight.get(number)?.call;
-      if (call === undefined || fullNodesFor(call) === undefined) continue;
+      if (call === undefined || (fullNodesFor(call) === undefined && !call.memoryCheck?.replicas.awaitsReportsBeside(receiver))) continue;
       this.#requeueOrRefuse(batch);
       return true;
     }

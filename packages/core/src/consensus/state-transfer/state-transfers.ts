@@ -142,13 +142,14 @@ export class StateTransfers {
   readonly #receiver: StateReceiver;
 
   constructor(
-    private readonly context: Pick<ActorContext, 'now' | 'random'> & Partial<Pick<ActorContext, 'gauges'>>,
+    private readonly context: Pick<ActorContext, 'now' | 'random'> & Partial<Pick<ActorContext, 'gauges' | 'memory'>>,
     effects: Effects<StatePart | NextStatePart>,
     retry: number,
   ) {
     this.#sender = new StateSender(effects);
     this.#receiver = new StateReceiver(effects, context, PART_TIMEOUT_FACTOR * retry);
-    if (context.gauges !== undefined) exposeGauges(context.gauges, { catchingUp: () => this.#catchUpStatus });
+    const isCopyingState = (): true | undefined => this.#receiver.bytes !== undefined || undefined;
+    if (context.gauges !== undefined) exposeGauges(context.gauges, { catchingUp: () => this.#catchUpStatus, isCopyingState });
   }
 
   get #catchUpStatus(): string | undefined {
@@ -167,6 +168,9 @@ export class StateTransfers {
 
   /** Handles a received part. Returns the snapshot's chunks once it is complete. */
   receivePart(message: StatePart, from: Address): readonly Uint8Array[] | undefined {
-    return this.#receiver.receivePart(message, from);
+    const chunks = this.#receiver.receivePart(message, from);
+    // The chunks and the replaced state are about to become garbage.
+    if (chunks !== undefined) this.context.memory?.executed();
+    return chunks;
   }
 }

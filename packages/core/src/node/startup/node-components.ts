@@ -5,6 +5,7 @@ import { Tracer } from '../../actor/tracer.js';
 import { SERVICE } from '../../api/service.js';
 import { THREADS, type Threads } from '../../api/thread-port.js';
 import { FrameRouter } from '../../cluster/network/frame-router.js';
+import { MemoryReports } from '../../cluster/peers/memory-reports.js';
 import { type Deployment, tracingOf } from '../../deployment/load-deployment.js';
 import { ConfigurationError } from '../../errors.js';
 import { NodeMemory } from '../../memory/node-memory.js';
@@ -44,6 +45,7 @@ export class NodeComponents {
   readonly traffic: FrameRouter;
   readonly services: BackgroundServices;
   readonly memory: NodeMemory;
+  readonly memoryReports: MemoryReports;
   readonly certificates: CertificateMonitor;
   /** The worker threads for groups; undefined if all groups run in this thread. */
   readonly threads: Threads | undefined;
@@ -61,6 +63,7 @@ export class NodeComponents {
     this.traffic = new FrameRouter(this.transport, scheduler, this.counters, this.eventReporter, this.tracer);
     this.services = new BackgroundServices(container.isBound(SERVICE) ? container.getAll(SERVICE) : []);
     this.memory = new NodeMemory(get(container, MEMORY), scheduler);
+    this.memoryReports = new MemoryReports(self, this.memory);
     const certificates = [
       ...(this.transport.certificates === undefined ? [] : [this.transport.certificates]),
       ...(container.isBound(CERTIFICATES) ? container.getAll(CERTIFICATES) : []),

@@ -18,6 +18,8 @@ export interface GroupStatusInputs {
   /** The state of the node. */
   readonly state: string;
   isMemoryFull(): boolean;
+  /** Returns the full replicas for which clients of the group are refused. */
+  clientsRefusedBy(group: string): readonly string[];
   /** Returns the slot at which the health monitor last found the group's replica stalled, if it did. */
   stalledSlot(group: string): number | undefined;
 }

@@ -20,6 +20,8 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
   } = resolved.protocol.status(gauges);
   const { obstacle, obstacleDiagnosis = { code: 'UNAVAILABLE' }, verdict } = briefStatusOf(resolved, groupStatusInputs, gauges);
   const lackedBy = groupStatusInputs.lackedBy?.get(resolved.group.name);
+  // A node that is cut off would take the other replicas for silent.
+  const clientsRefusedBy = obstacle === undefined ? groupStatusInputs.clientsRefusedBy(resolved.group.name) : [];
   return {
     ...status,
     protocol: resolved.protocol.name,
@@ -28,6 +30,7 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
     ...(obstacle !== undefined && { obstacle, obstacleDiagnosis }),
     ...((obstacleDiagnosis.code === 'AWAITING_REMOVED_NODES' || isNew(gauges, groupStatusInputs)) && { isNew: true }),
     ...(obstacle !== undefined && lackedBy !== undefined && { lackedBy }),
+    ...(clientsRefusedBy.length > 0 && { clientsRefusedBy }),
   };
 };
 

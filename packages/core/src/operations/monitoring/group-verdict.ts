@@ -39,7 +39,7 @@ export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], bri
     fullDisks,
     isLogFull: brief.isLogFull,
     isSplit: brief.isSplit,
-    isMemoryFull: replicaRole !== undefined && roles.includes(protocol.entry) ? inputs.isMemoryFull() : undefined,
+    isMemoryFull: hasReplica || (replicaRole !== undefined && roles.includes(protocol.entry)) ? inputs.isMemoryFull() : undefined,
   });
 };
 

@@ -1,0 +1,88 @@
+import type { NodeMemory } from '../../memory/node-memory.js';
+
+/** Interval in ms between polls while a node is full. A client whose commands are refused sends the replicas nothing else. */
+export const MEMORY_POLL_INTERVAL_MS = 500;
+/** Polls are counted instead of time, so that a suspended client keeps its reports. */
+const MAX_UNANSWERED_POLLS = 6;
+/** Time in ms after a copy in which the budget can find that the replaced state is garbage. */
+const COPY_GRACE_MS = 2_000;
+
+/** The replicas of one group, as `GroupReplicas` implements them. */
+interface Replicas {
+  readonly isCopyingState: boolean;
+  nodesToPoll(): readonly string[];
+  clientsRefusedBy(): readonly string[];
+}
+
+/** Tracks which nodes report full memory, and which have room. A node that misses the polls counts as neither. */
+export class MemoryReports {
+  /** The replicas of each of the node's groups, by its name. */
+  readonly groups = new Map<string, Replicas>();
+  /** Called when this node's own report changes. */
+  onChange: (isFull: boolean) => void = () => {};
+  #isSelfFull = false;
+  #copyingAt = Number.NEGATIVE_INFINITY;
+  readonly #fullPeers = new Set<string>();
+  /** The number of polls since each polled peer's last report. */
+  #unansweredPolls = new Map<string, number>();
+  /** The peers that have reported since the polls began. */
+  readonly #responded = new Set<string>();
+
+  constructor(
+    private readonly self: string,
+    readonly memory: NodeMemory,
+  ) {
+    memory.onCheck = (isFull, now) => {
+      if (isFull !== this.#isSelfFull) this.#updateOwnReport(isFull, now);
+    };
+  }
+
+  /** Returns true if this node reports full memory. That differs from `memory.isShort` only around a copy of a state. */
+  ownReport(now: number): boolean {
+    this.memory.isShort(now);
+    return this.#isSelfFull;
+  }
+
+  get isAnyFull(): boolean {
+    return this.#isSelfFull || this.#fullPeers.size > 0;
+  }
+
+  isFull(node: string): boolean {
+    return node === this.self ? this.#isSelfFull : this.#fullPeers.has(node);
+  }
+
+  hasRoom(node: string): boolean {
+    return !this.isFull(node) && (this.#unansweredPolls.get(node) ?? 0) <= MAX_UNANSWERED_POLLS;
+  }
+
+  /** Like `hasRoom`, but without presuming it of a peer that has not responded yet. */
+  hasConfirmedRoom(node: string): boolean {
+    return this.hasRoom(node) && (node === this.self || this.#responded.has(node));
+  }
+
+  record(node: string, isFull: boolean): void {
+    this.#unansweredPolls.delete(node);
+    if (isFull) this.#fullPeers.add(node);
+    else this.#fullPeers.delete(node);
+    if (this.isAnyFull) this.#responded.add(node);
+  }
+
+  /** Drops the expired reports, and returns the peers to poll: the full ones, and the other replicas of their groups. */
+  startPoll(): readonly string[] {
+    const others = [...this.groups.values()].flatMap((group) => group.nodesToPoll());
+    const polled = [...this.#fullPeers, ...others].filter((node) => node !== this.self);
+    this.#unansweredPolls = new Map(polled.map((node) => [node, (this.#unansweredPolls.get(node) ?? 0) + 1]));
+    for (const [node, polls] of this.#unansweredPolls) if (polls > MAX_UNANSWERED_POLLS) this.#fullPeers.delete(node);
+    if (!this.isAnyFull) for (const each of [this.#unansweredPolls, this.#responded]) each.clear();
+    return [...this.#unansweredPolls.keys()];
+  }
+
+  /** A replica that copies a state holds two, which the budget need not cover. The node keeps its earlier report meanwhile. */
+  #updateOwnReport(isFull: boolean, now: number): void {
+    if ([...this.groups.values()].some(({ isCopyingState }) => isCopyingState)) this.#copyingAt = now;
+    else if (!isFull || now - this.#copyingAt >= COPY_GRACE_MS) {
+      this.#isSelfFull = isFull;
+      this.onChange(isFull);
+    }
+  }
+}
