@@ -37,13 +37,16 @@ groups:
           description: >-
             The replicas have quarantined a command, are blocked or stalled, or are down. Run "synod why" for the cause and the remedy.
 
+      # Clients are refused once the replicas that have free memory are no majority, although these still serve their own callers.
       - alert: SynodGroupReadOnly
-        expr: max by (namespace, job, group, check) (synod_group_check{check=~"disk|log|memory"}) == 0
+        expr: >-
+          max by (namespace, job, group, check) (synod_group_check{check=~"disk|log|memory"}) == 0
+          or label_replace(max by (namespace, job, group) (synod_group_clients_refused), "check", "memory", "", "")
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: Group {{ $labels.group }} accepts no writes, because the {{ $labels.check }} is full
+          summary: Group {{ $labels.group }} refuses writes, because the {{ $labels.check }} is full
           description: >-
             Reads still work. Run "synod why" for the remedy. Writes resume as soon as there is space, without a restart.
 

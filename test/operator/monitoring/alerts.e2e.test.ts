@@ -27,6 +27,8 @@ const CASES: readonly (readonly [alert: string, series: readonly Series[]])[] = 
   ['SynodReplicasStopped', check('replica', '0x240', '_x240')],
   ['SynodReplicasStopped', check('running', '0x240')],
   ['SynodGroupReadOnly', check('memory', '0x240')],
+  ['SynodGroupReadOnly', series('synod_group_clients_refused', '_x240', '1x240')],
+  ['SynodGroupReadOnly', [...series('synod_group_clients_refused', '1x240'), ...check('memory', '0x240')]],
   ['SynodGroupReadOnly', check('disk', '_x240', '0x240')],
   ['SynodClusterDown', series('synod_node_running', '1x20 stale', '1x20 stale', '')],
   ['SynodReplicasDiffer', check('agreement', '_x240', '0x240')],

@@ -167,6 +167,12 @@ export const METRICS: readonly Metric[] = [
     ),
   ),
   gauge(
+    'synod_group_clients_refused',
+    '1 while the writes of clients are refused, because the replicas that have free memory are no majority; otherwise absent',
+    GROUP,
+    perGroup(({ clientsRefusedBy }) => (clientsRefusedBy === undefined ? undefined : 1)),
+  ),
+  gauge(
     'synod_group_blocked',
     '1 if nothing can be decided in the group, as far as this node knows',
     GROUP,

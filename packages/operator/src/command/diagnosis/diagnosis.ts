@@ -10,7 +10,7 @@ import { hungNodes } from './hung-nodes.js';
 import { longWriteTurns } from './long-write-locks.js';
 import { lowDiskSpace } from './low-disk-space.js';
 import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
-import { groupOutages, nodeOutages } from './outages.js';
+import { groupOutages, nodeOutages, refusedClients } from './outages.js';
 import { laggingNodes, notRunning, partitions, unreachableMembers, unresponsiveAddresses, withoutVote } from './reachability.js';
 import { strandedGroups, withoutStrandedGroups } from './stranded-groups.js';
 import { transportMismatches } from './transport-mismatch.js';
@@ -30,6 +30,7 @@ import {
 const CHECKS: readonly Check[] = [
   foundingWaits,
   groupOutages,
+  refusedClients,
   lowDiskSpace,
   nearlyFullMemory,
   divergedReplicas,

@@ -5,7 +5,15 @@ export const SEVERITIES = ['nothing commits', 'may soon', 'work fails', 'slow', 
 export type Severity = (typeof SEVERITIES)[number];
 
 /** The step that a finding advises. After `START_NODES` and `RETURN_DATA`, the advice is a restore if the data is permanently lost. */
-export type AdvisedStep = 'START_NODES' | 'RETURN_DATA' | 'SET_INITIAL_MEMBERS' | 'MATCH_TRANSPORTS' | 'CHECK_DISKS' | 'WAIT';
+export type AdvisedStep =
+  | 'START_NODES'
+  | 'RETURN_DATA'
+  | 'SET_INITIAL_MEMBERS'
+  | 'MATCH_TRANSPORTS'
+  | 'CHECK_DISKS'
+  | 'WAIT'
+  | 'RESTART_OR_RAISE_BUDGET'
+  | 'FREE_MEMORY';
 
 /** A problem that `synod why` has diagnosed. */
 export interface Finding {

@@ -190,6 +190,41 @@ const stalledReplicas: Explainer = (outages, view) =>
     view,
   );
 
+const BUDGET_SETTINGS = 'SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store';
+const FREE_MEMORY_ADVICE = `Reads and deletions still work. Delete data (a replicated value must declare that command in "removes"), or raise the budget: ${BUDGET_SETTINGS}.`;
+
+const clientsRefusedBy = ({ told }: GroupView): readonly string[] =>
+  [...new Set([...told.values()].flatMap((report) => report.clientsRefusedBy ?? []))].sort();
+
+/** Reports the groups that refuse the writes of clients, although some members still serve their own callers. */
+export const refusedClients: Check = (view) => {
+  const refusing = view.groups.filter((group) => clientsRefusedBy(group).length > 0 && !isGroupWide(group, view));
+  return [...groupByValue(refusing.map((group) => [group.name, clientsRefusedBy(group).join()] as const))].map(([key, groups]) => {
+    const nodes = key.split(',');
+    return {
+      code: 'CLIENTS_REFUSED',
+      weight: 'nothing commits',
+      text: `Clients cannot add data to ${groupsText(groups)}: the memory of ${formatList(nodes)} is full, and the responding replicas with free memory are no majority.`,
+      advice: `${FREE_MEMORY_ADVICE} Start the replicas that are down, and restart a node whose program leaks memory.`,
+      short: CAUSE_LABELS.MEMORY_FULL,
+      nodes,
+      groups,
+    };
+  });
+};
+
+/** Skips a node that copies a state: it holds two for that time, and the `laggingNodes` check reports it. */
+const fullMemory: Explainer = (outages, view) =>
+  outages.flatMap((outage) => {
+    const nodes = outage.nodes.filter((node) => outage.isTotal || !view.groups.some(({ told }) => told.get(node)?.isCopyingState));
+    if (nodes.length === 0) return [];
+    const isOutnumbered = outage.groups.some((group) => group.verdict.writes && clientsRefusedBy(group).length === 0);
+    const advice = isOutnumbered
+      ? `Restart ${formatList(nodes)}${nodes.length === 1 ? ', or raise its budget' : ' one at a time, or raise their budgets'}: ${BUDGET_SETTINGS}. A full replica keeps executing the writes that the others accept, so the system may kill it.`
+      : FREE_MEMORY_ADVICE;
+    return [{ ...findingOf({ ...outage, nodes }, advice), step: isOutnumbered ? 'RESTART_OR_RAISE_BUDGET' : 'FREE_MEMORY' }];
+  });
+
 const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
   // The `notRunning` check reports these nodes, including those that have no groups yet.
   NOT_RUNNING: () => [],
@@ -205,7 +240,5 @@ const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
   REPLICA_STALLED: stalledReplicas,
   DISKS_FULL: fullDisks,
   LOG_FULL: advise('Start the replicas that are down, or remove them from the members. If all are up, check why their snapshots fail.'),
-  MEMORY_FULL: advise(
-    'Reads and deletions still work, but one full voting replica refuses the other writes of all clients. Delete data (a replicated value must declare that command in "removes"), or raise the budget: SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store.',
-  ),
+  MEMORY_FULL: fullMemory,
 };
