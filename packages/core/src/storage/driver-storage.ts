@@ -1,13 +1,24 @@
+import { lengthOf, piecesOf } from '../actor/byte-chunks.js';
 import { ConfigurationError, StoppedError, StorageError } from '../errors.js';
+import { ChecksumFormat } from './checksum-format.js';
+import { IS_NEW } from './is-new-key.js';
 import type { PersistedData } from './offline-reader-interface.js';
-import { recoverStoredData } from './recover-stored-data.js';
+import { type RecoveredStore, recoverStoredData } from './recover-stored-data.js';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from './storage.js';
-import type { StorageDriver, StorageHost, StorageOwner } from './storage-driver.js';
+import {
+  MAX_APPEND_RECORDS,
+  MAX_WRITE_BYTES,
+  type StorageDriver,
+  type StorageHost,
+  type StorageOwner,
+  type StoredRecord,
+} from './storage-driver.js';
 import { storageFailure } from './storage-failure.js';
+import { type FormatChoice, PLAIN_FORMAT, SKIPS_CHECKSUMS } from './store-format.js';
 
 const METHODS = ['lock', 'create', 'load', 'append', 'checkpoint', 'close'] as const;
 
-/** Implements `Storage` on a `StorageDriver`: the lifecycle, the owner check, positions and error types. It can be opened once. */
+/** Implements `Storage` on a `StorageDriver`: the lifecycle, the owner check, positions, checksums and error types. It can be opened once. */
 export class DriverStorage implements Storage {
   readonly capabilities: StorageCapabilities = { durable: true };
   readonly freeBytes?: () => number;
@@ -17,6 +28,9 @@ export class DriverStorage implements Storage {
   readonly #pending = new Set<Promise<unknown>>();
   #state: 'new' | 'opening' | 'open' = 'new';
   #position = 0;
+  /** Set by `open`. */
+  #format = PLAIN_FORMAT;
+  #owner: Promise<StorageOwner | undefined> | undefined;
   #identity: StorageIdentity | undefined;
   #closed: Promise<unknown> | undefined;
 
@@ -36,25 +50,26 @@ export class DriverStorage implements Storage {
     return this.#driver.stateDirectory;
   }
 
-  async open(identity: StorageIdentity): Promise<Recovered> {
+  async open(identity: StorageIdentity & FormatChoice): Promise<Recovered> {
     if (this.#state !== 'new') throw new StorageError('STORAGE_LOCKED', 'this storage was already opened. Give every node its own');
     this.#state = 'opening';
     const { cluster, node, newGeneration } = identity;
     try {
-      const owner = await this.#lock();
+      const owner = await (this.#owner ??= this.#lock());
       if (owner === undefined) await this.#call(async () => this.#driver.create({ cluster, node, generation: newGeneration }));
       else if (owner.cluster !== cluster || owner.node !== node)
         throw new StorageError(
           'FOREIGN_STORAGE',
           `the storage holds the data of node "${owner.node}" of cluster "${owner.cluster}", but was given to node "${node}" of cluster "${cluster}". Give each node its own`,
         );
-      const { position, roles } = await this.#load();
+      const { format, position, roles } = await this.#load('the storage');
       if (owner === undefined && roles.size > 0)
         throw new StorageError(
           'DAMAGED_LOG',
           "the storage has data, but the driver's lock returned no owner. Correct it, or replace the node",
         );
       this.#ended.signal.throwIfAborted();
+      this.#format = format ?? (identity[SKIPS_CHECKSUMS]?.() ? PLAIN_FORMAT : new ChecksumFormat());
       this.#position = position;
       this.#identity = identity;
       this.#state = 'open';
@@ -65,6 +80,11 @@ export class DriverStorage implements Storage {
     }
   }
 
+  /** @internal Takes the lock, which is held until `close`. */
+  async [IS_NEW](): Promise<boolean> {
+    return (await (this.#owner ??= this.#lock())) === undefined;
+  }
+
   /** Reads the data of a stopped node without changing it, and closes the driver. Implements `DataCopy.read`. */
   async read(label: string): Promise<PersistedData> {
     try {
@@ -72,7 +92,8 @@ export class DriverStorage implements Storage {
       if (owner === undefined) throw new StorageError('NO_DATA', `${label} holds no node data`);
       const { cluster, node, generation } = owner;
       const { stateDirectory } = this;
-      return { ...(await this.#load()), cluster, node, generation, ...(stateDirectory !== undefined && { stateDirectory }) };
+      const { position, roles } = await this.#load(label);
+      return { position, roles, cluster, node, generation, ...(stateDirectory !== undefined && { stateDirectory }) };
     } finally {
       // Nothing was written, so an error of `close` loses nothing, and must not hide the outcome.
       await this.close().catch(() => {});
@@ -81,15 +102,21 @@ export class DriverStorage implements Storage {
 
   append(records: readonly LogRecord[]): Promise<unknown> {
     return this.#write(async () => {
-      if (records.length > 0) await this.#driver.append(records.map(({ role, bytes }) => ({ position: this.#position++, role, bytes })));
+      for (let start = 0; start < records.length; ) {
+        this.#ended.signal.throwIfAborted();
+        const batch = this.#nextBatch(records, start);
+        start += batch.length;
+        await this.#driver.append(batch);
+      }
     });
   }
 
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Promise<unknown> {
     const { signal } = this.#ended;
+    const format = this.#format;
     let isComplete = false;
     function* chunks(): Generator<Uint8Array> {
-      for (const chunk of state) {
+      for (const chunk of format.encodeChunks(role, covers, state)) {
         signal.throwIfAborted();
         yield chunk;
       }
@@ -125,8 +152,22 @@ export class DriverStorage implements Storage {
     });
   }
 
-  #load(): Promise<Omit<Recovered, 'generation'>> {
-    return this.#call(async () => recoverStoredData(await this.#driver.load()));
+  #load(label: string): Promise<RecoveredStore> {
+    return this.#call(async () => recoverStoredData(await this.#driver.load(), label));
+  }
+
+  /** Encodes the records from index `start` on that fit in one `append` of the driver, and assigns their positions. */
+  #nextBatch(records: readonly LogRecord[], start: number): StoredRecord[] {
+    const batch: StoredRecord[] = [];
+    let bytes = 0;
+    for (let i = start; i < records.length && batch.length < MAX_APPEND_RECORDS; i++) {
+      const record = records[i]!;
+      bytes += this.#format.headerBytes + lengthOf(piecesOf(record) ?? record.bytes);
+      if (bytes > MAX_WRITE_BYTES && batch.length > 0) break;
+      const position = this.#position++;
+      batch.push({ position, role: record.role, bytes: this.#format.encodeRecord(position, record) });
+    }
+    return batch;
   }
 
   #write(work: () => Promise<void>): Promise<void> {

@@ -1,5 +1,9 @@
 import type { LogRecord } from './storage.js';
 
+/** Max bytes of one `append` of several records, and of one chunk in a new store, because databases limit the size of a request. */
+export const MAX_WRITE_BYTES = 4 * 1024 * 1024;
+export const MAX_APPEND_RECORDS = 1_000;
+
 /** The node to which stored data belongs. */
 export interface StorageOwner {
   readonly cluster: string;
@@ -34,6 +38,8 @@ export interface StorageHost {
  *
  * Synod calls `lock`, then `create` if there is no owner, then `load`. After that, one `append` and one `checkpoint` per role may be in
  * flight together. No other calls overlap. After an error, only `close` is called.
+ *
+ * The bytes of a record or chunk are opaque, and may be a view of a larger buffer. In a new store they include a checksum.
  */
 export interface StorageDriver {
   /**
@@ -43,9 +49,9 @@ export interface StorageDriver {
   lock(): Promise<StorageOwner | undefined>;
   /** Stores the owner of new data, atomically and durably. */
   create(owner: StorageOwner): Promise<unknown>;
-  /** Returns the stored data, which must be durable. Changes no data. Throws if acknowledged data is corrupt. */
+  /** Returns the stored data, which must be durable. Changes no data. Throws if acknowledged data may be missing. */
   load(): Promise<StoredData>;
-  /** Stores one or more records durably. A crash may leave a prefix of them. */
+  /** Stores 1 to 1,000 records durably. They have at most 4 MiB, unless there is only one. A crash may leave a prefix of them. */
   append(records: readonly StoredRecord[]): Promise<unknown>;
   /**
    * Replaces the role's checkpoint, atomically and durably, and with or after that deletes the role's records at positions below `covers`.

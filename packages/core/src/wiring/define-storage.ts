@@ -19,7 +19,7 @@ export interface StoragePart extends ContainerModule {
 
 /**
  * Creates a storage from a driver. `createDriver` is called for each start of a node, and should leave connecting to `lock`. Synod checks
- * the owner, assigns positions, converts errors to `StorageError`, and acknowledges nothing after an error.
+ * the owner, assigns positions, detects damaged data, converts errors to `StorageError`, and acknowledges nothing after an error.
  *
  *     const storage = defineStorage((host) => ({ lock, create, load, append, checkpoint, close }));
  */
