@@ -15,6 +15,13 @@ export const pseudoRandomBytes = (length: number, seed: number): Uint8Array => {
   return bytes;
 };
 
+/** Returns a copy of `bytes` that is a view of the middle of a larger buffer. */
+export const insideLargerBuffer = (bytes: Uint8Array): Uint8Array => {
+  const view = pseudoRandomBytes(bytes.length + 10, bytes.length).subarray(3, 3 + bytes.length);
+  view.set(bytes);
+  return view;
+};
+
 const xorshift = (state: number): number => {
   const once = state ^ (state << 13);
   const twice = once ^ (once >>> 17);

@@ -48,8 +48,20 @@ export const checkpointCases = (storageCases: StorageCases): void => {
   storageCases.addTest('returns a checkpoint in the chunks in which it was written', async (fixture) => {
     const incarnation = await fixture.open();
     await fill(incarnation, 'records');
-    await incarnation.checkpoint('g/learner', 10, ...Array.from({ length: 300 }, (_, i) => pseudoRandomBytes(1 + i, i)));
+    await incarnation.checkpoint('g/learner', 10, ...Array.from({ length: 1_024 }, (_, i) => pseudoRandomBytes(1 + (i % 300), i)));
     await incarnation.checkpoint('g/acceptor', 10, ...Array.from({ length: 20 }, (_, i) => pseudoRandomBytes(200_000, i)), 'the last');
+    await fixture.reopen();
+  });
+
+  storageCases.addTest('keeps no chunk of a longer checkpoint that a shorter one replaces', async (fixture) => {
+    for (const counts of [[6, 3], [1]]) {
+      const incarnation = await fixture.reopen();
+      await fill(incarnation, 'before');
+      for (const count of counts) {
+        const chunks = Array.from({ length: count }, (_, i) => pseudoRandomBytes(100 * count, i));
+        await incarnation.checkpoint('g/acceptor', incarnation.model.position, ...chunks);
+      }
+    }
     await fixture.reopen();
   });
 
@@ -57,6 +69,8 @@ export const checkpointCases = (storageCases: StorageCases): void => {
     const incarnation = await fixture.open();
     await fill(incarnation, 'before');
     await incarnation.checkpoint('g/acceptor', 10);
+    await incarnation.checkpoint('g/learner', 4, 'replaced by an empty one');
+    await incarnation.checkpoint('g/learner', 10);
     await incarnation.append(record('g/acceptor', 'after'));
     await fixture.reopen();
   });

@@ -1,9 +1,12 @@
+import { MAX_WRITE_BYTES } from '../../storage/storage-driver.js';
 import { check } from '../assertions.js';
-import { pseudoRandomBytes } from '../test-bytes.js';
+import { insideLargerBuffer, pseudoRandomBytes } from '../test-bytes.js';
 import type { StorageCases } from './storage-fixture.js';
 import { record } from './storage-incarnation.js';
 
 const ROLES = ['g/acceptor', 'g/learner', 'h/acceptor'];
+/** A group and a role have at most 64 characters each. These names differ only in the last. */
+const LONGEST_ROLES = ['a', 'b'].map((last) => `${'g'.repeat(64)}/${'r'.repeat(63)}${last}`);
 
 /** Registers the storage conformance tests for appending and recovering records. */
 export const recordCases = (storageCases: StorageCases): void => {
@@ -38,8 +41,9 @@ export const recordCases = (storageCases: StorageCases): void => {
   storageCases.addTest('keeps roles separate, regardless of their names', async (fixture) => {
     const incarnation = await fixture.open();
     const roles = ['g/a', 'g/ab', 'g/a/b', 'g', 'g/', '/a', 'G/a', 'g.a', 'g a', 'g%2Fa', 'ünï/cödé', '../escape', '__proto__/constructor'];
+    roles.unshift(...LONGEST_ROLES);
     for (let i = 0; i < 3; i++) await incarnation.append(...roles.map((role) => record(role, `${role} has ${i}`)));
-    for (const role of roles.slice(0, 6)) await incarnation.checkpoint(role, incarnation.model.position - 1, `the state of ${role}`);
+    for (const role of roles.slice(0, 8)) await incarnation.checkpoint(role, incarnation.model.position - 1, `the state of ${role}`);
     await fixture.reopen();
   });
 
@@ -72,11 +76,29 @@ export const recordCases = (storageCases: StorageCases): void => {
     await fixture.reopen();
   });
 
+  storageCases.addTest('keeps only the bytes of a record or chunk that is a view of a larger buffer', async (fixture) => {
+    const incarnation = await fixture.open();
+    const views = [1, 300, 70_000].map((size) => insideLargerBuffer(pseudoRandomBytes(size, size)));
+    await incarnation.append(...views.map((view) => record('g/acceptor', view)));
+    await incarnation.checkpoint('g/learner', 3, ...views);
+    await fixture.reopen();
+  });
+
+  storageCases.addTest('accepts a record of 2 MiB, and a batch or a chunk of 4 MiB', async (fixture) => {
+    const incarnation = await fixture.open();
+    // The margin keeps the two records in one call of a driver when they get checksums.
+    const sizes = [MAX_WRITE_BYTES / 2, MAX_WRITE_BYTES / 2 - 256];
+    await incarnation.append(...sizes.map((size) => record('g/acceptor', pseudoRandomBytes(size, size))));
+    await incarnation.checkpoint('g/learner', 2, pseudoRandomBytes(MAX_WRITE_BYTES, 3));
+    await fixture.reopen();
+  });
+
+  // The total exceeds the usual page sizes of a query, and each batch exceeds the largest that a driver gets.
   storageCases.addTest('keeps many small records', async (fixture) => {
     const incarnation = await fixture.open();
-    for (let i = 0; i < 20; i++)
-      await incarnation.append(...Array.from({ length: 500 }, (_, j) => record(ROLES[j % 3] as string, `batch ${i} record ${j}`)));
+    for (let i = 0; i < 10; i++)
+      await incarnation.append(...Array.from({ length: 1_200 }, (_, j) => record(ROLES[j % 3] as string, `batch ${i} record ${j}`)));
     const { recovered } = await fixture.reopen();
-    check(recovered.position === 10_000, `after 10,000 records the position is ${recovered.position}`);
+    check(recovered.position === 12_000, `after 12,000 records the position is ${recovered.position}`);
   });
 };

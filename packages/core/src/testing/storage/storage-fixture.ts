@@ -1,4 +1,6 @@
+import { messageOf } from '../../errors.js';
 import type { Storage, StorageIdentity } from '../../storage/storage.js';
+import { type FormatChoice, SKIPS_CHECKSUMS } from '../../storage/store-format.js';
 import { check } from '../assertions.js';
 import type { StoragePlace, StorageUnderTest } from '../storage-under-test.js';
 import type { TestRunner } from '../test-runner-interface.js';
@@ -21,13 +23,14 @@ export class StorageFixture {
   constructor(
     readonly place: StoragePlace,
     timeoutMs: number,
+    private readonly formatChoice: FormatChoice,
     private model = new ReferenceModel(),
   ) {
     this.waiter = new Waiter(timeoutMs);
   }
 
   identity(): StorageIdentity {
-    return { ...IDENTITY, newGeneration: `generation ${++this.#incarnations}` };
+    return { ...IDENTITY, ...this.formatChoice, newGeneration: `generation ${++this.#incarnations}` };
   }
 
   /**
@@ -83,9 +86,11 @@ export class StorageFixture {
     let failure: unknown;
     for (const { image, model, least: required } of crashed) {
       if (failure === undefined)
-        await checkCrashImage(new StorageFixture(image, this.waiter.timeoutMs, model), required).catch((error: unknown) => {
-          failure = new Error(`after a crash ${error instanceof Error ? error.message : error}`, { cause: error });
-        });
+        await checkCrashImage(new StorageFixture(image, this.waiter.timeoutMs, this.formatChoice, model), required).catch(
+          (error: unknown) => {
+            failure = new Error(`after a crash ${error instanceof Error ? error.message : error}`, { cause: error });
+          },
+        );
       await image.close();
     }
     if (failure !== undefined) throw failure;
@@ -111,6 +116,8 @@ const checkCrashImage = async (storageFixture: StorageFixture, required: Acknowl
   }
 };
 
+type TestBody = (storageFixture: StorageFixture) => Promise<void>;
+
 /** Registers storage conformance tests with the test runner. */
 export class StorageCases {
   constructor(
@@ -118,24 +125,38 @@ export class StorageCases {
     readonly subject: StorageUnderTest,
   ) {}
 
-  /** Registers a conformance test, which gets a fixture with an empty data location of its own. */
-  addTest(name: string, body: (storageFixture: StorageFixture) => Promise<void>): void {
+  /**
+   * Registers a conformance test, which gets a fixture with an empty data location of its own. A driver runs it in both formats: checksums
+   * hide some bugs, because the driver then never gets a view of a larger buffer or an empty checkpoint.
+   */
+  addTest(name: string, body: TestBody): void {
     const timeoutMs = this.subject.timeout ?? this.subject.patience ?? DEFAULT_TIMEOUT_MS;
     this.runner.it(
       name,
       async () => {
-        const storageFixture = new StorageFixture(await this.subject.create(), timeoutMs);
-        let failure: unknown;
-        await body(storageFixture).catch((error: unknown) => {
-          failure = error ?? new Error('failed');
-        });
-        await storageFixture.end().catch((error: unknown) => {
-          failure ??= error;
-        });
-        if (failure !== undefined) throw failure;
+        let isDriver = false;
+        try {
+          await this.#run(body, timeoutMs, { [SKIPS_CHECKSUMS]: () => (isDriver = true) });
+        } catch (error) {
+          if (!isDriver) throw error;
+          throw new Error(`${messageOf(error)} (in a store without checksums, as 0.10 wrote it)`, { cause: error });
+        }
+        if (isDriver) await this.#run(body, timeoutMs, {});
       },
-      // The test timeout allows for several waits in sequence. The first wait that times out fails the test.
-      10 * timeoutMs,
+      // The test timeout allows for several waits in sequence, in each format. The first wait that times out fails the test.
+      20 * timeoutMs,
     );
+  }
+
+  async #run(body: TestBody, timeoutMs: number, formatChoice: FormatChoice): Promise<void> {
+    const storageFixture = new StorageFixture(await this.subject.create(), timeoutMs, formatChoice);
+    let failure: unknown;
+    await body(storageFixture).catch((error: unknown) => {
+      failure = error ?? new Error('failed');
+    });
+    await storageFixture.end().catch((error: unknown) => {
+      failure ??= error;
+    });
+    if (failure !== undefined) throw failure;
   }
 }
