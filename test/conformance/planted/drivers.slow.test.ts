@@ -74,9 +74,9 @@ test.each<[string, string, Bug]>([
     (driver) => ({ checkpoint: (role, covers, chunks) => driver.checkpoint(role, covers, Array.from(chunks, wholeBuffer)) }),
   ],
   [
-    'truncates the role of a checkpoint at 128 characters',
+    'truncates the role of a checkpoint at 134 characters',
     'keeps roles separate',
-    (driver) => ({ checkpoint: (role, covers, chunks) => driver.checkpoint(role.slice(0, 128), covers, chunks) }),
+    (driver) => ({ checkpoint: (role, covers, chunks) => driver.checkpoint(role.slice(0, 134), covers, chunks) }),
   ],
   ['loses an empty checkpoint', 'accepts a checkpoint without chunks', losesEmptyCheckpoints],
   ['loads only 10,000 records', MANY, loads(({ records }) => ({ records: records.slice(0, 10_000) }))],

@@ -5,8 +5,8 @@ import type { StorageCases } from './storage-fixture.js';
 import { record } from './storage-incarnation.js';
 
 const ROLES = ['g/acceptor', 'g/learner', 'h/acceptor'];
-/** A group and a role have at most 64 characters each. These names differ only in the last. */
-const LONGEST_ROLES = ['a', 'b'].map((last) => `${'g'.repeat(64)}/${'r'.repeat(63)}${last}`);
+/** A node's longest name is `GROUP/ROLE:aside`, with 64 characters for each. These have that length, and differ only in the last one. */
+const LONGEST_ROLES = ['a', 'b'].map((last) => `${'g'.repeat(64)}/${'r'.repeat(69)}${last}`);
 
 /** Registers the storage conformance tests for appending and recovering records. */
 export const recordCases = (storageCases: StorageCases): void => {
