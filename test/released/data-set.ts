@@ -9,6 +9,7 @@ import type * as Sqlite from '@synod/sqlite';
 import type * as StorageFile from '@synod/storage-file';
 import type * as StorageLevel from '@synod/storage-level';
 import type { ContainerModule } from 'inversify';
+import type * as OneFileDriver from '../../examples/custom-storage/src/one-file-storage.js';
 import { copyDirectory } from '../support/copy-directory.js';
 
 /** The exports of one release, by package. */
@@ -19,6 +20,8 @@ export interface Packages {
   readonly 'fast-paxos': typeof FastPaxos;
   readonly 'redis-store': typeof RedisStore;
   readonly sqlite: typeof Sqlite;
+  /** The example of a storage driver. */
+  readonly 'storage-driver': typeof OneFileDriver;
   readonly 'storage-file': typeof StorageFile;
   readonly 'storage-level': typeof StorageLevel;
 }
@@ -38,12 +41,21 @@ export const LONG_DEADLINE = { deadline: 60_000 };
 type NodeName = 'a' | 'b' | 'c';
 export type Nodes = readonly [Core.RunningNode, Core.RunningNode, Core.RunningNode];
 
+export type StorageKind = 'file' | 'level' | 'driver';
+
+const STORAGES: Readonly<Record<StorageKind, (packages: Packages, directory: string) => ContainerModule>> = {
+  // Segments are preallocated, so small ones keep the archives small.
+  file: (packages, directory) => packages['storage-file'].fileStorage({ directory, segmentBytes: 65_536 }),
+  level: (packages, directory) => packages['storage-level'].levelStorage({ directory }),
+  driver: (packages, directory) => packages['storage-driver'].oneFileStorage({ directory }),
+};
+
 export interface RunOptions {
   readonly directory: string;
   readonly parts: readonly ContainerModule[];
   /** Returns a further part, which differs between the nodes. */
   readonly ownPart?: (self: NodeName) => ContainerModule;
-  readonly storage?: 'file' | 'level';
+  readonly storage?: StorageKind;
   /** Encrypts the storage. */
   readonly keys?: Encryption.Keys | undefined;
   /** Leaves the data as a crash does, with the last writes in the log instead of a final snapshot. */
@@ -59,11 +71,7 @@ export const withNodes = async <Result>(
   const { colocated, MemoryNetwork, memoryTransport, startNode } = packages.core;
   const network = new MemoryNetwork();
   const start = (self: NodeName): Promise<Core.RunningNode> => {
-    const plain =
-      storage === 'file'
-        ? // Segments are preallocated, so small ones keep the archives small.
-          packages['storage-file'].fileStorage({ directory: `${directory}/${self}`, segmentBytes: 65_536 })
-        : packages['storage-level'].levelStorage({ directory: `${directory}/${self}` });
+    const plain = STORAGES[storage](packages, `${directory}/${self}`);
     return startNode(
       { self, name: 'released', cluster: colocated(['a', 'b', 'c']) },
       memoryTransport(network),

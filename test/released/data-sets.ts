@@ -8,6 +8,7 @@ import { SQLITE_DATA } from './sqlite-data.js';
 export const DATA_SETS: Readonly<Record<string, DataSet>> = {
   file: protocolData('file'),
   level: protocolData('level'),
+  driver: protocolData('driver'),
   sqlite: SQLITE_DATA,
   actors: actorData(),
   'actors-on-disk': actorData({ onDisk: true }),

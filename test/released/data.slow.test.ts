@@ -12,6 +12,7 @@ import * as sqlite from '@synod/sqlite';
 import * as storageFile from '@synod/storage-file';
 import * as storageLevel from '@synod/storage-level';
 import { expect, test } from 'vitest';
+import * as storageDriver from '../../examples/custom-storage/src/one-file-storage.js';
 import { buildDriver } from '../sqlite/driver.js';
 import { directory } from '../support/machine.js';
 import type { Packages } from './data-set.js';
@@ -26,6 +27,7 @@ const CURRENT: Packages = {
   'fast-paxos': fastPaxos,
   'redis-store': redisStore,
   sqlite,
+  'storage-driver': storageDriver,
   'storage-file': storageFile,
   'storage-level': storageLevel,
 };

@@ -1,6 +1,6 @@
 import type { Call, Reply } from '@synod/redis-store';
 import { expect } from 'vitest';
-import { type DataSet, LONG_DEADLINE, type Nodes, type Packages, withNodes } from './data-set.js';
+import { type DataSet, LONG_DEADLINE, type Nodes, type Packages, type StorageKind, withNodes } from './data-set.js';
 
 /** Small limits, so that the data contains snapshots and truncated logs. */
 const LOG = { snapshot: { slots: 25 }, tail: 10 };
@@ -80,7 +80,7 @@ class Deployment {
 }
 
 /** A group of every protocol, in one storage. */
-export const protocolData = (storage: 'file' | 'level'): DataSet => {
+export const protocolData = (storage: StorageKind): DataSet => {
   const withDeployment = <Result>(packages: Packages, directory: string, work: (deployment: Deployment) => Promise<Result>) => {
     const groups = groupsOf(packages);
     const options = { directory, storage, parts: Object.values(groups) };

@@ -12,7 +12,8 @@ import { DATA_SETS } from './data-sets.js';
 
 const { KEEP_DATA_OF: release, RELEASE_CHECKOUT: checkout = '.' } = process.env;
 
-const entryOf = (name: string): string => join(resolve(checkout), 'packages', name, 'dist/index.js');
+const entryOf = (name: string): string =>
+  resolve(checkout, name === 'storage-driver' ? 'examples/custom-storage/dist/one-file-storage.js' : `packages/${name}/dist/index.js`);
 
 for (const [name, dataSet] of Object.entries(DATA_SETS))
   test.runIf(release !== undefined && dataSet.needs.map(entryOf).every(existsSync))(
