@@ -16,6 +16,6 @@ await node.stop();
 await stop();`,
       expected: 2,
     },
-    { excerptOf: 'examples/custom-storage/src/postgres-conformance.ts' },
+    { file: 'examples/custom-storage/src/postgres-conformance.ts' },
   ],
 };
