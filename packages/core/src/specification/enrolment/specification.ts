@@ -48,8 +48,10 @@ const NO_RECORDS = freeze({});
 /**
  * Specifies cluster bootstrap: how acceptors first gain the right to vote. The other acceptors must first record the ID of a voter's data,
  * so that no node with the same name but other data can vote: it would not know its predecessor's votes. (`RULES.md` §10)
+ *
+ * With `recordsLosses`, an acceptor durably knows whether its data replaces lost data, as with `foundWith`. Any number of disks may then be lost.
  */
-export const formationSpecification = (names: readonly string[]): Specification<State, Steps> => {
+export const formationSpecification = (names: readonly string[], { recordsLosses = false } = {}): Specification<State, Steps> => {
   const majority = Math.floor(names.length / 2) + 1;
   const founderOf = ({ founders }: State, at: string): AcceptorState => founders[at] as AcceptorState;
   const change = (state: State, at: string, changed: Partial<Omit<AcceptorState, 'data'>>): void => {
@@ -57,6 +59,7 @@ export const formationSpecification = (names: readonly string[]): Specification<
     const { isFormed = before.isFormed, cameLater = before.cameLater, records = before.records, told = before.told } = changed;
     state.founders[at] = freeze({ data: before.data, isFormed, cameLater, records, told });
   };
+  const hasFormedMajority = ({ told }: AcceptorState): boolean => Object.values(told).filter((isFormed) => isFormed).length >= majority;
   /** Returns an acceptor with an empty disk, which has recorded only its own generation (data directory ID), `data`. */
   const empty = (at: string, data: number): AcceptorState =>
     freeze({ data, isFormed: false, cameLater: false, records: freeze({ [at]: data }), told: freeze({ [at]: false }) });
@@ -90,9 +93,13 @@ export const formationSpecification = (names: readonly string[]): Specification<
         when: {
           'the log has not listed it since': (state, { at }) => !founderOf(state, at).cameLater,
           'all have it on record, or a majority of those that were formed': (state, { at }) => {
-            const told = Object.values(founderOf(state, at).told);
-            return told.length === names.length || told.filter((isFormed) => isFormed).length >= majority;
+            const founder = founderOf(state, at);
+            return Object.keys(founder.told).length === names.length || hasFormedMajority(founder);
           },
+          ...(recordsLosses && {
+            'after a recorded loss, only a majority of formed acceptors counts': (state: State, { at }: At) =>
+              founderOf(state, at).data === 1 || hasFormedMajority(founderOf(state, at)),
+          }),
         },
         does: (state, { at }) => {
           const { data } = founderOf(state, at);
@@ -103,7 +110,7 @@ export const formationSpecification = (names: readonly string[]): Specification<
 
       lose: {
         when: {
-          'only as long as most have their data': ({ lost }, { at }) => new Set([...lost, at]).size < majority,
+          'only as long as most have their data': ({ lost }, { at }) => recordsLosses || new Set([...lost, at]).size < majority,
         },
         does: (state, { at }) => {
           state.founders[at] = empty(at, founderOf(state, at).data + 1);
