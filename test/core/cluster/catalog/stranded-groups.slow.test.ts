@@ -160,6 +160,17 @@ test('a dead node can be removed although a new group waits for it', () => {
   cluster.run(2000).expectAdvice('ab', 'c');
 });
 
+test('a group is not reported as unformed if the removed node has run it, and so may have formed it', () => {
+  const cluster = new Deployment().stop('a', 'c').startAll(['a', 'c'], { parts: [counters, jobs] });
+  cluster
+    .wipe('c')
+    .stop('a', 'b')
+    .startAll(['a', 'b'], { parts: [counters, jobs] });
+  cluster.change({ remove: ['c'] });
+  for (const id of ['a', 'b']) expect(cluster.diagnosis(id), id).toEqual(UNPROVEN);
+  expect(cluster.why().join()).toContain('It may hold data (it has run on c)');
+});
+
 test('while a member is down, nothing is proven, and a change completes only in the other groups', () => {
   const cluster = new Deployment().move('c', 'd').deploy(jobs).stop('b').run(5000);
   expect(cluster.diagnosis('a')).toEqual(UNPROVEN);
