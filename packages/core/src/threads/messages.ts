@@ -26,6 +26,7 @@ export interface CloneableNodeIdentity {
   readonly joins: boolean;
   readonly quorumsAtFirst?: ReadonlyMap<string, string> | undefined;
   readonly changed?: readonly string[] | undefined;
+  readonly lostGroups?: ReadonlySet<string> | undefined;
 }
 
 /** A dependency-injection token in a form that can be sent to another thread: a string, or the key of a `Symbol.for` symbol. */

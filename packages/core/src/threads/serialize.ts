@@ -29,6 +29,7 @@ export const plainIdentity = ({
   joins = false,
   quorumsAtFirst,
   changed,
+  lostGroups,
 }: NodeIdentity): CloneableNodeIdentity => ({
   self,
   cluster,
@@ -36,6 +37,7 @@ export const plainIdentity = ({
   joins,
   quorumsAtFirst,
   changed,
+  lostGroups,
 });
 
 export const identityOf = ({ nodes, quorumsAtFirst, changed, ...identity }: CloneableNodeIdentity): NodeIdentity => ({

@@ -172,6 +172,7 @@ class WorkerRuntime {
     const systemParts = {
       scheduler,
       journal: this.#journal,
+      lostGroups: identity.lostGroups,
       random: get(container, RANDOM),
       logger: get(container, LOGGER),
       wallClock: () => wallClock.now(),

@@ -59,6 +59,11 @@ export interface GroupStatus {
    * @internal
    */
   readonly isBecomingVoter?: boolean;
+  /**
+   * Set while this node is one of the group's `voters`, has recorded that it lost its data, and has not been admitted or replaced since.
+   * @internal
+   */
+  readonly lostData?: { readonly voters: readonly string[] };
   /** Human-readable reason why the group is unavailable (cannot decide), as far as this node knows. Absent if there is no such reason. */
   readonly obstacle?: string;
   /**

@@ -14,8 +14,8 @@ export const formationMutants: readonly Mutant[] = [
   {
     name: 'formed-by-the-first-answer',
     file: enrolment,
-    find: "needs !== 'a majority' && this.#agreed.size === acceptors.length",
-    replace: "needs !== 'a majority'",
+    find: 'this.#mayBootstrap && this.#agreed.size === acceptors.length',
+    replace: 'this.#mayBootstrap',
     breaks: 'a node votes only once every acceptor has its generation on record',
   },
   {

@@ -14,10 +14,11 @@ import type { RivalFound } from '../messages/announcer.js';
 import type { ClusterIdentity } from './cluster-identity.js';
 import { ClusterInquiry, type ClusterReport, INQUIRY_MS, type InquiryTargets } from './cluster-inquiry.js';
 import { type Decision, decide, type LocalData } from './founding-decision.js';
-import { evidenceOf, type FoundingConditions, type Inquirer, isOnly } from './founding-evidence.js';
+import { evidenceOf, type FoundingConditions, type Inquirer, isOnly, membersIn } from './founding-evidence.js';
 import { formatClusterIds } from './founding-nodes.js';
 import { JOINER_WAIT, restoredBesideClusterError, stopError, waitOf } from './founding-text.js';
 import { votersOf } from './known-voters.js';
+import { refuseMissingJoin$ } from './refuse-missing-join.js';
 import { RollCall } from './roll-call.js';
 import { dataAtFirstStart, storedBootstrapSet, storedRivalAddresses } from './stored-identity.js';
 
@@ -43,7 +44,7 @@ export class FoundingGuard {
 
   /**
    * Runs before the node has any actors. Emits the topology of the cluster that the node founds, joins or already has. Fails with
-   * `StorageError` (`OTHER_CLUSTER`), or as `fetchTopology$` does.
+   * `StorageError` (`OTHER_CLUSTER`), `ConfigurationError` (`MISSING_JOIN`), or as `fetchTopology$` does.
    */
   start$(recovered: Recovered, groups: readonly ResolvedGroup[]): Observable<InitialTopology> {
     const { identity, transport, logger, onWait } = this.components;
@@ -58,6 +59,7 @@ export class FoundingGuard {
         channel.send(from, { kind: 'topologyResponse', founders: [], places: [], groups: [], data: { ...own, round: message.round } });
       });
       return initial$.pipe(
+        concatMap((initial) => refuseMissingJoin$(initial, groups, this.components)),
         concatMap((initial) => (data === undefined ? this.#restart$(initial, recovered) : this.#firstStart$(initial, data, groups))),
         finalize(() => {
           answering.unsubscribe();
@@ -92,16 +94,14 @@ export class FoundingGuard {
   }
 
   #fetchTopology$(data: LocalData | undefined): Observable<JoinReply> {
-    const { identity, scheduler, onWait } = this.components;
-    const reporting = (identity.foundWith === undefined ? EMPTY : timer(INQUIRY_MS, scheduler)).subscribe(() => onWait(JOINER_WAIT));
-    return fetchTopology$(this.components).pipe(
+    const { identity } = this.components;
+    return this.#asJoiner$(fetchTopology$(this.components)).pipe(
       map((reply) => {
         // Decide before the directory stores that cluster's members.
         if (data !== undefined && reply.groups.length > 0 && decide(data, 'cluster') === 'stop')
           throw restoredBesideClusterError(identity.self, reply.by);
         return reply;
       }),
-      finalize(() => reporting.unsubscribe()),
     );
   }
 
@@ -121,6 +121,8 @@ export class FoundingGuard {
     const { transport, logger, random } = this.components;
     const { self, topology, join, seeds = [], foundWith } = initial.identity;
     const isVoter = votersOf(topology, []).includes(self);
+    if (data === 'nothing' && foundWith !== undefined && join === undefined && isAddedFounder(initial.identity, groups))
+      return this.#awaitMember$(initial);
     // The voters may have founded the cluster of a restored non-voter already. Only `ClusterIdentity` can recognize that cluster.
     if (join !== undefined || !topology.nodes.includes(self) || (data === 'restored' && !isVoter)) return of(initial);
 
@@ -142,6 +144,24 @@ export class FoundingGuard {
     return this.#inquire$(data, targets, { self, conditions }).pipe(
       map((outcome) => this.#carryOut(outcome, data, { ...initial, isFounding: conditions !== undefined })),
     );
+  }
+
+  /** Waits until a member has reported whether it knows this node with other data, as a node with `join` does. */
+  #awaitMember$(initial: InitialTopology): Observable<InitialTopology> {
+    const { topology, seeds = [] } = initial.identity;
+    const targets = { nodes: topology.nodes, addresses: { seeds }, rollCall: new RollCall([], this.components.random.uint32()) };
+    return this.#asJoiner$(new ClusterInquiry(this.components, targets).progress$()).pipe(
+      concatMap(({ reports }) => reports.filter((report) => membersIn(report).includes(report.by))),
+      take(1),
+      map((reply) => ({ ...initial, reply })),
+    );
+  }
+
+  /** Reports the wait for `replies$`, if it has no time limit. */
+  #asJoiner$<T>(replies$: Observable<T>): Observable<T> {
+    const { identity, scheduler, onWait } = this.components;
+    const reporting = (identity.foundWith === undefined ? EMPTY : timer(INQUIRY_MS, scheduler)).subscribe(() => onWait(JOINER_WAIT));
+    return replies$.pipe(finalize(() => reporting.unsubscribe()));
   }
 
   /** Emits the first decision other than `wait`. */
@@ -173,13 +193,17 @@ export class FoundingGuard {
       `node ${identity.self} has no data, but node ${by} runs a cluster that it has belonged to. It joins that cluster instead of founding a new one`,
     );
     const before = { places, groups };
-    return { identity: withTopology(identity, topologyOf(founders), before), before, isFetched: true };
+    return { identity: withTopology(identity, topologyOf(founders), before), before, isFetched: true, reply: report };
   }
 
   #ownData(members: readonly string[]): LocalData {
     return isOnly(this.components.identity.self, members) ? 'ownAlone' : 'ownShared';
   }
 }
+
+/** True if the node is not one of the cluster's initial nodes, but an initial member of a group. */
+const isAddedFounder = ({ self, topology, joins = false }: NodeIdentity, groups: readonly ResolvedGroup[]): boolean =>
+  joins && !topology.nodes.includes(self) && groups.some((each) => each.topology.nodes.includes(self));
 
 const conditionsOf = ({ self, topology, foundWith }: NodeIdentity, groups: readonly ResolvedGroup[]): FoundingConditions | undefined => {
   if (foundWith === undefined) return undefined;

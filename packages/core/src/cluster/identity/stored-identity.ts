@@ -10,6 +10,9 @@ import { RESTORE_ROLE, restoreManifestIn } from './restore-mark.js';
 /** Storage key of the role that persists the cluster id. */
 export const IDENTITY_KEY = `${NODES}/${ANNOUNCER}`;
 
+/** Storage key of the groups whose data the node may have lost. No actor owns it, and releases up to 0.10 keep it without reading it. */
+export const LOST_GROUPS_KEY = `${NODES}/lost-groups`;
+
 const addressesField = list(text, 1);
 
 /** Encodes the founding nodes and, if a rival cluster has stopped this node, that cluster's addresses, which releases up to 0.7 ignore. */
@@ -34,7 +37,7 @@ export const storedBootstrapSet = (recovered: Pick<Recovered, 'roles'>): Bootstr
 
 /** Returns the kind of data on which no node has run yet, or undefined if one has. */
 export const dataAtFirstStart = ({ roles }: Pick<Recovered, 'roles'>): 'nothing' | 'restored' | undefined => {
-  const keys = [...roles.keys()];
+  const keys = [...roles.keys()].filter((key) => key !== LOST_GROUPS_KEY);
   if (roles.has(RESTORE_ROLE)) return keys.some((key) => key.startsWith(`${NODES}/`)) ? undefined : 'restored';
   return keys.some((key) => key.includes('/')) ? undefined : 'nothing';
 };

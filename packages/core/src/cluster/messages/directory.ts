@@ -90,6 +90,11 @@ export interface DataReport {
   readonly isRestored: boolean;
   /** True if the cluster id was created with this data directory. */
   readonly isFounder: boolean;
+  /**
+   * Set if the sender knows data of the requester: the generation with which the requester founded the cluster, or else '' if it has
+   * advertised an address. Releases up to 0.10 neither send nor read it.
+   */
+  readonly requesterData?: string | undefined;
 }
 
 /** The reply to `TopologyRequest`. */
@@ -156,7 +161,9 @@ export const gossipFields = news;
 
 export const gossipWire = message<Gossip>('gossip', { ...news, ask: oneOf('nothing', 'answer', 'again') });
 
-const data = trailing(structure<DataReport>({ round: index, generation: ascii, isRestored: flag, isFounder: flag }));
+const data = trailing(
+  structure<DataReport>({ round: index, generation: ascii, isRestored: flag, isFounder: flag, requesterData: trailing(ascii) }),
+);
 
 const wire: WireMessages<Gossip | TopologyRequest | TopologyResponse> = {
   gossip: gossipWire,

@@ -26,6 +26,7 @@ export type EnrolmentQuorum = 'a majority' | 'either' | 'all';
  * *Formation* happens once, at bootstrap: every acceptor records the node's generation, which was drawn when its data was created. A node
  * that returns under its old name without its old data finds another generation on record, and does not vote: if an empty acceptor voted,
  * quorums would no longer overlap. A node that was down when the others were formed is formed later, by a majority of formed acceptors.
+ * Only such a majority can form a node that has recorded a loss of its data, because the other acceptors may have lost theirs too.
  *
  * *Admission* happens at each start of an acceptor: a majority records its new epoch. The acceptor itself counts, but unformed acceptors do
  * not, because an acceptor that lost its data has lost its records too. If a recorded epoch is missing from the node's data, the data is a
@@ -149,7 +150,12 @@ export class Enrolment {
     // Once the membership has changed, ignore replies from other acceptors that never became voters: they do not know the founding members,
     // and counting them could bootstrap the cluster a second time.
     if (changes !== undefined && !formed && node !== this.context.self.node) return;
-    if (generation !== this.context.generation) return this.#refuseVote(node, generation);
+    if (generation !== this.context.generation) {
+      // If only formed acceptors can admit this node, only they can refuse it. An emptied one may have recorded another empty directory.
+      if (formed || this.#mayBootstrap) return this.#refuseVote(node, generation);
+      this.#agreed.add(node);
+      return this.#updateGauges();
+    }
     const last = lastEpochOf(this.epochs);
     if (last.epoch > 0) {
       if (!includesEpoch(this.epochs, recorded)) {
@@ -163,14 +169,25 @@ export class Enrolment {
     this.#agreed.add(node);
     if (formed) this.#formed.add(node);
     if (admitted) this.#admitted.add(node);
-    const { needs, acceptors } = this;
+    const { acceptors } = this;
     // Grant the right to vote or lead once this node's data directory is registered with a majority of acceptors that are established
     // voters or, for a new node, with all acceptors.
     // Spec rule "form: all have it on record, or a majority of those that were formed"
-    const all = needs !== 'a majority' && this.#agreed.size === acceptors.length;
+    // Spec rule "form: after a recorded loss, only a majority of formed acceptors counts"
+    const all = this.#mayBootstrap && this.#agreed.size === acceptors.length;
     this.#granted ||= all || 2 * this.#formed.size > acceptors.length;
     if (this.complete && this.#granted) this.effects.stopTimer(this.timer);
     this.#updateGauges();
+  }
+
+  /** True if the replies of all acceptors suffice, although they are not formed. */
+  get #mayBootstrap(): boolean {
+    return this.needs !== 'a majority' && !this.context.mayHaveLostData;
+  }
+
+  /** False if the group is known to have formed, or if all acceptors have replied and it still cannot form. */
+  get #mayBeNew(): boolean {
+    return this.needs !== 'a majority' && this.#agreed.size < this.acceptors.length;
   }
 
   /**
@@ -179,7 +196,7 @@ export class Enrolment {
    */
   #updateGauges(): void {
     const { gauges } = this.context;
-    gauges.unformed = !this.#granted && !this.#refused && this.needs !== 'a majority' && this.#formed.size === 0;
+    gauges.unformed = !this.#granted && !this.#refused && this.#mayBeNew && this.#formed.size === 0;
     const obstacle = this.#blockedReason();
     gauges.obstacle = obstacle?.text;
     gauges.obstacleDiagnosis = obstacle?.diagnosis;
@@ -187,7 +204,7 @@ export class Enrolment {
 
   #blockedReason(): Diagnosed<ObstacleDiagnosis> | undefined {
     if (this.#granted || this.#refused) return undefined;
-    if (this.needs === 'a majority') return this.#restartBlockedReason();
+    if (!this.#mayBeNew) return this.#restartBlockedReason();
     if (this.#isAcceptor && this.#formed.size === 0) return this.#bootstrapBlockedReason();
     // Name only the silent acceptors in the status text, without advice on bootstrapping: the cluster may have been formed long ago.
     const nodes = this.#unansweredNodes;

@@ -56,10 +56,14 @@ export class VotingEligibility implements KnownMembers {
     return this.membership.newest.version;
   }
 
+  get voters(): readonly string[] {
+    return membersWithRole(this.membership.newest, 'acceptor').map(({ node }) => node);
+  }
+
   get isBecomingVoter(): boolean {
     const { newest, before, settled } = this.membership;
     if (settled.era === newest.era || before === undefined || !this.isIn(newest) || this.isIn(before)) return false;
-    const voters = membersWithRole(newest, 'acceptor').map(({ node }) => node);
+    const { voters } = this;
     // If no voter stays, the new ones must take the callers, because the previous ones are no longer ready.
     return membersWithRole(before, 'acceptor').some(({ node }) => voters.includes(node));
   }

@@ -39,7 +39,7 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
  * directly. Other roles know only that they have seen no bootstrapped acceptor, which counts on a client only while it is connected to one.
  */
 const isNew = ({ acceptor, ...others }: Gauges, { identity: { self, topology }, traffic: { peers } }: GroupStatusInputs): boolean => {
-  if (acceptor?.isGroupFormed) return false;
+  if (acceptor?.isGroupFormed || (acceptor?.lostData !== undefined && acceptor.unformed === false)) return false;
   // A refusal by an unformed acceptor clears `unformed`, but does not show that the group has served.
   if (acceptor?.unformed !== undefined) return acceptor.unformed === true || acceptor.isGroupFormed === false;
   const isConnected = acceptor !== undefined || topology.playing('acceptor').some((node) => node !== self && peers[node] === 'connected');

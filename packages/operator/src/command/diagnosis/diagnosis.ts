@@ -8,6 +8,7 @@ import { type Check, type Finding, SEVERITIES } from './finding.js';
 import { foundingWaits } from './founding-waits.js';
 import { hungNodes } from './hung-nodes.js';
 import { longWriteTurns } from './long-write-locks.js';
+import { lostGroups, withoutLostGroups } from './lost-groups.js';
 import { lowDiskSpace } from './low-disk-space.js';
 import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
 import { groupOutages, nodeOutages, refusedClients } from './outages.js';
@@ -66,8 +67,9 @@ const CHECKS: readonly Check[] = [
 
 /** Runs all checks and returns their findings, most severe first. */
 export const findingsOf = (clusterView: ClusterView): readonly Finding[] => {
-  const rest = withoutStrandedGroups(clusterView);
-  const findings = [...strandedGroups(clusterView), ...CHECKS.flatMap((check) => check(rest))];
+  const unstranded = withoutStrandedGroups(clusterView);
+  const rest = withoutLostGroups(unstranded);
+  const findings = [...strandedGroups(clusterView), ...lostGroups(unstranded), ...CHECKS.flatMap((check) => check(rest))];
   return findings.sort((a, b) => SEVERITIES.indexOf(a.weight) - SEVERITIES.indexOf(b.weight));
 };
 
