@@ -140,7 +140,7 @@ const restartAdvice = ({ nodes, silent }: ClusterView, unreachable: readonly str
   return `Start ${silent.some(isHanging) ? `those of ${formatList(unreachable)} that are not running` : formatList(unreachable)}, or repair the network between the nodes`;
 };
 
-/** Skips the nodes that other checks report: those that are starting, were started twice, or are unreachable by all peers. */
+/** Skips the nodes that other checks report: those that are starting, were started twice, lack the quorum rule, or are unreachable by all peers. */
 const cutOffNodes: Explainer = (outages, { nodes }) => {
   const isExplained = (name: string): boolean =>
     findDuplicates(nodes).some((copy) => copy.name === name) ||
@@ -148,7 +148,9 @@ const cutOffNodes: Explainer = (outages, { nodes }) => {
       (node) => node.name === name && (isWarmingUp(node) || (node.heardBy.length === 0 && peersUnableToReach(node, nodes).length > 0)),
     );
   return outages.flatMap((outage) => {
-    const cutOff = outage.nodes.filter((node) => !isExplained(node));
+    const lacksRule = (node: string): boolean =>
+      outage.groups.every(({ told: reports }) => reports.get(node)?.noVoteDiagnosis?.code === 'UNKNOWN_QUORUMS');
+    const cutOff = outage.nodes.filter((node) => !isExplained(node) && !lacksRule(node));
     if (cutOff.length === 0) return [];
     const names = formatList(cutOff);
     // The refused frames may come from another cluster, so the network remains a possible cause.

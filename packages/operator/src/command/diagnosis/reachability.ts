@@ -1,4 +1,4 @@
-import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
+import { type ConnectionDiagnosis, legacyText, type NoVoteDiagnosis } from '@synod/core/text';
 import { isPlacedElsewhere } from '../../group-placement.js';
 import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
 import { unresponsiveText } from '../cluster/unresponsive-text.js';
@@ -181,7 +181,10 @@ export const partitions: Check = ({ nodes }) =>
       };
     });
 
-/** Reports running nodes that may not vote in some group, because they have lost their data or are configured as non-voters. */
+const UNKNOWN_QUORUMS_ADVICE =
+  'Restart it on its data, with a program that defines this quorum rule. Until then, stop no other voting node.';
+
+/** Reports running nodes that may not vote in some group: they have lost their data, lack its quorum rule, or are non-voters. */
 export const withoutVote: Check = ({ nodes, groups, ...view }) => [
   ...[
     ...groupByValue(
@@ -189,28 +192,29 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
         [...reports].flatMap(([node, report]): [string, string][] => {
           const { noVote, noVoteDiagnosis } = report;
           if (noVote === undefined || isPlacedElsewhere(report, nodes.find((each) => each.name === node)?.status?.groups ?? {})) return [];
-          return [[name, JSON.stringify([node, noVote, (noVoteDiagnosis ?? legacyText.noVote(noVote))?.code === 'DATA_REPLACED'])]];
+          return [[name, JSON.stringify([node, noVote, (noVoteDiagnosis ?? legacyText.noVote(noVote))?.code])]];
         }),
       ),
     ),
   ].map(([key, names]): Finding => {
-    // A node that cannot vote although it has not lost its data is configured as a non-voter, which is only worth a note.
-    const [node, why, hasLostData] = JSON.parse(key) as [string, string, boolean];
+    const [node, why, cause] = JSON.parse(key) as [string, string, NoVoteDiagnosis['code'] | null];
     const isStuck = groups.some((group) => names.includes(group.name) && isBlocked(group));
     // The node's explanation of why it cannot vote may advise a membership change. Remove that advice if a group cannot decide anything,
     // because such a change needs a majority.
     const reason = isStuck ? legacyText.withoutMemberAdvice(why) : why;
     const replace = isStuck ? START_NODES_ADVICE : `run "synod members replace ${node}"`;
+    const text = `Node ${node} has no vote in ${groupsText(names)}. ${sentence(withCommands(reason))}`;
+    const found = { text, short: 'no vote', nodes: [node], groups: names };
+    if (cause === 'UNKNOWN_QUORUMS') return { ...found, code: cause, weight: 'may soon', advice: UNKNOWN_QUORUMS_ADVICE };
+    // Any other node that has not lost its data is configured as a non-voter, which is only worth a note.
+    const hasLostData = cause === 'DATA_REPLACED';
     return {
+      ...found,
       code: 'NO_VOTE',
       weight: hasLostData ? 'may soon' : 'note',
-      text: `Node ${node} has no vote in ${groupsText(names)}. ${sentence(withCommands(reason))}`,
       advice: hasLostData
         ? `If its previous data still exists, start it with that. ${canReplace({ nodes, groups, ...view }) ? `If that data is permanently lost, ${replace}.` : NON_VOTER_ADVICE}`
         : 'If this is intended, no action is needed.',
-      short: 'no vote',
-      nodes: [node],
-      groups: names,
     };
   }),
 ];
