@@ -1,18 +1,20 @@
 import type { ActorContext } from '../../actor/actor.js';
-import type { Membership } from '../../replication/log/membership.js';
+import { FOUNDER_GENERATION, type Membership } from '../../replication/log/membership.js';
 import type { Diagnosed, NoVoteDiagnosis } from '../../text/diagnosis-codes.js';
 
 /**
  * Returns why an acceptor that is not a voter in the newest configuration cannot vote, for its status. `hasPromised` is true if it has made
- * a promise with its current data, which distinguishes a removed node from one that is not added yet.
+ * a promise with its current data, which distinguishes a removed node from one that is not added yet. `isFounder` is true if it has
+ * formed the group with that data.
  */
 export const noVoteReason = (
   { newest, before, settled }: Membership,
   { self: { node }, generation }: Pick<ActorContext, 'self' | 'generation'>,
   hasPromised: boolean,
+  isFounder = false,
 ): Diagnosed<NoVoteDiagnosis> => {
   const member = newest.members.find((each) => each.node === node);
-  if (member?.data === generation) {
+  if (member !== undefined && (member.data === FOUNDER_GENERATION ? isFounder : member.data === generation)) {
     const { roles } = member;
     return { text: `it is a non-voting member with the roles ${roles.join(', ')}`, diagnosis: { code: 'NOT_A_VOTER', roles } };
   }
