@@ -38,6 +38,11 @@ export class RoundAllocator {
     return this.#log.isInitialized;
   }
 
+  /** @internal True if an acceptor has another data directory on record for this node. */
+  get isRefused(): boolean {
+    return !this.canAllocate && this.#enrolment.refused;
+  }
+
   /**
    * Allows allocating rounds without first registering with the acceptors. Call when the group's log lists this node with the id of its
    * data directory (its generation), which is equivalent to that registration.

@@ -18,6 +18,16 @@ export const lostQuorumOf = (group: GroupView): LostQuorum | undefined => {
   return reasons.find(({ code }) => code === 'VOTERS_LOST_DATA') ?? reasons.find(({ code }) => code !== 'AWAITING_BOOTSTRAP') ?? reasons[0];
 };
 
+/** Returns the nodes that the group's `election` part lists, if it has no leader only because they are all down. */
+export const downListedLeadersOf = (group: GroupView, { nodes }: ClusterView): readonly string[] | undefined => {
+  if (!isBlocked(group) || lostQuorumOf(group)?.code === 'VOTERS_LOST_DATA') return undefined;
+  const [listed] = [...group.told.values()].flatMap(({ obstacleDiagnosis: each }) =>
+    each?.code === 'LISTED_LEADERS_DOWN' ? [each.nodes] : [],
+  );
+  // A listed node that runs is cut off, and must not be emptied.
+  return nodes.some((node) => listed?.includes(node.name) && node.status !== undefined) ? undefined : listed;
+};
+
 /**
  * True if the cluster is new: no group has chosen anything, and all are waiting for their first start (bootstrap). There is then no data to
  * lose, and a majority of nodes is not enough to start.

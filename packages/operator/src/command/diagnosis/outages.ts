@@ -6,7 +6,7 @@ import { type ClusterView, type GroupView, isGroupWide, isHanging, isUp, isWarmi
 import { CAUSE_LABELS, formatList, groupsText, sentence, withCommands } from '../format.js';
 import { findDuplicates } from './duplicate-nodes.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
-import { awaitsBootstrap, type LostQuorum, lostQuorumOf } from './lost-quorum.js';
+import { awaitsBootstrap, downListedLeadersOf, type LostQuorum, lostQuorumOf } from './lost-quorum.js';
 import { DO_NOT_DELETE_ADVICE, disksText } from './low-disk-space.js';
 import { quarantineFindings } from './quarantined.js';
 import { acceptsConnections, peersUnableToReach } from './reachability.js';
@@ -81,8 +81,29 @@ const advise =
   (outages) =>
     outages.map((outage) => findingOf(outage, advice));
 
-const lostQuorums: Explainer = (outages, view) => {
-  const reasons = groupsIn(outages).map((group) => [group.name, JSON.stringify(lostQuorumOf(group))] as const);
+const leaderlessGroups: Explainer = (outages, view) => {
+  const byListed = groupByValue(groupsIn(outages).map((group) => [group, downListedLeadersOf(group, view)?.join()] as const));
+  return [...byListed].flatMap(([listed, groups]) =>
+    listed === undefined ? lostQuorums(groups, view) : [listedLeadersDown(groups, view)],
+  );
+};
+
+const listedLeadersDown = (groups: readonly GroupView[], view: ClusterView): Finding => {
+  const nodes = downListedLeadersOf(groups[0] as GroupView, view) ?? [];
+  const names = groups.map(({ name }) => name);
+  return {
+    code: 'LISTED_LEADERS_DOWN',
+    weight: 'nothing commits',
+    text: `Nothing can be decided in ${groupsText(names)}, although a quorum is up: election(…) lets only ${formatList(nodes)} lead.`,
+    advice: `${restartAdvice(view, nodes)}. If a disk is permanently lost, start its node with an empty directory: once no listed node has its data, another member leads. The group has lost no data, and needs no restore.`,
+    short: '',
+    nodes,
+    groups: names,
+  };
+};
+
+const lostQuorums = (blocked: readonly GroupView[], view: ClusterView): readonly Finding[] => {
+  const reasons = blocked.map((group) => [group.name, JSON.stringify(lostQuorumOf(group))] as const);
   const unreachable = view.nodes.filter((node) => !isUp(node)).map(({ name }) => name);
   return [...groupByValue(reasons)].map(([key, groups]) => {
     const { text, code } = JSON.parse(key) as LostQuorum;
@@ -233,7 +254,7 @@ const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
   THREAD_BLOCKED: advise(
     'Wait if the state machine is saving or loading a large state. If a command hangs, the node fails at its timeout: restart it until it has quarantined the command.',
   ),
-  NO_QUORUM: (outages, view) => (outages[0]?.isTotal ? lostQuorums : cutOffNodes)(outages, view),
+  NO_QUORUM: (outages, view) => (outages[0]?.isTotal ? leaderlessGroups : cutOffNodes)(outages, view),
   NO_REPLICA: advise('Start one of those nodes, or repair the network to it.'),
   COMMAND_QUARANTINED: (outages) => quarantineFindings(groupsIn(outages), outages[0]?.isTotal ? 'nothing commits' : 'may soon'),
   REPLICA_CHECKING: unhealthyReplicas('The replica waits for the results of the other replicas. Start the nodes that are down.'),

@@ -4,7 +4,7 @@ import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarming
 import { unresponsiveText } from '../cluster/unresponsive-text.js';
 import { countText, formatList, groupsText, msText, sentence, withCommands } from '../format.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
-import { awaitsBootstrap } from './lost-quorum.js';
+import { awaitsBootstrap, downListedLeadersOf } from './lost-quorum.js';
 import { transportsDiffer } from './transport-mismatch.js';
 import { CERTIFICATE_ADVICE, hasExpiredCertificate } from './warnings.js';
 
@@ -36,7 +36,7 @@ export const unreachableMembers: Check = (view) => {
       groups,
       isMajority && unreachableMembers.length === names.length
         ? LOST_MAJORITY_ADVICE
-        : isMajority || view.groups.some(isBlocked)
+        : isMajority || view.groups.some((group) => isBlocked(group) && downListedLeadersOf(group, view) === undefined)
           ? START_NODES_ADVICE
           : undefined,
       canReplace(view),

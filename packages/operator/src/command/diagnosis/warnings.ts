@@ -1,6 +1,6 @@
 import type { ConnectionDiagnosis } from '@synod/core/text';
-import { diagnosisOf, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
-import { bytesText, groupsText, sentence, withCommands } from '../format.js';
+import { diagnosisOf, type GroupView, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
+import { bytesText, formatList, groupsText, sentence, withCommands } from '../format.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
 import { haveSeveralTransports } from './transport-mismatch.js';
 
@@ -162,7 +162,30 @@ const certificateFindings = (nodes: readonly NodeView[], matches: (until: number
   );
 
 /** Reports membership changes that are still in progress. */
-export const pendingMemberChanges: Check = ({ groups }) =>
+export const pendingMemberChanges: Check = ({ groups }) => [
+  ...changesAwaitingLeaders(groups),
+  ...changesInProgress(groups.filter((group) => leadersAwaitedIn(group) === undefined)),
+];
+
+const leadersAwaitedIn = ({ leader = '', told: reports }: GroupView): readonly string[] | undefined =>
+  reports.get(leader)?.changeAwaitsLeaders as readonly string[] | undefined;
+
+const changesAwaitingLeaders = (groups: readonly GroupView[]): readonly Finding[] =>
+  [...groupByValue(groups.map((group) => [group.name, JSON.stringify(leadersAwaitedIn(group) ?? [])] as const))].flatMap(([key, names]) => {
+    const nodes = JSON.parse(key) as readonly string[];
+    if (nodes.length === 0) return [];
+    return {
+      code: 'CHANGE_AWAITS_LISTED_LEADER',
+      weight: 'work fails',
+      text: `A membership change waits in ${groupsText(names)}: afterwards, election(…) would let only nodes lead that do not respond.`,
+      advice: `Start ${formatList(nodes)}. Otherwise interrupt the change, run "synod members remove ${nodes.join(' ')}", and then repeat it.`,
+      short: '',
+      nodes,
+      groups: names,
+    };
+  });
+
+const changesInProgress = (groups: readonly GroupView[]): readonly Finding[] =>
   [
     ...groupByValue(
       groups.flatMap(({ name, told: reports }) =>

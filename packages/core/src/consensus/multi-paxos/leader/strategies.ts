@@ -28,8 +28,9 @@ export interface Candidates {
  * any node may lead, and the choice is random. A leader yields to a node that precedes it, once that node is stable and has caught up.
  *
  * Safety does not depend on this: ballots ensure it, whichever node campaigns. Nodes therefore need not agree on the order, and it may
- * change. But the group has no leader while all listed members are down. If the list names no member with the role `leader`, the default
- * order applies, and each new leader logs a warning. The function is called often, and must neither block nor throw.
+ * change. But the group has no leader while all listed members are down. A member that is known to have lost its data counts as unlisted.
+ * If the list names no member with the role `leader`, the default order applies, and each new leader logs a warning. The function is called
+ * often, also for the members that a change would leave, and must neither block nor throw.
  */
 export type Election = (candidates: Candidates) => readonly string[];
 

@@ -10,7 +10,7 @@ export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Re
   const { learner: { saving: __, saveProgress: ____, isDormant, ...replica } = {}, acceptor = {}, proposer = {} } = gauges;
   // A node that keeps no replica reports none, like a client.
   const learner = isDormant ? {} : replica;
-  const { whyStays: ___, ...leader } = gauges.leader ?? {};
+  const { whyStays: ___, awaitedLeaders: _awaited, ...leader } = gauges.leader ?? {};
   const { underWay: _, memberRoles: _roles, ...proposerGauges } = proposer;
   const digests = (learner.digests as (() => unknown) | undefined)?.();
   return {
@@ -51,7 +51,10 @@ export const briefLogStatus = (gauges: Gauges, leaderlessReason: string, maxLogB
 const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges, leaderlessReason: string): BriefStatus => {
   const { members, membersVersion, unknownQuorums, underWay, change = underWay } = proposer;
   const detectsLeader = canDetectLeader(leader);
-  const noLeaderText = detectsLeader ? [leaderlessReason, underWay].filter(Boolean).join('; ') : undefined;
+  const awaited = leader.awaitedLeaders as readonly string[] | undefined;
+  const reason = awaited ? `no node leads: election(…) lets only ${awaited.join(', ')} lead, and no such node responds` : leaderlessReason;
+  const noLeaderText = detectsLeader ? [reason, underWay].filter(Boolean).join('; ') : undefined;
+  const noLeader: ObstacleDiagnosis = awaited ? { code: 'LISTED_LEADERS_DOWN', nodes: awaited } : { code: 'NO_LEADER' };
   // Report why this node's acceptor cannot vote yet only if it is meant to be a voter. A non-voting node is served by the voters
   // regardless.
   const waiting = acceptor.noVote === undefined && acceptor.obstacle !== undefined ? acceptor : leader;
@@ -60,7 +63,7 @@ const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges,
       ? [unknownQuorums, { code: 'UNKNOWN_QUORUMS' }]
       : waiting.obstacle !== undefined
         ? [waiting.obstacle, waiting.obstacleDiagnosis]
-        : [noLeaderText, detectsLeader ? { code: 'NO_LEADER' } : undefined];
+        : [noLeaderText, detectsLeader ? noLeader : undefined];
   return {
     // Prefer the leader role's view of who leads, because a proposer with nothing to send does not notice that its leader is gone.
     leader: detectsLeader ? leader.leader : proposer.leader,

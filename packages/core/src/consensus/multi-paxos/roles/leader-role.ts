@@ -96,6 +96,8 @@ export interface LeaderRole {
   changeMembers(message: M.ChangeMembers): void;
   checkpointed(): void;
   commitTimer(): void;
+  /** @internal */
+  dataLossTimer(): void;
   electionTimer(): void;
   enrolTimer(): void;
   enrolled(message: DataDirectoryRecorded, from: Address): void;

@@ -1,4 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
+import type { Configuration, Member } from '../../../../replication/log/membership.js';
+import { membersWithRole } from '../../../membership/configuration-helpers.js';
 import type { LeadershipRequest, SuspendPreference } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { isNodeAlive, lastHeartbeatOf } from '../../shared/peer-liveness.js';
@@ -30,13 +32,31 @@ export class LeaderPreference {
 
   constructor(
     private readonly context: ActorContext,
-    private readonly membershipView: Pick<MembershipView, 'witnesses' | 'leaders' | 'preferredLeaders'>,
-    /** Returns the list of the group's `election` part, or undefined if it has none. */
-    private readonly listed: () => readonly string[] | undefined,
+    private readonly membershipView: Pick<MembershipView, 'witnesses' | 'leaders' | 'preferredLeaders' | 'acceptors' | 'quorum'>,
+    /** Returns the list of the group's `election` part, by default for the current leaders, or undefined if it has none. */
+    private readonly listed: (leaders?: readonly string[]) => readonly string[] | undefined,
+    /** Returns true if a node is known to have lost the data with which `members`, by default the current ones, lists it. */
+    readonly hasLostData: (node: string, members?: readonly Member[]) => boolean = () => false,
   ) {}
 
   /** Returns the preferred leaders, best first, or an empty list if there is no preference. */
-  readonly order = (): readonly string[] => this.#explicitOrder() ?? this.membershipView.preferredLeaders(this.context.self.group);
+  readonly order = (): readonly string[] =>
+    this.#explicitOrder() ?? this.#withData(this.membershipView.preferredLeaders(this.context.self.group));
+
+  /** Returns the only members that may campaign in a configuration, or an empty list if `election` does not restrict them. */
+  listedLeadersOf(configuration: Configuration): readonly string[] {
+    const leaders = membersWithRole(configuration, 'leader').map(({ node }) => node);
+    return this.listed(leaders)?.filter((node) => leaders.includes(node) && !this.hasLostData(node, configuration.members)) ?? [];
+  }
+
+  /** The listed leaders, if they are all down although a quorum is up. Otherwise undefined. */
+  get awaitedLeaders(): readonly string[] | undefined {
+    const { leaders, acceptors, quorum } = this.membershipView;
+    const isAlive = (node: string): boolean => isNodeAlive(this.context, node);
+    const listed = this.#explicitOrder()?.filter((node) => leaders.includes(node)) ?? [];
+    if (listed.length === 0 || listed.some(isAlive)) return undefined;
+    return quorum.isPhase1(new Set(this.#withData(acceptors).filter(isAlive))) ? listed : undefined;
+  }
 
   /** False if the order only spreads leaders over the nodes, which is not worth a pause of a busy group. */
   get isEnforced(): boolean {
@@ -47,7 +67,10 @@ export class LeaderPreference {
   warnIfUnlisted(): void {
     const listed = this.listed();
     if (listed === undefined || this.#isUsable(listed) || listed.includes(this.context.self.node)) return;
-    this.context.logger.warn('election(…) lists no member with the role leader, so any such member leads. Update its list', {
+    const warning = listed.some((node) => this.hasLostData(node))
+      ? 'the nodes that election(…) lists have lost their data, so another member leads. Restore that data, or replace them'
+      : 'election(…) lists no member with the role leader, so any such member leads. Update its list';
+    this.context.logger.warn(warning, {
       group: this.context.self.group,
       listed: listed.join(', '),
     });
@@ -55,12 +78,16 @@ export class LeaderPreference {
 
   #explicitOrder(): readonly string[] | undefined {
     const listed = this.listed();
-    return listed !== undefined && this.#isUsable(listed) ? listed : undefined;
+    return listed !== undefined && this.#isUsable(listed) ? this.#withData(listed) : undefined;
   }
 
-  /** Returns false for a list that would bar every member from leading, as after the removal of its last node. */
+  #withData(nodes: readonly string[]): readonly string[] {
+    return nodes.filter((node) => !this.hasLostData(node));
+  }
+
+  /** Returns false for a list that would bar every member from leading, as after the removal of its last node or the loss of its data. */
   #isUsable(listed: readonly string[]): boolean {
-    return listed.length === 0 || listed.some((node) => this.membershipView.leaders.includes(node));
+    return listed.length === 0 || listed.some((node) => this.membershipView.leaders.includes(node) && !this.hasLostData(node));
   }
 
   outranks(node: string, other: string): boolean {

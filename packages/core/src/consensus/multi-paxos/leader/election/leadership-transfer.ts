@@ -155,7 +155,7 @@ export class LeadershipTransfer {
 
   get #successors(): readonly string[] {
     const preferred = this.preference.order();
-    return preferred.length > 0 ? preferred : this.peerTracker.membershipView.mayLead;
+    return preferred.length > 0 ? preferred : this.peerTracker.membershipView.mayLead.filter((node) => !this.preference.hasLostData(node));
   }
 
   /** Returns true if the node need not catch up, because it has no learner. */
@@ -184,10 +184,8 @@ export class LeadershipTransfer {
 
   /** The node to which a leader that was removed from the cluster hands over: the eligible member that has executed the most of the log. */
   get #mostAdvancedSuccessor(): string | undefined {
-    const preferred = this.preference.order();
-    const others = this.peerTracker.membershipView.leaders.filter(
-      (node) => node !== this.context.self.node && (preferred.length === 0 || preferred.includes(node)),
-    );
+    const successors = this.#successors;
+    const others = this.peerTracker.membershipView.leaders.filter((node) => node !== this.context.self.node && successors.includes(node));
     return others.sort((a, b) => this.peerTracker.learners.executedBy(b) - this.peerTracker.learners.executedBy(a))[0];
   }
 }

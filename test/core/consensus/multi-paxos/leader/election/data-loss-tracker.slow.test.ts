@@ -1,0 +1,220 @@
+import {
+  autoJoin,
+  colocated,
+  type MemberChanges,
+  MemoryStorage,
+  multiPaxos,
+  type Part,
+  replicated,
+  type Topology,
+  topology,
+} from '@synod/core';
+import { election } from '@synod/core/multi-paxos';
+import { calm, simulatedThreads } from '@synod/core/simulation';
+import { fastPaxos } from '@synod/fast-paxos';
+import { whyNotReady } from '@synod/operator';
+import { describe, expect, test } from 'vitest';
+import { findingsIn } from '../../../../../support/findings.js';
+import { follow } from '../../../../../support/follow.js';
+import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
+
+const FIVE = colocated([...'abcde']);
+const ROLES_APART = topology({
+  a: ['leader'],
+  b: ['leader'],
+  c: ['proposer', 'acceptor', 'learner'],
+  d: ['acceptor', 'learner'],
+  e: ['acceptor', 'learner'],
+});
+
+/** Copies a closed storage. */
+const copyOf = (storage: MemoryStorage, owner: { readonly node: string; readonly cluster: string }): MemoryStorage => {
+  const { generation, roles } = follow(storage.open({ ...owner, newGeneration: 'unused' })).value!;
+  const copy = new MemoryStorage();
+  follow(copy.open({ ...owner, newGeneration: generation }));
+  for (const [role, { checkpoint, records }] of roles) {
+    if (checkpoint !== undefined) follow(copy.checkpoint(role, 0, checkpoint));
+    copy.append([...records].map((bytes) => ({ role, bytes })));
+  }
+  for (const each of [storage, copy]) each.close();
+  return copy;
+};
+
+describe.each([
+  ['Multi-Paxos', multiPaxos],
+  ['Fast Paxos', fastPaxos],
+])('with %s', (_name, protocol) => {
+  const counterOf = (name: string, listed: string) =>
+    replicated(
+      { name, protocol: protocol(), initial: { n: 0 }, commands: { add: (value) => ++value.n } },
+      election(() => [...listed]),
+    );
+
+  const start = (listed: string, nodes: Topology = FIVE, more: (counter: Part) => readonly Part[] = () => []) => {
+    const counter = counterOf('counter', listed);
+    const cluster = new VirtualCluster({
+      topology: nodes,
+      parts: () => [counter, ...more(counter)],
+      network: calm,
+      mayFail: true,
+    }).startAll();
+    const write = (): Promise<unknown> => cluster.settle(cluster.node('c').of(counter).add()).catch(({ code }) => code);
+    const change = (changes: MemberChanges) => follow(cluster.node('c').members.change$(changes));
+    const changed = (changes: MemberChanges) => cluster.settle(cluster.node('c').members.change(changes));
+    /** Restarts a node without its data, and returns that data. */
+    const empty = (node: string) => {
+      const data = cluster.storages.get(node)!;
+      cluster.wipe(node).start(node);
+      cluster.run(5000);
+      return data;
+    };
+    const problems = () => findingsIn(cluster).filter(({ weight }) => weight !== 'note');
+    const leads = (node: string) => cluster.runUntil(() => cluster.node(node).status().groups.counter?.leader === node, 60_000, 500);
+    return { cluster, write, change, changed, empty, problems, leads };
+  };
+
+  describe('a change that would leave only listed nodes that are down', () => {
+    test.each<MemberChanges>([{ remove: ['b'] }, { roles: { b: ['proposer', 'acceptor', 'learner'] } }])(
+      'waits, and passes after their removal: %j',
+      async (changes) => {
+        const { cluster, write, change, changed, problems } = start('ab', FIVE, () => [counterOf('other', 'ba')]);
+        cluster.crash('a').run(2000);
+        const waiting = change(changes);
+        cluster.run(15_000);
+        expect(waiting.value?.waitsFor).toMatch(/only a lead.* first remove a$/);
+        expect(await write()).toBe(1);
+        expect(problems()).toMatchObject([{ code: 'AWAY' }, { code: 'CHANGE_AWAITS_LISTED_LEADER', nodes: ['a'] }]);
+        await cluster.settle(cluster.node('d').members.change({ remove: ['a'] }));
+        await changed(changes).catch(() => cluster.runUntil(() => waiting.completed));
+        expect([await write(), cluster.leader('counter'), cluster.leader('other')]).toEqual([
+          2,
+          ...Array(2).fill(expect.stringMatching(/[cde]/)),
+        ]);
+      },
+    );
+
+    test('waits although the node has failed only just now, and passes when it returns', async () => {
+      const { cluster, write, change } = start('ba');
+      await write();
+      cluster.crash('a').run(1500);
+      const waiting = change({ remove: ['b'] });
+      expect([cluster.run(10_000).leader(), waiting.completed]).toEqual(['b', false]);
+      cluster.start('a');
+      cluster.runUntil(() => waiting.completed);
+      expect([await write(), cluster.leader()]).toEqual([2, 'a']);
+    });
+
+    test('names all of them, so that their removals do not wait for each other', async () => {
+      const { cluster, write, change } = start('abe', colocated([...'abcdefg']));
+      cluster.crash('a', 'e').run(2000);
+      const waiting = change({ remove: ['a', 'b'] });
+      cluster.run(8000);
+      expect(waiting.value?.waitsFor).toMatch(/first remove e, a in one change$/);
+      await cluster.settle(cluster.node('d').members.change({ remove: ['e', 'a'] }));
+      cluster.runUntil(() => waiting.completed);
+      expect(await write()).toBe(1);
+    });
+  });
+
+  describe('a listed node that has lost its data', () => {
+    test.each([
+      ['in an idle group', FIVE, () => []],
+      ['with roles apart', ROLES_APART, () => []],
+      ['in a worker thread', FIVE, (counter: Part) => [simulatedThreads(1, counter)]],
+    ])('lets another member lead until it is replaced, %s', async (_, nodes, more) => {
+      const { cluster, write, changed, empty, leads } = start('a', nodes, more);
+      await write();
+      cluster.run(5000);
+      empty('a');
+      expect(await write()).toBe(2);
+      await changed({ replace: ['a'] });
+      leads('a');
+      expect(await write()).toBe(3);
+    });
+
+    test('replaces itself with automatic joining, also a second time', async () => {
+      const { cluster, write, empty, leads } = start('a', colocated([...'abc']), () => [autoJoin()]);
+      for (const count of [1, 2]) {
+        empty('a');
+        cluster.runUntil(() => whyNotReady(cluster.node('a').status()) === undefined, 30_000, 500);
+        expect(await write()).toBe(count);
+        leads('a');
+      }
+    });
+
+    test('does not hold up the removal of the last other listed node', async () => {
+      const { write, changed, empty } = start('ab');
+      empty('a');
+      await changed({ remove: ['b'] });
+      expect(await write()).toBe(1);
+    });
+
+    test('is never the successor in a leadership transfer', async () => {
+      const { cluster, empty } = start('a');
+      empty('a');
+      const leader = cluster.leader();
+      await expect(cluster.settle(cluster.node(leader).transferLeadership({ to: 'a' }))).rejects.toThrow(/not eligible/);
+      await cluster.settle(cluster.node(leader).transferLeadership());
+      expect(cluster.run(1000).leader()).not.toMatch(new RegExp(`a|${leader}`));
+    });
+
+    test('stays unlisted while it is down, until the other members have restarted', async () => {
+      const { cluster, write, empty, problems } = start('a');
+      empty('a');
+      cluster.crash('a').run(30_000).restart(cluster.leader());
+      cluster.run(3000);
+      expect(await write()).toBe(1);
+      for (const node of 'bcde') cluster.restart(node);
+      cluster.run(20_000);
+      expect(await write()).toBe('UNAVAILABLE');
+      const findings = problems();
+      expect(findings).toMatchObject([{ code: 'LISTED_LEADERS_DOWN', nodes: ['a'] }, { code: 'AWAY' }]);
+      expect(JSON.stringify(findings)).not.toContain('synod recover');
+      cluster.start('a');
+      expect(await write()).toBe(2);
+    });
+
+    test('is known to members that restart while it runs', async () => {
+      const { cluster, write, empty } = start('a');
+      empty('a');
+      for (const node of 'bcde') cluster.restart(node);
+      cluster.run(5000);
+      expect(await write()).toBe(1);
+    });
+
+    test.each([
+      ['a voter', FIVE, 'ba'],
+      ['a non-voter', ROLES_APART, 'a'],
+    ])('counts again when it returns with its data as %s, even if it then fails', async (_, nodes, listed) => {
+      const { cluster, write, empty } = start(listed, nodes);
+      const data = empty('a');
+      cluster.crash('a').storages.set('a', data);
+      cluster.start('a');
+      expect(cluster.run(20_000).leader()).toBe(listed[0]);
+      if (listed.includes('b')) empty('b');
+      cluster.crash('a').run(3000);
+      expect(await write()).toBe('UNAVAILABLE');
+    });
+
+    test('stays unlisted if it returns with outdated data', async () => {
+      const { cluster, write, empty } = start('a');
+      const outdated = copyOf(cluster.crash('a').storages.get('a')!, { node: 'a', cluster: cluster.node('a').status().cluster });
+      cluster.start('a');
+      await write();
+      cluster.run(2000);
+      empty('a');
+      cluster.crash('a').storages.set('a', outdated);
+      cluster.start('a');
+      expect(cluster.run(10_000).failures).toMatchObject([{ code: 'OLD_DATA' }]);
+      cluster.restart(cluster.leader());
+      cluster.run(3000);
+      expect(await write()).toBe(2);
+    });
+  });
+
+  test('synod why reports a lost majority, and not the list, if too few voters are up', () => {
+    const { cluster, problems } = start('a');
+    cluster.crash('a', 'd', 'e').run(15_000);
+    expect(problems()[0]).toMatchObject({ code: 'NO_LEADER', nodes: ['a', 'd', 'e'] });
+  });
+});
