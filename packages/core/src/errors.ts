@@ -1,5 +1,6 @@
 import { brandClass } from './duplicate-package-support.js';
-import type { ErrorDiagnosis } from './text/diagnosis-codes.js';
+import type { ErrorDiagnosis, WitnessShortage } from './text/diagnosis-codes.js';
+import { describeShortage } from './text/verdict.js';
 
 /** Base class of every error that Synod throws deliberately. `code` is stable across versions; the message is human-readable. */
 export class SynodError extends Error {
@@ -56,12 +57,14 @@ export class MemoryFullError extends OverloadedError {
     brandClass(MemoryFullError, 'MemoryFullError');
   }
 
-  /** `replicas` are the other nodes that are full, if this node has no replica. */
-  constructor(replicas: readonly string[] = []) {
+  /** `replicas` are the other nodes that are full, if this node has no replica. `shortage` is given if a witness is full instead. */
+  constructor(replicas: readonly string[] = [], shortage?: WitnessShortage) {
     const subject =
       replicas.length === 0 ? 'this node is' : replicas.length === 1 ? `node ${replicas[0]} is` : `nodes ${replicas.join(', ')} are`;
     super(
-      `${subject} almost out of memory. Delete data with a command that the option "removes" declares, or raise the memory budget (docs/performance.md)`,
+      shortage !== undefined
+        ? `${describeShortage(shortage)}. Start, replace or remove that replica`
+        : `${subject} almost out of memory. Delete data with a command that the option "removes" declares, or raise the memory budget (docs/performance.md)`,
     );
   }
 }

@@ -33,13 +33,13 @@ const legacyCodecs = (codecs: StateMachineCodecs): StateMachineCodecs => ({
 
 /**
  * Returns a check that throws if a command must not be sent: it is invalid, or it may grow the state while memory is low. `now` is on the
- * port's clock.
+ * port's clock. `isFull` is true if the caller knows that memory is low.
  */
 export const checkOf =
   (port: Pick<ClientPort, 'isShortOfMemory' | 'now' | 'replicas'>, machine: StateMachine) =>
-  (command: unknown, now = port.now()): void => {
+  (command: unknown, now = port.now(), isFull = false): void => {
     machine.validate?.(command);
-    if (port.isShortOfMemory(now) && !machine.removes?.(command)) throw new MemoryFullError(port.replicas?.fullNodes());
+    if ((isFull || port.isShortOfMemory(now)) && !machine.removes?.(command)) throw new MemoryFullError(port.replicas?.fullNodes());
   };
 
 /** The state machine could not reproduce the other replicas' execution, so the node stops. */

@@ -3,6 +3,8 @@
  * page and `synod why` all report this one result.
  */
 
+import type { WitnessShortage } from './diagnosis-codes.js';
+
 /** The conditions for serving, in the order in which a node checks them. It stops at the first one that fails. */
 const CHECKS = ['running', 'quorum', 'replica', 'disk', 'log', 'memory'] as const;
 const SPLIT_WARNING = 'the replicas differ, and no majority agrees on a state, so callers get different results from different nodes';
@@ -27,6 +29,7 @@ export type OutageCause =
   | 'REPLICA_STALLED'
   | 'DISKS_FULL'
   | 'LOG_FULL'
+  | 'WITNESS_FULL'
   | 'MEMORY_FULL';
 
 /** Whether a group can serve writes and reads now, and if not, why. */
@@ -69,6 +72,8 @@ export interface VerdictEvidence {
   readonly fullDisks?: readonly string[] | undefined;
   /** True if the log that cannot be truncated has reached its limit. Only the leader knows that. */
   readonly isLogFull?: boolean | undefined;
+  /** Set while the log has filled the memory of a witness, and commands that add data are refused. Only the leader knows that. */
+  readonly witnessShortage?: WitnessShortage | undefined;
   /** Absent if the node neither executes nor admits the group's commands, or admits them regardless of its memory. */
   readonly isMemoryFull?: boolean | undefined;
 }
@@ -81,6 +86,9 @@ const HEALTH_CAUSES: Readonly<Record<string, OutageCause>> = {
   repairing: 'REPLICA_REPAIRING',
   quarantined: 'COMMAND_QUARANTINED',
 };
+
+export const describeShortage = ({ witnesses, replicas }: WitnessShortage): string =>
+  `the memory of witness ${witnesses.join(', ')} is full, and the log cannot be compacted while replica ${replicas.join(', ')} does not respond`;
 
 const PERFORM: Readonly<Record<OutageCheck, (evidence: VerdictEvidence) => CheckResult>> = {
   running: ({ state, blockedThread }) => {
@@ -111,8 +119,10 @@ const PERFORM: Readonly<Record<OutageCheck, (evidence: VerdictEvidence) => Check
     if (fullDisks === undefined) return false;
     return fullDisks.length === 0 || ['DISKS_FULL', `the disks of ${fullDisks.join(', ')} are nearly full, so new commands are refused`];
   },
-  log: ({ isLogFull }) => {
+  log: ({ isLogFull, witnessShortage }) => {
     if (isLogFull === undefined) return false;
+    if (witnessShortage !== undefined && !isLogFull)
+      return ['WITNESS_FULL', `${describeShortage(witnessShortage)}, so commands that add data are refused`];
     return !isLogFull || ['LOG_FULL', 'the log is full, because too few replicas have saved a snapshot, so new commands time out'];
   },
   memory: ({ isMemoryFull }) => {

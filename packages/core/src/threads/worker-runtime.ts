@@ -178,6 +178,7 @@ class WorkerRuntime {
       wallClock: () => wallClock.now(),
       tracer,
       memory: this.#memory.shareAmong(groupCount),
+      isMemoryFull: () => this.#memory?.isShort(scheduler.now()) ?? false,
       meterOf: (group: string) => this.#metricsBuffer.meterFor(group),
       turned: (ms: number) => this.#onTurn(ms),
       beforeSlowHandler: () => this.#portBatcher.flush(),

@@ -92,7 +92,7 @@ export interface GroupStatus {
 
 /** The subset of `GroupStatus` that nodes poll continuously. */
 export interface BriefStatus
-  extends Pick<VerdictEvidence, 'quarantined' | 'health' | 'isSplit' | 'stallReason' | 'fullDisks' | 'isLogFull'> {
+  extends Pick<VerdictEvidence, 'quarantined' | 'health' | 'isSplit' | 'stallReason' | 'fullDisks' | 'isLogFull' | 'witnessShortage'> {
   readonly leader?: string | undefined;
   readonly obstacle?: string | undefined;
   readonly obstacleDiagnosis?: ObstacleDiagnosis | undefined;

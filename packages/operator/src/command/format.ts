@@ -23,6 +23,7 @@ export const CAUSE_LABELS: Readonly<Record<OutageCause, string>> = {
   REPLICA_STALLED: 'replica stalled',
   DISKS_FULL: 'disk full',
   LOG_FULL: 'log full',
+  WITNESS_FULL: 'witness full',
   MEMORY_FULL: 'memory full',
 };
 

@@ -38,6 +38,7 @@ export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], bri
     stalledAt: hasReplica && unexecutedSlot === inputs.stalledSlot(group.name) ? unexecutedSlot : undefined,
     fullDisks,
     isLogFull: brief.isLogFull,
+    witnessShortage: brief.witnessShortage,
     isSplit: brief.isSplit,
     isMemoryFull: hasReplica || (replicaRole !== undefined && roles.includes(protocol.entry)) ? inputs.isMemoryFull() : undefined,
   });

@@ -195,6 +195,21 @@ const fullDisks: Explainer = (outages, view) =>
     };
   });
 
+/** The finding's nodes are the silent replicas, because the remedy applies to them. */
+const fullWitnesses: Explainer = (outages) =>
+  outages.map((outage) => {
+    const shortage = outage.groups[0]?.told.get(outage.nodes[0] as string)?.witnessShortage;
+    const nodes = (shortage as { readonly replicas: readonly string[] } | undefined)?.replicas ?? [];
+    const advice = `Start ${formatList(nodes)}. If a machine is permanently lost, replace or remove its node. Keep the witness running: the quorum needs it, and a restart frees no memory.`;
+    const groups = groupsText(outage.groups.map(({ name }) => name));
+    return {
+      ...findingOf(outage, advice),
+      text: `Only reads and deletions work in ${groups}. ${sentence(outage.reason)}`,
+      short: '',
+      nodes,
+    };
+  });
+
 /** Adds the replica's own explanation of its health state. */
 const unhealthyReplicas =
   (advice: string): Explainer =>
@@ -263,5 +278,6 @@ const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
   REPLICA_STALLED: stalledReplicas,
   DISKS_FULL: fullDisks,
   LOG_FULL: advise('Start the replicas that are down, or remove them from the members. If all are up, check why their snapshots fail.'),
+  WITNESS_FULL: fullWitnesses,
   MEMORY_FULL: fullMemory,
 };

@@ -33,7 +33,7 @@ export const refusalError = (
         `the disks of ${failedSettlement.nodes.join(', ')} are nearly full, so new commands are refused; reads still work. Free disk space there, then try again. Nothing happened`,
       );
     case 'memory full':
-      return new MemoryFullError(failedSettlement.nodes);
+      return new MemoryFullError(failedSettlement.nodes, failedSettlement.shortage);
     case 'beyond the log':
       return new RefusedError(
         'BEYOND_THE_LOG',

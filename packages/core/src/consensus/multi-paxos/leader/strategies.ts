@@ -82,6 +82,8 @@ export interface LeaderStrategies {
   readonly initialState?: () => InitialSnapshot | undefined;
   /** Decodes the commands of an entry; none if it has none that this node can decode. `replicatedLog` provides it. */
   readonly commandsOf?: (entry: Entry) => readonly unknown[];
+  /** @internal Returns true if an encoded batch contains a command that may grow the state. `replicatedLog` provides it. */
+  readonly addsData?: (batch: Uint8Array) => boolean;
 }
 
 /** The strategies with their defaults. `LeaderPreference` has the default of `election`. */
@@ -96,6 +98,7 @@ export const DEFAULT_STRATEGIES: ResolvedStrategies = {
   guard: () => ({ takes: () => true }),
   initialState: () => undefined,
   commandsOf: () => [],
+  addsData: () => true,
 };
 
 const tokenOf = (name: string) => Symbol.for(`@synod/core/log/${name}`) as ServiceIdentifier<unknown>;

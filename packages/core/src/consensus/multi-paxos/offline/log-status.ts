@@ -40,6 +40,7 @@ export const briefLogStatus = (gauges: Gauges, leaderlessReason: string, maxLogB
     mayLead: canDetectLeader(leader),
     fullDisks: leader.phase === 'active' ? leader.fullDisks : undefined,
     isLogFull: leader.phase === 'active' ? Number(leader.unforgettableBytes) > maxLogBytes : undefined,
+    witnessShortage: leader.witnessShortage,
     unexecutedSlot: Number(chosen) > Number(applied) ? applied : undefined,
     quarantined,
     health,

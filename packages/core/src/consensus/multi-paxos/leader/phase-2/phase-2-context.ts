@@ -34,4 +34,6 @@ export interface Phase2Context {
   tick?(time: number): Entry;
   /** Returns the log format in which this leader proposes. Optional for the same reason. */
   format?(): number;
+  /** @internal Returns true while the leader refuses commands because of a full witness, so that none may bypass it. */
+  isWitnessFull?(): boolean;
 }
