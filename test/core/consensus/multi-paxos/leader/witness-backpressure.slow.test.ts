@@ -1,8 +1,9 @@
 import { group, MEMORY, MemoryFullError, multiPaxos, state, topology } from '@synod/core';
-import { election, Proposer } from '@synod/core/multi-paxos';
+import { election } from '@synod/core/multi-paxos';
 import { calm, simulatedThreads } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { ClientSession } from '../../../../../packages/core/src/consensus/multi-paxos/proposer/client-session.js';
 import { findingsIn } from '../../../../support/findings.js';
 import { constantPart } from '../../../../support/part.js';
 import { VirtualCluster } from '../../../../support/virtual-cluster.js';
@@ -46,13 +47,14 @@ describe.each([
     };
   };
 
-  /** Fills the witness, and stops replica b. */
+  /** Fills the witness, and cuts off replica b. */
   const startShort = (hasThreads = false) => {
     const t = start(TWO_SITES, hasThreads);
     t.cluster.start('web');
     t.write('web');
     t.full.add('w');
-    t.cluster.crash('b').run(1500);
+    t.cluster.isolate('b');
+    t.cluster.run(1500);
     t.write('a');
     t.cluster.run(6000);
     t.write('a', CLEAR);
@@ -65,7 +67,7 @@ describe.each([
     expect([write('a'), write('web')]).toMatchObject([error, error]);
     expect([read('web'), write('web', CLEAR), write('web')]).toEqual([0, 0, REFUSED]);
     expect(findingsIn(cluster)[0]).toMatchObject({ code: 'WITNESS_FULL', weight: 'nothing commits', nodes: ['b'] });
-    cluster.start('b');
+    cluster.network.heal();
     cluster.run(1000);
     expect([write('a'), write('web')]).toEqual([3, 6]);
   });
@@ -98,7 +100,7 @@ describe.each([
   test('the leader itself holds back a proposer that ignores its notices', () => {
     const { cluster, write, read } = startShort();
     const large = 'x'.repeat(500_000);
-    const ignoring = vi.spyOn(Proposer.prototype, 'busy').mockImplementation(() => {});
+    const ignoring = vi.spyOn(ClientSession.prototype, 'onShortageNotice').mockImplementation(() => {});
     onTestFinished(() => ignoring.mockRestore());
     cluster.start('old');
     const outcomes = Array.from({ length: 10 }, () => write('old', large));

@@ -2,6 +2,12 @@ import type { ObstacleDiagnosis } from '../../../text/diagnosis-codes.js';
 import type { BriefStatus, Gauges } from '../../../wiring/protocol.js';
 import type { LeaderStrategies } from '../leader/strategies.js';
 
+/** The status of a node that can no longer lead, for one that has no acceptor to report the loss. */
+const LOST_DATA = {
+  noVote: 'the cluster has other data on record for it: its data directory was lost or replaced, so it cannot lead',
+  noVoteDiagnosis: { code: 'DATA_REPLACED' },
+} as const;
+
 /**
  * Builds the full status of a log group from the current values (gauges) that its roles on this node expose. `leaderlessReason` is the
  * message to report if there is no leader.
@@ -10,11 +16,12 @@ export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Re
   const { learner: { saving: __, saveProgress: ____, isDormant, ...replica } = {}, acceptor = {}, proposer = {} } = gauges;
   // A node that keeps no replica reports none, like a client.
   const learner = isDormant ? {} : replica;
-  const { whyStays: ___, awaitedLeaders: _awaited, ...leader } = gauges.leader ?? {};
+  const { whyStays: ___, awaitedLeaders: _awaited, hasLostData, ...leader } = gauges.leader ?? {};
   const { underWay: _, memberRoles: _roles, ...proposerGauges } = proposer;
   const digests = (learner.digests as (() => unknown) | undefined)?.();
   return {
     ...acceptor,
+    ...(hasLostData === true && acceptor.noVote === undefined && LOST_DATA),
     ...learner,
     ...proposerGauges,
     ...leader,

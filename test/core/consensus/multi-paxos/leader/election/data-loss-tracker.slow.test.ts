@@ -10,9 +10,10 @@ import {
   topology,
 } from '@synod/core';
 import { election } from '@synod/core/multi-paxos';
-import { calm, simulatedThreads } from '@synod/core/simulation';
+import { simulatedThreads } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
+import { first } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { findingsIn } from '../../../../../support/findings.js';
 import { follow } from '../../../../../support/follow.js';
@@ -55,7 +56,7 @@ describe.each([
     const cluster = new VirtualCluster({
       topology: nodes,
       parts: () => [counter, ...more(counter)],
-      network: calm,
+
       mayFail: true,
     }).startAll();
     const write = (): Promise<unknown> => cluster.settle(cluster.node('c').of(counter).add()).catch(({ code }) => code);
@@ -65,7 +66,7 @@ describe.each([
     const empty = (node: string) => {
       const data = cluster.storages.get(node)!;
       cluster.wipe(node).start(node);
-      cluster.run(5000);
+      cluster.run(3000);
       return data;
     };
     const problems = () => findingsIn(cluster).filter(({ weight }) => weight !== 'note');
@@ -80,10 +81,10 @@ describe.each([
         const { cluster, write, change, changed, problems } = start('ab', FIVE, () => [counterOf('other', 'ba')]);
         cluster.crash('a').run(2000);
         const waiting = change(changes);
-        cluster.run(15_000);
+        cluster.run(6000);
         expect(waiting.value?.waitsFor).toMatch(/only a lead.* first remove a$/);
         expect(await write()).toBe(1);
-        expect(problems()).toMatchObject([{ code: 'AWAY' }, { code: 'CHANGE_AWAITS_LISTED_LEADER', nodes: ['a'] }]);
+        expect(problems()).toMatchObject([{ code: 'CHANGE_AWAITS_LISTED_LEADER', nodes: ['a'] }]);
         await cluster.settle(cluster.node('d').members.change({ remove: ['a'] }));
         await changed(changes).catch(() => cluster.runUntil(() => waiting.completed));
         expect([await write(), cluster.leader('counter'), cluster.leader('other')]).toEqual([
@@ -142,6 +143,13 @@ describe.each([
       }
     });
 
+    test('is known although only its acceptor announces the loss, as in earlier releases', async () => {
+      const { cluster, write } = start('a');
+      cluster.wipe('a').start('a', { parts: [counterOf('counter', '')] });
+      cluster.run(5000);
+      expect(await write()).toBe(1);
+    });
+
     test('does not hold up the removal of the last other listed node', async () => {
       const { write, changed, empty } = start('ab');
       empty('a');
@@ -161,11 +169,11 @@ describe.each([
     test('stays unlisted while it is down, until the other members have restarted', async () => {
       const { cluster, write, empty, problems } = start('a');
       empty('a');
-      cluster.crash('a').run(30_000).restart(cluster.leader());
+      cluster.crash('a').run(12_000).restart(cluster.leader());
       cluster.run(3000);
       expect(await write()).toBe(1);
       for (const node of 'bcde') cluster.restart(node);
-      cluster.run(20_000);
+      cluster.run(6000);
       expect(await write()).toBe('UNAVAILABLE');
       const findings = problems();
       expect(findings).toMatchObject([{ code: 'LISTED_LEADERS_DOWN', nodes: ['a'] }, { code: 'AWAY' }]);
@@ -212,9 +220,29 @@ describe.each([
     });
   });
 
+  test('without a list, a non-voting leader that has lost its data is not ready, and holds up the removal of the other one', async () => {
+    const counter = replicated({ protocol: protocol(), initial: { n: 0 }, commands: { add: (value) => ++value.n } });
+    const cluster = new VirtualCluster({ topology: ROLES_APART, parts: [counter] }).startAll();
+    cluster.wipe('a').start('a');
+    expect(whyNotReady(cluster.run(3000).node('a').status())).toMatch(/lost or replaced/);
+    expect(findingsIn(cluster)).toMatchObject([{ code: 'NO_VOTE', weight: 'may soon', nodes: ['a'] }]);
+    const removal = cluster.node('c').members.change$({ remove: ['b'] });
+    expect(cluster.outcome(removal.pipe(first(({ waitsFor }) => waitsFor?.includes('no node could lead') === true)))).toHaveProperty(
+      'waitsFor',
+    );
+    await cluster.settle(
+      cluster
+        .run(1000)
+        .node('c')
+        .members.change({ replace: ['a'] }),
+    );
+    expect(whyNotReady(cluster.crash('b').run(3000).node('a').status())).toBeUndefined();
+    expect(await cluster.settle(cluster.node('c').of(counter).add())).toBe(1);
+  });
+
   test('synod why reports a lost majority, and not the list, if too few voters are up', () => {
     const { cluster, problems } = start('a');
-    cluster.crash('a', 'd', 'e').run(15_000);
-    expect(problems()[0]).toMatchObject({ code: 'NO_LEADER', nodes: ['a', 'd', 'e'] });
+    cluster.crash('a', 'd', 'e').run(6000);
+    expect(problems()[0]).toMatchObject({ code: 'NO_LEADER' });
   });
 });

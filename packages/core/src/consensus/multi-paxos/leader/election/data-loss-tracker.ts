@@ -22,8 +22,8 @@ interface Loss {
 }
 
 /**
- * Tracks the members that have lost their data, in a group with an `election` part. They cannot lead, and their replacement needs a leader,
- * so they count as unlisted. A loss is kept while its node is down, but only in memory. (`RULES.md` §14)
+ * Tracks the members that cannot lead, because they have lost their data. Their replacement needs a leader, so they count as unlisted in
+ * the group's `election` part. A loss is kept while its node is down, but only in memory. (`RULES.md` §14)
  */
 export class DataLossTracker {
   readonly #losses = new Map<string, Loss>();
@@ -46,9 +46,9 @@ export class DataLossTracker {
 
   onNonMemberAvailable({ generation }: NonMemberAvailable, { node, role }: Address): void {
     const member = this.#memberOf(node);
-    if (member === undefined || member.data === generation || this.listed() === undefined) return;
-    // The acceptor of a non-voting member announces itself although it has its data.
-    if (role === 'acceptor' && !hasRole(member, 'acceptor')) return;
+    if (member === undefined || member.data === generation) return;
+    // The acceptor of a non-voting member announces itself although it has its data. Without a list, a voter's loss needs no tracking.
+    if (role === 'acceptor' && (!hasRole(member, 'acceptor') || this.listed() === undefined)) return;
     const nonce = this.#losses.get(node)?.nonce ?? this.context.random.uint32();
     this.#losses.set(node, { data: member.data, nonce, announcedAt: this.context.now() });
     this.#scheduleCheck();
@@ -87,12 +87,18 @@ export class DataLossTracker {
     if (mustAnnounce || this.#losses.size > 0) this.#scheduleCheck();
   }
 
-  /** The leader role announces the loss, because the node may have no acceptor, and an acceptor does not always repeat its announcement. */
-  get #mustAnnounce(): boolean {
+  /** True if this node has the role `leader`, but not the data that the cluster has on record. */
+  get hasLostOwnData(): boolean {
     const { self, generation } = this.context;
-    const data = this.#memberOf(self.node)?.data ?? generation;
-    const isLost = data === FOUNDER_GENERATION ? this.rounds.isRefused : data !== generation;
-    return isLost && this.listed()?.includes(self.node) === true;
+    const member = this.#memberOf(self.node);
+    if (member === undefined || !hasRole(member, 'leader')) return false;
+    return member.data === FOUNDER_GENERATION ? this.rounds.isRefused : member.data !== generation;
+  }
+
+  /** A voter's acceptor announces the loss too, but does not always repeat that for the members that restart. */
+  get #mustAnnounce(): boolean {
+    const { node } = this.context.self;
+    return this.hasLostOwnData && (!this.#isVoter(node) || this.listed()?.includes(node) === true);
   }
 
   #scheduleCheck(): void {
