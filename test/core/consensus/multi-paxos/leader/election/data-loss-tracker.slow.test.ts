@@ -78,7 +78,7 @@ describe.each([
     test.each<MemberChanges>([{ remove: ['b'] }, { roles: { b: ['proposer', 'acceptor', 'learner'] } }])(
       'waits, and passes after their removal: %j',
       async (changes) => {
-        const { cluster, write, change, changed, problems } = start('ab', FIVE, () => [counterOf('other', 'ba')]);
+        const { cluster, write, change, problems } = start('ab', FIVE, () => [counterOf('other', 'ba')]);
         cluster.crash('a').run(2000);
         const waiting = change(changes);
         cluster.run(6000);
@@ -86,7 +86,7 @@ describe.each([
         expect(await write()).toBe(1);
         expect(problems()).toMatchObject([{ code: 'CHANGE_AWAITS_LISTED_LEADER', nodes: ['a'] }]);
         await cluster.settle(cluster.node('d').members.change({ remove: ['a'] }));
-        await changed(changes).catch(() => cluster.runUntil(() => waiting.completed));
+        cluster.runUntil(() => waiting.completed, 30_000);
         expect([await write(), cluster.leader('counter'), cluster.leader('other')]).toEqual([
           2,
           ...Array(2).fill(expect.stringMatching(/[cde]/)),
