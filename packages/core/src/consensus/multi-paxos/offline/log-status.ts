@@ -60,7 +60,7 @@ const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges,
   const { members, membersVersion, unknownQuorums, underWay, change = underWay } = proposer;
   const detectsLeader = canDetectLeader(leader);
   const awaited = leader.awaitedLeaders as readonly string[] | undefined;
-  const reason = awaited ? `no node leads: election(…) lets only ${awaited.join(', ')} lead, and no such node responds` : leaderlessReason;
+  const reason = awaited ? `${leaderlessReason}, but it names only ${awaited.join(', ')}` : leaderlessReason;
   const noLeaderText = detectsLeader ? [reason, underWay].filter(Boolean).join('; ') : undefined;
   const noLeader: ObstacleDiagnosis = awaited ? { code: 'LISTED_LEADERS_DOWN', nodes: awaited } : { code: 'NO_LEADER' };
   // Report why this node's acceptor cannot vote yet only if it is meant to be a voter. A non-voting node is served by the voters

@@ -67,8 +67,15 @@ export class DataLossTracker {
     if (this.context.now() - loss.announcedAt > ANNOUNCEMENT_TTL_MS) this.#losses.delete(node);
   }
 
-  /** Starts the announcements of this node's own loss. Called when it may have learned of one. */
-  checkOwnData(): void {
+  onDataDirectoryRecorded(): void {
+    this.#startAnnouncing();
+  }
+
+  onMembershipUpdate(): void {
+    this.#startAnnouncing();
+  }
+
+  #startAnnouncing(): void {
     if (!this.#isTimerRunning && this.#mustAnnounce) this.onDataLossTimer();
   }
 
