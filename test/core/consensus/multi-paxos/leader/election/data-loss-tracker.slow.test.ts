@@ -206,7 +206,7 @@ describe.each([
 
     test('stays unlisted if it returns with outdated data', async () => {
       const { cluster, write, empty } = start('a');
-      const outdated = copyOf(cluster.crash('a').storages.get('a')!, { node: 'a', cluster: cluster.node('a').status().cluster });
+      const outdated = copyOf(cluster.crash('a').storages.get('a')!, { node: 'a', cluster: cluster.node('a').status().cluster! });
       cluster.start('a');
       await write();
       cluster.run(2000);
