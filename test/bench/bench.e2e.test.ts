@@ -65,16 +65,21 @@ test('npm run bench -- --publish writes the measured sections into the page', as
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   mkdirSync(join(root, 'docs'));
   const page = join(root, 'docs/benchmarks.md');
-  const sections = byTier<readonly string[]>(['failover'], SECTION_NAMES);
+  const sections = byTier<readonly string[]>(['failover', 'pauses'], SECTION_NAMES);
   writeFileSync(page, sections.map((name) => `<!-- ${name} -->\n<!-- end -->\n`).join(''));
   writeFileSync(join(root, 'README.md'), '');
   const options = ['--publish', '--only', sections.join(), '--pairs', '1', '--seconds', '0.1', '--warmup', '0'];
-  const bench = withRegistryAccess(() => processes.spawn(programCalled('bench/main.js', ...options), {}, root));
+  const sizes = ['--entries', '2000', '--duration', '0.1', '--long-duration', '0.2'];
+  const bench = withRegistryAccess(() => processes.spawn(programCalled('bench/main.js', ...options, ...sizes), {}, root));
   expect(await bench.code, bench.output).toBe(0);
   const written = readFileSync(page, 'utf8');
   expect(written.match(/-->\n\n\|/g)).toHaveLength(sections.length);
   expect(written).toMatch(/^\| Its machine stops responding( \| [\d.,]+){3} \|$/m);
   expect(written).toMatch(/^\| Its NATS server.* \| [\d.,]+ \|$/m);
+  const steadyRuns = written.matchAll(/^\| (\S+).* \| ([12],000) \| [25],000 \| 0\.[12] \| [\d., /]+ \| \d+ \| \d* \| [\d,]+ \|$/gm);
+  expect([...steadyRuns].map(([, system, entries]) => `${system} ${entries}`)).toEqual(
+    ['`replicated`', 'Synod', 'etcd'].flatMap((system) => [`${system} 1,000`, `${system} 2,000`]),
+  );
 });
 
 const PROGRAMS: Readonly<Record<Rival, string>> = { etcd: 'etcd', jetstream: 'nats-server', redis: 'redis-server' };

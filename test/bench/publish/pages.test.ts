@@ -10,6 +10,8 @@ const PAGE = 'docs/benchmarks.md';
 const pointsOf = (system: string, perCaller: number, more: Partial<Point> = {}): Point[] =>
   CALLERS.map((callers) => ({ system, callers, perSecond: perCaller * callers, p50ms: 1.234, p99ms: 5.678, ...more }));
 
+const STEADY = { callers: 1, perSecond: 5000, seconds: 300, p50ms: 4.44, p99ms: 55.5, p999ms: 666, failed: 7 };
+
 const RESULTS: Results = {
   version: '0.0.0',
   method: 'Measured on a test machine.',
@@ -28,6 +30,12 @@ const RESULTS: Results = {
     ...pointsOf(FAILURES.crash, 1, { transport: 'tcp', longestMs: 123 }),
     ...pointsOf(FAILURES.hang, 1, { transport: 'tcp', longestMs: 456 }),
     ...pointsOf(FAILURES.hang, 1, { transport: 'nats', longestMs: 789 }),
+  ],
+  pausesMethod: 'Measured on another machine.',
+  pauses: [
+    { ...STEADY, system: REPLICATED, entries: 1_000_000, elections: 2, forcedCollections: 3 },
+    { ...STEADY, system: REPLICATED, entries: 1000, elections: 0, forcedCollections: 0 },
+    { ...STEADY, system: 'etcd 9.9.9', entries: 1000, elections: 1 },
   ],
 };
 
@@ -71,6 +79,21 @@ test('a run of one section keeps the other blocks', () => {
   const [before, after] = [publish(partial), publish({ ...partial, networks: RESULTS.networks ?? [] })];
   expect(blocksOf(after(PAGE)).filter((block) => !before(PAGE).includes(block))).toEqual([expect.stringContaining('<!-- networks -->')]);
   expect(after('README.md')).toBe(before('README.md'));
+});
+
+test('the section on pauses has one row for each run, and its own method', () => {
+  const before = publish({ version: '' });
+  const after = publish({ version: '', pauses: RESULTS.pauses ?? [], pausesMethod: 'Measured on another machine.' });
+  const changed = blocksOf(after(PAGE)).filter((block) => !before(PAGE).includes(block));
+  expect(changed.map((block) => block.split('\n').slice(4, -2))).toEqual([
+    [
+      '| `replicated` | 1,000 | 5,000 | 300 | 4.4 / 56 / 670 | 0 | 0 | 7 |',
+      '| `replicated` | 1,000,000 | 5,000 | 300 | 4.4 / 56 / 670 | 2 | 3 | 7 |',
+      '| etcd 9.9.9 | 1,000 | 5,000 | 300 | 4.4 / 56 / 670 | 1 |  | 7 |',
+      '',
+      'Measured on another machine.',
+    ],
+  ]);
 });
 
 test('the rounds of a load are merged into the median of each figure', () => {

@@ -17,7 +17,7 @@ each batch to two other processes over ZeroMQ, syncs it in all three, and replie
 
 Modes:
   --publish                measure everything in docs/benchmarks.md, and rewrite its tables, its charts and the README's figures.
-                           Takes about 15 minutes, downloads miniflare and Restate once, and exits with 1 if a measurement fails
+                           Takes about 40 minutes, downloads miniflare and Restate once, and exits with 1 if a measurement fails
   --overview               one line each for a cold and a warm client, 1 MB values, and 100 groups
   --counts                 count work and compare it with budgets; exits with 1 if one is exceeded. Needs Linux, but no idle machine
   --connections 1,50,500   SET, then GET, over this many connections to the leader, compared with other servers. If the first number is
@@ -53,6 +53,9 @@ Options (a list is comma-separated, and its items are measured in turn):
                            an old NATS server, which is marked "unsynced"
   --only LIST              with --publish: ${SECTION_NAMES.join(', ')}
                            with --counts: ${CHECK_NAMES.join(', ')}
+  --entries N              with --publish: the size of the large state in the section "pauses". Default: 1000000
+  --duration N             with --publish: the seconds of each run in that section. Default: 40
+  --long-duration N        the same for its runs with the large replicated value, of which there are three. Default: 300
   --times N                with --keys: how often each key is written. Default: 1
   --directory DIR          where nodes keep their data. Default: the system's temporary directory
   --json                   print one JSON object per line instead of a table
@@ -70,6 +73,9 @@ export const OPTIONS = {
   replace: { type: 'string' },
   'catch-up': { type: 'string' },
   keys: { type: 'string' },
+  entries: { type: 'string', default: '1000000' },
+  duration: { type: 'string', default: '40' },
+  'long-duration': { type: 'string', default: '300' },
   times: { type: 'string', default: '1' },
   distance: { type: 'string' },
   scale: { type: 'string' },
@@ -98,6 +104,10 @@ export type BenchTransport = (typeof BENCH_TRANSPORTS)[number];
 export interface BenchOptions {
   /** If set, measures only these sections of the benchmarks page, and rewrites it. */
   readonly publish: readonly SectionName[] | undefined;
+  /** The size of the large state in the section `pauses`, and the seconds of its ordinary and long runs. */
+  readonly entries: number;
+  readonly duration: number;
+  readonly longDuration: number;
   /** Runs only the overview. */
   readonly overview: boolean;
   /** If set, runs only these count-based checks. */
@@ -178,6 +188,9 @@ export const parseBenchOptions = (given: GivenOptions): BenchOptions => {
     given.only === undefined ? all : choices('only', given.only, all);
   return {
     publish: given.publish ? selected(SECTION_NAMES) : undefined,
+    entries: wholeNumberFrom('entries', given.entries, 1, MAX.keys),
+    duration: numberFrom('duration', given.duration, 0.1, 3600),
+    longDuration: numberFrom('long-duration', given['long-duration'], 0.1, 3600),
     overview: given.overview,
     counts: given.counts ? selected(CHECK_NAMES) : undefined,
     clients: counts('clients', given.clients),

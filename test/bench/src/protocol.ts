@@ -5,7 +5,7 @@ import type { Load, Measured } from './closed-loop.js';
 import type { Language } from './connections/clients.js';
 import type { DistantNode } from './distance/node.js';
 import type { IdleCost, IdleNodeOptions } from './idle-node.js';
-import type { LibraryNodeOptions } from './publish/library-node.js';
+import type { LibraryNodeOptions, PauseCauses } from './publish/library-node.js';
 import type { SqliteNodeOptions, SqliteTask } from './sqlite/node.js';
 
 /** The role of a worker process, which is its first message. */
@@ -30,7 +30,7 @@ export type Assignment =
   | { readonly role: 'bare process'; readonly bare: BareLoop; readonly id: number }
   | { readonly role: 'bare loop in one process'; readonly bare: BareLoop };
 
-/** `heartbeats` and `idle cost` are for an idle node, `is leader` and `delayMs` for a library node, and tasks for a node with SQLite. */
+/** `heartbeats` and `idle cost` are for an idle node, tasks for a node with SQLite, and the last three for a library node. */
 export type Request =
   | Assignment
   | { readonly run: Load }
@@ -39,6 +39,7 @@ export type Request =
   | 'heartbeats'
   | 'idle cost'
   | 'is leader'
+  | 'pause causes'
   | { readonly delayMs: number };
 
 export type Response =
@@ -48,6 +49,7 @@ export type Response =
   | { readonly heartbeats: number }
   | { readonly idleCost: IdleCost }
   | { readonly isLeader: boolean }
+  | { readonly pauseCauses: PauseCauses }
   | { readonly done: number }
   | { readonly failed: string };
 

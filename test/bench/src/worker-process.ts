@@ -5,6 +5,7 @@ import { NODE_FLAGS } from '../../../packages/redis-store/dist/cluster/node-flag
 import type { Load, Measured } from './closed-loop.js';
 import type { IdleCost } from './idle-node.js';
 import type { Assignment, Request, Response, Usage } from './protocol.js';
+import type { PauseCauses } from './publish/library-node.js';
 import type { SqliteTask } from './sqlite/node.js';
 
 const WORKER = fileURLToPath(new URL('./worker.js', import.meta.url));
@@ -55,6 +56,13 @@ export class WorkerProcess {
   async isLeader(): Promise<boolean> {
     const response = await this.#ask('is leader');
     return typeof response === 'object' && 'isLeader' in response && response.isLeader;
+  }
+
+  /** Only for a library node. */
+  async pauseCauses(): Promise<PauseCauses> {
+    const response = await this.#ask('pause causes');
+    if (typeof response === 'object' && 'pauseCauses' in response) return response.pauseCauses;
+    throw new Error(`${this.role} answered ${JSON.stringify(response)} to a question`);
   }
 
   /** Only for a library node. */

@@ -84,7 +84,10 @@ process.on('message', (request: Request) => {
     if (idleNode === undefined) failed(new Error('this process is no idle node'));
     else reply(request === 'heartbeats' ? { heartbeats: idleNode.heartbeats() } : { idleCost: idleNode.cost() });
   } else if (request === 'is leader') reply({ isLeader: libraryNode?.isLeader() === true });
-  else if ('delayMs' in request) {
+  else if (request === 'pause causes') {
+    if (libraryNode === undefined) failed(new Error('this process is not a library node'));
+    else reply({ pauseCauses: libraryNode.pauseCauses() });
+  } else if ('delayMs' in request) {
     if (libraryNode === undefined) return failed(new Error('this process is not a library node'));
     libraryNode.delayMs = request.delayMs;
     reply('ready');

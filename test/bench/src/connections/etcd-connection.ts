@@ -46,6 +46,12 @@ export class EtcdConnection implements OpenConnection {
     return this.#call('Put', putRequest(key, this.#value));
   }
 
+  /** Writes the keys in one transaction. */
+  putAll(keys: readonly string[]): Promise<void> {
+    const puts = keys.map((key) => Buffer.concat([field(1, Buffer.from(key)), field(2, this.#value)]));
+    return this.#call('Txn', framed(...puts.map((put) => field(2, field(2, put)))));
+  }
+
   /** Linearizable, as is usual in etcd. */
   get(key: string): Promise<void> {
     return this.#call('Range', framed(field(1, Buffer.from(key))));

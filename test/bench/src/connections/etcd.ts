@@ -4,11 +4,12 @@ import type { Served } from './server.js';
 import { ServerProcess } from './server-process.js';
 import { until } from './until.js';
 
-/** The election timeout in ms. A busy machine exceeds the default of one second, and commands then fail. */
-const ELECTION_TIMEOUT_MS = 10_000;
+export const DEFAULT_ELECTION_TIMEOUT_MS = 1000;
+/** A saturated machine exceeds the default, and commands then fail. */
+const LONG_ELECTION_TIMEOUT_MS = 10_000;
 
 /** Starts three members of etcd, which sync every write by default. Returns them with the leader's port. */
-export const startEtcd = async (directory: string): Promise<Served> => {
+export const startEtcd = async (directory: string, electionTimeoutMs = LONG_ELECTION_TIMEOUT_MS): Promise<Served> => {
   const ports = await freePorts(6);
   const members = ['a', 'b', 'c'].map((name, i) => ({
     name,
@@ -25,7 +26,7 @@ export const startEtcd = async (directory: string): Promise<Served> => {
       'listen-peer-urls': peer,
       'initial-advertise-peer-urls': peer,
       'initial-cluster': cluster,
-      'election-timeout': ELECTION_TIMEOUT_MS,
+      'election-timeout': electionTimeoutMs,
     };
     const args = Object.entries(settings).map(([option, value]) => `--${option}=${value}`);
     return ServerProcess.start('etcd', args, /ready to serve client requests/, 'apt-get install etcd-server');
@@ -38,8 +39,14 @@ export const startEtcd = async (directory: string): Promise<Served> => {
   return { servers, port };
 };
 
-const leads = async (client: string): Promise<boolean> => {
+const statusOf = async (client: string) => {
   const response = await fetch(`${client}/v3/maintenance/status`, { method: 'POST', body: '{}' });
-  const { header, leader } = (await response.json()) as { header?: { member_id: string }; leader?: string };
+  return (await response.json()) as { header?: { member_id: string }; leader?: string; raftTerm?: string };
+};
+
+export const raftTermAt = async (port: number): Promise<number> => Number((await statusOf(`http://127.0.0.1:${port}`)).raftTerm);
+
+const leads = async (client: string): Promise<boolean> => {
+  const { header, leader } = await statusOf(client);
   return leader !== undefined && leader === header?.member_id;
 };

@@ -4,7 +4,7 @@ import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve
 import { WorkerProcess } from '../worker-process.js';
 import type { LibraryNodeOptions } from './library-node.js';
 
-export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport' | 'isBare' | 'natsUrls'>;
+export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport' | 'isBare' | 'natsUrls' | 'budgetBytes'>;
 type Setting = Deployment & Pick<LibraryNodeOptions, 'directory' | 'bytes'>;
 
 const IDS = ['a', 'b', 'c'];
@@ -39,6 +39,10 @@ export class LibraryCluster {
   /** Resolves once a write has succeeded at every node. */
   async awaitService(): Promise<void> {
     for (const node of this.#nodes.values()) await node.run({ clients: 1, commands: 1, seconds: 60, bytes: this.options.bytes, reads: 0 });
+  }
+
+  get peers(): LibraryNodeOptions['peers'] {
+    return this.options.peers;
   }
 
   node(id: string): WorkerProcess {

@@ -1,4 +1,4 @@
-import { colocated, group, logger, type Node, type Part, replicated, silentLogger, startNode, state } from '@synod/core';
+import { colocated, group, logger, memoryBudget, type Node, type Part, replicated, silentLogger, startNode, state } from '@synod/core';
 import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { DurableActor, durableActors } from '../../../../packages/durable-actors/dist/index.js';
@@ -10,6 +10,8 @@ import { zmqTransport } from '../../../../packages/transport-zmq/dist/index.js';
 import { cellClassOf } from '../actors/cell.js';
 import type { Target } from '../closed-loop.js';
 import { distant } from '../distance/delayed.js';
+import { customers } from '../pauses/customers.js';
+import { countForcedCollections } from '../pauses/forced-collections.js';
 import { databaseOf, targetOf } from '../sqlite/node.js';
 import { bareNats, bareZmq } from './bare-transport.js';
 
@@ -67,6 +69,7 @@ const APPLICATIONS = {
   fastPaxos: () => replicatedMap(fastPaxos()),
   epaxos: () => stateMap('epaxos'),
   speculativePaxos: () => stateMap('speculative'),
+  customers: (): Application => ({ part: customers, writerAt: (node) => (key) => node.of(customers).visit(key, LONG_DEADLINE) }),
   actors: () => cells('set'),
   asyncActors: () => cells('setAsync'),
   sqlite: (): Application => ({
@@ -86,11 +89,18 @@ export interface LibraryNodeOptions {
   readonly natsUrls?: readonly string[];
   readonly directory: string;
   readonly bytes: number;
+  readonly budgetBytes?: number;
+}
+
+export interface PauseCauses {
+  readonly ballot: string | undefined;
+  readonly forcedCollections: number;
 }
 
 export interface LibraryNode {
   readonly target: Target;
   isLeader(): boolean;
+  pauseCauses(): PauseCauses;
   /** The one-way delay of outgoing frames. */
   delayMs: number;
 }
@@ -103,7 +113,8 @@ const transportOf = ({ transport, isBare, self, peers, natsUrls }: LibraryNodeOp
 
 /** Starts a node of a program that uses Synod as a library, with its callers in the same process. */
 export const startLibraryNode = async (options: LibraryNodeOptions): Promise<LibraryNode> => {
-  const { self, peers, directory, bytes } = options;
+  const { self, peers, directory, bytes, budgetBytes } = options;
+  const forcedCollections = countForcedCollections();
   const { part, writerAt } = APPLICATIONS[options.application]();
   const network = { delayMs: 0 };
   const node = await startNode(
@@ -112,6 +123,7 @@ export const startLibraryNode = async (options: LibraryNodeOptions): Promise<Lib
     distant(() => network.delayMs),
     fileStorage({ directory }),
     logger(silentLogger),
+    ...(budgetBytes === undefined ? [] : [memoryBudget(budgetBytes)]),
     part,
   );
   node.failure$.subscribe((error) => {
@@ -120,5 +132,6 @@ export const startLibraryNode = async (options: LibraryNodeOptions): Promise<Lib
   return Object.assign(network, {
     target: { put: writerAt(node, 'x'.repeat(bytes)), get: () => Promise.reject(new Error('this benchmark only writes')) },
     isLeader: () => Object.values(node.status().groups)[0]?.leader === self,
+    pauseCauses: () => ({ ballot: Object.values(node.status().groups)[0]?.ballot, forcedCollections: forcedCollections() }),
   });
 };

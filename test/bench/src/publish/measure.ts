@@ -20,8 +20,10 @@ const savedResults = (): Partial<Results> => {
   return saved.version === RELEASE ? saved : {};
 };
 
+const PLATFORM = `Measured for Synod ${RELEASE} on Node.js ${process.versions.node} and ${type()}, with ${availableParallelism()} cores (${cpus()[0]?.model}).`;
+
 const methodOf = ({ bytes, seconds, warmup, pairs }: BenchOptions): string =>
-  `Measured for Synod ${RELEASE} on Node.js ${process.versions.node} and ${type()}, with ${availableParallelism()} cores (${cpus()[0]?.model}).\n` +
+  `${PLATFORM}\n` +
   `Values have ${bytes} bytes. A cluster warms up for up to ${warmup} s, and the loads then take turns of ${seconds} s.\n` +
   `A cell is the median of ${pairs} rounds. Transports take three times as many of half the length, and network delays one longer round.`;
 
@@ -33,7 +35,7 @@ export const publish = async (sections: readonly SectionName[], options: BenchOp
   process.once('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 5 }));
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(128 + constants.signals[signal]));
 
-  let results: Results = { ...savedResults(), version: RELEASE, method: methodOf(options) };
+  let results: Results = { ...savedResults(), version: RELEASE };
   let isComplete = true;
   for (const section of sections) {
     const points: Point[] = [];
@@ -52,7 +54,8 @@ export const publish = async (sections: readonly SectionName[], options: BenchOp
       },
     };
     await SECTIONS[section](run);
-    results = { ...results, [section]: section === 'failover' ? points : mediansOf(points) };
+    const method = section === 'pauses' ? { pausesMethod: PLATFORM } : { method: methodOf(options) };
+    results = { ...results, ...method, [section]: section === 'failover' || section === 'pauses' ? points : mediansOf(points) };
     writeFileSync(SAVED_RESULTS, JSON.stringify(results));
     writePages('.', results);
   }

@@ -30,12 +30,16 @@ const cellOf = (point?: Point): string => (point === undefined ? MISSING : `**${
 const find = (points: readonly Point[], wanted: Partial<Point>): Point | undefined =>
   points.find((point) => Object.entries(wanted).every(([key, value]) => point[key as keyof Point] === value));
 
+const markdownTableOf = (head: readonly string[], rows: readonly (readonly string[])[]): string => {
+  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+  return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map(line)].join('\n');
+};
+
 /** Returns a table with one row for each system. */
 const tableOf = (points: readonly Point[], head: readonly string[], cellsOf: (own: readonly Point[]) => readonly string[]): string => {
-  const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   const systems = [...new Set(points.map(({ system }) => system))];
-  const rows = systems.map((system) => row([system, ...cellsOf(points.filter((point) => point.system === system))]));
-  return [row(head), `|${'---|'.repeat(head.length)}`, ...rows].join('\n');
+  const rows = systems.map((system) => [system, ...cellsOf(points.filter((point) => point.system === system))]);
+  return markdownTableOf(head, rows);
 };
 
 const loadTableOf = (points: readonly Point[], title: string, loads: readonly number[]): string =>
@@ -58,6 +62,23 @@ const transportTableOf = (points: readonly Point[]): string =>
     const ratios = (key: 'ofTcp' | 'ofBare'): string => loads.flatMap((point) => point?.[key]?.toFixed(2) ?? []).join('; ');
     return [...loads.map(cellOf), ratios('ofTcp'), ratios('ofBare')];
   });
+
+/** Returns a table with one row for each run. The small state of a system comes first. */
+const pauseTableOf = (points: readonly Point[]): string => {
+  const rankOf = ({ system }: Point): number => points.findIndex((point) => point.system === system);
+  const count = (value?: number): string => value?.toLocaleString('en') ?? '';
+  return markdownTableOf(
+    ['System', 'Entries', 'Writes per second', 'Seconds', 'p50 / p99 / p99.9, ms', 'Elections', 'Forced collections', 'Failed writes'],
+    points
+      .toSorted((a, b) => rankOf(a) - rankOf(b) || a.entries! - b.entries!)
+      .map((point) => [
+        point.system,
+        ...[point.entries, point.perSecond, point.seconds].map(count),
+        `${latencyOf(point)} / ${figure(point.p999ms!)}`,
+        ...[point.elections, point.forcedCollections, point.failed].map(count),
+      ]),
+  );
+};
 
 const outagesOf = (points: readonly Point[], system: string, transport: string): readonly number[] =>
   points.filter((point) => point.system === system && point.transport === transport).map(({ longestMs }) => longestMs!);
@@ -117,7 +138,7 @@ const fill = (file: string, blocks: Readonly<Record<string, string | undefined>>
 
 /** Writes the tables, the charts and the README's headline figures into the checkout at `root`. Skips those that lack a section. */
 export const writePages = (root: string, results: Results): void => {
-  const { method, products, etcd, rivals, actors, restate, transports, networks, failover } = results;
+  const { method, products, etcd, rivals, actors, restate, transports, networks, failover, pauses, pausesMethod } = results;
   const writes = rivals?.filter(({ isRead }) => !isRead);
   const reads = rivals?.filter(({ isRead }) => isRead);
   const libraries = products?.filter(({ system }) => system !== PLAIN_SQLITE);
@@ -147,6 +168,7 @@ export const writePages = (root: string, results: Results): void => {
           return busy === undefined ? MISSING : `**${figure(busy.perSecond)}** (${latencyOf(lone)})`;
         }),
       ),
+    pauses: pauses && `${pauseTableOf(pauses)}\n\n${pausesMethod}`,
     failover:
       failover &&
       tableOf(failover, ['Failure of the leader', ...Object.values(TRANSPORT_LABELS)], (trials) =>

@@ -1,6 +1,6 @@
 import { median } from '../report.js';
 
-export const SECTION_NAMES = ['products', 'etcd', 'rivals', 'actors', 'restate', 'transports', 'networks', 'failover'] as const;
+export const SECTION_NAMES = ['products', 'etcd', 'rivals', 'actors', 'restate', 'transports', 'networks', 'failover', 'pauses'] as const;
 export type SectionName = (typeof SECTION_NAMES)[number];
 
 export const CALLERS = [1, 16, 64, 256] as const;
@@ -35,6 +35,13 @@ export interface Point {
   readonly p50ms: number;
   readonly p99ms: number;
   readonly longestMs?: number;
+  /** The size of the state, the duration, and further figures of a run at a fixed rate. */
+  readonly entries?: number;
+  readonly seconds?: number;
+  readonly p999ms?: number;
+  readonly failed?: number;
+  readonly elections?: number;
+  readonly forcedCollections?: number;
   /** The rate relative to TCP's, and to the bare library's, in the same round. */
   readonly ofTcp?: number;
   readonly ofBare?: number;
@@ -57,5 +64,7 @@ export interface Results extends Partial<Record<SectionName, readonly Point[]>> 
   /** The version of Synod that was measured. */
   readonly version: string;
   /** A sentence about the hardware and the settings. */
-  readonly method: string;
+  readonly method?: string;
+  /** A sentence about the hardware of the section `pauses`, which has other settings. */
+  readonly pausesMethod?: string;
 }

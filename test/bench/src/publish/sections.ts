@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { KEYS, type Load, type Measured } from '../closed-loop.js';
 import { ServedContender } from '../connections/contender.js';
 import { versionOf } from '../connections/server-process.js';
+import { measurePauses } from '../pauses/measure.js';
 import { measureRestate } from '../restate/measure.js';
 import { buildDriver } from '../sqlite/build-driver.js';
 import { WorkerProcess } from '../worker-process.js';
@@ -248,6 +249,8 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
         ),
       );
   },
+
+  pauses: measurePauses,
 };
 
 /** Calls `fail` in the middle of one caller's load. The load outlasts the outage, because it waits for the call in flight. */
