@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { nodeExecutable } from '../support/downloads.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { byTier } from '../support/tier.js';
@@ -7,7 +8,8 @@ import { byTier } from '../support/tier.js';
 const PROGRAM = fileURLToPath(new URL('./full-memory-program.mjs', import.meta.url));
 
 const TCP = { TRANSPORT: 'tcp' };
-const SETUPS = byTier([TCP], [TCP, { TRANSPORT: 'zmq' }, { TRANSPORT: 'nats' }, { ...TCP, THREADS: 'one' }]);
+const OTHER_NODES = ['22', '24', '26'].map((SERVER_NODE) => ({ ...TCP, SERVER_NODE }));
+const SETUPS = byTier([TCP], [TCP, { TRANSPORT: 'zmq' }, { TRANSPORT: 'nats' }, { ...TCP, THREADS: 'one' }, ...OTHER_NODES]);
 
 test.each(SETUPS)('with %o, servers survive clients that write until they are refused, and resume after a deletion', async (setup) => {
   const processes = await ProcessCluster.open();
@@ -24,7 +26,8 @@ test.each(SETUPS)('with %o, servers survive clients that write until they are re
   const clientVariables = { ...variables, ...(setup.TRANSPORT === 'zmq' && { SYNOD_PEERS: peersAt((id) => processes.clientPort(id)) }) };
   const startServers = async () => {
     const own = { SYNOD_OPERATOR: '127.0.0.1:0', SYNOD_DATA: directory, SYNOD_MAXMEMORY: `${budgetMib}mb` };
-    const command = [process.execPath, heapFlag, PROGRAM, 'serve'];
+    const executable = 'SERVER_NODE' in setup ? nodeExecutable(String(setup.SERVER_NODE)) : process.execPath;
+    const command = [executable, heapFlag, PROGRAM, 'serve'];
     const servers = ids.map((id) =>
       processes.spawn(command, { ...variables, ...own, SYNOD_NODE: id, CLIENT_PORT: String(processes.clientPort(id)) }, directory),
     );

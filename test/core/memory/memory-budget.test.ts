@@ -7,7 +7,8 @@ const COLLECTION_MS = 10;
 
 /** A heap whose contents the test sets, in MiB. */
 class FakeHeap implements HeapMeter {
-  readonly systemBytes = 1000 * MIB;
+  systemBytes = 1000 * MIB;
+  isInContainer = false;
   heapLimitBytes = 4000 * MIB;
   live: HeapUsage = { heap: 0, external: 0 };
   objects = 0;
@@ -15,6 +16,8 @@ class FakeHeap implements HeapMeter {
   garbage = 0;
   time = 0;
   collections = 0;
+  incrementalCollections = 0;
+  #endMarking = (): void => {};
 
   sample(): HeapUsage {
     return { heap: (this.objects + this.garbage) * MIB, external: this.buffers * MIB };
@@ -25,6 +28,21 @@ class FakeHeap implements HeapMeter {
     this.time += COLLECTION_MS;
     this.garbage = 0;
     this.live = this.sample();
+  }
+
+  collectIncrementally(): Promise<void> {
+    this.incrementalCollections++;
+    return new Promise((resolve) => {
+      this.#endMarking = resolve;
+    });
+  }
+
+  /** Ends the incremental collection, which leaves this much garbage behind. */
+  async finishMarking(garbage = 0): Promise<void> {
+    this.garbage = garbage;
+    this.live = this.sample();
+    this.#endMarking();
+    await Promise.resolve();
   }
 
   now(): number {
@@ -47,6 +65,19 @@ test("the default budget is 75% of the system's memory, the limit of earlier rel
   expect(new MemoryBudget(undefined, new FakeHeap()).budgetBytes).toBe(750 * MIB);
 });
 
+test.each([
+  [2048, 'limit of 2048 MiB may kill this node before it refuses writes. Set SYNOD_MAXMEMORY=659mb,'],
+  [560, 'Set SYNOD_MAXMEMORY=64mb,'],
+  [559, 'too small for any budget. Raise it to at least 560 MiB, and set SYNOD_MAXMEMORY=64mb,'],
+  [256, 'too small for any budget. Raise it to at least 560 MiB, and set SYNOD_MAXMEMORY=64mb,'],
+])('in a container of %i MiB, only the default budget has a warning', (limitMib, advice) => {
+  const heap = Object.assign(new FakeHeap(), { systemBytes: limitMib * MIB, isInContainer: true });
+  expect(new MemoryBudget(undefined, heap).containerWarning).toContain(advice);
+  expect(new MemoryBudget(100 * MIB, heap).containerWarning).toBeUndefined();
+  heap.isInContainer = false;
+  expect(new MemoryBudget(undefined, heap).containerWarning).toBeUndefined();
+});
+
 test.each([0, -1, 1e6, 1e9 + 0.5, Number.NaN, '2gb'])('memoryBudget refuses %s', (bytes) => {
   expect(() => memoryBudget(bytes as number)).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));
 });
@@ -56,24 +87,94 @@ test.each([
   ['buffers', { buffers: 101 }],
   ['both together', { objects: 51, buffers: 51 }],
   ["objects that fill three quarters of V8's heap", { objects: 61, heapLimitBytes: 80 * MIB }],
-])('memory is full with %s', (_, contents) => {
-  const { budget, isFull } = budgetOf100(contents);
+])('memory is full with %s', async (_, contents) => {
+  const { heap, budget, isFull } = budgetOf100(contents);
+  isFull();
+  await heap.finishMarking();
   expect(isFull()).toBe(true);
   expect(budget.usedBytes).toBeGreaterThan(budget.limitBytes);
 });
 
-test('the live memory of other threads counts against the budget', () => {
+test('the live memory of other threads counts against the budget', async () => {
   const { heap, budget, isFull } = budgetOf100({ objects: 60 });
   budget.otherThreads = { live: 0, recent: 50 * MIB };
   // The other threads may hold only garbage, so each thread first finds out how much of its own memory is live.
-  expect([isFull(), heap.collections]).toEqual([false, 1]);
+  expect([isFull(), heap.incrementalCollections]).toEqual([false, 1]);
+  await heap.finishMarking();
   budget.otherThreads = { live: 50 * MIB, recent: 0 };
   expect(isFull()).toBe(true);
 });
 
 test('no collection is forced below the limit', () => {
   const { heap, isFull } = budgetOf100({ objects: 50, garbage: 49 });
-  expect([isFull(), isFull(60_000), heap.collections]).toEqual([false, false, 0]);
+  expect([isFull(), isFull(60_000), heap.collections, heap.incrementalCollections]).toEqual([false, false, 0, 0]);
+});
+
+describe('while only garbage exceeds the limit', () => {
+  test('one incremental collection runs at a time, and none is forced', () => {
+    const { heap, isFull } = budgetOf100({ objects: 70, garbage: 42 });
+    expect([isFull(), isFull(60_000), heap.collections, heap.incrementalCollections]).toEqual([false, false, 0, 1]);
+  });
+
+  test('incremental collections are ten times their duration apart', async () => {
+    const { heap, isFull } = budgetOf100({ objects: 99, garbage: 2 });
+    isFull();
+    heap.time += 2000;
+    await heap.finishMarking();
+    heap.garbage = 2;
+    expect([isFull(19_999), heap.incrementalCollections]).toEqual([false, 1]);
+    expect([isFull(1), heap.incrementalCollections, heap.collections]).toEqual([false, 2, 0]);
+  });
+
+  test.each([
+    ['the budget', { objects: 95 }, 0.5],
+    ["V8's heap", { objects: 58, heapLimitBytes: 80 * MIB }, 0.1],
+  ])('steady garbage near the limit of %s forces no collection', async (_, contents, mibPerSecond) => {
+    const { heap, isFull } = budgetOf100(contents);
+    for (let second = 0, finished = 0, marking = 0; second < 600; second++) {
+      heap.garbage += mibPerSecond;
+      expect(isFull(1000)).toBe(false);
+      if (heap.incrementalCollections === finished || ++marking % 6 !== 0) continue;
+      finished++;
+      await heap.finishMarking();
+    }
+    expect(heap.collections).toBe(0);
+    expect(heap.incrementalCollections).toBeGreaterThan(10);
+  });
+
+  test.each([
+    ['an eighth of the budget', { objects: 70, garbage: 42.4 }],
+    ["a 32nd of the limit of V8's heap", { objects: 40, garbage: 21.8, heapLimitBytes: 80 * MIB }],
+  ])('a collection is forced beyond %s, even during an incremental one', (_, contents) => {
+    const { heap, isFull } = budgetOf100(contents);
+    expect([isFull(), heap.collections, heap.incrementalCollections]).toEqual([false, 0, 1]);
+    heap.garbage += 0.2;
+    expect([isFull(), heap.collections]).toEqual([false, 1]);
+  });
+
+  test.each([
+    [101, true],
+    [99, false],
+  ])('a forced collection checks an incremental one that finds too much, with %i MiB live', async (objects, expected) => {
+    const { heap, isFull } = budgetOf100({ objects, garbage: 5 });
+    expect(isFull()).toBe(false);
+    await heap.finishMarking(3);
+    expect([isFull(), heap.collections]).toEqual([expected, 1]);
+  });
+
+  test.each([
+    ['are missing', undefined],
+    ['throw', () => expect.unreachable()],
+    ['reject', () => Promise.reject(new Error('unsupported'))],
+  ])('collections are forced periodically if incremental ones %s', async (_, collectIncrementally) => {
+    const { heap, isFull } = budgetOf100({ objects: 90, garbage: 12, collectIncrementally } as Partial<FakeHeap>);
+    isFull();
+    await Promise.resolve();
+    expect([isFull(), heap.collections]).toEqual([false, 1]);
+    heap.garbage = 12;
+    expect([isFull(900), heap.collections]).toEqual([false, 1]);
+    expect([isFull(100), heap.collections]).toEqual([false, 2]);
+  });
 });
 
 test('garbage never makes memory full, even if a collection by V8 has left it behind', () => {
@@ -97,27 +198,34 @@ test("fast growth is detected below 80% of V8's heap, where repeated collections
 });
 
 describe('while memory is full', () => {
-  test('a deletion is noticed at once', () => {
-    const { heap, budget, isFull } = budgetOf100({ objects: 105 });
-    expect(isFull()).toBe(true);
+  const fullBudget = async () => {
+    const full = budgetOf100({ objects: 105 });
+    full.isFull();
+    await full.heap.finishMarking();
+    expect(full.isFull()).toBe(true);
+    return full;
+  };
+
+  test('a deletion is noticed at once', async () => {
+    const { heap, budget, isFull } = await fullBudget();
     heap.delete(10);
     budget.executed();
     expect(isFull()).toBe(false);
   });
 
-  test('memory that is freed without a command is noticed within a second', () => {
-    const { heap, isFull } = budgetOf100({ objects: 105 });
-    expect(isFull()).toBe(true);
+  test('memory that is freed without a command is noticed within a second', async () => {
+    const { heap, isFull } = await fullBudget();
     heap.delete(10);
     expect(isFull(1000)).toBe(false);
   });
 
-  test('collections take about a twentieth of the time, however many commands run', () => {
-    const { heap, budget, isFull } = budgetOf100({ objects: 105 });
+  test('collections take about a twentieth of the time, however many commands run', async () => {
+    const { heap, budget, isFull } = await fullBudget();
     while (heap.time < 20_000) {
       budget.executed();
       isFull();
     }
     expect((heap.collections * COLLECTION_MS) / heap.time).toBeCloseTo(0.05, 2);
+    expect(heap.incrementalCollections).toBe(1);
   });
 });

@@ -1,5 +1,7 @@
 import { oldSpaceLimit } from './heap-limit.js';
+import { IncrementalCollector } from './incremental-collector.js';
 import { NativeMemory } from './native-memory.js';
+import type { Builtins, NodeProcess } from './node-process.js';
 
 /** The memory that a thread uses, in bytes. */
 export interface HeapUsage {
@@ -13,6 +15,8 @@ export interface HeapUsage {
 export interface HeapMeter {
   /** The memory limit of the container, or else the machine's memory, in bytes. */
   readonly systemBytes: number;
+  /** True if `systemBytes` is the limit of a container. */
+  readonly isInContainer?: boolean;
   /** Max bytes of live objects in V8's heap. */
   readonly heapLimitBytes: number;
   /** An upper bound on what was live at the last full garbage collection. */
@@ -21,44 +25,24 @@ export interface HeapMeter {
   sample(): HeapUsage;
   /** Runs a full garbage collection, which blocks the thread, and updates `live`. */
   collect(): void;
+  /** Runs a full garbage collection in small steps, and updates `live`. Rejects if the runtime cannot do that. */
+  collectIncrementally?(): Promise<void>;
   /** Returns monotonic real time in ms. */
   now(): number;
 }
 
-/** The subset of Node's `process` that is used here, when running on Node. */
-interface NodeProcess {
-  readonly versions: { readonly v8?: string };
-  readonly execArgv?: readonly string[];
-  readonly env?: { readonly NODE_OPTIONS?: string | undefined };
-  constrainedMemory?(): number | undefined;
-  getBuiltinModule<Name extends keyof Builtins>(name: Name): Builtins[Name];
-}
-
-interface Builtins {
-  'node:os': { totalmem(): number };
-  'node:vm': { runInNewContext(code: string): unknown };
-  'node:v8': {
-    getHeapStatistics(): { readonly heap_size_limit: number; readonly used_heap_size: number; readonly external_memory: number };
-    getHeapSpaceStatistics(): readonly { readonly space_name: string; readonly space_used_size: number }[];
-    setFlagsFromString(flags: string): void;
-  };
-}
-
 type Collector = (options?: { readonly type: 'minor' }) => void;
-
-/** A garbage collection as Node reports it, with its kind: a major one covers the whole heap. */
-interface GcEntry extends PerformanceEntry {
-  readonly detail?: { readonly kind?: number };
-}
-const MAJOR_GC_KIND = 4;
 
 const withNativeMemory = ({ heap, external }: HeapUsage): HeapUsage => ({ heap, external: external + NativeMemory.totalBytes });
 
 class V8HeapMeter implements HeapMeter {
   readonly systemBytes: number;
+  readonly isInContainer: boolean;
   readonly heapLimitBytes: number;
   #live: HeapUsage;
   readonly #v8: Builtins['node:v8'];
+  readonly #incrementalCollector: IncrementalCollector;
+  /** Undefined until usage has exceeded a limit. */
   #collector: Collector | undefined;
 
   constructor(private readonly process: NodeProcess) {
@@ -66,12 +50,12 @@ class V8HeapMeter implements HeapMeter {
     this.#v8 = process.getBuiltinModule('node:v8');
     const flags = [...(env?.NODE_OPTIONS ?? '').split(/\s+/), ...execArgv];
     this.heapLimitBytes = oldSpaceLimit({ limit: this.#v8.getHeapStatistics().heap_size_limit, version: versions.v8 ?? '', flags });
+    const machineBytes = process.getBuiltinModule('node:os').totalmem();
     // If the system sets no limit, `constrainedMemory` returns 0 or more than any machine has.
-    this.systemBytes = Math.min(process.constrainedMemory?.() || Number.POSITIVE_INFINITY, process.getBuiltinModule('node:os').totalmem());
+    this.systemBytes = Math.min(process.constrainedMemory?.() || Number.POSITIVE_INFINITY, machineBytes);
+    this.isInContainer = this.systemBytes < machineBytes;
     this.#live = this.#read();
-    new PerformanceObserver((list) => {
-      if (list.getEntries().some((entry: GcEntry) => entry.detail?.kind === MAJOR_GC_KIND)) this.#live = this.#read();
-    }).observe({ entryTypes: ['gc'] });
+    this.#incrementalCollector = new IncrementalCollector(process, () => this.#updateLive());
   }
 
   get live(): HeapUsage {
@@ -88,15 +72,25 @@ class V8HeapMeter implements HeapMeter {
   }
 
   collect(): void {
-    const collect = (this.#collector ??= this.#exposeCollector());
-    collect();
-    // The next collection completes the release of dead buffers. It also promotes the young objects that survived.
-    collect({ type: 'minor' });
-    this.#live = this.#read();
+    (this.#collector ??= this.#exposeCollector())();
+    this.#updateLive();
+  }
+
+  collectIncrementally(): Promise<void> {
+    this.#collector ??= this.#exposeCollector();
+    return this.#incrementalCollector.collect();
   }
 
   now(): number {
     return performance.now();
+  }
+
+  /** Called after a full collection. */
+  #updateLive(): void {
+    // A short minor collection completes the release of dead buffers, which would otherwise count as live. It also promotes the young
+    // objects that survived.
+    this.#collector?.({ type: 'minor' });
+    this.#live = this.#read();
   }
 
   #read(): HeapUsage {
