@@ -8,7 +8,10 @@ export const customers = replicated({
   initial: new Map<string, ReturnType<typeof recordOf>>(),
   commands: {
     fill: (records, [from, to]: readonly [number, number]) => {
-      for (let index = from; index < to; index++) records.set(keyOf(index), recordOf(keyOf(index), 0));
+      for (let index = from; index < to; index++) {
+        const key = keyOf(index);
+        records.set(key, recordOf(key, 0));
+      }
     },
     visit: (records, key: string) => void records.set(key, recordOf(key, (records.get(key)?.visits ?? 0) + 1)),
   },
