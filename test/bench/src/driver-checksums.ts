@@ -13,9 +13,9 @@ type Turn = () => Promise<number>;
 const PAIRS = Number(process.argv[2] ?? 15);
 const WARMUP_PAIRS = 4;
 const LOADS = [
-  { callers: 1, bytes: 64, commands: 1_000 },
-  { callers: 256, bytes: 64, commands: 25_000 },
-  { callers: 16, bytes: 65_536, commands: 500 },
+  { callers: 1, bytes: 64, commands: 400 },
+  { callers: 256, bytes: 64, commands: 15_000 },
+  { callers: 16, bytes: 65_536, commands: 250 },
 ];
 const RECOVERY = { records: 25_000, bytes: 4_000 };
 
