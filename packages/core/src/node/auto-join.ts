@@ -160,8 +160,8 @@ export class AutoJoin {
   }
 
   #nextStep(logs: readonly Log[]): Change | 'wait' | 'done' {
-    const { identity, directoryBinding } = this.runtime;
-    const directory = directoryBinding?.directoryView;
+    const { identity, components } = this.runtime;
+    const { directory } = components.peers;
     if (directory?.hasLeft || logs.some(({ code }) => code === 'REMOVED' || code === 'LEAVING')) return 'done';
     if (logs.some(({ code }) => code === 'DATA_REPLACED')) return 'replace';
     if (logs.some(({ code, status }) => code === undefined && !status.admitted)) return 'wait';
@@ -184,8 +184,8 @@ export class AutoJoin {
 
   /** True unless the group's last change is known not to have removed this node's name. A node without its data has no record of that. */
   #mayHaveLeft(name: string): boolean {
-    const { id, directoryBinding } = this.runtime;
-    const groups = directoryBinding?.directoryView?.groups;
+    const { id, components } = this.runtime;
+    const groups = components.peers.directory?.groups;
     return groups?.some(({ group, membership }) => group === name && membership.before?.members.some(({ node }) => node === id)) ?? true;
   }
 }

@@ -7,9 +7,9 @@ import type { Members } from '../api/members.js';
 import type { NamedGroups, Node, OffersClient } from '../api/node.js';
 import type { NodeEvent } from '../api/node-event.js';
 import type { NodeStatus } from '../api/node-status.js';
+import { adminAddresses$, requestMetadata } from '../cluster/carriers/node-metadata-exchange.js';
 import { NODES } from '../cluster/messages/directory.js';
 import { NODE_METADATA } from '../cluster/messages/node-metadata.js';
-import { adminAddresses$, pollNodeMetadata } from '../cluster/peers/node-metadata-exchange.js';
 import type { Deployment } from '../deployment/load-deployment.js';
 import { ConfigurationError, StoppedError } from '../errors.js';
 import { repairInThread$, repairRequestOf } from '../operations/admin/repair-others.js';
@@ -101,19 +101,18 @@ export class ComposedNode implements Node {
   }
 
   remarks(): ReadonlyMap<string, string> {
-    return pollNodeMetadata(
-      this.#runtime.runningSystem(),
-      this.#runtime.components.addresses.of(this.#runtime.configuredIdentity.self, NODES, NODE_METADATA),
-      this.#runtime.upToDateMembers,
-    );
+    const { components, configuredIdentity } = this.#runtime;
+    const address = components.addresses.of(configuredIdentity.self, NODES, NODE_METADATA);
+    requestMetadata(this.#runtime.runningSystem(), address, this.#runtime.upToDateMembers);
+    return new Map(components.peers.all('remark'));
   }
 
   async adminAddresses(): Promise<ReadonlyMap<string, string>> {
-    const { components, configuredIdentity, clusterIdentity } = this.#runtime;
-    const address = components.addresses.of(configuredIdentity.self, NODES, NODE_METADATA);
+    const { addresses, peers, scheduler } = this.#runtime.components;
+    const address = addresses.of(this.#runtime.configuredIdentity.self, NODES, NODE_METADATA);
     const system = this.#runtime.runningSystem();
-    const nodes = this.members.list().flatMap(({ node, answers }) => (answers && clusterIdentity?.supportsClusterId(node) ? [node] : []));
-    return firstValueFrom(adminAddresses$(system, address, nodes, components.scheduler));
+    const nodes = this.members.list().flatMap(({ node, answers }) => (answers && peers.get(node).supportsClusterId ? [node] : []));
+    return firstValueFrom(adminAddresses$(system, address, nodes, peers, scheduler));
   }
 
   pendingCalls(): Readonly<Record<string, number>> {

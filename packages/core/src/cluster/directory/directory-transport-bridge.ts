@@ -9,7 +9,8 @@ import { errorFrom } from '../../errors.js';
 import type { Membership } from '../../replication/log/membership.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { Transport, TransportStatus } from '../../transport/transport.js';
-import { DIRECTORY, type DirectoryMessage, type DirectoryOutput, type DirectoryView, NODES } from '../messages/directory.js';
+import { DIRECTORY, type DirectoryMessage, type DirectoryOutput, NODES } from '../messages/directory.js';
+import type { PeerTable } from '../peers/peer-table.js';
 import { AddressSelector } from './address-selector.js';
 import { Directory, type DirectoryContext } from './directory.js';
 import type { InitialTopology } from './initial-topology.js';
@@ -35,6 +36,7 @@ export class DirectoryTransportBridge {
     private readonly self: string,
     private readonly entryRoles: ReadonlyMap<string, string>,
     private readonly logger: Logger,
+    private readonly peers: PeerTable,
     private readonly onForgotten: (node: string) => void,
   ) {
     this.#directory = addresses.of(self, NODES, DIRECTORY);
@@ -45,16 +47,10 @@ export class DirectoryTransportBridge {
   addDirectoryActor(given: DirectoryContext, { before, identity, isFetched }: InitialTopology, recovered: Recovered): void {
     const directoryContext = isFetched ? { ...given, joined: true } : given;
     const { group, role } = this.#directory;
-    const actor = react<DirectoryMessage>((context, effects) => new Directory(context, effects, directoryContext, before, identity.join));
+    const actor = react<DirectoryMessage>(
+      (context, effects) => new Directory(context, effects, directoryContext, this.peers, before, identity.join),
+    );
     this.system.add(this.#directory, actor as Parameters<ActorSystem['add']>[1], recovered.roles.get(`${group}/${role}`));
-  }
-
-  /**
-   * What peer discovery (`Directory`) knows about the other nodes, such as their addresses and which are unresponsive. Undefined until it
-   * has started.
-   */
-  get directoryView(): DirectoryView | undefined {
-    return this.system.gauges(this.#directory).heard as DirectoryView | undefined;
   }
 
   /** Notifies the directory that the transport has started. */

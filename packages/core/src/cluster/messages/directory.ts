@@ -7,7 +7,7 @@ import { type GroupWire, kindsOf } from '../../transport/frame-codec.js';
 import { isPlainName } from '../../wiring/name-validation.js';
 import type { Topology } from '../../wiring/topology.js';
 import { ANNOUNCER, announcerWire } from './announcer.js';
-import { CATALOG, catalogWire, type GroupPlacement } from './catalog.js';
+import { CATALOG, catalogWire } from './catalog.js';
 import { MISSING_GROUPS, missingGroupsWire } from './missing-groups.js';
 import { metadataWire, NODE_METADATA } from './node-metadata.js';
 
@@ -42,7 +42,7 @@ export interface GossipState {
   readonly groups: readonly GroupMembers[];
 }
 
-/** What peer discovery (`Directory`) knows about the cluster. It publishes this as a status value, for the other components of its node. */
+/** What peer discovery (`Directory`) knows about the cluster. */
 export interface DirectoryView extends GossipState {
   /** The nodes that this node polls: the other members of its groups, and the nodes whose addresses it knows. */
   readonly peers?: readonly string[];
@@ -52,10 +52,6 @@ export interface DirectoryView extends GossipState {
   readonly hasLeft: boolean;
   /** The nodes that do not answer this node's gossip requests. */
   readonly silent: readonly string[];
-  /** The groups that other members report running, and in which this node is not a member. */
-  readonly foreignGroups: readonly GroupPlacement[];
-  /** The nodes whose release is too old to list its groups on request. */
-  readonly legacyNodes: readonly string[];
 }
 
 /** The list of groups that one node gossiped, still encoded as the string that it sent. */

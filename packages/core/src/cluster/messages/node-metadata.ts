@@ -31,12 +31,6 @@ export interface RefreshMetadata {
   readonly wantsAdminAddress: true | undefined;
 }
 
-/** A node-local message with the address of this node's operator port. */
-export interface PublishAdminAddress {
-  readonly kind: 'publishAdminAddress';
-  readonly adminAddress: string | undefined;
-}
-
 /** A node-local message that makes the metadata role report this node's memory to these nodes. */
 export interface ReportMemory {
   readonly kind: 'reportMemory';
@@ -48,7 +42,7 @@ interface MemoryPollTimer {
   readonly kind: 'memoryPollTimer';
 }
 
-export type MetadataMessage = PublishAdminAddress | MetadataRequest | MetadataResponse | RefreshMetadata | ReportMemory | MemoryPollTimer;
+export type MetadataMessage = MetadataRequest | MetadataResponse | RefreshMetadata | ReportMemory | MemoryPollTimer;
 
 /**
  * Codecs of the request and reply that fetch a node's metadata string (its `remark` option). Nodes of older releases drop these messages.

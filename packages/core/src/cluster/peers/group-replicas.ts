@@ -7,13 +7,6 @@ import type { MemoryReports } from './memory-reports.js';
 
 type MemberRoles = Pick<Member, 'node' | 'roles'>;
 
-/** A node's knowledge of one group. */
-interface GroupSource {
-  gaugesOf(role: string): Readonly<RoleGauges>;
-  /** Returns the members that gossip has reported, if they have ever changed. */
-  changedMembers(): readonly MemberRoles[] | undefined;
-}
-
 const NONE: readonly string[] = [];
 
 const isMajority = (nodes: readonly string[], holds: (node: string) => boolean): boolean => 2 * nodes.filter(holds).length > nodes.length;
@@ -26,14 +19,23 @@ export class GroupReplicas implements RemoteReplicas {
     private readonly self: string,
     private readonly group: ResolvedGroup,
     private readonly reports: MemoryReports,
-    private readonly source: GroupSource,
+    private readonly gaugesOf: (role: string) => Readonly<RoleGauges>,
   ) {
     this.#replicaRole = group.protocol.roles.find(({ savesState }) => savesState)?.name;
   }
 
   /** True while this node's replica copies the state of another node. */
   get isCopyingState(): boolean {
-    return this.#replicaRole !== undefined && this.source.gaugesOf(this.#replicaRole).isCopyingState === true;
+    return this.#replicaRole !== undefined && this.gaugesOf(this.#replicaRole).isCopyingState === true;
+  }
+
+  members(): readonly MemberRoles[] {
+    const { group, topology, protocol } = this.group;
+    return (
+      (this.gaugesOf(protocol.entry).memberRoles as readonly MemberRoles[] | undefined) ??
+      this.reports.peers.directory?.groups.find((each) => each.group === group.name)?.membership.newest.members ??
+      topology.nodes.map((node) => ({ node, roles: topology.roles(node) }))
+    );
   }
 
   areAllRemote(): boolean {
@@ -80,12 +82,7 @@ export class GroupReplicas implements RemoteReplicas {
   }
 
   #replicas(): readonly MemberRoles[] {
-    const { topology, protocol } = this.group;
     const role = this.#replicaRole;
-    const members =
-      (this.source.gaugesOf(protocol.entry).memberRoles as readonly MemberRoles[] | undefined) ??
-      this.source.changedMembers() ??
-      topology.nodes.map((node) => ({ node, roles: topology.roles(node) }));
-    return role === undefined ? members : members.filter((member) => hasRole(member, role));
+    return role === undefined ? this.members() : this.members().filter((member) => hasRole(member, role));
   }
 }

@@ -1,4 +1,5 @@
 import type { NodeMemory } from '../../memory/node-memory.js';
+import type { PeerTable } from './peer-table.js';
 
 /** Interval in ms between polls while a node is full. A client whose commands are refused sends the replicas nothing else. */
 export const MEMORY_POLL_INTERVAL_MS = 500;
@@ -10,6 +11,7 @@ const COPY_GRACE_MS = 2_000;
 /** The replicas of one group, as `GroupReplicas` implements them. */
 interface Replicas {
   readonly isCopyingState: boolean;
+  members(): readonly { readonly node: string }[];
   nodesToPoll(): readonly string[];
   clientsRefusedBy(): readonly string[];
 }
@@ -22,15 +24,12 @@ export class MemoryReports {
   onChange: (isFull: boolean) => void = () => {};
   #isSelfFull = false;
   #copyingAt = Number.NEGATIVE_INFINITY;
-  readonly #fullPeers = new Set<string>();
-  /** The number of polls since each polled peer's last report. */
-  #unansweredPolls = new Map<string, number>();
-  /** The peers that have reported since the polls began. */
-  readonly #responded = new Set<string>();
+  #isAnyPeerFull = false;
 
   constructor(
     private readonly self: string,
     readonly memory: NodeMemory,
+    readonly peers: PeerTable,
   ) {
     memory.onCheck = (isFull, now) => {
       if (isFull !== this.#isSelfFull) this.#updateOwnReport(isFull, now);
@@ -44,37 +43,40 @@ export class MemoryReports {
   }
 
   get isAnyFull(): boolean {
-    return this.#isSelfFull || this.#fullPeers.size > 0;
+    return this.#isSelfFull || this.#isAnyPeerFull;
   }
 
   isFull(node: string): boolean {
-    return node === this.self ? this.#isSelfFull : this.#fullPeers.has(node);
+    return node === this.self ? this.#isSelfFull : this.peers.get(node).isMemoryFull === true;
   }
 
   hasRoom(node: string): boolean {
-    return !this.isFull(node) && (this.#unansweredPolls.get(node) ?? 0) <= MAX_UNANSWERED_POLLS;
+    return !this.isFull(node) && (this.peers.get(node).unansweredMemoryPolls ?? 0) <= MAX_UNANSWERED_POLLS;
   }
 
   /** Like `hasRoom`, but without presuming it of a peer that has not responded yet. */
   hasConfirmedRoom(node: string): boolean {
-    return this.hasRoom(node) && (node === this.self || this.#responded.has(node));
+    return this.hasRoom(node) && (node === this.self || this.peers.get(node).isMemoryFull === false);
   }
 
   record(node: string, isFull: boolean): void {
-    this.#unansweredPolls.delete(node);
-    if (isFull) this.#fullPeers.add(node);
-    else this.#fullPeers.delete(node);
-    if (this.isAnyFull) this.#responded.add(node);
+    this.#isAnyPeerFull ||= isFull;
+    if (this.isAnyFull) Object.assign(this.peers.edit(node), { isMemoryFull: isFull, unansweredMemoryPolls: 0 });
   }
 
   /** Drops the expired reports, and returns the peers to poll: the full ones, and the other replicas of their groups. */
   startPoll(): readonly string[] {
+    const full = this.peers.all('isMemoryFull').flatMap(([node, isFull]) => (isFull ? node : []));
     const others = [...this.groups.values()].flatMap((group) => group.nodesToPoll());
-    const polled = [...this.#fullPeers, ...others].filter((node) => node !== this.self);
-    this.#unansweredPolls = new Map(polled.map((node) => [node, (this.#unansweredPolls.get(node) ?? 0) + 1]));
-    for (const [node, polls] of this.#unansweredPolls) if (polls > MAX_UNANSWERED_POLLS) this.#fullPeers.delete(node);
-    if (!this.isAnyFull) for (const each of [this.#unansweredPolls, this.#responded]) each.clear();
-    return [...this.#unansweredPolls.keys()];
+    const polled = [...new Set([...full, ...others])].filter((node) => node !== this.self);
+    for (const facts of polled.map((node) => this.peers.edit(node))) {
+      facts.unansweredMemoryPolls = (facts.unansweredMemoryPolls ?? 0) + 1;
+      if (facts.unansweredMemoryPolls > MAX_UNANSWERED_POLLS) facts.isMemoryFull = undefined;
+    }
+    this.#isAnyPeerFull = full.some((node) => this.isFull(node));
+    const nodes = this.isAnyFull ? polled : [];
+    for (const fact of ['isMemoryFull', 'unansweredMemoryPolls'] as const) this.peers.clear(fact, nodes);
+    return nodes;
   }
 
   /** A replica that copies a state holds two, which the budget need not cover. The node keeps its earlier report meanwhile. */

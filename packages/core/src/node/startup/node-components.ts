@@ -6,6 +6,7 @@ import { SERVICE } from '../../api/service.js';
 import { THREADS, type Threads } from '../../api/thread-port.js';
 import { FrameRouter } from '../../cluster/network/frame-router.js';
 import { MemoryReports } from '../../cluster/peers/memory-reports.js';
+import { PeerTable } from '../../cluster/peers/peer-table.js';
 import { type Deployment, tracingOf } from '../../deployment/load-deployment.js';
 import { ConfigurationError } from '../../errors.js';
 import { NodeMemory } from '../../memory/node-memory.js';
@@ -46,6 +47,9 @@ export class NodeComponents {
   readonly services: BackgroundServices;
   readonly memory: NodeMemory;
   readonly memoryReports: MemoryReports;
+  readonly peers: PeerTable = new PeerTable(() =>
+    [...this.memoryReports.groups.values()].flatMap((group) => group.members()).map(({ node }) => node),
+  );
   readonly certificates: CertificateMonitor;
   /** The worker threads for groups; undefined if all groups run in this thread. */
   readonly threads: Threads | undefined;
@@ -63,7 +67,7 @@ export class NodeComponents {
     this.traffic = new FrameRouter(this.transport, scheduler, this.counters, this.eventReporter, this.tracer);
     this.services = new BackgroundServices(container.isBound(SERVICE) ? container.getAll(SERVICE) : []);
     this.memory = new NodeMemory(get(container, MEMORY), scheduler);
-    this.memoryReports = new MemoryReports(self, this.memory);
+    this.memoryReports = new MemoryReports(self, this.memory, this.peers);
     const certificates = [
       ...(this.transport.certificates === undefined ? [] : [this.transport.certificates]),
       ...(container.isBound(CERTIFICATES) ? container.getAll(CERTIFICATES) : []),

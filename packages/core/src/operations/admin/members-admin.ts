@@ -11,6 +11,7 @@ import { fromPlainChanges, namedIn, toPlainChanges } from '../../cluster/catalog
 import { StrandedGroupMonitor } from '../../cluster/catalog/stranded-group-monitor.js';
 import type { Catalog, CatalogEntry, SerializedMemberChanges, StrandedGroups } from '../../cluster/messages/catalog.js';
 import type { DirectoryView } from '../../cluster/messages/directory.js';
+import type { PeerTable } from '../../cluster/peers/peer-table.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { RefusedError } from '../../errors.js';
 import type { ChangesMembers, MemberChanges, SubmitOptions } from '../../replication/client-types-and-errors.js';
@@ -24,20 +25,10 @@ export interface MembersContext extends FormationSource {
   status(): Pick<NodeStatus, 'node' | 'groups' | 'peers' | 'transport'>;
   /** Returns this node's name, its cluster's name, and the cluster's initial nodes and roles (topology). */
   identity(): NodeIdentity;
-  /**
-   * Returns what gossip has revealed about other nodes, such as their addresses and which do not respond. Undefined if the transport can
-   * reach only the nodes that it was configured with.
-   */
-  directoryView(): DirectoryView | undefined;
+  readonly peers: PeerTable;
 }
 
-const EMPTY_DIRECTORY_VIEW: Omit<DirectoryView, 'members' | 'hasLeft'> = {
-  places: [],
-  groups: [],
-  silent: [],
-  foreignGroups: [],
-  legacyNodes: [],
-};
+const EMPTY_DIRECTORY_VIEW: Omit<DirectoryView, 'members' | 'hasLeft'> = { places: [], groups: [], silent: [] };
 
 /** Implements `node.members`, and answers other nodes' requests for the list of groups that this node runs or knows of. */
 export class MembersAdmin implements Members {
@@ -65,8 +56,8 @@ export class MembersAdmin implements Members {
         groups.filter(({ topology }) => topology.nodes.length !== node.identity().topology.nodes.length).map(({ group }) => group.name),
       members: () => this.list(),
       legacyNodes: () => {
-        const directory = node.directoryView();
-        return directory?.legacyNodes.filter((name) => !directory.silent.includes(name));
+        const { silent } = node.peers.directory ?? {};
+        return silent && node.peers.all('listsGroups').flatMap(([name, lists]) => (lists || silent.includes(name) ? [] : name));
       },
     };
     this.#context = { channel, scheduler, view, changeLocally, remote: new DelegatedMembershipChanges(channel, scheduler, changeLocally) };
@@ -91,7 +82,7 @@ export class MembersAdmin implements Members {
 
   /** Updates `strandedGroups`. Must be called periodically. */
   checkStrandedGroups(): void {
-    const changed = this.node.directoryView()?.groups.length ?? 0;
+    const changed = this.node.peers.directory?.groups.length ?? 0;
     if (changed === 0 || !isMemberOrJoining(this.node.identity())) return;
     if (changed < this.groups.length || this.strandedGroups.size > 0) this.#strandedMonitor.check();
   }
@@ -99,7 +90,7 @@ export class MembersAdmin implements Members {
   list(): readonly Member[] {
     const { node: self, groups, peers, transport } = this.node.status();
     const { topology } = this.node.identity();
-    const { places, groups: changed, silent } = this.node.directoryView() ?? EMPTY_DIRECTORY_VIEW;
+    const { places, groups: changed, silent } = this.node.peers.directory ?? EMPTY_DIRECTORY_VIEW;
     const members = new Map<string, Set<string>>();
     for (const { group, protocol, topology: first } of this.groups) {
       const newest = changed.find((each) => each.group === group.name)?.membership.newest.members;
@@ -120,7 +111,7 @@ export class MembersAdmin implements Members {
   }
 
   leaving(): readonly string[] {
-    const { groups } = this.node.directoryView() ?? EMPTY_DIRECTORY_VIEW;
+    const { groups } = this.node.peers.directory ?? EMPTY_DIRECTORY_VIEW;
     const leaving = groups.flatMap(({ membership: { newest, before, settled } }) => {
       const remaining = newest.members.map(({ node }) => node);
       return settled.era < newest.era ? (before?.members ?? []).filter(({ node }) => !remaining.includes(node)) : [];
@@ -130,7 +121,7 @@ export class MembersAdmin implements Members {
 
   knows(node: string): boolean {
     if (this.#pastMembers.has(node) || this.node.identity().topology.nodes.includes(node)) return true;
-    const { places, groups } = this.node.directoryView() ?? EMPTY_DIRECTORY_VIEW;
+    const { places, groups } = this.node.peers.directory ?? EMPTY_DIRECTORY_VIEW;
     const before = groups.flatMap(({ membership }) => membership.before?.members ?? []);
     return [...this.list(), ...places, ...before].some((known) => known.node === node);
   }
@@ -144,7 +135,7 @@ export class MembersAdmin implements Members {
       const members = this.list().map(({ node }) => node);
       // A group that cannot be reconfigured and runs on all members blocks any change, so refuse without asking the other nodes.
       // A stranded one may be exempt.
-      const mayBeStranded = (this.node.directoryView()?.groups.length ?? 0) > 0;
+      const mayBeStranded = (this.node.peers.directory?.groups.length ?? 0) > 0;
       for (const group of this.groups)
         if (!mayBeStranded && typeOf(group) === 'fixed' && members.every((node) => group.topology.nodes.includes(node)))
           throw fixedMembers(group.group.name, FIXED_PROTOCOL);
@@ -183,8 +174,10 @@ export class MembersAdmin implements Members {
 
   #localCatalog(): Catalog {
     const identity = this.node.identity();
-    const directory = this.node.directoryView();
-    const { groups: changed, foreignGroups } = directory ?? EMPTY_DIRECTORY_VIEW;
+    const directory = this.node.peers.directory;
+    const { groups: changed } = directory ?? EMPTY_DIRECTORY_VIEW;
+    const advertised = this.node.peers.all('foreignGroups').flatMap(([, groups]) => groups);
+    const foreignGroups = [...new Map(advertised.map((group) => [JSON.stringify(group), group])).values()];
     // Building the node's status is expensive, so use it as the source of memberships only if there is no peer discovery (`Directory`).
     const status = directory === undefined ? this.node.status().groups : {};
     const configurations = new Map(changed.map(({ group, membership }) => [group, membership.newest]));

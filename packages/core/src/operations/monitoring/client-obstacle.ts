@@ -1,6 +1,4 @@
-import { NODES } from '../../cluster/messages/directory.js';
-import { MISSING_GROUPS } from '../../cluster/messages/missing-groups.js';
-import { isCurrent, memberReportsOf } from '../../cluster/peers/service-probe.js';
+import { isCurrent } from '../../cluster/carriers/service-probe.js';
 import type { BriefStatus } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import type { GroupStatusInputs } from './group-status-inputs.js';
@@ -9,22 +7,22 @@ import { notConnectedReason } from './unavailable-reason.js';
 
 /** Returns why no member can serve a group to this client. Undefined if one can, if nothing is known yet, or if this node is no client. */
 export const clientObstacle = (resolved: ResolvedGroup, brief: BriefStatus, inputs: GroupStatusInputs): string | undefined => {
-  const { identity, addresses, system, traffic, directory } = inputs;
-  const reports = system && memberReportsOf(system, addresses.of(identity.self, NODES, MISSING_GROUPS));
-  if (reports === undefined) return undefined;
+  const { identity, traffic, peers } = inputs;
+  if (!peers.hasServiceProbe) return undefined;
+  const reports = peers.all('service');
   const { leader, members = resolved.topology.nodes } = brief;
   const isDisconnected = (node: string): boolean => traffic.peers[node] === 'disconnected';
-  const known = [...reports].filter(([node]) => members.includes(node));
+  const known = reports.filter(([node]) => members.includes(node));
   const current = known.filter(([node, report]) => isCurrent(report) && !isDisconnected(node));
   if (current.length === 0) {
     const isSilent =
       known.length > 0 ||
       members.every(isDisconnected) ||
-      (leader === undefined && members.every((node) => directory?.silent.includes(node)));
+      (leader === undefined && members.every((node) => peers.directory?.silent.includes(node)));
     if (!isSilent) return undefined;
     const disconnected = members.filter(isDisconnected);
     // Another node may know that the members were removed.
-    const [reportOfOther] = [...reports].flatMap(([node, report]) => {
+    const [reportOfOther] = reports.flatMap(([node, report]) => {
       const problem = !members.includes(node) && isCurrent(report) && report.problems.get(resolved.group.name);
       return problem ? `node ${node} ${problem}` : [];
     });

@@ -1,9 +1,8 @@
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { AddressBook } from '../../actor/address.js';
 import type { StrandedGroups } from '../../cluster/messages/catalog.js';
-import type { DirectoryView } from '../../cluster/messages/directory.js';
 import type { FrameRouter } from '../../cluster/network/frame-router.js';
-import type { MissingGroups } from '../../cluster/peers/missing-groups-probe.js';
+import type { PeerTable } from '../../cluster/peers/peer-table.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 
 /** The node state from which a group's status is built. */
@@ -12,9 +11,8 @@ export interface GroupStatusInputs {
   readonly addresses: AddressBook;
   readonly system: ActorSystem | undefined;
   readonly traffic: FrameRouter;
-  readonly lackedBy: MissingGroups | undefined;
+  readonly peers: PeerTable;
   readonly stranded: StrandedGroups | undefined;
-  readonly directory: DirectoryView | undefined;
   /** The state of the node. */
   readonly state: string;
   isMemoryFull(): boolean;

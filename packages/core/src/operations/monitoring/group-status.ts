@@ -19,7 +19,7 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
     ...status
   } = resolved.protocol.status(gauges);
   const { obstacle, obstacleDiagnosis = { code: 'UNAVAILABLE' }, verdict } = briefStatusOf(resolved, groupStatusInputs, gauges);
-  const lackedBy = groupStatusInputs.lackedBy?.get(resolved.group.name);
+  const lackedBy = obstacle === undefined ? [] : nodesLacking(resolved, groupStatusInputs);
   // A node that is cut off would take the other replicas for silent.
   const clientsRefusedBy = obstacle === undefined ? groupStatusInputs.clientsRefusedBy(resolved.group.name) : [];
   return {
@@ -29,10 +29,16 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
     verdict,
     ...(obstacle !== undefined && { obstacle, obstacleDiagnosis }),
     ...((obstacleDiagnosis.code === 'AWAITING_REMOVED_NODES' || isNew(gauges, groupStatusInputs)) && { isNew: true }),
-    ...(obstacle !== undefined && lackedBy !== undefined && { lackedBy }),
+    ...(lackedBy.length > 0 && { lackedBy }),
     ...(clientsRefusedBy.length > 0 && { clientsRefusedBy }),
   };
 };
+
+const nodesLacking = ({ group }: ResolvedGroup, { peers }: GroupStatusInputs): readonly string[] =>
+  peers
+    .all('missingGroups')
+    .flatMap(([node, groups]) => (groups.includes(group.name) ? node : []))
+    .sort();
 
 /**
  * True if the group has never served, because its acceptors have not finished their initial bootstrap. A founding acceptor knows this
@@ -53,7 +59,7 @@ export const briefStatusOf = (
   gauges = gaugesOf(resolved, inputs),
 ): BriefStatus & { readonly verdict: Verdict } => {
   const { group, protocol } = resolved;
-  const { identity, traffic, lackedBy } = inputs;
+  const { identity, traffic } = inputs;
   const reported: BriefStatus = (protocol.brief ?? protocol.status)(gauges);
   const stall = stallIn(gauges);
   const stranded = inputs.stranded?.get(group.name);
@@ -63,7 +69,7 @@ export const briefStatusOf = (
     obstacle:
       stall ??
       stranded?.reason ??
-      unavailableReason(identity, reported, traffic, refusal, lackedBy?.get(group.name)) ??
+      unavailableReason(identity, reported, traffic, refusal, () => nodesLacking(resolved, inputs)) ??
       clientObstacle(resolved, reported, inputs),
     ...(stranded && { obstacleDiagnosis: { code: 'AWAITING_REMOVED_NODES', nodes: stranded.removed, isUnformed: stranded.isUnformed } }),
     ...(stall !== undefined && { obstacleDiagnosis: { code: 'THREAD_BLOCKED' } }),

@@ -44,17 +44,17 @@ export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], bri
   });
 };
 
-export const hasRole = ({ group, topology }: ResolvedGroup, node: string, role: string, { directory }: GroupStatusInputs): boolean => {
-  const changed = directory?.groups.find((each) => each.group === group.name)?.membership.newest.members;
+export const hasRole = ({ group, topology }: ResolvedGroup, node: string, role: string, { peers }: GroupStatusInputs): boolean => {
+  const changed = peers.directory?.groups.find((each) => each.group === group.name)?.membership.newest.members;
   const roles =
     changed?.find((member) => member.node === node)?.roles ?? (topology.nodes.includes(node) ? topology.roles(node) : undefined);
   return roles === undefined || roles.includes(ALL_ROLES) || roles.includes(role);
 };
 
-const responds = (node: string, { identity, traffic, directory }: GroupStatusInputs): boolean => {
+const responds = (node: string, { identity, traffic, peers }: GroupStatusInputs): boolean => {
   if (node === identity.self) return true;
   // Some transports report no connections.
-  return traffic.peers[node] === undefined ? directory?.silent.includes(node) !== true : traffic.peers[node] === 'connected';
+  return traffic.peers[node] === undefined ? peers.directory?.silent.includes(node) !== true : traffic.peers[node] === 'connected';
 };
 
 const missingQuorum = ({ protocol }: ResolvedGroup, acceptors: readonly string[], inputs: GroupStatusInputs): string | undefined => {

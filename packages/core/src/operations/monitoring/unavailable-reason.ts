@@ -13,7 +13,7 @@ export const unavailableReason = (
   { leader, obstacle, members = topology.nodes }: BriefStatus,
   connections: Connections,
   refusal: string | undefined,
-  lackedBy: readonly string[] = [],
+  nodesLacking: () => readonly string[] = () => [],
 ): string | undefined => {
   if (leader !== undefined) return undefined;
   const { peers } = connections;
@@ -21,6 +21,7 @@ export const unavailableReason = (
   // A client's roles never report why a group is unavailable, so detect here that a client is connected to no node.
   const isCutOff = !members.includes(self) && disconnected.length > 0 && !Object.values(peers).includes('connected');
   if (obstacle === undefined && !isCutOff) return undefined;
+  const lackedBy = nodesLacking();
   return [
     ...(obstacle !== undefined ? [obstacle] : []),
     ...(disconnected.length > 0 ? [notConnectedReason(disconnected, connections, isCutOff)] : []),

@@ -2,6 +2,7 @@ import type { Logger } from '../../actor/logger.js';
 import { oneLine } from '../../text/sanitize-line.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import { foundersOf, type PeerAddress } from '../messages/directory.js';
+import type { PeerTable } from '../peers/peer-table.js';
 
 /** Gossip carries a node's roles as the address of a pseudo node with this prefix, because 0.3 refuses a frame with a new field. */
 const ROLES_PREFIX = '@roles:';
@@ -15,11 +16,11 @@ const formatRoles = (roles: readonly string[]): string => (roles.includes(ALL_RO
 export class InitialRolesCheck {
   /** The topology to gossip. Empty if every node has all roles: a peer with other roles then sends its own. */
   readonly advertisement: readonly PeerAddress[];
-  readonly #reportedPeers = new Set<string>();
 
   constructor(
     private readonly topology: Topology,
     private readonly logger: Logger,
+    private readonly peers: PeerTable,
   ) {
     const founders = foundersOf(topology);
     this.advertisement = founders.every(({ roles }) => roles.includes(ALL_ROLES))
@@ -32,8 +33,8 @@ export class InitialRolesCheck {
     const other = addresses
       .flatMap(({ node, at }) => (node.startsWith(ROLES_PREFIX) ? { node: node.slice(ROLES_PREFIX.length), roles: at } : []))
       .find(({ node, roles }) => this.topology.nodes.includes(node) && roles !== ownRolesOf(node));
-    if (other === undefined || this.#reportedPeers.has(peer)) return;
-    this.#reportedPeers.add(peer);
+    if (other === undefined || this.peers.get(peer).hasOtherInitialRoles) return;
+    this.peers.edit(peer).hasOtherInitialRoles = true;
     this.logger.error(
       `the initial roles differ between nodes: ${other.node} has ${ownRolesOf(other.node)} here, but ${oneLine(other.roles)} on node ${peer}. Start every node with the same SYNOD_ROLES or "cluster", and change roles with "synod members"`,
     );

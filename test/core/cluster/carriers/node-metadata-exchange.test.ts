@@ -1,4 +1,5 @@
 import { ADMIN_ADDRESS } from '@synod/core';
+import { always, calm } from '@synod/core/simulation';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { metadataWire } from '../../../../packages/core/src/cluster/messages/node-metadata.js';
 import { counters } from '../../../support/counters.js';
@@ -29,4 +30,17 @@ test('the reply to a request for the remark has no further field, which nodes of
 test('a remark of more than 1,000 characters is refused', () => {
   const cluster = new VirtualCluster({ parts: [counters] });
   expect(() => cluster.start('a', { remark: 'x'.repeat(1_001) })).toThrow('"remark" must be a string of at most 1000 characters');
+});
+
+test('the wait for the operator ports ends with the last reply, or after a second', async () => {
+  const parts = (id: string) => [counters, constantPart(ADMIN_ADDRESS, () => `${id}:7300`)];
+  const cluster = new VirtualCluster({ parts, network: { ...calm, delay: always(2) } }).startAll();
+  const durationMs = async (): Promise<number> => {
+    const start = cluster.scheduler.now();
+    expect((await cluster.settle(cluster.node('a').adminAddresses!())).get('b')).toBe('b:7300');
+    return cluster.scheduler.now() - start;
+  };
+  expect(await durationMs()).toBeCloseTo(4, 0);
+  cluster.pause('c', 5000);
+  expect(await durationMs()).toBeCloseTo(1000);
 });

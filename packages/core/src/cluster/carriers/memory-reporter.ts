@@ -1,11 +1,10 @@
 import type { SchedulerLike } from 'rxjs';
 import type { ClusterIdHandshake } from '../../transport/cluster-handshake-interface.js';
-import type { MemoryReports } from './memory-reports.js';
+import type { MemoryReports } from '../peers/memory-reports.js';
+import type { PeerTable } from '../peers/peer-table.js';
 
 /** Min interval in ms between reports to one peer. A report is a frame too, so two full nodes would otherwise exchange them forever. */
 const MIN_REPORT_INTERVAL_MS = 100;
-/** Max number of remembered peers. Clients keep connecting under new names, and a forgotten one is added again with its next frame. */
-const MAX_PEERS = 1024;
 
 /**
  * Decides when a node reports its memory to its peers: to all recent peers when it becomes full or has room again, and while it is full, to
@@ -13,11 +12,9 @@ const MAX_PEERS = 1024;
  * node that always has room sends nothing.
  */
 export class MemoryReporter {
-  /** The peers that have sent a frame since memory last became full, each with the time of the last report to it. */
-  readonly #reportedAt = new Map<string, number>();
-
   constructor(
     private readonly reports: MemoryReports,
+    private readonly peers: PeerTable,
     private readonly scheduler: SchedulerLike,
     private readonly report: (nodes: readonly string[]) => void,
   ) {
@@ -25,9 +22,9 @@ export class MemoryReporter {
   }
 
   #onChange(isFull: boolean): void {
-    const peers = [...this.#reportedAt.keys()];
+    const peers = this.peers.all('memoryReportedAt').map(([node]) => node);
     // The peers that still run will poll this node, and so be added again.
-    if (isFull) this.#reportedAt.clear();
+    if (isFull) this.peers.clear('memoryReportedAt');
     this.report(peers);
   }
 
@@ -39,7 +36,7 @@ export class MemoryReporter {
       checkHeader: (from, header) => {
         const rejection = handshake.checkHeader(from, header);
         // A restarted client has lost its reports. Its first frame is rejected, because it has lost the cluster id too.
-        if (rejection !== undefined) this.#reportedAt.delete(from);
+        if (rejection !== undefined) this.peers.edit(from).memoryReportedAt = undefined;
         // Releases without a header cannot decode a report.
         else if (header !== undefined) this.#onFrame(from);
         return rejection;
@@ -50,13 +47,10 @@ export class MemoryReporter {
   #onFrame(from: string): void {
     const now = this.scheduler.now();
     const isFull = this.reports.ownReport(now);
-    const reportedAt = this.#reportedAt.get(from);
-    if (reportedAt === undefined) {
-      if (this.#reportedAt.size >= MAX_PEERS) this.#reportedAt.delete(this.#reportedAt.keys().next().value as string);
-      this.#reportedAt.set(from, Number.NEGATIVE_INFINITY);
-    }
-    if (!isFull || (reportedAt !== undefined && now - reportedAt < MIN_REPORT_INTERVAL_MS)) return;
-    this.#reportedAt.set(from, now);
+    const facts = this.peers.edit(from);
+    facts.memoryReportedAt ??= Number.NEGATIVE_INFINITY;
+    if (!isFull || now - facts.memoryReportedAt < MIN_REPORT_INTERVAL_MS) return;
+    facts.memoryReportedAt = now;
     this.report([from]);
   }
 }

@@ -1,5 +1,5 @@
 import type { ServiceIdentifier } from 'inversify';
-import { defer, first, map, type Observable, type SchedulerLike, timer } from 'rxjs';
+import { defer, filter, first, map, merge, type Observable, type SchedulerLike, timer } from 'rxjs';
 import type { ActorContext } from '../../actor/actor.js';
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address } from '../../actor/address.js';
@@ -10,30 +10,20 @@ import {
   type MetadataRequest,
   type MetadataResponse,
   NODE_METADATA,
-  type PublishAdminAddress,
   type RefreshMetadata,
   type ReportMemory,
 } from '../messages/node-metadata.js';
-import { MEMORY_POLL_INTERVAL_MS, type MemoryReports } from './memory-reports.js';
-
-/** The last metadata string (the `remark` option) received from each node. */
-export type MetadataByNode = ReadonlyMap<string, string>;
+import { MEMORY_POLL_INTERVAL_MS, type MemoryReports } from '../peers/memory-reports.js';
+import type { PeerTable } from '../peers/peer-table.js';
 
 /** Token for a function that returns the address of the node's operator port, once the node's services have started. */
 export const ADMIN_ADDRESS = Symbol.for('@synod/core/admin-address') as ServiceIdentifier<() => string | undefined>;
 
 /** Max time in ms to wait for the members to report their operator ports. */
 const REPLY_TIMEOUT_MS = 1_000;
-const POLL_INTERVAL_MS = 10;
 
-/** Each node's last reply. Every reply is a new object, so a caller can detect one that has arrived since its request. */
-type Replies = ReadonlyMap<string, MetadataResponse>;
-
-const NONE: Replies = new Map();
-
-/** Exchanges node metadata: serves this node's `remark` string and memory reports to other nodes, and caches their latest replies. */
+/** Exchanges node metadata: serves this node's `remark` string and memory reports to other nodes, and records their replies. */
 class NodeMetadataExchange implements Role<MetadataMessage> {
-  #adminAddress: string | undefined;
   #isPolling = false;
 
   constructor(
@@ -41,14 +31,11 @@ class NodeMetadataExchange implements Role<MetadataMessage> {
     private readonly effects: Effects<MetadataMessage>,
     private readonly ownRemark: string,
     private readonly reports: MemoryReports,
+    private readonly peers: PeerTable,
   ) {}
 
   start(): void {
     this.#startPolling();
-  }
-
-  publishAdminAddress({ adminAddress }: PublishAdminAddress): void {
-    this.#adminAddress = adminAddress;
   }
 
   refreshMetadata({ nodes, wantsAdminAddress }: RefreshMetadata): void {
@@ -56,22 +43,23 @@ class NodeMetadataExchange implements Role<MetadataMessage> {
   }
 
   metadataRequest({ wantsAdminAddress }: MetadataRequest, from: Address): void {
-    this.effects.send(from, this.#response(wantsAdminAddress ? this.#adminAddress : undefined));
+    this.effects.send(from, this.#response(wantsAdminAddress ? this.peers.ownAdminAddress : undefined));
   }
 
   reportMemory({ nodes }: ReportMemory): void {
     // A peer that has just asked for the address takes the report for the reply.
-    const report = this.#response(this.#adminAddress);
+    const report = this.#response(this.peers.ownAdminAddress);
     for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), report);
     this.#startPolling();
   }
 
   metadataResponse(reply: MetadataResponse, { node }: Address): void {
-    const replies = repliesIn(this.context.gauges);
+    const facts = this.peers.edit(node);
+    facts.remark = reply.text;
     // A reply that carries only the remark must not erase the address.
-    const adminAddress = reply.adminAddress ?? replies.get(node)?.adminAddress;
-    this.context.gauges.heard = new Map([...replies, [node, { ...reply, adminAddress }]]);
+    facts.adminAddress = reply.adminAddress ?? facts.adminAddress;
     this.reports.record(node, reply.isMemoryFull === true);
+    this.peers.replied$.next(node);
     this.#startPolling();
   }
 
@@ -93,24 +81,10 @@ class NodeMetadataExchange implements Role<MetadataMessage> {
   }
 }
 
-const repliesIn = (gauges: Readonly<Record<string, unknown>>): Replies => (gauges.heard as Replies | undefined) ?? NONE;
-
-/**
- * Adds the actor that exchanges metadata strings with other nodes. `ownRemark` is the string that this node publishes (its `remark`
- * option).
- */
+/** Adds the actor that exchanges metadata with other nodes. `ownRemark` is this node's `remark` option. */
 export const addNodeMetadata = (system: ActorSystem, address: Address, ownRemark: string, reports: MemoryReports): void => {
-  const actor = react<MetadataMessage>((context, effects) => new NodeMetadataExchange(context, effects, ownRemark, reports));
+  const actor = react<MetadataMessage>((context, effects) => new NodeMetadataExchange(context, effects, ownRemark, reports, reports.peers));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
-};
-
-/**
- * Returns the metadata string (the `remark` option) last received from each node, and asks `nodes` for theirs again. The replies show in
- * later calls.
- */
-export const pollNodeMetadata = (system: ActorSystem, address: Address, nodes: readonly string[]): MetadataByNode => {
-  refresh(system, address, nodes);
-  return new Map([...repliesIn(system.gauges(address))].map(([node, { text }]) => [node, text]));
 };
 
 /** Asks `nodes` for the addresses of their operator ports. Emits the latest known ones, by node, once all have replied or after a timeout. */
@@ -118,21 +92,33 @@ export const adminAddresses$ = (
   system: ActorSystem,
   address: Address,
   nodes: readonly string[],
+  peers: PeerTable,
   scheduler: SchedulerLike,
 ): Observable<ReadonlyMap<string, string>> =>
   defer(() => {
-    const before = repliesIn(system.gauges(address));
-    const deadline = scheduler.now() + REPLY_TIMEOUT_MS;
-    const asked = refresh(system, address, nodes, true);
-    return timer(0, POLL_INTERVAL_MS, scheduler).pipe(
-      map(() => repliesIn(system.gauges(address))),
-      first((replies) => scheduler.now() >= deadline || asked.every((node) => replies.get(node) !== before.get(node))),
-      map((replies) => new Map([...replies].flatMap(([node, { adminAddress }]) => (adminAddress ? [[node, adminAddress]] : [])))),
+    const pending = new Set(requestMetadata(system, address, nodes, true));
+    const mayAskAgain = new Set(pending);
+    const allReplied$ = peers.replied$.pipe(
+      filter((node) => {
+        // A reply without an address may belong to an earlier request for the remark.
+        if (mayAskAgain.delete(node) && peers.get(node).adminAddress === undefined) requestMetadata(system, address, [node], true);
+        else pending.delete(node);
+        return pending.size === 0;
+      }),
+    );
+    return merge(allReplied$, timer(pending.size > 0 ? REPLY_TIMEOUT_MS : 0, scheduler)).pipe(
+      first(),
+      map(() => new Map(peers.all('adminAddress').filter(([, at]) => at !== ''))),
     );
   });
 
 /** Requests the metadata of `nodes`, except this node. Returns the nodes that were asked. */
-const refresh = (system: ActorSystem, address: Address, nodes: readonly string[], wantsAdminAddress?: true): readonly string[] => {
+export const requestMetadata = (
+  system: ActorSystem,
+  address: Address,
+  nodes: readonly string[],
+  wantsAdminAddress?: true,
+): readonly string[] => {
   const message: RefreshMetadata = { kind: 'refreshMetadata', nodes: nodes.filter((node) => node !== address.node), wantsAdminAddress };
   system.deliver({ from: address, to: address, message });
   return message.nodes;
