@@ -185,7 +185,7 @@ export const SYNC_SITES: Readonly<Record<string, SyncSite>> = {
   'the flush of the transport marker': site('redis-store/default-transport', '{ flush: true }', '{}', 'the transport marker of the store'),
   'the sync of the folder of the transport marker': site(
     'redis-store/default-transport',
-    'fsyncSync(directory)',
+    'syncDirectory(data)',
     '0',
     'the transport marker of the store',
   ),

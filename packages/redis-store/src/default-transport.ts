@@ -1,6 +1,7 @@
-import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
+import { syncDirectory } from '@synod/core/storage';
 import { dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 
 /** Transports that need no external service. */
@@ -35,14 +36,9 @@ const writeMarker = (data: string, node: string, transport: BrokerlessTransport)
     mkdirSync(data, { recursive: true });
     writeFileSync(markerPath(data, node), `${transport}\n`, { flush: true });
     // Sync the marker's name too, or a power failure could keep the node's new data directory and lose the marker.
-    const directory = openSync(data, 'r');
-    try {
-      fsyncSync(directory);
-    } finally {
-      closeSync(directory);
-    }
+    syncDirectory(data);
   } catch {
-    // Ignore the error, because the node's storage reports an unwritable disk itself, and Windows cannot sync a directory.
+    // Ignore the error, because the node's storage reports an unwritable disk itself.
   }
 };
 
