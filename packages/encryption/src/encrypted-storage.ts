@@ -1,5 +1,5 @@
 import { type Logger, silentLogger } from '@synod/core';
-import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
+import { IS_NEW, type LogRecord, type Recovered, type Storage, type StorageCapabilities, type StorageIdentity } from '@synod/core/storage';
 import { catchError, concat, concatMap, EMPTY, from, ignoreElements, type Observable, type ObservableInput, of, throwError } from 'rxjs';
 import { Cipher } from './cipher.js';
 import { chunkAssociatedData, decryptedRoles, type Owner, recordAssociatedData } from './decrypt-recovered-data.js';
@@ -61,6 +61,11 @@ export class EncryptedStorage implements Storage {
         }
       }),
     );
+  }
+
+  /** @internal */
+  [IS_NEW](): ObservableInput<boolean | undefined> {
+    return this.storage[IS_NEW]?.() ?? of(undefined);
   }
 
   append(records: readonly LogRecord[]): ObservableInput<unknown> {

@@ -24,10 +24,10 @@ const restoreProgram = async (deployment: Deployment, env: Environment, parts: r
   const { self, cluster: name, directory } = deployment.settings;
   const storage = parts[(await Promise.all(parts.map(bindsStorage))).indexOf(true)];
   const hasOnlyBackups = from.every(isBackup);
-  let isRead = false;
+  let mayConcernCopy = true;
   let problem: PeersProblem | undefined;
   const checkMembers = (members: RestoredMembers): void => {
-    isRead = true;
+    mayConcernCopy = false;
     problem = peersProblemOf(deployment, members);
     if (problem === undefined) return;
     // Jobs restore backups with a shorter SYNOD_PEERS, and let the other initial members join.
@@ -35,7 +35,7 @@ const restoreProgram = async (deployment: Deployment, env: Environment, parts: r
     console.warn(`warning: ${problem.lines.join('\n')}`);
   };
   await restoreData({
-    options: { self, name, cluster: deployment.topology, checkMembers },
+    options: { self, name, cluster: deployment.topology, checkMembers, onTargetRefused: () => void (mayConcernCopy = false) },
     from,
     open: openCopy,
     storage: storage ?? defaultStorage(directory),
@@ -43,7 +43,7 @@ const restoreProgram = async (deployment: Deployment, env: Environment, parts: r
     parts: parts.filter((part) => part !== storage),
     env,
   }).catch((error) => {
-    throw error instanceof StorageError && !isRead && !hasOnlyBackups ? unreadableCopyError(error) : error;
+    throw error instanceof StorageError && mayConcernCopy && !hasOnlyBackups ? unreadableCopyError(error) : error;
   });
   if (problem !== undefined) console.log('\nCorrect SYNOD_PEERS as the warning above shows: a group waits for all of its initial members.');
   console.log('\nNow start all nodes without SYNOD_RESTORE. The data of the other nodes must be empty: they catch up from this one.');

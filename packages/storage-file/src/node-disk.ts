@@ -113,6 +113,8 @@ export class NodeDisk implements Disk {
 
   lock(onLost?: (error: Error) => void): Observable<boolean> {
     return defer(async () => {
+      // A node and a restore may share one part. A failed attempt must not replace the node's lock.
+      if (this.#lock !== undefined) return false;
       await makeDirectory(this.directory);
       this.#inodeGuard = await InodeGuard.of(this.directory);
       // Open the directory before taking the lock, so that running out of file descriptors here does not leave the lock held.

@@ -1,5 +1,5 @@
 import { StoppedError, StorageError } from '@synod/core';
-import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
+import { IS_NEW, type LogRecord, type Recovered, type Storage, type StorageCapabilities, type StorageIdentity } from '@synod/core/storage';
 import { type Attempt, DiskSpaceBudget, SMALL, sequence, wait } from '@synod/storage-file/log';
 import { asyncScheduler, firstValueFrom, from, lastValueFrom, throwError, timeout } from 'rxjs';
 import { AckWatermark, progressOf } from './ack-watermark.js';
@@ -23,7 +23,7 @@ import {
   unsealRecord,
 } from './key-layout.js';
 import { databaseIn } from './load-leveldb.js';
-import { LockedDirectory } from './locked-directory.js';
+import { isUnusedDirectory, LockedDirectory } from './locked-directory.js';
 import { type LevelStorageOptions, withDefaults } from './options.js';
 import { OriginalLogs } from './original-logs.js';
 import { RangeCompactor, slicesOf } from './range-compactor.js';
@@ -76,6 +76,11 @@ export class LevelStorage implements Storage {
 
   open(identity: StorageIdentity): Promise<Recovered> {
     return this.#run(() => this.#open(identity));
+  }
+
+  /** @internal */
+  [IS_NEW](): Promise<boolean> {
+    return isUnusedDirectory(this.#options.directory);
   }
 
   append(records: readonly LogRecord[]): Promise<void> {

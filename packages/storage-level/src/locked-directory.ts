@@ -22,6 +22,13 @@ const INITIAL_CURRENT = 'MANIFEST-000001\n';
 const isLog = (name: string): boolean => name.endsWith('.log');
 const isTable = (name: string): boolean => /\.(ldb|sst)$/.test(name);
 
+/** Resolves to true if the directory is missing, or has no file of LevelDB or of the file storage. */
+export const isUnusedDirectory = (directory: string): Promise<boolean> =>
+  readdir(directory).then(
+    (names) => !names.some((name) => name === 'CURRENT' || isLog(name) || isTable(name) || FILE_STORAGE_NAMES.test(name)),
+    ({ code }: NodeJS.ErrnoException) => code === 'ENOENT',
+  );
+
 /** A database directory, locked exclusively for as long as the database is open. */
 export class LockedDirectory {
   /**

@@ -89,6 +89,7 @@ export const wrapOnDisk = (target: () => StateMachine, overrides: Partial<StateO
     scratchSpace: () => disk().scratchSpace?.(),
     defect: () => disk().defect?.(),
     makeRoomForCopy: (bytes, isOutdated) => disk().makeRoomForCopy?.(bytes, isOutdated) ?? true,
+    nextSlotInFiles: () => disk().nextSlotInFiles?.(),
     bytes: () => disk().bytes(),
     close: () => disk().close(),
     ...overrides,

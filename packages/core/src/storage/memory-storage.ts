@@ -1,5 +1,6 @@
 import { defer, EMPTY, type Observable, of, throwError } from 'rxjs';
 import { errorFrom, StorageError } from '../errors.js';
+import { IS_NEW } from './is-new-key.js';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from './storage.js';
 
 interface StoredRole {
@@ -42,6 +43,11 @@ export class MemoryStorage implements Storage {
       );
       return of({ generation, position: this.#position, roles });
     });
+  }
+
+  /** @internal */
+  [IS_NEW](): Observable<boolean> {
+    return of(this.#identity === undefined);
   }
 
   append(records: readonly LogRecord[]): Observable<never> {

@@ -12,14 +12,20 @@ import type { DataCopy, PersistedData } from '../../storage/offline-reader-inter
 import { ACTORS } from '../../wiring/actor-definition.js';
 import type { ContainerScope } from '../../wiring/container-scope.js';
 import { INITIAL_MEMBERS } from '../../wiring/initial-members.js';
-import { LIMITS, NODE_IDENTITY, type NodeIdentity, STATE_MACHINES, STORAGE } from '../../wiring/injection-tokens.js';
+import { LIMITS, NODE_IDENTITY, type NodeIdentity, STORAGE } from '../../wiring/injection-tokens.js';
 import { loadParts } from '../../wiring/load-parts.js';
 import type { WiredGroup } from '../../wiring/resolved-group.js';
 import type { Purpose } from '../../wiring/salvage-interfaces.js';
 import { runAsync } from '../../wiring/setup-steps.js';
 import { streamOf } from './backup-source.js';
-import { GroupRecovery, type LabelledCopy, type RecoveredGroup, type RecoveryContext } from './group-recovery.js';
+import { GroupRecovery, hasOwnPath, type RecoveredGroup, type RecoveryContext } from './group-recovery.js';
 import { storageWithDirectory } from './staging-directory.js';
+
+/** The data of one node or backup, with its name in messages. */
+interface LabelledCopy {
+  readonly label: string;
+  readonly data: PersistedData;
+}
 
 /** The cluster and nodes whose data was read. */
 export interface SourceCluster {
@@ -43,6 +49,8 @@ export interface Recovery {
   identityOf(first: PersistedData, label: string): NodeIdentity;
   /** Called once the parts are loaded. Returns the directories for the state machines' files, which are temporary by default. */
   stateDirectories?(): Promise<RecoveryContext['stateDirectoryOf']>;
+  /** Called before any state is loaded, if a state machine keeps files at its own path. */
+  beforeOwnFilesChange?(): Promise<void>;
   onReading?(label: string): void;
 }
 
@@ -102,7 +110,9 @@ export const recoverFromCopies = async (
   const { cluster } = first.data;
   const identity = firstIdentified && formatClusterId(firstIdentified.founding);
   const recovered = new Map<string, RecoveredGroup>();
-  for (const [group, each] of recoveries) recovered.set(group, await each.finish());
+  // A copy that the records of one group prove to be outdated is outdated in all groups.
+  const outdated = new Set([...recoveries.values()].flatMap((each) => each.outdatedCopies));
+  for (const [group, each] of recoveries) recovered.set(group, await each.finish(outdated));
   return { cluster, ...(identity !== undefined && { identity }), nodes, groups: recovered };
 };
 
@@ -120,14 +130,15 @@ const addTo = (recoveries: ReadonlyMap<string, GroupRecovery>, { label, data }: 
         'UNKNOWN_GROUP',
         `${label} holds group ${JSON.stringify(group)} too, which was not given; the given groups are ${[...recoveries.keys()].join(', ')}`,
       );
-  for (const [group, each] of recoveries) each.add({ label, data }, roles.get(group));
+  const source = { label, node: data.node };
+  for (const [group, each] of recoveries) each.add(source, data, roles.get(group));
 };
 
 const recoveriesOf = async (
   scope: ContainerScope,
   identity: NodeIdentity,
   parts: readonly ContainerModule[],
-  { purpose, stateDirectories }: Recovery,
+  { purpose, stateDirectories, beforeOwnFilesChange }: Recovery,
 ): Promise<ReadonlyMap<string, GroupRecovery>> => {
   const { container } = scope;
   container.bind(NODE_IDENTITY).toConstantValue(identity);
@@ -147,6 +158,7 @@ const recoveriesOf = async (
       .inTransientScope();
   const groups = await runAsync(groupsOf(scope, identity));
   if (purpose === 'read') refuseOwnFiles(groups);
+  if (groups.some(hasOwnPath)) await beforeOwnFilesChange?.();
   const context = { scope, identity, purpose, stateDirectoryOf };
   return new Map(groups.map((wired) => [wired.group.name, new GroupRecovery(context, wired)]));
 };
@@ -157,9 +169,7 @@ const recoveriesOf = async (
  * node that is being replaced.
  */
 const refuseOwnFiles = (groups: readonly WiredGroup[]): void => {
-  const refused = groups.filter(
-    ({ machine, container }) => (machine?.onDisk?.bytes() ?? 0) > 0 && container.get(STATE_MACHINES, { optional: true }) === undefined,
-  );
+  const refused = groups.filter((wired) => hasOwnPath(wired) && (wired.machine?.onDisk?.bytes() ?? 0) > 0);
   if (refused.length === 0) return;
   for (const { machine } of refused) machine?.onDisk?.close();
   throw new ConfigurationError(

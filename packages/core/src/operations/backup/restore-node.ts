@@ -37,6 +37,8 @@ export interface RestoreOptions extends NodeOptions {
    * returns false, `restoreNode` rejects with `ConfigurationError` (`NOT_CONFIRMED`).
    */
   readonly confirm?: (summary: Restored) => boolean | Promise<boolean>;
+  /** @internal Called if the error that follows concerns a target instead of a copy, since both have the same codes. */
+  readonly onTargetRefused?: () => void;
   /** @internal Called before the groups are assigned to nodes, so that `runNode` can check its variables. It may throw. */
   readonly checkMembers?: (members: {
     /** The argument of `initialMembers`, for each group that has one. */
@@ -61,8 +63,8 @@ export interface Restored extends SourceCluster {
  * Never start nodes on the copies themselves: two of them may both lack commands that the third has. With copies of a majority, every
  * command that was acknowledged before the first copy was made is restored; some later commands may be too.
  *
- * `parts` are the groups, and the parts that bind their services. Rejects with `ConfigurationError` or `StorageError`. After a failure or
- * an interruption, call it again on the same storage.
+ * `parts` are the groups, and the parts that bind their services. Rejects with `ConfigurationError` or `StorageError`. A storage that is in
+ * use or has data is refused before any state machine changes. After a failure or an interruption, call it again on the same storage.
  *
  *     await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, fileStorage({ directory: './data/a' }), counters);
  */
@@ -76,9 +78,11 @@ export const restoreNode = async (
   const targets: RestoreTarget[] = [];
   try {
     const summary = await restore(scope, targets, options, copies, storagePart, parts);
+    await Promise.all(targets.map((target) => target.close()));
     await scope.close();
     return summary;
   } catch (error) {
+    await Promise.allSettled(targets.map((target) => target.close()));
     await scope.abort();
     throw error;
   } finally {
@@ -90,11 +94,12 @@ export const restoreNode = async (
 const restore = async (
   scope: ContainerScope,
   targets: RestoreTarget[],
-  { self, name, cluster, otherNodes = {}, tell = () => {}, onProgress = tell, confirm = () => true, checkMembers }: RestoreOptions,
+  options: RestoreOptions,
   copies: readonly DataCopy[],
   storagePart: ContainerModule,
   parts: readonly Part[],
 ): Promise<Restored> => {
+  const { self, name, cluster, otherNodes = {}, tell = () => {}, onProgress = tell, confirm = () => true, checkMembers } = options;
   checkOtherNodes(Object.keys(otherNodes), self, cluster);
   const identity = { self, cluster: name, topology: cluster };
   let addresses: ReadonlyMap<string, string> = new Map();
@@ -103,14 +108,24 @@ const restore = async (
     addresses = memberAddressesIn(first);
     return withStoredTopology(identity, first);
   };
+  const checkTargets = async (mayAssign: boolean): Promise<void> => {
+    try {
+      for (const target of targets) await target.check(targets[0]?.isRetry === true, mayAssign);
+    } catch (error) {
+      options.onTargetRefused?.();
+      throw error;
+    }
+  };
   const { groups, ...origin } = await recoverFromCopies(scope, copies, parts, {
     purpose: 'restore',
     identityOf,
     stateDirectories: async () => {
       for (const [node, part] of [[self, storagePart] as const, ...Object.entries(otherNodes)])
-        targets.push(new RestoreTarget(node, await storageOf(new ContainerScope(scope), part)));
+        targets.push(new RestoreTarget(node, name, await storageOf(new ContainerScope(scope), part)));
+      await checkTargets(false);
       return (members) => targetAmong(targets, nodesWithRole(cluster, members, 'learner'))?.staging.create();
     },
+    beforeOwnFilesChange: () => checkTargets(true),
     onReading: (reading) => onProgress({ reading }),
   });
   checkMembers?.({
@@ -119,10 +134,10 @@ const restore = async (
   });
   for (const [group, recovered] of groups) refuseLostGroup(group, recovered);
   for (const [group, recovered] of groups) assignGroup(group, recovered, targets, cluster);
-  const summary: Restored = { ...origin, groups: new Map([...groups].map(([group, { salvaged }]) => [group, extractOf(salvaged)])) };
+  const summary: Restored = { ...origin, groups: new Map([...groups].map(([group, recovered]) => [group, reportOf(recovered)])) };
   if (!(await confirm(summary))) throw new ConfigurationError('NOT_CONFIRMED', 'the restore was not confirmed. Nothing was written');
   const restoredGroups = [...groups].flatMap(([group, { hasData }]) => (hasData ? [group] : []));
-  await write(targets, name, restoredGroups, (writing) => onProgress({ writing }));
+  await write(targets, restoredGroups, (writing) => onProgress({ writing }));
   return summary;
 };
 
@@ -182,22 +197,13 @@ const assignGroup = (group: string, recovered: RecoveredGroup, targets: readonly
     targetOf(role).checkpoints.set(`${group}/${role}`, state);
 };
 
-const write = async (
-  targets: readonly RestoreTarget[],
-  cluster: string,
-  groups: readonly string[],
-  onWriting: (role: string) => void,
-): Promise<void> => {
-  try {
-    const generations: [string, string][] = [];
-    for (const target of targets) generations.push([target.node, await target.open(cluster, targets[0]?.isRetry === true)]);
-    for (const target of targets) await target.markInProgress();
-    for (const target of targets) await target.write(onWriting);
-    // Complete the first node last, so that its mark shows whether the whole restore has completed.
-    for (const target of targets.toReversed()) await target.markDone({ groups, generations });
-  } finally {
-    await Promise.all(targets.map((target) => target.close()));
-  }
+const write = async (targets: readonly RestoreTarget[], groups: readonly string[], onWriting: (role: string) => void): Promise<void> => {
+  const generations: [string, string][] = [];
+  for (const target of targets) generations.push([target.node, await target.open(targets[0]?.isRetry === true)]);
+  for (const target of targets) await target.markInProgress();
+  for (const target of targets) await target.write(onWriting);
+  // Complete the first node last, so that its mark shows whether the whole restore has completed.
+  for (const target of targets.toReversed()) await target.markDone({ groups, generations });
 };
 
 const missingRoleError = (group: string, role: string, nodes: readonly string[], targets: readonly RestoreTarget[]): ConfigurationError => {
@@ -216,12 +222,17 @@ const sameNameError = (name: string, label: string): ConfigurationError =>
     `${label} holds data of cluster "${name}", which is also the name of the new cluster. To keep nodes with old data from connecting to it, give the new one another name`,
   );
 
-const extractOf = ({ next, time, unproven, missing, leftOut, isQuorum, onlyUntilBackup = false }: SalvageReport): SalvageReport => ({
-  next,
-  time,
-  unproven,
-  missing,
-  leftOut,
-  isQuorum,
-  onlyUntilBackup,
-});
+const reportOf = ({ salvaged, possiblyNewerFiles }: RecoveredGroup): SalvageReport => {
+  const { next, time, unproven, missing, leftOut, isQuorum, onlyUntilBackup = false, outdatedCopies } = salvaged;
+  return {
+    next,
+    time,
+    unproven,
+    missing,
+    leftOut,
+    isQuorum,
+    onlyUntilBackup,
+    ...(outdatedCopies && { outdatedCopies }),
+    ...(possiblyNewerFiles.length > 0 && { possiblyNewerFiles }),
+  };
+};

@@ -1,10 +1,19 @@
 import { randomHex, systemRandom } from '../../actor/random.js';
 import { doneMark, IN_PROGRESS, isHalfRestored, RESTORE_ROLE, type RestoreManifest } from '../../cluster/identity/restore-mark.js';
+import { dataAtFirstStart } from '../../cluster/identity/stored-identity.js';
 import { StorageError } from '../../errors.js';
 import type { StateOnDisk } from '../../replication/state-machine.js';
 import { awaitLast } from '../../storage/await-last.js';
-import type { Recovered, Storage } from '../../storage/storage.js';
+import { IS_NEW } from '../../storage/is-new-key.js';
+import type { Storage } from '../../storage/storage.js';
 import { StagingDirectory } from './staging-directory.js';
+
+/** The contents of a storage when the restore opened it. */
+interface FoundData {
+  readonly generation: string;
+  readonly position: number;
+  readonly roles: readonly string[];
+}
 
 /** One node of the new cluster whose data a restore writes. */
 export class RestoreTarget {
@@ -13,39 +22,56 @@ export class RestoreTarget {
   readonly checkpoints = new Map<string, Iterable<Uint8Array>>();
   /** The on-disk states whose files this node takes over, by group. */
   readonly files = new Map<string, StateOnDisk>();
-  #wasOpened = false;
-  #position = 0;
+  #needsClose = false;
+  #isNew: boolean | undefined;
+  #found: FoundData | undefined;
   #isRetry = false;
 
   constructor(
     readonly node: string,
+    private readonly cluster: string,
     private readonly storage: Storage,
   ) {
     this.staging = new StagingDirectory(storage.stateDirectory);
   }
 
-  /** True if `open` found the data of an interrupted restore. */
+  /** True if the storage holds the data of an interrupted restore. */
   get isRetry(): boolean {
     return this.#isRetry;
   }
 
   /**
-   * Opens the storage, and returns its generation. Throws `StorageError` (`NOT_EMPTY`) unless it is empty or holds only data of an interrupted restore. With
-   * `wasInterrupted`, that restore may have completed this node.
+   * Throws as `open` does, but leaves a new storage unassigned, so that a refused restore can be repeated under another name. A hand-written
+   * storage can be checked only by opening it, which assigns it. That is done only with `mayAssign`.
    */
-  async open(cluster: string, wasInterrupted: boolean): Promise<string> {
-    this.#wasOpened = true;
-    const recovered = await awaitLast(this.storage.open({ node: this.node, cluster, newGeneration: randomHex(systemRandom(), 16) }));
+  async check(wasInterrupted: boolean, mayAssign: boolean): Promise<void> {
+    this.#needsClose ||= IS_NEW in this.storage;
+    this.#isNew ??= await awaitLast(this.storage[IS_NEW]?.() ?? []);
+    if (!(this.#isNew ?? !mayAssign)) await this.#recover(wasInterrupted);
+  }
+
+  /**
+   * Opens the storage, and returns its generation. Throws `StorageError` (`NOT_EMPTY`) unless it is empty or holds only data of an
+   * interrupted restore, which this one overwrites. With `wasInterrupted`, that restore may have completed this node.
+   */
+  async open(wasInterrupted: boolean): Promise<string> {
+    const { generation, roles } = await this.#recover(wasInterrupted);
+    if (roles.some((role) => role !== RESTORE_ROLE && !this.checkpoints.has(role))) throw this.#notEmptyError();
+    return generation;
+  }
+
+  async #recover(wasInterrupted: boolean): Promise<FoundData> {
+    if (this.#found !== undefined) return this.#found;
+    // A storage that fails to open has closed itself, or belongs to a running node.
+    this.#needsClose = false;
+    const { node, cluster } = this;
+    const recovered = await awaitLast(this.storage.open({ node, cluster, newGeneration: randomHex(systemRandom(), 16) }));
+    this.#needsClose = true;
     if (recovered === undefined) throw new StorageError('STORAGE_FAILED', 'the storage opened without returning its recovered data');
-    const { position, roles } = recovered;
-    this.#position = position;
-    this.#isRetry = (isHalfRestored(recovered) || (wasInterrupted && roles.has(RESTORE_ROLE))) && this.#overwritesAll(recovered);
-    if (!this.#isRetry && (position > 0 || roles.size > 0))
-      throw new StorageError(
-        'NOT_EMPTY',
-        `the storage already contains data of node ${this.node}. Restore into an empty storage. All other nodes of the new cluster must be empty too`,
-      );
-    return recovered.generation;
+    const { generation, position, roles } = recovered;
+    this.#isRetry = dataAtFirstStart(recovered) === 'restored' && (wasInterrupted || isHalfRestored(recovered));
+    if (!this.#isRetry && (position > 0 || roles.size > 0)) throw this.#notEmptyError();
+    return (this.#found = { generation, position, roles: [...roles.keys()] });
   }
 
   /** Marks the data as incomplete, so that the node refuses to start until `markDone`. */
@@ -68,14 +94,19 @@ export class RestoreTarget {
   }
 
   async markDone(manifest: RestoreManifest): Promise<void> {
-    await awaitLast(this.storage.checkpoint(RESTORE_ROLE, this.#position + 1, [doneMark(manifest)]));
+    await awaitLast(this.storage.checkpoint(RESTORE_ROLE, (this.#found as FoundData).position + 1, [doneMark(manifest)]));
   }
 
   async close(): Promise<void> {
-    if (this.#wasOpened) await awaitLast(this.storage.close());
+    if (!this.#needsClose) return;
+    this.#needsClose = false;
+    await awaitLast(this.storage.close());
   }
 
-  #overwritesAll({ roles }: Recovered): boolean {
-    return [...roles.keys()].every((role) => role === RESTORE_ROLE || this.checkpoints.has(role));
+  #notEmptyError(): StorageError {
+    return new StorageError(
+      'NOT_EMPTY',
+      `the storage already contains data of node ${this.node}. Restore into an empty storage. All other nodes of the new cluster must be empty too`,
+    );
   }
 }

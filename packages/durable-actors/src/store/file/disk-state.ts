@@ -208,6 +208,10 @@ export class DiskState implements StateOnDisk {
     return true;
   }
 
+  nextSlotInFiles(): number {
+    return 0;
+  }
+
   bytes(): number {
     return this.store.tables.bytes;
   }
