@@ -1,0 +1,59 @@
+import { calm } from '@synod/core/simulation';
+import { DurableActor, durableActors, history, remoteActors } from '@synod/durable-actors';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { PacketEncoder } from '../../packages/durable-actors/src/wire/packet-encoder.js';
+import type { Packet } from '../../packages/durable-actors/src/wire/packets.js';
+import { VirtualCluster } from '../support/virtual-cluster.js';
+
+const DAY_MS = 86_400_000;
+
+class Room extends DurableActor {
+  state = { count: 0 };
+  readonly posts = history<string>(this, 'posts');
+
+  post(text: string) {
+    this.posts.append(text);
+    return ++this.state.count;
+  }
+}
+
+const chat = durableActors({ actors: { Room } });
+const remote = remoteActors<typeof chat>();
+const ROOMS = Array.from({ length: 20 }, (_, i) => `room ${i}`);
+
+/** Starts a cluster, and a client whose packets pass through `edit`. The client has called all members when this resolves. */
+const setUp = async (edit: (packet: Packet) => Packet) => {
+  const cluster = new VirtualCluster({ parts: [chat], network: calm }).startAll().autoAdvance();
+  const member = cluster.node('a').of(chat);
+  await Promise.all(ROOMS.map((key) => member.Room(key).post('first')));
+  const web = cluster.start('web', { parts: [remote] }).of(remote);
+  const requestsToClient: unknown[] = [];
+  const { encode } = PacketEncoder.prototype;
+  const spy = vi.spyOn(PacketEncoder.prototype, 'encode').mockImplementation(function (this: PacketEncoder, to, packet, ...rest) {
+    if (to === 'web') requestsToClient.push(...packet.items.filter(({ kind }) => kind === 'request'));
+    // All members serve by now.
+    return encode.call(this, to, packet.header.isServing ? packet : edit(packet), ...rest);
+  });
+  onTestFinished(() => spy.mockRestore());
+  const callMembers = () => Promise.all(ROOMS.map((key) => web.Room(`own ${key}`).post('x')));
+  await callMembers();
+  return { member, callMembers, requestsToClient };
+};
+
+test('members send no call to a client that claims to host actors', async () => {
+  const { member, callMembers, requestsToClient } = await setUp(({ header, items }) => ({
+    header: { ...header, isServing: true, hosts: [...header.hosts, 'web'] },
+    items,
+  }));
+  const [counts] = await Promise.all([Promise.all(ROOMS.map((key) => member.Room(key).post('private'))), callMembers()]);
+  expect([counts, requestsToClient]).toEqual([ROOMS.map(() => 2), []]);
+});
+
+test("members take neither the log's position nor its time from a client's replies", async () => {
+  const { member } = await setUp(({ header, items }) => ({
+    header: { ...header, isServing: true, position: 1e9, time: header.time - DAY_MS },
+    items: [...items, { kind: 'reply', id: 'unknown', attempt: 1, status: 'declined', outcome: undefined }],
+  }));
+  expect(await Promise.all(ROOMS.map((key) => member.Room(key).post('second')))).toEqual(ROOMS.map(() => 2));
+  expect(await member.Room.state('room 1', { consistency: 'sequential' })).toEqual({ count: 2 });
+});
