@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { authority } from '../support/certificates.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
@@ -17,20 +17,33 @@ const exec = promisify(execFile);
 const CURVE = 'packages/transport-zmq/CURVE.md';
 const PAGES = ['docs/security.md', CURVE, 'packages/transport-nats/CREDENTIALS.md'];
 const blocks = PAGES.flatMap(blocksOf);
-const [makeCertificates, store, deployment, tcpNode, makeKeys, curveDeployment, node, client, makeNkey, natsConfiguration, natsNode] =
-  blocks.map(({ code }) => withPackagesOfClone(code)) as [
-    string,
-    string,
-    string,
-    string,
-    string,
-    string,
-    string,
-    string,
-    string,
-    string,
-    string,
-  ];
+const [
+  makeCertificates,
+  store,
+  deployment,
+  tcpNode,
+  httpServer,
+  makeKeys,
+  curveDeployment,
+  node,
+  client,
+  makeNkey,
+  natsConfiguration,
+  natsNode,
+] = blocks.map(({ code }) => withPackagesOfClone(code)) as [
+  string,
+  string,
+  string,
+  string,
+  string,
+  string,
+  string,
+  string,
+  string,
+  string,
+  string,
+  string,
+];
 const NAMES = ['a', 'b', 'c', 'shop-1'];
 
 /** Creates the parent directory of the machines of nodes and clients. */
@@ -71,7 +84,7 @@ const running = (cwd: string, program: string, self: string): void => {
 };
 
 test('the pages have exactly the code blocks that these tests run', () => {
-  expect(blocks.map(({ language }) => language)).toEqual(['sh', 'json', 'js', 'js', 'sh', 'js', 'js', 'js', 'sh', 'conf', 'js']);
+  expect(blocks.map(({ language }) => language)).toEqual(['sh', 'json', 'js', 'js', 'js', 'sh', 'js', 'js', 'js', 'sh', 'conf', 'js']);
 });
 
 test('the documented CURVE keys and programs form a cluster that serves a client', async () => {
@@ -161,6 +174,41 @@ test('the documented TLS certificates and TCP program form a cluster that serves
   for (const [i, cwd] of machines.slice(0, 3).entries()) running(cwd, 'tcp-node.js', NAMES[i]!);
   const { stdout } = await exec(process.execPath, ['client.js', 'shop-1'], { cwd: machines[3]!, timeout: 120_000 });
   expect(stdout).toBe('total: 2\n');
+});
+
+test('the documented server offers only its route, and its node admits no client without a certificate', async () => {
+  const cwd = await createRoot();
+  await exec('sh', ['-ec', makeCertificates.replace('a b c shop-1', 'a')], { cwd });
+  const [peer, operator, http] = (await freeEndpoints(3)).map((endpoint) => new URL(endpoint).port);
+  const files = {
+    'package.json': '{ "type": "module" }',
+    'deployment.js': deployment,
+    'server.js': httpServer.replace('listen(8080)', `listen(${http}, '127.0.0.1', () => console.log('listening'))`),
+    'client.js': withPackagesOfClone(`import { connect } from 'synod/run';
+      import { counters } from './deployment.js';
+      const node = await connect([counters]);
+      await node.of(counters).submit({ add: 100 }, { deadline: 2000 }).finally(() => node.stop());`),
+  };
+  for (const [name, code] of Object.entries(files)) await writeFile(join(cwd, name), code);
+  const env = { ...process.env, SYNOD_CLUSTER: 'shop', SYNOD_PEERS: `a=127.0.0.1:${peer}` };
+  const tls = { SYNOD_TLS_KEY: '{node}.key', SYNOD_TLS_CERT: '{node}.pem', SYNOD_TLS_CA: 'ca.pem' };
+  const own = { SYNOD_NODE: 'a', SYNOD_DATA: 'data', SYNOD_OPERATOR: `127.0.0.1:${operator}` };
+  const server = exec(process.execPath, ['server.js'], { cwd, env: { ...env, ...tls, ...own } });
+  onTestFinished(async () => {
+    server.child.kill('SIGKILL');
+    await server.catch(() => {});
+  });
+  let output = '';
+  for (const stream of [server.child.stdout, server.child.stderr]) stream?.on('data', (text) => (output += text));
+  await Promise.race([server, vi.waitFor(() => expect(output).toMatch(/^listening/m), { timeout: 60_000 })]);
+
+  const post = (path: string) => fetch(`http://127.0.0.1:${http}${path}`, { method: 'POST' });
+  await vi.waitFor(async () => expect((await post('/visits')).status).toBe(200), { timeout: 60_000 });
+  const visits = Number(await (await post('/visits')).text());
+  expect((await post('/changeMembers')).status).toBe(404);
+  await expect(exec(process.execPath, ['client.js'], { cwd, env, timeout: 120_000 })).rejects.toMatchObject({ code: 1 });
+  expect(output).toMatch(/refus.*TLS/i);
+  expect(await (await post('/visits')).text()).toBe(String(visits + 1));
 });
 
 test('the documented store configuration encrypts peer traffic', async () => {
