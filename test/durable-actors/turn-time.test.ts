@@ -183,3 +183,72 @@ describe('the timers of overlapping commits under a kept claim', () => {
     for (const key of KEYS) expect((await reminders.state(key, LONG))?.fired).toEqual(ids);
   });
 });
+
+describe('timers whose commits take longer than their delays', () => {
+  const OUTAGE_MS = 1200;
+  /** The label of a timer, its delay, and its name. A label that starts with `at` stands for a timer with a date. */
+  type Timer = readonly [label: string, delayMs: number, name?: string];
+
+  /** Runs one turn for each list of timers under a kept claim, while the network is down. Returns the order in which they fire. */
+  const firingOrder = async ([first = [], ...later]: Timer[][], method: 'fire' | 'fireAsync'): Promise<string[][]> => {
+    let onOpen: (() => void) | undefined;
+    class Auction extends DurableActor {
+      state = { openedAt: 0, fired: [] as string[] };
+      readonly ctx = actorContext(this);
+
+      async check() {
+        await cluster.sleep(3);
+      }
+      async open(timers: readonly Timer[]) {
+        await cluster.sleep(2);
+        onOpen?.();
+        this.set(timers);
+      }
+      set(timers: readonly Timer[]) {
+        this.state.openedAt = this.ctx.now;
+        for (const [label, delayMs, name] of timers)
+          this.after(label.startsWith('at') ? new Date(this.ctx.now + delayMs) : delayMs, name)[method](label);
+      }
+      async fireAsync(label: string) {
+        this.fire(label);
+      }
+      fire(label: string) {
+        this.state.fired.push(label);
+      }
+    }
+    const cluster: ActorCluster<{ Auction: typeof Auction }> = new ActorCluster(() => durableActors({ actors: { Auction } }), {
+      network: { ...calm, delay: () => 0.2 },
+    });
+    const { Auction: auctions } = cluster.actors('a');
+    const orders: string[][] = [];
+    for (const key of KEYS.slice(0, 2)) {
+      const auction = auctions(key, LONG);
+      // A method overlaps earlier commits only once it is known to be synchronous.
+      await auction.set([]);
+      await auction.check();
+      await auction.check();
+      await cluster.sleep(14);
+      onOpen = () => {
+        onOpen = undefined;
+        void cluster.sleep(OUTAGE_MS).then(cluster.network.partition(['a'], ['b'], ['c']));
+      };
+      await Promise.all([auction.open(first), ...later.map((timers) => auction.set(timers))]);
+      await cluster.sleep(3000);
+      orders.push((await auctions.state(key, LONG))?.fired ?? []);
+    }
+    return orders;
+  };
+
+  // biome-ignore format: a table
+  test.each<[string, Timer[][], string[], 'fireAsync'?]>([
+    ['fire by their delays', [[['long', 1000], ['short', 500], ['short too', 500]]], ['short', 'short too', 'long']],
+    ['fire by their due times beside timers with dates', [[['long', 900], ['at 700', 700], ['at 300', 300]]], ['at 300', 'at 700', 'long']],
+    ['fire in the order set if their dates had passed', [[['at -10', -10], ['at -20', -20]]], ['at -10', 'at -20']],
+    ['still replace each other by name', [[['replaced', 1000, 'x'], ['other', 700], ['kept', 500, 'x']]], ['kept', 'other']],
+    ['fire by their delays across turns', [[['long', 1000]], [['middle', 700]], [['short', 500]]], ['short', 'middle', 'long']],
+    ['start async methods by their delays across turns', [[['long', 1000]], [['short', 500]]], ['short', 'long'], 'fireAsync'],
+    ['fire in the order set across turns if their delays are equal', [[['1', 500]], [['2', 500]], [['3', 500]]], ['1', '2', '3']],
+  ])('%s', async (_, turns, expected, method) => {
+    expect(await firingOrder(turns, method ?? 'fire')).toEqual([expected, expected]);
+  });
+});
