@@ -1,5 +1,5 @@
 import { localReplica, NODE_IDENTITY, SCHEDULER, StateMachinePart, stateMachine } from '@synod/core';
-import { type ClientPort, PROTOCOL } from '@synod/core/consensus';
+import { type ClientPort, PROTOCOL, wrapProtocol } from '@synod/core/consensus';
 import { LeaseExpirer, type MonitorClient } from './lease-expirer.js';
 import type { Held, QueueCommand, QueueResult } from './lock-commands.js';
 import { LockTable } from './lock-table.js';
@@ -41,7 +41,7 @@ export const lockTable = (): StateMachinePart<QueueCommand, QueueResult, string,
         port.onStart?.(() => monitor.start());
         return created;
       };
-      return Object.create(protocol, { client: { value: client, enumerable: true } });
+      return wrapProtocol(protocol, { client });
     });
     localReplica(false).load(options);
     return v3.load(options);

@@ -19,16 +19,12 @@ export const inheritMembership = (groups: readonly WiredGroup[], identity: NodeI
     const candidates = follows.group === undefined ? eligibleLogs(logs, identity) : [logByName(follows.group, group, groups, identity)];
     const [first] = candidates;
     if (first === undefined) return group;
-    const roles = rolesOn(identity, group.protocol).map(({ name }) => name);
+    const roles = rolesOn(identity, group).map(({ name }) => name);
     const onlyIfListed = candidates.length > 1;
     for (const log of candidates)
       followers.set(log, [...(followers.get(log) ?? []), { name: group.group.name, roles, refuses: follows.refuses, onlyIfListed }]);
     group.container.bind(MEMBERSHIP_SOURCES).toConstantValue(candidates.map((log) => log.group.name));
-    if (onlyIfListed) return group;
-    return {
-      ...group,
-      protocol: { ...group.protocol, changesMembers: 'with another group', follows: { ...follows, group: first.group.name } },
-    };
+    return onlyIfListed ? group : { ...group, membersOf: first.group.name };
   });
   for (const [{ container }, dependents] of followers) container.bind(DEPENDENT_GROUPS).toConstantValue(dependents);
   return linked;

@@ -10,6 +10,7 @@ import { SERVICE } from '../api/service.js';
 import { THREADS } from '../api/thread-port.js';
 import { withAddressesFor } from '../cluster/identity/found-with.js';
 import { ROLE_TOKENS } from '../consensus/multi-paxos/injection/role-tokens.js';
+import { extendedRolesOf } from '../consensus/multi-paxos/relays.js';
 import { ConfigurationError, errorFrom } from '../errors.js';
 import { MemoryBudget } from '../memory/memory-budget.js';
 import type { Transport } from '../transport/transport.js';
@@ -50,8 +51,6 @@ import { type Mode, type Steps, step } from '../wiring/setup-steps.js';
 import { ALL_ROLES, type Topology, UNKNOWN_TOPOLOGY } from '../wiring/topology.js';
 import { BackupArchive } from './backup-archive.js';
 import { checkInjectedRoles } from './check-group-parts.js';
-import { copyProtocol } from './copy-protocol.js';
-import { withSendersOfExtendedRoles } from './extended-roles.js';
 import { memoryStorage } from './in-memory-modules.js';
 import { inheritMembership } from './inherit-membership.js';
 
@@ -235,12 +234,12 @@ export function* resolvedGroup(
     for (const resolved of inner.getAll(MACHINE_RESOLVED)) resolved(machine);
   yield* preload(inner, [ACTOR_DECORATOR]);
   try {
-    const protocol = withSendersOfExtendedRoles(yield* one(inner, PROTOCOL, owner, 'protocol', 'multiPaxos()'), inner);
+    const protocol = yield* one(inner, PROTOCOL, owner, 'protocol', 'multiPaxos()');
     const { topology } = groupIdentity;
     const isLeftOut = inner.isCurrentBound(INITIAL_MEMBERS) && !topology.nodes.includes(identity.self);
     const keepsReplica = protocol.givesState === true && localReplicaPolicyOf(inner) !== 'never';
     const isClientOnly = isLeftOut && !keepsReplica && protocol.changesMembers === undefined && protocol.follows === undefined;
-    return { group, protocol: isClientOnly ? copyProtocol(protocol, { isClientOnly }) : protocol, topology, container: inner, machine };
+    return { group, protocol, topology, isClientOnly, extendedRoles: extendedRolesOf(protocol, inner), container: inner, machine };
   } catch (error) {
     // If the protocol failed because no state machine is bound, say so clearly. This cannot be checked earlier, since not every protocol
     // needs a state machine.

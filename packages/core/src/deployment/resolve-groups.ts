@@ -36,9 +36,9 @@ function* withActors(
 ): Steps<readonly WiredGroup[]> {
   const groups: WiredGroup[] = [];
   for (const group of prewired ?? (yield* groupsOf(scope, identity))) {
-    const offloaded = scope.container.isBound(THREADS) ? offloadableRoles(identity, group.protocol) : [];
+    const offloaded = scope.container.isBound(THREADS) ? offloadableRoles(identity, group) : [];
     const actors = new Map<string, Actor<never>>();
-    for (const role of rolesOn(identity, group.protocol))
+    for (const role of rolesOn(identity, group))
       if (!offloaded.includes(role))
         actors.set(role.name, yield* resolve(group.container, role.actor, `the ${role.name} of group ${group.group.name}`));
     groups.push({ ...group, actors });
@@ -59,8 +59,9 @@ const CLAIMED = new WeakMap<ContainerScope, object[]>();
 export const claimReplicas = (scope: ContainerScope, identity: NodeIdentity, groups: readonly WiredGroup[]): void => {
   const claimed: object[] = [];
   CLAIMED.set(scope, claimed);
-  for (const { group, protocol, machine } of groups) {
-    if (machine === undefined || rolesOn(identity, protocol).every(({ onClients }) => onClients)) continue;
+  for (const wired of groups) {
+    const { group, machine } = wired;
+    if (machine === undefined || rolesOn(identity, wired).every(({ onClients }) => onClients)) continue;
     claimMachine(machine, `the replica of group ${group.name} on node ${nameOf(identity)}`);
     claimed.push(machine);
   }

@@ -9,6 +9,7 @@ import { type GroupLike, groupOf } from '../wiring/group-like.js';
 import { LOGGER, MEMORY, RANDOM, SCHEDULER, STATE_MACHINE, TRACING, TRANSPORT, WALL_CLOCK } from '../wiring/injection-tokens.js';
 import { type ClientPort, PROTOCOL } from '../wiring/protocol.js';
 import { ALL_ROLES } from '../wiring/topology.js';
+import { wrapProtocol } from '../wiring/wrap-protocol.js';
 import type { NodeParts } from './host.js';
 
 /**
@@ -52,7 +53,7 @@ export const withSimulatedOverload = <Client>({ id, isFull }: NodeParts, { name,
           };
           return protocol.client(Object.create(port, { send: { value: send } }));
         };
-        return Object.assign(Object.create(Object.getPrototypeOf(protocol)), protocol, { client });
+        return wrapProtocol(protocol, { client });
       }),
     ),
   ]);

@@ -105,10 +105,12 @@ const plainToken = (token: ServiceIdentifier): CloneableInjectionToken[] => {
 const movableGroups = (groups: readonly ResolvedGroup[], loaded: ReadonlySet<string>): readonly ResolvedGroup[] => {
   const isLoaded = ({ group }: ResolvedGroup): boolean => loaded.has(group.name);
   const logs = groups.filter(({ protocol }) => protocol.changesMembers === 'by call');
-  const followers = groups.filter(({ protocol }) => protocol.changesMembers === 'with another group');
+  const followers = groups.filter(({ protocol, membersOf }) => membersOf !== undefined || protocol.changesMembers === 'with another group');
   // These groups inherit their members from another group's log without naming which, so it could be any log. They must share a thread with
   // all logs, or a log would change its membership without them.
-  const unattached = groups.filter(({ protocol }) => protocol.follows !== undefined && protocol.changesMembers === undefined);
+  const unattached = groups.filter(
+    ({ protocol, membersOf }) => protocol.follows !== undefined && (membersOf ?? protocol.changesMembers) === undefined,
+  );
   if (unattached.length > 0) {
     const linked = new Set([...logs, ...followers, ...unattached]);
     const isComplete = [...linked].every(isLoaded);
@@ -116,7 +118,7 @@ const movableGroups = (groups: readonly ResolvedGroup[], loaded: ReadonlySet<str
   }
   const pinned = new Set<ResolvedGroup>();
   for (const log of followers.length === 0 ? [] : logs) {
-    const linked = [log, ...followers.filter(({ protocol }) => (protocol.follows?.group ?? log.group.name) === log.group.name)];
+    const linked = [log, ...followers.filter(({ membersOf }) => (membersOf ?? log.group.name) === log.group.name)];
     if (!linked.every(isLoaded)) for (const each of linked) pinned.add(each);
   }
   return groups.filter((each) => isLoaded(each) && !pinned.has(each));

@@ -86,13 +86,15 @@ export class ThreadActors {
     const system = new ActorSystem({ ...parts, outbox: outboxOf(capabilities.maxFrameBytes - CLUSTER_ID_HEADER_BYTES) }, onFailure);
     this.system = system;
     const wired = all.filter(({ group }) => groups.has(group.name));
-    const leaderOf: AdminContext['leaderOf'] = ({ group, protocol }) => {
-      const gauges = rolesOn(identity, protocol).map(({ name }) => [name, system.gauges(addresses.of(self, group.name, name))]);
+    const leaderOf: AdminContext['leaderOf'] = (resolved) => {
+      const { group, protocol } = resolved;
+      const gauges = rolesOn(identity, resolved).map(({ name }) => [name, system.gauges(addresses.of(self, group.name, name))]);
       return (protocol.brief ?? protocol.status)(Object.fromEntries(gauges)).leader as string | undefined;
     };
     this.adminContext = { identity, groups: withoutContainers(wired), addresses, system, scheduler: systemParts.scheduler, leaderOf };
-    for (const { group, protocol, container } of wired)
-      for (const role of offloadableRoles(identity, protocol)) {
+    for (const { container, ...resolved } of wired)
+      for (const role of offloadableRoles(identity, resolved)) {
+        const { group } = resolved;
         const address = addresses.of(self, group.name, role.name);
         this.actors.add(address);
         // The cast is safe: an actor receives only the messages that its role declares.

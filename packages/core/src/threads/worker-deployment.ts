@@ -35,10 +35,10 @@ export interface RelayedParts {
  * Summarizes a group's protocol, kind of membership change and state machine versions as a string. The main thread and a worker compare it
  * to check that they built the same group, since functions cannot be compared.
  */
-export const signatureOf = ({ protocol, topology, machine }: WiredGroup): string =>
+export const signatureOf = ({ protocol, topology, machine, membersOf }: WiredGroup): string =>
   [
     `protocol ${protocol.name} ${protocol.fingerprint(topology)}`,
-    `members change ${protocol.changesMembers ?? 'never'}`,
+    `members change ${membersOf === undefined ? (protocol.changesMembers ?? 'never') : 'with another group'}`,
     `versions ${machine?.versions?.known.join(', ') ?? 1}`,
   ].join('; ');
 
@@ -66,12 +66,13 @@ export function* wireWorker(
     const byName = new Map(groups.map((each) => [each.group.name, each]));
     const assigned = [...workerInit.groups].map(([name, signature]) => requireSameGroup(name, signature, byName.get(name)));
     claimReplicas(scope, identity, assigned);
-    for (const { container, protocol } of assigned) {
+    for (const wired of assigned) {
+      const { container } = wired;
       container.rebind(ONE_OF_MANY).toConstantValue(workerInit.groupCount > 1);
       container.rebind(JOIN_POLICY).toConstantValue(workerInit.joinPolicy);
       yield* preload(
         container,
-        offloadableRoles(identity, protocol).map(({ actor }) => actor),
+        offloadableRoles(identity, wired).map(({ actor }) => actor),
       );
     }
     return groups;

@@ -125,7 +125,7 @@ export class WorkerPool implements WorkerActors {
       const thread = this.#threads[i % this.#threads.length] as WorkerHandle;
       this.#groups.set(thread, (this.#groups.get(thread) ?? new Map()).set(group.name, signatureOf(wired)));
       this.#entries.set(addresses.of(self, group.name, protocol.entry), thread);
-      for (const { name } of offloadableRoles(identity, protocol)) this.#threadByAddress.set(addresses.of(self, group.name, name), thread);
+      for (const { name } of offloadableRoles(identity, wired)) this.#threadByAddress.set(addresses.of(self, group.name, name), thread);
     }
     const composite = [...scope.modules.keys()].filter(isComposite).map(({ innerGroup }) => innerGroup);
     const inMainThread = groups

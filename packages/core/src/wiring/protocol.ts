@@ -307,11 +307,11 @@ export interface Protocol<Client = unknown> {
    * the membership is fixed.
    */
   readonly changesMembers?: 'by call' | 'with another group';
-  /** Set by a node that can never become a member of the group. It then runs only the roles marked `onClients`. */
+  /** True if this node can never become a member of the group. It then runs only the roles marked `onClients`. */
   readonly isClientOnly?: boolean;
   /**
    * Set if the group has no log to decide its membership, but can inherit the members of a log on the same nodes: the named `group`, or the
-   * only log if none is named. Its `changesMembers` is then `with another group`.
+   * only log if none is named.
    */
   readonly follows?: { readonly group: string | undefined; readonly refuses: AcceptorChangeCheck };
   /** @internal Describes the parts and settings that the protocol was given but does not use. The node logs a warning for each. */

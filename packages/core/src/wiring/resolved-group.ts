@@ -14,6 +14,12 @@ export interface ResolvedGroup {
   readonly protocol: Protocol;
   /** The group's initial topology. */
   readonly topology: Topology;
+  /** True if this node can never become a member of the group. It then runs only the roles marked `onClients`. */
+  readonly isClientOnly?: boolean;
+  /** The log whose members the group inherits, unless several logs are eligible. */
+  readonly membersOf?: string;
+  /** The roles that the program extends. They accept `sendersIfExtended`. */
+  readonly extendedRoles?: readonly string[];
 }
 
 /**
@@ -32,7 +38,7 @@ export interface WiredGroup extends ResolvedGroup {
 
 /** Returns the groups without their containers, so that these can be garbage-collected. */
 export const withoutContainers = (groups: readonly WiredGroup[]): readonly ResolvedGroup[] =>
-  groups.map(({ group, protocol, topology }) => ({ group, protocol, topology }));
+  groups.map(({ container: _, machine: __, actors: ___, ...resolved }) => resolved);
 
 /** Identifies the settings of a group on which all its nodes and clients must agree. */
 export const fingerprintOf = ({ protocol, topology }: ResolvedGroup): string =>
@@ -44,15 +50,17 @@ export const nameOf = ({ self, called = self }: NodeIdentity): string => called;
 /** True if the node is a member or may become one. All other nodes are clients. */
 export const isMemberOrJoining = ({ self, topology, joins = false }: NodeIdentity): boolean => joins || topology.nodes.includes(self);
 
-/** Returns the roles of a protocol that this node has. */
-export const rolesOn = ({ self, topology, joins = false }: NodeIdentity, { roles, isClientOnly }: Protocol): readonly RoleDefinition[] => {
+/** Returns the roles of a group that this node has. */
+export const rolesOn = ({ self, topology, joins = false }: NodeIdentity, group: ResolvedGroup): readonly RoleDefinition[] => {
+  const { roles } = group.protocol;
+  const isClientOnly = group.isClientOnly || group.protocol.isClientOnly;
   if (!isClientOnly && topology.nodes.includes(self)) return roles.filter(({ name }) => topology.plays(self, name));
   return joins && !isClientOnly ? roles : roles.filter(({ onClients }) => onClients);
 };
 
 /**
- * Returns those of this node's roles in a protocol that can move to a worker thread. The role that takes client requests and roles marked
+ * Returns those of this node's roles in a group that can move to a worker thread. The role that takes client requests and roles marked
  * `withCallers` must stay in the main thread.
  */
-export const offloadableRoles = (identity: NodeIdentity, protocol: Protocol): readonly RoleDefinition[] =>
-  rolesOn(identity, protocol).filter(({ name, withCallers }) => name !== protocol.entry && !withCallers);
+export const offloadableRoles = (identity: NodeIdentity, group: ResolvedGroup): readonly RoleDefinition[] =>
+  rolesOn(identity, group).filter(({ name, withCallers }) => name !== group.protocol.entry && !withCallers);

@@ -1,8 +1,8 @@
 import { decorate, group, multiPaxos, type Part } from '@synod/core';
 import { type Address, type Ballot, EntryType, type Envelope, type Message } from '@synod/core/consensus';
-import { type Accept, plugin, type RoleContext } from '@synod/core/multi-paxos';
+import { type Accept, type LogProtocol, type LogVariant, plugin, type RoleContext, replicatedLog } from '@synod/core/multi-paxos';
 import { calm, SeededRandom } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
+import { fastPaxos, fastPaxosLog } from '@synod/fast-paxos';
 import { map, merge, NEVER, tap, timer } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { ROLE_TOKENS } from '../../../../packages/core/src/consensus/multi-paxos/injection/role-tokens.js';
@@ -193,6 +193,26 @@ describe('an acceptor that the program extends receives the accept that a peer r
     const { send, refused } = await start();
     send('acceptor', 'acceptor', { kind: 'accept', ballot: BALLOT, first: 9, entries: [], commit: 3, truncate: 0 });
     expect(refused('role')).toBe(1);
+  });
+});
+
+describe('a variant of Fast Paxos', () => {
+  const base = fastPaxosLog();
+  const acceptor: LogProtocol['acceptor'] = (...given) => base.acceptor(...given);
+  const proposer: LogProtocol['proposer'] = (...given) => base.proposer(...given);
+  const name = 'variant/1';
+
+  test.each<[string, LogVariant, number]>([
+    ['with a base and its own roles accepts', { base, name, acceptor, proposer }, 0],
+    ['that is a spread with its own roles accepts', { ...base, name, acceptor, proposer }, 0],
+    ['whose base is such a spread accepts', { base: { ...base, acceptor, proposer }, name }, 0],
+    ['that is a spread with the built-in roles refuses', { ...base, name }, 2],
+    ['that extends only the learner refuses', { base, name, besides: { learner: () => ({}) } }, 2],
+  ])('%s a relayed accept, and a member’s message from a proposer', async (_, variant, refusals) => {
+    const { send, refused } = await start(() => replicatedLog(variant));
+    send('proposer', 'learner', { kind: 'decided', first: 0, entries: [], answer: false });
+    send('acceptor', 'acceptor', { kind: 'accept', ballot: { round: 900, node: 'a' }, first: 9, entries: [], commit: 3, truncate: 0 });
+    expect(refused('role')).toBe(refusals);
   });
 });
 

@@ -1,5 +1,5 @@
 import type { Actor, Envelope, LogClient, Topology } from '@synod/core';
-import { PROTOCOL } from '@synod/core/consensus';
+import { PROTOCOL, wrapProtocol } from '@synod/core/consensus';
 import type { NodeParts } from '@synod/core/simulation';
 import { ContainerModule } from 'inversify';
 import { concatMap, filter, groupBy, map, mergeMap, type Observable, of, timer } from 'rxjs';
@@ -46,6 +46,6 @@ export const timingOutCommands = ({ random }: NodeParts, isActive: () => boolean
           submit$(command, isActive() && random.chance(20) ? { deadline: random.between(1, 5) } : options);
         return log;
       };
-      return Object.assign(Object.create(Object.getPrototypeOf(protocol)), protocol, { client });
+      return wrapProtocol(protocol, { client });
     }),
   );

@@ -6,6 +6,7 @@ import type { Meter } from '../../actor/meter.js';
 import type { Outbox } from '../../actor/system-dependencies.js';
 import type { Tracer } from '../../actor/tracer.js';
 import type { NodeEventSink } from '../../api/node-event.js';
+import { acceptedSenders } from '../../consensus/multi-paxos/relays.js';
 import type { ConnectionDiagnosis } from '../../text/diagnosis-codes.js';
 import { legacyText } from '../../text/legacy-message-parsing.js';
 import type { ClusterIdHandshake } from '../../transport/cluster-handshake-interface.js';
@@ -198,8 +199,12 @@ export const codecOf = (
   forwardToThread?: ForwardToThread,
 ): FrameCodec => {
   // Thousands of groups may use the same protocol, so they share one list of its roles' messages.
-  const cache: { readonly definitions: readonly RoleDefinition[]; readonly roles: GroupWire['roles'] }[] = [];
-  const rolesOf = (definitions: readonly RoleDefinition[]): GroupWire['roles'] => {
+  const cache: { readonly definitions: readonly RoleMessages[]; readonly roles: GroupWire['roles'] }[] = [];
+  const rolesOf = (given: readonly RoleDefinition[], extendedRoles: readonly string[] | undefined): GroupWire['roles'] => {
+    const definitions = given.map((role): RoleMessages => {
+      const { name, messages, later, plugins } = role;
+      return { name, messages, later, plugins, senders: acceptedSenders(role, extendedRoles) };
+    });
     const cached = cache.find((each) => acceptSameMessages(each.definitions, definitions));
     if (cached !== undefined) return cached.roles;
     const roles = definitions.map(({ name, messages, later = {}, senders, plugins }) => ({
@@ -211,16 +216,18 @@ export const codecOf = (
     cache.push({ definitions, roles });
     return roles;
   };
-  const wires = groups.map(({ group, protocol, topology }) => ({
+  const wires = groups.map(({ group, protocol, topology, extendedRoles }) => ({
     name: group.name,
     fingerprint: fingerprintOf({ group, protocol, topology }),
-    roles: rolesOf(protocol.roles),
+    roles: rolesOf(protocol.roles, extendedRoles),
     pluginNames: protocol.wireName === undefined ? undefined : protocol.name.split('+').slice(1),
   }));
   return new FrameCodec(self, cluster, addresses, [...builtIn, ...wires], clusterIdHandshake, forwardToThread);
 };
 
-const acceptSameMessages = (some: readonly RoleDefinition[], others: readonly RoleDefinition[]): boolean =>
+type RoleMessages = Pick<RoleDefinition, 'name' | 'messages'> & { readonly [Key in 'later' | 'senders' | 'plugins']: RoleDefinition[Key] };
+
+const acceptSameMessages = (some: readonly RoleMessages[], others: readonly RoleMessages[]): boolean =>
   some.length === others.length &&
   some.every(({ name, messages, later, senders, plugins }, i) => {
     const other = others[i];

@@ -34,12 +34,11 @@ export const retiredGroupsOf = (groups: readonly ResolvedGroup[], storedGroups: 
  * inheritance. On a mismatch, returns a warning, or throws `CANNOT_FOLLOW` if the group already has data.
  */
 const checkFollower = (
-  { group: { name }, protocol }: ResolvedGroup,
+  { group: { name }, membersOf: assigned }: ResolvedGroup,
   groups: readonly ResolvedGroup[],
   storedGroups: ReadonlySet<string>,
   changed: readonly GroupMembers[],
 ): readonly string[] => {
-  const assigned = protocol.follows?.group;
   const log = changed.find(({ membership }) => membership.newest.followers?.includes(name))?.group;
   if (log === undefined) return unlistedWarnings(name, assigned, groups, storedGroups, changed);
   const hasLog = groups.some(({ group }) => group.name === log);

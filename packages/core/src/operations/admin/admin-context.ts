@@ -37,12 +37,12 @@ export const groupsNamed = ({ identity, groups }: AdminContext, names: readonly 
 /** Returns the addresses of the group's roles on this node that match `matches`. */
 export const matchingRoles = (
   { identity, addresses }: AdminContext,
-  { group, protocol }: ResolvedGroup,
+  resolved: ResolvedGroup,
   matches: (role: RoleDefinition) => boolean | undefined,
 ): readonly Address[] =>
-  rolesOn(identity, protocol)
+  rolesOn(identity, resolved)
     .filter(matches)
-    .map(({ name }) => addresses.of(identity.self, group.name, name));
+    .map(({ name }) => addresses.of(identity.self, resolved.group.name, name));
 
 /** Formats group names for a message, or only their count if there are more than three. */
 export const formatGroupNames = (groups: readonly string[]): string =>

@@ -192,8 +192,8 @@ export class MembersAdmin implements Members {
         name: group.name,
         members: newest?.members.map(({ node }) => node) ?? status[group.name]?.members ?? topology.nodes,
         type: typeOf(resolved),
-        acceptsCalls: rolesOn(identity, protocol).some(({ name }) => name === protocol.entry),
-        log: protocol.follows?.group,
+        acceptsCalls: rolesOn(identity, resolved).some(({ name }) => name === protocol.entry),
+        log: resolved.membersOf,
         configuration: newest && { version: newest.version, followers: newest.followers ?? [] },
       };
     });

@@ -77,9 +77,10 @@ export const briefStatusOf = (
   return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs) };
 };
 
-export const gaugesOf = ({ group, protocol }: ResolvedGroup, { identity, addresses, system }: GroupStatusInputs): Gauges => {
+export const gaugesOf = (resolved: ResolvedGroup, { identity, addresses, system }: GroupStatusInputs): Gauges => {
   const gauges: Record<string, Gauges[string]> = {};
-  for (const { name } of rolesOn(identity, protocol)) gauges[name] = system?.gauges(addresses.of(identity.self, group.name, name)) ?? {};
+  for (const { name } of rolesOn(identity, resolved))
+    gauges[name] = system?.gauges(addresses.of(identity.self, resolved.group.name, name)) ?? {};
   return gauges;
 };
 
