@@ -1,5 +1,6 @@
 import { Container, type ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { Actor } from '../actor/actor.js';
+import { isNodeName } from '../actor/address.js';
 import { InitialEffectBuffer } from '../actor/initial-effect-buffer.js';
 import { adaptLogger, consoleLogger, type Logger } from '../actor/logger.js';
 import { monotonicScheduler } from '../actor/monotonic-scheduler.js';
@@ -142,6 +143,11 @@ export function* deploymentOf(
   container.bind(LIMITS).toConstantValue(transport.capabilities);
   yield* preload(container, [SERVICE, CERTIFICATES, THREADS, MEMORY, TRACING, ACTOR_DECORATOR, GROUP]);
   const { self = identity.self } = transport;
+  if (!isNodeName(self))
+    throw new ConfigurationError(
+      'BAD_NODE_ID',
+      `the transport names this node ${JSON.stringify(self)}. Use 1 to 255 printable ASCII characters, the first of which is not *`,
+    );
   return {
     scope,
     mode,

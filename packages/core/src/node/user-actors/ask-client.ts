@@ -1,10 +1,9 @@
 import { firstValueFrom, Observable, type SchedulerLike, type Subscriber } from 'rxjs';
-import { sharedNameOf } from '../../actor/address.js';
+import { isNodeName } from '../../actor/address.js';
 import type { Message } from '../../actor/envelope.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { brandClass } from '../../duplicate-package-support.js';
 import { ConfigurationError, OverloadedError, RefusedError, SynodError } from '../../errors.js';
-import { isPlainName } from '../../wiring/name-validation.js';
 import { type AskRejection, contentOf, type Delivery, deliveryOf, REPLY_PREFIX, type RouterMessage } from './messages.js';
 
 /** Options that select which node's instance of a user actor receives a message. */
@@ -115,7 +114,7 @@ export class AskClient {
   }
 
   #send(name: string, message: Message, replyRole: string, { node = this.port.self }: SendOptions = {}): void {
-    if (typeof node !== 'string' || !isPlainName(sharedNameOf(node) ?? node))
+    if (typeof node !== 'string' || !isNodeName(node))
       throw new ConfigurationError('BAD_OPTION', `node is ${JSON.stringify(node)}; pass the id of a node`);
     this.port.send(node, deliveryOf({ node: this.port.self, role: replyRole }, name, message, this.port.maxFrameBytes));
   }

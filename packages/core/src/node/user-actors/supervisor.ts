@@ -1,7 +1,7 @@
 import { Observable, type Observer } from 'rxjs';
 import type { Actor, ActorContext, NodeActorContext } from '../../actor/actor.js';
 import { ActorRun } from '../../actor/actor-run.js';
-import { type Address, sharedNameOf } from '../../actor/address.js';
+import { type Address, isNodeName } from '../../actor/address.js';
 import type { Effect, Effects } from '../../actor/effect.js';
 import type { Message } from '../../actor/envelope.js';
 import { type Role, react } from '../../actor/role-to-actor.js';
@@ -10,9 +10,8 @@ import { BackOff } from '../../consensus/back-off.js';
 import { ConfigurationError } from '../../errors.js';
 import type { ActorDefinition } from '../../wiring/actor-definition.js';
 import { ACTORS } from '../../wiring/actor-definition.js';
-import { isPlainName } from '../../wiring/name-validation.js';
 import { ActorJournal, type Compact, type Compacted } from './actor-journal.js';
-import { type AskRejection, contentOf, type Delivery, deliveryOf, REPLY_PREFIX, ROUTER, rejectionOf } from './messages.js';
+import { type AskRejection, contentOf, type Delivery, deliveryOf, isActorRole, ROUTER, rejectionOf } from './messages.js';
 
 /** Timer message: the restart backoff has elapsed. */
 interface Restart {
@@ -169,8 +168,7 @@ class Supervisor implements Role<SupervisorMessage> {
   }
 
   #send(to: Address, message: Message): void {
-    const isName = (name: unknown): boolean => typeof name === 'string' && isPlainName(name);
-    if (to?.group !== ACTORS || !isName(sharedNameOf(to.node) ?? to.node) || !(isName(to.role) || to.role?.startsWith(REPLY_PREFIX)))
+    if (to?.group !== ACTORS || typeof to.node !== 'string' || typeof to.role !== 'string' || !isNodeName(to.node) || !isActorRole(to.role))
       throw badEffect(
         `the actor sent a message to ${JSON.stringify(to)}, which is not the address of a user actor; send to the "from" of an envelope, or to context.address(name, node)`,
       );
