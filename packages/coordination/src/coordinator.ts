@@ -1,6 +1,6 @@
 import { ConfigurationError, errorFrom, type Logger, StoppedError, SynodError } from '@synod/core';
 import { brandClass } from '@synod/core/consensus';
-import { oneLine } from '@synod/core/text';
+import { oneLine, TypoDetector } from '@synod/core/text';
 import { anySignal, pause, whenAborted } from './abort-signals.js';
 import { checkArguments, checkSignal } from './check-arguments.js';
 import { CronSchedule } from './cron-schedule.js';
@@ -85,6 +85,7 @@ export class Coordinator {
    * registration, so that a stopped one cannot remove its successor.
    */
   readonly #standbys = new Map<string, object>();
+  readonly #typos = new TypoDetector({ warn: (message) => this.logger.warn(`coordination: ${message}`) });
 
   constructor(
     private readonly locks: LockClient,
@@ -96,11 +97,9 @@ export class Coordinator {
    * they requested it. Rejects with the error that `work` throws, `LockTakenError`, `LeaseLostError`, `ConfigurationError` (`BAD_OPTION`),
    * or the errors of a group's `submit` if the cluster is unavailable.
    */
-  async lock<Result>(
-    name: string,
-    work: Work<Result>,
-    { lease = DEFAULT_LEASE_MS, patience, timeout = patience, signal }: LockOptions = {},
-  ): Promise<Result> {
+  async lock<Result>(name: string, work: Work<Result>, options?: LockOptions): Promise<Result> {
+    if (options !== undefined) this.#typos.check('lock', options, ['lease', 'timeout', 'patience', 'signal']);
+    const { lease = DEFAULT_LEASE_MS, patience, timeout = patience, signal } = options ?? {};
     checkArguments('lock', name, work, lease, timeout);
     checkSignal('lock', signal);
     const wait = anySignal(this.#shutdown.signal, signal);
@@ -109,8 +108,8 @@ export class Coordinator {
       const heldBy = (holder: string): void => {
         by ??= nodeOf(holder);
       };
-      const options = { lease, ...(timeout !== undefined && { timeout }), signal: wait.signal, heldBy };
-      const grant = await this.locks.acquire(`${LOCK_PREFIXES.lock}/${name}`, options).finally(wait.free);
+      const request = { lease, ...(timeout !== undefined && { timeout }), signal: wait.signal, heldBy };
+      const grant = await this.locks.acquire(`${LOCK_PREFIXES.lock}/${name}`, request).finally(wait.free);
       if (grant === undefined) throw new LockTakenError(name, timeout ?? 0, by);
       return this.#runWithLock(name, grant, lease, this.#shutdown.signal, work);
     });
@@ -121,7 +120,9 @@ export class Coordinator {
    * something and return: either way this instance holds the singleton's lock until `signal` aborts. Throws `ConfigurationError`
    * (`BAD_OPTION`, `SAME_NAME`).
    */
-  singleton(name: string, work: Work<unknown>, { lease = DEFAULT_LEASE_MS }: LeaseOptions = {}): Standby {
+  singleton(name: string, work: Work<unknown>, options?: LeaseOptions): Standby {
+    if (options !== undefined) this.#typos.check('singleton', options, ['lease']);
+    const { lease = DEFAULT_LEASE_MS } = options ?? {};
     checkArguments('singleton', name, work, lease);
     return this.#startStandby('singleton', name, async (signal) => {
       for (let backoffMs = RESTART_BACKOFF_MS.least; ; backoffMs = Math.min(backoffMs * 2, RESTART_BACKOFF_MS.most)) {
@@ -150,12 +151,9 @@ export class Coordinator {
    * until it is next due. Due times that pass during a run are coalesced into one run afterwards. Throws `ConfigurationError`
    * (`BAD_SCHEDULE`, `BAD_OPTION`, `SAME_NAME`).
    */
-  every(
-    schedule: string,
-    name: string,
-    work: (turn: JobContext) => unknown,
-    { lease = DEFAULT_LEASE_MS, timezone = 'UTC' }: ScheduleOptions = {},
-  ): Standby {
+  every(schedule: string, name: string, work: (turn: JobContext) => unknown, options?: ScheduleOptions): Standby {
+    if (options !== undefined) this.#typos.check('every', options, ['lease', 'timezone']);
+    const { lease = DEFAULT_LEASE_MS, timezone = 'UTC' } = options ?? {};
     const cronSchedule = new CronSchedule(schedule, timezone);
     checkArguments('every', name, work, lease);
     return this.#startStandby('every', name, async (signal) => {

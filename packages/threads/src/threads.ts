@@ -3,6 +3,7 @@ import { isAbsolute } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
 import { ConfigurationError, type Part, SCHEDULER, THREADS, type ThreadPort, type Threads } from '@synod/core';
+import { unknownOptions } from '@synod/core/text';
 import { ContainerModule } from 'inversify';
 import { defer, Observable, of, type SchedulerLike, timeout } from 'rxjs';
 import { readClocks } from './cross-thread-clock.js';
@@ -52,9 +53,8 @@ export const threads = (count: number, module: URL | string, options: ThreadsOpt
 };
 
 const timeoutOf = (options: ThreadsOptions): number => {
-  const { timeout = DEFAULT_TIMEOUT_MS, ...others } = options ?? {};
-  const [unknown] = Object.keys(others);
-  if (unknown !== undefined)
+  const { timeout = DEFAULT_TIMEOUT_MS } = options ?? {};
+  for (const unknown of unknownOptions(options ?? {}, ['timeout']))
     throw new ConfigurationError('BAD_OPTION', `threads(…) has no option "${unknown}"; its only option is "timeout"`);
   if (typeof timeout === 'number' && timeout >= MIN_TIMEOUT_MS) return timeout;
   throw new ConfigurationError('BAD_OPTION', `"timeout" of threads(…) is ${String(timeout)}; it must be at least ${MIN_TIMEOUT_MS} ms`);

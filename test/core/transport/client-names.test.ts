@@ -40,6 +40,7 @@ test.each(['web.4711', 'web:4711', '@web/pod 7', `wéb.${'x'.repeat(200)}`])(
     const parts = [...logs, settings, locks, actors, echo];
     const cluster = new VirtualCluster({ parts, network: calm }).startAll();
     const web = startClient(cluster, self, parts);
+    await cluster.settle(cluster.sleep(500));
     for (const log of logs) expect(await cluster.settle(web.of(log).submit({ add: 3 }))).toBe(3);
     expect(await cluster.settle(web.of(settings).setOnce('colour', 'red'))).toMatchObject({ value: 'red' });
     expect(await cluster.settle(web.of(actors).Tally('k').add(2))).toBe(42);

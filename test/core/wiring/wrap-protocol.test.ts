@@ -80,6 +80,7 @@ describe.each<[string, (inner: Protocol) => Protocol]>([
     const locks = coordination(options, ...parts);
     const actors = durableActors({ actors: { Tally }, ...options }, ...parts);
     const cluster = new VirtualCluster({ parts: [locks, actors] }).startAll();
+    await cluster.settle(cluster.sleep(500));
     const node = cluster.node('b');
     expect(await cluster.settle(node.of(actors).Tally('k').add(2))).toBe(42);
     expect(await cluster.settle(node.of(locks).lock('l', () => 'done'))).toBe('done');

@@ -23,3 +23,6 @@ const CONSISTENCIES = ['linearizable', 'sequential', 'local'] as const;
 /** Validates a consistency level, so that a typo cannot result in a weaker read. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const consistencyOf = (given: (typeof CONSISTENCIES)[number]): (typeof CONSISTENCIES)[number] =>
   CONSISTENCIES.includes(given) ? given : throwBadOption('consistency', given, CONSISTENCIES.join(', '));
+
+/** The options of commands and reads. Programs share one object of options between both. */
+export const CALL_OPTION_NAMES = ['deadline', 'consistency', 'atLeast'];

@@ -1,4 +1,5 @@
 import { ConfigurationError } from '../errors.js';
+import { unknownOptions } from '../text/option-names.js';
 import { STANDARD_OPTION_NAMES } from './option-aliases.js';
 
 const joinPath = (path: string, name: string): string => (path === '' ? name : `${path}.${name}`);
@@ -39,9 +40,8 @@ export class SettingsCheck {
     const at = (name: string): string => joinPath(displayPath, name);
     if (typeof given !== 'object' || given === null)
       return this.refuse(`${displayPath || 'the argument'} is ${shown(given)}; it must be an object with any of ${allowed.join(', ')}`);
-    for (const name of Object.keys(given))
-      if (!names.includes(name) && !allowed.includes(name))
-        this.refuse(`there is no option ${at(name)}; there are ${allowed.map(at).join(', ')}`);
+    for (const name of unknownOptions(given, [...names, ...allowed]))
+      this.refuse(`there is no option ${at(name)}; there are ${allowed.map(at).join(', ')}`);
     return Object.fromEntries(
       Object.entries(defaults).map(([name, value]) => {
         const [used, duplicate] = [...new Set([standardName(name), name])].filter((one) => Object.hasOwn(given, one));

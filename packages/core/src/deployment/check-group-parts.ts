@@ -7,6 +7,7 @@ import { strategyTokens } from '../consensus/multi-paxos/leader/strategies.js';
 import { TAKES_NO_STATE_MACHINE } from '../consensus/protocol-part-builder.js';
 import { ConfigurationError } from '../errors.js';
 import { GROUP } from '../wiring/group.js';
+import { GROUP_WARNING } from '../wiring/group-warning.js';
 import { INITIAL_MEMBERS } from '../wiring/initial-members.js';
 import {
   CERTIFICATES,
@@ -21,7 +22,6 @@ import {
   WALL_CLOCK,
 } from '../wiring/injection-tokens.js';
 import { LOCAL_REPLICA } from '../wiring/local-replica.js';
-import { PART_AS_OPTIONS } from '../wiring/part-as-options.js';
 import { PROTOCOL } from '../wiring/protocol.js';
 import type { WiredGroup } from '../wiring/resolved-group.js';
 
@@ -44,9 +44,6 @@ const NODE_PARTS: readonly NamedToken[] = [
   ['a certificate', CERTIFICATES],
   ['another group', GROUP],
 ];
-
-const PART_AS_OPTIONS_PROBLEM =
-  'a part is given in place of the options, where it is ignored. Put the options first, even if they are empty: ({}, part). If the group has already served, remove the part instead';
 
 /** Returns true if the group's protocol was built by `replicatedLog`, and so takes injected roles and strategies. */
 const isReplicatedLog = ({ protocol }: WiredGroup): boolean => protocol.roles.some(({ isInjectable }) => isInjectable);
@@ -107,7 +104,7 @@ const problemsOf = (wired: WiredGroup): readonly string[] => {
     if (container.isCurrentBound(LOCAL_REPLICA) && container.getAll(LOCAL_REPLICA).includes(true)) ignored.push('localReplica()');
   }
   return [
-    ...(container.isCurrentBound(PART_AS_OPTIONS) ? [PART_AS_OPTIONS_PROBLEM] : []),
+    ...(container.isCurrentBound(GROUP_WARNING) ? new Set(container.getAll(GROUP_WARNING)) : []),
     ...given(NODE_PARTS).map((name) => `${name} is a part of the group, where the node ignores it. Pass it to startNode instead`),
     ...ignored.map((name) => `${protocol.name} ignores ${name}. Remove it`),
   ];

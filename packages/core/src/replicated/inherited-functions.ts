@@ -1,4 +1,5 @@
 import { ConfigurationError } from '../errors.js';
+import { unknownOptions } from '../text/option-names.js';
 
 type Functions = Readonly<Record<string, unknown>>;
 
@@ -25,8 +26,7 @@ const isRecord = (value: unknown): value is Functions => typeof value === 'objec
  */
 export const inheritFunctions = (previous: VersionFunctions, options: unknown): VersionFunctions => {
   if (!isRecord(options)) return refuse('the argument is not an object. Pass the changes, such as { commands: { … } }');
-  for (const name of Object.keys(options))
-    if (!OPTION_NAMES.includes(name)) refuse(`there is no option "${name}". Use ${OPTION_NAMES.join(', ')}`);
+  for (const name of unknownOptions(options, OPTION_NAMES)) refuse(`there is no option "${name}". Use ${OPTION_NAMES.join(', ')}`);
   const { commands = {}, reads = {}, remove = [], migrate } = options;
   if (!isRecord(commands) || !isRecord(reads)) return refuse('commands and reads must be objects that map names to functions');
   if (migrate !== undefined && typeof migrate !== 'function') refuse('migrate is not a function. Omit it to keep the value unchanged');

@@ -16,6 +16,8 @@ export { envFileMistakes } from './env-file-mistakes.js';
 /** @internal */
 export { legacyText } from './legacy-message-parsing.js';
 /** @internal */
+export { nearest, TypoDetector, unknownOptions } from './option-names.js';
+/** @internal */
 export { oneLine } from './sanitize-line.js';
 /** @internal */
 export { groupVerdict, nodeVerdict, type VerdictEvidence } from './verdict.js';

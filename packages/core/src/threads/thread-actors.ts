@@ -88,8 +88,10 @@ export class ThreadActors {
     const wired = all.filter(({ group }) => groups.has(group.name));
     const leaderOf: AdminContext['leaderOf'] = (resolved) => {
       const { group, protocol } = resolved;
-      const gauges = rolesOn(identity, resolved).map(({ name }) => [name, system.gauges(addresses.of(self, group.name, name))]);
-      return (protocol.brief ?? protocol.status)(Object.fromEntries(gauges)).leader as string | undefined;
+      const gauges = Object.fromEntries(
+        rolesOn(identity, resolved).map(({ name }) => [name, system.gauges(addresses.of(self, group.name, name))]),
+      );
+      return (protocol.brief?.(gauges) ?? protocol.status(gauges)).leader as string | undefined;
     };
     this.adminContext = { identity, groups: withoutContainers(wired), addresses, system, scheduler: systemParts.scheduler, leaderOf };
     for (const { container, ...resolved } of wired)

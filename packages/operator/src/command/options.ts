@@ -1,6 +1,6 @@
 import { type ParseArgsConfig, parseArgs } from 'node:util';
+import { nearest, unknownOptions } from '@synod/core/text';
 import { usageError } from './cli-error.js';
-import { nearest } from './suggest-name.js';
 
 /** The options of all commands. Each command lists the ones that it accepts. */
 export const OPTIONS = {
@@ -77,8 +77,7 @@ const unknownOptionMessage = (name: string, rawName: string): string => {
  * Throws `CliError` if an option was given that the command does not accept. Options in `hidden` are accepted but not listed in the error.
  */
 export const allowOnly = (command: string, { values }: ParsedArgs, allowed: readonly OptionName[], hidden: readonly OptionName[]): void => {
-  const other = Object.keys(values).find((name) => ![...allowed, ...hidden].includes(name as OptionName));
-  if (other !== undefined)
+  for (const other of unknownOptions(values, [...allowed, ...hidden]))
     throw usageError(`"synod ${command}" has no option --${other}; it has ${allowed.map((name) => `--${name}`).join(', ')}`);
 };
 

@@ -1,4 +1,4 @@
-import { envFileMistakes } from '@synod/core/text';
+import { envFileMistakes, nearest } from '@synod/core/text';
 import { actors } from './actors/actors.js';
 import { parseAddresses } from './admin-address.js';
 import { backup } from './backup.js';
@@ -18,7 +18,6 @@ import { recover, restore } from './restore-instructions.js';
 import { skip } from './skip-quarantined-slot.js';
 import { sqlite } from './sqlite/sqlite.js';
 import { status } from './status.js';
-import { nearest } from './suggest-name.js';
 import { tokenFrom } from './token.js';
 import { transfer } from './transfer-leadership.js';
 import { why } from './why.js';

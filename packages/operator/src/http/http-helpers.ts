@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { SynodError } from '@synod/core';
+import { unknownOptions } from '@synod/core/text';
 
 /** Max length of a request body, in characters. */
 const MAX_BODY_CHARS = 64 * 1024;
@@ -60,8 +61,8 @@ export const fieldsOf = async (
     throw new BadRequest(400, 'the body is not JSON');
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new BadRequest(400, 'the body is not a JSON object');
-  const unknown = Object.keys(value).find((field) => !known.includes(field));
-  if (unknown !== undefined) throw new BadRequest(400, `there is no field ${JSON.stringify(unknown)}; there are ${known.join(', ')}`);
+  for (const unknown of unknownOptions(value, known))
+    throw new BadRequest(400, `there is no field ${JSON.stringify(unknown)}; there are ${known.join(', ')}`);
   return value as Readonly<Record<string, unknown>>;
 };
 

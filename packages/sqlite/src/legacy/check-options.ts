@@ -1,4 +1,5 @@
 import { ConfigurationError } from '@synod/core';
+import { unknownOptions } from '@synod/core/text';
 import { sharedTransactionProblem } from './forbidden-sql.js';
 import { migrationProblem } from './migration.js';
 
@@ -17,8 +18,7 @@ export const checkOptions = (input: object): void => {
   const options = input as Readonly<Record<string, unknown>>;
   const isNext = 'before' in options;
   const allowed = isNext ? NEXT_VERSION_OPTIONS : FIRST_VERSION_OPTIONS;
-  const unknown = Object.keys(options).find((name) => !allowed.includes(name));
-  if (unknown !== undefined)
+  for (const unknown of unknownOptions(options, allowed))
     refuse(`there is no option ${unknown}${isNext ? ' beside "before"' : ''}. The options are ${allowed.join(', ')}`);
   const sql = isNext ? 'migrate' : 'schema';
   if (typeof options[sql] !== 'string')

@@ -12,6 +12,7 @@ import {
   SERVICE,
 } from '@synod/core';
 import { productParts, productProtocol } from '@synod/core/multi-paxos';
+import { unknownOptions } from '@synod/core/text';
 import { ContainerModule } from 'inversify';
 import { EMPTY } from 'rxjs';
 import { DATABASE_ADMIN, DatabaseAdmin } from '../admin/database-admin.js';
@@ -109,9 +110,7 @@ export const sqliteDatabase = (
   ...parts: ContainerModule[] | [index: number, ...unknown[]]
 ): SqliteDatabase => {
   const groupParts = productParts(parts, options);
-  const allowed = 'from' in options ? ['from'] : ['name', 'protocol', 'settings'];
-  const unknown = Object.keys(options).find((name) => !allowed.includes(name));
-  if (unknown !== undefined)
+  for (const unknown of unknownOptions(options, 'from' in options ? ['from'] : ['name', 'protocol', 'settings']))
     throw new ConfigurationError(
       'BAD_OPTION',
       `sqliteDatabase({ … }): ${unknown} is not a valid option here; pass name, protocol and settings, or only from`,

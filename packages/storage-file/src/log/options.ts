@@ -1,4 +1,5 @@
 import { ConfigurationError, type Logger, silentLogger } from '@synod/core';
+import { unknownOptions } from '@synod/core/text';
 import { asyncScheduler, type SchedulerLike } from 'rxjs';
 import { MAX_FRAME_BYTES } from './frame.js';
 
@@ -36,9 +37,8 @@ const refuse = (what: string): never => {
 
 /** Validates the options and fills in defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
 export const withDefaults = (overrides: FileStorageOptions): Required<FileStorageOptions> => {
-  for (const name of Object.keys(overrides)) {
-    if (!(name in DEFAULTS)) refuse(`there is no option ${name}; there are ${Object.keys(DEFAULTS).join(', ')}`);
-  }
+  const known = Object.keys(DEFAULTS);
+  for (const name of unknownOptions(overrides, known)) refuse(`there is no option ${name}; there are ${known.join(', ')}`);
   const options = { ...DEFAULTS, ...overrides };
   for (const [name, [min, max, unit]] of Object.entries(BOUNDS)) {
     const value = options[name as keyof typeof BOUNDS];

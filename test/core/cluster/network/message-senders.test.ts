@@ -209,10 +209,10 @@ describe('a variant of Fast Paxos', () => {
     ['that is a spread with the built-in roles refuses', { ...base, name }, 2],
     ['that extends only the learner refuses', { base, name, besides: { learner: () => ({}) } }, 2],
   ])('%s a relayed accept, and a member’s message from a proposer', async (_, variant, refusals) => {
-    const { send, refused } = await start(() => replicatedLog(variant));
+    const { cluster, send } = await start(() => replicatedLog(variant));
     send('proposer', 'learner', { kind: 'decided', first: 0, entries: [], answer: false });
     send('acceptor', 'acceptor', { kind: 'accept', ballot: { round: 900, node: 'a' }, first: 9, entries: [], commit: 3, truncate: 0 });
-    expect(refused('role')).toBe(refusals);
+    expect(['decided', 'accept'].filter((kind) => cluster.log.join().includes(`accepts no ${kind} from`))).toHaveLength(refusals);
   });
 });
 

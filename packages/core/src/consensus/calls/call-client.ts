@@ -5,7 +5,7 @@ import type { StateMachineCodecs } from '../../replication/state-machine.js';
 import { commandThrewError } from '../../replication/thrown-errors.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { withCallMetrics } from '../call-meter.js';
-import { callDeadline, consistencyOf, positionOf } from '../call-options.js';
+import { CALL_OPTION_NAMES, callDeadline, consistencyOf, positionOf } from '../call-options.js';
 import { StopErrors } from '../stop-errors.js';
 import { encodeWithinLimit, errorOf, outcome$, resolveAs, resolveWith, type Settle } from './call-completion.js';
 import type { Call, CallAnswer, CallSettled, LocalRead, RetryCall, SubmitCall } from './call-messages.js';
@@ -19,7 +19,8 @@ const utf8 = new TextDecoder();
 const EVICTED_CALL_NUMBER = 0;
 
 /** The node interface that a `CallClient` needs. */
-export interface NodePort<Details> extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'replicas'> {
+export interface NodePort<Details>
+  extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'replicas' | 'checkOptions'> {
   send(message: SubmitCall<Details> | RetryCall<Details> | LocalRead<Details>): void;
 }
 
@@ -72,15 +73,17 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
   }
 
   submit$(command: unknown, options?: SubmitOptions): Observable<unknown> {
+    if (options !== undefined) this.port.checkOptions?.(options, CALL_OPTION_NAMES);
     return outcome$((settle) => {
       this.rules.validate(command);
       return this.#startCall(this.#encodeCall('command', command), settle, options, (call) => ({ kind: 'submit', call }));
     });
   }
 
-  query$(query: unknown, options: QueryOptions = {}): Observable<unknown> {
+  query$(query: unknown, options?: QueryOptions): Observable<unknown> {
+    if (options !== undefined) this.port.checkOptions?.(options, CALL_OPTION_NAMES);
     return outcome$((settle) => {
-      const { consistency = 'linearizable', atLeast } = options;
+      const { consistency = 'linearizable', atLeast } = options ?? {};
       // Serve a non-linearizable read from this node's state, which the protocol keeps up to date with every command acknowledged to this
       // node's callers. The exception is a read with a min log position (`atLeast`), since this node may not have reached that position.
       const isLocalRead = this.rules.mayLook && consistencyOf(consistency) !== 'linearizable' && positionOf(atLeast) === 0;

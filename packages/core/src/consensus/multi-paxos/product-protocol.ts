@@ -1,10 +1,13 @@
 import { ContainerModule } from 'inversify';
 import { ConfigurationError } from '../../errors.js';
 import { ProtocolPart, type ReplicatesStateMachine } from '../../wiring/group.js';
-import { PART_AS_OPTIONS } from '../../wiring/part-as-options.js';
+import { GroupWarning } from '../../wiring/group-warning.js';
 import { PROTOCOL } from '../../wiring/protocol.js';
 import { multiPaxos } from './protocol.js';
 import type { MultiPaxosSettings } from './shared/options.js';
+
+const PART_AS_OPTIONS_PROBLEM =
+  'a part is given in place of the options, where it is ignored. Put the options first, even if they are empty: ({}, part). If the group has already served, remove the part instead';
 
 /** The options by which the user of a product, such as durable actors, selects its protocol. */
 interface ProtocolChoice {
@@ -49,5 +52,5 @@ export const productProtocol = (
  */
 export const productParts = (rest: ContainerModule[] | [index: number, ...unknown[]], options?: object): ContainerModule[] => [
   ...(typeof rest[0] === 'number' ? [] : (rest as ContainerModule[])),
-  ...(options instanceof ContainerModule ? [new ContainerModule(({ bind }) => void bind(PART_AS_OPTIONS).toConstantValue(true))] : []),
+  ...(options instanceof ContainerModule ? [new GroupWarning(PART_AS_OPTIONS_PROBLEM)] : []),
 ];

@@ -47,6 +47,8 @@ export interface AskClientPort {
   readonly incarnation: string;
   readonly scheduler: SchedulerLike;
   readonly maxFrameBytes: number;
+  /** Warns about misspelled options of a call. */
+  checkOptions?(options: object, known: readonly string[]): void;
   /** Queues a delivery for `node`. Throws `StoppedError` or `OverloadedError` if it was not queued. */
   send(node: string, delivery: Delivery): void;
 }
@@ -93,12 +95,12 @@ export class AskClient {
       );
   }
 
-  #ask$(name: string, message: Message, options: AskOptions = {}): Observable<Message> {
+  #ask$(name: string, message: Message, options?: AskOptions): Observable<Message> {
     return new Observable((subscriber) => {
-      const timeoutMs = callDeadline(0, options.deadline);
+      const timeoutMs = callDeadline(0, options?.deadline);
       if (this.#pending.size >= MAX_PENDING_ASKS) throw new OverloadedError(`${MAX_PENDING_ASKS} requests are waiting for actors`);
       const replyRole = this.#nextReplyRole();
-      const target = `actor ${name} on node ${options.node ?? this.port.self}`;
+      const target = `actor ${name} on node ${options?.node ?? this.port.self}`;
       this.#send(name, message, replyRole, options);
       this.#pending.set(replyRole, { subscriber, target });
       subscriber.add(() => this.#pending.delete(replyRole));
@@ -113,7 +115,9 @@ export class AskClient {
     });
   }
 
-  #send(name: string, message: Message, replyRole: string, { node = this.port.self }: SendOptions = {}): void {
+  #send(name: string, message: Message, replyRole: string, options?: SendOptions): void {
+    if (options !== undefined) this.port.checkOptions?.(options, ['node', 'deadline']);
+    const { node = this.port.self } = options ?? {};
     if (typeof node !== 'string' || !isNodeName(node))
       throw new ConfigurationError('BAD_OPTION', `node is ${JSON.stringify(node)}; pass the id of a node`);
     this.port.send(node, deliveryOf({ node: this.port.self, role: replyRole }, name, message, this.port.maxFrameBytes));

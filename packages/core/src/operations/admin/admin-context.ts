@@ -2,6 +2,7 @@ import type { SchedulerLike } from 'rxjs';
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address, AddressBook } from '../../actor/address.js';
 import { ConfigurationError } from '../../errors.js';
+import { unknownOptions } from '../../text/option-names.js';
 import { oneLine } from '../../text/sanitize-line.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { RoleDefinition } from '../../wiring/protocol.js';
@@ -21,8 +22,7 @@ export interface AdminContext {
  * Rejects unknown options, because a misspelled one would make the call do more than intended. Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export const checkOptions = (options: object, allowed: readonly string[]): void => {
-  const unknown = Object.keys(options).find((name) => !allowed.includes(name));
-  if (unknown !== undefined)
+  for (const unknown of unknownOptions(options, allowed))
     throw new ConfigurationError('BAD_OPTION', `there is no option ${oneLine(unknown)}; there are ${allowed.join(', ')}`);
 };
 

@@ -81,7 +81,7 @@ export interface RegisterClient<State = unknown> {
 }
 
 /** The functions that the register client needs from its node. */
-export interface RegisterClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
+export interface RegisterClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'checkOptions'> {
   send(message: Submit): void;
 }
 
@@ -187,7 +187,9 @@ export class RegisterCallClient implements RegisterClient {
     return { change, query, argument: bytes };
   }
 
-  #call$(key: string, work: () => RegisterCall['work'], { deadline }: ChangeOptions = {}): Observable<unknown> {
+  #call$(key: string, work: () => RegisterCall['work'], options?: ChangeOptions): Observable<unknown> {
+    if (options !== undefined) this.port.checkOptions?.(options, ['deadline', 'query']);
+    const deadline = options?.deadline;
     return outcome$((waiting) => {
       if (!isKey(key))
         throw new RefusedError(

@@ -57,7 +57,7 @@ export interface SynodClient<Value> {
 }
 
 /** The node services that the single-decree client uses: the clock, status and metrics, and sending calls to the local learner. */
-export interface DecreeClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
+export interface DecreeClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'checkOptions'> {
   send(message: Propose | Learn | WatchDecision): void;
 }
 
@@ -103,11 +103,15 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     return firstValueFrom(this.learn$(options));
   }
 
-  propose$(value: Value, { deadline }: ProposeOptions = {}): Observable<Value> {
+  propose$(value: Value, options?: ProposeOptions): Observable<Value> {
+    if (options !== undefined) this.port.checkOptions?.(options, ['deadline']);
+    const deadline = options?.deadline;
     return this.#call('propose', (now, settle) => new Call(this.#encode(value), now, callDeadline(now, deadline), settle));
   }
 
-  learn$({ deadline, lastResort = 'finish' }: LearnOptions<Value> = {}): Observable<Value> {
+  learn$(options?: LearnOptions<Value>): Observable<Value> {
+    if (options !== undefined) this.port.checkOptions?.(options, ['deadline', 'lastResort']);
+    const { deadline, lastResort = 'finish' } = options ?? {};
     return this.#call('learn', (now, settle) => {
       const value = typeof lastResort === 'object' ? this.#encode(lastResort.propose) : undefined;
       const proposerAt = lastResort === 'nothing' ? Number.POSITIVE_INFINITY : now + this.options.patience;

@@ -1,0 +1,95 @@
+import { coordination } from '@synod/coordination';
+import { actor, colocated, group, multiPaxos, type Part, register, replicated, synod } from '@synod/core';
+import type { Message } from '@synod/core/consensus';
+import { nearest, TypoDetector } from '@synod/core/text';
+import { DurableActor, durableActors } from '@synod/durable-actors';
+import { epaxos } from '@synod/epaxos';
+import { map } from 'rxjs';
+import { describe, expect, test } from 'vitest';
+import { counter } from '../../support/counters.js';
+import { type StartOptions, VirtualCluster } from '../../support/virtual-cluster.js';
+
+const TOTAL = { initial: { total: 0 }, commands: { add: (value: { total: number }) => ++value.total } };
+
+const start = (parts: readonly Part[], options: object = {}) => {
+  const cluster = new VirtualCluster({ topology: colocated(['a']), parts }).startAll(['a'], options as StartOptions);
+  return { cluster, node: cluster.node('a'), warnings: () => cluster.log.filter((line) => line.includes('unknown option')) };
+};
+
+test('nearest prefers the name with the fewest edits, counts a transposition as one, and ignores case', () => {
+  expect(nearest('jions', ['join', 'joins'], () => 2)).toBe('joins');
+  expect(nearest('SYNOD_DTAA', ['synod_data'], () => 1)).toBe('synod_data');
+  expect(nearest('database', ['deadline'])).toBeUndefined();
+});
+
+describe('TypoDetector', () => {
+  const warningsFor = (...objects: object[]): string[] => {
+    const warnings: string[] = [];
+    const detector = new TypoDetector({ warn: (message) => warnings.push(message) });
+    for (const options of objects) detector.check('it', options, ['name', 'seeds', 'foundWith']);
+    return warnings;
+  };
+
+  test('warns once for each name', () => {
+    expect(warningsFor({ found_with: 1 }, { found_with: 1, seed: 2 })).toEqual([
+      'it ignores the unknown option "found_with". Did you mean "foundWith"?',
+      'it ignores the unknown option "seed". Did you mean "seeds"?',
+    ]);
+  });
+
+  test('accepts the other fields of a larger object', () => {
+    expect(warningsFor({ port: 1, speed: 2, name: 'x', names: ['y'] })).toEqual([]);
+  });
+
+  test('remembers a bounded number of names', () => {
+    expect(warningsFor(Object.fromEntries(Array.from({ length: 1000 }, (_, i) => [`field${i}`, i])), { seed: 1 })).toEqual([]);
+  });
+});
+
+test('a node warns about a misspelled option, and about no other field', () => {
+  const { warnings } = start([replicated(TOTAL)], { foundwith: 'none', database: 'shop' });
+  expect(warnings()).toEqual(['the node ignores the unknown option "foundwith". Did you mean "foundWith"?']);
+});
+
+test('replicated warns about a misspelled option, also of an earlier version', () => {
+  const first = replicated({ ...TOTAL, ...{ protocl: multiPaxos(), description: 'a total' } });
+  for (const value of [first, first.next({}).next({})])
+    expect(start([value]).warnings()).toEqual([
+      'group replicated: replicated({ … }) ignores the unknown option "protocl". Did you mean "protocol"?',
+    ]);
+});
+
+describe('a call warns once about a misspelled option, and succeeds:', () => {
+  class Tally extends DurableActor {
+    state = { total: 40 };
+
+    add() {
+      return ++this.state.total;
+    }
+  }
+  type Node = ReturnType<typeof start>['node'];
+  const value = replicated(TOTAL);
+  const [log, leaderless] = [group('log', multiPaxos(), counter), group('log', epaxos(), counter)];
+  const [settings, decree] = [group('settings', register()), group('decree', synod<string>())];
+  const [locks, actors] = [coordination(), durableActors({ actors: { Tally } })];
+  const echo = actor<Message, Message>({
+    name: 'echo',
+    behavior: (mailbox$) => mailbox$.pipe(map(({ from, message }) => ({ effect: 'send', to: from, message }))),
+  });
+
+  test.each<[string, Part, string, string, (node: Node, options: object) => Promise<unknown>]>([
+    ['a value’s command', value, 'dedline', 'deadline', (node, options) => node.of(value).add(undefined, options)],
+    ['a read', log, 'consistancy', 'consistency', (node, options) => node.of(log).query('total', options)],
+    ['EPaxos', leaderless, 'deadlineMs', 'deadline', (node, options) => node.of(leaderless).submit({ add: 2 }, options)],
+    ['a register', settings, 'Deadline', 'deadline', (node, options) => node.of(settings).read('k', options)],
+    ['a single decree', decree, 'dedline', 'deadline', (node, options) => node.of(decree).propose('v', options)],
+    ['a user actor', echo, 'nod', 'node', (node, options) => node.of(echo).ask({ kind: 'ping' }, options)],
+    ['a lock', locks, 'timout', 'timeout', (node, options) => node.of(locks).lock('l', () => {}, options)],
+    ['a durable actor', actors, 'idempotenceKey', 'idempotencyKey', (node, options) => node.of(actors).Tally('k', options).add()],
+  ])('%s', async (_, part, typo, intended, call) => {
+    const { cluster, node, warnings } = start([part]);
+    await cluster.settle(cluster.sleep(500));
+    for (let i = 0; i < 2; i++) await cluster.settle(call(node, { [typo]: 7000 }));
+    expect(warnings()).toEqual([expect.stringMatching(new RegExp(`${typo}.*Did you mean "?${intended}\\b`))]);
+  });
+});
