@@ -65,7 +65,8 @@ test('a node logs at most ten refusals a minute, counts all, and logs again late
   flood();
   const first = lines();
   expect(first).toBeGreaterThan(0);
-  expect(first).toBeLessThanOrEqual(10 * MEMBERS.length);
+  // The client logs too, if it receives a response to a damaged name.
+  expect(first).toBeLessThanOrEqual(10 * (MEMBERS.length + 1));
   expect(refused('malformed') + refused('group')).toBeGreaterThan(20);
   cluster.run(60_000);
   flood();
