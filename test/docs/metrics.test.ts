@@ -3,21 +3,25 @@ import { textOf } from './blocks.js';
 import { listed, namesInSources, namesInTable } from './names.js';
 
 const PAGE = 'docs/metrics.md';
+const NODE_FOLDERS = ['cluster', 'operations', 'threads', 'node'];
 
 test('the page names every metric that a node counts, and no other', () => {
   const [refusals = ''] = namesInSources(/type FrameRefusal = (.*);/g);
   const reasons = [...refusals.matchAll(/'(\w+)'/g)].map(([, reason]) => `frames.refused.${reason}`);
-  const counted = namesInSources(/(?:[cC]ounters|metricsRegistry)\.count\('([^']+)'/g);
+  const counted = namesInSources(/(?:[cC]ounters|meter)\.count\('([^']+)'/g);
   expect(namesInTable(PAGE, 'Counter')).toEqual(listed(...counted, ...reasons));
 });
 
 test('the page names every gauge that a node reports, and no other', () => {
-  expect(namesInTable(PAGE, 'Gauge')).toEqual(listed(...namesInSources(/\bgauge\('([^']+)'/g, 'core/src/node/')));
+  expect(namesInTable(PAGE, 'Gauge')).toEqual(listed(...namesInSources(/\bgauge\('([^']+)'/g, 'core/src/operations/')));
 });
 
 test('the page names every event that a node or a role emits, and no other', () => {
   const ofRoles = namesInSources(/(?<!Atomics)\.notify\((?:\{ event: '([^']+)')?/g);
-  const ofNodes = [...namesInSources(/\bevent: '([^']+)'/g, 'core/src/node/'), ...namesInSources(/eventReporter\.warnOnce\(\s*'([^']+)'/g)];
+  const ofNodes = [
+    ...NODE_FOLDERS.flatMap((folder) => namesInSources(/\bevent: '([^']+)'/g, `core/src/${folder}/`)),
+    ...namesInSources(/eventReporter\.warnOnce\(\s*'([^']+)'/g),
+  ];
   expect(ofRoles).not.toContain('?');
   expect(namesInTable(PAGE, 'Event')).toEqual(listed(...ofRoles, ...ofNodes));
 });
