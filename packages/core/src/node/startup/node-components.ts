@@ -26,6 +26,7 @@ import {
   STORAGE,
   TRANSPORT,
   WALL_CLOCK,
+  type WallClock,
 } from '../../wiring/injection-tokens.js';
 import { get, optional } from '../../wiring/resolve-dependencies.js';
 import { BackgroundServices } from './background-services.js';
@@ -38,6 +39,7 @@ export class NodeComponents {
   readonly transport: Transport;
   readonly storage: Storage;
   readonly scheduler: SchedulerLike;
+  readonly wallClock: WallClock;
   readonly logger: Logger;
   readonly addresses: AddressBook;
   readonly counters: MetricsRegistry;
@@ -59,6 +61,7 @@ export class NodeComponents {
     this.transport = get(container, TRANSPORT);
     this.storage = get(container, STORAGE);
     this.scheduler = scheduler;
+    this.wallClock = get(container, WALL_CLOCK);
     this.logger = get(container, LOGGER);
     this.eventReporter = new EventReporter(this.logger);
     this.tracer = new Tracer(self, tracingOf(container), () => scheduler.now());
@@ -72,7 +75,7 @@ export class NodeComponents {
       ...(this.transport.certificates === undefined ? [] : [this.transport.certificates]),
       ...(container.isBound(CERTIFICATES) ? container.getAll(CERTIFICATES) : []),
     ];
-    this.certificates = new CertificateMonitor(self, certificates, get(container, WALL_CLOCK), this.eventReporter);
+    this.certificates = new CertificateMonitor(self, certificates, this.wallClock, this.eventReporter);
     const threads = optional(container, THREADS);
     if (threads !== undefined && threads.decorates !== true && container.isBound(ACTOR_DECORATOR))
       throw new ConfigurationError(

@@ -1,0 +1,101 @@
+import type { ActorSystem } from '../../actor/actor-system.js';
+import { MemoryReporter } from '../../cluster/carriers/memory-reporter.js';
+import { addMissingGroupsProbe } from '../../cluster/carriers/missing-groups-probe.js';
+import { addNodeMetadata } from '../../cluster/carriers/node-metadata-exchange.js';
+import { addServiceProbe, nodesToPoll } from '../../cluster/carriers/service-probe.js';
+import type { DirectoryContext } from '../../cluster/directory/directory.js';
+import { DirectoryTransportBridge } from '../../cluster/directory/directory-transport-bridge.js';
+import type { InitialTopology } from '../../cluster/directory/initial-topology.js';
+import { ClusterIdentity } from '../../cluster/identity/cluster-identity.js';
+import { KnownVoters } from '../../cluster/identity/known-voters.js';
+import { restoredGenerations, storedBootstrapSet } from '../../cluster/identity/stored-identity.js';
+import { NODES, NODES_WIRE } from '../../cluster/messages/directory.js';
+import { HEARTBEAT_WIRE } from '../../cluster/messages/heartbeat.js';
+import { MISSING_GROUPS } from '../../cluster/messages/missing-groups.js';
+import { NODE_METADATA, type ReportMemory } from '../../cluster/messages/node-metadata.js';
+import { codecOf } from '../../cluster/network/frame-router.js';
+import type { Recovered } from '../../storage/storage.js';
+import type { FrameCodec } from '../../transport/frame-codec.js';
+import { isMemberOrJoining } from '../../wiring/resolved-group.js';
+import { ACTORS_WIRE } from '../user-actors/messages.js';
+import type { StartupContext } from './startup-context.js';
+
+export const createClusterIdentity = (
+  { components: { addresses, peers }, configuredIdentity, identity, groups }: StartupContext,
+  { isFounding }: InitialTopology,
+  recovered: Recovered,
+  system: () => ActorSystem,
+): ClusterIdentity =>
+  new ClusterIdentity(
+    {
+      node: identity.self,
+      generation: recovered.generation,
+      cluster: identity.cluster,
+      named: configuredIdentity.topology.nodes,
+      restored: restoredGenerations(recovered),
+      isClient: !isMemberOrJoining(identity),
+      isFounding,
+    },
+    new KnownVoters(
+      identity.topology,
+      () => peers.directory,
+      () => groups.map(({ group }) => system().gauges(addresses.of(identity.self, group.name, 'learner')).format),
+    ),
+    storedBootstrapSet(recovered),
+    peers,
+  );
+
+/** A member's codec also observes the incoming frames, to report full memory to their senders. */
+export const createCodec = (
+  { components: { addresses, memoryReports, peers, scheduler }, identity, groups, threads }: StartupContext,
+  clusterIdentity: ClusterIdentity,
+  system: () => ActorSystem,
+): FrameCodec => {
+  const metadata = addresses.of(identity.self, NODES, NODE_METADATA);
+  const memoryReporter = new MemoryReporter(memoryReports, peers, scheduler, (nodes) => {
+    const message: ReportMemory = { kind: 'reportMemory', nodes };
+    system().deliverLocal({ from: metadata, to: metadata, message });
+  });
+  const handshake = isMemberOrJoining(identity) ? memoryReporter.observing(clusterIdentity) : clusterIdentity;
+  return codecOf(identity, addresses, groups, [NODES_WIRE, HEARTBEAT_WIRE, ACTORS_WIRE], handshake, threads?.forward);
+};
+
+export const createDirectoryBinding = (
+  { components: { transport, addresses, logger, peers, traffic }, identity, groups }: StartupContext,
+  system: ActorSystem,
+): DirectoryTransportBridge | undefined => {
+  if (transport.reach === undefined) return undefined;
+  const entries = new Map(groups.map(({ group, protocol }) => [group.name, protocol.entry]));
+  return new DirectoryTransportBridge(system, transport, addresses, identity.self, entries, logger, peers, (node) => traffic.forget(node));
+};
+
+export const directoryContextOf = (
+  { configuredIdentity, identity, groups }: StartupContext,
+  { toldBy }: InitialTopology,
+  clusterIdentity: ClusterIdentity,
+): DirectoryContext => ({
+  topology: identity.topology,
+  given: configuredIdentity.topology.nodes,
+  joinedThrough: toldBy,
+  groups: new Map(groups.map(({ group, topology }) => [group.name, topology.nodes])),
+  takesPart: isMemberOrJoining(identity),
+  joined: configuredIdentity.join !== undefined,
+  dataReport: (requester, isAdvertised) => clusterIdentity.dataReportFor(requester, isAdvertised),
+});
+
+/** Adds the actors that exchange facts about nodes, and fill the `PeerTable`. */
+export const addCarriers = (
+  { components: { transport, addresses, memoryReports, peers }, identity, groups }: StartupContext,
+  system: ActorSystem,
+): void => {
+  addNodeMetadata(system, addresses.of(identity.self, NODES, NODE_METADATA), identity.remark ?? '', memoryReports);
+  const probe = addresses.of(identity.self, NODES, MISSING_GROUPS);
+  // An emptied member sends frames without a cluster id while it looks for its cluster, as the oldest releases do.
+  const supportsPolls = (node: string): boolean => peers.get(node).supportsClusterId || peers.get(node).service !== undefined;
+  // A response to a shared name would reach every client of that name, whatever its settings, and the traffic would grow quadratically.
+  const mayPoll = (node: string): boolean => supportsPolls(node) && (transport.clientInstance?.usesOwnName(node) ?? true);
+  // Like peer discovery, the polls are left out on a fixed network of known nodes, such as the simulator's.
+  if (!isMemberOrJoining(identity) && (transport.reach !== undefined || identity.called !== undefined))
+    addServiceProbe(system, probe, groups, () => nodesToPoll(peers.directory, identity.topology).filter(mayPoll), peers);
+  else addMissingGroupsProbe(system, probe, groups, peers);
+};
