@@ -16,8 +16,10 @@ export { envFileMistakes } from './env-file-mistakes.js';
 /** @internal */
 export { legacyText } from './legacy-message-parsing.js';
 /** @internal */
-export { nearest, TypoDetector, unknownOptions } from './option-names.js';
+export { nearest, unknownOptions } from './option-names.js';
 /** @internal */
 export { oneLine } from './sanitize-line.js';
+/** @internal */
+export { TypoDetector } from './typo-detector.js';
 /** @internal */
 export { groupVerdict, nodeVerdict, type VerdictEvidence } from './verdict.js';

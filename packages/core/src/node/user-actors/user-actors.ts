@@ -8,7 +8,7 @@ import { withSingleSubscriptionPerCall } from '../../actor/single-subscription.j
 import { decorated } from '../../deployment/load-deployment.js';
 import { ConfigurationError, OverloadedError } from '../../errors.js';
 import type { Recovered } from '../../storage/storage.js';
-import { TypoDetector } from '../../text/option-names.js';
+import { TypoDetector } from '../../text/typo-detector.js';
 import { ACTORS, type ActorDefinition, actorsIn } from '../../wiring/actor-definition.js';
 import { LIMITS, LOGGER, RANDOM, SCHEDULER } from '../../wiring/injection-tokens.js';
 import { get } from '../../wiring/resolve-dependencies.js';
