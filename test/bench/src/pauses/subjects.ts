@@ -55,6 +55,8 @@ export const replicatedValue: Subject = ({ directory, entries, maxEntries, bytes
       const client = node.of(customers);
       for (let from = 0; from < entries; from += FILL_BATCH.customers)
         await client.fill([from, Math.min(entries, from + FILL_BATCH.customers)], LONG_DEADLINE);
+      // A follower may still be executing these commands.
+      await cluster.awaitService();
       await measure(
         (key) => client.visit(key, LONG_DEADLINE),
         async () => {
