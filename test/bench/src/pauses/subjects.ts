@@ -36,17 +36,18 @@ export type Subject = (setting: Setting, measure: Measure) => Promise<void>;
 const MIB = 1024 * 1024;
 const CONNECTIONS = 64;
 const LONG_DEADLINE = { deadline: 60_000 };
-/** The memory of one customer, and of a key of the store without its value. */
-const ENTRY_BYTES = { customer: 455, key: 75 };
+/** The measured memory of one customer, the length of a key, and the manual's allowance for a small object. */
+const BYTES = { customer: 455, key: 10, object: 300 };
 const FILL_BATCH = { customers: 1000, etcd: 128 };
 
 /** Returns the budget that `docs/performance.md` advises. */
-const budgetFor = (dataBytes: number): number => Math.max(64 * MIB, Math.ceil(1.5 * dataBytes + 50 * MIB));
+const budgetFor = (dataBytes: number, objects = 0): number =>
+  Math.max(64 * MIB, Math.ceil(1.5 * dataBytes + objects * BYTES.object + 50 * MIB));
 
 const roundOf = (ballot: string | undefined): number => parseBallotText(ballot ?? '')?.round ?? 0;
 
 export const replicatedValue: Subject = ({ directory, entries, maxEntries, bytes }, measure) => {
-  const budgetBytes = budgetFor(maxEntries * ENTRY_BYTES.customer);
+  const budgetBytes = budgetFor(maxEntries * BYTES.customer);
   return LibraryCluster.use({ application: 'customers', transport: 'tcp', directory, bytes, budgetBytes }, async (cluster) => {
     const { peers } = cluster;
     const ids = Object.keys(peers);
@@ -97,7 +98,7 @@ const storeRoundAt = async (port: number): Promise<number> => {
 
 export const store: Subject = async ({ directory, entries, maxEntries, bytes }, measure) => {
   const parts = { protocol: 'multi-paxos', transport: 'tcp', storage: 'file' } as const;
-  const served = await startStore(parts, directory, THREE_NODES, budgetFor(maxEntries * (ENTRY_BYTES.key + bytes)));
+  const served = await startStore(parts, directory, THREE_NODES, budgetFor(maxEntries * (BYTES.key + bytes), maxEntries));
   await withConnections(
     served,
     () => Connection.to(served.port, 'x'.repeat(bytes)),
