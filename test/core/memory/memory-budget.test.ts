@@ -229,3 +229,12 @@ describe('while memory is full', () => {
     expect(heap.incrementalCollections).toBe(1);
   });
 });
+
+test('a replaced state is collected at the next check, even if no other collection is due', () => {
+  const { heap, budget, isFull } = budgetOf100({ objects: 130 });
+  expect(isFull()).toBe(true);
+  heap.delete(65);
+  expect(isFull()).toBe(true);
+  budget.stateReplaced();
+  expect(isFull()).toBe(false);
+});

@@ -51,6 +51,8 @@ export class NodeMemory implements Memory {
   /** Returns the actors' view of the budget, on a node that has this many groups. */
   shareAmong(groups: number): MemoryShare | undefined {
     const { budget } = this;
-    return budget && { budgetBytes: budget.budgetBytes, groups, executed: () => budget.executed() };
+    return (
+      budget && { budgetBytes: budget.budgetBytes, groups, executed: () => budget.executed(), stateReplaced: () => budget.stateReplaced() }
+    );
   }
 }

@@ -170,7 +170,7 @@ export class StateTransfers {
   receivePart(message: StatePart, from: Address): readonly Uint8Array[] | undefined {
     const chunks = this.#receiver.receivePart(message, from);
     // The chunks and the replaced state are about to become garbage.
-    if (chunks !== undefined) this.context.memory?.executed();
+    if (chunks !== undefined) this.context.memory?.stateReplaced?.();
     return chunks;
   }
 }

@@ -87,8 +87,7 @@ export class SnapshotInstaller {
     const { context, effects, replica, applyLoop, replay, catchUp, repair, reports, saver, snapshots } = this.learner;
     saver.beforeInstall();
     state.finish();
-    // The replaced state is garbage now.
-    context.memory?.executed();
+    context.memory?.stateReplaced?.();
     const { next, health } = replica;
     applyLoop.installed();
     // The stored digests of the slots after the snapshot may stem from a different history, which a replay would not match.
