@@ -111,7 +111,7 @@ const lostQuorums = (blocked: readonly GroupView[], view: ClusterView): readonly
       code: 'NO_LEADER',
       weight: 'nothing commits',
       text: `Nothing can be decided in ${groupsText(groups)}. ${sentence(withCommands(text))}`,
-      ...quorumAdvice(view, code, unreachable),
+      ...quorumAdvice(view, code, unreachable, emptiedNodesIn(blocked.filter(({ name }) => groups.includes(name)))),
       short: '',
       nodes: unreachable,
       groups,
@@ -119,11 +119,21 @@ const lostQuorums = (blocked: readonly GroupView[], view: ClusterView): readonly
   });
 };
 
+const emptiedNodesIn = (groups: readonly GroupView[]): readonly string[] => {
+  const reports = groups.flatMap(({ told }) => [...told]);
+  return [...new Set(reports.flatMap(([node, { noVoteDiagnosis }]) => (noVoteDiagnosis?.code === 'DATA_REPLACED' ? node : [])))];
+};
+
 /** It follows the advice to bring the old data back, because an unmounted volume looks like a lost disk. */
 export const RECOVERY_STEPS =
   'stop all nodes, and give them a new SYNOD_CLUSTER and an empty SYNOD_DATA. Run the first node once with SYNOD_RESTORE set to the surviving data directories and the newest backup, and then start all nodes and clients. SYNOD_PEERS must list the initialMembers of every group. For details and other programs, see "synod recover".';
 
-const quorumAdvice = (view: ClusterView, code: LostQuorum['code'], unreachable: readonly string[]): Pick<Finding, 'advice' | 'step'> => {
+const quorumAdvice = (
+  view: ClusterView,
+  code: LostQuorum['code'],
+  unreachable: readonly string[],
+  emptied: readonly string[],
+): Pick<Finding, 'advice' | 'step'> => {
   const RESUMES = 'the group resumes once a majority of the voting nodes is connected';
   if (code === 'VOTERS_LOST_DATA')
     return {
@@ -141,8 +151,15 @@ const quorumAdvice = (view: ClusterView, code: LostQuorum['code'], unreachable: 
   const starting = view.nodes.filter(isWarmingUp).map(({ name }) => name);
   if (starting.length > 0)
     return { step: 'WAIT', advice: `Wait: ${formatList(starting)} ${starting.length === 1 ? 'is' : 'are'} starting.` };
+  const areConnected = view.nodes.every(({ missedBy }) => missedBy.length === 0);
+  // Only a voter that restarts reports `VOTERS_LOST_DATA`. It also counts a majority, whereas the quorum rule or the roles may need more.
+  if (emptied.length > 0 && areConnected)
+    return {
+      step: 'RETURN_DATA',
+      advice: `Restart ${formatList(emptied)} on the previous data: check that the volumes are mounted. If that data is permanently lost, and this outage lasts for a minute with no other cause below, the remaining nodes cannot elect a leader: ${RECOVERY_STEPS}`,
+    };
   const unsynced = view.nodes.filter(({ status }) => (status?.unsynced ?? 0) > 0).map(({ name }) => name);
-  if (unsynced.length > 0 && view.nodes.every(({ missedBy }) => missedBy.length === 0))
+  if (unsynced.length > 0 && areConnected)
     return {
       step: 'CHECK_DISKS',
       advice: `All nodes are connected, but writes to disk are pending on ${formatList(unsynced)}. If that lasts, check those disks.`,
