@@ -56,6 +56,7 @@ export const NOTES: readonly string[] = [
   'test/README.md',
   'test/bench/README.md',
   'test/deploy/README.md',
+  'test/operator-week/README.md',
   'test/released/README.md',
   'test/simulator/README.md',
 ];

@@ -1,13 +1,26 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { seeds } from '../support/tier.js';
-import { OperatorWeek } from './operator-week.js';
+import { drawHistory } from './draw-history.js';
+import type { History } from './history.js';
+import { play } from './play.js';
 
-test.each(seeds(4, 200))("an operator's week keeps the rules of founding and joining (seed %i)", async (seed) => {
-  const { invariants, steps } = await new OperatorWeek(seed).play();
-  expect(Object.fromEntries(invariants.violations), steps.join('\n')).toEqual({});
+const SAVED = new URL('histories/', import.meta.url);
+
+/** The folder `histories` has their failures too, in case a change of the drawing gives these seeds other histories. */
+const SEEDS_THAT_FAIL_ON_0_10 = [29, 54, 198, 2006, 2567, 5704, 132_949];
+
+const expectToPass = async (history: History, source: string): Promise<string | undefined> => {
+  const { violation, earlyEnd } = await play(history);
+  expect(violation, `To replay it: npm run week -- --replay ${source}`).toBeUndefined();
+  return earlyEnd;
+};
+
+test.each([...new Set([...seeds(30, 1000), ...SEEDS_THAT_FAIL_ON_0_10])])('a deployment survives its operator (seed %i)', async (seed) => {
+  await expectToPass(drawHistory(seed), String(seed));
 });
 
-test.each(seeds(1, 100))('a cluster gains groups while all its initial nodes are replaced under new names (seed %i)', (seed) => {
-  const { invariants, steps } = new OperatorWeek(seed, seed % 3 === 0 ? 1 : 3).playTurnover();
-  expect(Object.fromEntries(invariants.violations), steps.join('\n')).toEqual({});
+test.each(readdirSync(SAVED))('a history that once failed passes: %s', async (file) => {
+  const history: History = JSON.parse(readFileSync(new URL(file, SAVED), 'utf8'));
+  expect(await expectToPass(history, `test/operator-week/histories/${file}`)).toBeUndefined();
 });

@@ -1,14 +1,14 @@
 import type { NodeStatus } from '@synod/core';
 import { expect, test } from 'vitest';
+import { FoundingInvariants } from './founding-invariants.js';
 import { OperatedCluster } from './operated-cluster.js';
-import { WeekInvariants } from './week-invariants.js';
 
 // Each test reproduces a fault of 0.8, and shows that its invariant, and no other, reports it.
 
 /** Returns a running cluster that has acknowledged a write without any violation. */
 const observed = (initial: string, all: string) => {
   const cluster = new OperatedCluster([...initial], [...all]).launch(...all);
-  const invariants = new WeekInvariants(cluster);
+  const invariants = new FoundingInvariants(cluster);
   const run = (ms: number): void => {
     for (let left = ms; left > 0; left -= 250) invariants.observe(cluster.run(250).running.map((id) => cluster.node(id).status()));
   };

@@ -1,13 +1,14 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 import { whyNotReady } from '../../packages/operator/src/readiness.js';
-import { BACKUP_KEY, GROUPS, type OperatedCluster } from './operated-cluster.js';
+import type { DeployedCluster } from './deployed-cluster.js';
+import { BACKUP_KEY } from './foreign-backup.js';
 
 /** Time in ms for which a leader may still count a crashed node as responding. */
 const DETECTION_MS = 6000;
 /** Min time in ms that the second voter of a cluster has run. */
 const MIN_SECOND_VOTER_MS = 2500;
 
-export type Rule = 'restored data' | 'second cluster' | 'addition' | 'readiness' | 'progress' | 'advice';
+export type FoundingRule = 'restored data' | 'second cluster' | 'addition' | 'readiness' | 'advice';
 
 /** The observed past of one volume. */
 interface Volume {
@@ -19,10 +20,13 @@ interface Volume {
   readonly companions: Set<string>;
 }
 
-/** Checks the rules of founding and joining, from the nodes' status and from acknowledged writes alone. */
-export class WeekInvariants {
+/**
+ * Checks the rules of founding and automatic joining, from the nodes' status and from acknowledged writes alone. It assumes that all nodes
+ * have all roles in all groups.
+ */
+export class FoundingInvariants {
   /** The first violation of each rule. */
-  readonly violations = new Map<Rule, string>();
+  readonly violations = new Map<FoundingRule, string>();
   /** The nodes whose removal was requested. They may be outside any group. */
   readonly removed = new Set<string>();
   readonly #volumes = new WeakMap<object, Volume>();
@@ -35,9 +39,9 @@ export class WeekInvariants {
   readonly #lastUpAt = new Map<string, number>();
   readonly #runningSince = new WeakMap<object, number>();
 
-  constructor(private readonly cluster: OperatedCluster) {}
+  constructor(private readonly cluster: DeployedCluster) {}
 
-  report(rule: Rule, text: string): void {
+  #report(rule: FoundingRule, text: string): void {
     if (!this.violations.has(rule)) this.violations.set(rule, `${this.cluster.scheduler.now()} ms: ${text}`);
   }
 
@@ -59,11 +63,12 @@ export class WeekInvariants {
       if (identity === undefined) continue;
       volume.clusterId = identity;
       this.#clusterIds.add(identity);
-      if (volume.foreignIds?.has(identity)) this.report('restored data', `${node} has adopted the id ${identity}`);
+      if (volume.foreignIds?.has(identity)) this.#report('restored data', `${node} has adopted the id ${identity}`);
     }
     for (const status of running) {
       if (status.identity !== undefined)
-        for (const group of GROUPS) this.#checkAddition(`${status.identity} ${group}`, status.groups[group]!);
+        for (const { name: group } of this.cluster.deployment.groups)
+          this.#checkAddition(`${status.identity} ${group}`, status.groups[group]!);
       if (whyNotReady(status) === undefined) this.#checkVotes(status);
       this.#checkAdvice(status);
     }
@@ -76,14 +81,15 @@ export class WeekInvariants {
     const log = `${identity} ${group}`;
     if (keys.length > (this.#keys.get(log)?.length ?? 0)) this.#keys.set(log, keys);
     const isRestored = keys[0] === BACKUP_KEY;
-    if (this.#volumeOf(node).foreignIds && !isRestored) this.report('restored data', `${node} serves ${group} without its backup`);
+    if (this.#volumeOf(node).foreignIds && !isRestored) this.#report('restored data', `${node} serves ${group} without its backup`);
     if (foundWith === undefined) return;
-    if (before.get(log)?.some((key, i) => keys[i] !== key)) this.report('second cluster', `${node} serves ${group} without earlier writes`);
+    if (before.get(log)?.some((key, i) => keys[i] !== key))
+      this.#report('second cluster', `${node} serves ${group} without earlier writes`);
     if (foundWith === 'none' && !isRestored && identity !== [...this.#clusterIds][0])
-      this.report('second cluster', `${node} serves an empty cluster despite 'none'`);
-    for (const other of foundWith === 'none' ? this.cluster.topology.nodes : foundWith)
+      this.#report('second cluster', `${node} serves an empty cluster despite 'none'`);
+    for (const other of foundWith === 'none' ? this.cluster.initial.nodes : foundWith)
       if (storages.has(other) && (this.#volumeOf(other).clusterId ?? identity) !== identity)
-        this.report('second cluster', `${node} acknowledges a write while ${other} has data of another cluster`);
+        this.#report('second cluster', `${node} acknowledges a write while ${other} has data of another cluster`);
   }
 
   get acknowledged(): ReadonlyMap<string, readonly string[]> {
@@ -91,7 +97,7 @@ export class WeekInvariants {
   }
 
   #checkAddition(log: string, { members = [], membersVersion: version = 0 }: GroupStatus): void {
-    const known = this.#members.get(log) ?? { version: 0, voters: this.cluster.topology.nodes };
+    const known = this.#members.get(log) ?? { version: 0, voters: this.cluster.initial.nodes };
     if (version <= known.version) return;
     this.#members.set(log, { version, voters: members });
     const added = members.filter((node) => !known.voters.includes(node));
@@ -102,23 +108,23 @@ export class WeekInvariants {
         : [...companions].some((up) => 2 * known.voters.filter((voter) => up.includes(voter)).length > known.voters.length + 1);
     const hasShrunk = known.voters.some((voter) => !members.includes(voter));
     if (added.length > 0 && !hasShrunk && !added.some((node) => [...(this.#pastVolumes.get(node) ?? [])].some(wasSafe)))
-      this.report('addition', `the majority of ${log} depends on ${added}, added to ${known.voters}`);
+      this.#report('addition', `the majority of ${log} depends on ${added}, added to ${known.voters}`);
   }
 
   #checkVotes({ node, identity, groups }: NodeStatus): void {
-    for (const group of GROUPS) {
+    for (const { name: group } of this.cluster.deployment.groups) {
       const { admitted, noVoteDiagnosis } = groups[group]!;
       const isFormed = this.#keys.has(`${identity} ${group}`);
       const isExcused = this.removed.has(node) && noVoteDiagnosis !== undefined && noVoteDiagnosis.code !== 'DATA_REPLACED';
       if (isFormed && !isExcused && (noVoteDiagnosis !== undefined || !admitted))
-        this.report('readiness', `${node} is ready without a vote in ${group}: ${noVoteDiagnosis?.code ?? 'not admitted'}`);
+        this.#report('readiness', `${node} is ready without a vote in ${group}: ${noVoteDiagnosis?.code ?? 'not admitted'}`);
     }
   }
 
   #checkAdvice({ node, identity, groups }: NodeStatus): void {
     for (const [group, { obstacleDiagnosis: diagnosis }] of Object.entries(groups))
       if (diagnosis?.code === 'AWAITING_REMOVED_NODES' && diagnosis.isUnformed && this.#keys.has(`${identity} ${group}`))
-        this.report('advice', `${node} reports ${group} as unformed, although it has acknowledged writes`);
+        this.#report('advice', `${node} reports ${group} as unformed, although it has acknowledged writes`);
   }
 
   #volumeOf(node: string): Volume {

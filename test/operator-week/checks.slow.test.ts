@@ -1,0 +1,72 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { checkProgress, restartChecked } from './availability-checks.js';
+import { drawHistory } from './draw-history.js';
+import { formatHistory, type History } from './history.js';
+import { AVAILABILITY_LIMITS, DURABILITY_LIMITS } from './limits.js';
+import { OperatorWeek } from './operator-week.js';
+import { play } from './play.js';
+import { repair } from './repair.js';
+import { shrink } from './shrink.js';
+
+const nodes = ['a', 'b', 'c'];
+const groups = [{ name: 'orders' }];
+
+test.each([...AVAILABILITY_LIMITS, ...DURABILITY_LIMITS])('the manual states the limit: $quotation', ({ page, quotation }) => {
+  expect(readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8').replace(/\s+/g, ' ')).toContain(quotation);
+});
+
+describe('a fault that no step explains', () => {
+  const servingWeek = (): OperatorWeek => {
+    const week = new OperatorWeek({ nodes, groups }, 1);
+    for (const node of nodes) week.start(node);
+    week.run(3000);
+    expect(checkProgress(week)).toEqual([]);
+    return week;
+  };
+
+  test('fails the check of durability if the nodes forget their data', () => {
+    const week = servingWeek();
+    for (const node of nodes) week.cluster.wipe(node);
+    week.cluster.launch(...nodes).run(3000);
+    expect(() => checkProgress(week)).toThrow(expect.objectContaining({ rule: 'durability' }));
+  });
+
+  test('fails the check of progress if a quorum hangs', () => {
+    const week = servingWeek();
+    for (const node of ['b', 'c']) week.cluster.pause(node, 100_000);
+    expect(() => checkProgress(week)).toThrow(expect.objectContaining({ rule: 'progress' }));
+  });
+
+  test('fails the check of restarts if a ready node does not vote', () => {
+    const week = servingWeek();
+    week.cluster.pause('b', 100_000);
+    expect(() => restartChecked(week, 'c')).toThrow(expect.objectContaining({ rule: 'restart' }));
+  });
+
+  test('fails the check of remedies if a node does not start', async () => {
+    const week = servingWeek();
+    week.crash('c');
+    week.cluster.machine('c').isRetired = true;
+    await expect(repair(week)).rejects.toMatchObject({ rule: 'remedy' });
+  });
+});
+
+const refounding: History = {
+  seed: 1,
+  deployment: { nodes, groups: [...groups, { name: 'stock' }], slowLinks: true },
+  steps: [{ do: 'backup' }, { do: 'loseVolume', nodes }, { do: 'heal' }, { do: 'start', nodes }, { do: 'wait', ms: 3000 }, { do: 'check' }],
+};
+
+test('a history that loses writes within a limit of the manual ends early, and shrinks to the steps that matter', async () => {
+  const endsEarly = async (history: History) => (await play(history)).earlyEnd === DURABILITY_LIMITS[0]!.quotation;
+  expect(await endsEarly(refounding)).toBe(true);
+  const { deployment, steps } = await shrink(refounding, endsEarly);
+  expect(deployment).toEqual({ nodes: [expect.anything()], groups: [expect.anything()] });
+  expect(steps.map((step) => step.do)).toEqual(['loseVolume', 'start', 'check']);
+});
+
+test('a saved history replays exactly as its seed does', async () => {
+  const history = drawHistory(4);
+  expect(await play(JSON.parse(formatHistory(history)))).toEqual(await play(history));
+});

@@ -1,0 +1,171 @@
+import { autoJoin, MEMORY, memoryStorage, memoryTransport, type NodeOptions, type Topology, topology } from '@synod/core';
+import { SeededRandom } from '@synod/core/simulation';
+import { defer, type Observable } from 'rxjs';
+import { constantPart } from '../support/part.js';
+import { type StartOptions, VirtualCluster } from '../support/virtual-cluster.js';
+import type { Deployment, GroupSpec, Resource } from './history.js';
+import { type KeyList, keyList } from './program.js';
+import { Volume } from './volume.js';
+
+/** The one-way delays of slow links. */
+const LINK_DELAYS_MS = [0, 1, 7, 40];
+
+const drawDelays = (random: SeededRandom) => {
+  const delays = new Map<string, number>();
+  return (from: string, to: string): number => {
+    const link = `${from} ${to}`;
+    if (!delays.has(link)) delays.set(link, random.split(link).pick(LINK_DELAYS_MS));
+    return delays.get(link)!;
+  };
+};
+
+/** The machine of a member or a client. Its settings take effect at its next start. */
+export interface Machine {
+  readonly id: string;
+  readonly isClient: boolean;
+  isUp: boolean;
+  startedAt: number;
+  /** The error with which the last process has ended. */
+  failure?: (Error & { readonly code?: string }) | undefined;
+  /** The node was removed, and the operator no longer starts it or asks for its status. */
+  isRetired: boolean;
+  /** An added node gets the option `cluster` instead of `join`. */
+  forgetsJoin: boolean;
+  hasPreviousProgram: boolean;
+  shortOf?: Resource | undefined;
+  /** Volumes that are not mounted, oldest first. */
+  readonly unmounted: Volume[];
+  /** The groups of the last process. */
+  lists: ReadonlyMap<string, KeyList>;
+}
+
+/** The machines, volumes and network of a deployment, with the settings that their operator has given them. */
+export class DeployedCluster extends VirtualCluster {
+  declare readonly storages: Map<string, Volume>;
+  readonly machines = new Map<string, Machine>();
+  /** The options `name` and `cluster`, which a restore may change. */
+  name = 'synod';
+  initial: Topology = this.topology;
+  groups: readonly GroupSpec[];
+  foundWith: NodeOptions['foundWith'];
+  /** The option `seeds` of the initial nodes, and further `join` addresses of the others. */
+  seeds: readonly string[];
+  /** The machines on one side of a partition. */
+  cutOff: readonly string[] = [];
+  /** Returns the delay in ms of the frames on a link. */
+  delayOf: (from: string, to: string) => number = () => 0;
+  #volumes = 0;
+
+  constructor(
+    readonly deployment: Deployment,
+    seed: number,
+  ) {
+    const { nodes, roles, groups, clients = [], seeds = [], foundWith } = deployment;
+    const initial = topology(Object.fromEntries(nodes.map((id) => [id, roles?.[id] ?? ['*']])));
+    super({ topology: initial, parts: groups.map((spec) => keyList(spec, initial)), mayFail: true, seed });
+    this.groups = groups;
+    this.seeds = seeds;
+    this.foundWith = foundWith && nodes;
+    for (const id of [...nodes, ...clients]) this.machine(id);
+    if (deployment.slowLinks) this.delayOf = drawDelays(new SeededRandom(seed));
+    this.#simulateLinks();
+  }
+
+  /** Returns a machine, which it creates if needed. */
+  machine(id: string): Machine {
+    const isClient = this.deployment.clients?.includes(id) ?? false;
+    const flags = { isUp: false, isRetired: false, forgetsJoin: false, hasPreviousProgram: false };
+    const machine = this.machines.get(id) ?? { id, isClient, ...flags, startedAt: 0, unmounted: [], lists: new Map() };
+    this.machines.set(id, machine);
+    return machine;
+  }
+
+  /** The machines that are meant to be members. */
+  get servers(): readonly Machine[] {
+    return [...this.machines.values()].filter(({ isClient, isRetired }) => !isClient && !isRetired);
+  }
+
+  /** Returns a node's mounted volume, which it creates if needed. */
+  volume(id: string): Volume {
+    const volume = this.storages.get(id) ?? this.newVolume(id);
+    this.storages.set(id, volume);
+    return volume;
+  }
+
+  newVolume(id: string): Volume {
+    const generation = String(++this.#volumes).padStart(8, '0');
+    return new Volume(generation.repeat(4), () => this.machine(id).shortOf === 'disk');
+  }
+
+  /** Returns the groups of the current program. */
+  program(isPrevious = false): ReadonlyMap<string, KeyList> {
+    const options = { shortLogs: this.deployment.shortLogs, isPrevious };
+    return new Map(this.groups.map((spec) => [spec.name, keyList(spec, this.topology, options)]));
+  }
+
+  /** Starts nodes with the current settings. A process that fails exits. */
+  launch(...ids: readonly string[]): this {
+    for (const id of ids) {
+      const machine = this.machine(id);
+      machine.lists = this.program(machine.hasPreviousProgram);
+      const node = this.create(id, this.#optionsOf(machine));
+      Object.assign(machine, { isUp: true, startedAt: this.scheduler.now(), failure: undefined });
+      const onFailure = (error: Error): void => {
+        if (!machine.isUp || this.node(id) !== node || machine.failure !== undefined) return;
+        machine.failure = error;
+        this.failures.push(error);
+      };
+      node.failure$.subscribe(onFailure);
+      node.start$().subscribe({ error: onFailure });
+    }
+    return this;
+  }
+
+  override crash(...ids: readonly string[]): this {
+    for (const id of ids) this.machine(id).isUp = false;
+    return super.crash(...ids);
+  }
+
+  /** Appends a key, and emits all keys of the group. */
+  put$(at: string, key: string, group: string): Observable<readonly string[]> {
+    return defer(() => this.client(at, group).submit$(['put', key]) as Observable<readonly string[]>);
+  }
+
+  client(at: string, group: string) {
+    return this.node(at).of(this.machine(at).lists.get(group)!);
+  }
+
+  areConnected(one: string, other: string): boolean {
+    return this.cutOff.includes(one) === this.cutOff.includes(other);
+  }
+
+  #optionsOf(machine: Machine): StartOptions {
+    const { id, isClient, forgetsJoin, lists } = machine;
+    const { name, initial, seeds, foundWith } = this;
+    const common = [...lists.values(), memoryTransport(this.memoryNetwork)];
+    const addresses = [...new Set([...initial.nodes, ...seeds, ...this.servers.map((each) => each.id)])];
+    if (isClient) return { name, isClient, join: addresses, parts: common };
+    const place = initial.nodes.includes(id) || forgetsJoin ? { cluster: initial, seeds } : { join: addresses };
+    const memory = constantPart(MEMORY, { isShort: () => machine.shortOf === 'memory' });
+    const parts = [...common, memory, memoryStorage(this.volume(id)), ...(this.deployment.autoJoin ? [autoJoin()] : [])];
+    return { name, ...place, ...(foundWith && { foundWith }), parts };
+  }
+
+  #simulateLinks(): void {
+    // A client appends random digits to its name.
+    const machineAt = (address: string): string => address.split('-')[0]!;
+    const join = this.memoryNetwork.join.bind(this.memoryNetwork);
+    this.memoryNetwork.join = (address, transport) => {
+      const [receive, to] = [transport.receive.bind(transport), machineAt(address)];
+      transport.receive = (frame, sender) => {
+        const from = machineAt(sender.reachedAt);
+        if (!this.areConnected(from, to)) return true;
+        const delayMs = this.delayOf(from, to);
+        if (delayMs === 0) return receive(frame, sender);
+        this.scheduler.schedule(() => void receive(frame, sender), delayMs);
+        return true;
+      };
+      join(address, transport);
+    };
+  }
+}

@@ -1,0 +1,126 @@
+/** The only exceptions to the checks of the operator's week. Each quotes the manual, and a test looks the quotation up. */
+
+import type { DeployedCluster } from './deployed-cluster.js';
+import type { GroupSpec } from './history.js';
+import { type MemberFilter, type MembershipModel, withRole } from './membership-model.js';
+import { hasRole } from './program.js';
+
+interface Limit<Situation> {
+  readonly page: string;
+  readonly quotation: string;
+  applies(situation: Situation): boolean;
+}
+
+/** A quorum of a group works, and a caller wants to write. */
+export interface WriteAttempt {
+  readonly cluster: DeployedCluster;
+  readonly model: MembershipModel;
+  readonly spec: GroupSpec;
+  readonly caller: string;
+  /** Selects the members that the caller can reach, and that run with their data and with room. */
+  readonly works: MemberFilter;
+}
+
+/** A node is about to start. */
+export interface NodeStart {
+  readonly cluster: DeployedCluster;
+  readonly model: MembershipModel;
+  readonly node: string;
+}
+
+/** The situations in which a write may fail although a quorum works. */
+export const AVAILABILITY_LIMITS: readonly Limit<WriteAttempt>[] = [
+  {
+    page: 'guarantees.md',
+    quotation: 'Nothing is served until every voting node has been up once',
+    applies: ({ model, spec, works }) =>
+      !model.isFormed(spec.name) && !withRole(model.newest(spec), 'acceptor').every((member) => works(member, model.newest(spec))),
+  },
+  {
+    page: 'guarantees.md',
+    quotation: 'No running node has the `leader` or the `learner` role',
+    applies: ({ model, spec, works }) => !model.hasRole(spec, 'leader', works) || !model.hasRole(spec, 'learner', works),
+  },
+  {
+    page: 'membership-reference.md',
+    quotation: 'Under any rule, a voter can restart only while more than half of the voters are up',
+    applies: ({ model, spec, works }) => !model.isMajority(spec, works),
+  },
+  {
+    page: 'compose.md',
+    quotation: 'so the group is unavailable while all of them are down',
+    applies: ({ cluster, model, spec, caller, works }) =>
+      model.configurations(spec).some((configuration) => {
+        const listed = withRole(configuration, 'leader').filter(({ node }) => spec.election?.includes(node));
+        const hasLostData = (member: (typeof listed)[number]): boolean =>
+          cluster.machine(member.node).isUp &&
+          cluster.areConnected(caller, member.node) &&
+          !model.isDataOf(spec.name, member, cluster.storages.get(member.node));
+        return !listed.some((member) => works(member, configuration)) && !listed.every(hasLostData);
+      }),
+  },
+  {
+    page: 'guarantees.md',
+    quotation: "A node's queue is full, or its memory is low",
+    applies: ({ cluster, caller }) => cluster.machine(caller).shortOf === 'memory',
+  },
+  {
+    page: 'operations-reference.md',
+    quotation: 'It refuses writes while a voting replica is full, and those with room are no majority',
+    applies: ({ cluster, model, spec, caller, works }) => {
+      const newest = model.newest(spec);
+      const learners = withRole(newest, 'learner');
+      const voting = learners.filter((member) => hasRole(member, 'acceptor'));
+      const replicas = voting.length > 0 ? voting : learners;
+      return (
+        !learners.some(({ node }) => node === caller) &&
+        replicas.some(({ node }) => cluster.machine(node).shortOf === 'memory') &&
+        2 * replicas.filter((member) => works(member, newest)).length <= replicas.length
+      );
+    },
+  },
+];
+
+/** The starts after which a group may lose writes, or have two histories. A history that then fails a check ends without an error. */
+export const DURABILITY_LIMITS: readonly Limit<NodeStart>[] = [
+  {
+    page: 'membership.md',
+    quotation: 'initial nodes that have lost their disks look like a new cluster, and may start an empty one',
+    applies: ({ cluster, model }) =>
+      cluster.groups.some((spec) => {
+        const isEmptied = (node: string): boolean => !model.isFounder(spec.name, node, cluster.storages.get(node));
+        const founders = (spec.members ?? cluster.initial.nodes).filter(
+          (node) => !cluster.initial.nodes.includes(node) || cluster.initial.plays(node, 'acceptor'),
+        );
+        return cluster.foundWith === undefined && model.isFormed(spec.name) && founders.every(isEmptied);
+      }),
+  },
+  {
+    page: 'membership.md',
+    quotation: 'No other value covers the loss of every disk',
+    applies: ({ cluster, model }) =>
+      typeof cluster.foundWith === 'object' &&
+      cluster.groups.some(({ name }) => model.isFormed(name)) &&
+      [...cluster.foundWith, ...cluster.initial.playing('acceptor')].every((node) => !cluster.storages.get(node)?.hasClusterId),
+  },
+  {
+    page: 'troubleshooting.md',
+    quotation: 'Do not rely on this detection. It misses a copy made in the last 30 s before the original stopped',
+    applies: ({ cluster, model, node }) => {
+      const { isOutdated, generation, starts } = cluster.volume(node);
+      const detectsCopy = (group: string, voter: string): boolean =>
+        (cluster.storages.get(voter)?.knownStarts.get(`${group} ${generation}`) ?? 0) > starts;
+      return (
+        isOutdated &&
+        cluster.groups.some((spec) =>
+          model.configurations(spec).some((configuration) => {
+            const voters = withRole(configuration, 'acceptor').map((member) => member.node);
+            return (
+              voters.includes(node) && (voters.length === 1 || voters.some((voter) => voter !== node && !detectsCopy(spec.name, voter)))
+            );
+          }),
+        )
+      );
+    },
+  },
+];

@@ -1,0 +1,126 @@
+/** What the operator does about each finding of `synod why`. It reads the finding's code, step, nodes and groups, and never its text. */
+
+import type { Finding } from '../../packages/operator/src/command/diagnosis/finding.js';
+import type { Resource } from './history.js';
+import { requestChange } from './member-changes.js';
+import type { OperatorWeek } from './operator-week.js';
+import { deploy } from './rollouts.js';
+
+/** Returns true if it has changed something. No remedy discards the latest data of a member. */
+type Remedy = (week: OperatorWeek, finding: Finding, all: readonly Finding[]) => boolean;
+
+const forEach = <Item>(items: readonly Item[], act: (item: Item) => boolean): boolean => items.map(act).includes(true);
+
+/** Mounts the volume that the groups have on record for a node, if it is unmounted. */
+const returnData = (week: OperatorWeek, node: string, groups: readonly string[] | undefined): boolean => {
+  const { cluster, model } = week;
+  for (const spec of cluster.groups.filter(({ name }) => groups?.includes(name) ?? true)) {
+    const entries = model.configurations(spec).flatMap(({ members }) => members.filter((member) => member.node === node));
+    if (entries.some((member) => model.isDataOf(spec.name, member, cluster.storages.get(node)))) continue;
+    const volume = cluster.machines.get(node)?.unmounted.find((each) => entries.some((member) => model.isDataOf(spec.name, member, each)));
+    if (volume === undefined) continue;
+    week.remount(node, volume);
+    return week.start(node);
+  }
+  return false;
+};
+
+/** Starts a node. If its last start has failed, it first does what that error says. */
+export const startNode = (week: OperatorWeek, node: string): boolean => {
+  const machine = week.cluster.machines.get(node);
+  if (machine === undefined || machine.isUp) return false;
+  const code = machine.failure?.code;
+  if (code === 'MISSING_JOIN') machine.forgetsJoin = false;
+  if (machine.isClient || (code !== 'OLD_DATA' && code !== 'OTHER_CLUSTER')) return week.start(node);
+  if (returnData(week, node, undefined)) return true;
+  if (code === 'OTHER_CLUSTER') return false;
+  week.swapVolume(node);
+  return week.start(node);
+};
+
+const startNodes: Remedy = (week, { nodes }) => forEach(nodes, (node) => startNode(week, node));
+
+const startAll: Remedy = (week) => forEach(week.cluster.servers, ({ id }) => startNode(week, id));
+
+const returnAllData: Remedy = (week, { groups }) => forEach(week.cluster.servers, ({ id }) => returnData(week, id, groups));
+
+const repairNetwork: Remedy = (week) => {
+  const isCut = week.cluster.cutOff.length > 0;
+  if (isCut) week.partition([]);
+  return isCut;
+};
+
+const makeRoom =
+  (resource: Resource): Remedy =>
+  (week, { nodes }) =>
+    forEach(nodes, (node) => {
+      const machine = week.cluster.machines.get(node);
+      if (machine?.shortOf !== resource) return false;
+      week.note(`give ${node} more ${resource}`);
+      machine.shortOf = undefined;
+      return true;
+    });
+
+/** The advice offers a replacement only while the groups can decide. */
+const replaceNodes: Remedy = (week, { nodes, weight }, all) =>
+  weight !== 'note' && !all.some((each) => each.weight === 'nothing commits') && requestChange(week, { replace: nodes });
+
+const deployCurrentProgram: Remedy = (week, { nodes }) =>
+  forEach(nodes, (node) => {
+    const machine = week.cluster.machines.get(node);
+    if (!machine?.hasPreviousProgram) return false;
+    machine.hasPreviousProgram = false;
+    week.crash(node);
+    return week.start(node);
+  });
+
+const setInitialMembers: Remedy = (week, { groups = [] }) => {
+  const { cluster, model } = week;
+  // The printed line omits added nodes with restricted roles.
+  const members = cluster.servers
+    .map(({ id }) => id)
+    .filter((id) => {
+      const entries = model.entriesOf(id).filter(({ spec }) => !groups.includes(spec.name));
+      return entries.some(({ member }) => cluster.initial.nodes.includes(id) || member.roles.includes('*'));
+    })
+    .sort();
+  return forEach(cluster.groups, (spec) => {
+    if (!groups.includes(spec.name) || spec.members?.join() === members.join()) return false;
+    deploy(week, { ...spec, members });
+    return true;
+  });
+};
+
+/** By step, or else by code, the remedies in the order in which the advice lists them. */
+const REMEDIES: Readonly<Record<string, readonly Remedy[]>> = {
+  START_NODES: [(week, finding, all) => (finding.nodes.length > 0 ? startNodes : startAll)(week, finding, all), repairNetwork],
+  RETURN_DATA: [returnAllData],
+  SET_INITIAL_MEMBERS: [setInitialMembers],
+  NO_CLUSTER_YET: [startAll, returnAllData, repairNetwork],
+  AWAY: [startNodes],
+  OLD_DATA: [startNodes],
+  NO_REPLICA: [startAll, repairNetwork],
+  LISTED_LEADERS_DOWN: [startNodes, repairNetwork],
+  CHANGE_AWAITS_LISTED_LEADER: [startNodes],
+  LOG_FULL: [startAll],
+  WITNESS_FULL: [startAll, repairNetwork],
+  CUT_OFF: [repairNetwork],
+  SERVES_NOBODY: [repairNetwork],
+  NO_VOTE: [(week, { nodes, groups, weight }) => weight !== 'note' && returnData(week, nodes[0]!, groups), replaceNodes],
+  UNKNOWN_QUORUMS: [deployCurrentProgram],
+  DISKS_FULL: [makeRoom('disk')],
+  LITTLE_ROOM: [makeRoom('disk')],
+  RESTART_OR_RAISE_BUDGET: [makeRoom('memory')],
+  FREE_MEMORY: [makeRoom('memory')],
+  CLIENTS_REFUSED: [makeRoom('memory')],
+};
+
+/** The steps and codes whose advice ends with a restore, if the data is permanently lost. */
+const ADVISE_RESTORE = ['START_NODES', 'RETURN_DATA', 'NO_CLUSTER_YET'];
+
+/** Performs the first remedy that changes something, most severe finding first. Returns false if there is none. */
+export const performRemedy = (week: OperatorWeek, findings: readonly Finding[]): boolean =>
+  [0, 1, 2].some((rank) => findings.some((finding) => REMEDIES[finding.step ?? finding.code]?.[rank]?.(week, finding, findings)));
+
+export const advisesRestore = (findings: readonly Finding[]): boolean =>
+  findings.some(({ step, code }) => ADVISE_RESTORE.includes(step ?? code));

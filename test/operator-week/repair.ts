@@ -1,0 +1,56 @@
+import type { Finding } from '../../packages/operator/src/command/diagnosis/finding.js';
+import { checkProgress, PROGRESS_TIMEOUT_MS, unreadyMembers } from './availability-checks.js';
+import { type OperatorWeek, Violation } from './operator-week.js';
+import { advisesRestore, performRemedy, startNode } from './remedies.js';
+import { restore, takeBackup, withAllStopped } from './restores.js';
+import { synodWhy } from './synod-why.js';
+
+/** Max number of remedies in one repair. More would go in circles. */
+const MAX_REMEDIES = 25;
+const PAUSE_MS = 3000;
+
+/** No copy of some group's state is left, so the history cannot go on. */
+export class TotalLoss extends Error {}
+
+const describe = (findings: readonly Finding[]): string =>
+  findings.map(({ code, step, text, advice }) => `\n  ${step ?? code}: ${text} ${advice}`).join('') || ' that all is well';
+
+/** Restores from the newest backup, and from the latest volume of each node that has had the cluster's data. */
+const restoreSurvivors = (week: OperatorWeek): Promise<boolean> =>
+  withAllStopped(week, () => {
+    const { cluster, ledger } = week;
+    const volumes = [...cluster.machines.values()].flatMap(({ id, unmounted }) => [cluster.storages.get(id) ?? [], unmounted].flat());
+    const usable = volumes.filter(({ isOutdated, hasClusterId }) => hasClusterId && !isOutdated);
+    const copies = usable.map((data) => ({ data, acknowledged: ledger.acknowledged }));
+    return restore(week, copies, true);
+  });
+
+/** Check 3. Follows the advice of `synod why` until all groups serve and all members are ready. */
+export const repair = async (week: OperatorWeek): Promise<void> => {
+  const { cluster } = week;
+  for (let [remedies, actedAt] = [0, week.now]; ; week.run(PAUSE_MS)) {
+    for (const { id, isClient } of cluster.machines.values()) if (isClient) startNode(week, id);
+    const stopped = checkProgress(week);
+    // Without any answer, the command says to start the nodes.
+    if (!cluster.servers.some(({ isUp }) => isUp)) for (const { id } of cluster.servers) startNode(week, id);
+    const findings = synodWhy(cluster);
+    week.note(
+      `stopped groups: [${stopped.map(({ name }) => name)}]; synod why: ${findings.map(({ code, step, nodes }) => `${step ?? code} ${nodes}`).join('; ')}`,
+    );
+    const unready = unreadyMembers(week);
+    const problem = stopped.length > 0 ? `${stopped[0]!.name} does not serve` : `a member stays unready (${unready.join('; ')})`;
+    if (remedies > MAX_REMEDIES)
+      throw new Violation('remedy', `${problem} after ${remedies} remedies. synod why says${describe(findings)}`);
+    const needsRestore = stopped.some((spec) => !week.model.canRecover(spec));
+    if (performRemedy(week, findings)) [remedies, actedAt] = [remedies + 1, week.now];
+    else if (stopped.length === 0 && unready.length === 0) return;
+    else if (needsRestore && advisesRestore(findings)) {
+      if (!(await restoreSurvivors(week))) throw new TotalLoss();
+      await takeBackup(week);
+      [remedies, actedAt] = [remedies + 1, week.now];
+    } else if (week.now - actedAt > PROGRESS_TIMEOUT_MS) {
+      const fault = stopped.length > 0 && advisesRestore(findings) ? 'only a needless restore is left' : 'no step helps';
+      throw new Violation('remedy', `${problem}, and ${fault}. synod why says${describe(findings)}`);
+    }
+  }
+};

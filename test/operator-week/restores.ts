@@ -1,0 +1,151 @@
+import { backupCopy, type DataCopy, memoryStorage, type Restored, restoreNode, SynodError, topology } from '@synod/core';
+import { from, lastValueFrom, toArray } from 'rxjs';
+import { routesOf } from './availability-checks.js';
+import { BACKUP_KEY, foreignBackup, restoreForeignBackup } from './foreign-backup.js';
+import type { CopySpec, StepArguments } from './history.js';
+import { type Copy, type OperatorWeek, Violation } from './operator-week.js';
+import { hasRole, initialRolesOf } from './program.js';
+import type { Volume } from './volume.js';
+import type { Acknowledged } from './write-ledger.js';
+
+const BACKUP_TIMEOUT_MS = 5000;
+/** The errors with which a restore may refuse an arbitrary mix of copies. */
+const REFUSALS = ['NO_DATA', 'MISSING_PART', 'FOREIGN_STORAGE'];
+
+/** Takes a backup through the first running node, unless that fails or takes too long. */
+export const takeBackup = async (week: OperatorWeek): Promise<void> => {
+  const { cluster } = week;
+  const source = routesOf(week).find(({ caller }) => week.isRunning(caller))?.caller;
+  if (source === undefined) return;
+  const { acknowledged } = week.ledger;
+  let outcome: Uint8Array[] | Error | undefined;
+  lastValueFrom(from(cluster.node(source).backup()).pipe(toArray())).then(
+    (bytes) => (outcome = bytes),
+    (error) => (outcome = error),
+  );
+  for (const end = week.now + BACKUP_TIMEOUT_MS; outcome === undefined && week.now < end; week.run(50)) await new Promise(setImmediate);
+  week.note(`back up through ${source}: ${Array.isArray(outcome) ? 'done' : (outcome ?? 'no answer')}`);
+  if (Array.isArray(outcome)) week.backup = { data: outcome, acknowledged };
+};
+
+/** Returns the volumes that `specs` name, if they exist and have data. */
+export const volumesOf = (week: OperatorWeek, specs: readonly CopySpec[]): readonly Copy<Volume>[] =>
+  specs.flatMap(({ node, of }) => {
+    const { cluster, ledger, snapshots } = week;
+    if (of === 'snapshot') return snapshots.get(node) ?? [];
+    const data = of === 'volume' ? cluster.storages.get(node) : cluster.machines.get(node)?.unmounted.at(-1);
+    return data === undefined || data.isOutdated || data.version === 0 ? [] : { data, acknowledged: ledger.acknowledged };
+  });
+
+/** Returns true if the restore asks the operator to confirm a loss in a group, as `SYNOD_RESTORE` does. */
+const warnsOfLoss = ({ groups }: Restored, group: string): boolean => {
+  const report = groups.get(group)!;
+
+  return !report.isQuorum || report.missing > 0 || report.onlyUntilBackup === true || report.outdatedCopies !== undefined;
+};
+
+/**
+ * Returns the writes that a restore must keep: those of the backup and, unless it warns of a loss, those before the earliest copy. A copy that
+ * another proves to be outdated does not count.
+ */
+const promisedWrites = (week: OperatorWeek, report: Restored, volumes: readonly Copy<Volume>[], backup: Acknowledged | undefined) =>
+  new Map(
+    week.cluster.groups.map(({ name }) => {
+      const isOutdated = ({ generation, starts }: Volume): boolean =>
+        volumes.some(({ data }) => (data.knownStarts.get(`${name} ${generation}`) ?? 0) > starts);
+      const lists = volumes.flatMap(({ data, acknowledged }) => (isOutdated(data) ? [] : [acknowledged.get(name) ?? []]));
+      const ofVolumes = warnsOfLoss(report, name) ? [] : (lists.sort((a, b) => a.length - b.length)[0] ?? []);
+      const ofBackup = backup?.get(name) ?? [];
+      return [name, ofVolumes.length > ofBackup.length ? ofVolumes : ofBackup];
+    }),
+  );
+
+/** Restores a cluster under a new name, as `docs/backup.md` describes. Returns the report, and leaves all nodes stopped. */
+const restoreCluster = async (week: OperatorWeek, copies: readonly DataCopy[]): Promise<Restored> => {
+  const { cluster } = week;
+  const nodes = [...new Set([...cluster.initial.nodes, ...cluster.groups.flatMap(({ members = [] }) => members)])];
+  const initial = topology(Object.fromEntries(initialRolesOf({ name: '', members: nodes }, cluster.initial).map((m) => [m.node, m.roles])));
+  const targets = new Map<string, Volume>();
+  for (const spec of cluster.groups)
+    for (const role of ['learner', 'acceptor']) {
+      const candidates = initialRolesOf(spec, initial).flatMap((member) => (hasRole(member, role) ? member.node : []));
+      if (!candidates.some((node) => targets.has(node))) targets.set(candidates[0]!, cluster.newVolume(candidates[0]!));
+    }
+  const [self, ...others] = targets.keys();
+  const otherNodes = Object.fromEntries(others.map((node) => [node, memoryStorage(targets.get(node))]));
+  const name = `${cluster.name}2`;
+  const options = { self: self!, name, cluster: initial, otherNodes };
+  const report = await restoreNode(options, copies, memoryStorage(targets.get(self!)), ...cluster.program().values());
+  week.note(`restored ${[...targets.keys()]}: ${JSON.stringify([...report.groups])}`);
+  Object.assign(cluster, { name, initial });
+  cluster.storages.clear();
+  for (const [node, volume] of targets) cluster.storages.set(node, volume);
+  for (const machine of cluster.machines.values()) {
+    machine.unmounted.length = 0;
+    machine.forgetsJoin = false;
+    machine.isRetired = !machine.isClient && !nodes.includes(machine.id);
+  }
+  if (typeof cluster.foundWith === 'object') cluster.foundWith = nodes;
+  return report;
+};
+
+const crashAll = (week: OperatorWeek): void => {
+  for (const node of week.cluster.machines.keys()) week.crash(node);
+};
+
+/** Restores a stopped cluster, and confirms any loss. Returns false if the restore was refused. */
+export const restore = async (week: OperatorWeek, volumes: readonly Copy<Volume>[], withBackup: boolean): Promise<boolean> => {
+  const backup = withBackup ? week.backup : undefined;
+  const copies = volumes.map(({ data }, i) => data.asCopy(`copy ${i + 1}`));
+  week.note(`restore from ${copies.length} volumes${backup ? ' and the backup' : ''}`);
+  try {
+    const report = await restoreCluster(week, [...copies, ...(backup ? [backupCopy('backup', () => backup.data)] : [])]);
+    week.onRestored(promisedWrites(week, report, volumes, backup?.acknowledged));
+    return true;
+  } catch (error) {
+    if (!(error instanceof SynodError) || !REFUSALS.includes(error.code)) throw new Violation('restore', `${(error as Error).stack}`);
+    week.note(`refused: ${error.message}`);
+    return false;
+  }
+};
+
+/** Runs `work` while all nodes are stopped. Then it starts them, and waits for the first start of a new cluster. */
+export const withAllStopped = async <Result>(week: OperatorWeek, work: () => Promise<Result>): Promise<Result> => {
+  crashAll(week);
+  const result = await work();
+  week.partition([]);
+  for (const node of week.cluster.machines.keys()) week.start(node);
+  week.run(5000);
+  week.writeEverywhere();
+  week.run(1000);
+  return result;
+};
+
+/** Restores some nodes under the cluster's own name, beside whatever survives, and then recovers from that mistake with a proper restore. */
+export const restoreInPlace = async (week: OperatorWeek, step: Readonly<StepArguments['restoreInPlace']>): Promise<void> => {
+  const { cluster, founding } = week;
+  if (founding === undefined || cluster.groups.length > cluster.deployment.groups.length) return;
+  week.hasTwoClusters = true;
+  for (const node of step.emptied) if (cluster.machines.has(node)) week.swapVolume(node);
+  for (const node of step.restored.filter((each) => cluster.initial.nodes.includes(each))) {
+    week.swapVolume(node);
+    week.note(`restore ${node} under the same cluster name`);
+    await restoreForeignBackup(cluster, node);
+    founding.onRestored(node);
+  }
+  for (const node of [...step.order, ...cluster.machines.keys()]) {
+    if (!week.start(node)) continue;
+    week.run(step.pauseMs);
+    week.writeEverywhere();
+  }
+  for (const side of [cluster.cutOff, []]) {
+    week.partition(side);
+    week.run(4000);
+    week.writeEverywhere();
+    week.run(250);
+  }
+  await withAllStopped(week, async () => {
+    await restoreCluster(week, [await foreignBackup(cluster)]);
+    week.onRestored(new Map(cluster.groups.map(({ name }) => [name, [BACKUP_KEY]])));
+  });
+};

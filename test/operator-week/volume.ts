@@ -1,0 +1,88 @@
+import { type DataCopy, MemoryStorage } from '@synod/core';
+import type { LogRecord, Recovered, StorageIdentity } from '@synod/core/storage';
+import { map, type Observable } from 'rxjs';
+import { follow } from '../support/follow.js';
+
+/** The free space of a nearly full disk, which is less than the reserve of a log, and that of any other. */
+const LOW_FREE_BYTES = 1e6;
+const AMPLE_FREE_BYTES = 1e11;
+
+/** A node's disk, which can be copied, and read while its node runs. */
+export class Volume extends MemoryStorage {
+  override readonly capabilities = { durable: true };
+  /** The number of times that the volume was opened. */
+  starts = 0;
+  /** True for a copy that lacks later writes of its original. */
+  isOutdated = false;
+  /** True once a node has reported the cluster's id while it ran on this volume. */
+  hasClusterId = false;
+  /** For a voter in a group, as `group generation`, the value of its `starts` that this volume is sure to have on record. */
+  readonly knownStarts = new Map<string, number>();
+  #identity: StorageIdentity | undefined;
+  #writes: ((storage: MemoryStorage) => Observable<never>)[] = [];
+
+  /** A restore would draw the generation from the system, and the history would not be repeatable. */
+  constructor(
+    readonly generation: string,
+    private readonly isFull: () => boolean,
+  ) {
+    super();
+  }
+
+  /** The number of writes so far. */
+  get version(): number {
+    return this.#writes.length;
+  }
+
+  freeBytes(): number {
+    return this.isFull() ? LOW_FREE_BYTES : AMPLE_FREE_BYTES;
+  }
+
+  override open(identity: StorageIdentity): Observable<Recovered> {
+    this.starts++;
+    this.#identity ??= { cluster: identity.cluster, node: identity.node, newGeneration: this.generation };
+    return super.open({ ...identity, newGeneration: this.generation });
+  }
+
+  override append(records: readonly LogRecord[]): Observable<never> {
+    this.#writes.push((storage) => storage.append(records));
+    return super.append(records);
+  }
+
+  override checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Observable<never> {
+    const chunks = [...state];
+    this.#writes.push((storage) => storage.checkpoint(role, covers, chunks));
+    return super.checkpoint(role, covers, chunks);
+  }
+
+  clone(): Volume {
+    const clone = new Volume(this.generation, this.isFull);
+    this.#replayInto(clone);
+    clone.starts = this.starts;
+    clone.hasClusterId = this.hasClusterId;
+    clone.isOutdated = this.isOutdated;
+    for (const [voter, starts] of this.knownStarts) clone.knownStarts.set(voter, starts);
+    return clone;
+  }
+
+  /** Returns the data, or undefined if the volume was never opened. */
+  read(): Recovered | undefined {
+    return this.#identity && follow(this.#replayInto(new MemoryStorage()).open(this.#identity)).value;
+  }
+
+  /** The volume must have been opened. */
+  asCopy(label: string): DataCopy {
+    const identity = this.#identity!;
+    const { cluster, node } = identity;
+    const storage = this.#replayInto(new MemoryStorage());
+    return { label, read: () => storage.open(identity).pipe(map((data) => ({ ...data, cluster, node }))) };
+  }
+
+  #replayInto(storage: MemoryStorage): MemoryStorage {
+    if (this.#identity === undefined) return storage;
+    follow(storage.open(this.#identity));
+    for (const write of this.#writes) follow(write(storage));
+    follow(storage.close());
+    return storage;
+  }
+}

@@ -1,0 +1,33 @@
+/** The acknowledged keys of each group at some moment. */
+export type Acknowledged = ReadonlyMap<string, readonly string[]>;
+
+const firstDifference = (one: readonly string[], other: readonly string[]): number =>
+  one.findIndex((key, i) => i < other.length && other[i] !== key);
+
+/**
+ * Checks that no acknowledged write is lost, and that no group has two histories. A write returns all keys up to its own, so both hold if
+ * and only if each result is a prefix of the longest one.
+ */
+export class WriteLedger {
+  #longest = new Map<string, readonly string[]>();
+
+  get acknowledged(): Acknowledged {
+    return new Map(this.#longest);
+  }
+
+  /** Records a result, and returns a description if it contradicts an earlier one. */
+  record(group: string, keys: readonly string[]): string | undefined {
+    const known = this.#longest.get(group) ?? [];
+    const at = firstDifference(known, keys);
+    if (at >= 0)
+      return `${group} has acknowledged key ${known[at]} at position ${at} of ${known.length}, and now has key ${keys[at]} there`;
+    if (new Set(keys).size < keys.length) return `${group} has executed a write twice: ${keys}`;
+    if (keys.length > known.length) this.#longest.set(group, keys);
+    return undefined;
+  }
+
+  /** Forgets all writes but those that a restore has promised to keep. */
+  reset(kept: Acknowledged): void {
+    this.#longest = new Map(kept);
+  }
+}
