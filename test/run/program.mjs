@@ -87,5 +87,7 @@ const SERVE = {
 await runNode(
   variant in PARTS ? async (settings) => [await PARTS[variant](settings), shop].flat() : [shop],
   SERVE[variant] ?? SERVE.http,
-  variant === 'impatient' ? { closeTimeout: 400 } : { closeTimeout: variant === 'presence' ? 60_000 : undefined },
+  { impatient: { closeTimeout: 400 }, presence: { closeTimeout: 60_000 }, misspelled: { closeTimout: 400 } }[variant] ?? {
+    closeTimeout: undefined,
+  },
 );

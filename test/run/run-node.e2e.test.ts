@@ -51,6 +51,11 @@ test('without variables, a program keeps its data in .synod, and can still call 
   expect(program.output).toContain('last call: tea,last');
 });
 
+test('a misspelled option gets a warning with the nearest name', async () => {
+  const { program } = await (await open()).start('misspelled');
+  await program.prints('runNode ignores the unknown option "closeTimout". Did you mean "closeTimeout"?');
+});
+
 test('two programs on one machine do not compete for the default operator port', async () => {
   const { start } = await open();
   const first = await start('http', { SYNOD_OPERATOR: '' });
