@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { colocated, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, type Node, startNode } from '@synod/core';
@@ -81,6 +81,34 @@ test('a restore from a backup and too few directories warns that later writes ma
     .program('main.js', '--node', 'a', '--config', cluster.write('next.json', { nodes }), '--restore', file, directory)
     .ending();
   expect([code, output]).toEqual([0, expect.stringContaining('POSSIBLY MISSING: any or all writes acknowledged since then')]);
+});
+
+test('a restore names an outdated directory, and refuses a target that has data', async () => {
+  const nodes = JSON.parse(readFileSync(cluster.configFile, 'utf8')).nodes.slice(0, 2);
+  const [network, store] = [new MemoryNetwork(), storeGroup({ protocol: 'multi-paxos' })];
+  const pathOf = (name: string): string => join(cluster.directory, 'old', name);
+  const set: Requests = [{ command: STORE_COMMANDS.get('SET')!, args: ['order', 'paid'], database: 0 }];
+  const runOnce = async (): Promise<void> => {
+    const start = (self: string) =>
+      startNode(
+        { self, cluster: colocated(['a', 'b']), name: 'shop' },
+        memoryTransport(network),
+        fileStorage({ directory: pathOf(self) }),
+        store,
+      );
+    const running = await Promise.all([start('a'), start('b')]);
+    await running[0].of(store).submit(set, LONG_DEADLINE);
+    await Promise.all(running.map((node) => node.stop()));
+  };
+  await runOnce();
+  cpSync(pathOf('b'), pathOf('early-b'), { recursive: true });
+  await runOnce();
+  const restore = () =>
+    cluster
+      .program('main.js', '--node', 'a', '--config', cluster.write('next.json', { nodes }), '--restore', pathOf('a'), pathOf('early-b'))
+      .ending();
+  expect(await restore()).toEqual([0, expect.stringMatching(/early-b is an outdated copy of node b.*POSSIBLY MISSING/s)]);
+  expect(await restore()).toEqual([1, expect.stringContaining('NOT_EMPTY')]);
 });
 
 test('EPaxos data can be read, but not restored', async () => {
