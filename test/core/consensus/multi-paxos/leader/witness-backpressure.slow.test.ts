@@ -118,23 +118,60 @@ describe.each([
     expect(status('w').truncatedBelow).toBeGreaterThan(20);
   });
 
-  test('full acceptors on nodes of their own refuse writes only while a replica is down', () => {
-    const { cluster, full, write } = start({ a: ['proposer', 'leader', 'learner'], r: ['learner'], v: WITNESS, w: WITNESS, x: WITNESS });
-    full.add('v').add('w');
-    for (const bytes of [3, 6, 9]) {
-      expect(write('a')).toBe(bytes);
-      cluster.run(3000);
-    }
-    cluster.crash('r').run(2000);
+  test('a full witness refuses nothing while a replica pauses or restarts for a second', () => {
+    const { cluster, full, write } = start();
+    const writeForASecond = () => Array.from({ length: 20 }, () => cluster.run(50) && write('a')).filter((each) => each instanceof Error);
+    full.add('w');
+    writeForASecond();
+    cluster.pause('b', 1000);
+    expect([...writeForASecond(), ...writeForASecond()]).toEqual([]);
+    cluster.crash('b');
+    expect(writeForASecond()).toEqual([]);
+    cluster.start('b');
+    expect(writeForASecond()).toEqual([]);
+  });
+
+  test('a short silence is not tolerated while the log grows quickly', () => {
+    const { cluster, full, write } = start();
+    write('a');
+    full.add('w');
+    cluster.crash('b');
+    const outcomes = Array.from({ length: 30 }, () => cluster.run(40) && write('a', 'x'.repeat(500_000)));
+    expect(outcomes.at(-1)).toEqual(REFUSED);
+  });
+
+  test('a member that has become a witness counts as one', async () => {
+    const { cluster, full, write } = start({ a: FULL, b: FULL, w: FULL });
+    await cluster.settle(cluster.node('a').members.change({ roles: { w: ['acceptor'] } }));
+    full.add('w');
+    cluster.crash('b').run(4000);
     write('a', CLEAR);
     cluster.run(200);
-    expect(write('a')).toMatchObject({ message: expect.stringMatching(/witness v, w .* replica r /) });
+    expect(write('a')).toMatchObject({ message: expect.stringMatching(/witness w .* replica b /) });
   });
+
+  test.each([false, true])(
+    'full acceptors on nodes of their own refuse writes only while a replica is down (threads: %s)',
+    (hasThreads) => {
+      const roles = { a: ['proposer', 'leader', 'learner'], r: ['learner'], v: WITNESS, w: WITNESS, x: WITNESS };
+      const { cluster, full, write } = start(roles, hasThreads);
+      write('a', CLEAR);
+      full.add('v').add('w');
+      for (let i = 1; i <= 60; i++) {
+        expect(write('a')).toBe(3 * i);
+        cluster.run(i < 59 ? 5 : 3000);
+      }
+      cluster.crash('r').run(4000);
+      write('a', CLEAR);
+      cluster.run(200);
+      expect(write('a')).toMatchObject({ message: expect.stringMatching(/witness v, w .* replica r /) });
+    },
+  );
 
   test('a full witness refuses nothing while the others are a quorum, and a new leader refuses once they are not', async () => {
     const { cluster, full, write, status } = start({ a: FULL, b: FULL, c: FULL, v: WITNESS, w: WITNESS });
     full.add('v');
-    cluster.crash('b').run(2000);
+    cluster.crash('b').run(4000);
     expect([write('c'), write('c')]).toEqual([3, 6]);
     full.add('w');
     cluster.run(200);

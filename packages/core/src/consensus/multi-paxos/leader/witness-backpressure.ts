@@ -1,14 +1,16 @@
 import type { WitnessShortage } from '../../../text/diagnosis-codes.js';
 import { Kind } from '../messages/kinds.js';
 import type { Request } from '../messages.js';
-import { isNodeAlive } from '../shared/peer-liveness.js';
+import { isNodeAlive, lastHeartbeatOf } from '../shared/peer-liveness.js';
 import { SHORTAGE_NOTICE_TTL_MS } from '../shared/report-intervals.js';
 import type { Phase2Context } from './phase-2/phase-2-context.js';
 
 const NOTICE_INTERVAL_MS = SHORTAGE_NOTICE_TTL_MS / 4;
 /** Time in ms after its last request for which a client receives notices. It then reopens its session, which renews them. */
 const CLIENT_TTL_MS = 60_000;
-/** Max bytes that are still accepted during a shortage, as a multiple of `window.bytes`. */
+/** Time in ms for which a replica may be silent before a shortage begins, as during a garbage collection or a quick restart. */
+const MAX_PAUSE_MS = 2_000;
+/** Max bytes that are accepted during such a pause, and again during a shortage, as a multiple of `window.bytes`. */
 const ALLOWANCE_WINDOWS = 2;
 const NO_SHORTAGE: WitnessShortage = { witnesses: [], replicas: [] };
 
@@ -28,10 +30,12 @@ export class WitnessBackpressure {
   readonly #clients = new Map<string, number>();
   #notifiedAt = Number.NEGATIVE_INFINITY;
   #allowanceBytes = 0;
+  /** The size of the uncompacted log at which the current pause is no longer tolerated. */
+  #pauseLimitBytes: number | undefined;
 
   /** `addsData` returns true if a batch contains a command that may grow the state. */
   constructor(
-    private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement' | 'options'>,
+    private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement' | 'options' | 'truncation'>,
     private readonly addsData: (batch: Uint8Array) => boolean,
   ) {}
 
@@ -45,9 +49,17 @@ export class WitnessBackpressure {
     if (shortage === undefined) return this.end();
     const { context, options } = this.leader;
     const isNew = this.shortage === undefined;
+    if (isNew && this.#isPause(shortage)) return;
     this.shortage = shortage;
     if (isNew) this.#allowanceBytes = ALLOWANCE_WINDOWS * options.window.bytes;
     if (isNew || context.now() - this.#notifiedAt >= NOTICE_INTERVAL_MS) this.#notifyAll();
+  }
+
+  #isPause({ replicas }: WitnessShortage): boolean {
+    const { context, options, truncation } = this.leader;
+    this.#pauseLimitBytes ??= truncation.bytes + ALLOWANCE_WINDOWS * options.window.bytes;
+    const silenceMs = (node: string): number => context.now() - (lastHeartbeatOf(context, node)?.at ?? Number.NEGATIVE_INFINITY);
+    return truncation.bytes < this.#pauseLimitBytes && replicas.some((node) => silenceMs(node) < MAX_PAUSE_MS);
   }
 
   #findShortage(hasReplied: (node: string) => boolean): WitnessShortage | undefined {
@@ -76,6 +88,7 @@ export class WitnessBackpressure {
 
   /** Ends the shortage, if there is one. */
   end(): void {
+    this.#pauseLimitBytes = undefined;
     if (this.shortage === undefined) return;
     this.shortage = undefined;
     this.#notifyAll();
