@@ -33,7 +33,10 @@ export class MemberChangeClient {
       const checked = checkChanges(changes);
       const isAutomatic = checked.unlessRemoved === true || checked.isApprovedJoin === true;
       if (this.#caller !== undefined) {
-        const busy = new RefusedError('BUSY', 'another membership change is in progress on this node. Wait until it completes');
+        const busy = new RefusedError(
+          'BUSY',
+          'another membership change is in progress on this node. Wait for it, interrupt it, or use another node',
+        );
         if (isAutomatic || !this.#isAutomatic) throw busy;
         this.#caller.error(busy);
       }

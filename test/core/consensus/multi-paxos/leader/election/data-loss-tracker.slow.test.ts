@@ -94,6 +94,21 @@ describe.each([
       },
     );
 
+    test('can be interrupted, so that the same node removes them first', async () => {
+      const { cluster, write, changed } = start('ab');
+      cluster.crash('a').run(2000);
+      const waiting = cluster
+        .node('c')
+        .members.change$({ remove: ['b'] })
+        .subscribe();
+      cluster.run(3000);
+      await expect(changed({ remove: ['a'] })).rejects.toMatchObject({ code: 'BUSY', message: expect.stringContaining('interrupt') });
+      waiting.unsubscribe();
+      await changed({ remove: ['a'] });
+      await changed({ remove: ['b'] });
+      expect(await write()).toBe(1);
+    });
+
     test('waits although the node has failed only just now, and passes when it returns', async () => {
       const { cluster, write, change } = start('ba');
       await write();
