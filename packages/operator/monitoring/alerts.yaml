@@ -217,6 +217,7 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory budget"
           description: >-
             At 100% it refuses commands that add data. Delete data, or raise the budget: memoryBudget(), or maxmemory in the store.
+            A witness holds only the log: start the replicas that are down, or raise its budget.
 
       - alert: SynodCertificateRunsOut
         expr: synod_certificate_warning == 1

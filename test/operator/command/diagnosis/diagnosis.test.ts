@@ -93,6 +93,14 @@ test('memory is reported from 80% of its budget', () => {
   expect(foundIn(using('a', 7.9e8), using('b', 8e8), answer('c'))).toMatchObject([{ code: 'MEMORY_NEARLY_FULL', nodes: ['b'] }]);
 });
 
+test.each([8e8, 2e9])('a witness that uses %d of 1e9 bytes is reported, and not advised to delete data', (usedBytes) => {
+  const groups = { counters: { roles: ['acceptor'], chosen: 7, truncatedBelow: 3, members: NODES } };
+  const witness = answer('c', { groups, memory: { isFull: usedBytes > 1e9, usedBytes, limitBytes: 1e9 } });
+  expect(foundIn(answer('a'), answer('b'), witness)).toMatchObject([
+    { code: 'MEMORY_NEARLY_FULL', nodes: ['c'], advice: expect.stringMatching(/^Start the replicas that are down/) },
+  ]);
+});
+
 test('an actor store of version 1 is explained once, with the nodes of release 0.6', () => {
   const upgraded = (node: string) => withActors(node, { storeVersion: 1 }, { version: 1, newestVersion: 2 });
   expect(foundIn(upgraded('a'), upgraded('b'), withActors('c', { storeVersion: undefined }))).toMatchObject([

@@ -1,5 +1,6 @@
 import type { Logger } from '../../actor/logger.js';
 import type { MemoryBudget } from '../../memory/memory-budget.js';
+import type { GroupStatus } from '../../wiring/protocol.js';
 
 const NEARLY_FULL_FRACTION = 0.8;
 const REPEAT_INTERVAL_MS = 600_000;
@@ -12,6 +13,7 @@ export class MemoryMonitor {
   constructor(
     private readonly budget: Pick<MemoryBudget, 'usedBytes' | 'limitBytes'> | undefined,
     private readonly logger: Pick<Logger, 'warn'>,
+    private readonly groups: () => readonly Partial<GroupStatus>[],
   ) {}
 
   check(now: number): void {
@@ -20,6 +22,12 @@ export class MemoryMonitor {
     if (usedBytes < NEARLY_FULL_FRACTION * limitBytes) return;
     this.#nextWarningAt = now + REPEAT_INTERVAL_MS;
     const usage = `this node uses ${Math.floor((100 * usedBytes) / limitBytes)}% of its memory budget (${Math.round(limitBytes / MIB)} MiB)`;
-    this.logger.warn(`${usage}. At that limit, commands that add data are refused. Delete data, or raise the budget`);
+    const groups = this.groups();
+    const isWitness =
+      groups.some(({ truncatedBelow }) => truncatedBelow !== undefined) && groups.every(({ applied }) => applied === undefined);
+    const advice = isWitness
+      ? 'A witness holds only the log. At that limit, writes may stop while a replica is down. Start the replicas that are down'
+      : 'At that limit, commands that add data are refused. Delete data';
+    this.logger.warn(`${usage}. ${advice}, or raise the budget`);
   }
 }

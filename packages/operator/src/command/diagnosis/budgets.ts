@@ -80,17 +80,23 @@ export const actorBudgets: Check = ({ groups }) =>
     });
   });
 
-/** Reports nodes whose memory is nearly full. The verdict reports those whose memory is full. */
+/** Reports nodes whose memory is nearly full. The verdict reports those whose memory is full, except witnesses. */
 export const nearlyFullMemory: Check = ({ nodes }) =>
   nodes.flatMap(({ name, status }): Finding[] => {
     const { isFull, usedBytes = 0, limitBytes = Number.POSITIVE_INFINITY } = status?.memory ?? {};
-    if (isFull || usedBytes < NEARLY_FULL_FRACTION * limitBytes) return [];
+    const groups = Object.values(status?.groups ?? {});
+    const isWitness =
+      groups.some(({ truncatedBelow }) => truncatedBelow !== undefined) && groups.every(({ applied }) => applied === undefined);
+    if ((isFull && !isWitness) || usedBytes < NEARLY_FULL_FRACTION * limitBytes) return [];
+    const [effect, remedy] = isWitness
+      ? ['A witness holds only the log. At that limit, writes may stop while a replica is down', 'Start the replicas that are down']
+      : ['At that limit, commands that add data are refused', 'Delete data'];
     return [
       {
         code: 'MEMORY_NEARLY_FULL',
         weight: 'may soon',
-        text: `Node ${name} uses ${percentText(usedBytes / limitBytes)} of its memory budget (${bytesText(limitBytes)}). At that limit, commands that add data are refused.`,
-        advice: 'Delete data, or raise the budget: SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store.',
+        text: `Node ${name} uses ${percentText(usedBytes / limitBytes)} of its memory budget (${bytesText(limitBytes)}). ${effect}.`,
+        advice: `${remedy}, or raise the budget: SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store.`,
         short: 'memory nearly full',
         nodes: [name],
       },
