@@ -199,6 +199,18 @@ test.each([
   await expect(start('a', ['a'], create as never)).rejects.toMatchObject({ code: 'BAD_PART', message: expect.stringContaining(problem) });
 });
 
+test.each([
+  ['a member', { self: 'b' }, false],
+  ['a joining node', { self: 'd', joins: true }, false],
+  ['a client', { self: 'shop' }, true],
+])('the driver of %s learns the initial members, and whether it serves a client', async (_, options, isClient) => {
+  const create = vi.fn((_host: TransportHost) => IDLE);
+  const parts = [defineTransport(create), ...(isClient ? [] : [memoryStorage()]), counter, logger(silentLogger)];
+  const node = await startNode({ ...options, cluster: colocated(['a', 'b']) }, ...parts);
+  await node.stop();
+  expect(create).toHaveBeenCalledWith(expect.objectContaining({ isClient, nodes: ['a', 'b'] }));
+});
+
 test('host.fail fails a running node, which closes the driver once', async () => {
   const close = vi.fn();
   let fail!: TransportHost['fail'];

@@ -22,6 +22,6 @@ await redis.kill();`,
       expected: 2,
     },
     { file: `${EXAMPLE}/src/testing/redis-transports.ts` },
-    { excerptOf: `${EXAMPLE}/src/testing/redis.ts` },
+    { file: `${EXAMPLE}/src/testing/redis.ts` },
   ],
 };

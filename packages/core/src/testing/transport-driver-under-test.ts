@@ -15,8 +15,8 @@ interface DriverNetwork {
   /** Required with `broker: true`. */
   readonly broker?: Broker;
   /**
-   * Required without a broker. Listens in place of a node that has not started, completes handshakes, and reads nothing. Resolves to a
-   * function that ends this.
+   * Required without a broker or `datagrams`. Listens in place of a node that has not started, completes handshakes, and reads nothing.
+   * Resolves to a function that ends this.
    */
   stallNode?(node: string): Promise<() => Promise<void>>;
   /** Required without a broker. Sends invalid data to a running node, and disconnects, at each stage of the wire format. */
@@ -38,6 +38,8 @@ export interface TransportDriverTestOptions {
   readonly clients?: boolean;
   /** True if the driver reports each peer as `connected` and `disconnected`. */
   readonly reportsPeers?: boolean;
+  /** True if the carrier discards the frames that a peer does not read, unnoticed by the sender. Default: true if `kind` is `UDP`. */
+  readonly datagrams?: boolean;
   /** Timeout in ms of each wait in a test. Default: 20,000. */
   readonly timeout?: number;
   /** Starts the servers, or reserves the ports, for one test. */
@@ -60,13 +62,15 @@ export const transportDriverUnderTest = (options: TransportDriverTestOptions): T
     broadcasts: broadcast,
     strangers: !broker,
     brokerQueuesForNodes: broker,
+    ...(options.datagrams !== undefined && { datagrams: options.datagrams }),
     ...(timeout !== undefined && { timeout }),
     async create(setting) {
       const network = await options.create(setting);
       const resolve = (part: ContainerModule, self: string, cluster = setting.cluster): Transport => {
         const container = new Container();
-        // The tests address clients by name. `joins` keeps the random suffix off it.
-        container.bind(NODE_IDENTITY).toConstantValue({ self, cluster, topology: colocated(setting.nodes), joins: true });
+        // The tests address clients by name. `joins` keeps the random suffix off it, and `called` still marks a client.
+        const client = setting.clients.includes(self) && { called: self };
+        container.bind(NODE_IDENTITY).toConstantValue({ self, cluster, topology: colocated(setting.nodes), joins: true, ...client });
         container.bind(LOGGER).toConstantValue(silentLogger);
         container.load(part);
         const transport = container.get(TRANSPORT);

@@ -63,6 +63,11 @@ export interface TransportUnderTest {
   readonly broker?: boolean;
   /** @internal True if only the broker queues frames for a hung node, so that the test of that queue does not apply. */
   readonly brokerQueuesForNodes?: boolean;
+  /**
+   * True if the carrier discards the frames that a peer does not read, unnoticed by the sender. The suite then expects no drop for such a
+   * peer, and does not call `stall`. Default: true if the transport's `kind` is `UDP`.
+   */
+  readonly datagrams?: boolean;
   /** True if the transport has `broadcast` and `hearBroadcasts`. */
   readonly broadcasts?: boolean;
   /** Timeout in ms for any single wait in a test. The default of 20,000 is ample even on a busy machine. */

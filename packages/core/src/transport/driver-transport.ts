@@ -51,9 +51,9 @@ export class DriverTransport implements Transport {
   #failure: Error | undefined;
 
   constructor(
-    { cluster, self }: Pick<TransportHost, 'cluster' | 'self'>,
+    { cluster, self, isClient = false, nodes = [] }: Pick<TransportHost, 'cluster' | 'self' | 'isClient' | 'nodes'>,
     private readonly logger: Logger,
-    create: (host: TransportHost) => TransportDriver,
+    create: (host: Required<TransportHost>) => TransportDriver,
   ) {
     this.self = self;
     this.#streams = new TransportStreams('defineTransport', logger);
@@ -62,6 +62,8 @@ export class DriverTransport implements Transport {
     this.#driver = create({
       cluster,
       self,
+      isClient,
+      nodes,
       receive: (frame) => this.#receive(frame),
       report: (status) => queueMicrotask(() => this.#report(status)),
       dropped: (node, reason) => void this.#drop(node, reason),

@@ -1,12 +1,22 @@
 import type { DropReason } from './drop-reasons.js';
 import type { TransportStatus } from './transport.js';
 
-/** The node, as a `TransportDriver` sees it. The functions may be called at any time, never throw, and do nothing once the node stops. */
+/**
+ * The node, as a `TransportDriver` sees it. The functions may be called at any time, never throw, and do nothing once the node stops.
+ * `defineTransport` sets every member; only a test double may omit the optional ones.
+ */
 export interface TransportHost {
   /** The name of the cluster. */
   readonly cluster: string;
   /** This node's name on the network. A client's name has a random suffix. */
   readonly self: string;
+  /**
+   * True on a client. Any member may reply to it, so a driver without a broker must connect to every member before it has anything to
+   * send, and reconnect without waiting for a `send`.
+   */
+  readonly isClient?: boolean;
+  /** The initial members. Empty on a node that starts with `join`. `addressing.set` supplies the others. */
+  readonly nodes?: readonly string[];
   /** Delivers a frame to the node. It is copied, so the driver may reuse its memory. Ignored until `open` has resolved. */
   receive(frame: Uint8Array): void;
   /** Reports the state of a connection. `unreachable` is reported once for each reason, until the next `listening`. */

@@ -2,7 +2,8 @@ import { ContainerModule } from 'inversify';
 import { ConfigurationError } from '../errors.js';
 import { DriverTransport } from '../transport/driver-transport.js';
 import type { TransportDriver, TransportHost } from '../transport/transport-driver-interface.js';
-import { LOGGER, NODE_IDENTITY, TRANSPORT } from './injection-tokens.js';
+import { LOGGER, NODE_IDENTITY, type NodeIdentity, TRANSPORT } from './injection-tokens.js';
+import { isMemberOrJoining } from './resolved-group.js';
 import { onNetwork } from './unique-client-name.js';
 
 /**
@@ -11,12 +12,19 @@ import { onNetwork } from './unique-client-name.js';
  *
  *     const myTransport = (url: string) => defineTransport((host) => ({ kind: 'mine', open, send, close }));
  */
-export const defineTransport = (create: (host: TransportHost) => TransportDriver): ContainerModule => {
+export const defineTransport = (create: (host: Required<TransportHost>) => TransportDriver): ContainerModule => {
   if (typeof create !== 'function')
     throw new ConfigurationError('BAD_PART', 'defineTransport: pass a function, such as (host) => ({ kind, open, send, close })');
   return new ContainerModule(({ bind }) => {
     bind(TRANSPORT)
-      .toResolvedValue((identity, logger) => new DriverTransport(onNetwork(identity), logger, create), [NODE_IDENTITY, LOGGER])
+      .toResolvedValue((identity, logger) => new DriverTransport(describeNode(identity), logger, create), [NODE_IDENTITY, LOGGER])
       .inSingletonScope();
   });
 };
+
+const describeNode = (identity: NodeIdentity) => ({
+  cluster: identity.cluster,
+  self: onNetwork(identity).self,
+  isClient: identity.called !== undefined || !isMemberOrJoining(identity),
+  nodes: [...identity.topology.nodes],
+});

@@ -1,6 +1,18 @@
 import { check } from '../assertions.js';
 import type { TransportEventRecorder } from './transport-event-recorder.js';
-import type { TransportCases } from './transport-fixture.js';
+import type { TransportCases, TransportFixture } from './transport-fixture.js';
+
+/** A sender of datagrams has no queue for a peer, and cannot distinguish a hung one from an absent one. */
+const checkUnreadDatagrams = async (fixture: TransportFixture, a: TransportEventRecorder): Promise<void> => {
+  await fixture.start(a);
+  const b = await fixture.startNode('b');
+  const size = Math.min(65_536, a.transport.capabilities.maxFrameBytes);
+  for (let round = 0; round < 4; round++) {
+    for (let i = 0; i < 64; i++) a.transport.send('c', new Uint8Array(size));
+    await fixture.checkBothWays(a, b, 'a peer that reads nothing delays no other');
+  }
+  await fixture.checkBothWays(a, await fixture.startNode('c'), 'the replacement of a peer that read nothing is reached');
+};
 
 /** Registers the transport conformance tests for peers that are absent, restart, stall or send invalid input. */
 export const peerCases = (transportCases: TransportCases): void => {
@@ -44,8 +56,11 @@ export const peerCases = (transportCases: TransportCases): void => {
       'keeps a bounded queue for a peer that reads nothing, and delays no other peer',
       { nodes: ['a', 'b', 'c'] },
       async (fixture) => {
+        const a = fixture.createProbe('a');
+        if (transportCases.subject.datagrams ?? a.transport.kind === 'UDP') return checkUnreadDatagrams(fixture, a);
         const resume = await fixture.network.stall('c');
-        const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+        await fixture.start(a);
+        const b = await fixture.startNode('b');
         await fixture.checkBothWays(a, b, 'frames arrive');
         const size = Math.min(65_536, a.transport.capabilities.maxFrameBytes);
         const bound = 256 * 1024 * 1024;
