@@ -8,7 +8,7 @@ import { firstValueFrom } from 'rxjs';
 import { afterAll, describe, expect, it, onTestFinished, test } from 'vitest';
 import { postgresStorages } from '../../examples/custom-storage/src/postgres-place.js';
 import { postgresStorage } from '../../examples/custom-storage/src/postgres-storage.js';
-import { startPostgres } from '../support/postgres-server.js';
+import { startPgBouncer, startPostgres } from '../support/postgres-server.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { exportOf } from '../support/thread-module.js';
@@ -86,4 +86,101 @@ test('a stop completes while the server does not respond to the connection', asy
   await once(silent, 'connection');
   await awaitLast(storage.close());
   expect(await opened).toMatchObject({ code: 'STOPPED' });
+});
+
+describe('on a hosted service', () => {
+  const nodesAt = (at: string, name: string, ids: readonly string[] = ['a']) =>
+    new RealTimeNodes({
+      ids,
+      name,
+      parts: (self, network) => [
+        memoryTransport(network),
+        postgresStorage({ url: at, schema: `${name}_${self}` }),
+        account,
+        logger(silentLogger),
+      ],
+    });
+  const pooler = async (settings: Record<string, string | number>) => {
+    const server = await startPgBouncer(url, settings);
+    onTestFinished(server.stop);
+    return server.url;
+  };
+  /** Resolves once the server or pooler has closed a session that became idle after this call. */
+  const idleTimeout = async (at: string) => {
+    const { admin } = postgresStorages(at);
+    await admin.query('SELECT 1');
+    await once(admin, 'error');
+    await admin.end();
+  };
+
+  test.each([
+    ['the server', async () => `${url}?options=-c%20idle_session_timeout%3D2s`],
+    ['a pooler', () => pooler({ pool_mode: 'transaction', client_idle_timeout: 4, idle_transaction_timeout: 4 })],
+  ])('an idle node outlasts the idle timeout of %s', async (name, urlOf) => {
+    const at = await urlOf();
+    const node = await nodesAt(at, name.replace(' ', '_')).start('a');
+    await node.of(account).deposit(5, LONG_DEADLINE);
+    // The node may write once more after its reply.
+    for (let i = 0; i < 2; i++) await idleTimeout(at);
+    expect(await node.of(account).deposit(2, LONG_DEADLINE)).toBe(7);
+  });
+
+  test('a user who owns only a schema starts in it', async () => {
+    await subject.admin.query('CREATE USER app; CREATE SCHEMA owned_a AUTHORIZATION app');
+    const node = await nodesAt(url.replace('synod@', 'app@'), 'owned').start('a');
+    expect(await node.of(account).deposit(5, LONG_DEADLINE)).toBe(5);
+  });
+
+  test.each(['session', 'transaction'])('behind a pooler in %s mode, each node keeps its lock and its data', async (mode) => {
+    const [at, ids] = [await pooler({ pool_mode: mode }), ['a', 'b', 'c']];
+    const nodes = nodesAt(at, mode, ids);
+    for (const id of ids) await nodes.start(id);
+    for (const id of ids) await nodes.node(id).of(account).deposit(5, LONG_DEADLINE);
+    for (const id of ids) await expect(nodesAt(at, mode, ids).start(id)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
+    await nodes.stopAll();
+    const direct = nodesAt(url, mode, ids);
+    await direct.startAll();
+    expect(await direct.node('b').of(account).deposit(2, LONG_DEADLINE)).toBe(17);
+  });
+
+  test('behind a pooler, an acknowledged write is committed, and the open transaction does not delay VACUUM', async () => {
+    const at = await pooler({ pool_mode: 'transaction' });
+    const storage = postgresStorage({ url: `${at}?application_name=vacuum`, schema: 'vacuum' }).storage();
+    onTestFinished(async () => void (await awaitLast(storage.close())));
+    await awaitLast(storage.open({ cluster: 'shop', node: 'a', newGeneration: 'first' }));
+    await awaitLast(storage.append([{ role: 'votes', bytes: Uint8Array.of(7, 8) }]));
+    expect((await subject.admin.query('SELECT role FROM vacuum.records')).rows).toEqual([{ role: 'votes' }]);
+    const session = "SELECT state, backend_xmin FROM pg_stat_activity WHERE application_name = 'vacuum'";
+    await expect
+      .poll(async () => (await subject.admin.query(session)).rows)
+      .toEqual([{ state: 'idle in transaction', backend_xmin: null }]);
+  });
+
+  test('a pooler in statement mode is refused with the remedy', async () => {
+    const starting = nodesAt(await pooler({ pool_mode: 'statement' }), 'statement').start('a');
+    await expect(starting).rejects.toMatchObject({
+      code: 'STORAGE_FAILED',
+      message: expect.stringContaining('session or transaction mode'),
+    });
+  });
+});
+
+test('the tables and rows that the driver of 0.10 wrote are read, and continued in their format', async () => {
+  await subject.admin.query(`
+    CREATE SCHEMA released;
+    CREATE TABLE released.owner (cluster text, node text, generation text);
+    CREATE TABLE released.records (position bigint PRIMARY KEY, role text, bytes bytea);
+    CREATE TABLE released.checkpoints (role text PRIMARY KEY, covers bigint, id uuid);
+    CREATE TABLE released.chunks (role text, id uuid, index int, bytes bytea, PRIMARY KEY (role, id, index));
+    INSERT INTO released.owner VALUES ('shop', 'a', 'first');
+    INSERT INTO released.checkpoints VALUES ('votes', 3, md5('id')::uuid);
+    INSERT INTO released.chunks VALUES ('votes', md5('id')::uuid, 0, 'state');
+    INSERT INTO released.records VALUES (3, 'votes', 'old')`);
+  const storage = postgresStorage({ url, schema: 'released' }).storage();
+  const recovered = await awaitLast(storage.open({ cluster: 'shop', node: 'a', newGeneration: 'second' }));
+  await awaitLast(storage.append([{ role: 'votes', bytes: Buffer.from('new') }]));
+  await awaitLast(storage.close());
+  expect(recovered).toMatchObject({ generation: 'first', position: 4 });
+  const { rows } = await subject.admin.query("SELECT encode(bytes, 'escape') AS text FROM released.records ORDER BY position");
+  expect(rows).toEqual([{ text: 'old' }, { text: 'new' }]);
 });

@@ -1,8 +1,9 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { type ChildProcessByStdio, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Readable } from 'node:stream';
 import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 
@@ -26,6 +27,22 @@ export interface PostgresServer {
   stop(): Promise<void>;
 }
 
+/** Waits until the server logs `text`. Resolves to a function that ends it with `signal`, and deletes `directory`. */
+const awaitReady = async (server: ChildProcessByStdio<null, null, Readable>, text: string, signal: NodeJS.Signals, directory: string) => {
+  const exited = once(server, 'exit');
+  let log = '';
+  await new Promise<void>((resolve, reject) => {
+    server.stderr.on('data', (data) => (log += data).includes(text) && resolve());
+    exited.then(() => reject(new Error(`${server.spawnfile} exited: ${log}`)), reject);
+  });
+  server.stderr.removeAllListeners('data').resume();
+  return async (): Promise<void> => {
+    server.kill(signal);
+    await exited;
+    rmSync(directory, { recursive: true, force: true });
+  };
+};
+
 /** Starts a PostgreSQL server with an empty database, on a free port of the loopback interface. */
 export const startPostgres = async (): Promise<PostgresServer> => {
   const [initdb, postgres] = [findPostgresProgram('initdb'), findPostgresProgram('postgres')];
@@ -42,19 +59,22 @@ export const startPostgres = async (): Promise<PostgresServer> => {
     ...options,
     stdio: ['ignore', 'ignore', 'pipe'],
   });
-  const exited = once(server, 'exit');
-  let log = '';
-  await new Promise<void>((resolve, reject) => {
-    server.stderr.on('data', (text) => (log += text).includes('ready to accept connections') && resolve());
-    exited.then(() => reject(new Error(`PostgreSQL exited: ${log}`)), reject);
-  });
-  server.stderr.removeAllListeners('data').resume();
-  return {
-    url: `postgres://synod@127.0.0.1:${port}/postgres`,
-    async stop() {
-      server.kill('SIGQUIT');
-      await exited;
-      rmSync(directory, { recursive: true, force: true });
-    },
-  };
+  const stop = await awaitReady(server, 'ready to accept connections', 'SIGQUIT', directory);
+  return { url: `postgres://synod@127.0.0.1:${port}/postgres`, stop };
+};
+
+/** Starts PgBouncer in front of the server at `url`, on a free port of the loopback interface. */
+export const startPgBouncer = async (url: string, settings: Readonly<Record<string, string | number>>): Promise<PostgresServer> => {
+  const pgbouncer = findProgram('pgbouncer');
+  if (pgbouncer === undefined) throw new Error('PgBouncer is not installed: apt-get install pgbouncer');
+  const directory = mkdtempSync(join(tmpdir(), 'synod-pgbouncer-'));
+  const user = unprivilegedUser();
+  if (user) chownSync(directory, user.uid, user.gid);
+  const [port] = await freePorts(1);
+  const all = { listen_addr: '127.0.0.1', listen_port: port, unix_socket_dir: '', auth_type: 'any', ...settings };
+  const database = `postgres = host=127.0.0.1 port=${new URL(url).port} user=synod`;
+  const lines = ['[databases]', database, '[pgbouncer]', ...Object.entries(all).map((entry) => entry.join(' = '))];
+  writeFileSync(join(directory, 'pool.ini'), lines.join('\n'));
+  const server = spawn(pgbouncer, ['pool.ini'], { ...user, cwd: directory, stdio: ['ignore', 'ignore', 'pipe'] });
+  return { url: `postgres://synod@127.0.0.1:${port}/postgres`, stop: await awaitReady(server, 'process up', 'SIGKILL', directory) };
 };

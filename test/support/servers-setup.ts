@@ -8,6 +8,7 @@ export const setup = (): void => {
   if (findNatsServer() === undefined) installServer('nats-server');
   if (findProgram('redis-server') === undefined) installServer('redis-server');
   if (findPostgresProgram('initdb') === undefined) installServer('postgresql');
+  if (findProgram('pgbouncer') === undefined) installServer('pgbouncer');
   if (findProgram('ps') === undefined) installServer('procps');
   // The benchmark runs without etcd, but its etcd client would then be untested.
   if (findProgram('etcd') === undefined) installServer('etcd-server');

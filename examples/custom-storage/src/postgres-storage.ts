@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { Socket } from 'node:net';
 import pg from 'pg';
 import { StorageError } from 'synod';
 import { defineStorage } from 'synod/core/storage';
+import { postgresSession } from './postgres-session.js';
 
 export const TABLES = `
   CREATE TABLE IF NOT EXISTS owner (cluster text, node text, generation text);
@@ -12,16 +12,10 @@ export const TABLES = `
 
 export const postgresStorage = ({ url, schema }: { url: string; schema: string }) =>
   defineStorage((host) => {
-    const socket = new Socket().setKeepAlive(true, 1_000);
-    const client = new pg.Client({ connectionString: url, stream: () => socket }).on('error', host.fail);
-    // An unresponsive server must not block a stop.
-    host.signal.onabort = () => setTimeout(() => socket.destroy(), 2_000).unref();
-    // Every statement uses the connection that holds the lock, in turn.
-    let last = Promise.resolve({} as pg.QueryResult);
-    const query = async (text: string, ...values: unknown[]) => (await (last = last.then(() => client.query(text, values)))).rows;
+    const { open, query, close } = postgresSession(url, host);
     return {
       async lock() {
-        await client.connect();
+        await open();
         const [{ locked }] = await query('SELECT pg_try_advisory_lock(hashtextextended($1, 0)) AS locked', schema);
         if (!locked) throw new StorageError('STORAGE_LOCKED', `another process uses schema ${schema}; stop it first`);
         await query(`SET search_path = ${pg.escapeIdentifier(schema)}; SET synchronous_commit = on`);
@@ -29,7 +23,10 @@ export const postgresStorage = ({ url, schema }: { url: string; schema: string }
         return found ? (await query('SELECT * FROM owner'))[0] : undefined;
       },
       async create({ cluster, node, generation }) {
-        await query(`CREATE SCHEMA IF NOT EXISTS ${pg.escapeIdentifier(schema)}; ${TABLES}`);
+        // CREATE SCHEMA IF NOT EXISTS needs a privilege on the database, even if the schema exists.
+        const [exists] = await query('SELECT FROM pg_namespace WHERE nspname = $1::name', schema);
+        if (!exists) await query(`CREATE SCHEMA ${pg.escapeIdentifier(schema)}`);
+        await query(TABLES);
         await query('INSERT INTO owner VALUES ($1, $2, $3)', cluster, node, generation);
       },
       async load() {
@@ -56,6 +53,6 @@ export const postgresStorage = ({ url, schema }: { url: string; schema: string }
           INSERT INTO checkpoints VALUES ($1, $2, $3) ON CONFLICT (role) DO UPDATE SET covers = $2, id = $3`;
         await query(commit, role, covers, id);
       },
-      close: () => client.end(),
+      close,
     };
   });
