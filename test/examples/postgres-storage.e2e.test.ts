@@ -181,6 +181,8 @@ test('the tables and rows that the driver of 0.10 wrote are read, and continued 
   await awaitLast(storage.append([{ role: 'votes', bytes: Buffer.from('new') }]));
   await awaitLast(storage.close());
   expect(recovered).toMatchObject({ generation: 'first', position: 4 });
+  const votes = recovered.roles.get('votes');
+  expect([...(votes?.checkpoint ?? []), ...(votes?.records ?? [])].map((bytes) => `${Buffer.from(bytes)}`)).toEqual(['state', 'old']);
   const { rows } = await subject.admin.query("SELECT encode(bytes, 'escape') AS text FROM released.records ORDER BY position");
   expect(rows).toEqual([{ text: 'old' }, { text: 'new' }]);
 });
