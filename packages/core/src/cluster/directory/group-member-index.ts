@@ -29,6 +29,14 @@ export class GroupMemberIndex {
     return this.#members.has(node);
   }
 
+  /**
+   * Like `has`, but includes a group's initial members that are not founders, even before any membership change. Their addresses must be
+   * kept: they may be the only evidence that these nodes had data. (`lost-groups.ts`)
+   */
+  needs(node: string): boolean {
+    return this.has(node) || (this.#changed.size === 0 && [...this.groups.values()].some((members) => members.includes(node)));
+  }
+
   /** True if `node` is an initial member of a reconfigured group, and none of those groups needs it any more. */
   wasRemoved(node: string): boolean {
     const changed = this.changedMemberships;

@@ -47,7 +47,7 @@ export class PeerAddresses {
   }
 
   start(): void {
-    for (const node of this.#configured) if (!this.groups.has(node) && node !== this.#self) this.forget(node);
+    for (const node of this.#configured) if (!this.groups.needs(node) && node !== this.#self) this.forget(node);
     for (const { node } of this.#advertised.values()) if (!this.#configured.has(node)) this.#useAddress(node);
   }
 
@@ -62,7 +62,7 @@ export class PeerAddresses {
 
   /** The addresses to gossip: this node's and the members'. */
   get addressesToGossip(): readonly PeerAddress[] {
-    return [...this.#advertised.values()].filter(({ node }) => node === this.#self || this.groups.has(node));
+    return [...this.#advertised.values()].filter(({ node }) => node === this.#self || this.groups.needs(node));
   }
 
   /** Sets this node's advertised address; undefined withdraws it. Returns true if a new address was set. */
@@ -90,7 +90,7 @@ export class PeerAddresses {
       return true;
     }
     // Accept a non-member's address only from that node itself.
-    if (node !== from && !this.groups.has(node)) return false;
+    if (node !== from && !this.groups.needs(node)) return false;
     if (known !== undefined && known.moves >= moves) return false;
     this.#advertised.set(node, address);
     if (!this.#configured.has(node)) this.#useAddress(node);
