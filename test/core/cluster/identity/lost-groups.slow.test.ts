@@ -185,6 +185,18 @@ describe('a group whose members all start empty', () => {
     expect(WEST.flatMap(checkpointed)).not.toContain('west/leader');
   });
 
+  test('gives no such right to an emptied leader without a vote, which does not ask its cluster at startup', () => {
+    const roles = topology(Object.fromEntries(ALL.map((id) => [id, id === 'c' ? ['proposer', 'leader', 'learner'] : ['*']])));
+    const placed = counterOn('west', ['c', ...WEST]);
+    const cluster = new Sites([placed], roles).launch(ALL);
+    const hasRounds = () => (cluster.storages.get('c') as WatchedStorage).checkpointed.has('west/leader');
+    expect([cluster.add('c', placed), hasRounds()]).toEqual([3, true]);
+    const mount = cluster.unmount(['c', ...WEST]);
+    cluster.launch(WEST).launch(['c']).expectLost();
+    expect(hasRounds()).toBe(false);
+    expect([mount(WEST).add('d', placed), hasRounds()]).toEqual([6, false]);
+  });
+
   test('starts empty without foundWith', () => {
     const cluster = serving();
     cluster.foundWith = undefined;
@@ -284,6 +296,13 @@ describe.each<[string, StartOptions]>([
     cluster.launch(WEST).launch(WEST).expectLost();
   });
 
+  test('do not form their only group again after a long outage, and a restart of the other nodes', () => {
+    const cluster = serving(joined([east, west]));
+    cluster.unmount(WEST);
+    cluster.run(600_000).launch(EAST);
+    cluster.launch(WEST).launch(WEST).expectLost();
+  });
+
   test('wait for a member while they are empty', () => {
     const cluster = joined([east, west]);
     serving(cluster).crash(...EAST);
@@ -291,6 +310,13 @@ describe.each<[string, StartOptions]>([
     expect(cluster.launch(WEST).running).toEqual([]);
     expect(cluster.node('d').status().foundingWait?.reason).toContain('no running member has answered');
   });
+});
+
+test('added nodes do not form their only group again if they join through an emptied one', () => {
+  const cluster = serving(new Sites([east, west], colocated(EAST)).launch(ALL));
+  cluster.unmount(WEST);
+  cluster.launch(['d']).placeOfAdded = { join: ['d'] };
+  cluster.launch(['e', 'f']).launch(WEST).expectLost();
 });
 
 describe('the record', () => {
