@@ -16,6 +16,7 @@ import { laggingNodes, notRunning, partitions, unreachableMembers, unresponsiveA
 import { strandedGroups, withoutStrandedGroups } from './stranded-groups.js';
 import { transportMismatches } from './transport-mismatch.js';
 import { transportSwaps } from './transport-swap.js';
+import { nonVotersWithoutQuorumRule } from './unknown-quorum-rules.js';
 import { versionSkew } from './versions.js';
 import {
   expiredCertificates,
@@ -46,6 +47,7 @@ const CHECKS: readonly Check[] = [
   nodeOutages,
   notRunning,
   withoutVote,
+  nonVotersWithoutQuorumRule,
   expiringCertificates,
   slowDisks,
   overloadedNodes,

@@ -11,6 +11,7 @@ import { DO_NOT_DELETE_ADVICE, disksText } from './low-disk-space.js';
 import { quarantineFindings } from './quarantined.js';
 import { acceptsConnections, peersUnableToReach } from './reachability.js';
 import { haveSeveralTransports } from './transport-mismatch.js';
+import { lacksQuorumRule } from './unknown-quorum-rules.js';
 
 /** Some nodes that do not serve some groups, for one reason. */
 interface Outage {
@@ -186,8 +187,7 @@ const cutOffNodes: Explainer = (outages, { nodes }) => {
       (node) => node.name === name && (isWarmingUp(node) || (node.heardBy.length === 0 && peersUnableToReach(node, nodes).length > 0)),
     );
   return outages.flatMap((outage) => {
-    const lacksRule = (node: string): boolean =>
-      outage.groups.every(({ told: reports }) => reports.get(node)?.noVoteDiagnosis?.code === 'UNKNOWN_QUORUMS');
+    const lacksRule = (node: string): boolean => outage.groups.every(({ told: reports }) => lacksQuorumRule(reports.get(node)));
     const cutOff = outage.nodes.filter((node) => !isExplained(node) && !lacksRule(node));
     if (cutOff.length === 0) return [];
     const names = formatList(cutOff);
