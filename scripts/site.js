@@ -120,6 +120,7 @@ const brokenPage = (page) =>
 /** Writes the scripts and styles, which are the same wherever the playground is hosted. */
 const bundleScripts = async (to) => {
   const { STAGES, titleOf } = await import(pathToFileURL(join(folder, 'dist/history/index.js')).href);
+  const { CHALLENGE_PROTOCOL } = await import(pathToFileURL(join(folder, 'dist/history/scenario.js')).href);
   const protocols = `globalThis.synodProtocols = ${JSON.stringify(STAGES.map(titleOf))};\n`;
   for (const [name, input] of Object.entries(PAGES)) {
     const { script, style } = await bundle(input);
@@ -133,8 +134,10 @@ const bundleScripts = async (to) => {
       `globalThis.synodWorkers = { ...globalThis.synodWorkers, '${name}': function () {${script}\n} };\n`,
     );
   for (const [name, input] of Object.entries(WORKERS)) writeWorker(name, await bundle(input));
-  for (const [i, { name }] of STAGES.entries())
-    writeWorker(`nodes-${name}`, await bundle('src/page/worker.ts', onlyStage(i), withoutUnusedInLessons));
+  for (const [i, { name }] of STAGES.entries()) {
+    const input = `src/page/${name === CHALLENGE_PROTOCOL ? 'challenge' : 'lesson'}-worker.ts`;
+    writeWorker(`nodes-${name}`, await bundle(input, onlyStage(i), withoutUnusedInLessons));
+  }
 };
 
 const copyScripts = (from, to) => {

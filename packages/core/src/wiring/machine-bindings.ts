@@ -2,7 +2,6 @@ import type { ContainerModuleLoadOptions, Newable, ResolutionContext, ServiceIde
 import { ConfigurationError } from '../errors.js';
 import { deferredMachine } from '../replication/lazily-opened-machine.js';
 import { wrapMachine, wrapOnDisk } from '../replication/machine-forwarding.js';
-import { SharedMachine } from '../replication/partitions/shared-machine.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import { linkWrapper } from '../replication/values/wrapper-registry.js';
 import type { Version } from '../replication/version-definition.js';
@@ -26,6 +25,8 @@ export interface MachineDefinition extends Pick<Version, 'version' | 'waits' | '
    * creates an empty machine from `source`, or from one partition's factory or class if partitions share a log.
    */
   factory(warn: (message: string) => void, instance: (partitionSource?: MachineSource) => StateMachine): Version['create'];
+  /** Returns the instances that a machine from `factory` consists of. Default: the machine itself. */
+  instancesOf?(machine: StateMachine): readonly StateMachine[];
 }
 
 /** Returns the error for a state machine that cannot be one of several partitions in a log. */
@@ -100,7 +101,7 @@ const ownerOf = (context: ResolutionContext, chain: MachineChain): MachineOwner 
 };
 
 const build = (chain: MachineChain, { warn }: MachineOwner, instances: MachineInstances): StateMachine => {
-  const versions = chain.map(({ source, factory, ...rest }): Version => {
+  const versions = chain.map(({ source, factory, instancesOf, ...rest }): Version => {
     const instance =
       (version?: number) =>
       (partitionSource?: MachineSource): StateMachine => {
@@ -121,7 +122,7 @@ const build = (chain: MachineChain, { warn }: MachineOwner, instances: MachineIn
       create: factory(warn, instance()),
       open: factory(warn, instance(rest.version)),
       release: (machine) => {
-        for (const each of machine instanceof SharedMachine ? machine.machines : [machine]) instances.release(each);
+        for (const each of instancesOf?.(machine) ?? [machine]) instances.release(each);
       },
       remove: () => instances.remove(rest.version),
     };

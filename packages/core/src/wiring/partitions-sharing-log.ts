@@ -50,6 +50,7 @@ export const sharedLogPart = (owner: string, parts: readonly ContainerModule[], 
         const { partition, call } = command as PartitionCall;
         return definitions[Math.floor(partition / logs)]?.isNew?.(call) ?? false;
       },
+      instancesOf: (machine) => (machine instanceof SharedMachine ? machine.machines : [machine]),
       factory: (warn, instance) => (migration) => {
         const machines = definitions.map(({ factory, source }, index) => {
           const own = factory(

@@ -1,8 +1,7 @@
 import { STAGES, stageOf } from '../history/protocol-adapters.js';
 import { type Act, type Scenario, scenarioOf } from '../history/scenario.js';
 import { ScenarioRunner, type Update } from '../history/scenario-runner.js';
-import { CHALLENGE_START_MS } from '../rule-challenges/challenge-scenario.js';
-import { findCounterexample, type SearchResult } from '../rule-challenges/counterexample-search.js';
+import type { SearchResult } from '../rule-challenges/counterexample-search.js';
 
 /**
  * A request from the page to the simulation worker. `history` identifies the simulation run, so that responses about an earlier run can be
@@ -33,21 +32,22 @@ const worker = globalThis as unknown as {
   postMessage(answer: Answer): void;
 };
 
-let play: ScenarioRunner | undefined;
-
-// The nodes run in this worker, so that they never block the page.
-worker.onmessage = ({ data }) => {
-  const { history } = data;
-  try {
-    if (data.ask === 'search') {
-      const { without } = data;
-      return worker.postMessage({ history, found: { without, way: findCounterexample(without, CHALLENGE_START_MS + 1) } });
+/** Runs the nodes in this worker, so that they never block the page. Only the worker of the rule challenges has `search`. */
+export const serveRequests = (search?: (without: string | undefined) => SearchResult): void => {
+  let play: ScenarioRunner | undefined;
+  worker.onmessage = ({ data }) => {
+    const { history } = data;
+    try {
+      if (data.ask === 'search') {
+        const { without } = data;
+        return worker.postMessage({ history, ...(search && { found: { without, way: search(without) } }) });
+      }
+      if (data.ask === 'begin') play = new ScenarioRunner(scenarioOf(data.scene, STAGES), stageOf(data.scene.protocol));
+      if (play === undefined) return;
+      if (data.ask === 'act') play.act(data.act);
+      worker.postMessage({ history, update: play.run(data.ask === 'act' ? play.now : data.until) });
+    } catch (error) {
+      worker.postMessage({ history, error: error instanceof Error ? error.message : String(error) });
     }
-    if (data.ask === 'begin') play = new ScenarioRunner(scenarioOf(data.scene, STAGES), stageOf(data.scene.protocol));
-    if (play === undefined) return;
-    if (data.ask === 'act') play.act(data.act);
-    worker.postMessage({ history, update: play.run(data.ask === 'act' ? play.now : data.until) });
-  } catch (error) {
-    worker.postMessage({ history, error: error instanceof Error ? error.message : String(error) });
-  }
+  };
 };
