@@ -39,6 +39,7 @@ describe('TypoDetector', () => {
 
   test('accepts the other fields of a larger object', () => {
     expect(warningsFor({ port: 1, speed: 2, name: 'x', names: ['y'] })).toEqual([]);
+    expect(warningsFor({ host: 'h', signal: 1, timeout: 2, game: 3, feeds: [], needs: [] })).toEqual([]);
   });
 
   test('remembers a bounded number of names', () => {

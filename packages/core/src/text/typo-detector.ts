@@ -4,6 +4,10 @@ import { oneLine } from './sanitize-line.js';
 /** Max number of unknown names that a `TypoDetector` remembers. It ignores further ones. */
 const MAX_SEEN_NAMES = 1000;
 
+/** A short word with another first letter is a different word rather than a typo, as `mode` is for `node`. */
+const maxEdits = (word: string, option: string): number =>
+  option.length < 8 && word[0]?.toLowerCase() !== option[0] ? 0 : option.length >> 2;
+
 /** Warns once about each unknown option that resembles one that is not set. A program may pass a larger object, so other names are fine. */
 export class TypoDetector {
   readonly #seen = new Set<string>();
@@ -14,7 +18,7 @@ export class TypoDetector {
     for (const name in options) {
       if (known.includes(name) || this.#seen.has(name) || this.#seen.size === MAX_SEEN_NAMES) continue;
       this.#seen.add(name);
-      const intended = nearest(name, known, ({ length }) => length >> 2);
+      const intended = nearest(name, known, (option) => maxEdits(name, option));
       if (intended !== undefined && (options as Record<string, unknown>)[intended] === undefined)
         this.logger.warn(`${subject} ignores the unknown option "${oneLine(name)}". Did you mean "${intended}"?`);
     }
