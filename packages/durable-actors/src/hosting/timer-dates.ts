@@ -2,6 +2,9 @@ import type { ActivationParts } from '../claims/claim-keeper.js';
 import type { OutgoingMessage } from '../store/commands.js';
 import type { StoredMessage } from '../store/message-table.js';
 
+/** Max number of timers whose dates an actor remembers. An actor that always has a commit in flight never prunes them. */
+const MAX_DATED_TIMERS = 10_000;
+
 const isDelayedTimer = ({ delayMs, dueAt, timeoutMs }: OutgoingMessage): boolean =>
   delayMs !== undefined && (dueAt ?? timeoutMs) === undefined;
 
@@ -60,6 +63,8 @@ export class TimerDates {
     const start = Math.max(minStart, expected);
     if (hasClaim) this.#lastStart = start;
     this.#prune();
+    if (this.#dated.size >= MAX_DATED_TIMERS)
+      for (const id of [...this.#dated.keys()].slice(0, -MAX_DATED_TIMERS / 2)) this.#dated.delete(id);
     queue.reorder ??= (messages) => this.#restoreOrder(messages);
     return outgoing.map((each) => {
       if (!isDelayedTimer(each)) return each;
