@@ -58,6 +58,8 @@ test('a delivery to the router of user actors is dropped, instead of being route
 test('a node logs at most ten refusals a minute, counts all, and logs again later', async () => {
   const { cluster, fuzzer, refused } = await start();
   const lines = (): number => cluster.log.filter((line) => line.startsWith('frame refused')).length;
+  const reporters: string[] = [];
+  for (const id of [...MEMBERS, 'web']) cluster.node(id).events$.subscribe(({ event }) => event === 'frame refused' && reporters.push(id));
   const flood = (): void => {
     for (let i = 0; i < 300; i++) fuzzer.sendDamaged();
     cluster.run(100);
@@ -65,8 +67,8 @@ test('a node logs at most ten refusals a minute, counts all, and logs again late
   flood();
   const first = lines();
   expect(first).toBeGreaterThan(0);
-  // The client logs too, if it receives a response to a damaged name.
-  expect(first).toBeLessThanOrEqual(10 * (MEMBERS.length + 1));
+  expect(reporters).toHaveLength(first);
+  for (const id of new Set(reporters)) expect(reporters.filter((each) => each === id).length).toBeLessThanOrEqual(10);
   expect(refused('malformed') + refused('group')).toBeGreaterThan(20);
   cluster.run(60_000);
   flood();
