@@ -2,7 +2,7 @@ import { calm } from '@synod/core/simulation';
 import { DurableActor, durableActors, history, remoteActors } from '@synod/durable-actors';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { PacketEncoder } from '../../packages/durable-actors/src/wire/packet-encoder.js';
-import type { Packet } from '../../packages/durable-actors/src/wire/packets.js';
+import type { ActorUpdate, Packet } from '../../packages/durable-actors/src/wire/packets.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 
 const DAY_MS = 86_400_000;
@@ -28,16 +28,18 @@ const setUp = async (edit: (packet: Packet) => Packet) => {
   await Promise.all(ROOMS.map((key) => member.Room(key).post('first')));
   const web = cluster.start('web', { parts: [remote] }).of(remote);
   const requestsToClient: unknown[] = [];
+  const packetsOfMembers: Packet[] = [];
   const { encode } = PacketEncoder.prototype;
   const spy = vi.spyOn(PacketEncoder.prototype, 'encode').mockImplementation(function (this: PacketEncoder, to, packet, ...rest) {
     if (to === 'web') requestsToClient.push(...packet.items.filter(({ kind }) => kind === 'request'));
     // All members serve by now.
+    if (packet.header.isServing) packetsOfMembers.push(packet);
     return encode.call(this, to, packet.header.isServing ? packet : edit(packet), ...rest);
   });
   onTestFinished(() => spy.mockRestore());
   const callMembers = () => Promise.all(ROOMS.map((key) => web.Room(`own ${key}`).post('x')));
   await callMembers();
-  return { member, callMembers, requestsToClient };
+  return { cluster, member, callMembers, requestsToClient, packetsOfMembers };
 };
 
 test('members send no call to a client that claims to host actors', async () => {
@@ -50,10 +52,39 @@ test('members send no call to a client that claims to host actors', async () => 
 });
 
 test("members take neither the log's position nor its time from a client's replies", async () => {
-  const { member } = await setUp(({ header, items }) => ({
+  const { member, packetsOfMembers } = await setUp(({ header, items }) => ({
     header: { ...header, isServing: true, position: 1e9, time: header.time - DAY_MS },
     items: [...items, { kind: 'reply', id: 'unknown', attempt: 1, status: 'declined', outcome: undefined }],
   }));
   expect(await Promise.all(ROOMS.map((key) => member.Room(key).post('second')))).toEqual(ROOMS.map(() => 2));
   expect(await member.Room.state('room 1', { consistency: 'sequential' })).toEqual({ count: 2 });
+  const times = packetsOfMembers.map(({ header }) => header.time);
+  expect(Math.max(...times) - Math.min(...times)).toBeLessThan(DAY_MS / 2);
+});
+
+test("a member's feeds ignore the updates of a client", async () => {
+  let updates: readonly ActorUpdate[] = [];
+  const { cluster, member, callMembers, packetsOfMembers } = await setUp(({ header, items }) => ({
+    header,
+    items: [...items, ...updates],
+  }));
+  const viewer = cluster.start('viewer').of(chat);
+  const counts = new Map<string, unknown>();
+  for (const key of ROOMS) {
+    const subscription = member.Room.state$(key).subscribe((state) => counts.set(key, state?.count));
+    subscription.add(viewer.Room.state$(key).subscribe());
+    onTestFinished(() => subscription.unsubscribe());
+  }
+  const postTwice = async (): Promise<void> => {
+    for (const text of ['one', 'two']) await Promise.all(ROOMS.map((key) => member.Room(key).post(text)));
+  };
+  await postTwice();
+  // Old states with a high position would hide all later ones.
+  updates = packetsOfMembers.flatMap(({ items }) =>
+    items.flatMap((item) => (item.kind === 'update' ? { ...item, appliedCommands: 1e9 } : [])),
+  );
+  expect(updates).not.toEqual([]);
+  await callMembers();
+  await postTwice();
+  await vi.waitFor(() => expect([...counts.values()]).toEqual(ROOMS.map(() => 5)), { timeout: 10_000 });
 });
