@@ -163,3 +163,10 @@ test.each([
   const alone = await restore('r');
   expect([alone.count, alone.report.possiblyNewerFiles]).toEqual([5, undefined]);
 });
+
+test('a directory without the files of a custom state machine is refused', async () => {
+  const { place, newer, restore } = await setUp(inStateDirectory);
+  rmSync(join(place, 'old/r/state'), { recursive: true });
+  await expect(restore('r')).rejects.toMatchObject({ code: 'STATE_LOST', message: expect.stringContaining('with its folder "state"') });
+  expect((await restore(newer, 'r')).count).toBe(6);
+});
