@@ -83,7 +83,7 @@ test('a restore from a backup and too few directories warns that later writes ma
   expect([code, output]).toEqual([0, expect.stringContaining('POSSIBLY MISSING: any or all writes acknowledged since then')]);
 });
 
-test('a restore names an outdated directory, and refuses a target that has data', async () => {
+test('a restore needs the confirmation for an outdated directory, and refuses a target that has data', async () => {
   const nodes = JSON.parse(readFileSync(cluster.configFile, 'utf8')).nodes.slice(0, 2);
   const [network, store] = [new MemoryNetwork(), storeGroup({ protocol: 'multi-paxos' })];
   const pathOf = (name: string): string => join(cluster.directory, 'old', name);
@@ -103,11 +103,16 @@ test('a restore names an outdated directory, and refuses a target that has data'
   await runOnce();
   cpSync(pathOf('b'), pathOf('early-b'), { recursive: true });
   await runOnce();
-  const restore = () =>
-    cluster
-      .program('main.js', '--node', 'a', '--config', cluster.write('next.json', { nodes }), '--restore', pathOf('a'), pathOf('early-b'))
-      .ending();
-  expect(await restore()).toEqual([0, expect.stringMatching(/early-b is an outdated copy of node b.*POSSIBLY MISSING/s)]);
+  const args = ['--node', 'a', '--config', cluster.write('next.json', { nodes }), '--restore', pathOf('a'), pathOf('early-b')];
+  const restore = (variables = {}) => cluster.programWith(variables, 'main.js', ...args).ending();
+  const [code, output] = await restore();
+  expect(code).not.toBe(0);
+  expect(output).toContain('SYNOD_RESTORE_CONFIRM is not set');
+  const SYNOD_RESTORE_CONFIRM = /SYNOD_RESTORE_CONFIRM=(\S+)/.exec(String(output))?.[1];
+  expect(await restore({ SYNOD_RESTORE_CONFIRM })).toEqual([
+    0,
+    expect.stringMatching(/early-b is an outdated copy of node b.*POSSIBLY MISSING/s),
+  ]);
   expect(await restore()).toEqual([1, expect.stringContaining('NOT_EMPTY')]);
 });
 
