@@ -4,7 +4,6 @@ import { membersWithRole } from '../../../membership/configuration-helpers.js';
 import type { LeadershipRequest, SuspendPreference } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { isNodeAlive, lastHeartbeatOf } from '../../shared/peer-liveness.js';
-import type { ActiveLeader } from '../active-leader.js';
 
 /** Time for which a preferred node must have been ready before a busy leader yields to it. */
 const PROBATION_MS = 10_000;
@@ -17,6 +16,12 @@ const MAX_EARLY_LOSSES = 4;
 const EARLY_LOSS_MS = 300_000;
 /** Time for which a transfer that an operator has requested suspends the preference. */
 const SUSPENSION_MS = 300_000;
+
+/** The part of `ActiveLeader` that decides whether it yields. */
+interface LeaderTerm {
+  readonly since: number;
+  readonly isQuiesced: boolean;
+}
 
 /** The way by which a request has reached the leader. */
 type Route = 'direct' | 'relayed';
@@ -101,7 +106,7 @@ export class LeaderPreference {
   }
 
   /** Returns true if the leader should yield to a node that reaches it directly. */
-  grants(request: LeadershipRequest, leading: ActiveLeader): boolean {
+  grants(request: LeadershipRequest, leading: LeaderTerm): boolean {
     const { node, readyMs } = request;
     if (this.context.now() < this.#suspendedUntil || !this.outranks(node, this.context.self.node)) return false;
     if (this.#earlyLosses('direct', node, leading) === 0) return leading.isQuiesced || readyMs >= PROBATION_MS;
@@ -109,7 +114,7 @@ export class LeaderPreference {
   }
 
   /** Returns true if the leader should yield to a node that reaches it through a witness. Availability overrides a suspension. */
-  grantsAcrossCut(request: LeadershipRequest, leading: ActiveLeader): boolean {
+  grantsAcrossCut(request: LeadershipRequest, leading: LeaderTerm): boolean {
     const { node, isCutOff } = request;
     const { context } = this;
     const silenceMs = context.now() - (lastHeartbeatOf(context, node)?.at ?? leading.since);
@@ -119,18 +124,18 @@ export class LeaderPreference {
     return best === node && this.#hasPassed('relayed', request, leading);
   }
 
-  recordGrant(route: Route, node: string, leading: ActiveLeader): void {
+  recordGrant(route: Route, node: string, leading: LeaderTerm): void {
     const count = Math.min(MAX_EARLY_LOSSES, this.#earlyLosses(route, node, leading) + 1);
     this.#grants.set(`${route} ${node}`, { at: this.context.now(), count });
   }
 
   /** Counts only this leader's time in office, because a node may stay ready although its elections fail. */
-  #hasPassed(route: Route, { node, readyMs }: LeadershipRequest, leading: ActiveLeader): boolean {
+  #hasPassed(route: Route, { node, readyMs }: LeadershipRequest, leading: LeaderTerm): boolean {
     const factor = PROBATION_FACTOR ** this.#earlyLosses(route, node, leading);
     return Math.min(readyMs, this.context.now() - leading.since) >= factor * (route === 'direct' ? PROBATION_MS : CUT_PROBATION_MS);
   }
 
-  #earlyLosses(route: Route, node: string, { since }: ActiveLeader): number {
+  #earlyLosses(route: Route, node: string, { since }: LeaderTerm): number {
     const last = this.#grants.get(`${route} ${node}`);
     return last !== undefined && since - last.at < EARLY_LOSS_MS ? last.count : 0;
   }
