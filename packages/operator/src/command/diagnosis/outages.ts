@@ -5,6 +5,7 @@ import { isOnlyBehind } from '../../reported-verdict.js';
 import { type ClusterView, type GroupView, isGroupWide, isHanging, isUp, isWarmingUp } from '../cluster/cluster-view.js';
 import { CAUSE_LABELS, formatList, groupsText, sentence, withCommands } from '../format.js';
 import { findDuplicates } from './duplicate-nodes.js';
+import { emptiedNodesIn, refusalsWithoutId } from './emptied-nodes.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
 import { awaitsBootstrap, downListedLeadersOf, type LostQuorum, lostQuorumOf } from './lost-quorum.js';
 import { DO_NOT_DELETE_ADVICE, disksText } from './low-disk-space.js';
@@ -112,17 +113,20 @@ const lostQuorums = (blocked: readonly GroupView[], view: ClusterView): readonly
       code: 'NO_LEADER',
       weight: 'nothing commits',
       text: `Nothing can be decided in ${groupsText(groups)}. ${sentence(withCommands(text))}`,
-      ...quorumAdvice(view, code, unreachable, emptiedNodesIn(blocked.filter(({ name }) => groups.includes(name)))),
+      ...quorumAdvice(
+        view,
+        code,
+        unreachable,
+        emptiedNodesIn(
+          blocked.filter(({ name }) => groups.includes(name)),
+          view,
+        ),
+      ),
       short: '',
       nodes: unreachable,
       groups,
     };
   });
-};
-
-const emptiedNodesIn = (groups: readonly GroupView[]): readonly string[] => {
-  const reports = groups.flatMap(({ told }) => [...told]);
-  return [...new Set(reports.flatMap(([node, { noVoteDiagnosis }]) => (noVoteDiagnosis?.code === 'DATA_REPLACED' ? node : [])))];
 };
 
 /** It follows the advice to bring the old data back, because an unmounted volume looks like a lost disk. */
@@ -152,7 +156,8 @@ const quorumAdvice = (
   const starting = view.nodes.filter(isWarmingUp).map(({ name }) => name);
   if (starting.length > 0)
     return { step: 'WAIT', advice: `Wait: ${formatList(starting)} ${starting.length === 1 ? 'is' : 'are'} starting.` };
-  const areConnected = view.nodes.every(({ missedBy }) => missedBy.length === 0);
+  const isRefused = refusalsWithoutId(view);
+  const areConnected = view.nodes.every(({ name, missedBy }) => missedBy.every(({ node }) => isRefused(name, node)));
   // Only a voter that restarts reports `VOTERS_LOST_DATA`. It also counts a majority, whereas the quorum rule or the roles may need more.
   if (emptied.length > 0 && areConnected)
     return {

@@ -3,6 +3,7 @@ import { isPlacedElsewhere } from '../../group-placement.js';
 import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
 import { unresponsiveText } from '../cluster/unresponsive-text.js';
 import { countText, formatList, groupsText, msText, sentence, withCommands } from '../format.js';
+import { refusalsWithoutId } from './emptied-nodes.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
 import { awaitsBootstrap, downListedLeadersOf } from './lost-quorum.js';
 import { transportsDiffer } from './transport-mismatch.js';
@@ -155,11 +156,15 @@ export const peersUnableToReach = (node: NodeView, nodes: readonly NodeView[]): 
 };
 
 /** Reports network partitions: pairs of running nodes of which one cannot reach the other. */
-export const partitions: Check = ({ nodes }) =>
-  nodes
+export const partitions: Check = (view) => {
+  const { nodes } = view;
+  const isRefused = refusalsWithoutId(view);
+  return nodes
     .map((node) => ({
       ...node,
-      missedBy: peersUnableToReach(node, nodes).filter((other) => !transportsDiffer(nodes, node.name, other.node)),
+      missedBy: peersUnableToReach(node, nodes).filter(
+        (other) => !transportsDiffer(nodes, node.name, other.node) && !isRefused(node.name, other.node),
+      ),
     }))
     .filter((node) => node.missedBy.length > 0)
     .map(({ name, status, missedBy, heardBy }) => {
@@ -180,6 +185,7 @@ export const partitions: Check = ({ nodes }) =>
         nodes: [name],
       };
     });
+};
 
 const UNKNOWN_QUORUMS_ADVICE =
   'Restart it on its data, with a program that defines this quorum rule. Until then, stop no other voting node.';

@@ -1,0 +1,28 @@
+import { type ClusterView, type GroupView, isBlocked, type NodeView } from '../cluster/cluster-view.js';
+
+const hasClusterId = ({ status }: NodeView): boolean => status?.identity !== undefined;
+
+/**
+ * Returns the empty voters of a blocked group that cannot learn the cluster's id, because the voters that have their data are no majority.
+ * These refuse their frames, so the empty ones never learn that they have lost data.
+ */
+const votersWithoutId = (group: GroupView, nodes: readonly NodeView[]): readonly string[] => {
+  const voters = nodes.filter(({ name }) => group.members.includes(name) && group.told.get(name)?.roles.includes('acceptor'));
+  const empty = voters.filter((node) => !hasClusterId(node) && group.told.get(node.name)?.formed === false);
+  const hasSurvivor = voters.some((node) => hasClusterId(node) && group.told.get(node.name)?.formed === true);
+  return isBlocked(group) && hasSurvivor && 2 * empty.length >= voters.length ? empty.map(({ name }) => name) : [];
+};
+
+/** Returns a function that is true for two nodes that miss each other for that reason, and not because of the network. */
+export const refusalsWithoutId = ({ groups, nodes }: ClusterView): ((one: string, other: string) => boolean) => {
+  const empty = new Set(groups.flatMap((group) => votersWithoutId(group, nodes)));
+  return (one, other) => empty.has(one) !== empty.has(other);
+};
+
+/** Returns the running members of the groups that have lost their data. */
+export const emptiedNodesIn = (groups: readonly GroupView[], { nodes }: ClusterView): readonly string[] => {
+  const replaced = groups.flatMap(({ told }) =>
+    [...told].flatMap(([node, { noVoteDiagnosis }]) => (noVoteDiagnosis?.code === 'DATA_REPLACED' ? node : [])),
+  );
+  return [...new Set([...replaced, ...groups.flatMap((group) => votersWithoutId(group, nodes))])].sort();
+};
