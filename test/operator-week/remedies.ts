@@ -40,6 +40,15 @@ export const startNode = (week: OperatorWeek, node: string): boolean => {
 
 const startNodes: Remedy = (week, { nodes }) => forEach(nodes, (node) => startNode(week, node));
 
+/** An initial node that was in no group leaves no trace of its removal, so a new group waits for it. */
+const recallNodes: Remedy = (week, { nodes }) =>
+  forEach(nodes, (node) => {
+    const machine = week.cluster.machines.get(node);
+    if (!machine?.isRetired) return false;
+    machine.isRetired = false;
+    return week.start(node);
+  });
+
 const startAll: Remedy = (week) => forEach(week.cluster.servers, ({ id }) => startNode(week, id));
 
 const returnAllData: Remedy = (week, { groups }) => forEach(week.cluster.servers, ({ id }) => returnData(week, id, groups));
@@ -93,7 +102,7 @@ const setInitialMembers: Remedy = (week, { groups = [] }) => {
 
 /** By step, or else by code, the remedies in the order in which the advice lists them. */
 const REMEDIES: Readonly<Record<string, readonly Remedy[]>> = {
-  START_NODES: [(week, finding, all) => (finding.nodes.length > 0 ? startNodes : startAll)(week, finding, all), repairNetwork],
+  START_NODES: [(week, finding, all) => (finding.nodes.length > 0 ? startNodes : startAll)(week, finding, all), repairNetwork, recallNodes],
   RETURN_DATA: [returnAllData],
   SET_INITIAL_MEMBERS: [setInitialMembers],
   NO_CLUSTER_YET: [startAll, returnAllData, repairNetwork],
