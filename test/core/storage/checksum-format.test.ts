@@ -9,7 +9,7 @@ const OWNER = { cluster: 'shop', node: 'a', generation: 'first' };
 const MARK = Buffer.from('e1063e3d302e3131', 'hex');
 const HEADER_BYTES = 12;
 const MIB = 1024 * 1024;
-const DAMAGED = { name: 'StorageError', code: 'DAMAGED_LOG', message: expect.stringContaining('replace the node') };
+const DAMAGED = { name: 'StorageError', code: 'DAMAGED_LOG', message: expect.stringMatching(/move the data aside.*replace the node/) };
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 const record = (role: string, text: string) => ({ role, bytes: bytesOf(text) });

@@ -144,6 +144,7 @@ test('a backup that cannot be made leaves nothing behind, and reports why', asyn
 
 test('synod recover prints its steps and succeeds, unless it is given something to restore', async () => {
   expect(await called('recover')).toMatchObject({ exit: 0, errors: '', out: expect.stringContaining('--restore shop.backup old/c') });
+  expect((await called('recover')).out).toContain("oldStorage.copy('node c')");
   const json = await called('recover', '--json');
   expect([json.exit, JSON.parse(json.out)]).toEqual([0, { steps: expect.stringContaining('restoreNode') }]);
   expect(await called('recover', 'old/c')).toMatchObject({ exit: 2, errors: expect.stringMatching(/^synod: nothing was restored/) });

@@ -58,3 +58,10 @@ test('damage is reported with its file and offset', async () => {
     errors: expect.stringContaining('there is no such folder'),
   });
 });
+
+test("a storage driver's directory is not reported as empty", async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'synod-log-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  await writeFile(join(directory, 'node.db'), 'records');
+  expect(await called('log', directory)).toMatchObject({ exit: 1, errors: expect.stringMatching(/Keep its files: .* a driver/) });
+});

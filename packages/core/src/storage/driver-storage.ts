@@ -66,7 +66,7 @@ export class DriverStorage implements Storage {
       if (owner === undefined && roles.size > 0)
         throw new StorageError(
           'DAMAGED_LOG',
-          "the storage has data, but the driver's lock returned no owner. Correct it, or replace the node",
+          "the storage has data, but the driver's lock returned no owner. Correct it, or move the data aside and replace the node",
         );
       this.#ended.signal.throwIfAborted();
       this.#format = format ?? (identity[SKIPS_CHECKSUMS]?.() ? PLAIN_FORMAT : new ChecksumFormat());

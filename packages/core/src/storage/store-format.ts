@@ -47,4 +47,7 @@ export const badLoadResult = (problem: string): StorageError =>
   new StorageError('STORAGE_FAILED', `the storage driver's load returned ${problem}`);
 
 export const damagedStore = (label: string, problem: string): StorageError =>
-  new StorageError('DAMAGED_LOG', `${label} has ${problem}. Restore it to exactly its last state, or replace the node`);
+  new StorageError(
+    'DAMAGED_LOG',
+    `${label} has ${problem}. Restore it to exactly its last state, or move the data aside, start with an empty store, and replace the node`,
+  );

@@ -19,7 +19,7 @@ const LOST_MAJORITY_HELP = `While a majority of the voting nodes can come back w
 "synod members replace NODE" for each that lost its data.
 
 If a majority is permanently lost, the remaining data becomes a new cluster. Stop all nodes, choose a new cluster name, and restore its first
-node with the nodes' program, from the newest backup and the remaining directories ("synod log FOLDER" shows their contents).
+node with the nodes' program, from the newest backup and the remaining directories ("synod log FOLDER" shows file and LevelDB storage).
 
 With runNode, give all nodes a new SYNOD_CLUSTER and an empty SYNOD_DATA. Run the first node of SYNOD_PEERS once with:
 
@@ -31,6 +31,8 @@ With startNode, or with a storage other than unencrypted files, run this once:
 
   const copies = [backupCopy('shop.backup', () => createReadStream('shop.backup')), fileCopy({ directory: './old/c' })];
   await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, fileStorage({ directory: './data/a' }), ...groups);
+
+With a storage driver, replace fileCopy(…) by oldStorage.copy('node c'), and fileStorage(…) by the driver's part on an empty store.
 
 For the Redis-compatible store, use --restore:
 

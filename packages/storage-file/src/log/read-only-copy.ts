@@ -33,7 +33,11 @@ function* identityOf(disk: Disk, label: string): Steps<Uint8Array | undefined> {
 
 function* readOwner(disk: Disk, label: string): Steps<{ readonly cluster: string; readonly node: string }> {
   const bytes = yield* identityOf(disk, label);
-  if (bytes === undefined) throw new StorageError('NO_DATA', `${label} holds no node data: there is no file ${IDENTITY_FILE} in it`);
+  if (bytes === undefined)
+    throw new StorageError(
+      'NO_DATA',
+      `${label} cannot be read as file storage: there is no file ${IDENTITY_FILE} in it. Keep its files: they may belong to another storage, such as a driver`,
+    );
   const [, body = ''] = new TextDecoder().decode(bytes).split('\n');
   try {
     const { cluster, node } = JSON.parse(body) as { cluster: string; node: string };

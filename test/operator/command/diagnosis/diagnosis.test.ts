@@ -599,6 +599,20 @@ test('a leadership transfer is advised only to a much faster disk, and ports are
   expect(ofA()?.text).toContain('--at');
 });
 
+test.each([
+  [{ successors: ['a'] }, undefined],
+  [{ successors: ['a', 'c'] }, 'c'],
+  [{ members: ['a', 'c'] }, 'c'],
+])('a leadership transfer is advised only to a node that may lead: %j', (changed, successor) => {
+  const groups = { counters: { ...counters, ...changed } };
+  const disks = Object.entries({ a: 63, b: 2, c: 3 }).map(([node, mean]) =>
+    answer(node, { groups, lately: { seconds: 60, syncs: { count: 100, mean }, lag: NO_TIMES, leaderChanges: 0 } }),
+  );
+  const [advice] = foundIn(...disks).flatMap((finding) => (finding.code === 'SLOW_DISK' ? finding.advice : []));
+  expect(advice).toContain('Check for other writers');
+  expect(advice?.match(/transfer --to (\w)/)?.[1]).toBe(successor);
+});
+
 /** Starts a fake admin server that responds with `answers`, and resolves with its address. */
 const served = async (answers: (request: IncomingMessage) => object): Promise<string> => {
   const server = createServer((request, response) => void response.end(`${JSON.stringify(answers(request))}\n`)).listen(0, '127.0.0.1');

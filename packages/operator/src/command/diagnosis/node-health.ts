@@ -1,6 +1,6 @@
 import type { DurationStats } from '../../http/stats-window.js';
 import { actorStatusOf } from '../cluster/actor-status.js';
-import type { NodeView } from '../cluster/cluster-view.js';
+import type { GroupView, NodeView } from '../cluster/cluster-view.js';
 import { formatList, msText } from '../format.js';
 import type { Check, Finding } from './finding.js';
 
@@ -38,8 +38,9 @@ export const slowDisks: Check = ({ nodes, groups }) => {
     const others = syncs.filter((other) => other.name !== name);
     const median = medianOf(others.map((other) => other.mean));
     if (!(mean >= VERY_SLOW_SYNC_MS || (median !== undefined && mean >= SLOW_SYNC_MS && mean >= SLOW_SYNC_FACTOR * median))) return [];
-    const leads = groups.some(({ leader }) => leader === name);
-    const faster = fastestOf(others.filter((other) => 2 * other.mean <= mean));
+    const led = groups.filter(({ leader }) => leader === name);
+    const leads = led.length > 0;
+    const faster = fastestOf(others.filter((other) => 2 * other.mean <= mean && led.every((group) => maySucceed(other.name, group))));
     const compared =
       median === undefined
         ? nodes.some((node) => node.name !== name && node.status === undefined)
@@ -58,6 +59,12 @@ export const slowDisks: Check = ({ nodes, groups }) => {
     ];
   });
 };
+
+/** False if the leader would refuse a transfer to `node`, because it is no member or `election` does not list it. */
+const maySucceed = (node: string, { leader = '', told: reports }: GroupView): boolean =>
+  [reports.get(leader)?.members, reports.get(leader)?.successors].every(
+    (nodes) => !Array.isArray(nodes) || nodes.length === 0 || nodes.includes(node),
+  );
 
 const fastestOf = (syncs: readonly NodeSyncTime[]): string | undefined => [...syncs].sort((a, b) => a.mean - b.mean)[0]?.name;
 

@@ -131,7 +131,7 @@ const lostQuorums = (blocked: readonly GroupView[], view: ClusterView): readonly
 
 /** It follows the advice to bring the old data back, because an unmounted volume looks like a lost disk. */
 export const RECOVERY_STEPS =
-  'stop all nodes, and give them a new SYNOD_CLUSTER and an empty SYNOD_DATA. Run the first node once with SYNOD_RESTORE set to the surviving data directories and the newest backup, and then start all nodes and clients. SYNOD_PEERS must list the initialMembers of every group. For details and other programs, see "synod recover".';
+  'stop all nodes, and give them a new SYNOD_CLUSTER and an empty SYNOD_DATA. Run the first node once with SYNOD_RESTORE set to the surviving data directories and the newest backup, and then start all nodes and clients. SYNOD_PEERS must list the initialMembers of every group. A storage driver needs restoreNode with its copy() instead. For details and other programs, see "synod recover".';
 
 const quorumAdvice = (
   view: ClusterView,

@@ -1,6 +1,7 @@
 import type { ObstacleDiagnosis } from '../../../text/diagnosis-codes.js';
 import type { BriefStatus, Gauges } from '../../../wiring/protocol.js';
-import type { LeaderStrategies } from '../leader/strategies.js';
+
+const NO_LEADER_TEXT = 'no node leads: a quorum of the voting nodes must be up and connected';
 
 /** The status of a node that can no longer lead, for one that has no acceptor to report the loss. */
 const LOST_DATA = {
@@ -8,11 +9,8 @@ const LOST_DATA = {
   noVoteDiagnosis: { code: 'DATA_REPLACED' },
 } as const;
 
-/**
- * Builds the full status of a log group from the current values (gauges) that its roles on this node expose. `leaderlessReason` is the
- * message to report if there is no leader.
- */
-export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Record<string, unknown>> => {
+/** Builds the full status of a log group from the current values (gauges) that its roles on this node expose. */
+export const logStatus = (gauges: Gauges): Readonly<Record<string, unknown>> => {
   const { learner: { saving: __, saveProgress: ____, isDormant, ...replica } = {}, acceptor = {}, proposer = {} } = gauges;
   // A node that keeps no replica reports none, like a client.
   const learner = isDormant ? {} : replica;
@@ -26,7 +24,7 @@ export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Re
     ...proposerGauges,
     ...leader,
     ...(leader.executed !== undefined && { executed: executedBy(leader.executed as Progress) }),
-    ...leadershipStatus(gauges, leaderlessReason),
+    ...leadershipStatus(gauges),
     digests,
     format: highest(replica.format, proposer.format) ?? 1,
     chosen: highest(leader.chosen, learner.chosen, acceptor.chosen),
@@ -39,11 +37,11 @@ const executedBy = (progress: Progress): Readonly<Record<string, number>> =>
   Object.fromEntries([...progress].map(([node, { applied }]) => [node, applied]));
 
 /** Builds the subset of the status that is polled frequently. */
-export const briefLogStatus = (gauges: Gauges, leaderlessReason: string, maxLogBytes: number): BriefStatus => {
+export const briefLogStatus = (gauges: Gauges, maxLogBytes: number): BriefStatus => {
   const { leader = {}, learner = {} } = gauges;
   const { chosen, applied, quarantined, health, isSplit, stallReason }: Gauges[string] = learner.isDormant ? {} : learner;
   return {
-    ...leadershipStatus(gauges, leaderlessReason),
+    ...leadershipStatus(gauges),
     mayLead: canDetectLeader(leader),
     fullDisks: leader.phase === 'active' ? leader.fullDisks : undefined,
     isLogFull: leader.phase === 'active' ? Number(leader.unforgettableBytes) > maxLogBytes : undefined,
@@ -56,11 +54,13 @@ export const briefLogStatus = (gauges: Gauges, leaderlessReason: string, maxLogB
   } as BriefStatus;
 };
 
-const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges, leaderlessReason: string): BriefStatus => {
+const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges): BriefStatus => {
   const { members, membersVersion, unknownQuorums, underWay, change = underWay } = proposer;
   const detectsLeader = canDetectLeader(leader);
   const awaited = leader.awaitedLeaders as readonly string[] | undefined;
-  const reason = awaited ? `${leaderlessReason}, but it names only ${awaited.join(', ')}` : leaderlessReason;
+  const reason = awaited
+    ? `${NO_LEADER_TEXT}, and election(…) must name one that is up, but it names only ${awaited.join(', ')}`
+    : NO_LEADER_TEXT;
   const noLeaderText = detectsLeader ? [reason, underWay].filter(Boolean).join('; ') : undefined;
   const noLeader: ObstacleDiagnosis = awaited ? { code: 'LISTED_LEADERS_DOWN', nodes: awaited } : { code: 'NO_LEADER' };
   // Report why this node's acceptor cannot vote yet only if it is meant to be a voter. A non-voting node is served by the voters
@@ -87,13 +87,6 @@ const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges,
  * send requests.
  */
 const canDetectLeader = (leader: Readonly<Record<string, unknown>>): boolean => 'phase' in leader && leader.mayLead !== false;
-
-/**
- * Returns the status message for a group without a leader. If the group has a custom rule for which nodes may lead (`election`), the
- * message adds that one of those nodes must be up.
- */
-export const leaderlessReason = (election: LeaderStrategies['election']): string =>
-  `no node leads: a quorum of the voting nodes must be up and connected${election === undefined ? '' : ', and election(…) must name one that is up'}`;
 
 /**
  * Returns the highest of the given numbers. Each role learns the commit index separately and all values are valid, so the highest is the
