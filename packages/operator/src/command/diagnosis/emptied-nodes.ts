@@ -15,7 +15,9 @@ const votersWithoutId = (group: GroupView, nodes: readonly NodeView[]): readonly
 
 /** Returns a function that is true for two nodes that miss each other for that reason, and not because of the network. */
 export const refusalsWithoutId = ({ groups, nodes }: ClusterView): ((one: string, other: string) => boolean) => {
-  const empty = new Set(groups.flatMap((group) => votersWithoutId(group, nodes)));
+  if (groups.every((group) => votersWithoutId(group, nodes).length === 0)) return () => false;
+  // Empty nodes outside that group cannot learn the id either.
+  const empty = new Set(nodes.flatMap((node) => (node.status?.state === 'running' && !hasClusterId(node) ? node.name : [])));
   return (one, other) => empty.has(one) !== empty.has(other);
 };
 
