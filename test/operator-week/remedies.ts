@@ -15,10 +15,13 @@ const forEach = <Item>(items: readonly Item[], act: (item: Item) => boolean): bo
 const returnData = (week: OperatorWeek, node: string, groups: readonly string[] | undefined): boolean => {
   const { cluster, model } = week;
   for (const spec of cluster.groups.filter(({ name }) => groups?.includes(name) ?? true)) {
-    const entries = model.configurations(spec).flatMap(({ members }) => members.filter((member) => member.node === node));
-    if (entries.some((member) => model.isDataOf(spec.name, member, cluster.storages.get(node)))) continue;
-    const volume = cluster.machines.get(node)?.unmounted.find((each) => entries.some((member) => model.isDataOf(spec.name, member, each)));
-    if (volume === undefined) continue;
+    const [mounted, unmounted] = [cluster.storages.get(node), cluster.machines.get(node)?.unmounted ?? []];
+    // During a replacement, the newest configuration comes first.
+    const [volume] = model
+      .configurations(spec)
+      .flatMap(({ members }) => members.filter((member) => member.node === node))
+      .flatMap((member) => [mounted, ...unmounted].filter((each) => model.isDataOf(spec.name, member, each)));
+    if (volume === undefined || volume === mounted) continue;
     week.remount(node, volume);
     return week.start(node);
   }
