@@ -73,6 +73,17 @@ const makeRoom =
       return true;
     });
 
+/**
+ * If other groups have the mounted volume on record, the previous one would only move the problem, so the operator replaces the node. An
+ * unfinished change may need the previous one, however.
+ */
+const returnVoterData: Remedy = (week, { nodes: [node = ''], groups, weight }) => {
+  const { cluster, model } = week;
+  const isInUse = model.entriesOf(node).some(({ spec, member }) => model.isDataOf(spec.name, member, cluster.storages.get(node)));
+  const isChanging = cluster.groups.some((spec) => groups?.includes(spec.name) && model.configurations(spec).length > 1);
+  return weight !== 'note' && (!isInUse || isChanging) && returnData(week, node, groups);
+};
+
 /** The advice offers a replacement only while the groups can decide. */
 const replaceNodes: Remedy = (week, { nodes, weight }, all) =>
   weight !== 'note' && !all.some((each) => each.weight === 'nothing commits') && requestChange(week, { replace: nodes });
@@ -118,7 +129,7 @@ const REMEDIES: Readonly<Record<string, readonly Remedy[]>> = {
   WITNESS_FULL: [startAll, repairNetwork],
   CUT_OFF: [repairNetwork],
   SERVES_NOBODY: [repairNetwork],
-  NO_VOTE: [(week, { nodes, groups, weight }) => weight !== 'note' && returnData(week, nodes[0]!, groups), replaceNodes],
+  NO_VOTE: [returnVoterData, replaceNodes],
   UNKNOWN_QUORUMS: [deployCurrentProgram],
   DISKS_FULL: [makeRoom('disk')],
   LITTLE_ROOM: [makeRoom('disk')],
