@@ -37,6 +37,14 @@ export const AVAILABILITY_LIMITS: readonly Limit<WriteAttempt>[] = [
       !model.isFormed(spec.name) && !withRole(model.newest(spec), 'acceptor').every((member) => works(member, model.newest(spec))),
   },
   {
+    page: 'membership-reference.md',
+    quotation: 'With `foundWith`, a node waits to found or join without a time limit',
+    applies: ({ cluster, model, spec }) =>
+      !model.isFormed(spec.name) &&
+      cluster.groups.some(({ name }) => model.isFormed(name)) &&
+      cluster.servers.some(({ id, isUp }) => isUp && cluster.node(id).status().foundingWait !== undefined),
+  },
+  {
     page: 'guarantees.md',
     quotation: 'No running node has the `leader` or the `learner` role',
     applies: ({ model, spec, works }) => !model.hasRole(spec, 'leader', works) || !model.hasRole(spec, 'learner', works),
