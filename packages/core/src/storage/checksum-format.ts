@@ -12,7 +12,7 @@ const utf8 = new TextEncoder();
  *
  * | Version | Commit | Records and chunks |
  * |---|---|---|
- * | 1 | eec9f61d | as they are (`PLAIN_FORMAT`) |
+ * | 1 | 80031bbb | as they are (`PLAIN_FORMAT`) |
  * | 2 | 51a9df04 | this mark, a checksum and the content; a checkpoint has an end chunk |
  *
  * 0.10 knows no versions. It takes these bytes for data encrypted with a key named ">=0.11", which it refuses before any role reads or

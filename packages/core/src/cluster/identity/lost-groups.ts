@@ -9,7 +9,7 @@ import type { TopologyResponse } from '../messages/directory.js';
 import { decodeField, encodeField } from './founding-nodes.js';
 import { dataAtFirstStart, LOST_GROUPS_KEY } from './stored-identity.js';
 
-/** The format of the record, since 0.11: the names of the groups. Readers ignore further bytes. */
+/** The format of the record, since 42982981: the names of the groups. Readers ignore further bytes. */
 const groupsField = list(text, 4);
 
 /**
