@@ -1,6 +1,5 @@
 import { isIPv6 } from 'node:net';
 import { ConfigurationError, type NodeIdentity } from '@synod/core';
-import { unknownOptions } from '@synod/core/text';
 import { checkLimits, type LimitBounds, resolveOptionAlias } from '@synod/core/transport';
 import { ENDPOINT_FORMATS, type Endpoint, formatEndpoint, isConnectable, isWildcard, parseEndpoint } from './endpoint.js';
 import type { TcpTls } from './tls.js';
@@ -147,8 +146,8 @@ const advertisedEndpointOf = ({ self }: NodeIdentity, { peers, host }: TcpOption
 /** Validates the options for this node. Throws `ConfigurationError`, naming the invalid option. */
 export const settingsOf = (rawOptions: TcpOptions, identity: NodeIdentity): Settings => {
   const options = resolveOptionAlias(rawOptions, 'listen', 'bind', (message) => refuse('BAD_OPTION', message));
-  for (const unknown of unknownOptions(options, KEYS))
-    refuse('BAD_OPTION', `unknown option ${unknown}. The options are ${KEYS.join(', ')}`);
+  const unknown = Object.keys(options).find((key) => !KEYS.includes(key));
+  if (unknown !== undefined) refuse('BAD_OPTION', `unknown option ${unknown}. The options are ${KEYS.join(', ')}`);
   checkListen(identity, options);
   const listen = options.listen === undefined ? undefined : endpointOf('listen', options.listen);
   const peers = peersOf(identity, options);

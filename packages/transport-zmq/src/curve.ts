@@ -1,6 +1,5 @@
 import { createPrivateKey, createPublicKey } from 'node:crypto';
 import type { NodeIdentity } from '@synod/core';
-import { unknownOptions } from '@synod/core/text';
 import { capability, curveKeyPair } from './load-zeromq.js';
 import { quoted, refuse } from './option-error.js';
 import { fromZ85, toZ85 } from './z85.js';
@@ -64,7 +63,7 @@ export const checkCurve = (
 ): CurveKeys => {
   if (typeof curve !== 'object' || curve === null) refuse('BAD_OPTION', 'curve is not an object. Pass { secretKey, nodes }, or omit it');
   if (!capability.curve) refuse('CURVE_MISSING', 'curve is given, but this build of ZeroMQ does not support CURVE. Install one that does');
-  const unknown = unknownOptions(curve, KEYS);
+  const unknown = Object.keys(curve).filter((key) => !KEYS.includes(key));
   if (unknown.length > 0) refuse('BAD_OPTION', `unknown option ${quoted(unknown)} of curve. The options are ${KEYS.join(', ')}`);
   const secretKey = curve.secretKey;
   const publicKey = publicKeyOf(checkKey('curve.secretKey', secretKey));

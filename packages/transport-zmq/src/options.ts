@@ -1,5 +1,4 @@
 import type { NodeIdentity } from '@synod/core';
-import { unknownOptions } from '@synod/core/text';
 import { checkLimits, type LimitBounds, resolveOptionAlias } from '@synod/core/transport';
 import type { ZmqCurve, ZmqServerCurve } from './curve.js';
 import { checkEndpoint, endpointAt, isConnectable, isWildcard, withProtocol } from './endpoint.js';
@@ -181,7 +180,7 @@ const checkClient = (doors: Readonly<Record<string, string>>, identity: NodeIden
  * option.
  */
 export const checkOptions = (options: ZmqOptions, identity: NodeIdentity): Required<ZmqLimits> => {
-  const unknown = unknownOptions(options, [...KEYS, 'door', 'doors']);
+  const unknown = Object.keys(options).filter((key) => !KEYS.includes(key) && key !== 'door' && key !== 'doors');
   if (unknown.length > 0) refuse('BAD_OPTION', `unknown option ${quoted(unknown)}. The options are ${KEYS.join(', ')}`);
   const { self, topology } = identity;
   const listed = topology.nodes.includes(self);
