@@ -97,6 +97,13 @@ const deployCurrentProgram: Remedy = (week, { nodes }) =>
     return week.start(node);
   });
 
+const addJoin: Remedy = (week, { nodes }) =>
+  forEach(nodes, (node) => {
+    week.cluster.machine(node).forgetsJoin = false;
+    week.crash(node);
+    return returnData(week, node, undefined) || week.start(node);
+  });
+
 const setInitialMembers: Remedy = (week, { groups = [] }) => {
   const { cluster, model } = week;
   // The printed line omits added nodes with restricted roles.
@@ -129,6 +136,7 @@ const REMEDIES: Readonly<Record<string, readonly Remedy[]>> = {
   WITNESS_FULL: [startAll, repairNetwork],
   CUT_OFF: [repairNetwork],
   SERVES_NOBODY: [repairNetwork],
+  MISSING_JOIN: [addJoin],
   NO_VOTE: [returnVoterData, replaceNodes],
   UNKNOWN_QUORUMS: [deployCurrentProgram],
   DISKS_FULL: [makeRoom('disk')],

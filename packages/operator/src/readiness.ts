@@ -8,6 +8,9 @@ const MAX_READY_LAG_ENTRIES = 10_000;
 /** Max number of groups whose problems are listed in one response. */
 const MAX_LISTED_GROUPS = 5;
 
+export const MISSING_JOIN_ADVICE =
+  'Restart it with its previous data, if that exists, and with "join" in place of "cluster", or with "joins: true". If it is meant to be a client, rename it or omit its storage.';
+
 /**
  * Readiness check: returns a human-readable reason why this node should not receive callers, or undefined if it is ready. Uses only the
  * node's local status. A node that refuses only writes stays ready, since it serves reads and the deletions that free space.
@@ -19,7 +22,8 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
   const { state, groups, addition, joinWaitReason } = node as NodeStatus;
   if (state === 'starting' && joinWaitReason !== undefined) return oneLine(`the node is starting: ${joinWaitReason}`);
   if (state !== 'running') return `the node is ${state}`;
-  const { transportSwap } = node as NodeStatus;
+  const { transportSwap, lacksJoin } = node as NodeStatus;
+  if (lacksJoin) return `this node runs as a client, although the cluster lists it as a member. ${MISSING_JOIN_ADVICE}`;
   if (transportSwap?.waiting !== undefined) return transportSwap.waiting;
   // A known cluster id proves nothing: a node that has lost its data learns it while all its groups still look new.
   const hasOldGroup = Object.values(groups).some(

@@ -52,6 +52,11 @@ export interface NodeStatus {
    * @internal
    */
   readonly isProgramUnproven?: boolean;
+  /**
+   * True if the node was given a storage and runs as a client, although the cluster lists its name as a member.
+   * @internal
+   */
+  readonly lacksJoin?: boolean;
   /** The kind of transport, such as "TCP"; absent if the transport does not report it. */
   readonly transport?: string;
   /** @internal Present if the node has `swapTransport`. */

@@ -1,6 +1,8 @@
 import { group, initialMembers, MemoryStorage, memoryStorage, memoryTransport, multiPaxos, type Part } from '@synod/core';
+import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
 import { counter, counters } from '../../../support/counters.js';
+import { findingsIn } from '../../../support/findings.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const JOIN = { join: ['a', 'b'] };
@@ -28,6 +30,26 @@ test.each([[[]], [['a', 'b', 'c']]])('an added member without join refuses to st
   expect(add(cluster, 'd')).toBe(3);
 });
 
+test.each(['renames', 'does not rename'])('an emptied member without join is not ready on a transport that %s clients', (kind) => {
+  const cluster = withAddedMember().wipe('d');
+  cluster.storages.set('d', new MemoryStorage());
+  const transport = kind === 'renames' ? [memoryTransport(cluster.memoryNetwork)] : [];
+  cluster.start('d', { parts: [counters, memoryStorage(cluster.storages.get('d')), ...transport] });
+  for (let ms = 0; ms < 1000; ms += 20)
+    expect(
+      whyNotReady(
+        cluster
+          .run(ms && 20)
+          .node('d')
+          .status(),
+      ),
+    ).toBeDefined();
+  expect(whyNotReady(cluster.run(3000).node('d').status())).toMatch(/runs as a client.*"join"/);
+  expect(findingsIn(cluster.run(40_000))).toMatchObject([{ code: 'MISSING_JOIN', nodes: ['d'] }]);
+  cluster.restart('d', JOIN);
+  expect(findingsIn(cluster.run(5000))).toMatchObject([{ code: 'NO_VOTE', nodes: ['d'] }]);
+});
+
 test('a node that has joined as an initial member of a group refuses to start without join', () => {
   const parts = [counters, group('placed', multiPaxos(), counter, initialMembers(['a', 'b', 'd']))];
   const cluster = new VirtualCluster({ parts, mayFail: true }).startAll().startAll(['d'], JOIN);
@@ -51,5 +73,6 @@ test.each(['web', 'd'])('a client named %s restarts on a storage of its own', (i
   for (const total of [3, 6]) {
     restartWithoutJoin(cluster, id);
     expect([cluster.failures, add(cluster, id)]).toEqual([[], total]);
+    expect(whyNotReady(cluster.node(id).status()) === undefined).toBe(id === 'web');
   }
 });

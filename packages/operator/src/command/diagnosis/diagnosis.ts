@@ -12,7 +12,15 @@ import { lostGroups, withoutLostGroups } from './lost-groups.js';
 import { lowDiskSpace } from './low-disk-space.js';
 import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
 import { groupOutages, nodeOutages, refusedClients } from './outages.js';
-import { laggingNodes, notRunning, partitions, unreachableMembers, unresponsiveAddresses, withoutVote } from './reachability.js';
+import {
+  laggingNodes,
+  membersWithoutJoin,
+  notRunning,
+  partitions,
+  unreachableMembers,
+  unresponsiveAddresses,
+  withoutVote,
+} from './reachability.js';
 import { strandedGroups, withoutStrandedGroups } from './stranded-groups.js';
 import { transportMismatches } from './transport-mismatch.js';
 import { transportSwaps } from './transport-swap.js';
@@ -41,6 +49,7 @@ const CHECKS: readonly Check[] = [
   transportMismatches,
   transportSwaps,
   oversizedMessages,
+  membersWithoutJoin,
   unreachableMembers,
   expiredCertificates,
   partitions,

@@ -1,5 +1,6 @@
 import { type ConnectionDiagnosis, legacyText, type NoVoteDiagnosis } from '@synod/core/text';
 import { isPlacedElsewhere } from '../../group-placement.js';
+import { MISSING_JOIN_ADVICE } from '../../readiness.js';
 import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
 import { unresponsiveText } from '../cluster/unresponsive-text.js';
 import { countText, formatList, groupsText, msText, sentence, withCommands } from '../format.js';
@@ -151,6 +152,7 @@ const isRefusedFor = ({ groups }: ClusterView, name: string, why: string): boole
 /** Returns the peers that cannot reach a running node, although both sides have had time to connect. */
 export const peersUnableToReach = (node: NodeView, nodes: readonly NodeView[]): NodeView['missedBy'] => {
   if (!isUp(node) || node.hangs || isWarmingUp(node) || (node.status !== undefined && node.status.state !== 'running')) return [];
+  if (node.status?.lacksJoin) return [];
   const starting = nodes.filter(isWarmingUp).map(({ name }) => name);
   return node.missedBy.filter(({ node: other }) => !starting.includes(other));
 };
@@ -186,6 +188,19 @@ export const partitions: Check = (view) => {
       };
     });
 };
+
+/** Reports added members that have started without their data and without `join`. */
+export const membersWithoutJoin: Check = ({ nodes }) =>
+  nodes
+    .filter(({ status }) => status?.lacksJoin)
+    .map(({ name }) => ({
+      code: 'MISSING_JOIN',
+      weight: 'may soon',
+      text: `Node ${name} is a member, but runs as a client: its storage lacks a member's data, and "cluster" does not list it.`,
+      advice: MISSING_JOIN_ADVICE,
+      short: 'runs as a client',
+      nodes: [name],
+    }));
 
 const UNKNOWN_QUORUMS_ADVICE =
   'Restart it on its data, with a program that defines this quorum rule. Until then, stop no other voting node.';
