@@ -41,7 +41,11 @@ export const repair = async (week: OperatorWeek): Promise<void> => {
     const problem = stopped.length > 0 ? `${stopped[0]!.name} does not serve` : `a member stays unready (${unready.join('; ')})`;
     if (remedies > MAX_REMEDIES)
       throw new Violation('remedy', `${problem} after ${remedies} remedies. synod why says${describe(findings)}`);
-    const needsRestore = stopped.some((spec) => !week.model.canRecover(spec));
+    // A group that has lost its election quorum serves only until its next election.
+    const doomed = findings.flatMap(({ code, groups = [] }) => (code === 'ELECTION_QUORUM_LOST' ? groups : []));
+    const needsRestore = cluster.groups.some(
+      (spec) => (stopped.includes(spec) || doomed.includes(spec.name)) && !week.model.canRecover(spec),
+    );
     if (performRemedy(week, findings)) [remedies, actedAt] = [remedies + 1, week.now];
     else if (stopped.length === 0 && unready.length === 0) return;
     else if (needsRestore && advisesRestore(findings)) {

@@ -8,6 +8,7 @@ import { type Check, type Finding, SEVERITIES } from './finding.js';
 import { foundingWaits } from './founding-waits.js';
 import { hungNodes } from './hung-nodes.js';
 import { longWriteTurns } from './long-write-locks.js';
+import { lostElectionQuorums } from './lost-election-quorums.js';
 import { lostGroups, withoutLostGroups } from './lost-groups.js';
 import { lowDiskSpace } from './low-disk-space.js';
 import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
@@ -41,6 +42,7 @@ const CHECKS: readonly Check[] = [
   foundingWaits,
   groupOutages,
   refusedClients,
+  lostElectionQuorums,
   lowDiskSpace,
   nearlyFullMemory,
   divergedReplicas,

@@ -28,3 +28,12 @@ export const emptiedNodesIn = (groups: readonly GroupView[], { nodes }: ClusterV
   );
   return [...new Set([...replaced, ...groups.flatMap((group) => votersWithoutId(group, nodes))])].sort();
 };
+
+/** Returns the emptied voters without which a group that still has a leader can neither elect another nor change its voters. */
+export const irreplaceableVotersOf = (group: GroupView): readonly string[] => {
+  const { leader = '', told } = group;
+  const voters = (told.get(leader)?.irreplaceableVoters ?? []) as readonly string[];
+  // The leader's report lags behind a node that has returned with its data.
+  const hasReturned = (node: string): boolean => told.has(node) && told.get(node)?.noVoteDiagnosis?.code !== 'DATA_REPLACED';
+  return isBlocked(group) || voters.some(hasReturned) ? [] : voters;
+};

@@ -4,7 +4,7 @@ import { MISSING_JOIN_ADVICE } from '../../readiness.js';
 import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
 import { unresponsiveText } from '../cluster/unresponsive-text.js';
 import { countText, formatList, groupsText, msText, sentence, withCommands } from '../format.js';
-import { refusalsWithoutId } from './emptied-nodes.js';
+import { irreplaceableVotersOf, refusalsWithoutId } from './emptied-nodes.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
 import { awaitsBootstrap, downListedLeadersOf } from './lost-quorum.js';
 import { transportsDiffer } from './transport-mismatch.js';
@@ -209,11 +209,13 @@ const UNKNOWN_QUORUMS_ADVICE =
 export const withoutVote: Check = ({ nodes, groups, ...view }) => [
   ...[
     ...groupByValue(
-      groups.flatMap(({ name, told: reports }) =>
-        [...reports].flatMap(([node, report]): [string, string][] => {
+      groups.flatMap((group) =>
+        [...group.told].flatMap(([node, report]): [string, string][] => {
+          // `lostElectionQuorums` reports this node, whose replacement could not complete.
+          if (irreplaceableVotersOf(group).includes(node)) return [];
           const { noVote, noVoteDiagnosis } = report;
           if (noVote === undefined || isPlacedElsewhere(report, nodes.find((each) => each.name === node)?.status?.groups ?? {})) return [];
-          return [[name, JSON.stringify([node, noVote, (noVoteDiagnosis ?? legacyText.noVote(noVote))?.code])]];
+          return [[group.name, JSON.stringify([node, noVote, (noVoteDiagnosis ?? legacyText.noVote(noVote))?.code])]];
         }),
       ),
     ),

@@ -1,10 +1,12 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
+import { membersWithRole } from '../../../membership/configuration-helpers.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import { logShareBytes } from '../../shared/log-memory.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import { LogTruncationPolicy } from '../log-truncation-policy.js';
+import { JoiningNodes } from '../members/joining-nodes.js';
 import { ReconfigurationCoordinator } from '../members/reconfiguration-coordinator.js';
 import { ClusterClock } from '../time/cluster-clock.js';
 import { VersionTracker } from '../versions/version-tracker.js';
@@ -23,6 +25,7 @@ export class PeerTracker {
   readonly clocks: ClusterClock;
   readonly versions: VersionTracker;
   readonly changes: ReconfigurationCoordinator;
+  readonly #announcements: Pick<JoiningNodes, 'generationOf'>;
 
   constructor(
     context: ActorContext,
@@ -44,5 +47,15 @@ export class PeerTracker {
     this.clocks = new ClusterClock(context, effects, membershipView, peers);
     this.versions = new VersionTracker(context, membershipView, peers);
     this.changes = new ReconfigurationCoordinator(context, effects, membershipView, this.learners, this.nodeInfo, options, peers);
+    this.#announcements = new JoiningNodes(context, peers);
+  }
+
+  /** The voters that run with other data than the membership lists, if the rest are no phase-1 quorum. Otherwise undefined. */
+  get irreplaceableVoters(): readonly string[] | undefined {
+    const { membership, acceptors, quorum } = this.membershipView;
+    const emptied = membersWithRole(membership.newest, 'acceptor')
+      .filter(({ node, data }) => (this.#announcements.generationOf(node) ?? data) !== data)
+      .map(({ node }) => node);
+    return emptied.length === 0 || quorum.isPhase1(new Set(acceptors.filter((node) => !emptied.includes(node)))) ? undefined : emptied;
   }
 }
