@@ -29,7 +29,7 @@ export const right = buffers('right');
 const program = (threadCount: number): string => `
 import { colocated, MemoryFullError, MemoryNetwork, memoryBudget, memoryStorage, memoryTransport, startNode } from '${CORE}';
 import { threads } from '${THREADS}';
-import { left, right } from '../node/memory/groups.mjs';
+import { left, right } from './groups.mjs';
 const parts = ${threadCount} === 0 ? [] : [threads(${threadCount}, new URL('groups.mjs', import.meta.url))];
 const options = { self: 'a', cluster: colocated(['a']) };
 const node = await startNode(options, memoryTransport(new MemoryNetwork()), memoryStorage(), memoryBudget(200e6), left, right, ...parts);
