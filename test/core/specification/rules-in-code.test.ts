@@ -14,6 +14,7 @@ import { expect, test } from 'vitest';
 import { comparisonSpecification } from '../../../packages/core/src/specification/multi-paxos/comparison-specification.js';
 import { healthSpecification } from '../../../packages/core/src/specification/multi-paxos/health-specification.js';
 import { repairSpecification } from '../../../packages/core/src/specification/multi-paxos/repair-specification.js';
+import { settlementSpecification } from '../../../packages/core/src/specification/multi-paxos/settlement-specification.js';
 import { skipSpecification } from '../../../packages/core/src/specification/multi-paxos/skip-specification.js';
 import { claimSpecification } from '../../durable-actors/specification/claim-specification.js';
 import { commitSpecification } from '../../durable-actors/specification/commit-specification.js';
@@ -74,6 +75,12 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
       // Machine failures and the time to replace a leader are assumptions too.
       ...['fail', 'goOn', 'pass: a leader that is up gets done what it has proposed', 'pass: a silent leader is replaced in time'],
     ],
+  },
+  'completing a membership change': {
+    rules: rulesOf(settlementSpecification([], 0)),
+    in: [`${MULTI_PAXOS}/leader/members`],
+    // These are assumptions about the operator and the disks.
+    except: ['requestReplacement', 'fail'],
   },
   'skipping a batch': {
     rules: rulesOf(skipSpecification([])),

@@ -20,6 +20,7 @@ export type ConsensusEvent =
   | ReadByLeaseEvent
   | ReadByQuorumEvent
   | RestEvent
+  | SubstituteEvent
   | PromiseEvent
   | VoteEvent
   | TruncateEvent
@@ -36,6 +37,14 @@ export type ConsensusEvent =
   | IgnoreEvent;
 
 // ── leader events ────────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** A leader settles `era` with the snapshot of the data directory `generation`, which is about to replace that of the member `of`. */
+interface SubstituteEvent extends TraceEvent {
+  readonly event: 'substitute';
+  readonly era: number;
+  readonly of: string;
+  readonly generation: string;
+}
 
 /** A leader starts phase 1 of its own ballot, for all slots from `from` on. (Paxos Made Moderately Complex §2.2, "scout") */
 export interface StandEvent extends TraceEvent {

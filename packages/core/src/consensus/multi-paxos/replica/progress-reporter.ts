@@ -157,15 +157,16 @@ export class ProgressReporter {
   }
 
   /**
-   * Builds a progress report. On a voting node it reports no snapshot until the local acceptor has gained the right to vote, because this
-   * may be a different machine using a member's name. If the real member returned, the snapshot would be gone, and acceptors would have
-   * truncated slots that no other node holds.
+   * Builds a progress report. On a voting node the snapshot is untrusted until the local acceptor has gained the right to vote, because
+   * this may be a different machine using a member's name. If the real member returned, the snapshot would be gone, and acceptors would
+   * have truncated slots that no other node holds.
    */
   #progress(snapshotEnd: number) {
     const { next: applied, format } = this.replica;
     const snapshot = this.#isAdmitted || !this.membershipView.acceptors.includes(this.context.self.node) ? snapshotEnd : 0;
     const by = impliesCapability(format, 'generationInProgress') ? this.context.generation : undefined;
-    return { kind: Kind.progressReport, applied, snapshot, format: format > 1 ? format : undefined, by } as const;
+    const untrusted = by !== undefined && snapshot < snapshotEnd && { untrustedSnapshot: snapshotEnd };
+    return { kind: Kind.progressReport, applied, snapshot, format: format > 1 ? format : undefined, by, ...untrusted } as const;
   }
 
   /** Time in ms until the next report to all leaders. The interval backs off while nothing changes. */

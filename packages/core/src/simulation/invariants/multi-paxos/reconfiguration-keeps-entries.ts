@@ -9,7 +9,7 @@ import { settledIn } from '../../../replication/log/member-entries.js';
 import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
 /**
- * ReconfigurationKeepsEntries (`RULES.md` §4.5, E2 and E3): once a membership change is complete, every phase-1 quorum of the new acceptors finds every
+ * ReconfigurationKeepsEntries (`RULES.md` §4.5, E2 to E4): once a membership change is complete, every phase-1 quorum of the new acceptors finds every
  * chosen entry, except entries that the required number of the new members hold in durable snapshots. The previous members may be gone by
  * then, with all their data. Each quorum finds the entries chosen under the new membership itself, from the highest truncation point of its
  * acceptors on.
@@ -24,7 +24,7 @@ export const nothingLost = (changes: ChangingMembers): Invariant => ({
 });
 
 class ReconfigurationKeepsEntries implements Observer {
-  readonly traces = ['choose', 'truncate', 'snapshotted'];
+  readonly traces = ['choose', 'truncate', 'snapshotted', 'substitute'];
   /** For each node's data directory, by ID, the slot below which everything has been in a durable snapshot. */
   readonly #snapshotEnds = new Map<string, number>();
   /** For each acceptor, by data directory ID, the slot below which it has truncated its votes. */
@@ -34,6 +34,8 @@ class ReconfigurationKeepsEntries implements Observer {
    * the slots that the new members hold only in snapshots.
    */
   readonly #chosen = new Map<number, number>();
+  /** By era and member, the data directory whose snapshot counts up to the floor, because a request to replace the member was pending. */
+  readonly #substitutes = new Map<string, string>();
   #settled = { era: 0, floor: 0 };
 
   constructor(
@@ -45,6 +47,7 @@ class ReconfigurationKeepsEntries implements Observer {
     const event = traced as ConsensusEvent;
     const generation = this.members.present(node);
     if (event.event === 'choose') this.#onChosen(event);
+    else if (event.event === 'substitute') this.#substitutes.set(`${event.era} ${event.of}`, event.generation);
     else if (event.event === 'snapshotted')
       this.#snapshotEnds.set(generation, Math.max(event.next, this.#snapshotEnds.get(generation) ?? 0));
     else if (event.event === 'truncate') {
@@ -76,7 +79,11 @@ class ReconfigurationKeepsEntries implements Observer {
     const nodesOf = (role: string): readonly string[] => membersWithRole(configuration, role).map(({ node }) => node);
     const begin = Math.max(floor, ...nodesOf('acceptor').map((node) => this.#lookUpMember(this.#truncatedBelow, 'acceptor', node)));
     const { learners, needed } = placed({ playing: nodesOf }, this.members.quorums).snapshots;
-    const holders = learners.filter((node) => this.#lookUpMember(this.#snapshotEnds, 'learner', node) >= begin);
+    const substitutedBelow = (node: string): number =>
+      Math.min(floor, this.#snapshotEnds.get(this.#substitutes.get(`${era} ${node}`) ?? '') ?? 0);
+    const holders = learners.filter(
+      (node) => Math.max(this.#lookUpMember(this.#snapshotEnds, 'learner', node), substitutedBelow(node)) >= begin,
+    );
     if (holders.length < needed)
       this.report(
         `${what}, and only ${holders.join(', ') || 'none'} of ${learners.join(', ')} held everything below slot ${begin} in snapshots; ${needed} are required`,

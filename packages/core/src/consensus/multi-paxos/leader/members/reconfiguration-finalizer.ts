@@ -35,6 +35,7 @@ export class ReconfigurationFinalizer {
     const { context, effects, placement } = this.leader;
     const { learners, needed } = placement.snapshots;
     this.#missing = learners.filter((node) => snapshottedBelow(node) < floor);
+    // Spec rule "settle: enough learners have reported a snapshot"
     if (learners.length - this.#missing.length >= needed) {
       this.#done = true;
       this.#missing = [];

@@ -80,11 +80,12 @@ export class LearnerTracker {
 
   /** Records a learner's progress report. `commit` is the current commit index. */
   onProgressReport(node: string, progress: ProgressReport, commit: number, isBelowTail: boolean): void {
-    const { applied, snapshot, by, format = 1 } = progress;
+    const { applied, snapshot, untrustedSnapshot, by, format = 1 } = progress;
     this.#format = Math.max(this.#format, format);
     this.peers.of(node).learner = {
       applied,
       snapshot,
+      untrustedSnapshot,
       by,
       behind: commit - applied,
       isBelowTail,
@@ -137,9 +138,14 @@ export class LearnerTracker {
     if (peer.learner?.by === undefined) peer.learner = undefined;
   }
 
-  /** Returns the slot below which the node has everything in a durable snapshot, as last reported. */
-  snapshottedBelow(node: string): number {
-    return this.reportOf(node)?.snapshot ?? 0;
+  /**
+   * Returns the slot below which the node has everything in a durable snapshot, as last reported. With `generation`, only that data
+   * directory counts, even if it may not vote.
+   */
+  snapshottedBelow(node: string, generation?: string): number {
+    const { snapshot = 0, untrustedSnapshot = snapshot, by } = this.reportOf(node) ?? {};
+    if (generation === undefined) return snapshot;
+    return by === generation ? untrustedSnapshot : 0;
   }
 
   get format(): number {

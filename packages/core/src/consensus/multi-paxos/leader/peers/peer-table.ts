@@ -20,7 +20,10 @@ export interface Peer {
    * truncated some of the slots that it lacks.
    */
   learner?:
-    | TimestampedReport<Pick<ProgressReport, 'applied' | 'snapshot' | 'by'>, { readonly behind: number; readonly isBelowTail: boolean }>
+    | TimestampedReport<
+        Pick<ProgressReport, 'applied' | 'snapshot' | 'untrustedSnapshot' | 'by'>,
+        { readonly behind: number; readonly isBelowTail: boolean }
+      >
     | undefined;
   /** The position at which this node's learner has refused the peer a snapshot, and the times of the first and last such refusal. */
   refusal?: { readonly next: number; readonly since: number; readonly at: number };
