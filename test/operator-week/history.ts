@@ -64,7 +64,7 @@ export interface StepArguments {
     replace?: readonly string[];
     roles?: Readonly<Record<string, readonly MemberRole[]>>;
     quorums?: QuorumShape;
-    /** The operator goes on without waiting for the result. */
+    /** The operator continues without waiting for the result. */
     inBackground?: boolean;
     /** The operator leaves the removed nodes running. */
     keepsRunning?: boolean;

@@ -9,7 +9,7 @@ import { shrink } from './shrink.js';
 const HELP = `Plays the operator's week: random deployments, and random steps of their operator. Exits with 1 if a check fails.
 
   npm run week -- --minutes 60        search for an hour
-  npm run week -- --replay 17         print what happens in the history of a seed
+  npm run week -- --replay 17         print the events in the history of a seed
   npm run week -- --replay FILE       the same for a saved history
 
   --seed N       the first seed (default: 1)

@@ -12,12 +12,12 @@ import type { GroupSpec } from './history.js';
 import { hasRole, initialRolesOf, initialRuleOf, quorumsOf } from './program.js';
 import type { Volume } from './volume.js';
 
-/** Returns true if a member is among those that a question is about, such as the running ones. */
+/** Selects members, such as the running ones. */
 export type MemberFilter = (member: Member, configuration: Configuration) => boolean;
 
 export const withRole = ({ members }: Configuration, role: string): readonly Member[] => members.filter((member) => hasRole(member, role));
 
-/** The members of each group and their volumes, as read from the disks of one cluster. It does not depend on what nodes report. */
+/** The members of each group and their volumes, as read from the disks of one cluster. It ignores the status of the nodes. */
 export class MembershipModel {
   readonly #memberships = new Map<string, Membership>();
   readonly #readVersions = new WeakMap<Volume, number>();
@@ -27,7 +27,7 @@ export class MembershipModel {
 
   constructor(private readonly cluster: DeployedCluster) {}
 
-  /** Call this before a volume is lost or unmounted, and before any question. */
+  /** Call this before a volume is lost or unmounted, and before any query. */
   readVolumes(): this {
     for (const volume of this.cluster.storages.values()) {
       if (this.#readVersions.get(volume) === volume.version) continue;
@@ -84,7 +84,7 @@ export class MembershipModel {
     return volume !== undefined && volume.generation === this.#founders.get(group)?.get(node);
   }
 
-  /** Returns true if `volume` is sure to hold the latest data of a member. */
+  /** Returns true if `volume` is known to hold the latest data of a member. */
   isDataOf(group: string, { node, data }: Member, volume: Volume | undefined): boolean {
     const generation = data === FOUNDER_GENERATION ? this.#founders.get(group)?.get(node) : data;
     return volume !== undefined && volume.generation === generation && !volume.isOutdated;

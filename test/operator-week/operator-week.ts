@@ -9,7 +9,7 @@ import type { Volume } from './volume.js';
 import { type Acknowledged, WriteLedger } from './write-ledger.js';
 
 export const OBSERVATION_INTERVAL_MS = 250;
-/** Time after which two connected voters are sure to have each other's start on record. */
+/** Time after which two connected voters have certainly recorded each other's start. */
 const ENROLMENT_MS = 8000;
 /** The errors with which a node may stop after an operator's mistake. */
 const EXPECTED_FAILURES = ['OLD_DATA', 'OTHER_CLUSTER', 'CANNOT_JOIN'];
@@ -39,7 +39,7 @@ const isUniform = ({ roles = {}, groups, autoJoin }: Deployment): boolean =>
 export class OperatorWeek {
   readonly cluster: DeployedCluster;
   readonly ledger = new WriteLedger();
-  /** What has happened, for the report of a failure. */
+  /** The events so far, for the report of a failure. */
   readonly journal: string[] = [];
   readonly snapshots = new Map<string, Copy<Volume>>();
   backup: Copy<readonly Uint8Array[]> | undefined;
@@ -205,7 +205,7 @@ export class OperatorWeek {
     if (!isExpected) this.#violation ??= new Violation('failure', `${id} has failed with ${code}: ${stack}`);
   }
 
-  /** Notes on the volumes what their nodes have learned. Call this before a volume is copied, and before the situation changes. */
+  /** Labels the volumes with the cluster id and the starts that they have recorded. Call this before a volume is copied, and before the situation changes. */
   labelVolumes(): void {
     const { cluster } = this;
     for (const { id, isUp } of cluster.servers)

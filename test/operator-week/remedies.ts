@@ -1,4 +1,4 @@
-/** What the operator does about each finding of `synod why`. It reads the finding's code, step, nodes and groups, and never its text. */
+/** The operator's response to each finding of `synod why`. It reads the finding's code, step, nodes and groups, and never its text. */
 
 import type { Finding } from '../../packages/operator/src/command/diagnosis/finding.js';
 import type { Resource } from './history.js';
@@ -28,7 +28,7 @@ const returnData = (week: OperatorWeek, node: string, groups: readonly string[] 
   return false;
 };
 
-/** Starts a node. If its last start has failed, it first does what that error says. */
+/** Starts a node. If its last start has failed, it first follows the advice of that error. */
 export const startNode = (week: OperatorWeek, node: string): boolean => {
   const machine = week.cluster.machines.get(node);
   if (machine === undefined || machine.isUp) return false;

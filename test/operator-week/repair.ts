@@ -9,7 +9,7 @@ import { synodWhy } from './synod-why.js';
 const MAX_REMEDIES = 25;
 const PAUSE_MS = 3000;
 
-/** No copy of some group's state is left, so the history cannot go on. */
+/** No copy of some group's state is left, so the history cannot continue. */
 export class TotalLoss extends Error {}
 
 const describe = (findings: readonly Finding[]): string =>
@@ -31,7 +31,7 @@ export const repair = async (week: OperatorWeek): Promise<void> => {
   for (let [remedies, actedAt] = [0, week.now]; ; week.run(PAUSE_MS)) {
     for (const { id, isClient } of cluster.machines.values()) if (isClient) startNode(week, id);
     const stopped = checkProgress(week);
-    // Without any answer, the command says to start the nodes.
+    // If no node responds, the command advises starting them.
     if (!cluster.servers.some(({ isUp }) => isUp)) for (const { id } of cluster.servers) startNode(week, id);
     const findings = synodWhy(cluster);
     week.note(

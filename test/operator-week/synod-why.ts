@@ -7,7 +7,7 @@ import type { Finding } from '../../packages/operator/src/command/diagnosis/find
 import { type NodeHistory, statusOf } from '../../packages/operator/src/http/status.js';
 import type { DeployedCluster } from './deployed-cluster.js';
 
-/** Time for which a node's statistics say that it has just started. */
+/** Time for which a node's statistics report that it has just started. */
 const CONNECT_GRACE_MS = 3000;
 
 /** Returns the findings of `synod why` for the operator ports of all servers. It lacks those that need statistics or past warnings. */

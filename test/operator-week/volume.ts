@@ -16,7 +16,7 @@ export class Volume extends MemoryStorage {
   isOutdated = false;
   /** True once a node has reported the cluster's id while it ran on this volume. */
   hasClusterId = false;
-  /** For a voter in a group, as `group generation`, the value of its `starts` that this volume is sure to have on record. */
+  /** For a voter in a group, as `group generation`, the value of its `starts` that this volume has certainly recorded. */
   readonly knownStarts = new Map<string, number>();
   #identity: StorageIdentity | undefined;
   #writes: ((storage: MemoryStorage) => Observable<never>)[] = [];

@@ -26,7 +26,7 @@ export class WriteLedger {
     return undefined;
   }
 
-  /** Forgets all writes but those that a restore has promised to keep. */
+  /** Discards all writes except the ones that a restore must keep. */
   reset(kept: Acknowledged): void {
     this.#longest = new Map(kept);
   }
