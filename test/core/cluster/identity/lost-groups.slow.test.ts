@@ -306,10 +306,18 @@ describe.each<[string, StartOptions]>([
   test('wait for a member while they are empty', () => {
     const cluster = joined([east, west]);
     serving(cluster).crash(...EAST);
+    if (place.joins) cluster.foundWith = 'none';
     cluster.unmount(WEST);
     expect(cluster.launch(WEST).running).toEqual([]);
     expect(cluster.node('d').status().foundingWait?.reason).toContain('no running member has answered');
   });
+});
+
+test('new nodes with "joins" start before the founders, and form their group', () => {
+  const cluster = new Sites([east, west], colocated(EAST));
+  cluster.placeOfAdded = { joins: true };
+  expect(cluster.launch(['d']).running).toEqual(['d']);
+  expect(serving(cluster.launch([...EAST, 'e', 'f'])).recorded).toEqual([]);
 });
 
 test('added nodes do not form their only group again if they join through an emptied one', () => {

@@ -146,15 +146,22 @@ export class FoundingGuard {
     );
   }
 
-  /** Waits until a member has reported whether it knows this node with other data, as a node with `join` does. */
+  /**
+   * Waits until a member has reported whether it knows this node with other data. If `foundWith` is a list, the wait ends with the inquiry,
+   * because the program may start the founders only after this node.
+   */
   #awaitMember$(initial: InitialTopology): Observable<InitialTopology> {
-    const { topology, seeds = [] } = initial.identity;
+    const { topology, seeds = [], foundWith } = initial.identity;
     const targets = { nodes: topology.nodes, addresses: { seeds }, rollCall: new RollCall([], this.components.random.uint32()) };
-    return this.#asJoiner$(new ClusterInquiry(this.components, targets).progress$()).pipe(
-      concatMap(({ reports }) => reports.filter((report) => membersIn(report).includes(report.by))),
+    const outcome$ = new ClusterInquiry(this.components, targets).progress$().pipe(
+      concatMap(({ reports, isComplete }) => {
+        const reply = reports.find((report) => membersIn(report).includes(report.by));
+        if (reply !== undefined) return of({ ...initial, reply });
+        return isComplete && foundWith !== 'none' ? of(initial) : EMPTY;
+      }),
       take(1),
-      map((reply) => ({ ...initial, reply })),
     );
+    return foundWith === 'none' ? this.#asJoiner$(outcome$) : outcome$;
   }
 
   /** Reports the wait for `replies$`, if it has no time limit. */
