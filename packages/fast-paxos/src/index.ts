@@ -16,6 +16,7 @@ export {
   type RecoveryRule,
   recovery,
 } from './log/strategies.js';
+export type { SwitchSettings } from './log/switching.js';
 export { fastPaxosPhrases } from './log/transcript-templates.js';
 export {
   type CrashesTolerated,

@@ -10,6 +10,7 @@ import {
   rulesOf,
   snapshotSpecification,
 } from '@synod/core/specification';
+import { switchSpecification } from '@synod/fast-paxos/specification';
 import { expect, test } from 'vitest';
 import { comparisonSpecification } from '../../../packages/core/src/specification/multi-paxos/comparison-specification.js';
 import { healthSpecification } from '../../../packages/core/src/specification/multi-paxos/health-specification.js';
@@ -81,6 +82,15 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
     in: [`${MULTI_PAXOS}/leader/members`],
     // These are assumptions about the operator and the disks.
     except: ['requestReplacement', 'fail'],
+  },
+  'a protocol switch': {
+    rules: rulesOf(switchSpecification([])),
+    in: [`${MULTI_PAXOS}/acceptor`, 'core/src/consensus/quorums', 'fast-paxos/src/log'],
+    // These restate rules of Multi-Paxos and Fast Paxos.
+    except: [
+      ...['reconfigure', 'offer', 'accept', 'settle', 'open: the slot is free'],
+      ...['campaign: they are a phase-1 quorum of each era that counts', 'campaign: it picks one of the highest votes'],
+    ],
   },
   'skipping a batch': {
     rules: rulesOf(skipSpecification([])),

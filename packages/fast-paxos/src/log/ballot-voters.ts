@@ -1,6 +1,6 @@
 import { type Ballot, eraOf } from '@synod/core/consensus';
 import type { MembershipView } from '@synod/core/multi-paxos';
-import type { FastQuorumSystem } from '../quorums.js';
+import { type FastQuorumSystem, isFastSystem } from '../quorums.js';
 
 /** The acceptors that vote at a ballot, and their quorum system. */
 export interface BallotVoters {
@@ -10,8 +10,9 @@ export interface BallotVoters {
 
 /**
  * Returns the acceptors and quorums by which votes at this ballot must be counted: those of the membership configuration that the ballot
- * belongs to. Undefined if that configuration is unknown to this node, or obsolete. (`RULES.md` of core, §4.5)
+ * belongs to. Undefined if that configuration is unknown to this node, is obsolete, or has no fast quorums. (`RULES.md` of core, §4.5)
  */
-export const votersAt = (roster: Pick<MembershipView, 'voting'>, ballot: Ballot): BallotVoters | undefined =>
-  // The cast is safe, because the protocol's `quorumsOf` created every era's quorum system.
-  roster.voting(eraOf(ballot)) as BallotVoters | undefined;
+export const votersAt = (roster: Pick<MembershipView, 'voting'>, ballot: Ballot): BallotVoters | undefined => {
+  const voters = roster.voting(eraOf(ballot));
+  return voters !== undefined && isFastSystem(voters.quorum) ? (voters as BallotVoters) : undefined;
+};

@@ -1,6 +1,6 @@
 import { compareSteps, type Entry, eraOf, type Step } from '@synod/core/consensus';
-import type { JointQuorum, Picks, Vote } from '@synod/core/multi-paxos';
-import type { FastQuorumSystem } from '../quorums.js';
+import { type JointQuorum, type Picks, refuseFastVote, type Vote } from '@synod/core/multi-paxos';
+import { type FastQuorumSystem, isFastSystem } from '../quorums.js';
 import { type LastVote, pickAt, votesByValue } from '../safe-value-selection.js';
 import { sameValue } from './entry-helpers.js';
 
@@ -34,11 +34,15 @@ export class FastValuePicker implements Picks {
    * it.
    */
   static forPhase1(electorate: Pick<JointQuorum, 'of'>): FastValuePicker {
-    // The cast is safe: in a Fast Paxos group, every configuration's quorum system is built with fast quorums (`quorumsOf`).
+    // The cast is safe: only fast votes are judged by fast quorums, and `add` refuses them in a configuration that has none.
     return new FastValuePicker((era) => electorate.of(era) as EraQuorums | undefined);
   }
 
-  add(node: string, { slot, ballot: at, entry: value }: Vote): void {
+  add(node: string, vote: Vote): void {
+    const { slot, ballot: at, entry: value } = vote;
+    // A restore meets such a vote if the program has the wrong `startedAs`.
+    const quorum = at.step === undefined ? undefined : this.quorumsOfEra(eraOf(at))?.quorum;
+    if (quorum !== undefined && !isFastSystem(quorum)) refuseFastVote(node, vote);
     let votes = this.#slots.get(slot);
     if (votes === undefined) this.#slots.set(slot, (votes = new Map()));
     const before = votes.get(node);
@@ -62,6 +66,7 @@ export class FastValuePicker implements Picks {
     if (highest === undefined) return undefined;
     const last = new Map<string, Entry>();
     for (const [node, { at, value }] of votes) if (compareSteps(at, highest) === 0) last.set(node, value);
+    // Spec rule "campaign: it judges fast votes by the quorums of their own era"
     const eraQuorums = this.quorumsOfEra(eraOf(highest));
     if (eraQuorums === undefined) return votesByValue(last, sameValue)[0]?.value;
     const names = eraQuorums.among(replied);

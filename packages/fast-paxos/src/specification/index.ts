@@ -9,3 +9,5 @@
 export { type FastDecreeWorld, fastDecreeWorld, fastLogWorld } from './models.js';
 /** @internal */
 export { fastPaxosSpecification, type Steps as FastPaxosSteps } from './specification.js';
+/** @internal */
+export { switchSpecification, switchWorld } from './switch-specification.js';

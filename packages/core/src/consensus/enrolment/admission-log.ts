@@ -28,7 +28,7 @@ export interface AdmissionState {
   formed: boolean;
   /**
    * Identifies the quorum system (`QuorumSystem.fingerprint`) under which this acceptor first became a voter; '' until then. It is stored
-   * so that a restart with different quorums can be refused.
+   * so that a restart with different quorums can be refused. A log's acceptor also stores it if it was added later, and so is not `formed`.
    */
   quorums: string;
 }

@@ -9,6 +9,7 @@ export class UnknownQuorumSystem implements QuorumSystem {
   ) {}
 
   isPhase1(): boolean {
+    // Spec rule "campaign: its program knows the quorums of each era that counts"
     return false;
   }
 

@@ -64,7 +64,7 @@ const unlistedWarnings = (
   if (!storedGroups.has(name))
     return changed.some(({ group }) => group === assigned)
       ? [
-          `group ${name} cannot follow group ${assigned}, whose members changed before it was added. Membership changes that affect it are refused (FIXED_MEMBERS); to avoid that, use a group with a log`,
+          `group ${name} cannot follow group ${assigned}, whose members changed before it was added (a switch of the protocol counts too). Membership changes that affect it are refused (FIXED_MEMBERS); to avoid that, use a group with a log`,
         ]
       : [];
   const logs = groups.filter(({ protocol }) => protocol.changesMembers === 'by call').map(({ group }) => group.name);

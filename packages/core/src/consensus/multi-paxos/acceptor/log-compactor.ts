@@ -1,12 +1,13 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { type Ballot, NO_BALLOT, sameBallot } from '../../ballot.js';
+import { type Ballot, NO_BALLOT, type Step, sameBallot } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { DiskHeadroom } from '../shared/disk-headroom.js';
 import { withinRetentionBudget } from '../shared/log-memory.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
+import { isSwitched, startedFast } from '../shared/protocol-switch.js';
 import { type AcceptorState, acceptorCheckpoint, headRecord } from './acceptor-log.js';
 import { DeferredCheckpoint } from './deferred-checkpoint.js';
 import type { VotedLog } from './voted-log.js';
@@ -27,6 +28,10 @@ const MAX_DEFERRED_LOG_FACTOR = 2;
 export class LogCompactor {
   /** Bytes that votes have added to the node's log since the last checkpoint. */
   loggedBytes: number;
+  /** The step of the last fast vote, while the disk may hold any. Truncation does not reset it, because the records stay. */
+  lastFastVote: Step | undefined;
+  /** The value of `lastFastVote` when the pending checkpoint dropped the fast votes. */
+  #droppedFastVote: Step | undefined;
   #checkpointing = false;
   /** The pending checkpoint, if it was deferred. */
   #deferred: DeferredCheckpoint | undefined;
@@ -46,6 +51,7 @@ export class LogCompactor {
     private readonly voting: { readonly log: VotedLog; readonly promised: Ballot; readonly room: DiskHeadroom },
   ) {
     this.loggedBytes = voting.log.bytes;
+    for (const { ballot } of voting.log.votes) if (ballot.step !== undefined) this.lastFastVote = ballot;
   }
 
   allowTruncation(below: number): void {
@@ -99,6 +105,23 @@ export class LogCompactor {
     else this.effects.checkpoint(deferred, { kind: Kind.checkpointDurable }, () => deferred.released$);
   }
 
+  /**
+   * Writes a checkpoint without the fast votes, once a group that started as Multi-Paxos has settled an era without fast quorums. Release
+   * 0.10 refuses data that has any. Those below the floor are in snapshots, and the others were never chosen. (`RULES.md` §4.5, W6)
+   */
+  dropFastVotes(): void {
+    if (this.lastFastVote === undefined || this.#checkpointing || this.state.membership === undefined) return;
+    const { newest, settled } = this.state.membership;
+    if (newest.began === undefined || startedFast(newest.began) || isSwitched(newest)) return;
+    // Spec rule "drop: a later era is settled"
+    if (settled.era < newest.era) return;
+    this.voting.log.dropFastVotes();
+    this.#droppedFastVote = this.lastFastVote;
+    this.#checkpointing = true;
+    this.loggedBytes = 0;
+    this.effects.checkpoint(acceptorCheckpoint(this.state), { kind: Kind.checkpointDurable });
+  }
+
   /** True if a checkpoint would rewrite many votes now, and the records that it replaces can stay on disk for another snapshot interval. */
   get #shouldDefer(): boolean {
     const maxLoggedBytes = MAX_DEFERRED_LOG_FACTOR * this.options.snapshot.bytes;
@@ -124,5 +147,8 @@ export class LogCompactor {
   onCheckpointDurable(): void {
     this.#checkpointing = false;
     this.#deferred = undefined;
+    if (this.lastFastVote === this.#droppedFastVote) this.lastFastVote = undefined;
+    this.#droppedFastVote = undefined;
+    this.dropFastVotes();
   }
 }

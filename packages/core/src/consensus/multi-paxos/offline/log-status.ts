@@ -1,5 +1,5 @@
 import type { ObstacleDiagnosis } from '../../../text/diagnosis-codes.js';
-import type { BriefStatus, Gauges } from '../../../wiring/protocol.js';
+import type { BriefStatus, Gauges, GroupStatus } from '../../../wiring/protocol.js';
 
 const NO_LEADER_TEXT = 'no node leads: a quorum of the voting nodes must be up and connected';
 
@@ -24,10 +24,26 @@ export const logStatus = (gauges: Gauges): Readonly<Record<string, unknown>> => 
     ...proposerGauges,
     ...leader,
     ...(leader.executed !== undefined && { executed: executedBy(leader.executed as Progress) }),
+    ...switchStatusOf(gauges),
     ...leadershipStatus(gauges),
     digests,
     format: highest(replica.format, proposer.format) ?? 1,
     chosen: highest(leader.chosen, learner.chosen, acceptor.chosen),
+  };
+};
+
+/** Returns the fields of a protocol switch. They come from one role, because each learns of a change separately, except the acceptor's votes. */
+const switchStatusOf = ({ leader, proposer, acceptor }: Gauges): object => {
+  const ofAcceptor = acceptor?.protocolSwitch as GroupStatus | undefined;
+  const status = (leader?.protocolSwitch ?? proposer?.protocolSwitch ?? ofAcceptor) as GroupStatus | undefined;
+  // A node that cannot lead yet must be unready, although it serves calls. Otherwise a roll could remove the last node that can.
+  const cannotLead = status?.protocolInForce !== undefined && leader?.mayLead === true && leader.unknownQuorums !== undefined;
+  const hasLostData = (acceptor?.noVoteDiagnosis as GroupStatus['noVoteDiagnosis'])?.code === 'DATA_REPLACED';
+  return {
+    protocolSwitch: undefined,
+    ...status,
+    ...(ofAcceptor && { holdsFastVotes: ofAcceptor.holdsFastVotes }),
+    ...(cannotLead && !hasLostData && { noVote: leader.unknownQuorums, noVoteDiagnosis: { code: 'UNKNOWN_QUORUMS' } }),
   };
 };
 
@@ -55,7 +71,7 @@ export const briefLogStatus = (gauges: Gauges, maxLogBytes: number): BriefStatus
 };
 
 const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges): BriefStatus => {
-  const { members, membersVersion, unknownQuorums, underWay, change = underWay } = proposer;
+  const { members, membersVersion, unknownQuorums = leader.unknownQuorums, underWay, change = underWay } = proposer;
   const detectsLeader = canDetectLeader(leader);
   const awaited = leader.awaitedLeaders as readonly string[] | undefined;
   const reason = awaited

@@ -1,0 +1,72 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import { hash32 } from '../../../../encoding/hash32.js';
+import type { QuorumRule } from '../../../../replication/log/membership.js';
+import type { WayBack } from '../../../../wiring/protocol.js';
+import type { MembershipView } from '../../shared/membership-view.js';
+import { isSwitched, type ProgramQuorums, ruleKey } from '../../shared/protocol-switch.js';
+import type { LeaderPreference } from '../election/leader-preference.js';
+import type { NodeInfoPoller } from '../peers/node-info-poller.js';
+
+/** The leader's next step towards the quorums that the members' programs ask for. It is empty if they are in force. */
+export interface SwitchPlan {
+  /** The rule to write to the log. */
+  readonly rule?: QuorumRule;
+  /** The warning to log when that rule is written. */
+  readonly warning?: string;
+  /** The members that do not ask for the same quorums as this node. */
+  readonly waitsFor?: readonly string[];
+  /** Why the rule cannot take effect. */
+  readonly problem?: string;
+}
+
+/** Returns a number that is equal on nodes whose programs ask for the same quorums. Undefined if this node's program does not switch. */
+export const wantedQuorumsHash = ({ program, membership }: MembershipView): number | undefined =>
+  program && hash32(ruleKey(program.wanted(membership.newest)));
+
+/**
+ * Decides when a leader changes the quorums, and with them the protocol. It acts on reports that may be stale, which cannot affect safety:
+ * a switch is an ordinary reconfiguration. (`RULES.md` §4.5, W4 and W5)
+ */
+export class SwitchPlanner {
+  constructor(
+    private readonly context: Pick<ActorContext, 'self'>,
+    private readonly membershipView: MembershipView,
+    private readonly program: ProgramQuorums,
+    private readonly nodeInfo: NodeInfoPoller,
+  ) {}
+
+  plan(): SwitchPlan {
+    const { membership, members } = this.membershipView;
+    const { newest } = membership;
+    // A member that was rolled back cannot vote, so the way back does not wait for the others.
+    const lacking = isSwitched(newest) ? members.filter((node) => this.nodeInfo.wantedQuorumsOf(node) === 'none') : [];
+    if (lacking.length > 0) {
+      const { rule, isFallback } = this.program.wayBack(newest);
+      const fallback = isFallback ? ', because the ones from before the switch no longer fit the members' : '';
+      const warning = `the program of ${lacking.join(', ')} lacks the protocol in force, so the group switches back. It gets the quorums ${rule.name}${fallback}`;
+      return { rule, warning };
+    }
+    const wanted = this.program.wanted(newest);
+    if (typeof wanted === 'string') return { problem: wanted };
+    if (ruleKey(wanted) === ruleKey(this.program.inForce(newest))) return {};
+    const hash = wantedQuorumsHash(this.membershipView);
+    const waitsFor = members.filter((node) => this.nodeInfo.wantedQuorumsOf(node) !== hash);
+    return waitsFor.length > 0 ? { waitsFor } : { rule: wanted };
+  }
+
+  /** Describes the way back from a switch. One roll is enough if the responding members can vote and lead without any one of them. */
+  wayBack(preference: LeaderPreference): WayBack | undefined {
+    const { membership, members, acceptors, leaders, quorum } = this.membershipView;
+    const { newest } = membership;
+    if (!isSwitched(newest)) return undefined;
+    const listed = preference.listedLeadersOf(newest);
+    const isUp = (node: string): boolean =>
+      node === this.context.self.node || (this.nodeInfo.isResponsive(node) && !preference.hasLostData(node));
+    const needs = members.filter((absent) => {
+      const isLeft = (node: string): boolean => node !== absent && isUp(node);
+      const voters = new Set(acceptors.filter(isLeft));
+      return !(quorum.isPhase1(voters) && quorum.isPhase2(voters) && (listed.length > 0 ? listed : leaders).some(isLeft));
+    });
+    return { rolls: needs.length > 0 ? 2 : 1, quorums: this.program.wayBack(newest).rule.name, needs };
+  }
+}

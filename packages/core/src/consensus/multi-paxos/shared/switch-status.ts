@@ -1,0 +1,19 @@
+import type { GroupStatus } from '../../../wiring/protocol.js';
+import type { MembershipView } from './membership-view.js';
+import { isSwitched, ruleKey, startedFast } from './protocol-switch.js';
+
+/** Returns the fields of the status that show a protocol switch. Undefined in a group that cannot switch, and has not. */
+export const switchStatus = ({ membership, program, initialFingerprint }: MembershipView): Partial<GroupStatus> | undefined => {
+  const { newest, before = newest, settled } = membership;
+  if (program === undefined && !isSwitched(newest) && !isSwitched(before)) return undefined;
+  const configuration = settled.era < newest.era ? before : newest;
+  const inForce = program?.inForce(configuration) ?? configuration.quorums;
+  const wanted = program?.wanted(configuration);
+  return {
+    protocolInForce: startedFast(initialFingerprint) === isSwitched(configuration) ? 'multiPaxos' : 'fastPaxos',
+    ...(inForce && { quorumsInForce: inForce.name }),
+    ...(inForce &&
+      wanted &&
+      ruleKey(wanted) !== ruleKey(inForce) && { quorumsWanted: typeof wanted === 'string' ? 'invalid' : wanted.name }),
+  };
+};
