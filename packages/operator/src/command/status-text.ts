@@ -4,6 +4,7 @@ import { unresponsiveText } from './cluster/unresponsive-text.js';
 import { hasProblems } from './diagnosis/diagnosis.js';
 import { type Finding, groupByValue } from './diagnosis/finding.js';
 import { writeTurnOf } from './diagnosis/long-write-locks.js';
+import { switchLines } from './diagnosis/protocol-switch.js';
 import { bytesText, CAUSE_LABELS, counted, countText, formatList, groupsText, msText, table } from './format.js';
 
 /** Max number of groups that are listed one per line. More are summarized. */
@@ -19,6 +20,7 @@ export const statusText = (clusterView: ClusterView, findings: readonly Finding[
     ...(clusterView.groups.length <= MAX_LISTED_GROUPS
       ? table([GROUP_HEADERS, ...clusterView.groups.map((group) => groupCells(group, clusterView))])
       : groupsSummary(clusterView)),
+    ...switchLines(clusterView.groups),
     ...clusterView.groups.flatMap(writeTurnLines),
     ...clusterView.groups.flatMap(actorLines),
     ...(clusterView.silent.length > 0 ? ['', ...unresponsiveText(clusterView.silent)] : []),

@@ -13,6 +13,7 @@ import { lostGroups, withoutLostGroups } from './lost-groups.js';
 import { lowDiskSpace } from './low-disk-space.js';
 import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
 import { groupOutages, nodeOutages, refusedClients } from './outages.js';
+import { protocolSwitches } from './protocol-switch.js';
 import {
   laggingNodes,
   membersWithoutJoin,
@@ -71,6 +72,7 @@ const CHECKS: readonly Check[] = [
   longLogs,
   warnings,
   pendingMemberChanges,
+  protocolSwitches,
   skewedClocks,
   unresponsiveAddresses,
   versionSkew,

@@ -12,6 +12,8 @@ export type AdvisedStep =
   | 'MATCH_TRANSPORTS'
   | 'CHECK_DISKS'
   | 'WAIT'
+  | 'AWAIT_WAY_BACK'
+  | 'RESTORE_STARTED_AS'
   | 'RESTART_OR_RAISE_BUDGET'
   | 'FREE_MEMORY';
 

@@ -12,7 +12,7 @@ import { DO_NOT_DELETE_ADVICE, disksText } from './low-disk-space.js';
 import { quarantineFindings } from './quarantined.js';
 import { acceptsConnections, peersUnableToReach } from './reachability.js';
 import { haveSeveralTransports } from './transport-mismatch.js';
-import { lacksQuorumRule } from './unknown-quorum-rules.js';
+import { lacksQuorumRule, rolledBackRemedy } from './unknown-quorum-rules.js';
 
 /** Some nodes that do not serve some groups, for one reason. */
 interface Outage {
@@ -109,19 +109,13 @@ const lostQuorums = (blocked: readonly GroupView[], view: ClusterView): readonly
   const unreachable = view.nodes.filter((node) => !isUp(node)).map(({ name }) => name);
   return [...groupByValue(reasons)].map(([key, groups]) => {
     const { text, code } = JSON.parse(key) as LostQuorum;
+    const affected = blocked.filter(({ name }) => groups.includes(name));
     return {
       code: 'NO_LEADER',
       weight: 'nothing commits',
       text: `Nothing can be decided in ${groupsText(groups)}. ${sentence(withCommands(text))}`,
-      ...quorumAdvice(
-        view,
-        code,
-        unreachable,
-        emptiedNodesIn(
-          blocked.filter(({ name }) => groups.includes(name)),
-          view,
-        ),
-      ),
+      ...((code !== 'VOTERS_LOST_DATA' && rolledBackRemedy(affected)) ||
+        quorumAdvice(view, code, unreachable, emptiedNodesIn(affected, view))),
       short: '',
       nodes: unreachable,
       groups,

@@ -8,6 +8,7 @@ import { irreplaceableVotersOf, refusalsWithoutId } from './emptied-nodes.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
 import { awaitsBootstrap, downListedLeadersOf } from './lost-quorum.js';
 import { transportsDiffer } from './transport-mismatch.js';
+import { switchBackRemedy } from './unknown-quorum-rules.js';
 import { CERTIFICATE_ADVICE, hasExpiredCertificate } from './warnings.js';
 
 /** Reports members that no node can reach. Members with the same symptoms share one finding. */
@@ -228,7 +229,8 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
     const replace = isStuck ? START_NODES_ADVICE : `run "synod members replace ${node}"`;
     const text = `Node ${node} has no vote in ${groupsText(names)}. ${sentence(withCommands(reason))}`;
     const found = { text, short: 'no vote', nodes: [node], groups: names };
-    if (cause === 'UNKNOWN_QUORUMS') return { ...found, code: cause, weight: 'may soon', advice: UNKNOWN_QUORUMS_ADVICE };
+    if (cause === 'UNKNOWN_QUORUMS')
+      return { ...found, code: cause, weight: 'may soon', advice: UNKNOWN_QUORUMS_ADVICE, ...switchBackRemedy(groups, names) };
     // Any other node that has not lost its data is configured as a non-voter, which is only worth a note.
     const hasLostData = cause === 'DATA_REPLACED';
     return {

@@ -1,0 +1,104 @@
+import type { GroupStatus } from '@synod/core';
+import type { GroupView } from '../cluster/cluster-view.js';
+import { formatList, groupsText, sentence } from '../format.js';
+import { type Check, type Finding, groupByValue } from './finding.js';
+
+const PROTOCOL_NAMES = { multiPaxos: 'Multi-Paxos', fastPaxos: 'Fast Paxos' } as const;
+
+const leaderReportOf = ({ leader = '', told }: GroupView): GroupStatus | undefined => told.get(leader);
+
+/** Returns the members that a switch waits for. A leader with the previous program reports none, so the others' reports decide. */
+const awaitedMembers = (group: GroupView): readonly string[] => {
+  const { told, members } = group;
+  const { switchWaitsFor, switchProblem, change } = leaderReportOf(group) ?? {};
+  if (switchWaitsFor !== undefined || switchProblem !== undefined || change !== undefined) return switchWaitsFor ?? [];
+  const asking = members.filter((node) => told.get(node)?.quorumsWanted !== undefined);
+  return asking.length === 0 ? [] : members.filter((node) => told.has(node) && !asking.includes(node));
+};
+
+/** Describes the protocol in force and the fast votes in a few words. Undefined if the group does not switch. */
+const inForceText = (group: GroupView): string | undefined => {
+  const reports = [...group.told];
+  const { protocolInForce, quorumsInForce } = [leaderReportOf(group), ...group.told.values()].find((each) => each?.protocolInForce) ?? {};
+  if (protocolInForce === undefined) return undefined;
+  const text = `${PROTOCOL_NAMES[protocolInForce]}${quorumsInForce === undefined ? '' : ` with the quorums ${quorumsInForce}`}`;
+  const holding = (holds: boolean) => reports.filter(([, { holdsFastVotes }]) => holdsFastVotes === holds).map(([node]) => node);
+  const votes = [
+    ...(holding(true).length > 0 ? [`fast votes on ${formatList(holding(true))}`] : []),
+    ...(holding(false).length > 0 ? [`no fast vote on ${formatList(holding(false))}`] : []),
+  ];
+  return [text, ...votes].join('; ');
+};
+
+const twoRollsText = ({ protocolInForce, wayBack }: GroupStatus): string => {
+  const first = protocolInForce === 'fastPaxos' ? 'majority' : 'fastMajority';
+  const restored = wayBack?.quorums === first ? '' : ` (or the earlier rule, ${wayBack?.quorums})`;
+  return `first quorums(${first})${restored} with startedAs, and then the previous program`;
+};
+
+/** Returns the lines of `synod status` about the groups that switch their protocol. */
+export const switchLines = (groups: readonly GroupView[]): readonly string[] =>
+  [...groupByValue(groups.map((group) => [group.name, switchSummary(group)] as const))].flatMap(([text, names]) =>
+    text === undefined ? [] : `${names.length === 1 ? names[0] : groupsText(names)}: ${text}`,
+  );
+
+const switchSummary = (group: GroupView): string | undefined => {
+  const inForce = inForceText(group);
+  const awaited = awaitedMembers(group);
+  const report = leaderReportOf(group);
+  return (
+    inForce &&
+    [
+      `runs ${inForce}`,
+      ...(awaited.length > 0 ? [`a switch waits for ${formatList(awaited)}`] : []),
+      ...(report?.wayBack?.rolls === 1 ? ['the way back takes one roll'] : []),
+      ...(report?.wayBack?.rolls === 2 ? [`the way back takes two rolls: ${twoRollsText(report)}`] : []),
+    ].join('; ')
+  );
+};
+
+/** A finding whose text follows the names of its groups. */
+type GroupFinding = Omit<Finding, 'groups'>;
+
+const findingsOf = (group: GroupView): readonly GroupFinding[] => {
+  const report = leaderReportOf(group);
+  const awaited = awaitedMembers(group);
+  const found: GroupFinding[] = [];
+  if (report?.switchProblem !== undefined)
+    found.push({
+      code: 'SWITCH_BLOCKED',
+      weight: 'may soon',
+      text: `the quorums that the programs ask for cannot take effect. ${sentence(report.switchProblem)}`,
+      advice: 'If the rule is at fault, correct quorums(…) in the program, and restart the members one at a time.',
+      short: '',
+      nodes: [],
+    });
+  if (awaited.length > 0)
+    found.push({
+      code: 'SWITCH_WAITS',
+      weight: 'note',
+      text: `a switch of the protocol or the quorums waits for ${formatList(awaited)}.`,
+      advice: 'Finish the rolling restart, so that all members run the same program. Remove a member that is permanently gone.',
+      short: 'switch waits',
+      nodes: awaited,
+    });
+  if (report?.wayBack?.rolls === 2)
+    found.push({
+      code: 'WAY_BACK_TWO_ROLLS',
+      weight: 'note',
+      text: `a rollback of ${formatList(report.wayBack.needs)} to the previous protocol would leave no quorum or no leader.`,
+      advice: `To go back, start any member that is down, and roll twice: ${twoRollsText(report)}.`,
+      short: '',
+      nodes: report.wayBack.needs,
+    });
+  return found;
+};
+
+/** Reports a protocol switch that waits or is blocked, and one that a single rolling restart cannot undo. */
+export const protocolSwitches: Check = ({ groups }) =>
+  [...groupByValue(groups.flatMap((group) => findingsOf(group).map((found) => [group.name, JSON.stringify(found)] as const)))].map(
+    ([key, names]) => {
+      const found = JSON.parse(key) as GroupFinding;
+      return { ...found, text: `In ${groupsText(names)}, ${found.text}`, groups: names };
+    },
+  );
