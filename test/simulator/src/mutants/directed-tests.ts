@@ -17,6 +17,9 @@ const CLAIM_RULES = 'durable-actors/store/claim-rules.test.ts';
 const BAD_BUILDS = 'simulation/bad-builds.slow.test.ts';
 const DAMAGED_FILES = 'durable-actors/store/damaged-files.slow.test.ts';
 const SCRUBBER = 'durable-actors/store/scrubber.slow.test.ts';
+const SWITCH = 'fast-paxos/switch/switch.slow.test.ts';
+const SWITCH_SCHEDULES = 'fast-paxos/switch/schedules.slow.test.ts';
+const SWITCH_SLIPS = 'fast-paxos/switch/slips.slow.test.ts';
 
 const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] = [
   ['founds-without-asking', FOUNDING, 'and serves no empty state meanwhile'],
@@ -86,6 +89,18 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['outdated-file-deleted-behind-minority', DAMAGED_FILES, 'only behind an intact majority'],
   ['scrub-ignores-count', SCRUBBER, 'in the header of a page'],
   ['scrub-forgets-progress', SCRUBBER, 'a pass resumes with its count'],
+  ['unknown-quorums-taken-for-majorities', SWITCH_SCHEDULES, 'rolled back do not lead on fast votes'],
+  ['classic-ballot-ignores-fast-quorums', SWITCH_SCHEDULES, 'the first classic ballot keeps a value'],
+  ['fast-path-in-a-classic-era', SWITCH, 'opens no fast path meanwhile'],
+  ['initial-rule-keeps-fast-quorums', SWITCH, 'treats the initial rule of Multi-Paxos as classic'],
+  ['stray-fast-votes-accepted', SWITCH_SLIPS, 'once a missing startedAs is corrected'],
+  ['stray-fast-votes-restored', SWITCH_SLIPS, 'is not restored with fast votes'],
+  ['added-member-stores-no-fingerprint', SWITCH_SLIPS, 'stores the fingerprint when it is next admitted'],
+  ['ready-before-it-can-lead', SWITCH, 'keeps the first node unready'],
+  ['fast-votes-dropped-early', SWITCH, 'deletes fast votes only once'],
+  ['switch-waits-for-no-member', SWITCH, 'waits for a member that asks for other quorums'],
+  ['way-back-only-from-a-program', SWITCH, 'do not keep the way back from starting'],
+  ['way-back-to-the-initial-rule', SWITCH, 'return on the way back, across several switches'],
 ];
 
 /** The tests for the mutants that no simulated scenario is known to catch. */

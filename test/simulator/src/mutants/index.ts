@@ -18,6 +18,7 @@ import { learnerMutants } from './learner.js';
 import { leaseMutants } from './leases.js';
 import { memberMutants } from './members.js';
 import type { Mutant } from './mutant.js';
+import { protocolSwitchMutants } from './protocol-switch.js';
 import { restMutants } from './quiescence.js';
 import { quorumReadMutants } from './quorum-reads.js';
 import { registerMutants } from './register.js';
@@ -60,6 +61,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...roomMutants,
   ...repairMutants,
   ...actorFileMutants,
+  ...protocolSwitchMutants,
 ];
 
 /** Throws a `UsageError` about `option` if there is no such mutant. */

@@ -1,0 +1,213 @@
+import { counts, type GroupStatus, majority, multiPaxos, type Quorums, quorums, topology } from '@synod/core';
+import { election } from '@synod/core/multi-paxos';
+import { fastCounts, fastMajority, fastPaxos, twoThirds } from '@synod/fast-paxos';
+import { describe, expect, test } from 'vitest';
+import type { RecoveredRole } from '../../../packages/core/src/actor/actor.js';
+import { recoverAcceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
+import { CLASSIC, FAST, home, programOf, RollingCluster, switching } from './rolling-cluster.js';
+
+const switched = (nodes = 'abc', program = FAST, rule = 'fastMajority'): RollingCluster =>
+  new RollingCluster(nodes, CLASSIC).write('a').roll(nodes, program).untilInForce(rule);
+
+const TWO_OF_THREE = { phase1: 2, phase2: 2 };
+
+describe('the switch', () => {
+  test('goes to Fast Paxos, to custom quorums and back, while clients with either program write', () => {
+    const cluster = new RollingCluster('abc', CLASSIC).deploy('old', CLASSIC).deploy('new', FAST);
+    expect(
+      Object.entries(cluster.status()).filter(([name, value]) => /InForce|wayBack|FastVotes/.test(name) && value !== undefined),
+    ).toEqual([]);
+    const writeAtClients = () => cluster.write('old').write('new');
+    writeAtClients().roll('abc', FAST).untilInForce('fastMajority').run(3000);
+    expect(cluster.status()).toMatchObject({ protocolInForce: 'fastPaxos', fast: true, wayBack: { rolls: 1, quorums: 'majority' } });
+    writeAtClients().write('b');
+    expect(cluster.status('c').holdsFastVotes).toBe(true);
+    expect([cluster.notReady('old'), ...cluster.findings()]).toEqual([undefined]);
+    cluster.roll('abc', switching(home('ab'))).untilInForce('fastSets');
+    writeAtClients().roll('abc', CLASSIC);
+    writeAtClients().run(500).expectAllWrites();
+    for (const id of 'abc')
+      expect(cluster.status(id)).toMatchObject({ protocolInForce: 'multiPaxos', holdsFastVotes: false, membersVersion: 3 });
+  });
+
+  test('waits for a member that was skipped, and opens no fast path meanwhile', () => {
+    const cluster = new RollingCluster('abc', CLASSIC).roll('ab', FAST).run(3000);
+    for (const leader of 'ca') {
+      cluster.lead(leader);
+      expect(cluster.run(3000).write('a').write('b').findings()).toMatchObject([{ code: 'SWITCH_WAITS', weight: 'note', nodes: ['c'] }]);
+    }
+    expect(cluster.status('a')).toMatchObject({
+      protocolInForce: 'multiPaxos',
+      quorumsWanted: 'fastMajority',
+      switchWaitsFor: ['c'],
+      fast: false,
+      fastClosedReason: 'the group runs as Multi-Paxos',
+      holdsFastVotes: false,
+      membersVersion: 0,
+    });
+    cluster.roll('c', FAST).untilInForce('fastMajority').expectAllWrites();
+  });
+
+  test('waits for a member that asks for other quorums', () => {
+    const cluster = switched().roll('ab', switching(twoThirds)).run(4000);
+    expect(cluster.status()).toMatchObject({ quorumsInForce: 'fastMajority', membersVersion: 1 });
+    expect(cluster.findings()).toMatchObject([{ code: 'SWITCH_WAITS' }]);
+  });
+
+  test('never writes quorums that are unsafe, and reports why', () => {
+    const cluster = new RollingCluster('abc', switching(fastCounts({ fast: 2 }))).write('a');
+    expect(cluster.status()).toMatchObject({
+      quorumsWanted: 'invalid',
+      switchProblem: expect.stringContaining('fastCounts'),
+      membersVersion: 0,
+    });
+    expect(cluster.findings()).toMatchObject([{ code: 'SWITCH_BLOCKED', weight: 'may soon' }]);
+  });
+
+  test('treats the initial rule of Multi-Paxos as classic, even if it has fast quorums', () => {
+    const first = programOf(multiPaxos(), quorums(fastMajority));
+    const program = switching(undefined, { initialQuorums: fastMajority });
+    const cluster = new RollingCluster('abc', first).roll('ab', program);
+    cluster.lead('a');
+    expect(cluster.run(3000).write('b').status()).toMatchObject({ fast: false, holdsFastVotes: false });
+    cluster.roll('c', program).untilInForce('fastMajority').roll('abc', first).expectAllWrites();
+  });
+
+  test('evaluates a custom rule again when the members change, also to remove a dead member in the middle of a roll', () => {
+    const program = switching(home('ab'));
+    const cluster = new RollingCluster('abc', program).untilInForce('fastSets').deploy('d', program, { joins: true });
+    expect(cluster.change({ add: ['d'] })).not.toBeInstanceOf(Error);
+    cluster.roll('abd', FAST).crash('c');
+    expect(cluster.change({ remove: ['c'] })).not.toBeInstanceOf(Error);
+    cluster.untilInForce('fastMajority').write('d').expectAllWrites();
+  });
+
+  test('takes a group that started as Fast Paxos to Multi-Paxos and back', () => {
+    const plain = programOf(fastPaxos());
+    const cluster = new RollingCluster('abc', plain).write('b').roll('abc', switching(majority, { startedAs: 'fastPaxos' }));
+    expect(cluster.untilInForce('majority').status()).toMatchObject({
+      protocolInForce: 'multiPaxos',
+      wayBack: { quorums: 'fastMajority' },
+    });
+    cluster.roll('abc', plain).run(3000).expectAllWrites();
+    expect(cluster.status()).toMatchObject({ protocolInForce: 'fastPaxos', fast: true });
+  });
+
+  test('works with a witness and a member that does not vote, and either starts the way back', () => {
+    const roles = topology({ a: ['*'], b: ['*'], c: ['acceptor'], d: ['proposer', 'learner'] });
+    const cluster = new RollingCluster('abcd', FAST, { topology: roles });
+    for (const id of 'cd') {
+      cluster.runUntil(() => cluster.status('a').protocolInForce === 'fastPaxos').write('d');
+      cluster.deploy(id, CLASSIC).runUntil(() => cluster.status('a').protocolInForce === 'multiPaxos', 10_000);
+      cluster.untilReady(id).deploy(id, FAST);
+    }
+    expect(cluster.read('d')).toHaveLength(2);
+  });
+});
+
+describe('the quorums of an operator', () => {
+  test('return on the way back, across several switches', () => {
+    const cluster = new RollingCluster('abc', CLASSIC);
+    cluster.change({ quorums: counts(TWO_OF_THREE) });
+    cluster.roll('abc', FAST).untilInForce('fastMajority');
+    cluster.roll('abc', switching(home('bc'))).untilInForce('fastSets');
+    expect(cluster.status().wayBack).toEqual({ rolls: 1, quorums: 'counts', needs: [] });
+    cluster.roll('abc', CLASSIC).untilInForce('counts').expectAllWrites();
+  });
+
+  test('give way to the default, with a warning, if they no longer fit the members', () => {
+    const cluster = new RollingCluster('abc', CLASSIC);
+    cluster.change({ quorums: counts(TWO_OF_THREE) });
+    cluster
+      .roll('abc', FAST)
+      .untilInForce('fastMajority')
+      .deploy('d', FAST, { joins: true })
+      .change({ add: ['d'] });
+    expect(cluster.run(500).status().wayBack?.quorums).toBe('majority');
+    cluster.roll('abcd', CLASSIC).untilInForce('majority');
+    expect(cluster.log.filter((line) => line.includes('no longer fit the members'))).toHaveLength(1);
+  });
+
+  test('are refused if the program would overwrite them', () => {
+    const cluster = switched('abc', switching(fastMajority));
+    for (const rule of [majority, twoThirds] as Quorums[])
+      expect(cluster.change({ quorums: rule })).toMatchObject({ code: 'CHANGE_REFUSED' });
+    expect(cluster.status().membersVersion).toBe(1);
+  });
+
+  test('stay under a program without a rule, and do not keep the way back from starting', () => {
+    const cluster = switched().deploy('d', FAST, { joins: true });
+    expect(cluster.change({ add: ['d'], quorums: twoThirds })).not.toBeInstanceOf(Error);
+    cluster.run(4000).untilInForce('twoThirds').roll('abcd', CLASSIC).untilInForce('majority').expectAllWrites();
+  });
+});
+
+describe('the way back', () => {
+  test.each<[string, string, Quorums | undefined, string[], ...ReturnType<typeof election>[]]>([
+    ['one voter', 'a', undefined, ['a']],
+    ['two voters', 'ab', undefined, ['a', 'b']],
+    ['twoThirds of three', 'abc', twoThirds, ['a', 'b', 'c']],
+    ['a single listed leader', 'abc', undefined, ['b'], election(() => ['b'])],
+  ])('takes two rolls with %s, as the status and the error say', (_, nodes, rule = fastMajority, needs, ...parts) => {
+    const withRule = (each: Quorums) => programOf(fastPaxos({ startedAs: 'multiPaxos' }), quorums(each), ...parts);
+    const classic = programOf(multiPaxos(), ...parts);
+    const cluster = new RollingCluster(nodes, withRule(rule)).untilInForce(rule === twoThirds ? 'twoThirds' : 'fastMajority').write('a');
+    expect(cluster.status().wayBack).toEqual({ rolls: 2, quorums: 'majority', needs });
+    expect(cluster.findings()).toMatchObject([{ code: 'WAY_BACK_TWO_ROLLS', advice: expect.stringContaining('first quorums(majority)') }]);
+
+    const [needed] = needs as [string];
+    expect(cluster.deploy(needed, classic).run(5000).status(needed).obstacle).toContain('two rolls: first add quorums(majority)');
+    expect(cluster.findings()[0]).toMatchObject({ weight: 'nothing commits', step: 'RESTORE_STARTED_AS' });
+    cluster.deploy(needed, withRule(rule)).untilReady(needed);
+    cluster.roll(nodes, withRule(majority)).untilInForce('majority').roll(nodes, classic).expectAllWrites();
+  });
+
+  test('takes two rolls while one of three is down, but does not wait for one of five', () => {
+    const three = switched();
+    expect(three.crash(three.follower()).run(6000).status().wayBack?.rolls).toBe(2);
+    const five = new RollingCluster('abcde', FAST).untilInForce('fastMajority').run(3000).write('a').write('e').crash('e').run(6000);
+    expect(five.status().wayBack?.rolls).toBe(1);
+    five.roll('abcd', CLASSIC).deploy('e', CLASSIC).untilReady('e').run(500).expectAllWrites();
+    expect(five.status('e').holdsFastVotes).toBe(false);
+  });
+
+  /** Rolls a follower back, and returns its statuses from the start of the way back until that is settled. */
+  const statusesOnTheWayBack = (cluster: RollingCluster, id: string) => {
+    cluster.deploy(id, CLASSIC).runUntil(() => cluster.status(id).membersVersion === 2, 10_000, 1);
+    const statuses: (GroupStatus & { readonly isReady: boolean })[] = [];
+    for (cluster.run(1); cluster.status(id).change !== undefined; cluster.run(5))
+      statuses.push({ ...cluster.status(id), isReady: cluster.notReady(id) === undefined });
+    expect(statuses.length).toBeGreaterThan(5);
+    return statuses;
+  };
+
+  test('keeps the first node unready until it could lead', () => {
+    const cluster = new RollingCluster('abc', FAST).untilInForce('fastMajority');
+    const id = cluster.follower();
+    for (const status of statusesOnTheWayBack(cluster, id))
+      expect(status).toMatchObject({ isReady: false, noVoteDiagnosis: { code: 'UNKNOWN_QUORUMS' } });
+    cluster.untilReady(id);
+  });
+
+  test('deletes fast votes only once it is settled, and then from the disk', () => {
+    const cluster = new RollingCluster('abc', FAST).untilInForce('fastMajority').run(3000).write('a').write('a');
+    const id = cluster.follower();
+    for (const { holdsFastVotes } of statusesOnTheWayBack(cluster, id)) expect(holdsFastVotes).toBe(true);
+    expect(cluster.run(100).status(id).holdsFastVotes).toBe(false);
+    const { roles } = cluster.crash(id).dataOf(id);
+    const votes = [...recoverAcceptor(roles.get('list/acceptor') as RecoveredRole).log.votes];
+    expect(new Set(votes.map(({ ballot }) => ballot.step))).toEqual(new Set([undefined]));
+  });
+});
+
+test.each<[Parameters<typeof fastPaxos>[0], string]>([
+  [{ startedAs: 'multipaxos' as never }, 'startedAs is "multipaxos"'],
+  [{ initialQuorums: majority }, 'startedAs is undefined'],
+  [{ startedAs: 'multiPaxos', initialQuorums: quorums(majority) as never }, 'initialQuorums is an object'],
+  [{ startedAs: 'multiPaxos', reads: 'lease' }, 'reads is "lease"'],
+  [{ startedAs: 'multiPaxos', reads: 'quorum' }, 'reads is "quorum"'],
+  [{ startedAs: 'multiPaxos', fast: { steps: 2 } }, 'fast.steps is 2'],
+  [{ startedAs: 'fastPaxos', format: 3 }, 'format is 3'],
+])('refuses the settings %j', (settings, problem) => {
+  expect(() => fastPaxos(settings)).toThrow(expect.objectContaining({ code: 'BAD_OPTION', message: expect.stringContaining(problem) }));
+});
