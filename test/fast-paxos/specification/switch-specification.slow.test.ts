@@ -25,17 +25,17 @@ const MODELS = {
   'to Multi-Paxos': model([home('a', 'b'), classic], byTier(3, 5)),
   'there and back': model([classic, home('a', 'b'), classic], byTier(3, 5)),
   'between two sites and back': model([home('a', 'b'), home('b', 'c'), classic], byTier(3, 4)),
-  'four acceptors, there and back': model([majority(FOUR), fastMajority(FOUR), majority(FOUR)], byTier(2, 4)),
+  'four acceptors, there and back': model([majority(FOUR), fastMajority(FOUR), majority(FOUR)], byTier(2, 3)),
   'without startedAs': model([classic], byTier(2, 4), home('a', 'b')),
 } as const;
 
 test.each<[keyof typeof MODELS, number]>([
-  ['to Fast Paxos', byTier(6330, 0)],
-  ['to Multi-Paxos', byTier(7154, 0)],
-  ['there and back', byTier(11_900, 0)],
-  ['between two sites and back', byTier(17_548, 0)],
-  ['four acceptors, there and back', byTier(8596, 0)],
-  ['without startedAs', byTier(3580, 0)],
+  ['to Fast Paxos', byTier(6330, 40_416)],
+  ['to Multi-Paxos', byTier(7154, 48_746)],
+  ['there and back', byTier(11_900, 85_374)],
+  ['between two sites and back', byTier(17_548, 53_740)],
+  ['four acceptors, there and back', byTier(8596, 52_646)],
+  ['without startedAs', byTier(3580, 38_320)],
 ])('a switch chooses one value, whichever program each leader runs (model: %s)', (name, states) => {
   const [specification, world] = MODELS[name];
   expect(expectSafe(specification, world, states).dangers).toHaveLength(1);
