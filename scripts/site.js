@@ -127,6 +127,8 @@ const bundleScripts = async (to) => {
     writeFileSync(join(to, `${name}.js`), name === 'page' ? protocols + script : script);
     writeFileSync(join(to, `${name}.css`), style);
   }
+  // The page loads this script on demand, and has its styles.
+  writeFileSync(join(to, 'viewer.js'), (await bundle('src/saved/viewer-script.tsx')).script);
   const writeWorker = (name, { script }) =>
     // A function, so that the page can have its text: a page that was opened as a file may start no worker from another.
     writeFileSync(

@@ -1,27 +1,15 @@
 import { useEffect, useState } from 'preact/hooks';
 import { LESSONS } from '../lessons/index.js';
 import { App } from '../page/app.js';
-import { holdsTraces } from '../traces/parse-traces.js';
-import { readInWorker } from '../traces/read-in-worker.js';
 import { Welcome } from '../welcome/welcome.js';
 import type { SavedRecording } from './format.js';
+import { LazyViewer, loadViewer } from './lazy-viewer.js';
 import { OpenFile } from './open-file.js';
-import { recordingIn, textIn } from './parse-recording.js';
-import { SavedApp } from './saved-app.js';
+import '../viewer/viewer.css';
 import './saved.css';
 
 /** The URL fragment while a recording is shown, so that the browser's back and forward buttons leave it and return to it. */
 const RECORDING = '#recording';
-
-/** Reads a recording from files: a single file from a simulation, or one or more trace files from real nodes, which are merged. */
-const recordingOf = async (files: readonly File[]): Promise<SavedRecording> => {
-  const texts = await Promise.all(files.map(textIn));
-  if (texts.every(holdsTraces)) return readInWorker(texts);
-  if (texts.length === 1) return recordingIn(texts[0] as string);
-  throw new Error(
-    'These files cannot be opened together. Open either one recording of a simulation, or any number of trace files from real nodes.',
-  );
-};
 
 /** The root component: shows the playground, or a recording that was dropped on the page. */
 export const Root = () => {
@@ -46,7 +34,7 @@ export const Root = () => {
   const open = async (files: readonly File[]): Promise<void> => {
     setReading(true);
     try {
-      setSaved(await recordingOf(files));
+      setSaved(await (await loadViewer()).read(files));
       setProblem(undefined);
       if (location.hash !== RECORDING) history.pushState(null, '', RECORDING);
       showRecording(true);
@@ -80,7 +68,7 @@ export const Root = () => {
       removeEventListener('drop', onDrop);
     };
   }, []);
-  const filePicker = <OpenFile open={(files) => void open(files)} />;
+  const openFiles = (files: readonly File[]): void => void open(files);
   return (
     <>
       {(isDraggingOver || isReading) && (
@@ -95,14 +83,11 @@ export const Root = () => {
         </p>
       )}
       {isRecording ? (
-        <SavedApp key={`${saved?.protocol} ${saved?.begun ?? saved?.seed} ${saved?.to}`} saved={saved}>
-          {filePicker}
-          <a href={`#${LESSONS[0]?.id}`}>to the lessons</a>
-        </SavedApp>
+        <LazyViewer saved={saved} open={openFiles} back={`#${LESSONS[0]?.id}`} onError={setProblem} />
       ) : isNew ? (
         <Welcome />
       ) : (
-        <App key={visit} opener={filePicker} />
+        <App key={visit} opener={<OpenFile open={openFiles} />} />
       )}
     </>
   );
