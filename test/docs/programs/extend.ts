@@ -39,7 +39,10 @@ await node.stop();`,
       expected: 2,
     },
   ],
-  'docs/plugins.md': [{ file: 'examples/dependency-injection/src/audited-acceptor.ts' }],
+  'docs/plugins.md': [
+    { file: 'examples/dependency-injection/src/audited-acceptor.ts' },
+    { file: 'test/core/consensus/multi-paxos/injection/compression.ts' },
+  ],
   'docs/replace-a-role.md': [{ file: 'examples/dependency-injection/src/own-acceptor.ts' }],
   'docs/simulation.md': Array.from({ length: 4 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
   'docs/write-a-protocol.md': [

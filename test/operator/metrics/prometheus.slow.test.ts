@@ -1,6 +1,8 @@
+import { group, multiPaxos } from '@synod/core';
+import { plugin, type RoleContext } from '@synod/core/multi-paxos';
 import { METRICS } from '@synod/operator';
 import { expect, test } from 'vitest';
-import { threeNodes } from '../nodes.js';
+import { counter, threeNodes } from '../nodes.js';
 
 /** The samples of a page in Prometheus' text format, by name and labels. */
 const samplesOf = (page: string): ReadonlyMap<string, number> =>
@@ -35,4 +37,29 @@ test('a scrape has the metrics of each group, and the histograms add up', async 
   // A second scrape does not count the same commands twice.
   const again = samplesOf(await (await fetch(`${url('a')}/metrics`)).text());
   expect(again.get('synod_commands_total{group="counters",outcome="done"}')).toBe(10);
+});
+
+test('a scrape has the metrics of a plug-in, and survives the invalid ones', async () => {
+  const start = ({ context: { gauges, meter } }: RoleContext): void => {
+    Object.assign(gauges, { votes: 3, 'lag of "a"': 0.5, isOpen: true, note: 'text', ratio: Number.NaN });
+    meter?.count('reports', 7);
+    meter?.count('negative', -1);
+    meter?.count('unknown', Number.NaN);
+    meter?.duration('wait', 250);
+    meter?.size('report', 12);
+  };
+  const audited = group('audited', multiPaxos(), counter, plugin({ name: 'audit/1', roles: { acceptor: { start } } }));
+  const { url } = await threeNodes({}, { besides: () => [audited] });
+  const samples = [...samplesOf(await (await fetch(`${url('a')}/metrics`)).text())];
+  const labels = 'group="audited",plugin="audit/1"';
+  expect(Object.fromEntries(samples.filter(([name]) => /^synod_plugin_(?!\w+_bucket)/.test(name)))).toEqual({
+    [`synod_plugin_value{${labels},role="acceptor",name="votes"}`]: 3,
+    [`synod_plugin_value{${labels},role="acceptor",name="lag of \\"a\\""}`]: 0.5,
+    [`synod_plugin_value{${labels},role="acceptor",name="isOpen"}`]: 1,
+    [`synod_plugin_events_total{${labels},name="reports"}`]: 7,
+    [`synod_plugin_duration_seconds_sum{${labels},name="wait"}`]: 0.25,
+    [`synod_plugin_duration_seconds_count{${labels},name="wait"}`]: 1,
+    [`synod_plugin_size_sum{${labels},name="report"}`]: 12,
+    [`synod_plugin_size_count{${labels},name="report"}`]: 1,
+  });
 });

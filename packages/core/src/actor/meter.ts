@@ -5,4 +5,6 @@ export interface Meter {
   duration(name: string, ms: number): void;
   /** Records one observation of a quantity other than time, such as a batch size, in the histogram `name`. */
   size(name: string, size: number): void;
+  /** @internal Returns the meter of one of the group's plug-ins, whose names are separate from all others. */
+  ofPlugin?(plugin: string): Meter;
 }

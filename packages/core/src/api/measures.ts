@@ -26,6 +26,8 @@ export interface NodeDurations {
 export interface Count {
   readonly name: string;
   readonly group?: string;
+  /** The plug-in that has recorded it. Absent for a built-in metric, which may have the same name. */
+  readonly plugin?: string;
   readonly value: number;
 }
 
@@ -33,6 +35,8 @@ export interface Count {
 export interface Measure extends Durations {
   readonly name: string;
   readonly group?: string;
+  /** The plug-in that has recorded it. Absent for a built-in metric, which may have the same name. */
+  readonly plugin?: string;
 }
 
 /** All counters and histograms of a node and its groups. */

@@ -1,5 +1,6 @@
 import type { Message } from '../actor/envelope.js';
 import { type ByteReader, type ByteWriter, MalformedError, sizeOfAscii, sizeOfBlob } from './byte-reader-writer.js';
+import { checkedFields, checkedIfPresent, checkedItems, expecting } from './field-check.js';
 import type { MessageCodec } from './message-codec.js';
 
 /** Binary codec for one field of a message. */
@@ -17,12 +18,15 @@ const layoutOf = ({ layout = 'custom' }: { readonly layout?: string }): string =
 const layoutOfFields = (names: readonly string[], codecs: readonly Field<unknown>[]): string =>
   codecs.map((codec, i) => `${names[i]}:${layoutOf(codec)};`).join('');
 
+const isIntegerUpTo = (value: unknown, max: number): boolean => Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max;
+
 /** Field codec for an integer from 0 to 2^53 - 1, such as a slot, a round or a count. */
 export const index: Field<number> = {
   size: () => 8,
   write: (value, writer) => writer.f64(value),
   read: (reader) => reader.index(),
   layout: 'index',
+  ...expecting('an integer from 0 to 2^53 - 1', (value) => isIntegerUpTo(value, Number.MAX_SAFE_INTEGER)),
 };
 
 /** Field codec for an integer from 0 to 2^32 - 1. */
@@ -31,6 +35,20 @@ export const u32: Field<number> = {
   write: (value, writer) => writer.u32(value),
   read: (reader) => reader.u32(),
   layout: 'u32',
+  ...expecting('an integer from 0 to 2^32 - 1', (value) => isIntegerUpTo(value, 0xffff_ffff)),
+};
+
+/** Field codec for any finite number, such as a time or a fraction. */
+export const f64: Field<number> = {
+  size: () => 8,
+  write: (value, writer) => writer.f64(value),
+  read(reader) {
+    const value = reader.f64();
+    if (!Number.isFinite(value)) throw new MalformedError(`expected a finite number, found ${value}`);
+    return value;
+  },
+  layout: 'f64',
+  ...expecting('a finite number', Number.isFinite),
 };
 
 /** Field codec for a boolean, in one byte. */
@@ -39,6 +57,7 @@ export const flag: Field<boolean> = {
   write: (value, writer) => writer.u8(value ? 1 : 0),
   read: (reader) => reader.u8() !== 0,
   layout: 'flag',
+  ...expecting('a boolean', (value) => typeof value === 'boolean'),
 };
 
 /** Field codec for a string of up to 255 ASCII characters, such as a node name or a data directory's id. */
@@ -47,6 +66,8 @@ export const ascii: Field<string> = {
   write: (value, writer) => writer.ascii(value),
   read: (reader) => reader.ascii(),
   layout: 'ascii',
+  // The other characters of Latin-1 arrive intact too.
+  ...expecting('up to 255 ASCII characters', (value) => typeof value === 'string' && value.length < 256 && !/[\u0100-\uffff]/.test(value)),
 };
 
 /** Field codec for a length-prefixed byte array. */
@@ -55,6 +76,8 @@ export const blob: Field<Uint8Array> = {
   write: (value, writer) => writer.blob(value),
   read: (reader) => reader.blob(),
   layout: 'blob',
+  // Unlike `instanceof`, the tag also matches an array from another realm, as under Jest.
+  ...expecting('a Uint8Array', (value) => (value as Uint8Array | undefined)?.[Symbol.toStringTag] === 'Uint8Array'),
 };
 
 const utf8 = new TextEncoder();
@@ -73,6 +96,7 @@ export const text: Field<string> = {
     }
   },
   layout: 'text',
+  ...expecting('a well-formed string', (value) => typeof value === 'string' && !/\p{Surrogate}/u.test(value)),
 };
 
 /** Returns a one-byte codec for an enum of strings. Their order is the wire format, so only append to the list. */
@@ -85,6 +109,7 @@ export const oneOf = <T extends string>(...members: readonly T[]): Field<T> => (
     return member;
   },
   layout: `oneOf(${members})`,
+  ...expecting(`one of ${members.join(', ')}`, (value) => members.includes(value as T)),
 });
 
 /** Returns a codec for a list of `field` values. `minItemBytes` is the min encoded size of one item, in bytes. */
@@ -104,6 +129,7 @@ export const list = <T>(field: Field<T>, minItemBytes: number): Field<readonly T
     return values;
   },
   layout: `list(${layoutOf(field)})`,
+  ...checkedItems(field),
 });
 
 /** Returns a codec for an optional value. */
@@ -115,6 +141,7 @@ export const orNone = <T>(field: Field<T>): Field<T | undefined> => ({
   },
   read: (reader) => (reader.u8() === 0 ? undefined : field.read(reader)),
   layout: `orNone(${layoutOf(field)})`,
+  ...checkedIfPresent(field),
 });
 
 type Values = Record<string, unknown>;
@@ -144,6 +171,7 @@ export const structure = <T extends object>(fields: FieldsOf<T>, create: () => o
       return value as T;
     },
     layout: `{${layoutOfFields(names, codecs)}}`,
+    ...checkedFields(names, codecs),
   };
 };
 
@@ -195,6 +223,7 @@ export const withLater = <M extends Message, Later extends object>(
     },
     layout: layoutOf(codec) + layoutOfFields(names, codecs),
     kind: codec.kind,
+    ...checkedFields(names, codecs, codec),
   };
 };
 
@@ -218,4 +247,5 @@ export const trailing = <T>(field: Field<T>): Field<T | undefined> => ({
   size: (value) => (value === undefined ? 0 : field.size(value)),
   write: (value, writer) => (value === undefined ? undefined : field.write(value, writer)),
   read: (reader) => (reader.remaining === 0 ? undefined : field.read(reader)),
+  ...checkedIfPresent(field),
 });

@@ -172,6 +172,7 @@ export type RelayedEvent =
 /** The values recorded for one metric. `group` is undefined for a metric of the whole thread. */
 export interface MetricSamples {
   readonly group: string | undefined;
+  readonly plugin: string | undefined;
   readonly kind: 'count' | 'duration' | 'size';
   readonly name: string;
   readonly values: readonly number[];

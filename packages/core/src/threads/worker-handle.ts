@@ -335,7 +335,8 @@ const offsetOf = (clock: WallClock): number => {
   return before <= now && now <= after ? 0 : now - after;
 };
 
-const recordSamples = ({ group, kind, name, values }: MetricSamples, counters: MetricsRegistry): void => {
-  const meter = group === undefined ? counters.node : counters.meterFor(group);
+const recordSamples = ({ group, plugin, kind, name, values }: MetricSamples, counters: MetricsRegistry): void => {
+  const owner = group === undefined ? counters.node : counters.meterFor(group);
+  const meter = (plugin === undefined ? undefined : owner.ofPlugin?.(plugin)) ?? owner;
   for (const value of values) meter[kind](name, value);
 };

@@ -6,20 +6,18 @@ import { plainAddress } from './serialize.js';
 
 /** Buffers a worker's metrics until they are sent to the main thread. */
 export class MetricsBuffer {
-  #samples = new Map<
-    string,
-    { readonly group: string | undefined; readonly kind: MetricSamples['kind']; readonly name: string; values: number[] }
-  >();
+  #samples = new Map<string, MetricSamples & { readonly values: number[] }>();
 
-  /** Returns the meter for a group, or for the whole thread if `group` is undefined. */
-  meterFor(group: string | undefined): Meter {
+  /** Returns the meter for a group or one of its plug-ins, or for the whole thread if `group` is undefined. */
+  meterFor(group: string | undefined, plugin?: string): Meter {
     return {
       count: (name, by = 1) => {
-        const values = this.#samplesFor(group, 'count', name);
+        const values = this.#samplesFor(group, plugin, 'count', name);
         values[0] = (values[0] ?? 0) + by;
       },
-      duration: (name, ms) => void this.#samplesFor(group, 'duration', name).push(ms),
-      size: (name, size) => void this.#samplesFor(group, 'size', name).push(size),
+      duration: (name, ms) => void this.#samplesFor(group, plugin, 'duration', name).push(ms),
+      size: (name, size) => void this.#samplesFor(group, plugin, 'size', name).push(size),
+      ofPlugin: (name) => this.meterFor(group, name),
     };
   }
 
@@ -29,10 +27,10 @@ export class MetricsBuffer {
     return samples;
   }
 
-  #samplesFor(group: string | undefined, kind: MetricSamples['kind'], name: string): number[] {
-    const key = `${kind} ${name} ${group ?? ''}`;
+  #samplesFor(group: string | undefined, plugin: string | undefined, kind: MetricSamples['kind'], name: string): number[] {
+    const key = plugin === undefined ? `${kind} ${name} ${group ?? ''}` : `${plugin}\0${kind} ${name} ${group}`;
     let found = this.#samples.get(key);
-    if (found === undefined) this.#samples.set(key, (found = { group, kind, name, values: [] }));
+    if (found === undefined) this.#samples.set(key, (found = { group, plugin, kind, name, values: [] }));
     return found.values;
   }
 }

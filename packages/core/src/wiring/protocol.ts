@@ -104,6 +104,8 @@ export interface GroupStatus {
    * @internal
    */
   readonly isCopyingState?: boolean;
+  /** The gauges of the group's plug-ins on this node: `pluginGauges[plugin][role][name]`. Absent if there are none. */
+  readonly pluginGauges?: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, unknown>>>>>>;
   readonly [detail: string]: unknown;
 }
 

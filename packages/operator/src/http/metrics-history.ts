@@ -89,7 +89,8 @@ export class MetricsHistory {
 
   #readTotals(): Sums {
     const { durations } = this.node.measures();
-    const histogramOf = (wanted: string) => mergeHistograms(durations.filter(({ name }) => name === wanted));
+    const histogramOf = (wanted: string) =>
+      mergeHistograms(durations.filter(({ name, plugin }) => name === wanted && plugin === undefined));
     return { at: performance.now(), command: histogramOf('command'), sync: histogramOf('sync') };
   }
 }

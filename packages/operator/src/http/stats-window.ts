@@ -137,7 +137,7 @@ const sampleOf = ({ counts, durations }: Measures): Omit<Sample, 'isWaking'> => 
 };
 
 const sumsOf = ({ counts }: Pick<Measures, 'counts'>, wanted: string): readonly [string, number][] =>
-  counts.filter(({ name }) => name === wanted).map(({ group = '', value }) => [group, value]);
+  counts.filter(({ name, plugin }) => name === wanted && plugin === undefined).map(({ group = '', value }) => [group, value]);
 
 /** Summarizes the sync times of the sampling intervals in which they reflect the disk, and not a stalled or overloaded process. */
 const syncStats = (samples: readonly Sample[]): DurationStats => {

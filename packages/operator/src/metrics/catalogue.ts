@@ -60,7 +60,7 @@ const countsByPrefix =
   (prefix: string, label: string) =>
   ({ measures }: MetricsSnapshot): readonly Value[] =>
     measures.counts
-      .filter(({ name }) => name.startsWith(`${prefix}.`))
+      .filter(({ name, plugin }) => name.startsWith(`${prefix}.`) && plugin === undefined)
       .map(({ name, group, value }) => ({
         labels: { ...(group !== undefined && { group }), [label]: name.slice(prefix.length + 1) },
         value,
@@ -70,14 +70,14 @@ const countOf =
   (wanted: string) =>
   ({ measures }: MetricsSnapshot): readonly Value[] =>
     measures.counts
-      .filter(({ name }) => name === wanted)
+      .filter(({ name, plugin }) => name === wanted && plugin === undefined)
       .map(({ group, value }) => ({ labels: group === undefined ? {} : { group }, value }));
 
 const distributionsOf =
   (kind: 'durations' | 'sizes', wanted: string) =>
   ({ measures }: MetricsSnapshot): readonly Distribution[] =>
     measures[kind]
-      .filter(({ name }) => name === wanted)
+      .filter(({ name, plugin }) => name === wanted && plugin === undefined)
       .map(({ group, ...durations }) => ({ labels: group === undefined ? {} : { group }, durations }));
 
 /** Returns a function that reads one figure of each group of durable actors. */
@@ -87,7 +87,33 @@ const ofActors = (field: keyof DurableActorsStatus, divisor = 1): ScalarMetric['
     return value === undefined ? undefined : value / divisor;
   });
 
+/** Reads the counters of plug-ins. It omits a total that is not a valid counter, for which the whole scrape would fail. */
+const pluginCounts: ScalarMetric['read'] = ({ measures }) =>
+  measures.counts.flatMap(({ group = '', plugin, name, value }) =>
+    plugin !== undefined && Number.isFinite(value) && value >= 0 ? { labels: { group, plugin, name }, value } : [],
+  );
+
+/** Reads the gauges of plug-ins that are finite numbers or booleans. */
+const pluginValues: ScalarMetric['read'] = ({ status }) =>
+  Object.entries(status.groups).flatMap(([group, { pluginGauges = {} }]) =>
+    Object.entries(pluginGauges).flatMap(([plugin, byRole]) =>
+      Object.entries(byRole).flatMap(([role, gauges]) =>
+        Object.entries(gauges)
+          .filter(([, value]) => typeof value === 'boolean' || Number.isFinite(value))
+          .map(([name, value]) => ({ labels: { group, plugin, role, name }, value: Number(value) })),
+      ),
+    ),
+  );
+
+const pluginDistributions =
+  (kind: 'durations' | 'sizes'): HistogramMetric['read'] =>
+  ({ measures }) =>
+    measures[kind].flatMap(({ group = '', plugin, name, ...durations }) =>
+      plugin === undefined ? [] : { labels: { group, plugin, name }, durations },
+    );
+
 const GROUP = ['group'];
+const PLUGIN = ['group', 'plugin', 'name'];
 
 const gauge = (name: string, help: string, labels: readonly string[], read: ScalarMetric['read']): ScalarMetric => ({
   type: 'gauge',
@@ -317,5 +343,23 @@ export const METRICS: readonly Metric[] = [
     help: 'Commands that share an entry of the log',
     labels: GROUP,
     read: distributionsOf('sizes', 'batch'),
+  },
+  gauge('synod_plugin_value', 'The gauges of plug-ins', ['group', 'plugin', 'role', 'name'], pluginValues),
+  counter('synod_plugin_events_total', 'The counters of plug-ins', PLUGIN, pluginCounts),
+  {
+    type: 'histogram',
+    unit: 'seconds',
+    name: 'synod_plugin_duration_seconds',
+    help: 'The durations that plug-ins have recorded',
+    labels: PLUGIN,
+    read: pluginDistributions('durations'),
+  },
+  {
+    type: 'histogram',
+    unit: 'items',
+    name: 'synod_plugin_size',
+    help: 'The sizes that plug-ins have recorded',
+    labels: PLUGIN,
+    read: pluginDistributions('sizes'),
   },
 ];

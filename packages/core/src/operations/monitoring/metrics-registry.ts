@@ -4,18 +4,32 @@ import type { Metrics } from '../../wiring/injection-tokens.js';
 import type { BriefStatus } from '../../wiring/protocol.js';
 import { DurationHistogram } from './duration-histogram.js';
 
-/** The counters and histograms of one group, or of the node. They are allocated on first use, so idle groups have none. */
+/** The counters and histograms of one group, of one of its plug-ins, or of the node. They are allocated on first use, so idle groups have none. */
 class MetricSet implements Meter {
   readonly counts = new Map<string, number>();
   readonly durations = new Map<string, DurationHistogram>();
   readonly sizes = new Map<string, DurationHistogram>();
   /** Caches the last histogram lookup, because every command of a batch records its duration under the same name. */
   #lastDuration: { readonly name: string; readonly histogram: DurationHistogram } | undefined;
+  #plugins: Map<string, MetricSet> | undefined;
 
   constructor(
     readonly group: string | undefined,
     private readonly downstream: Metrics | undefined,
+    readonly plugin?: string,
   ) {}
+
+  get plugins(): readonly MetricSet[] {
+    return [...(this.#plugins?.values() ?? [])];
+  }
+
+  ofPlugin(plugin: string): Meter {
+    const plugins = (this.#plugins ??= new Map<string, MetricSet>());
+    let metricSet = plugins.get(plugin);
+    if (metricSet === undefined)
+      plugins.set(plugin, (metricSet = new MetricSet(this.group, this.downstream && withPluginName(this.downstream, plugin), plugin)));
+    return metricSet;
+  }
 
   count(name: string, by = 1): void {
     this.counts.set(name, (this.counts.get(name) ?? 0) + by);
@@ -33,6 +47,12 @@ class MetricSet implements Meter {
     this.downstream?.size?.(name, size, this.group);
   }
 }
+
+const withPluginName = (sink: Metrics, plugin: string): Metrics => ({
+  count: (name, by, group) => sink.count(name, by, group, plugin),
+  duration: (name, ms, group) => sink.duration?.(name, ms, group, plugin),
+  size: (name, size, group) => sink.size?.(name, size, group, plugin),
+});
 
 const histogramOf = (histograms: Map<string, DurationHistogram>, name: string): DurationHistogram => {
   let histogram = histograms.get(name);
@@ -98,10 +118,12 @@ export class MetricsRegistry {
   }
 
   get measures(): Measures {
-    const metricSets = [this.#node, ...this.#groups.values()];
-    const labelled = <Value extends object>({ group }: MetricSet, name: string, value: Value) => ({
+    const groups = [...this.#groups.values()];
+    const metricSets = [this.#node, ...groups, ...groups.flatMap(({ plugins }) => plugins)];
+    const labelled = <Value extends object>({ group, plugin }: MetricSet, name: string, value: Value) => ({
       name,
       ...(group !== undefined && { group }),
+      ...(plugin !== undefined && { plugin }),
       ...value,
     });
     return {

@@ -5,8 +5,10 @@ import type { Effect } from '../../../actor/effect.js';
 import type { Envelope, Message } from '../../../actor/envelope.js';
 import { methodsOf, type RoleFactory, react } from '../../../actor/role-to-actor.js';
 import { ConfigurationError } from '../../../errors.js';
+import type { Placement } from '../shared/role-placement.js';
 import { checkedActor, inFrontOf, isAdmission, together } from './injected-actor.js';
 import { checkHandlers, injectedHandlers, refuseRole } from './injected-handlers.js';
+import { contextOfPlugin } from './plugin-context.js';
 import type { ResolvedPluginRole } from './plugin-tokens.js';
 import type { BuiltInRole } from './role-actor.js';
 import type { RoleActor } from './role-tokens.js';
@@ -21,15 +23,15 @@ interface RoleKinds {
 }
 
 /**
- * Stacks plug-ins in front of a role, the first one innermost. `actorOf` creates the actor below them. The messages and timers of a plug-in
- * are private to it, so that plug-ins that do not know each other can use the same names.
+ * Stacks plug-ins in front of a role, the first one innermost. `actorOf` creates the actor below them. The messages, timers and metrics
+ * of a plug-in are private to it, so that plug-ins that do not know each other can use the same names.
  */
 export const withPluginRoles = (
   builtIn: BuiltInRole,
   actorOf: (builtIn: BuiltInRole) => Actor,
-  plugins: readonly ResolvedPluginRole[] = [],
+  placement: Placement,
+  plugins: readonly ResolvedPluginRole[],
 ): Actor => {
-  if (plugins.length === 0) return actorOf(builtIn);
   const kinds: RoleKinds = {
     builtIn: new Set(builtIn.wireKinds),
     common: new Set(),
@@ -39,7 +41,7 @@ export const withPluginRoles = (
   const base = actorOf({ ...builtIn, create, createCommon: recordingKinds(builtIn.createCommon, kinds.common, plugins) });
   const bottom: Actor = (mailbox$, context) =>
     base(mailbox$.pipe(map(untagged)), context).pipe(map((effect) => tagged(effect, undefined, context.self, kinds)));
-  return plugins.reduce((inner, plugin) => withPluginRole(inner, plugin, kinds), bottom);
+  return plugins.reduce((inner, plugin) => withPluginRole(inner, plugin, kinds, placement), bottom);
 };
 
 /** Adds the kinds that a role handles to `kinds`. Only the role itself knows its local messages, so this completes the check of the wire. */
@@ -59,7 +61,7 @@ const recordingKinds =
     return role;
   };
 
-const withPluginRole = (inner: Actor, role: ResolvedPluginRole, kinds: RoleKinds): Actor => {
+const withPluginRole = (inner: Actor, role: ResolvedPluginRole, kinds: RoleKinds, placement: Placement): Actor => {
   const { plugin, implementation } = role;
   const isActor = typeof implementation === 'function';
   const actor = isActor ? checkedActor(implementation as RoleActor, false, plugin) : handlersActor(role, kinds);
@@ -86,9 +88,9 @@ const withPluginRole = (inner: Actor, role: ResolvedPluginRole, kinds: RoleKinds
     return tagged(effect, plugin, self, kinds);
   };
   const isolated: RoleActor = (mailbox$, context, builtIn) =>
-    actor(mailbox$.pipe(map(untagged)), context, (delegated$) => builtIn(delegated$.pipe(filter(isShared)), context)).pipe(
-      map((effect) => claim(effect, context.self)),
-    );
+    actor(mailbox$.pipe(map(untagged)), contextOfPlugin(context, plugin, placement), (delegated$) =>
+      builtIn(delegated$.pipe(filter(isShared)), context),
+    ).pipe(map((effect) => claim(effect, context.self)));
   return inFrontOf(inner, isolated, receives);
 };
 

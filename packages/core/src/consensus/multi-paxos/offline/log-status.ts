@@ -1,5 +1,6 @@
 import type { ObstacleDiagnosis } from '../../../text/diagnosis-codes.js';
 import type { BriefStatus, Gauges, GroupStatus } from '../../../wiring/protocol.js';
+import { withPluginGauges } from '../shared/plugin-gauges.js';
 
 const NO_LEADER_TEXT = 'no node leads: a quorum of the voting nodes must be up and connected';
 
@@ -17,7 +18,7 @@ export const logStatus = (gauges: Gauges): Readonly<Record<string, unknown>> => 
   const { whyStays: ___, awaitedLeaders: _awaited, hasLostData, ...leader } = gauges.leader ?? {};
   const { underWay: _, memberRoles: _roles, ...proposerGauges } = proposer;
   const digests = (learner.digests as (() => unknown) | undefined)?.();
-  return {
+  const status = {
     ...acceptor,
     ...(hasLostData === true && acceptor.noVote === undefined && LOST_DATA),
     ...learner,
@@ -30,6 +31,7 @@ export const logStatus = (gauges: Gauges): Readonly<Record<string, unknown>> => 
     format: highest(replica.format, proposer.format) ?? 1,
     chosen: highest(leader.chosen, learner.chosen, acceptor.chosen),
   };
+  return withPluginGauges(status, gauges);
 };
 
 /** Returns the fields of a protocol switch. They come from one role, because each learns of a change separately, except the acceptor's votes. */
