@@ -36,18 +36,28 @@ const withoutDeprecatedMembers = {
   },
 };
 
-/** A lesson has no worker threads, and restores no data directory. Each of these modules has one class, which only such a node creates. */
-const UNUSED_IN_LESSONS = { 'worker-pool': 'WorkerPool', 'log-salvage': 'LogSalvage' };
+/**
+ * A lesson has no worker threads, user actors, plug-ins or injected roles, and restores no data directory. Only a node with one of these
+ * calls the listed exports of each module.
+ */
+const UNUSED_IN_LESSONS = {
+  'worker-pool': ['WorkerPool'],
+  'log-salvage': ['LogSalvage'],
+  supervisor: ['supervised'],
+  'plugin-stack': ['withPluginRoles', 'pluginTimerName'],
+  'injected-actor': ['withInjectedActor'],
+  'injected-handlers': ['withInjectedHandlers'],
+};
 
 const withoutUnusedInLessons = {
   name: 'without-unused-in-lessons',
   enforce: 'pre',
   load: {
     filter: { id: new RegExp(`/packages/core/.*/(${Object.keys(UNUSED_IN_LESSONS).join('|')})\\.[jt]s$`) },
-    handler: (id) => {
-      const name = UNUSED_IN_LESSONS[parse(id).name];
-      return `export class ${name} { constructor() { throw new Error('${name} is not available in a lesson'); } }`;
-    },
+    handler: (id) =>
+      UNUSED_IN_LESSONS[parse(id).name]
+        .map((name) => `export function ${name}() { throw new Error('${name} is not available in a lesson'); }`)
+        .join('\n'),
   },
 };
 
