@@ -178,7 +178,7 @@ export class MembershipChangePlanner {
     const log = this.#membershipSourceOf(group);
     if (log === undefined) return 'it has no log, and does not specify whose members it follows (membersOf)';
     if (log.entry.configuration === undefined || listsFollower(log, group)) return undefined;
-    return `it has no log, and can follow group ${log.entry.name} only from the first membership change of that group, which it missed. A switch of the protocol or the quorums counts as such a change`;
+    return `it has no log, and can follow group ${log.entry.name} only from the first membership change of that group, which it missed (a switch of the protocol counts as one)`;
   }
 
   /**

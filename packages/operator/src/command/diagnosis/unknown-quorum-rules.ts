@@ -24,8 +24,11 @@ export const rolledBackRemedy = (blocked: readonly GroupView[]): Pick<Finding, '
 export const switchBackRemedy = (groups: readonly GroupView[], names: readonly string[]): Pick<Finding, 'advice' | 'step'> | undefined => {
   const switched = groups.filter((group) => names.includes(group.name) && hasSwitched(group));
   if (switched.length === 0) return undefined;
-  const advice = 'The leader is switching the group back. Stop no other node until this one is ready.';
-  return rolledBackRemedy(switched.filter(isBlocked)) ?? { step: 'AWAIT_WAY_BACK', advice };
+  const advice =
+    'The leader is switching the group back. Stop no other node until this one is ready. If it stays unready, restart it with startedAs again, and go back in two rolls.';
+  // A node that was rolled back in the middle of a switch can still lead under the previous quorums, but cannot complete the change.
+  const isStuck = (group: GroupView): boolean => isBlocked(group) || lacksQuorumRule(group.told.get(group.leader ?? ''));
+  return rolledBackRemedy(switched.filter(isStuck)) ?? { step: 'AWAIT_WAY_BACK', advice };
 };
 
 /** Reports the nodes that lack a quorum rule, and so can neither lead nor serve. `withoutVote` reports the voters among them. */

@@ -45,11 +45,11 @@ export const switchOptionOf = (fingerprint: string): string =>
  * Throws `ConfigurationError` (`CHANGED_PROTOCOL`) if frames with the protocol name `wireName` cannot reach a group that the log shows to
  * have started with the quorums `began`.
  */
-export const assertStartedAs = (wireName: string, began: string | undefined): void => {
+export const assertStartedAs = (group: string, wireName: string, began: string | undefined): void => {
   if (began === undefined || wireName !== (startedFast(began) ? 'multi-paxos/2' : 'fast-paxos/1')) return;
   throw new ConfigurationError(
     'CHANGED_PROTOCOL',
-    `the group started under ${began}, but this program has the identity ${wireName}. Restore the previous protocol, or use ${switchOptionOf(began)}`,
+    `group ${group} started under ${began}, but this program has the identity ${wireName}. Restore the previous protocol, or use ${switchOptionOf(began)}`,
   );
 };
 
