@@ -43,8 +43,8 @@ export class RollingCluster extends VirtualCluster {
   readonly #options = new Map<string, StartOptions>();
   readonly #written: string[] = [];
 
-  constructor(nodes: string, first: Program, options: VirtualClusterOptions = {}) {
-    super({ topology: colocated([...nodes]), network: { ...calm, delay: always(5) }, ...options });
+  constructor(nodes: string, first: Program, options: VirtualClusterOptions = {}, hasDiscovery = false) {
+    super({ topology: colocated([...nodes]), ...(!hasDiscovery && { network: { ...calm, delay: always(5) } }), ...options });
     for (const id of nodes) this.deploy(id, first);
     this.run(2000);
   }

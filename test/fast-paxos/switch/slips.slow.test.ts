@@ -69,6 +69,18 @@ describe.each([
   });
 });
 
+test('with peer discovery, a member without startedAs is refused, and such a client is referred to the option protocol', async () => {
+  const cluster = new RollingCluster('abc', FAST, {}, true).untilInForce('fastMajority').run(1000);
+  expect(() => cluster.deploy('b', PLAIN)).toThrow(refusal('CHANGED_PROTOCOL', 'group list started under majority(a,b,c)'));
+  const submitAt = async (id: string, program: Program): Promise<number> => {
+    const client = await cluster.startAsync(id, { join: ['a'], isClient: true, parts: [program] });
+    return client.of(program).submit(id);
+  };
+  await expect(cluster.settle(submitAt('stray', PLAIN))).rejects.toEqual(refusal('UNAVAILABLE', 'the same "protocol" option'));
+  expect(await cluster.settle(submitAt('classic', CLASSIC))).toBe(0);
+  expect(cluster.run(3000).notReady('classic')).toBeUndefined();
+});
+
 describe('a member that release 0.10 added', () => {
   /** From now on, hides the fingerprint in the records that a stopped node has written so far. That release stored none. */
   const hideFingerprint = (cluster: RollingCluster, id: string): RollingCluster => {

@@ -1,9 +1,11 @@
-import { counts, type GroupStatus, majority, multiPaxos, type Quorums, quorums, topology } from '@synod/core';
+import { counts, type GroupStatus, group, majority, multiPaxos, type Quorums, quorums, register, topology } from '@synod/core';
 import { election } from '@synod/core/multi-paxos';
 import { fastCounts, fastMajority, fastPaxos, twoThirds } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import type { RecoveredRole } from '../../../packages/core/src/actor/actor.js';
 import { recoverAcceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
+import { switchLines } from '../../../packages/operator/src/command/diagnosis/protocol-switch.js';
+import { viewIn } from '../../support/findings.js';
 import { CLASSIC, FAST, home, programOf, RollingCluster, switching } from './rolling-cluster.js';
 
 const switched = (nodes = 'abc', program = FAST, rule = 'fastMajority'): RollingCluster =>
@@ -105,6 +107,31 @@ describe('the switch', () => {
   });
 });
 
+test('synod status shows the protocol in force, the fast votes, the awaited members and the way back', () => {
+  const cluster = new RollingCluster('abc', switching(twoThirds)).untilInForce('twoThirds').run(3000).write('a').write('a');
+  expect(switchLines(viewIn(cluster.roll('a', FAST).run(3000)).groups)).toEqual([
+    expect.stringMatching(
+      /^list: runs Fast Paxos with the quorums twoThirds; fast votes on a, b and c; a switch waits for b and c; the way back takes two rolls: first quorums\(majority\)/,
+    ),
+  ]);
+  cluster.roll('abc', switching(majority)).untilInForce('majority').run(100);
+  expect(switchLines(viewIn(cluster).groups)).toEqual(['list: runs Multi-Paxos with the quorums majority; no fast vote on a, b and c']);
+});
+
+test('a register follows a switch, but one that is added later has fixed members', () => {
+  const [early, late] = [group('early', register<string>()), group('late', register<string>())];
+  const cluster = new RollingCluster('abc', CLASSIC, {}, true);
+  for (const parts of [[early], [early, late]]) {
+    for (const id of 'abc') cluster.deploy(id, FAST, { parts });
+    cluster.untilInForce('fastMajority').run(2000);
+  }
+  expect(cluster.change({ remove: ['c'] })).toMatchObject({
+    code: 'FIXED_MEMBERS',
+    group: 'late',
+    message: expect.stringContaining('a switch of the protocol'),
+  });
+});
+
 describe('the quorums of an operator', () => {
   test('return on the way back, across several switches', () => {
     const cluster = new RollingCluster('abc', CLASSIC);
@@ -133,6 +160,14 @@ describe('the quorums of an operator', () => {
     for (const rule of [majority, twoThirds] as Quorums[])
       expect(cluster.change({ quorums: rule })).toMatchObject({ code: 'CHANGE_REFUSED' });
     expect(cluster.status().membersVersion).toBe(1);
+  });
+
+  test('are accepted with the removal of a member that a switch waits for', () => {
+    const cluster = new RollingCluster('abcd', CLASSIC);
+    cluster.change({ quorums: counts({ phase1: 2, phase2: 3 }) });
+    cluster.roll('abc', FAST).crash('d');
+    expect(cluster.change({ remove: ['d'], quorums: counts(TWO_OF_THREE) })).not.toBeInstanceOf(Error);
+    expect(cluster.untilInForce('fastMajority').status().wayBack?.quorums).toBe('counts');
   });
 
   test('stay under a program without a rule, and do not keep the way back from starting', () => {
