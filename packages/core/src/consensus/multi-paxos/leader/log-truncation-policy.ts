@@ -30,6 +30,7 @@ export class LogTruncationPolicy {
   readonly #bytesPerMark: number;
   /** All slots below this one are covered by the durable snapshots of enough learners to allow truncation. */
   #snapshottedBelow = 0;
+  #isMemoryFull = false;
   /** Returns an upper bound on the truncation point that applies however far the learners' snapshots reach. Set by `limitTo`. */
   #limit = (): number => Number.POSITIVE_INFINITY;
 
@@ -123,7 +124,17 @@ export class LogTruncationPolicy {
     const common = snapshotSlots[this.needed - 1];
     if (common === undefined) return;
     this.#snapshottedBelow = common;
-    this.#truncateBelow(Math.max(common - this.tail, this.#tailStartWithinLimit(common)));
+    this.#truncateBelow(this.#isMemoryFull ? common : Math.max(common - this.tail, this.#tailStartWithinLimit(common)));
+  }
+
+  /**
+   * Keeps no tail while the memory of an acceptor is full. The size of other leaders' entries is unknown, so they can exceed the tail's
+   * limit, and while commands are refused no later entry displaces them.
+   * @internal
+   */
+  setMemoryFull(isFull: boolean): void {
+    this.#isMemoryFull = isFull;
+    if (isFull) this.truncateTail();
   }
 
   /**

@@ -43,6 +43,12 @@ export class WitnessBackpressure {
     this.#isFull.set(acceptor, isFull);
   }
 
+  /** Returns true if one of these acceptors has reported full memory. */
+  isAnyFull(acceptors: Iterable<string>): boolean {
+    for (const node of acceptors) if (this.#isFull.get(node)) return true;
+    return false;
+  }
+
   /** `alive` holds the acceptors that responded recently, and all of them during the first election timeout of a ballot. */
   onHeartbeat(alive: ReadonlySet<string>): void {
     const shortage = this.#findShortage((node) => alive.has(node) && this.#isFull.has(node));
