@@ -9,6 +9,7 @@ import { WAIT_TIMEOUT_MS } from '../../support/probe.js';
 import { byTier } from '../../support/tier.js';
 
 const CORE = new URL('../../../packages/core/dist/index.js', import.meta.url).href;
+const METER = new URL('../../../packages/core/dist/memory/heap-meter.js', import.meta.url).href;
 const THREADS = new URL('../../../packages/threads/dist/index.js', import.meta.url).href;
 
 /** A group that replaces one buffer of a ring with each command, and reports the collections of its own thread. */
@@ -70,13 +71,33 @@ console.log(JSON.stringify(seen));
 await node.stop();
 `;
 
+/** Forces one collection, and prints the number of full collections that have been forced a few turns later. */
+const ONE_COLLECTION = `
+import { heapMeter } from '${METER}';
+let forced = 0;
+new PerformanceObserver((list) => {
+  forced += list.getEntries().filter(({ detail }) => detail.kind === 4 && detail.flags & 4).length;
+}).observe({ entryTypes: ['gc'] });
+heapMeter().collect();
+for (let i = 0; i < 20; i++) await new Promise(setImmediate);
+console.log(forced);
+process.exit();
+`;
+
 describe.each(byTier(['this version'], ['20', '22', '24', '26']))('on Node.js (%s)', (version) => {
+  const run = (...args: string[]) =>
+    promisify(execFile)(version === 'this version' ? process.execPath : nodeExecutable(version), args, { timeout: WAIT_TIMEOUT_MS });
+
+  test('the collections end if V8 turns the minor ones into full ones, as it does near its heap limit', async () => {
+    const { stdout } = await run('--gc-global', '--input-type=module', '--eval', ONE_COLLECTION);
+    expect(Number(stdout)).toBe(2);
+  });
+
   test.each([0, 1])('with %i worker threads, garbage beyond the budget is collected incrementally, without a warning', async (threads) => {
     const folder = await directory();
     await writeFile(join(folder, 'group.mjs'), GROUP);
     await writeFile(join(folder, 'main.mjs'), program(threads));
-    const executable = version === 'this version' ? process.execPath : nodeExecutable(version);
-    const { stdout, stderr } = await promisify(execFile)(executable, [join(folder, 'main.mjs')], { timeout: WAIT_TIMEOUT_MS });
+    const { stdout, stderr } = await run(join(folder, 'main.mjs'));
     expect(JSON.parse(stdout)).toMatchObject({ isMainThread: threads === 0, forced: 0, isMarkingProfiled: true });
     expect(new Set(stderr.match(/\w+Warning: .*/g))).toEqual(new Set(['ExperimentalWarning: a warning of the program']));
   });

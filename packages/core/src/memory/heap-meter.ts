@@ -55,7 +55,11 @@ class V8HeapMeter implements HeapMeter {
     this.systemBytes = Math.min(process.constrainedMemory?.() || Number.POSITIVE_INFINITY, machineBytes);
     this.isInContainer = this.systemBytes < machineBytes;
     this.#live = this.#read();
-    this.#incrementalCollector = new IncrementalCollector(process, () => this.#updateLive());
+    this.#incrementalCollector = new IncrementalCollector(process, (isForced) => {
+      // Near its heap limit, V8 turns a minor collection into a full one, which would otherwise lead to the next without end.
+      if (isForced) this.#live = this.#read();
+      else this.#updateLive();
+    });
   }
 
   get live(): HeapUsage {

@@ -2,12 +2,14 @@ import type { NodeProcess } from './node-process.js';
 
 /** An event of the garbage collector, as Node reports it. */
 interface GcEntry extends PerformanceEntry {
-  readonly detail?: { readonly kind?: number };
+  readonly detail?: { readonly kind?: number; readonly flags?: number };
 }
 /** The end of a full collection. */
 const MAJOR_GC_KIND = 4;
 /** The start of incremental marking, which ends in a full collection. */
 const MARKING_GC_KIND = 8;
+/** Marks a collection that a call of `gc` has started. */
+const FORCED_GC_FLAG = 4;
 
 /**
  * Observes the full garbage collections of this thread, and starts incremental ones. Node's only way to start one is `vm.measureMemory`.
@@ -22,7 +24,7 @@ export class IncrementalCollector {
   /** Calls `onCollected` after each full collection, whatever started it. */
   constructor(
     private readonly process: NodeProcess,
-    private readonly onCollected: () => void,
+    private readonly onCollected: (isForced: boolean) => void,
   ) {
     this.#observer.observe({ entryTypes: ['gc'] });
   }
@@ -58,7 +60,7 @@ export class IncrementalCollector {
       if (detail?.kind === MARKING_GC_KIND) this.#isMarking = true;
       if (detail?.kind !== MAJOR_GC_KIND) continue;
       this.#isMarking = false;
-      this.onCollected();
+      this.onCollected(((detail.flags ?? 0) & FORCED_GC_FLAG) !== 0);
       for (const resolve of this.#waiters.splice(0)) resolve();
     }
   }
