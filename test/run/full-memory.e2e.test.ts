@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { nodeExecutable } from '../support/downloads.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
+import type { Program } from '../support/program.js';
 import { byTier } from '../support/tier.js';
 
 const PROGRAM = fileURLToPath(new URL('./full-memory-program.mjs', import.meta.url));
@@ -10,6 +11,9 @@ const PROGRAM = fileURLToPath(new URL('./full-memory-program.mjs', import.meta.u
 const TCP = { TRANSPORT: 'tcp' };
 const OTHER_NODES = ['22', '24', '26'].map((SERVER_NODE) => ({ ...TCP, SERVER_NODE }));
 const SETUPS = byTier([TCP], [TCP, { TRANSPORT: 'zmq' }, { TRANSPORT: 'nats' }, { ...TCP, THREADS: 'one' }, ...OTHER_NODES]);
+
+/** Goes into the messages of the assertions, because CI prints these at once, but the console only after all tests. */
+const lastOutputOf = (servers: readonly Program[]): string => servers.map(({ output }) => output.slice(-1000)).join('\n');
 
 test.each(SETUPS)('with %o, servers survive clients that write until they are refused, and resume after a deletion', async (setup) => {
   const processes = await ProcessCluster.open();
@@ -43,13 +47,13 @@ test.each(SETUPS)('with %o, servers survive clients that write until they are re
   const servers = await startServers();
   const acknowledged: string[] = (await Promise.all([client('fill', 'one'), client('fill', 'two')])).flat();
   // Each write has 250 kB.
-  expect(acknowledged.length).toBeGreaterThan(10);
-  expect(acknowledged.length).toBeLessThan(4 * budgetMib);
-  expect(servers.map(({ isRunning }) => isRunning)).toEqual([true, true, true]);
+  expect(acknowledged.length, lastOutputOf(servers)).toBeGreaterThan(10);
+  expect(acknowledged.length, lastOutputOf(servers)).toBeLessThan(4 * budgetMib);
+  expect(servers.filter(({ isRunning }) => isRunning).length, lastOutputOf(servers)).toBe(3);
 
   await Promise.all(servers.map((server) => server.kill()));
   const restarted = await startServers();
-  expect((await client('keys')).toSorted()).toEqual(acknowledged.toSorted());
-  expect(await client('clear')).toEqual(['resumed']);
-  expect(restarted.map(({ isRunning }) => isRunning)).toEqual([true, true, true]);
+  expect((await client('keys')).toSorted(), lastOutputOf(restarted)).toEqual(acknowledged.toSorted());
+  expect(await client('clear'), lastOutputOf(restarted)).toEqual(['resumed']);
+  expect(restarted.filter(({ isRunning }) => isRunning).length, lastOutputOf(restarted)).toBe(3);
 });
