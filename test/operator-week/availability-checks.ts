@@ -1,10 +1,11 @@
 /** Checks 2 and 4: a quorum that works must serve, and so must the ready nodes that remain when one restarts. */
 
+import { hasSlip } from './deployed-cluster.js';
 import type { GroupSpec } from './history.js';
 import { AVAILABILITY_LIMITS } from './limits.js';
 import type { MemberFilter } from './membership-model.js';
 import { type OperatorWeek, type Rule, Violation } from './operator-week.js';
-import { hasRole } from './program.js';
+import { hasRole, knowsRule } from './program.js';
 
 /** Max time until a write must succeed. It exceeds the half minute in which nodes detect a silent peer. */
 export const PROGRESS_TIMEOUT_MS = 45_000;
@@ -47,16 +48,19 @@ export const failingRoutes = (week: OperatorWeek, routes: readonly Route[], time
 const workingMembers =
   ({ cluster, model }: OperatorWeek, { caller, spec }: Route): MemberFilter =>
   (member, { quorums }) => {
-    const { id, isUp, shortOf, hasPreviousProgram, lists } = cluster.machine(member.node);
-    const knowsRule = !hasPreviousProgram || spec.protocol !== 'variant' || (quorums?.name ?? 'majority') === 'majority';
-    const runsGroup = isUp && lists.has(spec.name) && knowsRule;
+    const { id, isUp, shortOf, hasPreviousProgram, lines, lists } = cluster.machine(member.node);
+    const lacksVariantRule = hasPreviousProgram && spec.protocol === 'variant' && (quorums?.name ?? 'majority') !== 'majority';
+    const knowsProtocol = model.configurations(spec).every((each) => knowsRule(spec, lines.get(spec.name), model.ruleOf(spec, each)));
+    const runsGroup = isUp && lists.has(spec.name) && !lacksVariantRule && knowsProtocol;
     return (
       runsGroup && shortOf === undefined && cluster.areConnected(caller, id) && model.isDataOf(spec.name, member, cluster.storages.get(id))
     );
   };
 
 const mustServe = ({ cluster, model }: OperatorWeek, route: Route, works: MemberFilter): boolean =>
-  model.isQuorum(route.spec, works) && !AVAILABILITY_LIMITS.some((limit) => limit.applies({ cluster, model, works, ...route }));
+  !hasSlip(cluster.machine(route.caller)) &&
+  model.isQuorum(route.spec, works) &&
+  !AVAILABILITY_LIMITS.some((limit) => limit.applies({ cluster, model, works, ...route }));
 
 /** Throws if a route that `isRequired` does not serve in time. That may change meanwhile, as when a node joins by itself. */
 export const requireWrites = (week: OperatorWeek, rule: Rule, situation: string, isRequired: (route: Route) => boolean): void => {
@@ -86,13 +90,19 @@ export const unreadyMembers = (week: OperatorWeek): readonly string[] => {
   return [...new Set(members.map(({ node }) => node))].flatMap((node) => week.whyNotReady(node)?.replace(/^/, `${node}: `) ?? []);
 };
 
-/** Check 4. Stops a node and starts it again. If the cluster was healthy, each group that can do without that node must serve meanwhile. */
-export const restartChecked = (week: OperatorWeek, node: string): void => {
+/** Returns true if all members are connected and ready, and none is full. */
+export const isHealthy = (week: OperatorWeek): boolean => {
   const { cutOff, servers } = week.cluster;
-  const wasHealthy = cutOff.length === 0 && servers.every(({ shortOf }) => shortOf === undefined) && unreadyMembers(week).length === 0;
+  return cutOff.length === 0 && servers.every(({ shortOf }) => shortOf === undefined) && unreadyMembers(week).length === 0;
+};
+
+/** Check 4. Stops a node and starts it again. If the cluster was healthy, each group that can do without that node must serve meanwhile. */
+export const restartChecked = (week: OperatorWeek, node: string, beforeStart?: () => void): void => {
+  const wasHealthy = isHealthy(week);
   week.stop(node);
   const isRequired = (route: Route): boolean =>
     week.model.isFormed(route.spec.name) && mustServe(week, route, (member) => member.node !== node);
   if (wasHealthy) requireWrites(week, 'restart', `all nodes were ready, and only ${node} has stopped`, isRequired);
+  beforeStart?.();
   week.start(node);
 };

@@ -4,7 +4,7 @@ import { defer, type Observable } from 'rxjs';
 import { constantPart } from '../support/part.js';
 import { type StartOptions, VirtualCluster } from '../support/virtual-cluster.js';
 import type { Deployment, GroupSpec, Resource } from './history.js';
-import { type KeyList, keyList } from './program.js';
+import { type KeyList, keyList, type ProtocolLine } from './program.js';
 import { Volume } from './volume.js';
 
 /** The one-way delays of slow links. */
@@ -32,12 +32,17 @@ export interface Machine {
   /** An added node gets the option `cluster` instead of `join`. */
   forgetsJoin: boolean;
   hasPreviousProgram: boolean;
+  /** The lines of its program, by group. */
+  readonly lines: Map<string, ProtocolLine | undefined>;
   shortOf?: Resource | undefined;
   /** Volumes that are not mounted, oldest first. */
   readonly unmounted: Volume[];
   /** The groups of the last process. */
   lists: ReadonlyMap<string, KeyList>;
 }
+
+/** Returns true if a machine's program has a wrong identity for some group. */
+export const hasSlip = ({ lines }: Machine): boolean => [...lines.values()].some((line) => line?.slip !== undefined);
 
 /** The machines, volumes and network of a deployment, with the settings that their operator has given them. */
 export class DeployedCluster extends VirtualCluster {
@@ -47,6 +52,8 @@ export class DeployedCluster extends VirtualCluster {
   name = 'synod';
   initial: Topology = this.topology;
   groups: readonly GroupSpec[];
+  /** The lines of the operator's current program, by group. A line that was removed again is undefined. */
+  readonly lines = new Map<string, ProtocolLine | undefined>();
   foundWith: NodeOptions['foundWith'];
   /** The option `seeds` of the initial nodes, and further `join` addresses of the others. */
   seeds: readonly string[];
@@ -73,9 +80,11 @@ export class DeployedCluster extends VirtualCluster {
 
   /** Returns a machine, which it creates if needed. */
   machine(id: string): Machine {
+    const known = this.machines.get(id);
+    if (known !== undefined) return known;
     const isClient = this.deployment.clients?.includes(id) ?? false;
     const flags = { isUp: false, isRetired: false, forgetsJoin: false, hasPreviousProgram: false };
-    const machine = this.machines.get(id) ?? { id, isClient, ...flags, startedAt: 0, unmounted: [], lists: new Map() };
+    const machine = { id, isClient, ...flags, startedAt: 0, lines: new Map(this.lines), unmounted: [], lists: new Map() };
     this.machines.set(id, machine);
     return machine;
   }
@@ -97,17 +106,17 @@ export class DeployedCluster extends VirtualCluster {
     return new Volume(generation.repeat(4), () => this.machine(id).shortOf === 'disk');
   }
 
-  /** Returns the groups of the current program. */
-  program(isPrevious = false): ReadonlyMap<string, KeyList> {
-    const options = { shortLogs: this.deployment.shortLogs, isPrevious };
-    return new Map(this.groups.map((spec) => [spec.name, keyList(spec, this.topology, options)]));
+  /** Returns the groups of a machine's program, or of the operator's current one. */
+  program({ hasPreviousProgram, lines = this.lines }: Partial<Machine> = {}): ReadonlyMap<string, KeyList> {
+    const options = { shortLogs: this.deployment.shortLogs, isPrevious: hasPreviousProgram };
+    return new Map(this.groups.map((spec) => [spec.name, keyList(spec, this.topology, { ...options, line: lines.get(spec.name) })]));
   }
 
   /** Starts nodes with the current settings. A process that fails exits. */
   launch(...ids: readonly string[]): this {
     for (const id of ids) {
       const machine = this.machine(id);
-      machine.lists = this.program(machine.hasPreviousProgram);
+      machine.lists = this.program(machine);
       const node = this.create(id, this.#optionsOf(machine));
       Object.assign(machine, { isUp: true, startedAt: this.scheduler.now(), failure: undefined });
       const onFailure = (error: Error): void => {

@@ -1,6 +1,7 @@
 import { SeededRandom } from '@synod/core/simulation';
 import { drawDeployment, drawSwitches, drawUniformDeployment, NAMES } from './draw-deployment.js';
 import type { Deployment, History, Step } from './history.js';
+import { ROLLS, replaceFounders } from './switch-tasks.js';
 import { addNode, Plan, removeNode, TASKS } from './tasks.js';
 
 const DAYS = 4;
@@ -49,7 +50,30 @@ const drawTurnover = (plan: Plan, { nodes }: Deployment): readonly Step[] => {
   return steps;
 };
 
-/** Draws the history of a seed. Of each twenty seeds, two found and grow a uniform cluster, and one replaces all of its nodes. */
+/** Draws a roll for each day, and sometimes another task in the middle of it. The founders may be replaced before or after the first. */
+const drawSwitchWeek = (plan: Plan, tasks: readonly TaskName[]): readonly Step[] => {
+  const { random } = plan;
+  const steps: Step[] = [{ do: 'backup' }];
+  const replacementDay = random.pick([0, 0, 0, 1, 2]);
+  for (let day = 1; day <= DAYS; day++) {
+    if (day === replacementDay) steps.push(...replaceFounders(plan));
+    const first = random.pick([ROLLS.switch, ROLLS.switch, ROLLS.switch, ROLLS.skippedNode, ROLLS.wrongIdentity]);
+    const roll = (day === 1 ? first : random.pick([ROLLS.switch, ...Object.values(ROLLS)]))(plan);
+    if (tasks.length > 0 && random.chance(400)) {
+      const done = random.between(1, roll.nodes.length);
+      steps.push({ ...roll, nodes: roll.nodes.slice(0, done) }, ...TASKS[random.pick(tasks)](plan));
+      if (done < roll.nodes.length) steps.push({ ...roll, nodes: roll.nodes.slice(done) });
+    } else steps.push(roll);
+    steps.push(plan.pause(), { do: 'check' });
+    if (day === DAYS || random.chance(500)) steps.push({ do: 'repair' });
+  }
+  return steps;
+};
+
+/**
+ * Draws the history of a seed. Of each twenty seeds, two found and grow a uniform cluster, one replaces all of its nodes, and four switch
+ * their protocol.
+ */
 export const drawHistory = (seed: number): History => {
   const random = new SeededRandom(seed);
   if (seed % 10 === 0) {
@@ -62,6 +86,11 @@ export const drawHistory = (seed: number): History => {
     return { seed, deployment, steps: drawTurnover(new Plan(random, deployment), deployment) };
   }
   const isOn = drawSwitches(random);
+  if (seed % 10 === 1 || seed % 10 === 2) {
+    const isUsed = (feature: string): boolean => feature !== 'rollBack' && isOn(feature);
+    const deployment = drawDeployment(random, isUsed);
+    return { seed, deployment, steps: drawSwitchWeek(new Plan(random, deployment), COMPOSED_TASKS.filter(isUsed)) };
+  }
   const deployment = drawDeployment(random, isOn);
   const tasks = COMPOSED_TASKS.filter(isOn);
   return { seed, deployment, steps: drawWeek(new Plan(random, deployment), tasks.length > 0 ? tasks : COMPOSED_TASKS) };

@@ -30,6 +30,16 @@ export interface Deployment {
   readonly slowLinks?: boolean;
 }
 
+/** An edit of a group's program that adds `fastPaxos({ startedAs })`. */
+export interface ProtocolEdit {
+  /** The argument of `quorums(…)`, if there is such a part. `home site` is a custom rule. */
+  readonly quorums?: QuorumShape | 'home site';
+  /** The rule has no fast quorums. */
+  readonly classic?: boolean;
+  /** A mistake in the group's identity. Only the machines of one roll get it. */
+  readonly slip?: 'no startedAs' | 'other startedAs' | 'other initialQuorums';
+}
+
 export type Resource = 'memory' | 'disk';
 
 /** An input of a restore: a node's current volume, the volume that was unmounted last, or its snapshot. */
@@ -70,6 +80,18 @@ export interface StepArguments {
     keepsRunning?: boolean;
   };
   rollingRestart: { nodes: readonly string[] };
+  roll: {
+    /** Default: all groups. */
+    group?: string;
+    /** Default: the group's first program. */
+    to?: ProtocolEdit;
+    /** The members and clients that get the program. */
+    nodes: readonly string[];
+    /** They restart together, instead of one by one. */
+    atOnce?: boolean;
+    /** The operator goes back in two rolls if `synod why` advises that. */
+    followsAdvice?: boolean;
+  };
   deploy: { group: GroupSpec };
   backup: object;
   restore: { copies: readonly CopySpec[]; withBackup?: boolean };

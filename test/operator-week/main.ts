@@ -13,6 +13,7 @@ const HELP = `Plays the operator's week: random deployments, and random steps of
   npm run week -- --replay FILE       the same for a saved history
 
   --seed N       the first seed (default: 1)
+  --every N    play every Nth seed, such as --seed 1 --every 10 for switches of protocol (default: 1)
   --runs N       stop after this many histories (default: no limit)
   --minutes N    stop after this time (default: 1)
   --no-shrink    save a failed history as it is
@@ -23,6 +24,7 @@ const PROGRESS_INTERVAL_MS = 15_000;
 
 const OPTIONS = {
   seed: { type: 'string', default: '1' },
+  every: { type: 'string', default: '1' },
   runs: { type: 'string', default: 'Infinity' },
   minutes: { type: 'string', default: '1' },
   replay: { type: 'string' },
@@ -61,17 +63,23 @@ const replay = async (source: string, folder: string, shrinks: boolean): Promise
   return violation === undefined;
 };
 
-const search = async (first: number, runs: number, minutes: number, folder: string, shrinks: boolean): Promise<boolean> => {
+const search = async (
+  seedOf: (run: number) => number,
+  runs: number,
+  minutes: number,
+  folder: string,
+  shrinks: boolean,
+): Promise<boolean> => {
   const totals = { histories: 0, steps: 0, 'ended early': 0, failed: 0 };
   const report = (): void => {
     const counts = Object.entries(totals).map(([name, count]) => `${count} ${name}`);
     const cpuSeconds = Math.round(process.cpuUsage().user / 1e6);
     console.log(
-      `${(performance.now() / 60_000).toFixed(1)} min, ${cpuSeconds} s of CPU, up to seed ${first + totals.histories - 1}: ${counts.join(', ')}`,
+      `${(performance.now() / 60_000).toFixed(1)} min, ${cpuSeconds} s of CPU, up to seed ${seedOf(totals.histories - 1)}: ${counts.join(', ')}`,
     );
   };
   for (let reportedAt = 0; totals.histories < runs && performance.now() < minutes * 60_000; await new Promise(setImmediate)) {
-    const history = drawHistory(first + totals.histories++);
+    const history = drawHistory(seedOf(totals.histories++));
     const outcome = await play(history);
     totals.steps += outcome.steps;
     if (outcome.earlyEnd) totals['ended early']++;
@@ -93,8 +101,8 @@ const main = async (): Promise<boolean> => {
   if (values.help) console.log(HELP);
   else if (values.replay !== undefined) return replay(values.replay, values.out, values.shrink === true);
   else {
-    const [seed, runs, minutes] = (['seed', 'runs', 'minutes'] as const).map((option) => numberOf(option, values[option]));
-    return search(seed!, runs!, minutes!, values.out, !values['no-shrink']);
+    const [seed, every, runs, minutes] = (['seed', 'every', 'runs', 'minutes'] as const).map((option) => numberOf(option, values[option]));
+    return search((run) => seed! + run * every!, runs!, minutes!, values.out, !values['no-shrink']);
   }
   return true;
 };

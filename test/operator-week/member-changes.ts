@@ -2,10 +2,11 @@ import type { MemberChanges } from '@synod/core';
 import { concatMap, defer, type Observable, takeUntil, throwError, timer } from 'rxjs';
 import { follow } from '../support/follow.js';
 import { failingRoutes, requireWrites, routesOf } from './availability-checks.js';
-import type { StepArguments } from './history.js';
+import type { GroupSpec, StepArguments } from './history.js';
 import { withRole } from './membership-model.js';
 import type { OperatorWeek } from './operator-week.js';
 import { hasRole, quorumRuleFor, quorumsOf } from './program.js';
+import { hasCurrentLines } from './switches.js';
 
 /** Time for which the operator waits for a change, before interrupting the command. */
 const CHANGE_TIMEOUT_MS = 10_000;
@@ -23,7 +24,8 @@ const changesOf = (week: OperatorWeek, { group, add = [], remove = [], replace =
   const voters = [...new Set([...withRole(model.newest(spec), 'acceptor').map(({ node }) => node), ...add, ...Object.keys(roles)])].filter(
     (node) => !remove.includes(node) && hasRole({ roles: roles[node] ?? ['*'] }, 'acceptor'),
   );
-  return { add, remove, replace, roles, force, quorums: quorumsOf(quorumRuleFor(quorums, spec, voters)) };
+  const current: GroupSpec = cluster.lines.get(spec.name) ? { ...spec, protocol: 'fast' } : spec;
+  return { add, remove, replace, roles, force, quorums: quorumsOf(quorumRuleFor(quorums, current, voters)) };
 };
 
 /** Requests a change through a node that it does not affect, if there is one. Returns true if the change has completed. */
@@ -55,7 +57,8 @@ export const changeChecked = (week: OperatorWeek, change: Change): void => {
   const isCalm = (): boolean =>
     week.now - week.disturbedAt >= DETECTION_MS &&
     cluster.cutOff.length === 0 &&
-    [...cluster.machines.values()].every(({ shortOf, hasPreviousProgram }) => shortOf === undefined && !hasPreviousProgram);
+    [...cluster.machines.values()].every(({ shortOf, hasPreviousProgram }) => shortOf === undefined && !hasPreviousProgram) &&
+    cluster.servers.every((machine) => hasCurrentLines(week, machine, cluster.groups));
   const routes = isCalm() && !inBackground ? routesOf(week) : [];
   const failing = failingRoutes(week, routes, 1000);
   const served = routes.filter((route) => !failing.has(route));

@@ -6,6 +6,7 @@ import {
   isNewer,
   type Member,
   type Membership,
+  type QuorumRule,
 } from '../../packages/core/src/replication/log/membership.js';
 import type { DeployedCluster } from './deployed-cluster.js';
 import type { GroupSpec } from './history.js';
@@ -72,6 +73,10 @@ export class MembershipModel {
     return before !== undefined && settled.era < newest.era ? [newest, before] : [newest];
   }
 
+  ruleOf(spec: GroupSpec, { quorums }: Configuration): QuorumRule {
+    return quorums ?? initialRuleOf(spec, this.cluster.topology);
+  }
+
   /** Returns the entries of a node in the newest configurations of all groups. */
   entriesOf(node: string): readonly { readonly spec: GroupSpec; readonly member: Member }[] {
     return this.cluster.groups.flatMap((spec) =>
@@ -95,7 +100,7 @@ export class MembershipModel {
     return this.configurations(spec).every((configuration) => {
       const voters = withRole(configuration, 'acceptor');
       const selected = new Set(voters.flatMap((member) => (isSelected(member, configuration) ? member.node : [])));
-      const system = quorumsOf(configuration.quorums ?? initialRuleOf(spec, this.cluster.topology))(voters.map(({ node }) => node));
+      const system = quorumsOf(this.ruleOf(spec, configuration))(voters.map(({ node }) => node));
       return system.isPhase1(selected) && system.isPhase2(selected);
     });
   }

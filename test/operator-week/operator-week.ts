@@ -1,6 +1,6 @@
 import type { Node, NodeStatus } from '@synod/core';
 import { whyNotReady } from '../../packages/operator/src/readiness.js';
-import { DeployedCluster, type Machine } from './deployed-cluster.js';
+import { DeployedCluster, hasSlip, type Machine } from './deployed-cluster.js';
 import { FoundingInvariants, type FoundingRule } from './founding-invariants.js';
 import type { Deployment } from './history.js';
 import { DURABILITY_LIMITS } from './limits.js';
@@ -13,8 +13,10 @@ export const OBSERVATION_INTERVAL_MS = 250;
 const ENROLMENT_MS = 8000;
 /** The errors with which a node may stop after an operator's mistake. */
 const EXPECTED_FAILURES = ['OLD_DATA', 'OTHER_CLUSTER', 'CANNOT_JOIN'];
+/** The errors with which a node may refuse a program that has a wrong identity. */
+export const IDENTITY_FAILURES = ['CHANGED_ACCEPTORS', 'CHANGED_PROTOCOL'];
 
-export type Rule = 'durability' | 'progress' | 'change' | 'remedy' | 'restart' | 'restore' | 'failure' | FoundingRule;
+export type Rule = 'durability' | 'progress' | 'change' | 'switch' | 'remedy' | 'restart' | 'restore' | 'failure' | FoundingRule;
 
 /** A failed check. It ends the history. */
 export class Violation extends Error {
@@ -196,12 +198,16 @@ export class OperatorWeek {
     if (this.#violation !== undefined) throw this.#violation;
   }
 
-  #onFailure({ id, failure, forgetsJoin }: Machine): void {
+  #onFailure(machine: Machine): void {
+    const { id, failure, forgetsJoin } = machine;
     const { code = '', message, stack } = failure!;
     this.#disturb(`${id} has failed with ${code}: ${message}`);
     this.cluster.crash(id);
     const isWrongAboutData = code === 'OLD_DATA' && !this.cluster.volume(id).isOutdated;
-    const isExpected = (EXPECTED_FAILURES.includes(code) && !isWrongAboutData) || (forgetsJoin && code === 'MISSING_JOIN');
+    const isExpected =
+      (EXPECTED_FAILURES.includes(code) && !isWrongAboutData) ||
+      (forgetsJoin && code === 'MISSING_JOIN') ||
+      (hasSlip(machine) && IDENTITY_FAILURES.includes(code));
     if (!isExpected) this.#violation ??= new Violation('failure', `${id} has failed with ${code}: ${stack}`);
   }
 

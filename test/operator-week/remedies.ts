@@ -1,10 +1,11 @@
 /** The operator's response to each finding of `synod why`. It reads the finding's code, step, nodes and groups, and never its text. */
 
 import type { Finding } from '../../packages/operator/src/command/diagnosis/finding.js';
-import type { Resource } from './history.js';
+import type { GroupSpec, Resource } from './history.js';
 import { requestChange } from './member-changes.js';
-import type { OperatorWeek } from './operator-week.js';
+import { IDENTITY_FAILURES, type OperatorWeek } from './operator-week.js';
 import { deploy } from './rollouts.js';
+import { editProgram, firstRollBack, hasCurrentLines, installLines, restartAtOnce, rollOut } from './switches.js';
 
 /** Returns true if it has changed something. No remedy discards the latest data of a member. */
 type Remedy = (week: OperatorWeek, finding: Finding, all: readonly Finding[]) => boolean;
@@ -34,6 +35,7 @@ export const startNode = (week: OperatorWeek, node: string): boolean => {
   if (machine === undefined || machine.isUp) return false;
   const code = machine.failure?.code;
   if (code === 'MISSING_JOIN') machine.forgetsJoin = false;
+  if (IDENTITY_FAILURES.includes(code ?? '')) installLines(week, machine, week.cluster.groups);
   if (machine.isClient || (code !== 'OLD_DATA' && code !== 'OTHER_CLUSTER')) return week.start(node);
   if (returnData(week, node, undefined)) return true;
   if (code === 'OTHER_CLUSTER') return false;
@@ -97,6 +99,32 @@ const deployCurrentProgram: Remedy = (week, { nodes }) =>
     return week.start(node);
   });
 
+const specsOf = ({ cluster }: OperatorWeek, { groups = [] }: Finding): readonly GroupSpec[] =>
+  cluster.groups.filter(({ name }) => groups.includes(name) && cluster.lines.has(name));
+
+/** Restarts the servers that lack the current program, one by one. */
+const finishRoll: Remedy = (week, finding) => {
+  const specs = specsOf(week, finding);
+  const behind = week.cluster.servers.filter((machine) => !hasCurrentLines(week, machine, specs));
+  rollOut(week, specs, behind);
+  return behind.length > 0;
+};
+
+const askForDefaultQuorums: Remedy = (week, finding, all) => {
+  editProgram(week, specsOf(week, finding), () => ({}));
+  return finishRoll(week, finding, all);
+};
+
+/** Returns the line to the servers that were rolled back, with the quorums for the first of two rolls. */
+const returnLine: Remedy = (week, finding) =>
+  forEach(specsOf(week, finding), (spec) => {
+    const rolledBack = week.cluster.servers.filter(({ lines }) => lines.get(spec.name) === undefined);
+    if (rolledBack.length === 0) return false;
+    editProgram(week, [spec], firstRollBack);
+    restartAtOnce(week, [spec], rolledBack);
+    return true;
+  });
+
 const addJoin: Remedy = (week, { nodes }) =>
   forEach(nodes, (node) => {
     week.cluster.machine(node).forgetsJoin = false;
@@ -139,6 +167,9 @@ const REMEDIES: Readonly<Record<string, readonly Remedy[]>> = {
   MISSING_JOIN: [addJoin],
   NO_VOTE: [returnVoterData, replaceNodes],
   UNKNOWN_QUORUMS: [deployCurrentProgram],
+  RESTORE_STARTED_AS: [returnLine, startAll],
+  SWITCH_WAITS: [finishRoll],
+  SWITCH_BLOCKED: [startAll, repairNetwork, askForDefaultQuorums],
   DISKS_FULL: [makeRoom('disk')],
   LITTLE_ROOM: [makeRoom('disk')],
   RESTART_OR_RAISE_BUDGET: [makeRoom('memory')],

@@ -3,6 +3,7 @@ import { checkProgress, PROGRESS_TIMEOUT_MS, unreadyMembers } from './availabili
 import { type OperatorWeek, Violation } from './operator-week.js';
 import { advisesRestore, performRemedy, startNode } from './remedies.js';
 import { restore, takeBackup, withAllStopped } from './restores.js';
+import { unfinishedSwitches } from './switches.js';
 import { synodWhy } from './synod-why.js';
 
 /** Max number of remedies in one repair. More would go in circles. */
@@ -25,7 +26,7 @@ const restoreSurvivors = (week: OperatorWeek): Promise<boolean> =>
     return restore(week, copies, true);
   });
 
-/** Check 3. Follows the advice of `synod why` until all groups serve and all members are ready. */
+/** Check 3. Follows the advice of `synod why` until all groups serve, all members are ready, and all switches are complete. */
 export const repair = async (week: OperatorWeek): Promise<void> => {
   const { cluster } = week;
   for (let [remedies, actedAt] = [0, week.now]; ; week.run(PAUSE_MS)) {
@@ -38,16 +39,20 @@ export const repair = async (week: OperatorWeek): Promise<void> => {
       `stopped groups: [${stopped.map(({ name }) => name)}]; synod why: ${findings.map(({ code, step, nodes }) => `${step ?? code} ${nodes}`).join('; ')}`,
     );
     const unready = unreadyMembers(week);
-    const problem = stopped.length > 0 ? `${stopped[0]!.name} does not serve` : `a member stays unready (${unready.join('; ')})`;
+    const [problem] = [
+      ...stopped.map(({ name }) => `${name} does not serve`),
+      ...(unready.length > 0 ? [`a member stays unready (${unready.join('; ')})`] : []),
+      ...unfinishedSwitches(week).map(({ name }) => `the switch of ${name} does not complete`),
+    ];
     if (remedies > MAX_REMEDIES)
-      throw new Violation('remedy', `${problem} after ${remedies} remedies. synod why says${describe(findings)}`);
+      throw new Violation('remedy', `${problem ?? 'the advice continues'} after ${remedies} remedies. synod why says${describe(findings)}`);
     // A group that has lost its election quorum serves only until its next election.
     const doomed = findings.flatMap(({ code, groups = [] }) => (code === 'ELECTION_QUORUM_LOST' ? groups : []));
     const needsRestore = cluster.groups.some(
       (spec) => (stopped.includes(spec) || doomed.includes(spec.name)) && !week.model.canRecover(spec),
     );
     if (performRemedy(week, findings)) [remedies, actedAt] = [remedies + 1, week.now];
-    else if (stopped.length === 0 && unready.length === 0) return;
+    else if (problem === undefined) return;
     else if (needsRestore && advisesRestore(findings)) {
       if (!(await restoreSurvivors(week))) throw new TotalLoss();
       await takeBackup(week);

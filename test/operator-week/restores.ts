@@ -5,6 +5,7 @@ import { BACKUP_KEY, foreignBackup, restoreForeignBackup } from './foreign-backu
 import type { CopySpec, StepArguments } from './history.js';
 import { type Copy, type OperatorWeek, Violation } from './operator-week.js';
 import { hasRole, initialRolesOf } from './program.js';
+import { installLines } from './switches.js';
 import type { Volume } from './volume.js';
 import type { Acknowledged } from './write-ledger.js';
 
@@ -83,6 +84,7 @@ const restoreCluster = async (week: OperatorWeek, copies: readonly DataCopy[]): 
   for (const machine of cluster.machines.values()) {
     machine.unmounted.length = 0;
     machine.forgetsJoin = false;
+    installLines(week, machine, cluster.groups);
     machine.isRetired = !machine.isClient && !nodes.includes(machine.id);
   }
   if (typeof cluster.foundWith === 'object') cluster.foundWith = nodes;

@@ -3,7 +3,7 @@ import type { GroupSpec } from './history.js';
 import type { OperatorWeek } from './operator-week.js';
 
 /** Time for which a rollout waits for a node to become ready. */
-const READY_TIMEOUT_MS = 10_000;
+export const READY_TIMEOUT_MS = 10_000;
 
 /** Restarts nodes one by one, and stops at the first that does not become ready, as Kubernetes does. */
 export const rollingRestart = (week: OperatorWeek, nodes: readonly string[]): void => {

@@ -5,6 +5,7 @@ import { OBSERVATION_INTERVAL_MS, type OperatorWeek } from './operator-week.js';
 import { repair } from './repair.js';
 import { restore, restoreInPlace, takeBackup, volumesOf, withAllStopped } from './restores.js';
 import { deploy, rollingRestart } from './rollouts.js';
+import { roll } from './switches.js';
 
 /** Max time that `interrupt` waits for a membership change to begin. */
 const CHANGE_START_TIMEOUT_MS = 6000;
@@ -92,6 +93,7 @@ const STEPS: { readonly [Name in keyof StepArguments]: Perform<StepArguments[Nam
   },
   change: changeChecked,
   rollingRestart: (week, { nodes }) => rollingRestart(week, nodes),
+  roll,
   /** Adds a group to the program. */
   deploy: (week, { group }) => week.cluster.groups.some(({ name }) => name === group.name) || deploy(week, group),
   backup: takeBackup,
