@@ -45,7 +45,7 @@ export const startNode = (week: OperatorWeek, node: string): boolean => {
 
 const startNodes: Remedy = (week, { nodes }) => forEach(nodes, (node) => startNode(week, node));
 
-/** An initial node that was in no group leaves no trace of its removal, so a new group waits for it. */
+/** A new group includes a removed initial node if that node was in no group, or has no vote. */
 const recallNodes: Remedy = (week, { nodes }) =>
   forEach(nodes, (node) => {
     const machine = week.cluster.machines.get(node);
@@ -155,7 +155,7 @@ const REMEDIES: Readonly<Record<string, readonly Remedy[]>> = {
   RETURN_DATA: [returnAllData],
   SET_INITIAL_MEMBERS: [setInitialMembers],
   NO_CLUSTER_YET: [startAll, returnAllData, repairNetwork],
-  AWAY: [startNodes],
+  AWAY: [startNodes, recallNodes],
   OLD_DATA: [startNodes],
   NO_REPLICA: [startAll, repairNetwork],
   LISTED_LEADERS_DOWN: [startNodes, repairNetwork],
