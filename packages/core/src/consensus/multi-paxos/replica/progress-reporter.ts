@@ -133,6 +133,7 @@ export class ProgressReporter {
     for (const node of this.membershipView.mayLead) {
       const leader = this.context.address('leader', node);
       this.effects.send(leader, { ...progress, ...digests });
+      this.#repeatMembership(leader);
       if (!this.membershipView.runsRole(node, 'learner'))
         this.effects.send(leader, { kind: Kind.nextDeadlineReport, applied, deadline: this.#wantedTick });
     }
@@ -141,6 +142,13 @@ export class ProgressReporter {
   /** Sends this learner's progress report to one leader that requested it. `snapshotEnd` is the first slot not in a durable snapshot. */
   sendProgress(leader: Address, snapshotEnd: number): void {
     this.effects.send(leader, { ...this.#progress(snapshotEnd), answers: undefined });
+    this.#repeatMembership(leader);
+  }
+
+  /** A leader without a learner may have restarted since the last change, or missed it. It would then never begin another. */
+  #repeatMembership(leader: Address): void {
+    if (this.#membership !== undefined && !this.membershipView.learners.includes(leader.node))
+      this.effects.send(leader, { kind: Kind.membershipUpdate, membership: this.#membership });
   }
 
   get #wantedTick(): number | undefined {
