@@ -47,7 +47,7 @@ describe('a fault that no step explains', () => {
   test('fails the check of remedies if a node does not start', async () => {
     const week = servingWeek();
     week.crash('c');
-    week.cluster.machine('c').isRetired = true;
+    week.cluster.machine('c').failure = Object.assign(new Error('it has no other volume'), { code: 'OTHER_CLUSTER' });
     await expect(repair(week)).rejects.toMatchObject({ rule: 'remedy' });
   });
 });
