@@ -1,6 +1,7 @@
 /** The operator's response to each finding of `synod why`. It reads the finding's code, step, nodes and groups, and never its text. */
 
 import type { Finding } from '../../packages/operator/src/command/diagnosis/finding.js';
+import { hasSlip } from './deployed-cluster.js';
 import type { GroupSpec, Resource } from './history.js';
 import { requestChange } from './member-changes.js';
 import { IDENTITY_FAILURES, type OperatorWeek } from './operator-week.js';
@@ -125,6 +126,14 @@ const returnLine: Remedy = (week, finding) =>
     return true;
   });
 
+/** A client, or a node that has never voted in a group, starts even with a wrong identity. */
+const correctIdentities: Remedy = (week) => {
+  const { machines, groups } = week.cluster;
+  const wrong = [...machines.values()].filter((machine) => machine.isUp && !machine.isRetired && hasSlip(machine));
+  restartAtOnce(week, groups, wrong);
+  return wrong.length > 0;
+};
+
 const addJoin: Remedy = (week, { nodes }) =>
   forEach(nodes, (node) => {
     week.cluster.machine(node).forgetsJoin = false;
@@ -168,6 +177,7 @@ const REMEDIES: Readonly<Record<string, readonly Remedy[]>> = {
   NO_VOTE: [returnVoterData, replaceNodes],
   UNKNOWN_QUORUMS: [deployCurrentProgram],
   RESTORE_STARTED_AS: [returnLine, startAll],
+  FRAMES_REFUSED: [correctIdentities],
   SWITCH_WAITS: [finishRoll],
   SWITCH_BLOCKED: [startAll, repairNetwork, askForDefaultQuorums],
   DISKS_FULL: [makeRoom('disk')],
