@@ -1,5 +1,6 @@
 import { group, multiPaxos, type NodeEvent, TRACING } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
+import { election } from '@synod/core/multi-paxos';
 import { describe, expect, test } from 'vitest';
 import { hash32 } from '../../../../../../packages/core/src/encoding/hash32.js';
 import { counter, counters } from '../../../../../support/counters.js';
@@ -127,6 +128,20 @@ describe('an idle group', () => {
     add(leader);
     cluster.run(1500);
     expect(ask(leader)).toBe(2);
+  });
+
+  test('announces its leader to a restarted node that may not lead', () => {
+    const listed = group(
+      'counters',
+      multiPaxos(),
+      counter,
+      election(() => ['b']),
+    );
+    const cluster = new VirtualCluster({ parts: [listed] }).startAll().run(3000).crash('c');
+    expect(cluster.outcome(cluster.node('a').of(listed).submit$({ add: 3 }))).toBe(3);
+    cluster.run(1500).start('c');
+    const { applied } = cluster.node('b').status().groups.counters!;
+    expect(cluster.run(5000).node('c').status().groups.counters).toMatchObject({ leader: 'b', applied, verdict: { writes: true } });
   });
 
   test('continues without a node that is down, becomes quiescent, and readmits it under the same leader', () => {

@@ -135,10 +135,15 @@ export class ElectionTimer {
     if (!isLagging && !defersToPreferred) return false;
     this.#postponements++;
     if (defersToPreferred) this.restart();
-    // An existing leader may have stopped its heartbeats because the group is idle. Wake the possible leaders, so that it announces itself.
-    if (!isLagging)
-      for (const other of preferred) if (other !== node) this.effects.send(context.address('leader', other), { kind: Kind.endQuiescence });
+    if (!isLagging) this.wakePreferred();
     return true;
+  }
+
+  /** An existing leader may have stopped its heartbeats because the group is idle. Wakes the possible leaders, so that it announces itself. */
+  wakePreferred(): void {
+    const { context } = this;
+    for (const other of this.preferred())
+      if (other !== context.self.node) this.effects.send(context.address('leader', other), { kind: Kind.endQuiescence });
   }
 
   /** The number of other nodes that are preferred to this one as leader. */
