@@ -31,7 +31,7 @@ type CheckpointReply = 'copied' | 'full' | { readonly message: string; readonly 
  *
  * SQLite syncs the database file only after a checkpoint that reaches the end of the WAL, so the worker syncs after every pass. That leaves
  * little to sync while calls are blocked. The first write after the final pass resets the WAL, syncs its header and truncates it, so the
- * worker performs that write too.
+ * worker performs that write too. On macOS, SQLite's syncs flush the drive only with `checkpoint_fullfsync`.
  *
  * After a failure, the WAL may hold the only copy of the pages, and the last connection to close would delete it. A read-only connection
  * does not delete the WAL, so the worker keeps one open instead.
@@ -43,6 +43,7 @@ const WORKER_SOURCE = `
   const open = (only) => (loaded.DatabaseSync ? new loaded.DatabaseSync(path, { readOnly: only }) : new loaded(path, { readonly: only }));
   let db = open(false);
   db.exec('PRAGMA busy_timeout = ${READER_WAIT_MS.wait}; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 0');
+  db.exec('PRAGMA checkpoint_fullfsync = ON');
   const tasks = {
     copy: (reply) => {
       db.exec('PRAGMA wal_checkpoint(PASSIVE)');
