@@ -5,6 +5,9 @@ import { MemoryStorage, memoryStorage, replicated, service } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { runNode } from '@synod/run';
 
+// Only Windows has SIGBREAK, so the tests send another signal in its place.
+process.on('SIGUSR2', () => process.emit('SIGBREAK', 'SIGBREAK'));
+
 const [variant] = process.argv.slice(2);
 const port = Number(process.env.PORT ?? 0);
 

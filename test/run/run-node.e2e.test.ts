@@ -51,6 +51,12 @@ test('without variables, a program keeps its data in .synod, and can still call 
   expect(program.output).toContain('last call: tea,last');
 });
 
+test('SIGBREAK stops a program gracefully', async () => {
+  const { program } = await (await open()).start('worker');
+  expect(await program.kill('SIGUSR2')).toBe(0);
+  expect(program.output).toContain('last call: last');
+});
+
 test('a misspelled option gets a warning with the nearest name', async () => {
   const { program } = await (await open()).start('misspelled');
   await program.prints('runNode ignores the unknown option "closeTimout". Did you mean "closeTimeout"?');

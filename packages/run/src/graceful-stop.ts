@@ -11,8 +11,8 @@ const FORWARDED_SIGNAL_MS = 500;
 export const PROGRESS_INTERVAL_MS = 5_000;
 
 /**
- * Handles SIGINT, SIGTERM and the end of a parent process. Returns a function that sets the handler, which is called at most once. Until
- * then there is nothing to close, so the process just exits, which leaves the same state as a crash.
+ * Handles SIGINT, SIGTERM, Windows's SIGBREAK and the end of a parent process. Returns a function that sets the handler, which is called at
+ * most once. Until then there is nothing to close, so the process just exits, which leaves the same state as a crash.
  */
 export const onStopSignal = (): ((handler: () => void) => void) => {
   let handler: (() => void) | undefined = () => process.exit(0);
@@ -29,7 +29,7 @@ export const onStopSignal = (): ((handler: () => void) => void) => {
     setTimeout(() => setImmediate(() => (mayForce = true)), FORWARDED_SIGNAL_MS).unref();
     stop();
   });
-  process.on('SIGTERM', stop).on('disconnect', stop);
+  process.on('SIGTERM', stop).on('SIGBREAK', stop).on('disconnect', stop);
   return (next) => {
     handler = next;
   };
