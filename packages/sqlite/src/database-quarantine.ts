@@ -1,6 +1,7 @@
 import { close, existsSync, mkdirSync, openSync, readdirSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { surplusStates } from '@synod/core';
+import { retryIfBlockedSync } from '@synod/core/storage';
 
 /** Max number of wrong or damaged databases that are kept for inspection after being replaced. Each is a full-size copy. */
 const MAX_KEPT_DATABASES = 3;
@@ -25,7 +26,7 @@ export class DatabaseQuarantine {
   }
 
   unmark(number: number): void {
-    rmSync(this.#markOf(number), { force: true });
+    retryIfBlockedSync(() => rmSync(this.#markOf(number), { force: true }));
   }
 
   /**
@@ -37,13 +38,13 @@ export class DatabaseQuarantine {
     const target = this.#directoryOf(number);
     mkdirSync(target, { recursive: true });
     for (const name of [`${number}.sqlite`, `${number}.sqlite-wal`])
-      if (existsSync(join(this.path, name))) renameSync(join(this.path, name), join(target, name));
+      if (existsSync(join(this.path, name))) retryIfBlockedSync(() => renameSync(join(this.path, name), join(target, name)));
     this.unmark(number);
     const paths = [...this.numbers.filter((other) => other !== number), number].map((each) => this.#directoryOf(each));
     const kept = paths.map((path) => ({ path, savedAt: statSync(path).mtimeMs }));
     for (const { path: old } of surplusStates(kept, MAX_KEPT_DATABASES)) {
       for (const name of readdirSync(old)) removeFile(join(old, name));
-      rmdirSync(old);
+      retryIfBlockedSync(() => rmdirSync(old));
     }
     return target;
   }
@@ -69,7 +70,7 @@ export const removeFile = (path: string): void => {
     // Ignore a failure to open the file for deletion, because SQLite may just have removed it.
   }
   try {
-    rmSync(path, { force: true });
+    retryIfBlockedSync(() => rmSync(path, { force: true }));
   } finally {
     if (file !== undefined) close(file, () => {});
   }

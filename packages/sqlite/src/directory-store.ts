@@ -1,7 +1,7 @@
 import { existsSync, fstatSync, mkdirSync, mkdtempSync, readdirSync, renameSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigurationError, StorageError } from '@synod/core';
-import { blockBytes } from '@synod/core/storage';
+import { blockBytes, checkOwnDirectory, retryIfBlockedSync } from '@synod/core/storage';
 import type { Database } from './database.js';
 import { DatabaseFileHandles } from './database-file-handles.js';
 import { DatabaseQuarantine, removeFile } from './database-quarantine.js';
@@ -91,17 +91,23 @@ export class DirectoryStore implements DatabaseStore {
    * refers to stays until a later checkpoint refers to another. Other files are moved out of the way.
    */
   create<Db extends Database>(opener: Opener<Db>): Db {
-    mkdirSync(this.path, { recursive: true });
+    this.#createDirectory();
     this.#remove((_, name) => name.endsWith(PARTIAL_FILE_SUFFIX));
     if (this.#fileNumber === 0) this.#moveUnknownFiles();
     return this.#open(this.#nextNumber(), opener);
+  }
+
+  #createDirectory(): void {
+    mkdirSync(this.path, { recursive: true });
+    checkOwnDirectory(this.path);
   }
 
   #moveUnknownFiles(): void {
     const names = readdirSync(this.path).filter((name) => DATABASE_FILE_NAME.test(name));
     if (names.every((name) => !name.endsWith('.sqlite') || isUnused(join(this.path, name)))) return this.#remove(() => true);
     const aside = mkdtempSync(join(this.path, 'left-'));
-    for (const name of readdirSync(this.path)) if (DATABASE_FILE_NAME.test(name)) renameSync(join(this.path, name), join(aside, name));
+    for (const name of readdirSync(this.path))
+      if (DATABASE_FILE_NAME.test(name)) retryIfBlockedSync(() => renameSync(join(this.path, name), join(aside, name)));
     this.warn(
       `the log of this node has no record of the database in ${this.path}, which was moved to ${aside}. The node continues without it. Delete it once you are sure that the cluster has all data`,
     );
@@ -120,7 +126,7 @@ export class DirectoryStore implements DatabaseStore {
   }
 
   receiveSnapshot(): SnapshotReceiver {
-    mkdirSync(this.path, { recursive: true });
+    this.#createDirectory();
     const number = this.#nextNumber();
     let checkpoint: string | undefined;
     let file: IncomingFile | undefined;

@@ -1,6 +1,7 @@
 import { close, fdatasync, fsync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { StorageError } from '@synod/core';
+import { retryIfBlockedSync } from '@synod/core/storage';
 
 /** Bytes written between background syncs. One large sync at the end would delay any other sync at that time. */
 const SYNC_INTERVAL_BYTES = 16 * 1024 * 1024;
@@ -39,7 +40,7 @@ export class IncomingFile {
 
   /** Renames the file to its final name. Call it after the last chunk. */
   finish(): void {
-    this.#withStorageError(() => renameSync(this.path + PARTIAL_FILE_SUFFIX, this.path));
+    this.#withStorageError(() => retryIfBlockedSync(() => renameSync(this.path + PARTIAL_FILE_SUFFIX, this.path)));
   }
 
   async sync(): Promise<void> {
@@ -49,7 +50,7 @@ export class IncomingFile {
 
   /** Deletes and closes the unfinished file. Call it only when no more chunks will be added. */
   remove(): void {
-    rmSync(this.path + PARTIAL_FILE_SUFFIX, { force: true });
+    retryIfBlockedSync(() => rmSync(this.path + PARTIAL_FILE_SUFFIX, { force: true }));
     this.#synced.catch(() => {}).finally(() => close(this.file, () => {}));
   }
 

@@ -1,4 +1,5 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from 'node:fs';
+import { retryIfBlockedSync } from '@synod/core/storage';
 import type { DatabaseFileHandles } from './database-file-handles.js';
 import { errorCodeOf } from './result-codes.js';
 
@@ -86,6 +87,6 @@ export class StaleFileDetector {
 
   onClose(): void {
     const { path } = this.handles;
-    if (!existsSync(`${path}-wal`)) rmSync(`${path}-base`, { force: true });
+    if (!existsSync(`${path}-wal`)) retryIfBlockedSync(() => rmSync(`${path}-base`, { force: true }));
   }
 }

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { ConfigurationError, StorageError } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
-import { blockBytes } from '@synod/core/storage';
+import { blockBytes, retryIfBlocked } from '@synod/core/storage';
 import { defer, lastValueFrom, type Observable } from 'rxjs';
 import { lockFile } from './file-lock.js';
 import type { FileLock } from './file-lock-types.js';
@@ -35,7 +35,7 @@ const renameFile = async (from: string, to: string): Promise<void> => {
   // Open the file first, so that the caller can retry if the process is out of file descriptors.
   const handle = await open(from, 'r+');
   try {
-    await rename(from, to);
+    await retryIfBlocked(() => rename(from, to));
     await sync(handle, to);
   } finally {
     await handle.close();
@@ -175,7 +175,7 @@ export class NodeDisk implements Disk {
 
   remove(name: string): Observable<void> {
     return this.#unlessMoved(async () => {
-      await unlink(this.#path(name));
+      await retryIfBlocked(() => unlink(this.#path(name)));
       this.#fileGuards.delete(name);
     });
   }

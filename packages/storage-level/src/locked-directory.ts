@@ -1,6 +1,7 @@
 import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorFrom } from '@synod/core';
+import { retryIfBlocked } from '@synod/core/storage';
 import { NodeDisk, type NodeFile } from '@synod/storage-file';
 import { hasTooManyFiles } from '@synod/storage-file/log';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
@@ -66,7 +67,7 @@ export class LockedDirectory {
     const logs = names.filter(isLog);
     for (const name of logs) if ((await stat(pathOf(name))).size > 0) return;
     // Remove the logs first, because a log without `CURRENT` is refused.
-    for (const name of [...logs, 'CURRENT']) await rm(pathOf(name));
+    for (const name of [...logs, 'CURRENT']) await retryIfBlocked(() => rm(pathOf(name)));
   }
 
   /** Locks LevelDB's current manifest. LevelDB starts a new manifest each time it is opened, and never in between. */

@@ -5,7 +5,8 @@ import { surplusStates } from '../replication/divergence/saved-state-retention.j
 import type { ReplacedState, StateArchive } from '../replication/divergence/state-archive.js';
 import { GROUP_NAME, NODE_IDENTITY, STORAGE } from '../wiring/injection-tokens.js';
 import { PROTOCOL } from '../wiring/protocol.js';
-import { builtin, syncDirectory, syncPath } from '../wiring/state-directories.js';
+import { retryIfBlockedSync } from '../wiring/retry-if-blocked.js';
+import { builtin, removeDirectory, syncDirectory, syncPath } from '../wiring/state-directories.js';
 
 /** The suffix of a group's directory, and the number of states that it keeps. Routine catch-ups must not displace a disputed state. */
 const DISPUTED = { suffix: 'replaced', maxStates: 5 };
@@ -36,17 +37,16 @@ export class BackupArchive implements StateArchive {
     const { suffix, maxStates } = state.isDisputed ? DISPUTED : OUTDATED;
     const directory = `${this.#root}/${this.container.get(GROUP_NAME)}@${suffix}`;
     const partial = `${directory}/partial`;
-    const remove = (file: string): void => fs.rmSync(file, { recursive: true, force: true });
     fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
-    remove(partial);
+    removeDirectory(partial);
     let path = `${directory}/slot-${state.next}.backup`;
     for (let i = 2; fs.existsSync(path); i++) path = `${directory}/slot-${state.next}-${i}.backup`;
     try {
       yield* this.#write(partial, partsOf(this.#encode(state, wallClockMs)));
       fs.utimesSync(partial, new Date(wallClockMs), new Date(wallClockMs));
-      fs.renameSync(partial, path);
+      retryIfBlockedSync(() => fs.renameSync(partial, path));
     } finally {
-      remove(partial);
+      removeDirectory(partial);
     }
     for (const each of [directory, `${directory}/..`, `${directory}/../..`]) syncDirectory(each);
     const saved = fs.readdirSync(directory).flatMap((name) => {
@@ -54,7 +54,7 @@ export class BackupArchive implements StateArchive {
       return slot === undefined || file === path ? [] : [{ file, slot: Number(slot), savedAt: fs.statSync(file).mtimeMs }];
     });
     saved.sort((a, b) => a.slot - b.slot || a.savedAt - b.savedAt);
-    for (const { file } of surplusStates([...saved, { file: path, savedAt: wallClockMs }], maxStates)) remove(file);
+    for (const { file } of surplusStates([...saved, { file: path, savedAt: wallClockMs }], maxStates)) removeDirectory(file);
     return path;
   }
 

@@ -2,7 +2,7 @@ import { ConfigurationError } from '../errors.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import type { Cleanup, ContainerScope } from './container-scope.js';
 import { instantiate, type MachineSource } from './instantiate-state-machine.js';
-import { createDurableDirectory, createTemporaryDirectory, removeDirectory } from './state-directories.js';
+import { createDurableDirectory, createTemporaryDirectory, otherSpellingOf, removeDirectory } from './state-directories.js';
 import { claimMachine, sharedMachineError } from './state-machine-reuse-check.js';
 
 /** The group for which state machine instances are created: its name, its dependency-injection scope, and where its warnings go. */
@@ -97,7 +97,9 @@ export class MachineInstances {
 
   /** Deletes the persistent directory of a version. */
   remove(version: number): void {
-    if (this.use.stateDirectory !== undefined) removeDirectory(`${this.use.stateDirectory}/${this.#directoryName(version)}`);
+    if (this.use.stateDirectory === undefined) return;
+    const path = `${this.use.stateDirectory}/${this.#directoryName(version)}`;
+    if (otherSpellingOf(path) === undefined) removeDirectory(path);
   }
 
   /** Closes all instances, and rejects with the first error. */

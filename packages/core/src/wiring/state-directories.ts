@@ -1,4 +1,5 @@
 import { ConfigurationError, errorFrom, StorageError } from '../errors.js';
+import { retryIfBlockedSync } from './retry-if-blocked.js';
 
 const OWNER_WRITE_MODE = 0o200;
 
@@ -46,13 +47,40 @@ export const builtin = <Name extends keyof Builtins>(name: Name): Builtins[Name]
 
 export const createTemporaryDirectory = (): string => builtin('node:fs').mkdtempSync(`${builtin('node:os').tmpdir()}/synod-state-`);
 
-export const removeDirectory = (path: string): void => builtin('node:fs').rmSync(path, { recursive: true, force: true });
+export const removeDirectory = (path: string): void =>
+  retryIfBlockedSync(() => builtin('node:fs').rmSync(path, { recursive: true, force: true }));
 
-/** Creates a subdirectory in a storage's state directory, and syncs its parents so that it survives a power failure. */
+/**
+ * Returns the name of another group's directory to which `path` leads because the file system ignores case, as those of macOS and Windows
+ * usually do.
+ */
+export const otherSpellingOf = (path: string): string | undefined => {
+  const fs = builtin('node:fs');
+  if (!fs.existsSync(path)) return undefined;
+  const name = path.replace(/^.*[/\\]/s, '');
+  const names = fs.readdirSync(path.slice(0, -name.length));
+  return names.includes(name) ? undefined : names.find((other) => other.toLowerCase() === name.toLowerCase());
+};
+
+/** Throws `ConfigurationError` (`BAD_GROUP_NAME`) if `path` leads to another group's directory. */
+export const checkOwnDirectory = (path: string): void => {
+  const other = otherSpellingOf(path);
+  if (other === undefined) return;
+  throw new ConfigurationError(
+    'BAD_GROUP_NAME',
+    `${path} is the directory of group ${other.replace(/@.*/, '')}, because this file system ignores case. Give the groups names that differ in more than case, or use a case-sensitive file system. If that group is retired, move its directory away`,
+  );
+};
+
+/**
+ * Creates a subdirectory in a storage's state directory, and syncs its parents so that it survives a power failure. Throws the error of
+ * `checkOwnDirectory`.
+ */
 export const createDurableDirectory = (stateDirectory: string, name: string): string => {
   const fs = builtin('node:fs');
   const path = `${stateDirectory}/${name}`;
   fs.mkdirSync(path, { recursive: true, mode: 0o700 });
+  checkOwnDirectory(path);
   for (const parent of [stateDirectory, `${stateDirectory}/..`]) syncDirectory(parent);
   return path;
 };

@@ -1,6 +1,6 @@
 import { ConfigurationError, LOGGER, SCHEDULER, silentLogger } from '@synod/core';
 import { SCOPE } from '@synod/core/consensus';
-import { STORAGE } from '@synod/core/storage';
+import { checkOwnDirectory, STORAGE } from '@synod/core/storage';
 import type { ResolutionContext, ServiceIdentifier } from 'inversify';
 import type { ResolvedOptions } from '../api/options.js';
 import { ActorStore } from './actor-store.js';
@@ -10,7 +10,7 @@ import { LmdbDirectory, loadLmdb } from './file/lmdb-directory.js';
 /** Replaces the files of a group's store. The simulator binds it. */
 export const DISK_OPTIONS = Symbol.for('@synod/durable-actors/disk') as ServiceIdentifier<DiskOptions>;
 
-/** Creates a node's replica. It opens no file yet. Throws `ConfigurationError` (`BAD_OPTION`, `MISSING_PACKAGE`). */
+/** Creates a node's replica. It opens no file yet. Throws `ConfigurationError` (`BAD_GROUP_NAME`, `BAD_OPTION`, `MISSING_PACKAGE`). */
 export const createStore = (context: ResolutionContext, { name, onDisk }: ResolvedOptions): ActorStore => {
   const replaced = context.get(DISK_OPTIONS, { optional: true });
   if (replaced !== undefined) return new ActorStore(replaced);
@@ -28,6 +28,7 @@ export const createStore = (context: ResolutionContext, { name, onDisk }: Resolv
     );
   const logger = context.get(LOGGER, { optional: true }) ?? silentLogger;
   const directory = stateDirectory === undefined ? undefined : new LmdbDirectory(stateDirectory, name, logger);
+  if (onDisk && directory !== undefined) checkOwnDirectory(directory.path);
   // Without `onDisk`, a node reads the file of an earlier run into memory, and then deletes it.
   const hasFiles = directory !== undefined && (onDisk || directory.list().length > 0);
   if (!hasFiles && isRunning) return new ActorStore();

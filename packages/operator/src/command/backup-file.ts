@@ -4,6 +4,7 @@ import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promis
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { backupPieces } from '@synod/core';
+import { retryIfBlocked } from '@synod/core/storage';
 import { CliError, ConnectionLostError, EXIT, usageError } from './cli-error.js';
 
 const BACKUP_EXTENSION = '.backup';
@@ -45,7 +46,7 @@ export const writeChecked = async (
       await handle.close();
     }
     for await (const _ of backupPieces(file, createReadStream(tempFile)));
-    await rename(tempFile, file);
+    await retryIfBlocked(() => rename(tempFile, file));
     await syncParentDirectory(file);
     return size;
   } catch (error) {
@@ -109,7 +110,7 @@ export const deleteOld = async (
     const reason = await reasonToKeep(join(folder, name), () => (newestExtent ??= extentOf(newest)));
     if (reason !== undefined) onKept(name, reason);
     else {
-      await rm(join(folder, name), { force: true });
+      await retryIfBlocked(() => rm(join(folder, name), { force: true }));
       deleted.push(name);
     }
   }

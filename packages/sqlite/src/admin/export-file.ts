@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { backupPieces } from '@synod/core';
+import { retryIfBlockedSync } from '@synod/core/storage';
 import { syncDirectory } from '../database-file-handles.js';
 import { WAL_FLAG_OFFSETS } from '../database-store.js';
 import { connect, sqliteVersion } from '../load-driver.js';
@@ -49,7 +50,7 @@ export const exportFile = (backup: AsyncIterable<Uint8Array>, path: string, opti
       stripReplicaTables(partialPath);
       fsyncSync(file);
       refuseExisting(path);
-      renameSync(partialPath, path);
+      retryIfBlockedSync(() => renameSync(partialPath, path));
       await syncDirectory(dirname(path)).catch(ignoreUnsupportedSync);
       return exported;
     } finally {

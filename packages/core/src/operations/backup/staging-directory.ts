@@ -1,5 +1,6 @@
 import { MemoryStorage } from '../../storage/memory-storage.js';
 import type { Storage } from '../../storage/storage.js';
+import { retryIfBlockedSync } from '../../wiring/retry-if-blocked.js';
 import { builtin, createDurableDirectory, groupDirectories, removeDirectory } from '../../wiring/state-directories.js';
 
 /** No group name contains `@` at its start. */
@@ -49,7 +50,7 @@ export class StagingDirectory {
     for (const name of this.#directoriesOf(group)) {
       if (!fs.existsSync(`${parent}/${name}`)) continue;
       const aside = fs.mkdtempSync(`${parent}/@left-`);
-      fs.renameSync(`${parent}/${name}`, `${aside}/${name}`);
+      retryIfBlockedSync(() => fs.renameSync(`${parent}/${name}`, `${aside}/${name}`));
       createDurableDirectory(aside, name);
     }
   }
@@ -61,7 +62,7 @@ export class StagingDirectory {
     for (const name of this.#directoriesOf(group)) {
       const path = `${parent}/${name}`;
       removeDirectory(path);
-      fs.renameSync(`${parent}/${NAME}/${name}`, path);
+      retryIfBlockedSync(() => fs.renameSync(`${parent}/${NAME}/${name}`, path));
       createDurableDirectory(parent, name);
     }
   }

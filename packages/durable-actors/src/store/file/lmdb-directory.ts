@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ConfigurationError, errorFrom, type Logger } from '@synod/core';
-import { blockBytes, createDurableDirectory, requireFrom, syncDirectory } from '@synod/core/storage';
+import { blockBytes, createDurableDirectory, otherSpellingOf, requireFrom, retryIfBlockedSync, syncDirectory } from '@synod/core/storage';
 import type { RootDatabase, Transaction } from 'lmdb';
 import { type Attempt, CrashCheck, LMDB_OPTIONS, MARKER_SUFFIX } from './crash-check.js';
 import {
@@ -116,7 +116,8 @@ export class LmdbDirectory implements FileDirectory {
   }
 
   list(): readonly string[] {
-    return existsSync(this.path) ? readdirSync(this.path).filter((name) => FILE_NAME.test(name)) : [];
+    if (!existsSync(this.path) || otherSpellingOf(this.path) !== undefined) return [];
+    return readdirSync(this.path).filter((name) => FILE_NAME.test(name));
   }
 
   create(): KeyValueFile {
@@ -152,7 +153,7 @@ export class LmdbDirectory implements FileDirectory {
   }
 
   setAside(name: string): string {
-    renameSync(join(this.path, name), join(this.path, name + SET_ASIDE_SUFFIX));
+    retryIfBlockedSync(() => renameSync(join(this.path, name), join(this.path, name + SET_ASIDE_SUFFIX)));
     this.remove(name);
     return name + SET_ASIDE_SUFFIX;
   }

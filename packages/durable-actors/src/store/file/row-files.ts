@@ -1,4 +1,4 @@
-import { type Logger, StorageError, SynodError } from '@synod/core';
+import { ConfigurationError, type Logger, StorageError, SynodError } from '@synod/core';
 import { DamagedFileError, type FileDirectory, type KeyValueFile } from './key-value-file.js';
 import { type EncodedChange, type FileReference, messageOf, RowFile } from './row-file.js';
 
@@ -27,7 +27,7 @@ export class RowFiles {
     private readonly onFailure: (file: RowFile, error: StorageError) => void,
   ) {}
 
-  /** Throws `StorageError` (`STORAGE_FAILED`). */
+  /** Throws `StorageError` (`STORAGE_FAILED`), or `ConfigurationError` (`BAD_GROUP_NAME`). */
   create(): RowFile {
     let file: RowFile | undefined;
     try {
@@ -37,7 +37,7 @@ export class RowFiles {
       return file;
     } catch (cause) {
       file?.close();
-      throw this.#writeError(cause);
+      throw cause instanceof ConfigurationError ? cause : this.#writeError(cause);
     }
   }
 
