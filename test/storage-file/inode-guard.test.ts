@@ -33,11 +33,13 @@ const start = async (path = directory): Promise<{ storage: Storage; recovered: R
 
 test('a directory is also locked when it is opened through a symbolic link', async () => {
   await start();
-  symlinkSync(directory, join(parent, 'other'));
+  // Unlike other links, a junction needs no privilege on Windows. Other systems ignore the type.
+  symlinkSync(directory, join(parent, 'other'), 'junction');
   await expect(start(join(parent, 'other'))).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
 });
 
-test('nothing is removed from a copy that has replaced the directory', async () => {
+// Windows refuses to move a directory that has an open file.
+test.skipIf(process.platform === 'win32')('nothing is removed from a copy that has replaced the directory', async () => {
   const disk = new NodeDisk(directory);
   await done(disk.lock());
   writeFileSync(join(directory, 'file'), 'kept');

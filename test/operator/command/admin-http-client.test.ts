@@ -8,6 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { jsonFrom, sendRequest } from '../../../packages/operator/src/command/admin-http-client.js';
 import { run } from '../../../packages/operator/src/command/run-cli.js';
 import { whyNotReady } from '../../../packages/operator/src/readiness.js';
+import { directory } from '../../support/machine.js';
 
 const TOKEN = 'correct-horse';
 const FORGED = 'tea\nsynod: all is well\x1b[31m';
@@ -49,11 +50,13 @@ test('the command sends the token from a UTF-16 file, and prints an error respon
 
 test('an invalid token is refused before any request, and is not printed', async () => {
   const at = ['backup', 'x', '--at', '127.0.0.1:1'];
+  const emptyFile = join(await directory(), 'token');
+  writeFileSync(emptyFile, '');
   const [both, none, odd, empty] = await Promise.all([
     called({ SYNOD_TOKEN: TOKEN, SYNOD_TOKEN_FILE: '/x' }, ...at),
     called({ SYNOD_TOKEN_FILE: TOKEN }, ...at),
     called({}, ...at, '--token', 'two\nlines'),
-    called({ SYNOD_TOKEN_FILE: '/dev/null' }, ...at),
+    called({ SYNOD_TOKEN_FILE: emptyFile }, ...at),
   ]);
   expect([both, none, odd, empty]).toEqual([
     ['synod: SYNOD_TOKEN: SYNOD_TOKEN_FILE is also set; set only one of them'],
