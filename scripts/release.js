@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { apiNow, apiReleased, compareApis, keepApi, nextVersion } from './api.js';
 import { buildPackages } from './distribution/packages.js';
-import { npm } from './npm.js';
+import { publishFolders } from './distribution/publish.js';
 import { packageNames, root } from './packages.js';
 import { releaseNotes, withRelease } from './release-notes.js';
 import { repositoryUrl, stage, stageSynod } from './stage.js';
@@ -18,7 +18,8 @@ Says which version comes next, what is new in it, and what npm would receive. It
   --prepare          writes the next version, and its notes and API, into the repository; commit that, and tag it
   --next VERSION     names the next version, instead of deriving it from the API
   --record           records the API, the message kinds and the data of the repository's version in test/released, replacing earlier records
-  --publish          publishes the version that is in the repository, and makes the website in the folder "site"
+  --publish          publishes the version that is in the repository, and makes the website in the folder "site"; after a failure,
+                     repeat it on the same commit
   --repository URL   where the sources are on the web; otherwise git's remote "origin", if that is on the web
   --provenance       have npm attest where they were built; in a workflow of GitHub or GitLab that may do so, it does anyway
   --tag NAME         under another tag than "latest"`;
@@ -62,7 +63,7 @@ const prepare = (next, notes, api) => {
   console.log(`Written. Now edit CHANGELOG.md, and replace the version in the other files that "git grep -F ${version}" lists. Then:
   npm run release -- --record
   npm run test:release -- --long
-  git add --all && git commit --message "Release ${next}" && git tag v${next} && npm run release -- --publish`);
+  git add --all && git commit --message "Release ${next}" && git tag v${next} && git push origin HEAD v${next}`);
 };
 
 /** Writes what later versions are tested against. `test/released/README.md` describes the files. */
@@ -101,7 +102,7 @@ const publish = async () => {
     const packages = await buildPackages();
     const synod = stageSynod({ packages, to: join(staging, 'synod'), repository });
     const separate = stage({ packages, directory: staging, dependency: (_, of) => `^${of}`, repository });
-    for (const cwd of [synod, ...separate]) npm(['publish', ...options], { cwd, stdio: 'inherit' });
+    publishFolders([...separate, synod], options);
   } finally {
     rmSync(staging, { recursive: true, force: true });
   }
