@@ -37,6 +37,7 @@ const layOut = ({ folder, to, manifest, repository }) => {
   rewriteLinks({ folder, to, files, repository });
   const where = repository && {
     homepage: `${repository}/tree/HEAD/${folder}#readme`,
+    bugs: { url: `${repository}/issues` },
     repository: { type: 'git', url: `git+${repository}.git`, ...(folder !== '.' && { directory: folder }) },
   };
   writeFileSync(join(to, 'package.json'), `${JSON.stringify({ ...manifest, ...where }, null, 2)}\n`);
@@ -59,6 +60,7 @@ export const stage = ({ packages, directory, dependency, repository }) =>
       to,
       manifest: {
         ...manifest,
+        exports: { ...manifest.exports, './package.json': './package.json' },
         // The source maps contain the sources.
         files: [...files.filter((part) => !['src', 'README.md'].includes(part)), '*.md', 'src/*.md'],
         dependencies: withOurs('dependencies', (other) => dependency(other, manifest.version)),

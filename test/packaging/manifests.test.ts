@@ -6,6 +6,10 @@ import { describe, expect, test } from 'vitest';
 interface Manifest {
   readonly name: string;
   readonly version: string;
+  readonly description?: string;
+  readonly keywords?: readonly string[];
+  readonly author?: string;
+  readonly license?: string;
   readonly private?: boolean;
   readonly main: string;
   readonly bin?: Record<string, string>;
@@ -23,6 +27,7 @@ const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const manifestIn = (folder: string): Manifest => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
 const needed = ({ dependencies, optionalDependencies }: Manifest) => ({ ...dependencies, ...optionalDependencies });
 const declared = (manifest: Manifest) => ({ ...needed(manifest), ...manifest.peerDependencies });
+const isEntryPoint = (path: string): boolean => !path.startsWith('./brought/') && path !== './package.json';
 
 const synod = manifestIn(ROOT);
 /** The published packages. */
@@ -38,7 +43,7 @@ describe('synod, the all-in-one package,', () => {
         { types: types.replace('dist', `dist/${name}`), default: module.replace('dist', `dist/${name}`) },
       ]),
     );
-    const own = Object.fromEntries(Object.entries(synod.exports).filter(([path]) => !path.startsWith('./brought/')));
+    const own = Object.fromEntries(Object.entries(synod.exports).filter(([path]) => isEntryPoint(path)));
     expect(own).toEqual({ ...Object.fromEntries(expected), '.': synod.exports['./core'] });
   });
 
@@ -78,13 +83,22 @@ describe.each([{ name: 'synod', folder: ROOT, manifest: synod }, ...packages])('
     expect([manifest.version, manifest.engines]).toEqual([synod.version, synod.engines]);
   });
 
+  test('has the metadata that a registry shows', () => {
+    expect(manifest).toMatchObject({
+      description: expect.stringMatching(/\w/),
+      keywords: expect.arrayContaining(['paxos']),
+      author: 'The Synod authors',
+      license: 'MIT',
+    });
+  });
+
   test('declares its types for compilers that do not support `exports`', () => {
     const { '.': main, ...paths } = manifest.exports;
     expect({ default: manifest.main, types: manifest.types }).toEqual(main);
     expect(manifest.typesVersions?.['*'] ?? {}).toEqual(
       Object.fromEntries(
         Object.entries(paths)
-          .filter(([path]) => !path.startsWith('./brought/'))
+          .filter(([path]) => isEntryPoint(path))
           .map(([path, { types }]) => [path.slice(2), [types]]),
       ),
     );

@@ -92,6 +92,8 @@ describe('the distribution', () => {
       dependencies: { '@synod/core': `^${version}` },
       peerDependencies: { '@synod/core': `^${version}`, inversify: expect.any(String), rxjs: expect.any(String) },
       repository: { url: `git+${REPOSITORY}.git`, directory: 'packages/storage-file' },
+      bugs: { url: `${REPOSITORY}/issues` },
+      exports: { './package.json': './package.json' },
       homepage: `${REPOSITORY}/tree/HEAD/packages/storage-file#readme`,
     });
   });
@@ -137,7 +139,7 @@ describe('the distribution', () => {
 
   test('exports what the sources export, and the same values by both names, whichever is imported first', async () => {
     const entries = staged.flatMap((name) =>
-      Object.entries(manifestIn(folderOf(name)).exports).map(([path, { default: file }]) => ({
+      Object.entries(manifestIn(join(ROOT, 'packages', name)).exports).map(([path, { default: file }]) => ({
         names: [path.replace('.', `synod/${name}`), path.replace('.', `@synod/${name}`)],
         unbundled: pathToFileURL(join(ROOT, 'packages', name, file)).href,
       })),
