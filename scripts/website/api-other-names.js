@@ -1,7 +1,6 @@
 /** The names on the first page of the API reference that have no page of their own, as `[entry point, name, summary]` by topic. */
 export const OTHER_NAMES = {
   'Nodes and clusters': [
-    ['synod/run', 'runNode', 'runs your program as a node, configured by environment variables.'],
     ['synod', 'RunningNode', 'a started node, with `of`, `status`, `members`, `backup` and `stop`.'],
     ['synod', 'NodeStatus', 'the state of a node and of its groups.'],
     ['synod', 'NodeEvent', 'an event of `node.events$`.'],

@@ -114,7 +114,7 @@ const indexPage = (entries, topics) => {
   };
   return page(
     '# API reference',
-    'These are the names that an application needs. To choose among the kinds of replicated state, see ' +
+    'These are the names that you need to run, compose and extend a deployment. To choose among the kinds of replicated state, see ' +
       `[Which API do I need?](/docs/which-api.md) Everything else is listed [by entry point](/${ENTRY_POINTS_PATH}).`,
     topics.flatMap(({ title, functions }) => [
       `## ${title}`,

@@ -11,6 +11,8 @@ import { GENERATED } from './blocks.js';
 
 const FOLDER = join(GENERATED, '../api-examples');
 const LOOPBACK = /127\.0\.0\.1:7\d{3}/g;
+/** A line of the log of `runNode`. */
+const LOG_LINE = /^node a: .*\n/gm;
 
 // `code.e2e.test.ts` type-checks them, together with the manual.
 test('every example of the API reference and the home page prints the output that is shown', async () => {
@@ -26,15 +28,17 @@ test('every example of the API reference and the home page prints the output tha
     const local = source.replace(LOOPBACK, (address) => free[fixed.indexOf(address)] as string).replace('nats://127.0.0.1:4222', nats.url);
     writeFileSync(join(FOLDER, file.replace(/\.ts$/, '.js')), (await transformWithOxc(local, file)).code);
   }
-  const steps = API_EXAMPLES.map(
+  // `runNode` ends the process, so its example is the last.
+  const examples = API_EXAMPLES.toSorted((a, b) => Number(a.name === 'runNode') - Number(b.name === 'runNode'));
+  const steps = examples.map(
     ({ name }) => `console.log('# ${name}');\nprocess.chdir('../${name}');\nawait import('./example-${name}.js');\n`,
   );
   writeFileSync(join(FOLDER, 'all.js'), steps.join(''));
 
   const { stdout } = await promisify(execFile)(process.execPath, ['../all.js'], {
     cwd: join(FOLDER, 'home'),
-    env: { ...process.env, FORCE_COLOR: '0' },
+    env: { ...process.env, FORCE_COLOR: '0', NODE_ENV: 'test', KUBERNETES_SERVICE_HOST: '', SYNOD_OPERATOR: '127.0.0.1:0' },
     timeout: 5 * 60_000,
   });
-  expect(stdout).toBe(API_EXAMPLES.map(({ name, output }) => `# ${name}\n${output}`).join(''));
+  expect(stdout.replace(LOG_LINE, '')).toBe(examples.map(({ name, output }) => `# ${name}\n${output}`).join(''));
 });

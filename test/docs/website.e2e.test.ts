@@ -114,6 +114,13 @@ test('the API reference has the exports of each entry point, without deprecated 
   for (const section of ['parameters', 'errors', 'example']) expect(read('api/startNode.html')).toContain(` id="${section}"`);
 });
 
+test('the index of the API reference begins with the functions of the framework, and each has a page with an example', () => {
+  const names = ['startNode', 'runNode', 'connect', 'plugin', 'defineTransport', 'defineStorage', 'swapTransport'];
+  const listed = [...read('api/index.html').matchAll(/<li><a href="[^"]*\/(\w+)\.html"><code>/g)].map(([, name]) => name);
+  expect(listed.slice(0, names.length)).toEqual(names);
+  for (const name of names) expect(read(`api/${name}.html`)).toContain(' id="example"');
+});
+
 test.each([
   ['index.html', 'playground/index.html'],
   ['regions.html', 'playground/regions.html'],
