@@ -24,8 +24,12 @@ const RESULTS: Results = {
   ],
   actors: [...pointsOf(`${ACTORS}, synchronous`, 40, { p50ms: 2.5 }), ...pointsOf('workerd 9.9.9, async', 20)],
   restate: [...pointsOf(`${ACTORS}, synchronous`, 150), ...pointsOf(`${ACTORS}, async`, 90), ...pointsOf('Restate 9.9.9', 30)],
-  transports: [...pointsOf('TCP', 3, { ofTcp: 1 }), ...pointsOf('NATS', 2, { ofTcp: 0.667, ofBare: 0.9 })],
-  networks: [...pointsOf('carrier pigeon', 2, { delayMs: 30 }), ...pointsOf('`multiPaxos`, TCP', 2, { delayMs: 0, p50ms: 3 })],
+  transports: [...pointsOf('TCP', 3, { ofTcp: 1, p50ms: 3 }), ...pointsOf('NATS', 2, { ofTcp: 0.667, ofBare: 0.9 })],
+  networks: [
+    ...pointsOf('carrier pigeon', 2, { delayMs: 30 }),
+    ...pointsOf('`multiPaxos`, TCP', 5, { delayMs: 0, p50ms: 4 }),
+    ...pointsOf('semaphore', 2, { delayMs: 0, p50ms: 6 }),
+  ],
   failover: [
     ...pointsOf(FAILURES.crash, 1, { transport: 'tcp', longestMs: 123 }),
     ...pointsOf(FAILURES.hang, 1, { transport: 'tcp', longestMs: 456 }),
@@ -55,6 +59,7 @@ test('a full run replaces every block of the page and the README, and draws both
   for (const path of [PAGE, 'README.md']) expect(blocksOf(after(path)).filter((block) => before(path).includes(block))).toEqual([]);
   expect(after(PAGE)).toContain('| `replicated` | **1,000** (1.2 / 5.7) | **16,000** (1.2 / 5.7) |');
   expect(after(PAGE)).toContain('| carrier pigeon | not measured | not measured | **130** (1.2 / 5.7) |');
+  expect(after(PAGE)).toContain('| semaphore | **0.4** (1.5) | not measured |');
   expect(after('README.md')).toContain("1.2 ms from the leader's process, and 3 ms from a follower's");
   expect(after('README.md')).toContain('2.0 times the rate of etcd 9.9.9 with 256 connections, and at 2.0 times');
   expect(after(PAGE)).toContain('idle seconds | ms |\n|---|---|\n| Synod store | 4.2 |');

@@ -8,6 +8,7 @@ import {
   DELAYS_MS,
   FAILURES,
   IDLE_SECONDS,
+  MULTI_PAXOS,
   NETWORK_CALLERS,
   PLAIN_SQLITE,
   type Point,
@@ -63,6 +64,22 @@ const transportTableOf = (points: readonly Point[]): string =>
     return [...loads.map(cellOf), ratios('ofTcp'), ratios('ofBare')];
   });
 
+/** Without a delay, Multi-Paxos repeats a load of the transports' table in a single round, so that column has only ratios. */
+const networkTableOf = (points: readonly Point[]): string => {
+  const loadsOf = (system: string, delayMs: number) => [1, NETWORK_CALLERS].map((callers) => find(points, { system, delayMs, callers }));
+  const [baseLone, baseBusy] = loadsOf(MULTI_PAXOS, 0);
+  const head = DELAYS_MS.map((ms) => (ms === 0 ? 'No delay, relative' : `${ms} ms delay`));
+  return tableOf(points, ['Protocol and transport', ...head], ([first]) =>
+    DELAYS_MS.map((delayMs) => {
+      const [lone, busy] = loadsOf(first!.system, delayMs);
+      if (busy === undefined) return MISSING;
+      if (delayMs > 0) return `**${figure(busy.perSecond)}** (${latencyOf(lone)})`;
+      if (!lone || !baseLone || !baseBusy) return MISSING;
+      return `**${(busy.perSecond / baseBusy.perSecond).toFixed(1)}** (${(lone.p50ms / baseLone.p50ms).toFixed(1)})`;
+    }),
+  );
+};
+
 /** Returns a table with one row for each run. The small state of a system comes first. */
 const pauseTableOf = (points: readonly Point[]): string => {
   const rankOf = ({ system }: Point): number => points.findIndex((point) => point.system === system);
@@ -109,19 +126,19 @@ const headlinesOf = ({
   etcd = [],
   actors = [],
   restate = [],
-  networks = [],
+  transports = [],
   failover = [],
 }: Results): string | undefined => {
   const [lone, busy, loneActor, busyActor] = [REPLICATED, SYNCHRONOUS_ACTORS].flatMap((system) =>
     [1, MAX_CALLERS].map((callers) => find([...products, ...actors], { system, callers })),
   );
-  const follower = find(networks, { system: '`multiPaxos`, TCP', callers: 1, delayMs: 0 });
+  const follower = find(transports, { system: TRANSPORT_LABELS.tcp, callers: 1 });
   const [store, overHttp] = [compare(sustained(etcd), STORE, 'etcd'), compare(restate, `${ACTORS}, async`, 'Restate')];
   const [crash, hang] = [failoverTimesOf(failover, FAILURES.crash), failoverTimesOf(failover, FAILURES.hang)];
   if (!lone || !busy || !loneActor || !busyActor || !follower || !store || !overHttp || !crash || !hang) return undefined;
   return [
-    `- A write to a \`replicated\` value takes ${figure(lone.p50ms)} ms from the leader's process, and ${figure(follower.p50ms)} ms from a follower's. In the leader's process, ${MAX_CALLERS} concurrent callers reach ${figure(busy.perSecond)} writes per second.`,
-    `- A synchronous write to a durable actor takes ${figure(loneActor.p50ms)} ms, and ${MAX_CALLERS} callers reach ${figure(busyActor.perSecond)} per second. Over HTTP/2, async methods run at ${overHttp.busy} times the rate of ${overHttp.rival} with ${MAX_CALLERS} callers, and at ${overHttp.lone} times its rate with one. The shared cores handicap Restate, which is multithreaded.`,
+    `- The median write to a \`replicated\` value takes ${figure(lone.p50ms)} ms from the leader's process, and ${figure(follower.p50ms)} ms from a follower's. In the leader's process, ${MAX_CALLERS} concurrent callers reach ${figure(busy.perSecond)} writes per second.`,
+    `- The median synchronous write to a durable actor takes ${figure(loneActor.p50ms)} ms, and ${MAX_CALLERS} callers reach ${figure(busyActor.perSecond)} per second. Over HTTP/2, async methods run at ${overHttp.busy} times the rate of ${overHttp.rival} with ${MAX_CALLERS} callers, and at ${overHttp.lone} times its rate with one. The shared cores handicap Restate, which is multithreaded.`,
     `- The Redis-compatible store writes at ${store.busy} times the rate of ${store.rival} with ${MAX_CALLERS} connections, and at ${store.lone} times its rate with one. Both have clients written in C.`,
     `- If the leader's process exits, failover takes ${crash}. If its machine stops responding, it takes ${hang}.`,
   ].join('\n');
@@ -160,14 +177,7 @@ export const writePages = (root: string, results: Results): void => {
     actors: actors && loadTableOf(actors, 'Writes', CALLERS),
     restate: restate && loadTableOf(restate, 'Writes over HTTP/2', CALLERS),
     transports: transports && transportTableOf(transports),
-    networks:
-      networks &&
-      tableOf(networks, ['Protocol and transport', ...DELAYS_MS.map((ms) => (ms === 0 ? 'No delay' : `${ms} ms delay`))], (points) =>
-        DELAYS_MS.map((delayMs) => {
-          const [lone, busy] = [1, NETWORK_CALLERS].map((callers) => find(points, { delayMs, callers }));
-          return busy === undefined ? MISSING : `**${figure(busy.perSecond)}** (${latencyOf(lone)})`;
-        }),
-      ),
+    networks: networks && networkTableOf(networks),
     pauses: pauses && `${pauseTableOf(pauses)}\n\n${pausesMethod}`,
     failover:
       failover &&

@@ -14,6 +14,7 @@ export const IDLE_SECONDS = 6;
 export const STORE = 'Synod store';
 export const ACTORS = 'Durable actors';
 export const REPLICATED = '`replicated`';
+export const MULTI_PAXOS = '`multiPaxos`, TCP';
 export const PLAIN_SQLITE = 'SQLite, unreplicated';
 export const FAILURES = {
   crash: 'Its process exits',

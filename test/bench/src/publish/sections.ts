@@ -15,6 +15,7 @@ import {
   CALLERS,
   DELAYS_MS,
   FAILURES,
+  MULTI_PAXOS,
   NETWORK_CALLERS,
   PLAIN_SQLITE,
   type Point,
@@ -54,7 +55,7 @@ const TRANSPORTS: readonly (readonly [system: string, deployment: Deployment])[]
 ];
 
 const NETWORKS: Readonly<Record<string, Deployment>> = {
-  '`multiPaxos`, TCP': DEFAULT,
+  [MULTI_PAXOS]: DEFAULT,
   '`fastPaxos`, TCP': { ...DEFAULT, application: 'fastPaxos' },
   '`epaxos`, TCP': { ...DEFAULT, application: 'epaxos' },
   '`speculativePaxos`, NATS': { application: 'speculativePaxos', transport: 'nats' },
