@@ -100,7 +100,7 @@ const NAVIGATION = {
   },
   Releases: {
     pages: [
-      ...docs('releases'),
+      ...docs('stability', 'releases'),
       ...['0.10', '0.9', '0.8', '0.7', '0.6', '0.5', '0.4'].map((release) => `docs/upgrade-from-${release}.md`),
       ...docs('deprecated'),
     ],

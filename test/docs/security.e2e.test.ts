@@ -93,7 +93,7 @@ test('the documented CURVE keys and programs form a cluster that serves a client
   for (const { cwd } of machines) expect((await stat(join(cwd, 'secret.key'))).mode & 0o777).toBe(0o600);
 
   // Only addresses, keys and the deadline differ from the page. The client starts at the same time as the nodes.
-  const clientWithDeadline = client.replace('{ add: 2 }', '{ add: 2 }, { deadline: 60_000 }');
+  const clientWithDeadline = client.replace('add(2)', 'add(2, { deadline: 60_000 })');
   const [addresses, keys] = [await freeEndpoints(6), machines.map(({ publicKey }) => publicKey)];
   for (const { cwd } of machines) {
     const [local, listed] = [[...addresses], [...keys]];
@@ -130,7 +130,7 @@ test('the documented NATS configuration admits only a listed client, and only un
   const asClient = program
     .replace(/.*fileStorage.*\n/g, '')
     .replace('await startNode(', 'const client = await startNode(')
-    .concat("console.log('total:', await client.of(counters).submit({ add: 2 }, { deadline: 60_000 }));\nawait client.stop();\n");
+    .concat("console.log('total:', await client.of(counters).add(2, { deadline: 60_000 }));\nawait client.stop();\n");
   for (const { cwd } of machines) {
     await writeFile(join(cwd, 'deployment.js'), deployment);
     await writeFile(join(cwd, 'ca.pem'), trusted.certificate);
@@ -159,7 +159,7 @@ test('the documented TLS certificates and TCP program form a cluster that serves
     .replace(/.*fileStorage.*\n/g, '')
     .replace('listen: peers[self], ', '')
     .replace('await startNode(', 'const client = await startNode(')
-    .concat("console.log('total:', await client.of(counters).submit({ add: 2 }, { deadline: 60_000 }));\nawait client.stop();\n");
+    .concat("console.log('total:', await client.of(counters).add(2, { deadline: 60_000 }));\nawait client.stop();\n");
   const prepare = async (name: string): Promise<string> => {
     const cwd = join(root, `machine of ${name}`);
     await mkdir(cwd);
@@ -187,7 +187,7 @@ test('the documented server offers only its route, and its node admits no client
     'client.js': withPackagesOfClone(`import { connect } from 'synod/run';
       import { counters } from './deployment.js';
       const node = await connect([counters]);
-      await node.of(counters).submit({ add: 100 }, { deadline: 2000 }).finally(() => node.stop());`),
+      await node.of(counters).add(100, { deadline: 2000 }).finally(() => node.stop());`),
   };
   for (const [name, code] of Object.entries(files)) await writeFile(join(cwd, name), code);
   const env = { ...process.env, SYNOD_CLUSTER: 'shop', SYNOD_PEERS: `a=127.0.0.1:${peer}` };
