@@ -79,10 +79,18 @@ describe.each(Object.entries(ON_DISK))('two groups whose names differ only in ca
   });
 
   test('are refused at the first start where it ignores case', async () => {
-    const storage = fileStorage({ directory: await ignoringCase() });
-    // Durable actors create their directory at their first checkpoint, just after the start.
-    const starting = startAlone(storage, onDisk('Orders').part, onDisk('orders').part);
-    expect(await starting.then((node) => firstValueFrom(node.failure$)).catch((error) => error)).toMatchObject(refusal);
+    const data = await ignoringCase();
+    const start = () => startAlone(fileStorage({ directory: data }), onDisk('Orders').part, onDisk('orders').part);
+    if (onDisk === ON_DISK['durable actors']) {
+      // They create their directory at their first checkpoint, just after the start.
+      const failure = start().then(async (node) => {
+        const error = await firstValueFrom(node.failure$);
+        await node.stop().catch(() => {});
+        throw error;
+      });
+      await expect(failure).rejects.toMatchObject({ code: 'STORAGE_FAILED', message: refusal.message });
+    }
+    await expect(start()).rejects.toMatchObject(refusal);
   });
 
   test('are refused when the second is added, and the first keeps its data', async () => {
