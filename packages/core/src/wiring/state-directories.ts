@@ -58,8 +58,13 @@ export const otherSpellingOf = (path: string): string | undefined => {
   const fs = builtin('node:fs');
   if (!fs.existsSync(path)) return undefined;
   const name = path.replace(/^.*[/\\]/s, '');
-  const names = fs.readdirSync(path.slice(0, -name.length));
-  return names.includes(name) ? undefined : names.find((other) => other.toLowerCase() === name.toLowerCase());
+  try {
+    const names = fs.readdirSync(path.slice(0, -name.length) || '.');
+    return names.includes(name) ? undefined : names.find((other) => other.toLowerCase() === name.toLowerCase());
+  } catch {
+    // The parent of a temporary directory need not be readable.
+    return undefined;
+  }
 };
 
 /** Throws `ConfigurationError` (`BAD_GROUP_NAME`) if `path` leads to another group's directory. */
