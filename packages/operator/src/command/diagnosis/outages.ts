@@ -235,14 +235,26 @@ const unhealthyReplicas =
       return findingOf(reason === undefined ? outage : { ...outage, reason: `${outage.reason}: ${reason}` }, advice);
     });
 
-const stalledReplicas: Explainer = (outages, view) =>
-  advise('Check the log of that node for what it waits for, and start all nodes that are down.')(
-    // The `laggingNodes` check reports a node that catches up while others serve.
-    outages.filter(
-      ({ isTotal, nodes, groups }) => isTotal || !nodes.every((node) => isOnlyBehind(groups[0]?.told.get(node) ?? { roles: [] })),
-    ),
-    view,
+/** Returns true if the responding voters have all truncated entries that every responding replica lacks. */
+const lacksState = ({ told, members }: GroupView): boolean => {
+  const reports = members.flatMap((node) => told.get(node) ?? []);
+  const logStarts = reports.flatMap(({ admitted, truncatedBelow }) =>
+    admitted && typeof truncatedBelow === 'number' ? truncatedBelow : [],
   );
+  return logStarts.length > 0 && reports.every(({ applied }) => applied === undefined || applied < Math.min(...logStarts));
+};
+
+const stalledReplicas: Explainer = (outages) =>
+  outages.flatMap((outage): readonly Finding[] => {
+    const { isTotal, nodes, groups } = outage;
+    const areBehind = nodes.every((node) => isOnlyBehind(groups[0]?.told.get(node) ?? { roles: [] }));
+    // The `laggingNodes` check reports a node that catches up while others serve.
+    if (areBehind && !isTotal) return [];
+    if (!areBehind || !groups.some(lacksState))
+      return [findingOf(outage, 'Check the log of that node for what it waits for, and start all nodes that are down.')];
+    const advice = `The log no longer has the missing entries, and no responding replica has the state. Start the replicas that are down, or restart ${formatList(nodes)} on the previous data: check that the volumes are mounted. If that data is permanently lost, ${RECOVERY_STEPS}`;
+    return [{ ...findingOf(outage, advice), step: 'RETURN_DATA' }];
+  });
 
 const BUDGET_SETTINGS = 'SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store';
 const FREE_MEMORY_ADVICE = `Reads and deletions still work. Delete data (a replicated value must declare that command in "removes"), or raise the budget: ${BUDGET_SETTINGS}.`;
