@@ -44,6 +44,7 @@ test('a joining node uses the protocol and the transport that it is given', asyn
   const joining = { node: 'd', join: 'ipc:///tmp/a', address: 'tcp://127.0.0.1:9', data: '/nowhere', cluster: 'demo', transport: 'tcp' };
   expect(await joiningConfig(joining)).toMatchObject({ protocol: 'multi-paxos', transport: 'tcp' });
   expect((await joiningConfig({ ...joining, protocol: 'fast-paxos' })).protocol).toBe('fast-paxos');
+  expect((await joiningConfig({ ...joining, 'started-as': 'multi-paxos' })).startedAs).toBe('multi-paxos');
   expect((await joiningConfig({ ...joining, transport: undefined })).transport).toBe('zmq');
   await expect(joiningConfig({ ...joining, transport: 'nats' })).rejects.toThrow('--transport: found "nats"; expected one of zmq, tcp');
   await expect(joiningConfig({ ...joining, protocol: 'epaxos' })).rejects.toThrow('whose members are fixed');
@@ -169,7 +170,7 @@ describe('a configuration', () => {
     [
       'a value that is not an object',
       [],
-      'kv.json: the file: found []; expected an object with cluster, data, nodes, and optionally transport, tls, protocol, reads, storage, redis',
+      'kv.json: the file: found []; expected an object with cluster, data, nodes, and optionally transport, tls, protocol, startedAs, reads, storage, redis',
     ],
     [
       'an unknown protocol',
@@ -186,6 +187,21 @@ describe('a configuration', () => {
       'leases under Fast Paxos',
       file({ protocol: 'fast-paxos', reads: 'lease' }),
       'kv.json: reads: found "lease" with the protocol "fast-paxos"; expected "index", because in that protocol other nodes decide without the leader',
+    ],
+    [
+      'leases in a store that can switch',
+      file({ startedAs: 'multi-paxos', reads: 'lease' }),
+      'kv.json: reads: found "lease" with "startedAs"; expected "index", because the store may be running Fast Paxos',
+    ],
+    [
+      'an unknown first protocol',
+      file({ startedAs: 'multiPaxos' }),
+      'kv.json: startedAs: found "multiPaxos"; expected "multi-paxos" or "fast-paxos"',
+    ],
+    [
+      'a switch to EPaxos',
+      file({ protocol: 'epaxos', startedAs: 'multi-paxos' }),
+      'kv.json: startedAs: found with the protocol "epaxos", to which a store cannot switch; remove "startedAs"',
     ],
     [
       'a read mode under EPaxos',

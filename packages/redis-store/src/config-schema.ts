@@ -67,6 +67,7 @@ const TRANSPORT = allowed('"zmq", "tcp" or "nats"');
 const common = {
   cluster: name,
   protocol: z.enum(['multi-paxos', 'fast-paxos', 'epaxos'], allowed('"multi-paxos", "fast-paxos" or "epaxos"')).default('multi-paxos'),
+  startedAs: z.enum(['multi-paxos', 'fast-paxos'], allowed('"multi-paxos" or "fast-paxos"')).optional(),
   reads: z.enum(['index', 'lease', 'quorum'], allowed('"index", "lease" or "quorum"')).optional(),
   changedReplay: z.enum(['refuse', 'accept'], allowed('"refuse" or "accept"')).optional(),
   storage: z.enum(['file', 'level', 'memory'], allowed('"file", "level" or "memory"')).default('file'),
@@ -83,7 +84,7 @@ const zmq = z.strictObject(
       'id, address, and optionally listen, redis, announce, client, operator, roles',
     ),
   },
-  allowed('an object with cluster, transport, data, nodes, and optionally protocol, reads, storage, redis, and over TCP tls'),
+  allowed('an object with cluster, transport, data, nodes, and optionally protocol, startedAs, reads, storage, redis, and over TCP tls'),
 );
 
 const tcp = z.strictObject(
@@ -96,7 +97,7 @@ const tcp = z.strictObject(
       'id, address, and over TCP optionally listen, redis, announce, operator, roles',
     ),
   },
-  allowed('an object with cluster, data, nodes, and optionally transport, tls, protocol, reads, storage, redis'),
+  allowed('an object with cluster, data, nodes, and optionally transport, tls, protocol, startedAs, reads, storage, redis'),
 );
 
 const nats = z.strictObject(
@@ -106,7 +107,9 @@ const nats = z.strictObject(
     servers: z.array(server, allowed('a list of NATS servers')).nonempty(allowed('at least one NATS server')),
     nodes: nodes({}, 'id, and over NATS optionally redis, announce, operator, roles'),
   },
-  allowed('an object with cluster, transport, servers, data, nodes, and optionally protocol, reads, storage, redis, and over TCP tls'),
+  allowed(
+    'an object with cluster, transport, servers, data, nodes, and optionally protocol, startedAs, reads, storage, redis, and over TCP tls',
+  ),
 );
 
 type Raw = z.infer<typeof zmq> | z.infer<typeof tcp> | z.infer<typeof nats>;
@@ -183,6 +186,8 @@ const conflicts = (config: Raw): string[] => {
     problems.push(
       `reads: found "${config.reads}" with the protocol "fast-paxos"; expected "index", because in that protocol other nodes decide without the leader`,
     );
+  else if (config.reads !== undefined && config.reads !== 'index' && config.startedAs !== undefined)
+    problems.push(`reads: found "${config.reads}" with "startedAs"; expected "index", because the store may be running Fast Paxos`);
   if (config.protocol === 'epaxos') return [...problems, ...conflictsWithoutLeader(config)];
   const missing = REQUIRED_ROLES.filter((role) => !nodes.some(({ roles }) => roles === undefined || roles.includes(role)));
   if (missing.length > 0)
@@ -193,7 +198,8 @@ const conflicts = (config: Raw): string[] => {
 };
 
 /** Returns the conflicts specific to a leaderless protocol, in which each node leads its own callers' commands. */
-const conflictsWithoutLeader = ({ reads, nodes }: Raw): readonly string[] => [
+const conflictsWithoutLeader = ({ startedAs, reads, nodes }: Raw): readonly string[] => [
+  ...(startedAs === undefined ? [] : [`startedAs: found with the protocol "epaxos", to which a store cannot switch; remove "startedAs"`]),
   ...(reads === undefined ? [] : [`reads: found with the protocol "epaxos", which has no leader to read from; remove "reads"`]),
   ...(nodes as readonly NodeConfig[]).flatMap(({ roles }, i) =>
     roles === undefined ? [] : [`nodes[${i}].roles: found with the protocol "epaxos", whose nodes all have every role; remove "roles"`],

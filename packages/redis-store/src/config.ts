@@ -27,6 +27,8 @@ export interface KvConfig {
   readonly file: string;
   readonly cluster: string;
   readonly protocol: ProtocolName;
+  /** The protocol that the store first started with. With it, the store switches to `protocol` once all members ask for that. */
+  readonly startedAs?: LogProtocolName | undefined;
   /**
    * How reads are made linearizable: the leader confirms its leadership with the other nodes (`index`), the leader relies on a lease
    * (`lease`), or a quorum is asked without the leader (`quorum`).
@@ -58,7 +60,7 @@ export interface KvConfig {
  * The part of a store's configuration that selects the consensus protocol, how it serves reads, and how it treats a log replay with changed
  * results.
  */
-export type ConsensusSettings = Pick<KvConfig, 'protocol' | 'reads' | 'changedReplay'>;
+export type ConsensusSettings = Pick<KvConfig, 'protocol' | 'startedAs' | 'reads' | 'changedReplay'>;
 
 /** Returns a node's data directory. */
 export const dataDirectoryOf = ({ data }: KvConfig, { id }: NodeConfig): string => join(data, id);

@@ -20,6 +20,8 @@ export interface JoinOptions {
   readonly cluster?: string | undefined;
   /** The store's protocol. Default: Multi-Paxos. */
   readonly protocol?: string | undefined;
+  /** The store's `startedAs`, if it has that key. */
+  readonly 'started-as'?: string | undefined;
   /** The network transport with which the joining node reaches the store. Default: the one that the existing members use. */
   readonly transport?: string | undefined;
 }
@@ -38,6 +40,7 @@ export const joiningConfig = async ({
   data = '.synod',
   cluster = 'demo',
   protocol,
+  'started-as': startedAs,
   transport,
 }: JoinOptions): Promise<KvConfig> => {
   const seeds = join.split(',').map((seed) => seed.trim());
@@ -58,6 +61,7 @@ export const joiningConfig = async ({
     data,
     nodes: [self],
     ...(protocol !== undefined && { protocol }),
+    ...(startedAs !== undefined && { startedAs }),
   };
   return withJoin(parseConfig(deployment, 'the options', process.cwd()), seeds);
 };

@@ -46,8 +46,8 @@ const HELP = `Runs one node of the replicated store, and serves Redis clients.
   --join ADDRESS joins a running store through a member's peer address, such as tcp://10.0.0.1:7101. Then add the node with
                  "synod members add ID". --address is this node's peer address, --redis its address for Redis clients, --operator that of
                  its admin server, --data the parent of its data directory (.synod), --cluster the name of the store (demo). Add
-                 --protocol fast-paxos if the store uses it. Or pass --config, if the file lists the node. Restart the node with the same
-                 options; it does not need the member at ADDRESS again
+                 --protocol fast-paxos if the store uses it, and --started-as with the value of its "startedAs". Or pass --config, if the
+                 file lists the node. Restart the node with the same options; it does not need the member at ADDRESS again
   --json         logs one JSON object per line, instead of text
   --restore FROM… bootstraps a new cluster: creates this node's data from a backup file, or from copies of an old cluster's data
                  directories, one per node, as many as exist, taken at any time. FILE must give the new cluster a different name
@@ -68,7 +68,8 @@ list of proposer, leader, acceptor, learner.
 
 Nodes use TCP unless "transport" is "zmq" or "nats"; all nodes must use the same transport at any time. With ZeroMQ a node may have
 "client", an endpoint for client nodes. With NATS nodes have no "address", and the file has "servers", a list such as
-["nats://127.0.0.1:4222"]. "protocol" is "multi-paxos" (default), "fast-paxos" or "epaxos", and cannot change once data is written.
+["nats://127.0.0.1:4222"]. "protocol" is "multi-paxos" (default), "fast-paxos" or "epaxos". To switch a running store between the first
+two, also set "startedAs" to the protocol that it first started with, and restart the nodes one at a time.
 "storage" is "file" (default), "level" or "memory". A relative "data" is resolved against the file's directory; each node has a
 subdirectory in it.
 
@@ -243,6 +244,7 @@ const OPTIONS = {
   data: { type: 'string' },
   cluster: { type: 'string' },
   protocol: { type: 'string' },
+  'started-as': { type: 'string' },
   transport: { type: 'string' },
   help: { type: 'boolean', short: 'h', default: false },
 } as const;

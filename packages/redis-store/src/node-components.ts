@@ -1,8 +1,10 @@
 import {
   type Logger,
+  majority,
   memoryStorage,
   multiPaxos,
   type ProtocolPart,
+  quorums,
   type ReplicatedClient,
   type ReplicatesStateMachine,
   silentLogger,
@@ -40,15 +42,23 @@ export const NATS_FRAME_BYTES = 9 * 1024 * 1024;
 const LOG_LIMITS = { commandBytes: LIMITS.commandBytes + 1024, resultBytes: MAX_REPLY_BYTES + MAX_VALUE_BYTES + 65_536 };
 
 /** The consensus settings of a store whose protocol keeps a log. */
-export type LogConsensusSettings = Pick<ConsensusSettings, 'reads' | 'changedReplay'> & { readonly protocol: LogProtocolName };
+export type LogConsensusSettings = Omit<ConsensusSettings, 'protocol'> & { readonly protocol: LogProtocolName };
 
 /** Returns the node component for the configured log-based consensus protocol, which replicates the store. */
 export const protocolOf = ({
   protocol,
+  startedAs,
   reads = 'index',
   changedReplay = 'refuse',
-}: LogConsensusSettings): ProtocolPart<ReplicatesStateMachine> =>
-  protocol === 'fast-paxos' ? fastPaxos({ ...LOG_LIMITS, changedReplay }) : multiPaxos({ ...LOG_LIMITS, reads, changedReplay });
+}: LogConsensusSettings): ProtocolPart<ReplicatesStateMachine> => {
+  const settings = { ...LOG_LIMITS, changedReplay };
+  if (startedAs !== undefined) return fastPaxos({ ...settings, startedAs: startedAs === 'multi-paxos' ? 'multiPaxos' : 'fastPaxos' });
+  return protocol === 'fast-paxos' ? fastPaxos(settings) : multiPaxos({ ...settings, reads });
+};
+
+/** Returns the parts that accompany `protocolOf`. A store with `startedAs` runs Multi-Paxos by asking for classic quorums. */
+export const quorumPartsOf = ({ protocol, startedAs }: LogConsensusSettings): readonly ContainerModule[] =>
+  startedAs !== undefined && protocol === 'multi-paxos' ? [quorums(majority)] : [];
 
 /**
  * Returns the keys by which EPaxos decides whether a batch conflicts with another. A batch without keys, such as OBJECT HELP, must be

@@ -23,7 +23,15 @@ import { ConfigError, type ConsensusSettings, dataDirectoryOf, type KvConfig, ty
 import { hasHeapFlag } from './memory/heap-size.js';
 import { MemoryLimitRecorder } from './memory/memory-limit-recorder.js';
 import { StoreMemory } from './memory/store-memory.js';
-import { clientTransportOf, egalitarian, type LogConsensusSettings, protocolOf, storageIn, transportOf } from './node-components.js';
+import {
+  clientTransportOf,
+  egalitarian,
+  type LogConsensusSettings,
+  protocolOf,
+  quorumPartsOf,
+  storageIn,
+  transportOf,
+} from './node-components.js';
 import { remarkOf } from './peer-password-check.js';
 import type { Backend, StoreClient } from './server/backend-interface.js';
 import { ObservedMachine, PeerChannel } from './server/peers/peer-channel.js';
@@ -49,6 +57,7 @@ export const storeGroup = (settings: LogConsensusSettings, listeners?: LocalList
     STORE,
     protocolOf(settings),
     stateMachine(() => new ObservedMachine(listeners, peers)),
+    ...quorumPartsOf(settings),
   );
 
 /**
@@ -159,14 +168,14 @@ export const startStoreClient = (config: KvConfig, id: string): Promise<StoreNod
 
 /** Starts a node of the store from the given components (`parts`): a transport and, unless it is a client node, a storage. */
 export const startStoreOn = async (
-  { protocol, reads, changedReplay }: ConsensusSettings,
+  { protocol, startedAs, reads, changedReplay }: ConsensusSettings,
   options: NodeOptions | JoinOptions,
   ...parts: readonly ContainerModule[]
 ): Promise<StoreNode> => {
   if (protocol === 'epaxos') return startUnordered(options, parts);
   const listeners = new LocalListeners();
   const peers = new PeerChannel();
-  const store = storeGroup({ protocol, reads, changedReplay }, listeners, peers);
+  const store = storeGroup({ protocol, startedAs, reads, changedReplay }, listeners, peers);
   const node = await startNode(options, ...parts, store);
   return { ...storeNode(node), protocol, listeners, peers, client: node.of(store) };
 };

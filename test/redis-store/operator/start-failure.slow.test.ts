@@ -70,6 +70,9 @@ test('data is refused under other acceptors, another protocol or another cluster
   expect(await refusal({ protocol: 'fast-paxos' })).toMatch(
     /^kv\.json: protocol: CHANGED_ACCEPTORS: node a has voted in group kv under.*Restore the previous protocol/s,
   );
+  expect(await refusal({ protocol: 'fast-paxos', startedAs: 'fast-paxos' })).toMatch(
+    /^kv\.json: protocol: .* use "startedAs": "multi-paxos" \(role/s,
+  );
   expect(await refusal({ protocol: 'epaxos' })).toContain('kv.json: protocol: CHANGED_PROTOCOL');
   expect(await refusal({ cluster: 'other' })).toMatch(/^kv\.json: data: FOREIGN_STORAGE: .*\/data\/a holds the data of node "a"/);
 

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { ConfigurationError, StorageError, SynodError } from '@synod/core';
 import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig } from '../config.js';
+import { withConfigKeys } from './rewrite-api-hints.js';
 import { commandText } from './shell-command-hints.js';
 
 /**
@@ -89,11 +90,11 @@ const translateConfigurationError = (error: ConfigurationError, config: KvConfig
   if (error.code === 'BAD_TLS') return new ConfigError(`${file}: ${textOf(error.cause ?? error)}`);
   if (error.code === 'BAD_SERVER') return new ConfigError(`${file}: servers: ${textOf(error)}`);
   if (error.code === 'CHANGED_PROTOCOL' || (error.code === 'CHANGED_ACCEPTORS' && isOtherProtocol(error)))
-    return new ConfigError(`${file}: protocol: ${textOf(error)}`);
+    return new ConfigError(`${file}: protocol: ${withConfigKeys(textOf(error))}`);
   const option = error.diagnosis?.code === 'BAD_ENDPOINT' ? error.diagnosis.option : undefined;
   const node = nodes.find(({ id }) => option === `peers.${id}`) ?? self;
   const key = option === undefined ? '' : `[${nodes.indexOf(node)}].${option === 'clientBind' ? 'client' : 'address'}`;
-  return new ConfigError(`${file}: nodes${key}: ${textOf(error)}`);
+  return new ConfigError(`${file}: nodes${key}: ${withConfigKeys(textOf(error))}`);
 };
 
 /**

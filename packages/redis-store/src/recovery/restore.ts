@@ -13,7 +13,7 @@ import { openDataCopy } from './open-data-copy.js';
  */
 export const restore = async (config: KvConfig, self: NodeConfig, from: readonly string[], env?: Environment): Promise<void> => {
   if (config.storage === 'memory') throw new ConfigError(`${config.file}: storage: found "memory", which keeps nothing to restore into`);
-  const { protocol, reads, changedReplay } = config;
+  const { protocol, startedAs, reads, changedReplay } = config;
   if (protocol === 'epaxos')
     throw new ConfigError(
       `${config.file}: protocol: found "epaxos", which cannot be restored from copies of data. --restore requires "multi-paxos" or "fast-paxos"`,
@@ -25,7 +25,7 @@ export const restore = async (config: KvConfig, self: NodeConfig, from: readonly
     open: openDataCopy,
     storage: storageIn(config.storage, target),
     target,
-    parts: [storeGroup({ protocol, reads, changedReplay })],
+    parts: [storeGroup({ protocol, startedAs, reads, changedReplay })],
     env,
   }).catch((error) => {
     throw restoreFailure(error, config, self);
