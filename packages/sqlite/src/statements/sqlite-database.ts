@@ -36,7 +36,7 @@ export type SqliteDatabaseOptions =
   | {
       /** Name of the database's group and of the directory that holds its file. Default: `sqlite`. */
       readonly name?: string;
-      /** The consensus protocol, such as `fastPaxos()`. It cannot change once there is data. Default: `multiPaxos(settings)`. */
+      /** The consensus protocol, such as `fastPaxos()`. Existing data needs its `startedAs`. Default: `multiPaxos(settings)`. */
       readonly protocol?: ProtocolPart<ReplicatesStateMachine>;
       /** The options of the default protocol. */
       readonly settings?: MultiPaxosSettings;

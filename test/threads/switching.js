@@ -1,0 +1,9 @@
+import { multiPaxos, replicated } from '@synod/core';
+import { fastPaxos } from '@synod/fast-paxos';
+import { homeSite } from '../../examples/fast-paxos-plugin/dist/index.js';
+
+const counter = (protocol, ...parts) =>
+  replicated({ name: 'counter', protocol, initial: { count: 0 }, commands: { add: (value) => ++value.count } }, ...parts);
+
+export const classic = counter(multiPaxos());
+export const home = counter(fastPaxos({ startedAs: 'multiPaxos' }), homeSite(['a', 'b']));
