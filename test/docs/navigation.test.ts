@@ -34,7 +34,7 @@ test('the index, the website and the last line of each page agree on the order o
 });
 
 test.each([
-  ['the guide', 12_000, GUIDE],
+  ['the guide', 10_000, GUIDE],
   ['the operating pages', 12_000, navigation().flatMap(({ part, pages }) => (part === 'Operating' ? pages : []))],
   ['the page on transport drivers', 900, ['docs/write-a-transport.md']],
   ['the page on storage drivers', 900, ['docs/write-a-storage.md']],

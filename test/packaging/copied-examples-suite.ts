@@ -49,9 +49,9 @@ export const copiedExamplesSuite = (getProject: () => Project): void => {
     expect(await outputOf('swap-transport')).toMatch(/^(step \d: .*\n){3}checked \d{3,} writes: none failed.*\nlongest pause: \d+ ms\n$/);
   });
 
-  test('fast-paxos-plugin passes five histories that exercise a plug-in, and installs and removes another node by node', async () => {
+  test('fast-paxos-plugin passes five histories that exercise a plug-in, rolls it onto a Multi-Paxos group, and rolls back', async () => {
     expect(await outputOf('fast-paxos-plugin')).toMatch(
-      /^(seed \d: passed\n){5}[1-9]\d* fast decisions, [1-9]\d* collisions resolved by the rule\n([abc] runs fast-paxos\/1\+lag-reports\/1, total [456]\n){3}the leader has lag reports from all nodes\n([abc] runs fast-paxos\/1, total [789]\n){3}$/,
+      /^(seed \d: passed\n){5}[1-9]\d* fast decisions, [1-9]\d* collisions resolved by the rule\nclassic: multiPaxos, mean \d+ ms\nfast: fastPaxos, mean \d+ ms\nhome: fastPaxos, mean \d+ ms\nthe leader has lag reports from all nodes\nclassic: multiPaxos, mean \d+ ms\n\d+ writes checked\n$/,
     );
   });
 

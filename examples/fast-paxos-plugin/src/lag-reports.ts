@@ -7,7 +7,7 @@ interface LagReport {
   readonly ms: number;
 }
 
-const lagReport = fields.message<LagReport>('lagReport', { ms: fields.u32 });
+const lagReport = fields.message<LagReport>('lagReport', { ms: fields.f64 });
 
 /**
  * An RxJS pipeline: runs the built-in acceptor, and reports the node's lag to the leader once a second. `Effect<LagReport>` makes the
@@ -18,17 +18,18 @@ const lagSender: RoleActor = (mailbox$, context, builtIn) => {
     map(() => VotingState.of(context).promised),
     filter(({ round }) => round > 0),
     map(({ node }): Effect<LagReport> => {
-      const ms = Math.round(context.lag?.() ?? 0);
+      const ms = context.lag?.() ?? 0;
       return { effect: 'send', to: context.address('leader', node), message: { kind: 'lagReport', ms } };
     }),
   );
   return merge(builtIn(mailbox$, context), reports$);
 };
 
-/** A class: shows each report in the leader's status. The built-in leader handles all other messages. */
+/** A class: exports the reports as the leader's metrics. The built-in leader handles all other messages. */
 class LagGauge {
   lagReport({ ms }: LagReport, { node }: Address, { context }: RoleContext): void {
     context.gauges[`lag of ${node}`] = ms;
+    context.meter?.count('reports');
   }
 }
 

@@ -1,42 +1,71 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { colocated, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, replicated, startNode } from 'synod';
-import type { Plugin } from 'synod/core/multi-paxos';
-import { fastPaxos } from 'synod/fast-paxos';
-import { lagReports } from './lag-reports.js';
+import { type GroupStatus, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, startNode } from 'synod';
+import { whyNotReady } from 'synod/operator';
+import { cluster, shopAt } from './trial/deployment.js';
 
-const countersWith = (...plugins: Plugin[]) =>
-  replicated(
-    { name: 'counters', protocol: fastPaxos(), initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } },
-    ...plugins,
-  );
-const plain = countersWith();
-const withPlugin = countersWith(lagReports);
+const KEYS = Array.from({ length: 20 }, (_, i) => `counter ${i}`);
+/** A leader needs this long to be elected, and to notice that its fast quorum is slow. */
+const WARM_UP_MS = 3000;
 
-const cluster = colocated(['a', 'b', 'c']);
 const network = new MemoryNetwork();
-const start = (self: string, data: MemoryStorage, counters: typeof plain) =>
-  startNode({ self, cluster }, memoryTransport(network), memoryStorage(data), counters);
+const start = (self: string, data: MemoryStorage, stage: string) =>
+  startNode({ self, cluster }, memoryTransport(network), memoryStorage(data), shopAt(self, stage));
 const machines = await Promise.all(
   cluster.nodes.map(async (self) => {
     const data = new MemoryStorage();
-    return { self, data, node: await start(self, data, plain) };
+    return { self, data, node: await start(self, data, 'classic') };
   }),
 );
-for (const { node } of machines) await node.of(plain).add(1, { deadline: 60_000 });
-
-/** Restarts one node at a time on its data, and writes through it. */
-const deploy = async (counters: typeof plain): Promise<void> => {
-  for (const machine of machines) {
-    await machine.node.stop();
-    machine.node = await start(machine.self, machine.data, counters);
-    const total = await machine.node.of(counters).add(1, { deadline: 60_000 });
-    console.log(`${machine.self} runs ${machine.node.status().groups.counters?.protocol}, total ${total}`);
-  }
+const statuses = (): GroupStatus[] => machines.flatMap(({ node }) => node.status().groups.actors ?? []);
+const until = async (isReached: () => boolean): Promise<void> => {
+  while (!isReached()) await sleep(50);
 };
 
-await deploy(withPlugin);
-while (!machines.some(({ node }) => cluster.nodes.every((id) => node.status().groups.counters?.[`lag of ${id}`] !== undefined)))
-  await sleep(100);
+// The client keeps its first program, and writes throughout.
+const shop = shopAt('web', 'classic');
+const client = await startNode({ self: 'web', cluster }, memoryTransport(network), shop);
+const latencies: number[] = [];
+let isWriting = true;
+const writing = (async () => {
+  for (let round = 1; isWriting; round++)
+    for (const key of KEYS) {
+      const startedAt = performance.now();
+      const count = await client.of(shop).Counter(key, { deadline: 120_000 }).add();
+      if (count !== round) throw new Error(`a write was lost or repeated: counted ${count} in round ${round}`);
+      latencies.push(performance.now() - startedAt);
+    }
+})();
+
+const measure = async (stage: string): Promise<void> => {
+  await sleep(WARM_UP_MS);
+  const first = latencies.length + 1;
+  await until(() => latencies.length >= first + KEYS.length);
+  const totalMs = latencies.slice(first, first + KEYS.length).reduce((sum, ms) => sum + ms);
+  console.log(`${stage}: ${statuses()[0]?.protocolInForce ?? 'multiPaxos'}, mean ${Math.round(totalMs / KEYS.length)} ms`);
+};
+
+/** Restarts one node at a time on its data, and waits until the group has switched. */
+const roll = async (stage: string): Promise<void> => {
+  for (const machine of machines) {
+    await machine.node.stop();
+    machine.node = await start(machine.self, machine.data, stage);
+    await until(() => machines.every(({ node }) => whyNotReady(node.status()) === undefined));
+  }
+  await until(() => statuses().every(({ quorumsWanted, change }) => quorumsWanted === undefined && change === undefined));
+};
+
+await measure('classic');
+for (const stage of ['fast', 'home']) {
+  await roll(stage);
+  await measure(stage);
+}
+await until(() => statuses().some((status) => cluster.nodes.every((id) => status[`lag of ${id}`] !== undefined)));
 console.log('the leader has lag reports from all nodes');
-await deploy(plain);
+await roll('classic');
+await measure('classic');
+
+isWriting = false;
+await writing;
+console.log(`${latencies.length} writes checked`);
+await client.stop();
 for (const { node } of machines) await node.stop();

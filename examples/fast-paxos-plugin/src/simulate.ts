@@ -4,6 +4,7 @@ import { fastPaxos } from 'synod/fast-paxos';
 import { fastPaxosCoverage, fastPaxosInvariants } from 'synod/fast-paxos/simulation';
 import { logStorage } from 'synod/storage-file/log';
 import { homeQuorums, homeSite } from './index.js';
+import { lagReports } from './lag-reports.js';
 
 const topology = colocated(['a', 'b', 'c', 'd', 'e']);
 const home = ['a', 'b', 'c'];
@@ -19,7 +20,7 @@ for (let seed = 1; seed <= 5; seed++) {
     topology,
     group: ({ recorder }) => {
       const list = stateMachine(() => new RecordingMachine(recorder));
-      return group('list', fastPaxos(settings), list, homeSite(home));
+      return group('list', fastPaxos(settings), list, homeSite(home), lagReports);
     },
     storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
     workload: listWorkload(),

@@ -107,34 +107,6 @@ await place.remove();`,
   },
 ];
 
-/** Node `a` has been updated, and the other two run the program without `lagReports`. */
-const ROLLOUT: Program = {
-  before: `import { memoryStorage } from '@synod/core';\n${PLACE}\nexport const observed: unknown[] = [];`,
-  replace: {
-    "'synod-home-site'": "'../../../examples/fast-paxos-plugin/dist/index.js'",
-    "'synod-home-site/lag-reports'": "'../../../examples/fast-paxos-plugin/dist/lag-reports.js'",
-    "{ a: '127.0.0.1:7111', b: '127.0.0.1:7112', c: '127.0.0.1:7113' }": 'place.peers',
-    'process.argv[2]': "'a'",
-    '// lagReports': 'lagReports',
-    'directory: `./data/': 'directory: place.directory + `/',
-    "process.on('SIGINT', () => node.stop().then(() => process.exit(0)));": '',
-    'console.log(': 'observed.push(',
-    ', ...lags)': ')',
-    'setInterval(report, 2000);': '',
-  },
-  after: `const previous = replicated(
-  { name: 'counters', protocol: fastPaxos(), initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } },
-  homeSite(['a', 'b', 'c']),
-);
-const others = await Promise.all((['b', 'c'] as const).map((id) =>
-  startNode({ self: id, cluster: colocated(['a', 'b', 'c']) }, tcpTransport({ listen: peers[id], peers }), memoryStorage(), previous)));
-await node.of(counters).add(2, { deadline: 60_000 });
-await report();
-await Promise.all([node, ...others].map((one) => one.stop()));
-await place.remove();`,
-  expected: [3, 'ready', 'fast-paxos/1+home-site/1+lag-reports/1'],
-};
-
 const [CONNECTION = '', , PRODUCER = ''] = filesOf('docs/tutorial-bullmq.md');
 const CONNECTION_IMPORT = "import { connection } from './connection.mjs';";
 
@@ -193,7 +165,11 @@ export const observed = [count, await actors.Cart.state('ada')];`,
   'docs/tutorial-bullmq.md': BULLMQ_TUTORIAL,
   'docs/write-a-fast-paxos-plugin.md': [
     { file: 'examples/fast-paxos-plugin/src/index.ts' },
+    { file: 'examples/fast-paxos-plugin/src/lag-reports.ts' },
     { file: 'examples/fast-paxos-plugin/src/simulate.ts' },
   ],
-  'docs/roll-out-a-plugin.md': [{ file: 'examples/fast-paxos-plugin/src/lag-reports.ts' }, ROLLOUT],
+  // `examples/protocol-switch.e2e.test.ts` runs these files as processes.
+  'docs/roll-out-a-plugin.md': ['deployment', 'transport', 'node', 'client'].map((name) => ({
+    file: `examples/fast-paxos-plugin/src/trial/${name}.ts`,
+  })),
 };

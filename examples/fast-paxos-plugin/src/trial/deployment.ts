@@ -1,0 +1,43 @@
+import { delay, mergeMap, of } from 'rxjs';
+import { colocated, decorate, multiPaxos, type Topology } from 'synod';
+import { election } from 'synod/core/multi-paxos';
+import { DurableActor, type DurableActors, durableActors } from 'synod/durable-actors';
+import { fastPaxos } from 'synod/fast-paxos';
+import { homeSite } from '../index.js';
+import { lagReports } from '../lag-reports.js';
+
+export const cluster: Topology = colocated(['a', 'b', 'c']);
+const home = ['a', 'b'];
+
+// Each stage stands for one release of your program.
+const stages = new Map([
+  ['classic', { protocol: multiPaxos(), plugins: [] }],
+  ['fast', { protocol: fastPaxos({ startedAs: 'multiPaxos' }), plugins: [] }],
+  ['home', { protocol: fastPaxos({ startedAs: 'multiPaxos' }), plugins: [homeSite(home), lagReports] }],
+]);
+
+class Counter extends DurableActor {
+  state = { count: 0 };
+
+  add(): number {
+    return ++this.state.count;
+  }
+}
+
+// Simulates distance on one machine: a message takes 20 ms between a and b, and 60 ms to or from c.
+const distance = decorate('*', (actor) => (mailbox$, context) => {
+  const from = context.self.node;
+  return actor(mailbox$, context).pipe(
+    mergeMap((effect) => {
+      if (effect.effect !== 'send' || effect.to.node === from) return of(effect);
+      return of(effect).pipe(delay([from, effect.to.node].includes('c') ? 60 : 20, context.scheduler));
+    }),
+  );
+});
+
+export const shopAt = (self: string, stage: string): DurableActors<{ Counter: typeof Counter }> => {
+  const { protocol, plugins = [] } = stages.get(stage) ?? {};
+  if (protocol === undefined) throw new Error(`the stage must be one of ${[...stages.keys()].join(', ')}`);
+  const leaderAtHome = election(() => home);
+  return durableActors({ actors: { Counter }, protocol, runsActors: home.includes(self) }, leaderAtHome, distance, ...plugins);
+};
