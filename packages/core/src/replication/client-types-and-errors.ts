@@ -107,7 +107,7 @@ export interface MemberChanges {
   readonly replace?: readonly string[];
   /**
    * The complete new set of roles for each listed member: `{ add: ['d'], roles: { d: ['learner'] } }` adds a node that never votes. An
-   * added node that is not listed here gets all roles. A node of the initial topology can only have roles that it had there.
+   * added node that is not listed here gets all roles. A node of the initial topology gets, and can only have, the roles that it had there.
    */
   readonly roles?: Readonly<Record<string, readonly MemberRole[]>>;
   /**

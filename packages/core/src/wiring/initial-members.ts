@@ -28,7 +28,8 @@ export const identityIn = (group: string, identity: NodeIdentity, nodes: readonl
   const topology = nodes === undefined ? identity.topology : topologyFor(nodes, identity.topology);
   const isParticipant = identity.joins === true || identity.topology.nodes.includes(self);
   const mustJoin = identity.joins === true && (changed === undefined || changed.includes(group));
-  return { ...identity, topology, joins: isParticipant && (mustJoin || !topology.nodes.includes(self)) };
+  const placed = nodes !== undefined && { clusterTopology: identity.topology };
+  return { ...identity, topology, ...placed, joins: isParticipant && (mustJoin || !topology.nodes.includes(self)) };
 };
 
 /**
