@@ -8,7 +8,7 @@ import { etcd, replicatedValue, type Subject, store } from './subjects.js';
 const SMALL_ENTRIES = 1000;
 const MAX_LONG_RUNS = 3;
 /** Writes per second. On two cores, etcd and its client cannot sustain the rate of the replicated value. */
-const RATES = { value: 5000, servers: 2000 };
+const RATES = { value: 5000, servers: 1000 };
 
 /** Measures the latency of writes at a fixed rate, and counts elections, with a small and a large state. Each run has a new cluster. */
 export const measurePauses = async (run: Run): Promise<void> => {
