@@ -64,7 +64,7 @@ export const protocolSwitchMutants: readonly Mutant[] = [
   {
     name: 'fast-votes-dropped-early',
     file: `${log}/acceptor/log-compactor.ts`,
-    find: 'settled.era < newest.era',
+    find: 'settled.era <= eraOf(this.lastFastVote)',
     replace: 'false',
     breaks: 'fast votes stay until a later era is settled',
   },

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { type Ballot, NO_BALLOT, type Step, sameBallot } from '../../ballot.js';
+import { type Ballot, compareBallots, eraOf, NO_BALLOT, type Step, sameBallot } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
@@ -51,7 +51,8 @@ export class LogCompactor {
     private readonly voting: { readonly log: VotedLog; readonly promised: Ballot; readonly room: DiskHeadroom },
   ) {
     this.loggedBytes = voting.log.bytes;
-    for (const { ballot } of voting.log.votes) if (ballot.step !== undefined) this.lastFastVote = ballot;
+    for (const { ballot } of voting.log.votes)
+      if (ballot.step !== undefined && compareBallots(ballot, this.lastFastVote ?? NO_BALLOT) >= 0) this.lastFastVote = ballot;
   }
 
   allowTruncation(below: number): void {
@@ -113,8 +114,9 @@ export class LogCompactor {
     if (this.lastFastVote === undefined || this.#checkpointing || this.state.membership === undefined) return;
     const { newest, settled } = this.state.membership;
     if (newest.began === undefined || startedFast(newest.began) || isSwitched(newest)) return;
+    // Only this condition makes the deletion safe. A variant of Fast Paxos with its own fingerprint meets the ones above in a fast era.
     // Spec rule "drop: a later era is settled"
-    if (settled.era < newest.era) return;
+    if (settled.era <= eraOf(this.lastFastVote)) return;
     this.voting.log.dropFastVotes();
     this.#droppedFastVote = this.lastFastVote;
     this.#checkpointing = true;
