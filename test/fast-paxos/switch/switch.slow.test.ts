@@ -1,6 +1,6 @@
 import { counts, type GroupStatus, group, majority, multiPaxos, type Quorums, quorums, register, topology } from '@synod/core';
-import { election } from '@synod/core/multi-paxos';
-import { fastCounts, fastMajority, fastPaxos, twoThirds } from '@synod/fast-paxos';
+import { election, replicatedLog } from '@synod/core/multi-paxos';
+import { fastCounts, fastMajority, fastPaxos, fastPaxosLog, fastQuorumsOf, twoThirds } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import type { RecoveredRole } from '../../../packages/core/src/actor/actor.js';
 import { recoverAcceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
@@ -206,6 +206,14 @@ describe('the way back', () => {
     expect(five.status('e').holdsFastVotes).toBe(false);
   });
 
+  test('starts if the leader is rolled back between the choice of a switch and its first ballot', () => {
+    const cluster = new RollingCluster('abc', CLASSIC).write('a').roll('ab', FAST).lead('a').deploy('c', FAST);
+    cluster.runUntil(() => cluster.status('a').membersVersion === 1, 10_000, 1).deploy('a', CLASSIC);
+    cluster.runUntil(() => cluster.status('a').membersVersion === 2, 10_000, 50).untilReady('a');
+    expect(cluster.log.filter((line) => line.includes('so the group switches back'))).toHaveLength(1);
+    cluster.write('a').expectAllWrites();
+  });
+
   /** Rolls a follower back, and returns its statuses from the start of the way back until that is settled. */
   const statusesOnTheWayBack = (cluster: RollingCluster, id: string) => {
     cluster.deploy(id, CLASSIC).runUntil(() => cluster.status(id).membersVersion === 2, 10_000, 1);
@@ -233,6 +241,20 @@ describe('the way back', () => {
     const votes = [...recoverAcceptor(roles.get('list/acceptor') as RecoveredRole).log.votes];
     expect(new Set(votes.map(({ ballot }) => ballot.step))).toEqual(new Set([undefined]));
   });
+});
+
+test('a variant of Fast Paxos with its own fingerprint keeps its fast votes after a change of the quorums', () => {
+  const quorumsOf = (voters: readonly string[], rule?: Quorums) => {
+    const system = fastQuorumsOf(voters, rule);
+    return { ...system, fingerprint: `variant/1 ${system.fingerprint}` };
+  };
+  const variant = programOf(replicatedLog({ base: fastPaxosLog(), name: 'variant/1', quorumsOf }));
+  const cluster = new RollingCluster('abc', variant).write('a');
+  expect(cluster.change({ quorums: twoThirds })).not.toBeInstanceOf(Error);
+  expect(cluster.run(3000).write('a').write('b').status().fast).toBe(true);
+  cluster.crash(...'abc');
+  for (const id of 'abc') cluster.deploy(id, variant);
+  cluster.run(3000).expectAllWrites();
 });
 
 test.each<[Parameters<typeof fastPaxos>[0], string]>([

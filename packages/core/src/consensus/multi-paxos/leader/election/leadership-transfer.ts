@@ -5,6 +5,7 @@ import type { TransferBlockedReason, TransferLeadership } from '../../../../wiri
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import { isNodeAlive } from '../../shared/peer-liveness.js';
+import { isSwitched } from '../../shared/protocol-switch.js';
 import type { ActiveLeader } from '../active-leader.js';
 import type { PeerTracker } from '../peers/peer-tracker.js';
 import type { LeaderPreference } from './leader-preference.js';
@@ -33,7 +34,7 @@ export class LeadershipTransfer {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly peerTracker: Pick<PeerTracker, 'membershipView' | 'learners' | 'truncation'>,
+    private readonly peerTracker: Pick<PeerTracker, 'membershipView' | 'learners' | 'truncation' | 'nodeInfo'>,
     private readonly preference: LeaderPreference,
     private readonly stepDown: (reason: string) => void,
   ) {}
@@ -56,6 +57,20 @@ export class LeadershipTransfer {
     if (this.#pending !== undefined) return;
     this.#preferredRequest = { kind: Kind.transferLeadership, to, within: PREFERRED_TRANSFER_TIMEOUT_MS, otherwise: 'stay' };
     this.startTransfer(leading, this.#preferredRequest);
+  }
+
+  /**
+   * Transfers leadership if the log has chosen a switch to a protocol that this node lacks, so that it can neither complete nor undo the
+   * switch. Returns false if there is no such switch, or no successor with that protocol. (`RULES.md` §4.5, W2)
+   */
+  transferForSwitch(leading: ActiveLeader): boolean {
+    const { membershipView, nodeInfo } = this.peerTracker;
+    if (membershipView.program !== undefined || !isSwitched(membershipView.membership.newest)) return false;
+    const successor = this.#candidates(undefined).find((node) => typeof nodeInfo.wantedQuorumsOf(node) === 'number');
+    if (successor === undefined) return false;
+    if (this.#pending === undefined) this.startPreferredTransfer(leading, successor);
+    else this.pollCandidates(leading);
+    return true;
   }
 
   /** Transfers leadership to a node that only `witness` can reach. It cannot catch up first, and recovers the log in phase 1. */
