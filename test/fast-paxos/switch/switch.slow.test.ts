@@ -197,6 +197,14 @@ describe('the way back', () => {
     cluster.roll(nodes, withRule(majority)).untilInForce('majority').roll(nodes, classic).expectAllWrites();
   });
 
+  test('takes two rolls while the responding voters are no quorum of the earlier rule', () => {
+    const initialQuorums = counts({ phase1: 5, phase2: 1 });
+    const cluster = new RollingCluster('abcde', switching(undefined, { initialQuorums })).untilInForce('fastMajority').run(1000);
+    expect(cluster.status().wayBack).toEqual({ rolls: 1, quorums: 'counts', needs: [] });
+    cluster.lead('a').crash('e').run(6000);
+    expect(cluster.status().wayBack).toEqual({ rolls: 2, quorums: 'counts', needs: [...'abcde'] });
+  });
+
   test('takes two rolls while one of three is down, but does not wait for one of five', () => {
     const three = switched();
     expect(three.crash(three.follower()).run(6000).status().wayBack?.rolls).toBe(2);

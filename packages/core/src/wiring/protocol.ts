@@ -115,7 +115,7 @@ export interface WayBack {
   readonly rolls: 1 | 2;
   /** The name of the quorum rule to which the group returns. */
   readonly quorums: string;
-  /** The members without which the group cannot vote or lead at present. */
+  /** The members without which the group cannot vote or lead at present. All members, if too few respond for `quorums`. */
   readonly needs: readonly string[];
 }
 

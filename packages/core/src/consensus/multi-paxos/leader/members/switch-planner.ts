@@ -54,7 +54,10 @@ export class SwitchPlanner {
     return waitsFor.length > 0 ? { waitsFor } : { rule: wanted };
   }
 
-  /** Describes the way back from a switch. One roll is enough if the responding members can vote and lead without any one of them. */
+  /**
+   * Describes the way back from a switch. One roll is enough if the responding members can vote and lead without any one of them, and are a
+   * quorum of the rule to return to.
+   */
   wayBack(preference: LeaderPreference): WayBack | undefined {
     const { membership, members, acceptors, leaders, quorum } = this.membershipView;
     const { newest } = membership;
@@ -62,11 +65,15 @@ export class SwitchPlanner {
     const listed = preference.listedLeadersOf(newest);
     const isUp = (node: string): boolean =>
       node === this.context.self.node || (this.nodeInfo.isResponsive(node) && !preference.hasLostData(node));
+    const { rule } = this.program.wayBack(newest);
+    const earlier = this.membershipView.validatedVoters({ ...newest, quorums: rule }).quorum;
+    const responding = new Set(acceptors.filter(isUp));
+    const canReturn = earlier.isPhase1(responding) && earlier.isPhase2(responding);
     const needs = members.filter((absent) => {
       const isLeft = (node: string): boolean => node !== absent && isUp(node);
       const voters = new Set(acceptors.filter(isLeft));
-      return !(quorum.isPhase1(voters) && quorum.isPhase2(voters) && (listed.length > 0 ? listed : leaders).some(isLeft));
+      return !(canReturn && quorum.isPhase1(voters) && quorum.isPhase2(voters) && (listed.length > 0 ? listed : leaders).some(isLeft));
     });
-    return { rolls: needs.length > 0 ? 2 : 1, quorums: this.program.wayBack(newest).rule.name, needs };
+    return { rolls: needs.length > 0 ? 2 : 1, quorums: rule.name, needs };
   }
 }
