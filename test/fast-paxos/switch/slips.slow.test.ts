@@ -115,6 +115,14 @@ describe('a member that release 0.10 added', () => {
       expect(() => cluster.deploy('c', program)).toThrow(refusal('CHANGED_PROTOCOL', 'has voted in slot'));
   });
 
+  test('loses no write under the default quorums if a majority of such members lacks startedAs', () => {
+    const cluster = new RollingCluster('abc', CLASSIC).replaceFounders().crash('a').run(3000).write('b').crash('c');
+    for (const id of 'ab') hideFingerprint(cluster, id).deploy(id, PLAIN);
+    cluster.run(5000).write('a');
+    expect(() => cluster.deploy('a', FAST)).toThrow(refusal('CHANGED_PROTOCOL', "startedAs: 'fastPaxos'"));
+    cluster.deploy('a', STARTED_FAST).untilReady('a').expectAllWrites();
+  });
+
   test('is not restored with fast votes under the line for Multi-Paxos', async () => {
     const cluster = new RollingCluster('abc', PLAIN)
       .replaceFounders()
