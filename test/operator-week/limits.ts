@@ -93,7 +93,7 @@ export const AVAILABILITY_LIMITS: readonly Limit<WriteAttempt>[] = [
 export const DURABILITY_LIMITS: readonly Limit<NodeStart>[] = [
   {
     page: 'membership.md',
-    quotation: 'initial nodes that have lost their disks look like a new cluster, and may start an empty one',
+    quotation: 'empty initial nodes found a cluster, as the first start requires. They would do so again after losing their disks',
     applies: ({ cluster, model }) =>
       cluster.groups.some((spec) => {
         const isEmptied = (node: string): boolean => !model.isFounder(spec.name, node, cluster.storages.get(node));
