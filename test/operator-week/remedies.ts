@@ -5,6 +5,7 @@ import { hasSlip } from './deployed-cluster.js';
 import type { GroupSpec, Resource } from './history.js';
 import { requestChange } from './member-changes.js';
 import { IDENTITY_FAILURES, type OperatorWeek } from './operator-week.js';
+import type { ProtocolLine } from './program.js';
 import { deploy } from './rollouts.js';
 import { editProgram, firstRollBack, hasCurrentLines, installLines, restartAtOnce, rollOut } from './switches.js';
 
@@ -116,10 +117,12 @@ const askForDefaultQuorums: Remedy = (week, finding, all) => {
   return finishRoll(week, finding, all);
 };
 
+const hasStartedAs = (line: ProtocolLine | undefined): boolean => line !== undefined && line.slip !== 'no startedAs';
+
 /** Returns the line to the servers that were rolled back, with the quorums for the first of two rolls. */
 const returnLine: Remedy = (week, finding) =>
   forEach(specsOf(week, finding), (spec) => {
-    const rolledBack = week.cluster.servers.filter(({ lines }) => lines.get(spec.name) === undefined);
+    const rolledBack = week.cluster.servers.filter(({ lines }) => !hasStartedAs(lines.get(spec.name)));
     if (rolledBack.length === 0) return false;
     editProgram(week, [spec], firstRollBack);
     restartAtOnce(week, [spec], rolledBack);
