@@ -1,6 +1,6 @@
 import { type DataCopy, MemoryStorage } from '@synod/core';
 import type { LogRecord, Recovered, StorageIdentity } from '@synod/core/storage';
-import { map, type Observable } from 'rxjs';
+import { finalize, map, type Observable } from 'rxjs';
 import { follow } from '../support/follow.js';
 
 /** The free space of a nearly full disk, which is less than the reserve of a log, and that of any other. */
@@ -75,7 +75,11 @@ export class Volume extends MemoryStorage {
     const identity = this.#identity!;
     const { cluster, node } = identity;
     const storage = this.#replayInto(new MemoryStorage());
-    return { label, read: () => storage.open(identity).pipe(map((data) => ({ ...data, cluster, node }))) };
+    const data$ = storage.open(identity).pipe(
+      map((data) => ({ ...data, cluster, node })),
+      finalize(() => storage.close()),
+    );
+    return { label, read: () => data$ };
   }
 
   #replayInto(storage: MemoryStorage): MemoryStorage {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { backupCopy, colocated, group, memoryTransport, readData, restoreNode } from '@synod/core';
+import { backupCopy, colocated, group, memoryTransport, multiPaxos, readData, restoreNode } from '@synod/core';
 import type { DataCopy } from '@synod/core/storage';
 import { fastPaxos } from '@synod/fast-paxos';
 import { fileCopy, fileStorage } from '@synod/storage-file';
@@ -51,4 +51,29 @@ test('after membership changes, only the directories of current members count as
   const present = colocated(['a', 'd', 'e']);
   const backup = backupCopy('backup', () => pieces);
   expect(await restored([backup, ...copiesOf('ad')], present)).toEqual({ total: 11, isQuorum: true });
+}, 120_000);
+
+test('a restore finds the initial topology in a later directory, if the first is that of a node that missed its removal', async () => {
+  const counters = group('counters', multiPaxos(), counter);
+  const place = await directory();
+  const nodes = new RealTimeNodes({
+    name: 'shop',
+    parts: (self, network) => [memoryTransport(network), fileStorage({ directory: join(place, self) }), counters],
+  });
+  await nodes.startAll();
+  for (const node of ['a', 'b', 'c']) await nodes.node(node).of(counters).submit({ add: 2 }, { deadline: 30_000 });
+  await nodes.stop('a');
+  await nodes.node('b').members.change({ remove: ['a'] });
+  await nodes.node('b').of(counters).submit({ add: 5 }, { deadline: 30_000 });
+  for (const node of ['b', 'c']) await nodes.stop(node);
+
+  const target = { directory: join(place, 'new') };
+  const restore = (ids: string) => {
+    const copies = [...ids].map((node) => fileCopy({ directory: join(place, node) }));
+    return restoreNode({ self: 'b', cluster: colocated(['b', 'c', 'd']), name: 'shop-2' }, copies, fileStorage(target), counters);
+  };
+  await expect(restore('a')).rejects.toMatchObject({ code: 'CHANGED_ACCEPTORS' });
+  const report = await restore('abc');
+  expect([report.nodes, report.groups.get('counters')?.isQuorum]).toEqual([['a', 'b', 'c'], true]);
+  expect((await readData(fileCopy(target), counters)).queryOf(counters)('total')).toBe(11);
 }, 120_000);

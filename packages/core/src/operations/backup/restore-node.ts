@@ -1,4 +1,5 @@
 import type { ContainerModule } from 'inversify';
+import { from, lastValueFrom } from 'rxjs';
 import type { NodeOptions } from '../../api/node-options.js';
 import { lastDirectoryRecord } from '../../cluster/directory/directory-record.js';
 import { withStoredTopology } from '../../cluster/directory/initial-topology.js';
@@ -15,9 +16,12 @@ import { resolve } from '../../wiring/resolve-dependencies.js';
 import type { SalvageReport } from '../../wiring/salvage-interfaces.js';
 import { runAsync } from '../../wiring/setup-steps.js';
 import type { Topology } from '../../wiring/topology.js';
+import { streamOf } from './backup-source.js';
 import type { RecoveredGroup } from './group-recovery.js';
 import { recoverFromCopies, type SourceCluster } from './recover-from-copies.js';
 import { RestoreTarget } from './restore-target.js';
+
+const DIRECTORY_ROLE = `${NODES}/${DIRECTORY}`;
 
 /** Options of `restoreNode`. */
 export interface RestoreOptions extends NodeOptions {
@@ -74,10 +78,43 @@ export const restoreNode = async (
   storagePart: ContainerModule,
   ...parts: readonly Part[]
 ): Promise<Restored> => {
+  try {
+    return await attemptRestore(options, copies, storagePart, parts);
+  } catch (error) {
+    if (!(error instanceof ConfigurationError) || error.code !== 'CHANGED_ACCEPTORS') throw error;
+    // The first copy may predate all membership changes, and so lack the initial topology. Searching the others in advance would read them
+    // twice in every cluster that has never changed.
+    const stored = await topologyInLaterCopy(copies).catch(() => undefined);
+    if (stored === undefined) throw error;
+    return attemptRestore(options, copies, storagePart, parts, stored);
+  }
+};
+
+/** A node's stored peer directory, which has the cluster's initial topology once the membership has changed. */
+type StoredDirectory = Pick<PersistedData, 'roles'>;
+
+/** Returns the first stored directory with the initial topology, unless the first copy of a node has it. */
+const topologyInLaterCopy = async (copies: readonly DataCopy[]): Promise<StoredDirectory | undefined> => {
+  for (const [index, copy] of copies.filter((each) => streamOf(each) === undefined).entries()) {
+    const directory = (await lastValueFrom(from(copy.read()))).roles.get(DIRECTORY_ROLE);
+    if (directory === undefined || lastDirectoryRecord(directory)?.founders === undefined) continue;
+    return index === 0 ? undefined : { roles: new Map([[DIRECTORY_ROLE, directory]]) };
+  }
+  return undefined;
+};
+
+/** Takes the initial topology from `stored`, or else from the first copy, or else from `options.cluster`. */
+const attemptRestore = async (
+  options: RestoreOptions,
+  copies: readonly DataCopy[],
+  storagePart: ContainerModule,
+  parts: readonly Part[],
+  stored?: StoredDirectory,
+): Promise<Restored> => {
   const scope = new ContainerScope(parentAmong(parts));
   const targets: RestoreTarget[] = [];
   try {
-    const summary = await restore(scope, targets, options, copies, storagePart, parts);
+    const summary = await restore(scope, targets, options, copies, storagePart, parts, stored);
     await Promise.all(targets.map((target) => target.close()));
     await scope.close();
     return summary;
@@ -98,6 +135,7 @@ const restore = async (
   copies: readonly DataCopy[],
   storagePart: ContainerModule,
   parts: readonly Part[],
+  stored: StoredDirectory | undefined,
 ): Promise<Restored> => {
   const { self, name, cluster, otherNodes = {}, tell = () => {}, onProgress = tell, confirm = () => true, checkMembers } = options;
   checkOtherNodes(Object.keys(otherNodes), self, cluster);
@@ -105,8 +143,8 @@ const restore = async (
   let addresses: ReadonlyMap<string, string> = new Map();
   const identityOf = (first: PersistedData, label: string) => {
     if (first.cluster === name) throw sameNameError(name, label);
-    addresses = memberAddressesIn(first);
-    return withStoredTopology(identity, first);
+    addresses = memberAddressesIn(stored ?? first);
+    return withStoredTopology(identity, stored ?? first);
   };
   const checkTargets = async (mayAssign: boolean): Promise<void> => {
     try {
@@ -141,8 +179,8 @@ const restore = async (
   return summary;
 };
 
-const memberAddressesIn = ({ roles }: PersistedData): ReadonlyMap<string, string> => {
-  const { places = [], groups = [] } = lastDirectoryRecord(roles.get(`${NODES}/${DIRECTORY}`)) ?? {};
+const memberAddressesIn = ({ roles }: StoredDirectory): ReadonlyMap<string, string> => {
+  const { places = [], groups = [] } = lastDirectoryRecord(roles.get(DIRECTORY_ROLE)) ?? {};
   const members = new Set(groups.flatMap(({ membership }) => membership.newest.members.map(({ node }) => node)));
   return new Map(places.filter(({ node }) => members.has(node)).map(({ node, at }) => [node, at]));
 };
