@@ -23,7 +23,7 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
   if (state === 'starting' && joinWaitReason !== undefined) return oneLine(`the node is starting: ${joinWaitReason}`);
   if (state !== 'running') return `the node is ${state}`;
   const { transportSwap, lacksJoin } = node as NodeStatus;
-  if (lacksJoin) return `this node runs as a client, although the cluster lists it as a member. ${MISSING_JOIN_ADVICE}`;
+  if (lacksJoin) return `this node runs as a client, although it is a member or has begun to join. ${MISSING_JOIN_ADVICE}`;
   if (transportSwap?.waiting !== undefined) return transportSwap.waiting;
   // A known cluster id proves nothing: a node that has lost its data learns it while all its groups still look new.
   const hasOldGroup = Object.values(groups).some(

@@ -53,7 +53,7 @@ export interface NodeStatus {
    */
   readonly isProgramUnproven?: boolean;
   /**
-   * True if the node was given a storage and runs as a client, although the cluster lists its name as a member.
+   * True if the node was given a storage and runs as a client, although the cluster lists its name as a member, or it has begun to join.
    * @internal
    */
   readonly lacksJoin?: boolean;

@@ -1,6 +1,7 @@
 import { group, initialMembers, MemoryStorage, memoryStorage, memoryTransport, multiPaxos, type Part } from '@synod/core';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
+import { Volume } from '../../../operator-week/volume.js';
 import { counter, counters } from '../../../support/counters.js';
 import { findingsIn } from '../../../support/findings.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
@@ -50,6 +51,20 @@ test.each(['renames', 'does not rename'])('an emptied member without join is not
   expect(findingsIn(cluster.run(5000))).toMatchObject([{ code: 'NO_VOTE', nodes: ['d'] }]);
 });
 
+test.each(['has not been added', 'has no record of its addition'])('a joining node that %s is advised to add a missing join', (state) => {
+  const cluster = new VirtualCluster({ parts: [counters], mayFail: true }).startAll();
+  const volume = new Volume('7'.repeat(32), () => false);
+  cluster.storages.set('d', volume);
+  cluster.startAll(['d'], JOIN).run(1000);
+  const beforeAddition = volume.clone();
+  if (state !== 'has not been added') expect(cluster.outcome(cluster.node('a').members.change$({ add: ['d'] }))).not.toBeInstanceOf(Error);
+  cluster.crash('d').storages.set('d', beforeAddition);
+  restartWithoutJoin(cluster, 'd');
+  expect([cluster.failures, add(cluster, 'd')]).toEqual([[], 3]);
+  expect(whyNotReady(cluster.node('d').status())).toMatch(/runs as a client.*"join"/);
+  expect(findingsIn(cluster.run(40_000))).toMatchObject([{ code: 'MISSING_JOIN', nodes: ['d'] }]);
+});
+
 test('a node that has joined as an initial member of a group refuses to start without join', () => {
   const parts = [counters, group('placed', multiPaxos(), counter, initialMembers(['a', 'b', 'd']))];
   const cluster = new VirtualCluster({ parts, mayFail: true }).startAll().startAll(['d'], JOIN);
@@ -64,6 +79,7 @@ test.each(['running', 'down'])('a node that was removed while it was %s starts w
   restartWithoutJoin(cluster.run(1000), 'd');
   expect([cluster.failures, add(cluster, 'd')]).toEqual([[], 3]);
   expect(cluster.node('d').status().groups.counters?.noVoteDiagnosis).toEqual({ code: 'REMOVED' });
+  expect(whyNotReady(cluster.node('d').status())).toMatch(/no longer a member/);
 });
 
 test.each(['web', 'd'])('a client named %s restarts on a storage of its own', (id) => {

@@ -190,14 +190,14 @@ export const partitions: Check = (view) => {
     });
 };
 
-/** Reports added members that have started without their data and without `join`. */
+/** Reports added members and joining nodes that have started without `join`. */
 export const membersWithoutJoin: Check = ({ nodes }) =>
   nodes
     .filter(({ status }) => status?.lacksJoin)
     .map(({ name }) => ({
       code: 'MISSING_JOIN',
       weight: 'may soon',
-      text: `Node ${name} is a member, but runs as a client: its storage lacks a member's data, and "cluster" does not list it.`,
+      text: `Node ${name} is a member or has begun to join, but runs as a client: its storage lacks a member's data, and "cluster" does not list it.`,
       advice: MISSING_JOIN_ADVICE,
       short: 'runs as a client',
       nodes: [name],
@@ -215,7 +215,8 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
           // `lostElectionQuorums` reports this node, whose replacement could not complete.
           if (irreplaceableVotersOf(group).includes(node)) return [];
           const { noVote, noVoteDiagnosis } = report;
-          if (noVote === undefined || isPlacedElsewhere(report, nodes.find((each) => each.name === node)?.status?.groups ?? {})) return [];
+          const status = nodes.find((each) => each.name === node)?.status;
+          if (noVote === undefined || status?.lacksJoin || isPlacedElsewhere(report, status?.groups ?? {})) return [];
           return [[group.name, JSON.stringify([node, noVote, (noVoteDiagnosis ?? legacyText.noVote(noVote))?.code])]];
         }),
       ),
