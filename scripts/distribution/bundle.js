@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { pathsIn, readPackage, root } from '../packages.js';
+import { thinSourceMap } from './thin-source-map.js';
 
 /** The operator's generated page, which ships beside `dist`. */
 const PAGE_MODULE = '../../page/live.js';
@@ -71,5 +72,5 @@ export const bundle = async (name) => {
     const { fileName } = chunks.find(({ moduleIds }) => moduleIds.includes(join(dist, path)));
     if (fileName !== path) throw new Error(`@synod/${name}: ${path} depends on its own path, but was bundled into ${fileName}`);
   }
-  return chunks.map(({ fileName, code, map }) => ({ fileName, code, map: map?.toString() }));
+  return chunks.map(({ fileName, code, map }) => ({ fileName, code, map: map ? thinSourceMap(code, map) : undefined }));
 };

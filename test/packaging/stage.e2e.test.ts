@@ -169,8 +169,9 @@ describe('the distribution', () => {
       try { colocated([]); } catch ({ stack }) { console.log(stack.split('\\n').find((line) => line.includes('/synod/'))); }`;
     const [files, frame = ''] = (await print(program, '--enable-source-maps')).split('\n');
     expect(Number(files)).toSatisfy((count: number) => count > 0 && count < 60);
-    const [, source = '', line] = /synod\/dist\/core\/(src\/.+\.ts):(\d+)/.exec(frame) ?? [];
-    expect(readFileSync(join(ROOT, 'packages/core', source), 'utf8').split('\n')[Number(line) - 1]).toMatch(/new \w*Error\(/);
+    const [, source = '', line, column] = /synod\/dist\/core\/(src\/.+\.ts):(\d+):(\d+)/.exec(frame) ?? [];
+    const lines = readFileSync(join(ROOT, 'packages/core', source), 'utf8').split('\n');
+    expect(lines[Number(line) - 1]?.slice(Number(column) - 1)).toMatch(/^new \w*Error\(/);
   });
 
   test('keeps the import paths, commands and files of earlier releases', async () => {
