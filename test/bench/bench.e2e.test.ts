@@ -76,7 +76,7 @@ test('npm run bench -- --publish writes the measured sections into the page', as
   expect(written.match(/-->\n\n\|/g)).toHaveLength(sections.length);
   expect(written).toMatch(/^\| Its machine stops responding( \| [\d.,]+){3} \|$/m);
   expect(written).toMatch(/^\| Its NATS server.* \| [\d.,]+ \|$/m);
-  const steadyRuns = written.matchAll(/^\| (\S+).* \| ([12],000) \| [25],000 \| 0\.[12] \| [\d., /]+ \| \d+ \| \d* \| [\d,]+ \|$/gm);
+  const steadyRuns = written.matchAll(/^\| (\S+).* \| ([12],000) \| [15],000 \| 0\.[12] \| [\d., /]+ \| \d+ \| \d* \| [\d,]+ \|$/gm);
   expect([...steadyRuns].map(([, system, entries]) => `${system} ${entries}`)).toEqual(
     ['`replicated`', 'Synod', 'etcd'].flatMap((system) => [`${system} 1,000`, `${system} 2,000`]),
   );
