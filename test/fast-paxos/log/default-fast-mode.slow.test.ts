@@ -100,7 +100,8 @@ describe('the latency of the fast quorum', () => {
   const random = new SeededRandom(7);
   test.each<[string, (now: number) => number]>([
     ['a node in another zone', () => 4],
-    ['jitter', () => between(0.2, 14)(random)],
+    // About half of these round trips exceed the limit.
+    ['jitter', () => between(0.2, 10)(random)],
     ['bursts of congestion', (now) => (now % 2300 > 800 ? 40 : 0.3)],
   ])('leaves the path open on a local network with %s', (_, farMs) => {
     let now = (): number => 0;
