@@ -130,6 +130,9 @@ describe.each([
         expect(membersOf(at(role, node))).toEqual(['a', 'b', 'c', 'd']);
         expect(membersOf(at(role, node), 'acceptor')).toEqual(['a', 'b', 'd']);
       }
+    // The first call starts the poll.
+    expect(runsPlugin(at('leader', cluster.leader()), 'd')).toBe(false);
+    cluster.run(100);
     expect(runsPlugin(at('leader', cluster.leader()), 'd')).toBe(true);
   });
 
