@@ -116,7 +116,7 @@ export class Adopter {
     const shape = typeof kind === 'string' ? Shape.Record : kind;
     const contents = shape <= Shape.Dictionary ? this.#fieldsOf(value, shape, depth) : contentsOf(value, shape);
     this.#reportLosses(value, contents.shape);
-    const copy = this.#identified(ownedEmptyOf(shape), id);
+    const copy = this.#identified(ownedEmptyOf(contents.shape, contents.values.length), id);
     this.#pendingCopies.push({ copy, contents, depth, id });
     return copy;
   }

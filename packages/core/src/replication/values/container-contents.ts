@@ -117,9 +117,9 @@ export const emptyOf = (shape: Shape): object => {
   }
 };
 
-/** Adds `value` to a new array or `Set`, or stores it under `key` in a new object or `Map`, without tracking the write. */
+/** Stores `value` under `key` in a new container, without tracking the write. A `Set` has no keys, and an array's default is its end. */
 export const append = (raw: object, shape: Shape, key: unknown, value: unknown): void => {
-  if (shape === Shape.Array) (raw as unknown[]).push(value);
+  if (shape === Shape.Array) (raw as unknown[])[(key as number | undefined) ?? (raw as unknown[]).length] = value;
   else if (shape === Shape.Set) SET.set(raw, value, value);
   else (shape === Shape.Map ? MAP : RECORD).set(raw, key, value);
 };
@@ -129,9 +129,15 @@ const trackArray: TrackerFactory = (raw) => new ArrayView(raw);
 const trackCollection: TrackerFactory = (raw) => new CollectionView(raw);
 const trackLeaf: TrackerFactory = (raw) => new LeafView(raw);
 
-/** Creates an empty container that is owned by a replicated value. */
-export const ownedEmptyOf = (shape: Shape): object =>
-  new OwnedObject(emptyOf(shape), shape <= Shape.Dictionary ? trackRecord : shape <= Shape.SparseArray ? trackArray : trackCollection);
+/**
+ * Creates an empty container that is owned by a replicated value. A dense array starts with `length` holes, which the caller fills by
+ * index. If it grew from nothing, V8 would reserve 17 items for the first one.
+ */
+export const ownedEmptyOf = (shape: Shape, length: number): object =>
+  new OwnedObject(
+    shape === Shape.Array && length > 0 ? new Array(length) : emptyOf(shape),
+    shape <= Shape.Dictionary ? trackRecord : shape <= Shape.SparseArray ? trackArray : trackCollection,
+  );
 
 /** Marks a date or binary value as part of a replicated value, so that writes to it are tracked. */
 export const ownedLeaf = (leaf: Leaf): object => new OwnedObject(leaf, trackLeaf);

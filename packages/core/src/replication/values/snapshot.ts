@@ -192,7 +192,21 @@ interface PartialContainer {
   readonly shape: Shape;
   hasKey: boolean;
   key: unknown;
+  /** Number of items so far, if the container is a dense array. */
+  length: number;
 }
+
+/** Returns the number of items that a chunk has for each container that it opens, by the position of that tag. */
+const itemCountsIn = (tags: Uint8Array): Uint32Array => {
+  const counts = new Uint32Array(tags.length);
+  const open: number[] = [];
+  for (let i = 0; i < tags.length; i++) {
+    if (tags[i] === Tag.Close) open.pop();
+    else if (open.length > 0) counts[open[open.length - 1]!]!++;
+    if (tags[i]! >= Tag.Open) open.push(i);
+  }
+  return counts;
+};
 
 /** Rebuilds a value from the snapshot chunks that follow the header. Throws `MalformedError`. */
 export class SnapshotReader {
@@ -204,10 +218,12 @@ export class SnapshotReader {
     const [tags, operands, ids = []] = codec.decode(chunk);
     const first = this.#objects.length;
     let next = 0;
-    for (const tag of tags) {
+    const itemCounts = itemCountsIn(tags);
+    for (let i = 0; i < tags.length; i++) {
+      const tag = tags[i]!;
       if (tag === Tag.Primitive) this.#attach(operands[next++]);
       else if (tag === Tag.Close) this.#stack.pop();
-      else if (tag >= Tag.Open && tag <= Tag.Open + Shape.Set) this.#open((tag - Tag.Open) as Shape);
+      else if (tag >= Tag.Open && tag <= Tag.Open + Shape.Set) this.#open((tag - Tag.Open) as Shape, itemCounts[i]!);
       else if (tag === Tag.Reference) this.#attach(this.#resolveReference(operands[next++] as number));
       else if (tag === Tag.Leaf) this.#attach(this.#leaf(operands[next++] as string, operands[next++] as Image));
       else if (tag === Tag.NegativeZero) this.#attach(-0);
@@ -223,11 +239,11 @@ export class SnapshotReader {
     return this.#root.value;
   }
 
-  #open(shape: Shape): void {
-    const raw = ownedEmptyOf(shape);
+  #open(shape: Shape, minLength: number): void {
+    const raw = ownedEmptyOf(shape, minLength);
     this.#objects.push(raw);
     this.#attach(raw);
-    this.#stack.push({ raw, shape, hasKey: false, key: undefined });
+    this.#stack.push({ raw, shape, hasKey: false, key: undefined, length: 0 });
   }
 
   #leaf(type: string, image: Image): object {
@@ -246,7 +262,8 @@ export class SnapshotReader {
   #attach(value: unknown): void {
     const parent = this.#stack.at(-1);
     if (parent === undefined) this.#root = { value };
-    else if (parent.hasKey || parent.shape === Shape.Array || parent.shape === Shape.Set) {
+    else if (parent.shape === Shape.Array) append(parent.raw, parent.shape, parent.length++, value);
+    else if (parent.hasKey || parent.shape === Shape.Set) {
       append(parent.raw, parent.shape, parent.key, value);
       parent.hasKey = false;
     } else {
