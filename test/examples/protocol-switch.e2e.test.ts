@@ -60,8 +60,8 @@ test.each(byTier(['ZeroMQ'], ['ZeroMQ', 'NATS']))(
         await allReady();
       }
     };
-    const inForce = async (protocolInForce: string, quorumsInForce: string): Promise<void> => {
-      await expect.poll(statuses, POLL).toMatchObject(Array(3).fill({ protocolInForce, quorumsInForce }));
+    const active = async (activeProtocol: string, activeQuorums: string): Promise<void> => {
+      await expect.poll(statuses, POLL).toMatchObject(Array(3).fill({ activeProtocol, activeQuorums }));
       await moreWrites();
     };
 
@@ -70,12 +70,12 @@ test.each(byTier(['ZeroMQ'], ['ZeroMQ', 'NATS']))(
     await moreWrites();
 
     await roll('fast', 'cba');
-    await inForce('fastPaxos', 'fastMajority');
+    await active('fastPaxos', 'fastMajority');
 
     clients.push(run('client.js', 'home'));
     await moreWrites();
     await roll('home', 'bac');
-    await inForce('fastPaxos', 'fastSets');
+    await active('fastPaxos', 'fastSets');
     // The writes of two clients collide, and would keep the fast path closed.
     expect(await clients.pop()!.kill()).toBeNull();
     await expect

@@ -29,8 +29,8 @@ const rollOf = ({ random, deployment }: Plan, roll: Omit<Roll, 'do'>): Roll => (
 export const ROLLS = {
   switch: (plan) => rollOf(plan, { to: drawEdit(plan), nodes: allMachines(plan), ...(plan.random.chance(300) && { atOnce: true }) }),
   skippedNode: (plan) => rollOf(plan, { to: drawEdit(plan), nodes: allMachines(plan).slice(1) }),
-  wayBack: (plan) => rollOf(plan, { nodes: allMachines(plan), followsAdvice: true }),
-  hastyWayBack: (plan) => rollOf(plan, { nodes: allMachines(plan), ...(plan.random.chance(500) && { atOnce: true }) }),
+  rollback: (plan) => rollOf(plan, { nodes: allMachines(plan), followsAdvice: true }),
+  hastyRollback: (plan) => rollOf(plan, { nodes: allMachines(plan), ...(plan.random.chance(500) && { atOnce: true }) }),
   rolledBackNodes: (plan) => rollOf(plan, { nodes: plan.victims(), atOnce: true }),
   wrongIdentity: (plan) => {
     const { random } = plan;

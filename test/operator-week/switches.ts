@@ -53,12 +53,10 @@ export const unfinishedSwitches = (week: OperatorWeek): readonly GroupSpec[] => 
     if (!cluster.lines.has(spec.name) || !newest.members.some(({ node }) => hasCurrentLines(week, cluster.machine(node), [spec])))
       return false;
     if (model.configurations(spec).length > 1) return true;
-    const [line, inForce] = [cluster.lines.get(spec.name), model.ruleOf(spec, newest)];
-    if (line === undefined) return !knowsRule(spec, line, inForce);
-    if (line.rule === undefined) return !isFastRule(inForce);
-    return line.rule === HOME_SITE
-      ? inForce.name !== 'fastSets'
-      : !isSame([line.rule.name, line.rule.given], [inForce.name, inForce.given]);
+    const [line, active] = [cluster.lines.get(spec.name), model.ruleOf(spec, newest)];
+    if (line === undefined) return !knowsRule(spec, line, active);
+    if (line.rule === undefined) return !isFastRule(active);
+    return line.rule === HOME_SITE ? active.name !== 'fastSets' : !isSame([line.rule.name, line.rule.given], [active.name, active.given]);
   });
 };
 
@@ -116,7 +114,7 @@ export const roll = (week: OperatorWeek, { group, to, nodes, atOnce, followsAdvi
   const isCalm = (): boolean => isHealthy(week) && unfinishedSwitches(week).length === 0;
   const isChecked = (to !== undefined || followsAdvice === true) && to?.slip === undefined && isCalm();
   if (to === undefined && followsAdvice) {
-    const warned = synodWhy(cluster).flatMap(({ code, groups = [] }) => (code === 'WAY_BACK_TWO_ROLLS' ? groups : []));
+    const warned = synodWhy(cluster).flatMap(({ code, groups = [] }) => (code === 'ROLLBACK_TWO_ROLLS' ? groups : []));
     const needTwoRolls = specs.filter(({ name }) => warned.includes(name));
     if (needTwoRolls.length > 0) {
       editProgram(week, needTwoRolls, firstRollBack);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ProcessCluster } from '../support/process-cluster.js';
 
-test('"startedAs" in the file switches the store, INFO shows the protocol in force, and --restore uses the key', async () => {
+test('"startedAs" in the file switches the store, INFO shows the active protocol, and --restore uses the key', async () => {
   const cluster = await ProcessCluster.start({ ids: ['a'] });
   const keys = { protocol: 'fast-paxos', startedAs: 'multi-paxos' };
   const info = () => cluster.call('a', 'INFO', 'synod');

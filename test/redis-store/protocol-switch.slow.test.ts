@@ -7,7 +7,7 @@ import { storeGroup } from '../../packages/redis-store/src/start-store-node.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 import { call } from './support/store.js';
 
-const IN_FORCE = { 'multi-paxos': 'multiPaxos', 'fast-paxos': 'fastPaxos' } as const;
+const ACTIVE = { 'multi-paxos': 'multiPaxos', 'fast-paxos': 'fastPaxos' } as const;
 
 test.each([
   ['multi-paxos', 'fast-paxos'],
@@ -25,10 +25,7 @@ test.each([
   };
   for (const protocol of [other, startedAs]) {
     await roll({ protocol, startedAs });
-    cluster.runUntil(
-      () => cluster.running.every((id) => cluster.node(id).status().groups.kv?.protocolInForce === IN_FORCE[protocol]),
-      60_000,
-    );
+    cluster.runUntil(() => cluster.running.every((id) => cluster.node(id).status().groups.kv?.activeProtocol === ACTIVE[protocol]), 60_000);
   }
   await roll({ protocol: startedAs });
 });
@@ -36,7 +33,7 @@ test.each([
 test('a node that was rolled back too early names the keys of the file', () => {
   const parts = [storeGroup({ protocol: 'fast-paxos', startedAs: 'multi-paxos' })];
   const cluster = new VirtualCluster({ topology: colocated(['a']), parts }).startAll();
-  cluster.runUntil(() => cluster.node('a').status().groups.kv?.protocolInForce === 'fastPaxos');
+  cluster.runUntil(() => cluster.node('a').status().groups.kv?.activeProtocol === 'fastPaxos');
   const node = cluster.restart('a', { parts: [storeGroup({ protocol: 'multi-paxos' })] });
   cluster.run(2000);
   expect(withCliCommands(whyNotReady(node.status()) ?? '', false)).toMatch(

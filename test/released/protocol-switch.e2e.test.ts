@@ -18,7 +18,7 @@ const packages = ['core', 'storage-file', 'transport-tcp'].map((name) => import(
 const RELEASE_0_10: Synod = Object.assign({}, ...(await Promise.all(packages)));
 const MEMBERS = ['a', 'b', 'c'];
 
-test('a member of 0.10 delays a switch, a client of 0.10 writes throughout, and 0.10 opens the data only after the way back', async () => {
+test('a member of 0.10 delays a switch, a client of 0.10 writes throughout, and 0.10 opens the data only after the rollback', async () => {
   const [peers, data]: [Record<string, string>, string] = [await freePeers(), await directory()];
   const running = new Map<string, { readonly node: core.RunningNode; add(): Promise<number> }>();
   onTestFinished(async () => void (await Promise.all([...running.values()].map(({ node }) => node.stop()))));
@@ -53,7 +53,7 @@ test('a member of 0.10 delays a switch, a client of 0.10 writes throughout, and 
     return statuses().flatMap(({ switchWaitsFor = [] }) => switchWaitsFor);
   };
   await expect.poll(waitsFor).toEqual(['c']);
-  expect(statuses()[0]?.protocolInForce).toBe('multiPaxos');
+  expect(statuses()[0]?.activeProtocol).toBe('multiPaxos');
 
   await roll('c', CURRENT, switching);
   const holdsFastVotes = async () => {

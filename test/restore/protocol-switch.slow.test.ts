@@ -39,7 +39,7 @@ class Machines extends RealTimeNodes {
   }
 
   async switched(): Promise<void> {
-    const protocols = () => IDS.flatMap((id) => Object.values(this.node(id).status().groups).map(({ protocolInForce }) => protocolInForce));
+    const protocols = () => IDS.flatMap((id) => Object.values(this.node(id).status().groups).map(({ activeProtocol }) => activeProtocol));
     await expect.poll(protocols).toEqual(Array(12).fill('fastPaxos'));
   }
 
@@ -99,7 +99,7 @@ test('the products of a switched cluster are restored from a backup and from dir
   const data = await readData(old.copies[1]!, ...productsAt('classic').map(({ part }) => part));
   await data.close();
 
-  // After the way back, either program restores the directories.
+  // After the rollback, either program restores the directories.
   const again = await expectRestored(old.copies, 'home', 'home', 3);
   for (const id of IDS) await again.deploy('classic', [id]);
   await again.stopAll();

@@ -42,7 +42,7 @@ test('a group in a worker thread switches to homeSite, and back', async () => {
     await expectServed('a', home);
     return statusOf('a').groups.counter;
   };
-  await expect.poll(afterWrite).toMatchObject({ protocolInForce: 'fastPaxos', quorumsInForce: 'fastSets', holdsFastVotes: true });
+  await expect.poll(afterWrite).toMatchObject({ activeProtocol: 'fastPaxos', activeQuorums: 'fastSets', holdsFastVotes: true });
 
   await roll(classic);
   await expect.poll(() => statusOf('a').groups.counter).toMatchObject({ membersVersion: 2, holdsFastVotes: false });

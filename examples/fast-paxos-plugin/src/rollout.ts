@@ -41,7 +41,7 @@ const measure = async (stage: string): Promise<void> => {
   const first = latencies.length + 1;
   await until(() => latencies.length >= first + KEYS.length);
   const totalMs = latencies.slice(first, first + KEYS.length).reduce((sum, ms) => sum + ms);
-  console.log(`${stage}: ${statuses()[0]?.protocolInForce ?? 'multiPaxos'}, mean ${Math.round(totalMs / KEYS.length)} ms`);
+  console.log(`${stage}: ${statuses()[0]?.activeProtocol ?? 'multiPaxos'}, mean ${Math.round(totalMs / KEYS.length)} ms`);
 };
 
 /** Restarts one node at a time on its data, and waits until the group has switched. */
@@ -51,7 +51,7 @@ const roll = async (stage: string): Promise<void> => {
     machine.node = await start(machine.self, machine.data, stage);
     await until(() => machines.every(({ node }) => whyNotReady(node.status()) === undefined));
   }
-  await until(() => statuses().every(({ quorumsWanted, change }) => quorumsWanted === undefined && change === undefined));
+  await until(() => statuses().every(({ wantedQuorums, change }) => wantedQuorums === undefined && change === undefined));
 };
 
 await measure('classic');

@@ -43,7 +43,7 @@ test.each(seeds(1, 40))(
       load(random.below(15));
     }
     for (const node of NODES) cluster.deploy(node, switching(majority));
-    cluster.untilInForce('majority');
+    cluster.untilActive('majority');
     for (const node of NODES) cluster.deploy(node, CLASSIC).untilReady(node);
 
     const ids = cluster.read('a');

@@ -92,7 +92,7 @@ class Deployment<P extends Product> {
 
   /** Resolves once every member runs the quorums that it asks for, and the leader has opened the fast path. */
   async switched(): Promise<void> {
-    const isDone = ({ protocolInForce, quorumsWanted }: GroupStatus) => protocolInForce === 'fastPaxos' && quorumsWanted === undefined;
+    const isDone = ({ activeProtocol, wantedQuorums }: GroupStatus) => activeProtocol === 'fastPaxos' && wantedQuorums === undefined;
     await this.cluster.until(() => MEMBERS.every((id) => isDone(this.status(id))));
     await this.cluster.until(() => MEMBERS.some((id) => this.status(id).fast === true));
   }
@@ -144,7 +144,7 @@ describe.each(seeds(1, 10))('with seed %i', (seed) => {
     ['the store', storeAt, inMainThread],
     ['a value in a worker thread', valueAt, inThreads],
   ])(
-    '%s: members and clients with either program write through a switch, a change to homeSite and the way back',
+    '%s: members and clients with either program write through a switch, a change to homeSite and the rollback',
     async (_, productAt, parts) => {
       const deployment = await new Deployment(productAt, seed, parts).found();
       // SQLite needs a replica.
@@ -157,7 +157,7 @@ describe.each(seeds(1, 10))('with seed %i', (seed) => {
           await deployment.switched();
           await deployment.cluster.sleep(3000);
         }
-        expect(deployment.status('c').quorumsInForce).toBe(productAt === storeAt ? 'fastMajority' : 'fastSets');
+        expect(deployment.status('c').activeQuorums).toBe(productAt === storeAt ? 'fastMajority' : 'fastSets');
         await deployment.roll('classic');
         await deployment.cluster.sleep(3000);
       });
@@ -215,7 +215,7 @@ test.each(['classic', 'home'] as const)('a client at the stage %s keeps its lock
 test.each([
   ['durable actors', actorsAt],
   ['SQLite', sqliteAt],
-])('%s: a member that needs a large snapshot completes the switch, and starts the way back', async (_, productAt) => {
+])('%s: a member that needs a large snapshot completes the switch, and starts the rollback', async (_, productAt) => {
   const text = 'x'.repeat(120_000);
   const deployment = await new Deployment<Product>((stage) => productAt(stage, { snapshot: { slots: 8 }, tail: 2 })).found();
   const keys: string[] = [];

@@ -13,7 +13,7 @@ test.each([
 ])(
   'a write that only the home site voted for is restored from directories with a conflicting vote, and only by Fast Paxos (%#)',
   async (...nodes) => {
-    const old = new RollingCluster('abc', CLASSIC).roll('abc', HOME).untilInForce('fastSets');
+    const old = new RollingCluster('abc', CLASSIC).roll('abc', HOME).untilActive('fastSets');
     if (old.leader() !== 'a') await old.settle(old.node(old.leader()).transferLeadership({ to: 'a' }));
     old.run(3000).write('c').write('b').run(100);
     expect(old.status('a').fast).toBe(true);

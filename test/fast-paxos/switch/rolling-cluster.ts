@@ -104,9 +104,9 @@ export class RollingCluster extends VirtualCluster {
   }
 
   /** Waits until the switch to these quorums is complete on every running member. */
-  untilInForce(quorumsInForce: string): this {
-    const isDone = ({ members, change, quorumsWanted, ...status }: GroupStatus, id: string): boolean =>
-      !members?.includes(id) || (status.quorumsInForce === quorumsInForce && (change ?? quorumsWanted) === undefined);
+  untilActive(activeQuorums: string): this {
+    const isDone = ({ members, change, wantedQuorums, ...status }: GroupStatus, id: string): boolean =>
+      !members?.includes(id) || (status.activeQuorums === activeQuorums && (change ?? wantedQuorums) === undefined);
     return this.runUntil(() => this.running.every((id) => isDone(this.status(id), id)), 30_000, 50);
   }
 

@@ -24,7 +24,7 @@ const chooseAtHome = (cluster: RollingCluster): number => {
 };
 
 test.each(seeds(2, 10))('nodes that were rolled back do not lead on fast votes (seed %i)', (seed) => {
-  const cluster = new RollingCluster('abcde', HOME, { seed }).untilInForce('fastSets');
+  const cluster = new RollingCluster('abcde', HOME, { seed }).untilActive('fastSets');
   lead(cluster, 'b');
   const position = chooseAtHome(cluster);
   cluster
@@ -40,7 +40,7 @@ test.each(seeds(2, 10))('nodes that were rolled back do not lead on fast votes (
 
 test.each(seeds(2, 10))('the first classic ballot keeps a value that the last fast ballot chose (seed %i)', (seed) => {
   const classic = switching(majority, SETTINGS);
-  const cluster = new RollingCluster('abcde', HOME, { seed }).untilInForce('fastSets').roll('abcd', classic);
+  const cluster = new RollingCluster('abcde', HOME, { seed }).untilActive('fastSets').roll('abcd', classic);
   lead(cluster, 'd');
   // The log has chosen the classic quorums, but the fast ballot is still open.
   cluster.deploy('e', classic).runUntil(() => cluster.status('d').membersVersion === 2, 10_000, 1);

@@ -32,7 +32,7 @@ describe.each([
     expectRefused(CLASSIC);
     const otherInitial = switching(undefined, { initialQuorums: counts({ phase1: 3, phase2: 1 }) });
     expect(() => cluster.deploy('b', otherInitial)).toThrow(refusal('CHANGED_ACCEPTORS', 'initialQuorums'));
-    cluster.deploy('b', CLASSIC).untilReady('b').roll('abc', FAST).untilInForce('fastMajority').run(1000);
+    cluster.deploy('b', CLASSIC).untilReady('b').roll('abc', FAST).untilActive('fastMajority').run(1000);
     expectRefused(FAST);
     cluster.roll('abc', CLASSIC);
     expectRefused(CLASSIC);
@@ -48,16 +48,16 @@ describe.each([
   test('a skipped node delays the switch, and a rollback of one node undoes it', () => {
     const cluster = start(CLASSIC).roll('ac', FAST).run(4000);
     expect(cluster.findings()).toMatchObject([{ code: 'SWITCH_WAITS', nodes: ['b'] }]);
-    cluster.roll('b', FAST).untilInForce('fastMajority').run(3000).write('a').write('c');
+    cluster.roll('b', FAST).untilActive('fastMajority').run(3000).write('a').write('c');
     cluster.deploy(cluster.leader(), CLASSIC).run(5000).write('b').expectAllWrites();
-    expect(cluster.status().protocolInForce).toBe('multiPaxos');
+    expect(cluster.status().activeProtocol).toBe('multiPaxos');
     expect(cluster.log.filter((line) => line.includes('so the group switches back'))).toHaveLength(1);
   });
 
   test('a rollback of all nodes at once stops the group until a quorum has the line again', () => {
     const cluster = start(CLASSIC)
       .roll('abc', FAST)
-      .untilInForce('fastMajority')
+      .untilActive('fastMajority')
       .run(3000)
       .write('a')
       .write('c')
@@ -70,7 +70,7 @@ describe.each([
 });
 
 test('with peer discovery, a member without startedAs is refused, and such a client is referred to the option protocol', async () => {
-  const cluster = new RollingCluster('abc', FAST, {}, true).untilInForce('fastMajority').run(1000);
+  const cluster = new RollingCluster('abc', FAST, {}, true).untilActive('fastMajority').run(1000);
   expect(() => cluster.deploy('b', PLAIN)).toThrow(refusal('CHANGED_PROTOCOL', 'group list started under majority(a,b,c)'));
   const submitAt = async (id: string, program: Program): Promise<number> => {
     const client = await cluster.startAsync(id, { join: ['a'], isClient: true, parts: [program] });

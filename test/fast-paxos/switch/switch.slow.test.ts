@@ -9,7 +9,7 @@ import { viewIn } from '../../support/findings.js';
 import { CLASSIC, FAST, home, programOf, RollingCluster, switching } from './rolling-cluster.js';
 
 const switched = (nodes = 'abc', program = FAST, rule = 'fastMajority'): RollingCluster =>
-  new RollingCluster(nodes, CLASSIC).write('a').roll(nodes, program).untilInForce(rule);
+  new RollingCluster(nodes, CLASSIC).write('a').roll(nodes, program).untilActive(rule);
 
 const TWO_OF_THREE = { phase1: 2, phase2: 2 };
 
@@ -17,19 +17,19 @@ describe('the switch', () => {
   test('goes to Fast Paxos, to custom quorums and back, while clients with either program write', () => {
     const cluster = new RollingCluster('abc', CLASSIC).deploy('old', CLASSIC).deploy('new', FAST);
     expect(
-      Object.entries(cluster.status()).filter(([name, value]) => /InForce|wayBack|FastVotes/.test(name) && value !== undefined),
+      Object.entries(cluster.status()).filter(([name, value]) => /InForce|rollback|FastVotes/.test(name) && value !== undefined),
     ).toEqual([]);
     const writeAtClients = () => cluster.write('old').write('new');
-    writeAtClients().roll('abc', FAST).untilInForce('fastMajority').run(3000);
-    expect(cluster.status()).toMatchObject({ protocolInForce: 'fastPaxos', fast: true, wayBack: { rolls: 1, quorums: 'majority' } });
+    writeAtClients().roll('abc', FAST).untilActive('fastMajority').run(3000);
+    expect(cluster.status()).toMatchObject({ activeProtocol: 'fastPaxos', fast: true, rollback: { rolls: 1, quorums: 'majority' } });
     writeAtClients().write('b');
     expect(cluster.status('c').holdsFastVotes).toBe(true);
     expect([cluster.notReady('old'), ...cluster.findings()]).toEqual([undefined]);
-    cluster.roll('abc', switching(home('ab'))).untilInForce('fastSets');
+    cluster.roll('abc', switching(home('ab'))).untilActive('fastSets');
     writeAtClients().roll('abc', CLASSIC);
     writeAtClients().run(500).expectAllWrites();
     for (const id of 'abc')
-      expect(cluster.status(id)).toMatchObject({ protocolInForce: 'multiPaxos', holdsFastVotes: false, membersVersion: 3 });
+      expect(cluster.status(id)).toMatchObject({ activeProtocol: 'multiPaxos', holdsFastVotes: false, membersVersion: 3 });
   });
 
   test('waits for a member that was skipped, and opens no fast path meanwhile', () => {
@@ -39,27 +39,27 @@ describe('the switch', () => {
       expect(cluster.run(3000).write('a').write('b').findings()).toMatchObject([{ code: 'SWITCH_WAITS', weight: 'note', nodes: ['c'] }]);
     }
     expect(cluster.status('a')).toMatchObject({
-      protocolInForce: 'multiPaxos',
-      quorumsWanted: 'fastMajority',
+      activeProtocol: 'multiPaxos',
+      wantedQuorums: 'fastMajority',
       switchWaitsFor: ['c'],
       fast: false,
       fastClosedReason: 'the group runs as Multi-Paxos',
       holdsFastVotes: false,
       membersVersion: 0,
     });
-    cluster.roll('c', FAST).untilInForce('fastMajority').expectAllWrites();
+    cluster.roll('c', FAST).untilActive('fastMajority').expectAllWrites();
   });
 
   test('waits for a member that asks for other quorums', () => {
     const cluster = switched().roll('ab', switching(twoThirds)).run(4000);
-    expect(cluster.status()).toMatchObject({ quorumsInForce: 'fastMajority', membersVersion: 1 });
+    expect(cluster.status()).toMatchObject({ activeQuorums: 'fastMajority', membersVersion: 1 });
     expect(cluster.findings()).toMatchObject([{ code: 'SWITCH_WAITS' }]);
   });
 
   test('never writes quorums that are unsafe, and reports why', () => {
     const cluster = new RollingCluster('abc', switching(fastCounts({ fast: 2 }))).write('a');
     expect(cluster.status()).toMatchObject({
-      quorumsWanted: 'invalid',
+      wantedQuorums: 'invalid',
       switchProblem: expect.stringContaining('fastCounts'),
       membersVersion: 0,
     });
@@ -72,49 +72,49 @@ describe('the switch', () => {
     const cluster = new RollingCluster('abc', first).roll('ab', program);
     cluster.lead('a');
     expect(cluster.run(3000).write('b').status()).toMatchObject({ fast: false, holdsFastVotes: false });
-    cluster.roll('c', program).untilInForce('fastMajority').roll('abc', first).expectAllWrites();
+    cluster.roll('c', program).untilActive('fastMajority').roll('abc', first).expectAllWrites();
   });
 
   test('evaluates a custom rule again when the members change, also to remove a dead member in the middle of a roll', () => {
     const program = switching(home('ab'));
-    const cluster = new RollingCluster('abc', program).untilInForce('fastSets').deploy('d', program, { joins: true });
+    const cluster = new RollingCluster('abc', program).untilActive('fastSets').deploy('d', program, { joins: true });
     expect(cluster.change({ add: ['d'] })).not.toBeInstanceOf(Error);
     cluster.roll('abd', FAST).crash('c');
     expect(cluster.change({ remove: ['c'] })).not.toBeInstanceOf(Error);
-    cluster.untilInForce('fastMajority').write('d').expectAllWrites();
+    cluster.untilActive('fastMajority').write('d').expectAllWrites();
   });
 
   test('takes a group that started as Fast Paxos to Multi-Paxos and back', () => {
     const plain = programOf(fastPaxos());
     const cluster = new RollingCluster('abc', plain).write('b').roll('abc', switching(majority, { startedAs: 'fastPaxos' }));
-    expect(cluster.untilInForce('majority').status()).toMatchObject({
-      protocolInForce: 'multiPaxos',
-      wayBack: { quorums: 'fastMajority' },
+    expect(cluster.untilActive('majority').status()).toMatchObject({
+      activeProtocol: 'multiPaxos',
+      rollback: { quorums: 'fastMajority' },
     });
     cluster.roll('abc', plain).run(3000).expectAllWrites();
-    expect(cluster.status()).toMatchObject({ protocolInForce: 'fastPaxos', fast: true });
+    expect(cluster.status()).toMatchObject({ activeProtocol: 'fastPaxos', fast: true });
   });
 
-  test('works with a witness and a member that does not vote, and either starts the way back', () => {
+  test('works with a witness and a member that does not vote, and either starts the rollback', () => {
     const roles = topology({ a: ['*'], b: ['*'], c: ['acceptor'], d: ['proposer', 'learner'] });
     const cluster = new RollingCluster('abcd', FAST, { topology: roles });
     for (const id of 'cd') {
-      cluster.runUntil(() => cluster.status('a').protocolInForce === 'fastPaxos').write('d');
-      cluster.deploy(id, CLASSIC).runUntil(() => cluster.status('a').protocolInForce === 'multiPaxos', 10_000);
+      cluster.runUntil(() => cluster.status('a').activeProtocol === 'fastPaxos').write('d');
+      cluster.deploy(id, CLASSIC).runUntil(() => cluster.status('a').activeProtocol === 'multiPaxos', 10_000);
       cluster.untilReady(id).deploy(id, FAST);
     }
     expect(cluster.read('d')).toHaveLength(2);
   });
 });
 
-test('synod status shows the protocol in force, the fast votes, the awaited members and the way back', () => {
-  const cluster = new RollingCluster('abc', switching(twoThirds)).untilInForce('twoThirds').run(3000).write('a').write('a');
+test('synod status shows the active protocol, the fast votes, the awaited members and the rollback', () => {
+  const cluster = new RollingCluster('abc', switching(twoThirds)).untilActive('twoThirds').run(3000).write('a').write('a');
   expect(switchLines(viewIn(cluster.roll('a', FAST).run(3000)).groups)).toEqual([
     expect.stringMatching(
-      /^list: runs Fast Paxos with the quorums twoThirds; fast votes on a, b and c; a switch waits for b and c; the way back takes two rolls: first quorums\(majority\)/,
+      /^list: runs Fast Paxos with the quorums twoThirds; fast votes on a, b and c; a switch waits for b and c; the rollback takes two rolls: first quorums\(majority\)/,
     ),
   ]);
-  cluster.roll('abc', switching(majority)).untilInForce('majority').run(100);
+  cluster.roll('abc', switching(majority)).untilActive('majority').run(100);
   expect(switchLines(viewIn(cluster).groups)).toEqual(['list: runs Multi-Paxos with the quorums majority; no fast vote on a, b and c']);
 });
 
@@ -123,7 +123,7 @@ test('a register follows a switch, but one that is added later has fixed members
   const cluster = new RollingCluster('abc', CLASSIC, {}, true);
   for (const parts of [[early], [early, late]]) {
     for (const id of 'abc') cluster.deploy(id, FAST, { parts });
-    cluster.untilInForce('fastMajority').run(2000);
+    cluster.untilActive('fastMajority').run(2000);
   }
   expect(cluster.change({ remove: ['c'] })).toMatchObject({
     code: 'FIXED_MEMBERS',
@@ -133,13 +133,13 @@ test('a register follows a switch, but one that is added later has fixed members
 });
 
 describe('the quorums of an operator', () => {
-  test('return on the way back, across several switches', () => {
+  test('return during the rollback, across several switches', () => {
     const cluster = new RollingCluster('abc', CLASSIC);
     cluster.change({ quorums: counts(TWO_OF_THREE) });
-    cluster.roll('abc', FAST).untilInForce('fastMajority');
-    cluster.roll('abc', switching(home('bc'))).untilInForce('fastSets');
-    expect(cluster.status().wayBack).toEqual({ rolls: 1, quorums: 'counts', needs: [] });
-    cluster.roll('abc', CLASSIC).untilInForce('counts').expectAllWrites();
+    cluster.roll('abc', FAST).untilActive('fastMajority');
+    cluster.roll('abc', switching(home('bc'))).untilActive('fastSets');
+    expect(cluster.status().rollback).toEqual({ rolls: 1, quorums: 'counts', needs: [] });
+    cluster.roll('abc', CLASSIC).untilActive('counts').expectAllWrites();
   });
 
   test('give way to the default, with a warning, if they no longer fit the members', () => {
@@ -147,11 +147,11 @@ describe('the quorums of an operator', () => {
     cluster.change({ quorums: counts(TWO_OF_THREE) });
     cluster
       .roll('abc', FAST)
-      .untilInForce('fastMajority')
+      .untilActive('fastMajority')
       .deploy('d', FAST, { joins: true })
       .change({ add: ['d'] });
-    expect(cluster.run(500).status().wayBack?.quorums).toBe('majority');
-    cluster.roll('abcd', CLASSIC).untilInForce('majority');
+    expect(cluster.run(500).status().rollback?.quorums).toBe('majority');
+    cluster.roll('abcd', CLASSIC).untilActive('majority');
     expect(cluster.log.filter((line) => line.includes('no longer fit the members'))).toHaveLength(1);
   });
 
@@ -167,17 +167,17 @@ describe('the quorums of an operator', () => {
     cluster.change({ quorums: counts({ phase1: 2, phase2: 3 }) });
     cluster.roll('abc', FAST).crash('d');
     expect(cluster.change({ remove: ['d'], quorums: counts(TWO_OF_THREE) })).not.toBeInstanceOf(Error);
-    expect(cluster.untilInForce('fastMajority').status().wayBack?.quorums).toBe('counts');
+    expect(cluster.untilActive('fastMajority').status().rollback?.quorums).toBe('counts');
   });
 
-  test('stay under a program without a rule, and do not keep the way back from starting', () => {
+  test('stay under a program without a rule, and do not keep the rollback from starting', () => {
     const cluster = switched().deploy('d', FAST, { joins: true });
     expect(cluster.change({ add: ['d'], quorums: twoThirds })).not.toBeInstanceOf(Error);
-    cluster.run(4000).untilInForce('twoThirds').roll('abcd', CLASSIC).untilInForce('majority').expectAllWrites();
+    cluster.run(4000).untilActive('twoThirds').roll('abcd', CLASSIC).untilActive('majority').expectAllWrites();
   });
 });
 
-describe('the way back', () => {
+describe('the rollback', () => {
   test.each<[string, string, Quorums | undefined, string[], ...ReturnType<typeof election>[]]>([
     ['one voter', 'a', undefined, ['a']],
     ['two voters', 'ab', undefined, ['a', 'b']],
@@ -186,30 +186,30 @@ describe('the way back', () => {
   ])('takes two rolls with %s, as the status and the error say', (_, nodes, rule = fastMajority, needs, ...parts) => {
     const withRule = (each: Quorums) => programOf(fastPaxos({ startedAs: 'multiPaxos' }), quorums(each), ...parts);
     const classic = programOf(multiPaxos(), ...parts);
-    const cluster = new RollingCluster(nodes, withRule(rule)).untilInForce(rule === twoThirds ? 'twoThirds' : 'fastMajority').write('a');
-    expect(cluster.status().wayBack).toEqual({ rolls: 2, quorums: 'majority', needs });
-    expect(cluster.findings()).toMatchObject([{ code: 'WAY_BACK_TWO_ROLLS', advice: expect.stringContaining('first quorums(majority)') }]);
+    const cluster = new RollingCluster(nodes, withRule(rule)).untilActive(rule === twoThirds ? 'twoThirds' : 'fastMajority').write('a');
+    expect(cluster.status().rollback).toEqual({ rolls: 2, quorums: 'majority', needs });
+    expect(cluster.findings()).toMatchObject([{ code: 'ROLLBACK_TWO_ROLLS', advice: expect.stringContaining('first quorums(majority)') }]);
 
     const [needed] = needs as [string];
     expect(cluster.deploy(needed, classic).run(5000).status(needed).obstacle).toContain('two rolls: first add quorums(majority)');
     expect(cluster.findings()[0]).toMatchObject({ weight: 'nothing commits', step: 'RESTORE_STARTED_AS' });
     cluster.deploy(needed, withRule(rule)).untilReady(needed);
-    cluster.roll(nodes, withRule(majority)).untilInForce('majority').roll(nodes, classic).expectAllWrites();
+    cluster.roll(nodes, withRule(majority)).untilActive('majority').roll(nodes, classic).expectAllWrites();
   });
 
   test('takes two rolls while the responding voters are no quorum of the earlier rule', () => {
     const initialQuorums = counts({ phase1: 5, phase2: 1 });
-    const cluster = new RollingCluster('abcde', switching(undefined, { initialQuorums })).untilInForce('fastMajority').run(1000);
-    expect(cluster.status().wayBack).toEqual({ rolls: 1, quorums: 'counts', needs: [] });
+    const cluster = new RollingCluster('abcde', switching(undefined, { initialQuorums })).untilActive('fastMajority').run(1000);
+    expect(cluster.status().rollback).toEqual({ rolls: 1, quorums: 'counts', needs: [] });
     cluster.lead('a').crash('e').run(6000);
-    expect(cluster.status().wayBack).toEqual({ rolls: 2, quorums: 'counts', needs: [...'abcde'] });
+    expect(cluster.status().rollback).toEqual({ rolls: 2, quorums: 'counts', needs: [...'abcde'] });
   });
 
   test('takes two rolls while one of three is down, but does not wait for one of five', () => {
     const three = switched();
-    expect(three.crash(three.follower()).run(6000).status().wayBack?.rolls).toBe(2);
-    const five = new RollingCluster('abcde', FAST).untilInForce('fastMajority').run(3000).write('a').write('e').crash('e').run(6000);
-    expect(five.status().wayBack?.rolls).toBe(1);
+    expect(three.crash(three.follower()).run(6000).status().rollback?.rolls).toBe(2);
+    const five = new RollingCluster('abcde', FAST).untilActive('fastMajority').run(3000).write('a').write('e').crash('e').run(6000);
+    expect(five.status().rollback?.rolls).toBe(1);
     five.roll('abcd', CLASSIC).deploy('e', CLASSIC).untilReady('e').run(500).expectAllWrites();
     expect(five.status('e').holdsFastVotes).toBe(false);
   });
@@ -222,8 +222,8 @@ describe('the way back', () => {
     cluster.write('a').expectAllWrites();
   });
 
-  /** Rolls a follower back, and returns its statuses from the start of the way back until that is settled. */
-  const statusesOnTheWayBack = (cluster: RollingCluster, id: string) => {
+  /** Rolls a follower back, and returns its statuses from the start of the rollback until that is settled. */
+  const statusesDuringRollback = (cluster: RollingCluster, id: string) => {
     cluster.deploy(id, CLASSIC).runUntil(() => cluster.status(id).membersVersion === 2, 10_000, 1);
     const statuses: (GroupStatus & { readonly isReady: boolean })[] = [];
     for (cluster.run(1); cluster.status(id).change !== undefined; cluster.run(5))
@@ -233,17 +233,17 @@ describe('the way back', () => {
   };
 
   test('keeps the first node unready until it could lead', () => {
-    const cluster = new RollingCluster('abc', FAST).untilInForce('fastMajority');
+    const cluster = new RollingCluster('abc', FAST).untilActive('fastMajority');
     const id = cluster.follower();
-    for (const status of statusesOnTheWayBack(cluster, id))
+    for (const status of statusesDuringRollback(cluster, id))
       expect(status).toMatchObject({ isReady: false, noVoteDiagnosis: { code: 'UNKNOWN_QUORUMS' } });
     cluster.untilReady(id);
   });
 
   test('deletes fast votes only once it is settled, and then from the disk', () => {
-    const cluster = new RollingCluster('abc', FAST).untilInForce('fastMajority').run(3000).write('a').write('a');
+    const cluster = new RollingCluster('abc', FAST).untilActive('fastMajority').run(3000).write('a').write('a');
     const id = cluster.follower();
-    for (const { holdsFastVotes } of statusesOnTheWayBack(cluster, id)) expect(holdsFastVotes).toBe(true);
+    for (const { holdsFastVotes } of statusesDuringRollback(cluster, id)) expect(holdsFastVotes).toBe(true);
     expect(cluster.run(100).status(id).holdsFastVotes).toBe(false);
     const { roles } = cluster.crash(id).dataOf(id);
     const votes = [...recoverAcceptor(roles.get('list/acceptor') as RecoveredRole).log.votes];

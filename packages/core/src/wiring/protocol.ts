@@ -74,17 +74,17 @@ export interface GroupStatus {
    * The protocol that the group runs, as of its last completed membership change. Absent unless the program has `startedAs`, or the last
    * change of the voters or quorums began or ended in a switched group.
    */
-  readonly protocolInForce?: 'multiPaxos' | 'fastPaxos';
-  /** The name of the quorum rule that goes with `protocolInForce`. A custom rule is stored as `sets` or `fastSets`. */
-  readonly quorumsInForce?: string;
-  /** The name of the rule that this node's program asks for, while another is in force. It is `invalid` if it does not fit the members. */
-  readonly quorumsWanted?: string;
+  readonly activeProtocol?: 'multiPaxos' | 'fastPaxos';
+  /** The name of the quorum rule that goes with `activeProtocol`. A custom rule is stored as `sets` or `fastSets`. */
+  readonly activeQuorums?: string;
+  /** The name of the rule that this node's program asks for, while another is active. It is `invalid` if it does not fit the members. */
+  readonly wantedQuorums?: string;
   /** On the leader: the members that must ask for the same quorums as it does before the group switches to them. */
   readonly switchWaitsFor?: readonly string[];
   /** On the leader: human-readable reason why the quorums that the programs ask for cannot take effect. */
   readonly switchProblem?: string;
   /** On the leader of a group that has switched its protocol: how to switch back. */
-  readonly wayBack?: WayBack;
+  readonly rollback?: Rollback;
   /** On a voter of a group that switches from Multi-Paxos: true while its data may have fast votes, which release 0.10 refuses. */
   readonly holdsFastVotes?: boolean;
   /** True if the group is new and has never served a request. It starts serving once every voting node runs it. */
@@ -110,7 +110,7 @@ export interface GroupStatus {
 }
 
 /** The way from a switched protocol back to the one that the group started with. */
-export interface WayBack {
+export interface Rollback {
   /** 1 if the previous program can be rolled out at once. 2 if a roll with `startedAs` must first restore the quorums. */
   readonly rolls: 1 | 2;
   /** The name of the quorum rule to which the group returns. */

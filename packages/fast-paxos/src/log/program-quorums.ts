@@ -71,9 +71,9 @@ export const programQuorums = (startedFast: boolean, initial: Quorums, rule: Quo
       const wanted = describeWanted(configuration);
       return typeof wanted === 'string' ? wanted : { ...wanted, byProgram: true };
     },
-    inForce(configuration) {
-      const inForce = configuration.quorums ?? describeInitial(configuration);
-      return typeof inForce === 'string' ? { name: 'custom' } : inForce;
+    active(configuration) {
+      const active = configuration.quorums ?? describeInitial(configuration);
+      return typeof active === 'string' ? { name: 'custom' } : active;
     },
     fits,
     successor({ quorums }, next) {
@@ -81,7 +81,7 @@ export const programQuorums = (startedFast: boolean, initial: Quorums, rule: Quo
       if (isFastRule(next) === startedFast) return next;
       return { ...next, replaces: quorums?.replaces !== undefined ? quorums.replaces : (quorums ?? nameOf(initial) ?? null) };
     },
-    wayBack(configuration) {
+    rollback(configuration) {
       const replaced = configuration.quorums?.replaces ?? describeInitial(configuration);
       if (typeof replaced !== 'string' && fits(configuration, replaced)) return { rule: replaced, isFallback: false };
       return { rule: nameOf(startedFast ? fastMajority : majority) as QuorumRule, isFallback: true };

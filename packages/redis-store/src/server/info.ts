@@ -58,7 +58,7 @@ const memoryFields = ({ status, memory }: InfoSource): Record<string, unknown> =
 export const infoText = (source: InfoSource, sectionNames: readonly string[]): string => {
   const { status, protocol = 'multi-paxos', group, keyspaces } = source;
   const groupStatus: GroupStatus = status.groups[group] ?? { roles: [] };
-  const { leader, ballot, fast, lease, chosen, applied, roles, protocolInForce, switchWaitsFor, holdsFastVotes } = groupStatus;
+  const { leader, ballot, fast, lease, chosen, applied, roles, activeProtocol, switchWaitsFor, holdsFastVotes } = groupStatus;
   const obstacle = obstacleToVoting(groupStatus, source.refusal);
   const uptime = Math.floor((source.now - source.startedAt) / 1000);
   const cpu = process.cpuUsage();
@@ -95,7 +95,7 @@ export const infoText = (source: InfoSource, sectionNames: readonly string[]): s
       synod_ballot: ballot ?? '',
       synod_fast: fast === undefined ? '' : fast === true ? 'yes' : 'no',
       synod_lease: lease === undefined ? '' : lease === true ? 'yes' : 'no',
-      synod_protocol: protocolInForce === undefined ? protocol : protocolInForce === 'fastPaxos' ? 'fast-paxos' : 'multi-paxos',
+      synod_protocol: activeProtocol === undefined ? protocol : activeProtocol === 'fastPaxos' ? 'fast-paxos' : 'multi-paxos',
       ...(switchWaitsFor !== undefined && { synod_switch_waits_for: switchWaitsFor.join(',') }),
       ...(holdsFastVotes !== undefined && { synod_holds_fast_votes: holdsFastVotes ? 'yes' : 'no' }),
       synod_roles: roles.join(','),

@@ -99,8 +99,8 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['ready-before-it-can-lead', SWITCH, 'keeps the first node unready'],
   ['fast-votes-dropped-early', SWITCH, 'deletes fast votes only once'],
   ['switch-waits-for-no-member', SWITCH, 'waits for a member that asks for other quorums'],
-  ['way-back-only-from-a-program', SWITCH, 'do not keep the way back from starting'],
-  ['way-back-to-the-initial-rule', SWITCH, 'return on the way back, across several switches'],
+  ['rollback-only-from-a-program', SWITCH, 'do not keep the rollback from starting'],
+  ['rollback-to-the-initial-rule', SWITCH, 'return during the rollback, across several switches'],
 ];
 
 /** The tests for the mutants that no simulated scenario is known to catch. */

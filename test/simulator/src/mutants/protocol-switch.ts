@@ -59,7 +59,7 @@ export const protocolSwitchMutants: readonly Mutant[] = [
     file: `${log}/shared/membership-view.ts`,
     find: 'isSwitched(before)',
     replace: 'false',
-    breaks: 'a node that was rolled back is unready until the way back is settled',
+    breaks: 'a node that was rolled back is unready until the rollback is settled',
   },
   {
     name: 'fast-votes-dropped-early',
@@ -76,17 +76,17 @@ export const protocolSwitchMutants: readonly Mutant[] = [
     breaks: 'a switch waits until all members ask for the same quorums',
   },
   {
-    name: 'way-back-only-from-a-program',
+    name: 'rollback-only-from-a-program',
     file: `${log}/leader/members/switch-planner.ts`,
     find: 'lacking.length > 0',
     replace: 'lacking.length > 0 && newest.quorums.byProgram',
-    breaks: 'the way back starts whoever wrote the rule in force',
+    breaks: 'the rollback starts whoever wrote the active rule',
   },
   {
-    name: 'way-back-to-the-initial-rule',
+    name: 'rollback-to-the-initial-rule',
     file: `${fast}/program-quorums.ts`,
     find: 'configuration.quorums?.replaces ?? ',
     replace: '',
-    breaks: "the way back restores an operator's quorums",
+    breaks: "the rollback restores an operator's quorums",
   },
 ];

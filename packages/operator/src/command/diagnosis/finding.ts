@@ -12,7 +12,7 @@ export type AdvisedStep =
   | 'MATCH_TRANSPORTS'
   | 'CHECK_DISKS'
   | 'WAIT'
-  | 'AWAIT_WAY_BACK'
+  | 'AWAIT_ROLLBACK'
   | 'RESTORE_STARTED_AS'
   | 'RESTART_OR_RAISE_BUDGET'
   | 'FREE_MEMORY';

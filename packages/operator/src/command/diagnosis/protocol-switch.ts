@@ -12,16 +12,16 @@ const awaitedMembers = (group: GroupView): readonly string[] => {
   const { told, members } = group;
   const { switchWaitsFor, switchProblem, change } = leaderReportOf(group) ?? {};
   if (switchWaitsFor !== undefined || switchProblem !== undefined || change !== undefined) return switchWaitsFor ?? [];
-  const asking = members.filter((node) => told.get(node)?.quorumsWanted !== undefined);
+  const asking = members.filter((node) => told.get(node)?.wantedQuorums !== undefined);
   return asking.length === 0 ? [] : members.filter((node) => told.has(node) && !asking.includes(node));
 };
 
-/** Describes the protocol in force and the fast votes in a few words. Undefined if the group does not switch. */
-const inForceText = (group: GroupView): string | undefined => {
+/** Describes the active protocol and the fast votes in a few words. Undefined if the group does not switch. */
+const activeProtocolText = (group: GroupView): string | undefined => {
   const reports = [...group.told];
-  const { protocolInForce, quorumsInForce } = [leaderReportOf(group), ...group.told.values()].find((each) => each?.protocolInForce) ?? {};
-  if (protocolInForce === undefined) return undefined;
-  const text = `${PROTOCOL_NAMES[protocolInForce]}${quorumsInForce === undefined ? '' : ` with the quorums ${quorumsInForce}`}`;
+  const { activeProtocol, activeQuorums } = [leaderReportOf(group), ...group.told.values()].find((each) => each?.activeProtocol) ?? {};
+  if (activeProtocol === undefined) return undefined;
+  const text = `${PROTOCOL_NAMES[activeProtocol]}${activeQuorums === undefined ? '' : ` with the quorums ${activeQuorums}`}`;
   const holding = (holds: boolean) => reports.filter(([, { holdsFastVotes }]) => holdsFastVotes === holds).map(([node]) => node);
   const votes = [
     ...(holding(true).length > 0 ? [`fast votes on ${formatList(holding(true))}`] : []),
@@ -30,9 +30,9 @@ const inForceText = (group: GroupView): string | undefined => {
   return [text, ...votes].join('; ');
 };
 
-const twoRollsText = ({ protocolInForce, wayBack }: GroupStatus): string => {
-  const first = protocolInForce === 'fastPaxos' ? 'majority' : 'fastMajority';
-  const restored = wayBack?.quorums === first ? '' : ` (or the earlier rule, ${wayBack?.quorums})`;
+const twoRollsText = ({ activeProtocol, rollback }: GroupStatus): string => {
+  const first = activeProtocol === 'fastPaxos' ? 'majority' : 'fastMajority';
+  const restored = rollback?.quorums === first ? '' : ` (or the earlier rule, ${rollback?.quorums})`;
   return `first quorums(${first})${restored} with startedAs, and then the previous program`;
 };
 
@@ -43,16 +43,16 @@ export const switchLines = (groups: readonly GroupView[]): readonly string[] =>
   );
 
 const switchSummary = (group: GroupView): string | undefined => {
-  const inForce = inForceText(group);
+  const active = activeProtocolText(group);
   const awaited = awaitedMembers(group);
   const report = leaderReportOf(group);
   return (
-    inForce &&
+    active &&
     [
-      `runs ${inForce}`,
+      `runs ${active}`,
       ...(awaited.length > 0 ? [`a switch waits for ${formatList(awaited)}`] : []),
-      ...(report?.wayBack?.rolls === 1 ? ['the way back takes one roll'] : []),
-      ...(report?.wayBack?.rolls === 2 ? [`the way back takes two rolls: ${twoRollsText(report)}`] : []),
+      ...(report?.rollback?.rolls === 1 ? ['the rollback takes one roll'] : []),
+      ...(report?.rollback?.rolls === 2 ? [`the rollback takes two rolls: ${twoRollsText(report)}`] : []),
     ].join('; ')
   );
 };
@@ -82,14 +82,14 @@ const findingsOf = (group: GroupView): readonly GroupFinding[] => {
       short: 'switch waits',
       nodes: awaited,
     });
-  if (report?.wayBack?.rolls === 2)
+  if (report?.rollback?.rolls === 2)
     found.push({
-      code: 'WAY_BACK_TWO_ROLLS',
+      code: 'ROLLBACK_TWO_ROLLS',
       weight: 'note',
-      text: `a rollback of ${formatList(report.wayBack.needs)} to the previous protocol would leave no quorum or no leader.`,
+      text: `a rollback of ${formatList(report.rollback.needs)} to the previous protocol would leave no quorum or no leader.`,
       advice: `To go back, start any member that is down, and roll twice: ${twoRollsText(report)}.`,
       short: '',
-      nodes: report.wayBack.needs,
+      nodes: report.rollback.needs,
     });
   return found;
 };

@@ -7,13 +7,13 @@ import { type Check, type Finding, groupByValue } from './finding.js';
 export const lacksQuorumRule = (report: GroupStatus | undefined): boolean =>
   report?.noVoteDiagnosis?.code === 'UNKNOWN_QUORUMS' || report?.obstacleDiagnosis?.code === 'UNKNOWN_QUORUMS';
 
-const hasSwitched = ({ told }: GroupView): boolean => [...told.values()].some(({ protocolInForce }) => protocolInForce !== undefined);
+const hasSwitched = ({ told }: GroupView): boolean => [...told.values()].some(({ activeProtocol }) => activeProtocol !== undefined);
 
 /** Returns the remedy for groups that have no leader because members were rolled back after a switch. Undefined if none was. */
 export const rolledBackRemedy = (blocked: readonly GroupView[]): Pick<Finding, 'advice' | 'step'> | undefined => {
   const reports = blocked.filter(hasSwitched).flatMap(({ told }) => [...told].filter(([, report]) => lacksQuorumRule(report)));
   if (reports.length === 0) return undefined;
-  const first = reports.some(([, { protocolInForce }]) => protocolInForce === 'multiPaxos') ? 'fastMajority' : 'majority';
+  const first = reports.some(([, { activeProtocol }]) => activeProtocol === 'multiPaxos') ? 'fastMajority' : 'majority';
   return {
     step: 'RESTORE_STARTED_AS',
     advice: `Restart ${formatList([...new Set(reports.map(([node]) => node))])} with the program that has startedAs, and start any member that is down. No data is lost. Then go back in two rolls: first quorums(${first}) with startedAs, and then the previous program.`,
@@ -28,7 +28,7 @@ export const switchBackRemedy = (groups: readonly GroupView[], names: readonly s
     'The leader is switching the group back. Stop no other node until this one is ready. If it stays unready, restart it with startedAs again, and go back in two rolls.';
   // A node that was rolled back in the middle of a switch can still lead under the previous quorums, but cannot complete the change.
   const isStuck = (group: GroupView): boolean => isBlocked(group) || lacksQuorumRule(group.told.get(group.leader ?? ''));
-  return rolledBackRemedy(switched.filter(isStuck)) ?? { step: 'AWAIT_WAY_BACK', advice };
+  return rolledBackRemedy(switched.filter(isStuck)) ?? { step: 'AWAIT_ROLLBACK', advice };
 };
 
 /** Reports the nodes that lack a quorum rule, and so can neither lead nor serve. `withoutVote` reports the voters among them. */

@@ -17,12 +17,12 @@ export interface ProgramQuorums {
   /** Returns the program's rule for these members, or the reason why it does not fit them. */
   wanted(configuration: VotersAndRule): QuorumRule | string;
   /** Returns the rule of a configuration, also if that is the initial one, which the log does not name. */
-  inForce(configuration: VotersAndRule): QuorumRule;
+  active(configuration: VotersAndRule): QuorumRule;
   fits(configuration: VotersAndRule, rule: QuorumRule): boolean;
   /** Returns `rule` as the log stores it when it succeeds the rule of `configuration`. */
   successor(configuration: VotersAndRule, rule: QuorumRule): QuorumRule;
   /** Returns the rule to return to from a switched configuration. `isFallback` is true if the replaced one no longer fits the members. */
-  wayBack(configuration: VotersAndRule): { readonly rule: QuorumRule; readonly isFallback: boolean };
+  rollback(configuration: VotersAndRule): { readonly rule: QuorumRule; readonly isFallback: boolean };
 }
 
 export const votersOf = (configuration: VotersAndRule): readonly string[] =>

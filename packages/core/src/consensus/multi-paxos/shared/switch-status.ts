@@ -7,13 +7,11 @@ export const switchStatus = ({ membership, program, initialFingerprint }: Member
   const { newest, before = newest, settled } = membership;
   if (program === undefined && !isSwitched(newest) && !isSwitched(before)) return undefined;
   const configuration = settled.era < newest.era ? before : newest;
-  const inForce = program?.inForce(configuration) ?? configuration.quorums;
+  const active = program?.active(configuration) ?? configuration.quorums;
   const wanted = program?.wanted(configuration);
   return {
-    protocolInForce: startedFast(initialFingerprint) === isSwitched(configuration) ? 'multiPaxos' : 'fastPaxos',
-    ...(inForce && { quorumsInForce: inForce.name }),
-    ...(inForce &&
-      wanted &&
-      ruleKey(wanted) !== ruleKey(inForce) && { quorumsWanted: typeof wanted === 'string' ? 'invalid' : wanted.name }),
+    activeProtocol: startedFast(initialFingerprint) === isSwitched(configuration) ? 'multiPaxos' : 'fastPaxos',
+    ...(active && { activeQuorums: active.name }),
+    ...(active && wanted && ruleKey(wanted) !== ruleKey(active) && { wantedQuorums: typeof wanted === 'string' ? 'invalid' : wanted.name }),
   };
 };

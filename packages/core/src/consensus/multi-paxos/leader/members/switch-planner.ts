@@ -1,13 +1,13 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import { hash32 } from '../../../../encoding/hash32.js';
 import type { QuorumRule } from '../../../../replication/log/membership.js';
-import type { WayBack } from '../../../../wiring/protocol.js';
+import type { Rollback } from '../../../../wiring/protocol.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { isSwitched, type ProgramQuorums, ruleKey } from '../../shared/protocol-switch.js';
 import type { LeaderPreference } from '../election/leader-preference.js';
 import type { NodeInfoPoller } from '../peers/node-info-poller.js';
 
-/** The leader's next step towards the quorums that the members' programs ask for. It is empty if they are in force. */
+/** The leader's next step towards the quorums that the members' programs ask for. It is empty if they are active. */
 export interface SwitchPlan {
   /** The rule to write to the log. */
   readonly rule?: QuorumRule;
@@ -38,34 +38,34 @@ export class SwitchPlanner {
   plan(): SwitchPlan {
     const { membership, members } = this.membershipView;
     const { newest } = membership;
-    // A member that was rolled back cannot vote, so the way back does not wait for the others.
+    // A member that was rolled back cannot vote, so the rollback does not wait for the others.
     const lacking = isSwitched(newest) ? members.filter((node) => this.nodeInfo.wantedQuorumsOf(node) === 'none') : [];
     if (lacking.length > 0) {
-      const { rule, isFallback } = this.program.wayBack(newest);
+      const { rule, isFallback } = this.program.rollback(newest);
       const fallback = isFallback ? ', because the ones from before the switch no longer fit the members' : '';
-      const warning = `the program of ${lacking.join(', ')} lacks the protocol in force, so the group switches back. It gets the quorums ${rule.name}${fallback}`;
+      const warning = `the program of ${lacking.join(', ')} lacks the active protocol, so the group switches back. It gets the quorums ${rule.name}${fallback}`;
       return { rule, warning };
     }
     const wanted = this.program.wanted(newest);
     if (typeof wanted === 'string') return { problem: wanted };
-    if (ruleKey(wanted) === ruleKey(this.program.inForce(newest))) return {};
+    if (ruleKey(wanted) === ruleKey(this.program.active(newest))) return {};
     const hash = wantedQuorumsHash(this.membershipView);
     const waitsFor = members.filter((node) => this.nodeInfo.wantedQuorumsOf(node) !== hash);
     return waitsFor.length > 0 ? { waitsFor } : { rule: wanted };
   }
 
   /**
-   * Describes the way back from a switch. One roll is enough if the responding members can vote and lead without any one of them, and are a
+   * Describes the rollback of a switch. One roll is enough if the responding members can vote and lead without any one of them, and are a
    * quorum of the rule to return to.
    */
-  wayBack(preference: LeaderPreference): WayBack | undefined {
+  rollback(preference: LeaderPreference): Rollback | undefined {
     const { membership, members, acceptors, leaders, quorum } = this.membershipView;
     const { newest } = membership;
     if (!isSwitched(newest)) return undefined;
     const listed = preference.listedLeadersOf(newest);
     const isUp = (node: string): boolean =>
       node === this.context.self.node || (this.nodeInfo.isResponsive(node) && !preference.hasLostData(node));
-    const { rule } = this.program.wayBack(newest);
+    const { rule } = this.program.rollback(newest);
     const earlier = this.membershipView.validatedVoters({ ...newest, quorums: rule }).quorum;
     const responding = new Set(acceptors.filter(isUp));
     const canReturn = earlier.isPhase1(responding) && earlier.isPhase2(responding);
