@@ -36,18 +36,20 @@ export type Subject = (setting: Setting, measure: Measure) => Promise<void>;
 const MIB = 1024 * 1024;
 const CONNECTIONS = 64;
 const LONG_DEADLINE = { deadline: 60_000 };
-/** The measured memory of one customer, the length of a key, and the manual's allowance for a small object. */
-const BYTES = { customer: 455, key: 10, object: 300 };
+/** The data of one customer, the length of a key, and the manual's allowance for a small object. */
+const BYTES = { customer: 70, key: 10, object: 300 };
+/** A customer is a record and an array. */
+const OBJECTS_PER_CUSTOMER = 2;
 const FILL_BATCH = { customers: 1000, etcd: 128 };
 
 /** Returns the budget that `docs/performance.md` advises. */
-const budgetFor = (dataBytes: number, objects = 0): number =>
+const budgetFor = (dataBytes: number, objects: number): number =>
   Math.max(64 * MIB, Math.ceil(1.5 * dataBytes + objects * BYTES.object + 50 * MIB));
 
 const roundOf = (ballot: string | undefined): number => parseBallotText(ballot ?? '')?.round ?? 0;
 
 export const replicatedValue: Subject = ({ directory, entries, maxEntries, bytes }, measure) => {
-  const budgetBytes = budgetFor(maxEntries * BYTES.customer);
+  const budgetBytes = budgetFor(maxEntries * BYTES.customer, maxEntries * OBJECTS_PER_CUSTOMER);
   return LibraryCluster.use({ application: 'customers', transport: 'tcp', directory, bytes, budgetBytes }, async (cluster) => {
     const { peers } = cluster;
     const ids = Object.keys(peers);
