@@ -3,6 +3,7 @@ import type { DataSet } from './data-set.js';
 import { protocolData } from './protocol-data.js';
 import { repairData } from './repair-data.js';
 import { SQLITE_DATA } from './sqlite-data.js';
+import { SWITCH_DATA } from './switch-data.js';
 
 /** The data sets, by the names of their archives. */
 export const DATA_SETS: Readonly<Record<string, DataSet>> = {
@@ -14,4 +15,5 @@ export const DATA_SETS: Readonly<Record<string, DataSet>> = {
   'actors-on-disk': actorData({ onDisk: true }),
   repaired: repairData({ isEncrypted: false }),
   'repaired-encrypted': repairData({ isEncrypted: true }),
+  switched: SWITCH_DATA,
 };

@@ -37,6 +37,7 @@ export {
   type Recovery,
   type RecoveryRule,
   recovery,
+  type SwitchSettings,
   twoThirds,
   type VotesFor,
 } from '@synod/fast-paxos';
