@@ -7,10 +7,10 @@ const CACHE = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'syn
 
 /**
  * Returns the directory that `build` filled for `key`, and calls `build` only if no earlier test run did. The key must identify all inputs
- * except the platform and Node's ABI. Concurrent callers may both build; an interrupted build is never used.
+ * except the platform. Concurrent callers may both build; an interrupted build is never used.
  */
 export const cachedDirectory = (key: string, build: (directory: string) => void): string => {
-  const target = join(CACHE, `${key}-${process.platform}-${process.arch}-abi${process.versions.modules}`);
+  const target = join(CACHE, `${key}-${process.platform}-${process.arch}`);
   if (existsSync(target)) return target;
   mkdirSync(CACHE, { recursive: true });
   const draft = mkdtempSync(`${target}.draft-`);

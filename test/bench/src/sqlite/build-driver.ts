@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { cachedDirectory } from '../cache.js';
@@ -13,7 +13,8 @@ const LOCK_POLL_MS = 500;
  * Compiles better-sqlite3, because dependencies are installed without their scripts. Builds are cached per machine. Concurrent test files
  * wait for a lock, because each compilation first deletes the build folder.
  *
- * `.ci/run` sets `CFLAGS` to compile faster. A run without them, such as a benchmark, replaces that build with the default one.
+ * `.ci/run` sets `CFLAGS` to compile faster. A run without them, such as a benchmark, replaces that build with the default one. A run
+ * on another major version of Node replaces either.
  */
 export const buildDriver = (importer: string | URL = import.meta.url): void => {
   const require = createRequire(importer);
@@ -21,20 +22,21 @@ export const buildDriver = (importer: string | URL = import.meta.url): void => {
   const { version } = require('better-sqlite3/package.json') as { readonly version: string };
   const addon = join(folder, 'build/Release', ADDON);
   const lock = join(folder, 'being-built');
-  const flags = (process.env.CFLAGS ?? '').replace(/\W/g, '-');
-  const marker = join(folder, 'build/with-cflags');
+  const defaultKey = `better-sqlite3-${version}-abi${process.versions.modules}`;
+  const key = defaultKey + (process.env.CFLAGS ?? '').replace(/\W/g, '-');
+  const marker = join(folder, 'build/cache-key');
   while (!tryLock(lock));
   try {
-    if (existsSync(join(folder, 'prebuilds')) || (existsSync(addon) && (flags !== '' || !existsSync(marker)))) return;
-    const cached = cachedDirectory(`better-sqlite3-${version}${flags}`, (directory) => {
+    if (existsSync(join(folder, 'prebuilds')) || (existsSync(marker) && [key, defaultKey].includes(readFileSync(marker, 'utf8')))) return;
+    const cached = cachedDirectory(key, (directory) => {
       const { status, stderr } = spawnSync('npm', ['run', 'install'], { cwd: folder, encoding: 'utf8', timeout: BUILD_TIMEOUT_MS });
       if (status !== 0) throw new Error(`better-sqlite3 could not be built:\n${stderr.slice(-2000)}`);
       copyFileSync(addon, join(directory, ADDON));
     });
     mkdirSync(dirname(addon), { recursive: true });
     for (const file of [addon, marker]) rmSync(file, { force: true });
-    if (flags !== '') writeFileSync(marker, '');
     copyFileSync(join(cached, ADDON), addon);
+    writeFileSync(marker, key);
   } finally {
     rmSync(lock, { recursive: true, force: true });
   }
