@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { describe, expect } from 'vitest';
 import { natsServer } from '../../support/nats-server.js';
 import { isDeep } from '../../support/tier.js';
-import { RELEASE_0_7, RELEASE_0_8, RELEASE_0_9 } from '../support/chart.js';
+import { RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10 } from '../support/chart.js';
 import { failedReleaseScenarios } from './failed-release-scenarios.js';
 import { inRelease } from './images.js';
 import { chatList, executeSql, sqlList, storeList, webList } from './list-clients.js';
@@ -225,20 +225,27 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     expect(addresses).toEqual(podNames(5).map((pod) => `${pod}.synod.${k.name}.svc:7101`));
   });
 
-  scenario('from-0-9', 'a release of 0.9 with TLS gets the new chart and image at once, and can roll back', async (k, install) => {
-    await createCertificate(k, ['*.synod']);
-    const chart = inRelease(RELEASE_0_9, 'examples/deploy/helm');
-    const load = await install('image=store:0.9,backup.enabled=true,tls.volume.secret.secretName=tls,tls.wildcard=true', { chart });
-    await k.upgrade('image=store:1');
-    await load.check('new chart and image');
-    await k.helm('rollback synod --wait');
-    await k.settle(3);
-    expect(k.pods().map(({ spec }) => spec.containers[0].image)).toEqual(Array(3).fill('store:0.9'));
-    await load.check('rollback');
-    await k.upgrade('image=store:1');
-    await load.check('second upgrade');
-    await backUpAndRestore(k, load);
-  });
+  for (const [version, commit] of Object.entries({ '0.9': RELEASE_0_9, '0.10': RELEASE_0_10 }))
+    scenario(
+      `from-${version.replace('.', '-')}`,
+      'a release with TLS gets the new chart and image at once, and can roll back',
+      async (k, install) => {
+        await createCertificate(k, ['*.synod']);
+        const chart = inRelease(commit, 'examples/deploy/helm');
+        const load = await install(`image=store:${version},backup.enabled=true,tls.volume.secret.secretName=tls,tls.wildcard=true`, {
+          chart,
+        });
+        await k.upgrade('image=store:1');
+        await load.check('new chart and image');
+        await k.helm('rollback synod --wait');
+        await k.settle(3);
+        expect(k.pods().map(({ spec }) => spec.containers[0].image)).toEqual(Array(3).fill(`store:${version}`));
+        await load.check('rollback');
+        await k.upgrade('image=store:1');
+        await load.check('second upgrade');
+        await backUpAndRestore(k, load);
+      },
+    );
 
   scenario('client-pod', '"clients.from" admits a pod that uses "connect", which follows the nodes', async (k, install) => {
     // The client starts before its cluster exists.

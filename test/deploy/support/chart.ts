@@ -7,6 +7,7 @@ export const CHART = `${FOLDER}helm`;
 export const RELEASE_0_7 = 'b13e0776';
 export const RELEASE_0_8 = '935859d5';
 export const RELEASE_0_9 = '529466f9';
+export const RELEASE_0_10 = 'eec9f61d';
 
 type Labels = Readonly<Record<string, string>>;
 
