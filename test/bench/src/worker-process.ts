@@ -12,16 +12,21 @@ const WORKER = fileURLToPath(new URL('./worker.js', import.meta.url));
 
 /** The main process's handle on a worker process. */
 export class WorkerProcess {
-  readonly #child: ChildProcess = fork(WORKER, {
-    execArgv: [...process.execArgv, ...NODE_FLAGS],
-    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-  });
+  readonly #child: ChildProcess;
 
-  private constructor(private readonly role: string) {}
+  private constructor(
+    private readonly role: string,
+    flags: readonly string[],
+  ) {
+    this.#child = fork(WORKER, {
+      execArgv: [...flags, ...process.execArgv, ...NODE_FLAGS],
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    });
+  }
 
-  /** Resolves when the process is ready for work. */
-  static async start(assignment: Assignment): Promise<WorkerProcess> {
-    const worker = new WorkerProcess(assignment.role);
+  /** Resolves when the process is ready for work. `flags` are further flags for Node, which those of this process override. */
+  static async start(assignment: Assignment, flags: readonly string[] = []): Promise<WorkerProcess> {
+    const worker = new WorkerProcess(assignment.role, flags);
     await worker.#ask(assignment);
     return worker;
   }

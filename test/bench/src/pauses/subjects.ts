@@ -41,6 +41,8 @@ const BYTES = { customer: 70, key: 10, object: 300 };
 /** A customer is a record and an array. */
 const OBJECTS_PER_CUSTOMER = 2;
 const FILL_BATCH = { customers: 1000, etcd: 128 };
+/** The flags that `docs/performance.md` advises for a large heap on few cores. */
+const LARGE_HEAP_FLAGS = ['--v8-pool-size=1', '--no-memory-reducer'];
 
 /** Returns the budget that `docs/performance.md` advises. */
 const budgetFor = (dataBytes: number, objects: number): number =>
@@ -50,7 +52,8 @@ const roundOf = (ballot: string | undefined): number => parseBallotText(ballot ?
 
 export const replicatedValue: Subject = ({ directory, entries, maxEntries, bytes }, measure) => {
   const budgetBytes = budgetFor(maxEntries * BYTES.customer, maxEntries * OBJECTS_PER_CUSTOMER);
-  return LibraryCluster.use({ application: 'customers', transport: 'tcp', directory, bytes, budgetBytes }, async (cluster) => {
+  const setting = { application: 'customers', transport: 'tcp', directory, bytes, budgetBytes, nodeFlags: LARGE_HEAP_FLAGS } as const;
+  return LibraryCluster.use(setting, async (cluster) => {
     const { peers } = cluster;
     const ids = Object.keys(peers);
     const node = await startNode({ self: 'client', cluster: colocated(ids) }, tcpTransport({ peers }), logger(silentLogger), customers);

@@ -5,7 +5,7 @@ import { WorkerProcess } from '../worker-process.js';
 import type { LibraryNodeOptions } from './library-node.js';
 
 export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport' | 'isBare' | 'natsUrls' | 'budgetBytes'>;
-type Setting = Deployment & Pick<LibraryNodeOptions, 'directory' | 'bytes'>;
+type Setting = Deployment & Pick<LibraryNodeOptions, 'directory' | 'bytes'> & { readonly nodeFlags?: readonly string[] };
 
 const IDS = ['a', 'b', 'c'];
 
@@ -13,7 +13,7 @@ const IDS = ['a', 'b', 'c'];
 export class LibraryCluster {
   readonly #nodes = new Map<string, WorkerProcess>();
 
-  private constructor(private readonly options: Omit<LibraryNodeOptions, 'self'>) {}
+  private constructor(private readonly options: Setting & Pick<LibraryNodeOptions, 'peers'>) {}
 
   /** Starts a cluster, passes it to `measure` once it serves, and stops it. */
   static async use<T>(setting: Setting, measure: (cluster: LibraryCluster) => Promise<T>): Promise<T> {
@@ -33,7 +33,7 @@ export class LibraryCluster {
 
   async start(self: string): Promise<void> {
     const options = { ...this.options, self, directory: join(this.options.directory, self) };
-    this.#nodes.set(self, await WorkerProcess.start({ role: 'library node', options }));
+    this.#nodes.set(self, await WorkerProcess.start({ role: 'library node', options }, options.nodeFlags));
   }
 
   /** Resolves once a write has succeeded at every node. */
