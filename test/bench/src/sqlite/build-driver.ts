@@ -27,7 +27,8 @@ export const buildDriver = (importer: string | URL = import.meta.url): void => {
   const marker = join(folder, 'build/cache-key');
   while (!tryLock(lock));
   try {
-    if (existsSync(join(folder, 'prebuilds')) || (existsSync(marker) && [key, defaultKey].includes(readFileSync(marker, 'utf8')))) return;
+    const installedKey = existsSync(addon) && existsSync(marker) ? readFileSync(marker, 'utf8') : undefined;
+    if (existsSync(join(folder, 'prebuilds')) || installedKey === key || installedKey === defaultKey) return;
     const cached = cachedDirectory(key, (directory) => {
       const { status, stderr } = spawnSync('npm', ['run', 'install'], { cwd: folder, encoding: 'utf8', timeout: BUILD_TIMEOUT_MS });
       if (status !== 0) throw new Error(`better-sqlite3 could not be built:\n${stderr.slice(-2000)}`);
