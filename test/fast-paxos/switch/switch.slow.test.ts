@@ -17,7 +17,7 @@ describe('the switch', () => {
   test('goes to Fast Paxos, to custom quorums and back, while clients with either program write', () => {
     const cluster = new RollingCluster('abc', CLASSIC).deploy('old', CLASSIC).deploy('new', FAST);
     expect(
-      Object.entries(cluster.status()).filter(([name, value]) => /InForce|rollback|FastVotes/.test(name) && value !== undefined),
+      Object.entries(cluster.status()).filter(([name, value]) => /^active|rollback|FastVotes/.test(name) && value !== undefined),
     ).toEqual([]);
     const writeAtClients = () => cluster.write('old').write('new');
     writeAtClients().roll('abc', FAST).untilActive('fastMajority').run(3000);
@@ -133,7 +133,7 @@ test('a register follows a switch, but one that is added later has fixed members
 });
 
 describe('the quorums of an operator', () => {
-  test('return during the rollback, across several switches', () => {
+  test('are restored by a rollback, across several switches', () => {
     const cluster = new RollingCluster('abc', CLASSIC);
     cluster.change({ quorums: counts(TWO_OF_THREE) });
     cluster.roll('abc', FAST).untilActive('fastMajority');

@@ -100,7 +100,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['fast-votes-dropped-early', SWITCH, 'deletes fast votes only once'],
   ['switch-waits-for-no-member', SWITCH, 'waits for a member that asks for other quorums'],
   ['rollback-only-from-a-program', SWITCH, 'do not keep the rollback from starting'],
-  ['rollback-to-the-initial-rule', SWITCH, 'return during the rollback, across several switches'],
+  ['rollback-to-the-initial-rule', SWITCH, 'are restored by a rollback, across several switches'],
 ];
 
 /** The tests for the mutants that no simulated scenario is known to catch. */
