@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { NODE_FLAGS } from '../../packages/redis-store/src/cluster/node-flags.js';
+import { dataLimitCommand } from '../support/data-limit.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { built, Program, programCalled } from '../support/program.js';
 import { bulk, RawClient } from './support/raw-client.js';
@@ -149,7 +150,7 @@ test('a node keeps serving when the reader of its log is gone, and reports that 
 test.runIf(process.platform === 'linux')('a node with 3 MB of data stays within 640 MB of memory while 700 MB are written', async () => {
   const cluster = await ProcessCluster.open({ ids: ['a'] });
   const { command, ready } = cluster.storeLaunch('a', 'main.js');
-  const limited = ['sh', '-c', `ulimit -d ${640 * 1024} && exec "$0" "$@"`, process.execPath, ...NODE_FLAGS, ...command.slice(1)];
+  const limited = ['sh', '-c', `${dataLimitCommand(640 * 1024)} && exec "$0" "$@"`, process.execPath, ...NODE_FLAGS, ...command.slice(1)];
   const node = await cluster.startWith('a', { command: limited, ready });
   await node.prints('node a leads');
   const client = await RawClient.to(cluster.clientPort('a'));
