@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
-import { dataLimitCommand } from '../support/data-limit.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver);
@@ -56,6 +55,5 @@ test.runIf(process.platform === 'linux')('a read that runs out of memory right a
     await execute('INSERT INTO files VALUES (1)');
     const code = await codeOf('SELECT zeroblob(100 << 20) || a.x FROM t a, t b ORDER BY random()');
     return [code, await codeOf('INSERT INTO files VALUES (2)'), (await execute('SELECT * FROM files')).values];`;
-  // The child process that runs the read has a watchdog thread.
-  expect(await resultOf(body, dataLimitCommand(700_000, 2))).toEqual(['SQLITE_NOMEM', 'done', [[1], [2]]]);
+  expect(await resultOf(body, 'ulimit -d 700000')).toEqual(['SQLITE_NOMEM', 'done', [[1], [2]]]);
 });

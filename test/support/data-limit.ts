@@ -7,5 +7,5 @@ const codeRangeKib = (): number => {
   return sizes.reduce((sum, bytes) => sum + bytes, 0) / 1024;
 };
 
-/** Returns the shell command that leaves `kib` of writable memory to a Node process with this many JavaScript threads. Linux only. */
-export const dataLimitCommand = (kib: number, threads = 1): string => `ulimit -d ${kib + threads * codeRangeKib()}`;
+/** Returns the shell command that leaves `kib` of writable memory to a Node process without worker threads. Linux only. */
+export const dataLimitCommand = (kib: number): string => `ulimit -d ${kib + codeRangeKib()}`;
