@@ -60,7 +60,7 @@ test.each(byTier(['ZeroMQ'], ['ZeroMQ', 'NATS']))(
         await allReady();
       }
     };
-    const active = async (activeProtocol: string, activeQuorums: string): Promise<void> => {
+    const untilActive = async (activeProtocol: string, activeQuorums: string): Promise<void> => {
       await expect.poll(statuses, POLL).toMatchObject(Array(3).fill({ activeProtocol, activeQuorums }));
       await moreWrites();
     };
@@ -70,12 +70,12 @@ test.each(byTier(['ZeroMQ'], ['ZeroMQ', 'NATS']))(
     await moreWrites();
 
     await roll('fast', 'cba');
-    await active('fastPaxos', 'fastMajority');
+    await untilActive('fastPaxos', 'fastMajority');
 
     clients.push(run('client.js', 'home'));
     await moreWrites();
     await roll('home', 'bac');
-    await active('fastPaxos', 'fastSets');
+    await untilActive('fastPaxos', 'fastSets');
     // The writes of two clients collide, and would keep the fast path closed.
     expect(await clients.pop()!.kill()).toBeNull();
     await expect

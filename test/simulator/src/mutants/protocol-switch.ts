@@ -80,7 +80,7 @@ export const protocolSwitchMutants: readonly Mutant[] = [
     file: `${log}/leader/members/switch-planner.ts`,
     find: 'lacking.length > 0',
     replace: 'lacking.length > 0 && newest.quorums.byProgram',
-    breaks: 'the rollback starts whoever wrote the active rule',
+    breaks: 'the rollback starts whether a program or an operator set the active rule',
   },
   {
     name: 'rollback-to-the-initial-rule',
