@@ -4,7 +4,7 @@ import { EarlyFailureReporter } from './test/support/early-failure-reporter.js';
 import { LongestFirstSequencer } from './test/support/longest-first-sequencer.js';
 import { RunJournal } from './test/support/run-journal.js';
 import { SIMULATION_POOL } from './test/support/simulation-pool-worker.js';
-import { byTier } from './test/support/tier.js';
+import { byTier, isDeep } from './test/support/tier.js';
 
 const source = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
@@ -39,7 +39,8 @@ const MINUTE_MS = 60_000;
 const QUICK_TIMEOUT_MS = 4 * MINUTE_MS;
 const LONG_TIMEOUT_MS = byTier(10, 120) * MINUTE_MS;
 const LONG_RUN = { exclude: GENERATED, testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS };
-const REPORTS_FAILURES_EARLY = process.env.npm_lifecycle_event === 'test:long:built' || process.env.SYNOD_TESTS_EARLY_FAILURES === '1';
+const REPORTS_FAILURES_EARLY =
+  isDeep || process.env.npm_lifecycle_event === 'test:long:built' || process.env.SYNOD_TESTS_EARLY_FAILURES === '1';
 const E2E_PRELOADS = ['load-bundled-modules.cjs', 'tune-v8.cjs'].map((name) => `--require "${source(`test/support/${name}`)}"`);
 const E2E_ENVIRONMENT = {
   NODE_OPTIONS: [process.env.NODE_OPTIONS ?? '', ...E2E_PRELOADS].join(' '),

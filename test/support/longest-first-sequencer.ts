@@ -1,15 +1,17 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** The files that run longest, as `.ci/run` lists them. */
+/** The files that run longest, as `.ci/run` and the journal of the deep tier list them. */
 const LONGEST_FILES = [
   'sqlite/changed-replay.slow',
   'simulation/campaign.slow',
+  'operator-week/operator-week.slow',
   'core/specification/multi-paxos/specification.slow',
   'core/specification/register/specification.slow',
   'speculative-paxos/specification/specification.slow',
   'core/node/divergence/write-verification.slow',
   'fast-paxos/specification/specification.slow',
   'simulation/elections.slow',
+  'deploy/kubernetes/scenarios.e2e',
   'packaging/installing.e2e',
   'simulation/mutants.e2e',
   'durability/power-failure.e2e',
