@@ -26,7 +26,7 @@ export const measurePauses = async (run: Run): Promise<void> => {
     );
   for (let i = 0; i < Math.min(pairs, MAX_LONG_RUNS); i++)
     await measure(REPLICATED, replicatedValue, RATES.value, maxEntries, longDuration);
-  await measure(REPLICATED, replicatedValue, RATES.value, SMALL_ENTRIES, duration);
+  await measure(REPLICATED, replicatedValue, RATES.value, SMALL_ENTRIES, longDuration);
   const servers = { [STORE]: store, [findProgram('etcd') === undefined ? 'etcd' : `etcd ${versionOf('etcd')}`]: etcd };
   for (const [system, subject] of Object.entries(servers))
     for (const entries of [maxEntries, SMALL_ENTRIES]) await measure(system, subject, RATES.servers, entries, duration);
