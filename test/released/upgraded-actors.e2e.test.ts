@@ -14,7 +14,8 @@ const CLIENTS = ['web', 'worker'];
 const KEYS = ['k1', 'k2', 'k3', 'k4', 'k5', 'k6'];
 /** How many payments each client makes after each step. */
 const PAYMENTS_PER_STEP = byTier(6, 60);
-const PAYMENT_INTERVAL_MS = 50;
+/** The shorter interval occupies both cores of a small machine, which prolongs every restart. */
+const PAYMENT_INTERVAL_MS = byTier(200, 50);
 const STORE_VERSION = 4;
 const CURRENT = new URL('../../', import.meta.url);
 
