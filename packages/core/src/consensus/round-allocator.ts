@@ -19,7 +19,7 @@ export class RoundAllocator {
   constructor(
     context: ActorContext,
     effects: Effects<RecordDataDirectory | RecordDataDirectoryRetryTimer | CheckpointDurable>,
-    acceptors: readonly string[],
+    private readonly acceptors: readonly string[],
     retry: number,
   ) {
     this.#log = new RoundLog(effects, context.recovered);
@@ -41,6 +41,11 @@ export class RoundAllocator {
   /** @internal True if an acceptor has another data directory on record for this node. */
   get isRefused(): boolean {
     return !this.canAllocate && this.#enrolment.refused;
+  }
+
+  /** @internal Returns true if this node still has to register, and too few of its acceptors are among `founders` to confirm that. */
+  lacksFounders(founders: readonly string[]): boolean {
+    return !this.canAllocate && 2 * this.acceptors.filter((node) => founders.includes(node)).length <= this.acceptors.length;
   }
 
   /**

@@ -255,6 +255,24 @@ describe.each([
     expect(await cluster.settle(cluster.node('c').of(counter).add())).toBe(1);
   });
 
+  test('a non-voting leader reports the loss of its data after all founding voters were replaced, and leads once it is replaced too', async () => {
+    const { cluster, write, changed, empty, problems, leads } = start('ab', ROLES_APART);
+    for (const node of 'cde') {
+      empty(node);
+      await changed({ replace: [node] });
+    }
+    cluster.restart('b');
+    cluster.run(20_000);
+    expect(problems()).toEqual([]);
+    empty('b');
+    expect(whyNotReady(cluster.node('b').status())).toMatch(/lost or replaced/);
+    expect(problems()).toMatchObject([{ code: 'NO_VOTE', nodes: ['b'] }]);
+    await changed({ replace: ['b'] });
+    cluster.crash('a');
+    leads('b');
+    expect(await write()).toBe(1);
+  });
+
   test('synod why reports a lost majority, and not the list, if too few voters are up', () => {
     const { cluster, problems } = start('a');
     cluster.crash('a', 'd', 'e').run(6000);

@@ -34,7 +34,7 @@ export class DataLossTracker {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly membershipView: MembershipView,
-    private readonly rounds: Pick<RoundAllocator, 'isRefused'>,
+    private readonly rounds: Pick<RoundAllocator, 'isRefused' | 'lacksFounders'>,
     private readonly listed: () => readonly string[] | undefined,
   ) {}
 
@@ -99,7 +99,13 @@ export class DataLossTracker {
     const { self, generation } = this.context;
     const member = this.#memberOf(self.node);
     if (member === undefined || !hasRole(member, 'leader')) return false;
-    return member.data === FOUNDER_GENERATION ? this.rounds.isRefused : member.data !== generation;
+    if (member.data !== FOUNDER_GENERATION) return member.data !== generation;
+    return this.rounds.isRefused || (!this.#isVoter(self.node) && this.rounds.lacksFounders(this.#votingFounders));
+  }
+
+  /** The only voters that can confirm or refuse a founder's data. (`RULES.md` §10) */
+  get #votingFounders(): readonly string[] {
+    return this.membershipView.acceptors.filter((node) => this.#memberOf(node)?.data === FOUNDER_GENERATION);
   }
 
   /** A voter's acceptor announces the loss too, but does not always repeat that for the members that restart. */
