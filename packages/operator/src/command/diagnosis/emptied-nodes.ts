@@ -1,6 +1,11 @@
+import type { GroupStatus } from '@synod/core';
 import { type ClusterView, type GroupView, isBlocked, type NodeView } from '../cluster/cluster-view.js';
 
 const hasClusterId = ({ status }: NodeView): boolean => status?.identity !== undefined;
+
+/** Returns true if a voter has data of its group. Only founders are `formed`, and a restarted voter needs a majority to be `admitted`. */
+export const hasGroupData = ({ lostData, formed, admitted, chosen = 0 }: Partial<GroupStatus> = {}): boolean =>
+  lostData === undefined && (formed === true || admitted === true || chosen > 0);
 
 /**
  * Returns the empty voters of a blocked group that cannot learn the cluster's id, because the voters that have their data are no majority.
@@ -9,7 +14,7 @@ const hasClusterId = ({ status }: NodeView): boolean => status?.identity !== und
 const votersWithoutId = (group: GroupView, nodes: readonly NodeView[]): readonly string[] => {
   const voters = nodes.filter(({ name }) => group.members.includes(name) && group.told.get(name)?.roles.includes('acceptor'));
   const empty = voters.filter((node) => !hasClusterId(node) && group.told.get(node.name)?.formed === false);
-  const hasSurvivor = voters.some((node) => hasClusterId(node) && group.told.get(node.name)?.formed === true);
+  const hasSurvivor = voters.some((node) => hasClusterId(node) && hasGroupData(group.told.get(node.name)));
   return isBlocked(group) && hasSurvivor && 2 * empty.length >= voters.length ? empty.map(({ name }) => name) : [];
 };
 

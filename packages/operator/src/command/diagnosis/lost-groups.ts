@@ -1,5 +1,6 @@
 import type { ClusterView, GroupView } from '../cluster/cluster-view.js';
 import { formatList, groupsText } from '../format.js';
+import { hasGroupData } from './emptied-nodes.js';
 import { type Check, groupByValue } from './finding.js';
 import { RECOVERY_STEPS } from './outages.js';
 
@@ -7,10 +8,7 @@ import { RECOVERY_STEPS } from './outages.js';
 const emptiedVotersOf = ({ told, verdict }: GroupView): readonly string[] => {
   const emptied = [...told].flatMap(([node, { lostData }]) => (lostData === undefined ? [] : node)).sort();
   const voters = new Set([...told.values()].flatMap(({ lostData }) => lostData?.voters ?? []));
-  const hasSurvivor = [...told].some(
-    ([node, { lostData, formed, admitted, chosen = 0 }]) =>
-      voters.has(node) && lostData === undefined && (formed === true || admitted === true || chosen > 0),
-  );
+  const hasSurvivor = [...told].some(([node, status]) => voters.has(node) && hasGroupData(status));
   return hasSurvivor || verdict.writes || 2 * emptied.length < voters.size ? [] : emptied;
 };
 
