@@ -1,6 +1,7 @@
 import { backupCopy, type DataCopy, memoryStorage, type Restored, restoreNode, SynodError, topology } from '@synod/core';
 import { from, lastValueFrom, toArray } from 'rxjs';
 import { routesOf } from './availability-checks.js';
+import type { Machine } from './deployed-cluster.js';
 import { BACKUP_KEY, foreignBackup, restoreForeignBackup } from './foreign-backup.js';
 import type { CopySpec, StepArguments } from './history.js';
 import { type Copy, type OperatorWeek, Violation } from './operator-week.js';
@@ -76,7 +77,14 @@ const restoreCluster = async (week: OperatorWeek, copies: readonly DataCopy[]): 
   const otherNodes = Object.fromEntries(others.map((node) => [node, memoryStorage(targets.get(node))]));
   const name = `${cluster.name}2`;
   const options = { self: self!, name, cluster: initial, otherNodes };
-  const report = await restoreNode(options, copies, memoryStorage(targets.get(self!)), ...cluster.program().values());
+  const restoreWith = (lines: Machine['lines']): Promise<Restored> =>
+    restoreNode(options, copies, memoryStorage(targets.get(self!)), ...cluster.program({ lines }).values());
+  const report = await restoreWith(cluster.lines).catch((error: unknown) => {
+    if (!(error instanceof SynodError) || error.code !== 'CHANGED_PROTOCOL') throw error;
+    // After a rollback, the error advises the program with `startedAs`, for the restore only.
+    week.note(`refused: ${error.message}`);
+    return restoreWith(new Map([...cluster.lines].map(([group, line]) => [group, line ?? {}])));
+  });
   week.note(`restored ${[...targets.keys()]}: ${JSON.stringify([...report.groups])}`);
   Object.assign(cluster, { name, initial });
   cluster.storages.clear();
