@@ -6,7 +6,7 @@ const NO_LEADER_TEXT = 'no node leads: a quorum of the voting nodes must be up a
 
 /** The status of a node that can no longer lead, for one that has no acceptor to report the loss. */
 const LOST_DATA = {
-  noVote: 'the cluster has other data on record for it: its data directory was lost or replaced, so it cannot lead',
+  noVote: 'it cannot lead: its data directory was lost or replaced, or too few founding voters remain to confirm it',
   noVoteDiagnosis: { code: 'DATA_REPLACED' },
 } as const;
 

@@ -273,6 +273,24 @@ describe.each([
     expect(await write()).toBe(1);
   });
 
+  test.each([
+    ['the active leader', 'a', ['leader']],
+    ['a standby leader', 'b', ['leader']],
+    ['the active leader with a replica', 'a', ['leader', 'learner']],
+    ['a standby leader with a replica', 'b', ['leader', 'learner']],
+  ])('the replacement of %s, which has no vote, completes although it has its data, and can be repeated', async (_, node, roles) => {
+    const voter = ['proposer', 'acceptor', 'learner'];
+    const { cluster, write, changed, problems, leads } = start('ab', topology({ a: roles, b: roles, c: voter, d: voter, e: voter }));
+    for (const count of [1, 2]) {
+      await changed({ replace: [node] });
+      cluster.run(10_000);
+      expect([await write(), problems()]).toEqual([count, []]);
+    }
+    cluster.crash(node === 'a' ? 'b' : 'a');
+    leads(node);
+    expect(await write()).toBe(3);
+  });
+
   test('synod why reports a lost majority, and not the list, if too few voters are up', () => {
     const { cluster, problems } = start('a');
     cluster.crash('a', 'd', 'e').run(6000);
