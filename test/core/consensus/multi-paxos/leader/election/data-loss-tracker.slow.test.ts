@@ -291,6 +291,17 @@ describe.each([
     expect(await write()).toBe(3);
   });
 
+  test('a waiting replacement of the only leader, which has its data, does not hold up another change', async () => {
+    const voter = ['proposer', 'acceptor', 'learner'];
+    const { cluster, write, change } = start('a', topology({ a: ['leader'], c: voter, d: voter, e: voter }));
+    cluster.crash('e');
+    const replacement = change({ replace: ['a', 'e'] });
+    cluster.run(8000);
+    const removal = follow(cluster.node('d').members.change$({ remove: ['e'] }));
+    cluster.run(5000);
+    expect([replacement.completed, removal.completed, await write()]).toEqual([false, true, 1]);
+  });
+
   test('synod why reports a lost majority, and not the list, if too few voters are up', () => {
     const { cluster, problems } = start('a');
     cluster.crash('a', 'd', 'e').run(6000);
