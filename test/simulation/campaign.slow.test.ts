@@ -119,6 +119,12 @@ describe('under every fault, in all cluster sizes', () => {
     addTo(all, totals);
   });
 
+  // The seed is pinned: the fast votes for a new version must be lost, and a later slot must collide.
+  test('a Fast Paxos leader recovers its own activation of a version below slots that it has already settled', async () => {
+    const { failures } = await runCampaign('durable-actors-fast-paxos', 1, 4000, { seed: 15, sizes: [3] });
+    expect(failures).toEqual([]);
+  });
+
   // Leaders are away for longer than other histories last.
   test('returning leaders recover proposals that no other node received, and idle logs accept late commands', async () => {
     // A late command in a quiet log is rare, and every change of timing moves it to other seeds.

@@ -126,7 +126,9 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
           'its barrier above all that it has found': (state, step) => {
             const { ballot, slot, value } = step;
             const isOwn = value.is === 'barrier' && value.first !== undefined && sameStep(value.first, ballot);
-            return !isOwn || isProposed(state, step) || !isProposedFrom(state, ballot, slot);
+            // Only the first barrier bounds the recovered slots. A later one activates a format or a version, and is recovered like any value.
+            const isFirst = slot <= (leaderOf(state, ballot)?.barrier ?? slot);
+            return !(isOwn && isFirst) || isProposed(state, step) || !isProposedFrom(state, ballot, slot);
           },
           'in an open slot, once a phase-1 quorum has voted there at the last fast step': (state, step) =>
             !isOpen(state, step) || electorate(eraOf(step.ballot)).isPhase1(new Set(votersAt(state, lastFast(step.ballot), step.slot))),
