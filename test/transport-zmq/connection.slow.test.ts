@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { Pull } from 'zeromq';
@@ -26,6 +27,31 @@ test('a peer that accepts connections but sends nothing is reported as silent, n
     reason: expect.stringContaining(`${peers.b} accepts connections, but sends nothing; if it is a node, its process is suspended`),
   });
   expect(a.log).toHaveLength(1);
+});
+
+/** Connects a to b, and stops b. A listener at its endpoint then closes `count` connections, and stops too. */
+const afterClosedConnections = async (count: number) => {
+  const peers = await freePeers();
+  const [a, b] = [await started('a', { bind: peers.a, peers }), await started('b', { bind: peers.b, peers })];
+  await connected(a, 'b');
+  await b.transport.stop();
+  let closed = 0;
+  const listener = createServer((socket) => {
+    if (++closed === count) listener.close();
+    socket.once('data', () => socket.destroy());
+  }).listen(Number(peers.b.split(':').at(-1)), '127.0.0.1');
+  onTestFinished(() => void listener.close());
+  await once(listener, 'close');
+  await reported(a, 'disconnected', ({ node, diagnosis }) => node === 'b' && diagnosis?.code === 'NO_RESPONSE');
+  return a;
+};
+
+test('a peer that accepts one more connection while it exits is not reported as refusing', async () => {
+  expect((await afterClosedConnections(1)).log).toEqual([]);
+});
+
+test('a peer that keeps closing connections after its restart is reported as refusing', async () => {
+  expect((await reported(await afterClosedConnections(2), 'refused')).reason).toContain('closes the connection');
 });
 
 test('only the newest frames are queued for an absent peer, and the others are counted as dropped', async () => {

@@ -61,6 +61,11 @@ export class Connection {
   /** Index in `keys` of the remote node's public key that the current connection attempt uses. */
   #keyIndex = 0;
   #keyFailed = false;
+  /**
+   * True if the last connection that ended had completed its handshake. An exiting process closes its sockets in any order, so it may still
+   * accept the next connection, and then close it. That is no refusal, which would recur.
+   */
+  #mayBeExiting = false;
   #redialTimer: ReturnType<typeof setTimeout> | undefined;
   #closed = false;
 
@@ -202,7 +207,7 @@ export class Connection {
           at: endpoint,
         },
       );
-    } else {
+    } else if (!this.#mayBeExiting || this.#handshakeError !== undefined) {
       const kind = 'another kind of endpoint (nodes connect to "listen", and clients to "clientBind")';
       const others = 'or a node with another transport';
       const guess = curve
@@ -210,6 +215,7 @@ export class Connection {
         : `${kind}, or one with CURVE, ${others}`;
       refused(this.#handshakeError, `${endpoint} closes the connection: is it ${guess}?`);
     }
+    this.#mayBeExiting = was === 'connected';
     // Schedule a reconnect, with the next key if this one may have been rejected. ZeroMQ retries a broken connection by itself, and emits
     // an event for that. But it does not retry after a protocol error, such as a rejected key, and it never tries another key.
     this.#keyFailed = was === 'reached' && keys.length > 1;
