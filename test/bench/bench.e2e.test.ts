@@ -8,7 +8,7 @@ import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { ProcessCluster } from '../support/process-cluster.js';
-import { BUNDLED, type Program, programCalled } from '../support/program.js';
+import { BUNDLED, builtBench, type Program, programCalled } from '../support/program.js';
 import { withRegistryAccess } from '../support/registry-access.js';
 import { byTier } from '../support/tier.js';
 import { RIVALS, type Rival } from './src/connections/rivals.js';
@@ -70,7 +70,9 @@ test('npm run bench -- --publish writes the measured sections into the page', as
   writeFileSync(join(root, 'README.md'), '');
   const options = ['--publish', '--only', sections.join(), '--pairs', '1', '--seconds', '0.1', '--warmup', '0'];
   const sizes = ['--entries', '2000', '--duration', '0.1', '--long-duration', '0.2'];
-  const bench = withRegistryAccess(() => processes.spawn(programCalled('bench/main.js', ...options, ...sizes), {}, root));
+  // The bundle lacks the programs of the section `restate`.
+  const main = byTier('bench/main.js', builtBench('main.js'));
+  const bench = withRegistryAccess(() => processes.spawn(programCalled(main, ...options, ...sizes), {}, root));
   expect(await bench.code, bench.output).toBe(0);
   const written = readFileSync(page, 'utf8');
   expect(written.match(/-->\n\n\|/g)).toHaveLength(sections.length);
