@@ -31,15 +31,19 @@ test.each(SUBJECTS)('injected roles and a plug-in that only delegate leave a his
 });
 
 test.each(SUBJECTS)("the examples' plug-ins hold every invariant of %s under all faults, and report promises", (_, subjectOn) => {
+  let maxBallots = 0;
   for (const seed of seeds(1, 20)) {
     const [subject, audit] = [subjectOn(topology), new Audit()];
-    const { verdict } = simulate({
+    const { verdict, coverage } = simulate({
       ...subject,
       group: (life) => new Group('list', [...subject.group(life).parts, lagReports, auditedAcceptor]),
       besides: () => [constantPart(Audit, audit)],
       ...{ seed, duration: 4000, faults: allFaults, network: rough },
     });
     expect(verdict).toEqual({ verdict: 'passed' });
-    expect(new Set(audit.promises.map(({ ballot }) => ballot)).size).toBeGreaterThan(1);
+    const ballots = new Set(audit.promises.map(({ ballot }) => ballot)).size;
+    expect(ballots).toBeGreaterThan(coverage['leader change'] as number);
+    maxBallots = Math.max(maxBallots, ballots);
   }
+  expect(maxBallots).toBeGreaterThan(1);
 });
