@@ -200,6 +200,19 @@ describe('verification keeps the group available', () => {
     expect(deployment.failures).toEqual([]);
   });
 
+  test('with a nondeterministic program on five nodes under load and message loss, where the losers of a tie copy different slots', () => {
+    const ids = [...IDS, 'd', 'e'];
+    const deployment = new Deployment(1, colocated(ids), (id) => (command) => `${command} on ${id}`);
+    deployment.world.heal({ ...calm, loss: 0.05 });
+    const isWaived = (): boolean => deployment.logged.some((line) => line.includes('are no longer verified'));
+    for (let i = 0; i < 1000 && !isWaived(); i++) {
+      deployment.submit(ids[i % ids.length] as string);
+      deployment.world.runFor(20);
+      expect(deployment.failures).toEqual([]);
+    }
+    expect(isWaived()).toBe(true);
+  });
+
   test('with a nondeterministic program on five nodes, one of which needs a snapshot', () => {
     const ids = [...IDS, 'd', 'e'];
     const isDeterministic = (command: string): boolean => Number(command.split(' ')[1]) < 50;
@@ -269,8 +282,16 @@ const DISPUTED_STOP_SEED = 88;
 const STRANDED_MAJORITY_SEEDS = [748, 986];
 /** A seed at which a learner with acknowledged writes asks for the snapshot of one that has not been contradicted yet. */
 const UNCONTRADICTED_DONOR_SEED = 620;
+/** A seed at which the last node with the old program wins two ties, because the others copy it at different slots. */
+const REPEATED_TIE_SEED = 580;
 
-const REGRESSION_SEEDS = [...DISPUTED_COPY_SEEDS, DISPUTED_STOP_SEED, ...STRANDED_MAJORITY_SEEDS, UNCONTRADICTED_DONOR_SEED];
+const REGRESSION_SEEDS = [
+  ...DISPUTED_COPY_SEEDS,
+  DISPUTED_STOP_SEED,
+  ...STRANDED_MAJORITY_SEEDS,
+  UNCONTRADICTED_DONOR_SEED,
+  REPEATED_TIE_SEED,
+];
 
 test.each([...new Set([...REGRESSION_SEEDS, ...seeds(10, 1000)])])(
   'a rolling deployment of a changed program, with outages, loses no acknowledged write: seed %i',

@@ -81,3 +81,13 @@ test('a loaded snapshot is unverified, whatever was verified before', () => {
   expect([5, 6].map((end) => isVerified(verified, end))).toEqual([true, false]);
   expect(after([{ kind: 'loaded' }], { from: verified })).toMatchObject({ loadedEnd: 7, verifiedEnd: 0 });
 });
+
+test.each<[HealthCause, number, string]>([
+  ['outvoted', 19, 'repairing'],
+  ['outvoted', 21, 'failed'],
+  ['damaged', 19, 'failed'],
+])('a replica that is %s for the third time, %i minutes after a lost tie, is %s', (cause, minutes, state) => {
+  const from = after([{ kind: 'confirmed', ...finding('outvoted'), donors: ['b'], isTie: true }, INSTALLED], { now: 5000 });
+  const repairs = [confirmed(cause), INSTALLED, confirmed(cause), INSTALLED, confirmed(cause)];
+  expect(after(repairs, { from, now: minutes * 60_000 }).status.state).toBe(state);
+});
