@@ -323,5 +323,7 @@ test.each([...new Set([...REGRESSION_SEEDS, ...seeds(10, 1000)])])(
     const missing = deployment.missing();
     expect(missing.flat()).toEqual([]);
     expect(missing.length).toBeGreaterThan(ids.length / 2);
+    const lostTies = deployment.logged.filter((line) => line.includes('all diverged from each other'));
+    if (seed === REPEATED_TIE_SEED) expect(lostTies.length).toBeGreaterThanOrEqual(ids.length);
   },
 );

@@ -82,12 +82,14 @@ test('a loaded snapshot is unverified, whatever was verified before', () => {
   expect(after([{ kind: 'loaded' }], { from: verified })).toMatchObject({ loadedEnd: 7, verifiedEnd: 0 });
 });
 
-test.each<[HealthCause, number, string]>([
-  ['outvoted', 19, 'repairing'],
-  ['outvoted', 21, 'failed'],
-  ['damaged', 19, 'failed'],
-])('a replica that is %s for the third time, %i minutes after a lost tie, is %s', (cause, minutes, state) => {
-  const from = after([{ kind: 'confirmed', ...finding('outvoted'), donors: ['b'], isTie: true }, INSTALLED], { now: 5000 });
-  const repairs = [confirmed(cause), INSTALLED, confirmed(cause), INSTALLED, confirmed(cause)];
-  expect(after(repairs, { from, now: minutes * 60_000 }).status.state).toBe(state);
+const LOST_TIE: Evidence = { kind: 'confirmed', ...finding('outvoted'), donors: ['b'], isTie: true };
+
+test.each<[number, string, string, Evidence]>([
+  [9, 'lost votes', 'serving', confirmed('outvoted')],
+  [10, 'lost votes', 'failed', confirmed('outvoted')],
+  [2, 'cases of damage', 'failed', confirmed('damaged')],
+  [15, 'more ties', 'serving', LOST_TIE],
+])('after a lost tie and %i %s, a replica is %s', (length, _, state, evidence) => {
+  const repairs = Array.from({ length }, () => [evidence, INSTALLED]).flat();
+  expect(after([LOST_TIE, INSTALLED, ...repairs], { now: 5000 }).status.state).toBe(state);
 });

@@ -1,7 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import { formatSlots } from '../../../../replication/divergence/divergence-report.js';
 import type { WriteVerification } from '../../../../replication/divergence/write-verification.js';
-import { isRepeatedTie } from '../../../../replication/health/health-transition.js';
+import { isOutOfRepairs } from '../../../../replication/health/health-transition.js';
 import type { ReplicaHealth } from '../../../../replication/health/replica-health.js';
 import { Kind } from '../../messages/kinds.js';
 import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Standing } from '../../messages.js';
@@ -224,7 +224,9 @@ export class WriteVerifier {
     const ranking = [...peers, { node: this.shared.self, verifiedEnd: this.log.verifiedEnd, differsAt: undefined }];
     const [winner] = ranking.sort((a, b) => b.verifiedEnd - a.verifiedEnd || (a.node < b.node ? -1 : 1));
     if (winner?.differsAt === undefined) return;
-    if (isRepeatedTie(this.#health.current, this.shared.context.now()) && this.#peers.isRepairFutile) this.#waiveVerification();
+    const health = this.#health.current;
+    const isRepeated = health.repairs.hasLostTie && isOutOfRepairs(health, this.shared.context.now());
+    if (isRepeated && this.#peers.isRepairFutile) this.#waiveVerification();
     else this.#repairFrom([winner.node], true);
   }
 

@@ -1,7 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import { ApplyError } from '../../../../replication/apply-errors.js';
 import { DIVERGENCE_CAUSES } from '../../../../replication/divergence/divergence-report.js';
-import { type Health, isTrusted, MAX_CONSECUTIVE_REPAIRS, needsSnapshot } from '../../../../replication/health/health-transition.js';
+import { type Health, isTrusted, needsSnapshot } from '../../../../replication/health/health-transition.js';
 import type { HealthObserver } from '../../../../replication/health/replica-health.js';
 import { Kind } from '../../messages/kinds.js';
 import type { Reply } from '../../messages.js';
@@ -93,10 +93,10 @@ export class HealthSupervisor implements HealthObserver {
 
   /** Throws the error of a failed replica, once the records that its next start needs are durable. */
   stopIfFailed(): void {
-    const { status, error } = this.shared.replica.health.current;
+    const { status, error, repairs } = this.shared.replica.health.current;
     if (status.state !== 'failed' || this.saver.delaysStop) return;
     if ((this.record.isWriting || this.replay.isDiscarding) && !this.shared.isDiskLow()) return;
-    const repeated = `${status.reason}. It was repaired ${MAX_CONSECUTIVE_REPAIRS} times in a row and has diverged again, so it is stopping. ${DIVERGENCE_CAUSES}. Changed logic needs a new state machine version (docs/upgrade-your-application.md). Give this node the same program and library versions as the others, check its disk, and start it again: it then fetches their state`;
+    const repeated = `${status.reason}. It was repaired ${repairs.count} times in a row and has diverged again, so it is stopping. ${DIVERGENCE_CAUSES}. Changed logic needs a new state machine version (docs/upgrade-your-application.md). Give this node the same program and library versions as the others, check its disk, and start it again: it then fetches their state`;
     throw error ?? new ApplyError('ANSWERED_ALONE', repeated);
   }
 
