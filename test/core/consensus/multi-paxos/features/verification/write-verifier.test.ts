@@ -106,34 +106,44 @@ test.each([
 describe('a replica that is repaired repeatedly', () => {
   const MAJORITY = [report(OTHER, END), report(OTHER, END)] as const;
   const EARLY_TIE = [report(OTHER, 0, 'outnumbered'), report(THIRD, 0, 'outnumbered')] as const;
+  const changes = [{ next: END - 1, checksum: OWN }];
+  /** The report of a learner that had this replica's state before the last slot. */
+  const fork = (checksum: number, verifiedEnd: number): ChecksumReport => ({ ...report(checksum, verifiedEnd, 'ranked'), changes });
+  const OUTCOMES = { 'waives verification': ['serving', true], 'is repaired': ['repairing', false], stops: ['failed', false] };
   /** The successive reports of b and c in each kind of dispute. */
   const DISPUTES = {
     majority: [MAJORITY],
     tie: [[report(OTHER, 3, 'ranked'), report(THIRD, 0, 'ranked')]],
+    'two-way fork': [[fork(OTHER, END), fork(OTHER, 0)]],
+    'three-way fork': [[fork(OTHER, END), fork(THIRD, 0)]],
     'tie that ends in copies': [EARLY_TIE, MAJORITY],
     'majority after a verified tie': [EARLY_TIE, [report(OWN, 0), report(OWN, 0)], MAJORITY],
   } as const;
 
-  test.each<[(keyof typeof DISPUTES | 'pause')[], string]>([
-    [['majority', 'tie', 'tie'], 'waives verification'],
-    [['tie', 'majority', 'tie'], 'waives verification'],
-    [['tie that ends in copies', 'majority', 'tie'], 'waives verification'],
-    [['majority', 'majority', 'tie'], 'stops'],
-    [['tie', 'tie', 'majority'], 'stops'],
-    [['tie', 'tie', 'tie that ends in copies'], 'stops'],
-    [['majority after a verified tie', 'majority', 'tie'], 'stops'],
-    [['tie', 'pause', 'majority', 'majority', 'tie'], 'stops'],
+  test.each<[(keyof typeof DISPUTES | 'pause')[], keyof typeof OUTCOMES]>([
+    [['majority', 'tie', 'three-way fork'], 'waives verification'],
+    [['tie', 'majority', 'three-way fork'], 'waives verification'],
+    [['tie that ends in copies', 'majority', 'three-way fork'], 'waives verification'],
+    [['tie', 'three-way fork'], 'is repaired'],
+    [['tie', 'tie', 'tie'], 'is repaired'],
+    [['tie', 'tie', 'two-way fork'], 'is repaired'],
+    [['majority', 'majority', 'three-way fork'], 'is repaired'],
+    [['tie', 'tie', 'majority'], 'is repaired'],
+    [['tie', 'tie', 'tie that ends in copies'], 'is repaired'],
+    [['majority after a verified tie', 'majority', 'majority'], 'stops'],
+    [['tie', 'pause', 'majority', 'majority', 'majority'], 'stops'],
   ])('after %j %s', (steps, outcome) => {
     const { verifier, health, clock, donorsAfter } = verifying();
     health.observer = { now: () => clock.now, onHealthChanged: ignore };
     for (const step of steps) {
       health.report({ kind: 'installed' });
       verifier.reset('verifiable');
+      verifier.log.set(END - 1, OWN);
       verifier.start();
       if (step === 'pause') clock.now += 3_600_000;
       else for (const [b, c] of DISPUTES[step]) donorsAfter(b, c);
     }
-    expect([health.current.status.state, health.isVerified(END)]).toEqual(outcome === 'stops' ? ['failed', false] : ['serving', true]);
+    expect([health.current.status.state, health.isVerified(END)]).toEqual(OUTCOMES[outcome]);
   });
 });
 
