@@ -10,6 +10,7 @@ export const RELEASES = [
   '935859d5',
   '529466f9',
   'eec9f61d',
+  '43ee0f5f',
 ] as const;
 
 export type Release = (typeof RELEASES)[number];
