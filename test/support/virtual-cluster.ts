@@ -185,6 +185,11 @@ export class VirtualCluster {
     this.#processes.get(id)?.pause(ms);
   }
 
+  /** Charges CPU time to a node. Call it from code that the node is running. Delays the node's frames only with option `network`. */
+  spend(id: string, ms: number): void {
+    this.#processes.get(id)?.spend(ms);
+  }
+
   /** Cuts all links of a node, until `network.heal()` or the returned function is called. */
   isolate(id: string): () => void {
     const others = new Set([...this.topology.nodes, ...this.#nodes.keys()]);
@@ -316,7 +321,7 @@ export class VirtualCluster {
         if (!container.isBound(token)) container.bind(token).toConstantValue(create());
       };
       bind(SCHEDULER, () => scheduler);
-      bind(WALL_CLOCK, () => ({ now: () => EPOCH_MS + this.scheduler.now() + (this.clockOffsetsMs.get(id) ?? 0) }));
+      bind(WALL_CLOCK, () => ({ now: () => EPOCH_MS + scheduler.now() + (this.clockOffsetsMs.get(id) ?? 0) }));
       bind(RANDOM, () => random);
       bind(LOGGER, () => ({ ...silentLogger, warn: write, error: write }));
       bind(MEMORY, () => ({ isShort: () => false }));

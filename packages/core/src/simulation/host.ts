@@ -176,7 +176,7 @@ export class Host {
       life: incarnation,
       scheduler,
       random,
-      wallClock: { now: () => this.clocks.day },
+      wallClock: { now: () => this.clocks.day + Math.floor(scheduler.busyMs) },
       transport: this.network.transport(id, scheduler),
       disk: this.disk.mount(scheduler),
       tracing: this.trace.sink === undefined ? 'rules' : 'messages',

@@ -21,18 +21,23 @@ export class MachineClock {
   }
 
   set rate(rate: number) {
-    this.#base = this.#scaledMicros;
+    this.#base = this.#scaledMicrosAt(this.trueTime.micros);
     this.#since = this.trueTime.micros;
     this.#rate = rate;
   }
 
   /** The time since the simulation started, in µs by this machine's clock. */
   get micros(): number {
-    return Math.floor(this.#scaledMicros / TRUE_RATE_PER_MILLE);
+    return this.microsAt(this.trueTime.micros);
   }
 
-  get #scaledMicros(): number {
-    return this.#base + (this.trueTime.micros - this.#since) * this.#rate;
+  /** Returns the reading that this clock will have at a true time, if its rate does not change. */
+  microsAt(trueMicros: number): number {
+    return Math.floor(this.#scaledMicrosAt(trueMicros) / TRUE_RATE_PER_MILLE);
+  }
+
+  #scaledMicrosAt(trueMicros: number): number {
+    return this.#base + (trueMicros - this.#since) * this.#rate;
   }
 
   /** Converts a duration of `micros` on this clock to true µs, rounding up so that no timer fires early. */

@@ -1,5 +1,6 @@
 import type { Delay } from './delay-distributions.js';
 import type { LayeredValue } from './layered-value.js';
+import type { LinkQueue } from './link-queue.js';
 
 /** The delay and fault rates of the network. Probabilities are per mille. */
 export interface NetworkConditions {
@@ -21,6 +22,8 @@ export interface Link {
   cuts: number;
   /** The number of frames in flight. */
   queued: number;
+  /** The frames that have not left yet, if the bandwidth is limited. */
+  sendQueue?: LinkQueue;
   /** The arrival time in µs of the last in-order frame. */
   lastArrival: number;
   /**

@@ -6,6 +6,7 @@ import { between, mostly } from './delay-distributions.js';
 import { FrameInFlight } from './frame-in-flight.js';
 import type { HeldFrame } from './held-frame.js';
 import { LayeredValue } from './layered-value.js';
+import { type Bandwidth, LinkQueue } from './link-queue.js';
 import type { FrameLimit, HoldPolicy, Link, MessageFilter, NetworkConditions } from './network-link-types.js';
 import { ReplayFrameSample } from './replay-frame-sample.js';
 import type { SeededRandom } from './seeded-random.js';
@@ -68,6 +69,10 @@ export class SimulatedNetwork {
   #healCount = 0;
   /** True if transports offer `broadcast`, through a broker that forwards all frames in one total order. Set it before nodes boot. */
   hasBroker = false;
+  /** Returns the bandwidth of a link, which `heal` does not change. By default, and for undefined, it is unlimited. */
+  bandwidthOf: ((from: string, to: string) => Bandwidth | undefined) | undefined;
+  /** The total size of the frames that `counts.sent` counts. */
+  sentBytes = 0;
 
   constructor(
     private readonly scheduler: VirtualScheduler,
@@ -255,17 +260,22 @@ export class SimulatedNetwork {
     const messages = this.trace.messagesInFrame(from, to);
     if (!this.#transports.has(to) && to !== EVERY_NODE) return false;
     const link = this.#link(from, to);
-    const conditions = link.now;
-    if (bytes.length > this.maxFrameBytes || link.queued >= MAX_QUEUED_FRAMES) {
+    if (bytes.length > this.maxFrameBytes || link.queued >= MAX_QUEUED_FRAMES || link.sendQueue?.hasRoomFor(bytes.length) === false) {
       counts.overflowed++;
       return false;
     }
     const digest = digestBytes(bytes);
     counts.sent++;
+    this.sentBytes += bytes.length;
     this.trace.mix('send', from, to, digest);
     this.#replaySample?.offer({ from, to, bytes, digest, messages });
-    const arrival = (): number => this.scheduler.micros + Math.round(conditions.delay(random) * 1000);
-    this.#transmit(new FrameInFlight(this, link, from, to, bytes, digest, messages), arrival);
+    const frame = new FrameInFlight(this, link, from, to, bytes, digest, messages);
+    const sender = this.#transports.get(from)?.life;
+    const bandwidth = this.bandwidthOf?.(from, to);
+    const transmit = (waitMs = 0): void =>
+      this.#transmit(frame, () => this.scheduler.micros + Math.round((waitMs + link.now.delay(random)) * 1000));
+    if (bandwidth === undefined) transmit(sender?.busyMs);
+    else (link.sendQueue ??= new LinkQueue(this.scheduler)).push(bytes.length, bandwidth, sender, transmit);
     return true;
   }
 

@@ -163,6 +163,8 @@ export class VirtualScheduler implements SchedulerLike {
 export class ChildScheduler implements SchedulerLike {
   /** The time in µs until which this process is paused. */
   resumesAt = 0;
+  /** The time in µs at which the work that `spend` has charged ends. */
+  #busyUntil = 0;
   #alive = true;
   /** The number of crash points until the process crashes; 0 if no crash is planned. */
   #crashPointsLeft = 0;
@@ -182,9 +184,16 @@ export class ChildScheduler implements SchedulerLike {
     return this.resumesAt > this.parent.micros;
   }
 
+  /** The true time in ms by which `spend` has put this process ahead of the simulation. */
+  get busyMs(): number {
+    return Math.max(0, this.#busyUntil - this.parent.micros) / 1000;
+  }
+
   /** Returns this process's time in ms. Only differences are meaningful, because each process has its own origin. */
   now(): number {
-    return this.origin + (this.clock ?? this.parent).micros / 1000;
+    const { clock, parent } = this;
+    if (this.#busyUntil <= parent.micros) return this.origin + (clock ?? parent).micros / 1000;
+    return this.origin + (clock?.microsAt(this.#busyUntil) ?? this.#busyUntil) / 1000;
   }
 
   schedule<T>(work: (this: SchedulerAction<T>, state?: T) => void, delay?: number, state?: T): Subscription;
@@ -204,13 +213,26 @@ export class ChildScheduler implements SchedulerLike {
     this.resumesAt = Math.max(this.resumesAt, this.parent.micros + toMicros(ms));
   }
 
+  /**
+   * Charges `ms` of CPU time to the code that is running. The process's clock shows that time at once, its later frames and timers start
+   * after it, and its other events wait.
+   */
+  spend(ms: number): void {
+    this.#busyUntil = Math.max(this.#busyUntil, this.parent.micros) + toMicros(ms);
+    this.resumesAt = Math.max(this.resumesAt, this.#busyUntil);
+  }
+
   /** Changes the rate of this process's clock, and reschedules its events to fire at the same readings of that clock. */
   setRate(rate: number): void {
     const { clock } = this;
     if (clock === undefined || clock.rate === rate) return;
     const before = clock.rate;
     clock.rate = rate;
-    this.parent.stretch(this, (micros) => Math.ceil((micros * before) / rate));
+    const stretch = (micros: number): number => Math.ceil((micros * before) / rate);
+    this.parent.stretch(this, stretch);
+    // The process has already read the time at which its work ends, and its clock must not run backwards.
+    const busyMicros = this.#busyUntil - this.parent.micros;
+    if (busyMicros > 0) this.spend((stretch(busyMicros) - busyMicros) / 1000);
   }
 
   /**
@@ -252,7 +274,7 @@ class VirtualAction<T> extends Subscription implements SchedulerAction<T>, Virtu
   schedule(state?: T, delay = 0): Subscription {
     if (this.closed || this.owner?.alive === false) return this;
     this.state = state;
-    this.scheduler.post(this, this.owner === undefined ? delay : this.owner.trueDelay(delay));
+    this.scheduler.post(this, this.owner === undefined ? delay : this.owner.busyMs + this.owner.trueDelay(delay));
     return this;
   }
 
