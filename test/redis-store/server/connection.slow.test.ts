@@ -1,4 +1,4 @@
-import { UnknownOutcomeError } from '@synod/core';
+import { RefusedError, UnknownOutcomeError } from '@synod/core';
 import { EMPTY } from 'rxjs';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { LIMITS } from '../../../packages/redis-store/src/server/limits.js';
@@ -77,7 +77,24 @@ describe('the server', () => {
     other.socket.destroy();
   });
 
-  test('runs no command pipelined after one with an unknown outcome, even if it was not read yet', async () => {
+  test('stops a pipeline at a refused write, but not at a refused read, and serves the commands that are sent afterwards', async () => {
+    const client = await RawClient.to(port);
+    store.before = (sent) => {
+      if (sent === 'read STRLEN' || sent === 'write INCR') throw new RefusedError('UNAVAILABLE', 'too late');
+    };
+    // Each PING ends a batch.
+    client.send('STRLEN k\r\nPING\r\nSET k 7\r\nPING\r\nINCR k\r\nPING\r\nAPPEND k 9\r\nMULTI\r\nDEL k\r\nEXEC\r\n');
+    const [refused, stopped] = ['-UNAVAILABLE too late\r\n', '-UNAVAILABLE a write before it was refused, so nothing happened\r\n'];
+    await client.expect(`${refused}+PONG\r\n+OK\r\n+PONG\r\n${refused}+PONG\r\n${stopped}+OK\r\n+QUEUED\r\n${stopped}`);
+    client.send('GET k\r\n');
+    await client.expect('$1\r\n7\r\n');
+    client.socket.destroy();
+  });
+
+  test.each([
+    ['one with an unknown outcome', new UnknownOutcomeError('no outcome in time', () => EMPTY), ['-TIMEOUT', '-UNAVAILABLE', '']],
+    ['a refused write', new RefusedError('UNAVAILABLE', 'too late'), ['-UNAVAILABLE', '']],
+  ])('runs no command pipelined after %s, even if it was not read yet', async (_, error, expected) => {
     const client = await RawClient.to(port);
     let isFirst = true;
     store.before = async () => {
@@ -85,11 +102,11 @@ describe('the server', () => {
       isFirst = false;
       // Send until the server stops reading.
       await expect.poll(() => client.socket.writableLength).toBeGreaterThan(0);
-      throw new UnknownOutcomeError('no outcome in time', () => EMPTY);
+      throw error;
     };
     client.send(`INCR first\r\n${'APPEND k 0123456789\r\n'.repeat(300_000)}`);
     const replies = (await client.rest()).split('\r\n').map((reply) => reply.split(' ')[0]);
-    expect([...new Set(replies)]).toEqual(['-TIMEOUT', '-UNAVAILABLE', '']);
+    expect([...new Set(replies)]).toEqual(expected);
     expect(store.sent).toHaveLength(1);
   });
 

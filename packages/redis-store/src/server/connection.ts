@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
-import { MemoryFullError, QueryError } from '@synod/core';
+import { MemoryFullError, QueryError, RefusedError } from '@synod/core';
 import type { Failure, Reply } from '../store/reply.js';
+import { WATCH_KEYS } from '../store/watch-commands.js';
 import { accessOf } from './command-batch.js';
 import { interpret, protocolError } from './command-dispatch.js';
 import { failureFrom, unavailable } from './error-replies.js';
@@ -30,6 +31,11 @@ const CLIENT_EVICTED = unavailable(
 );
 
 const PREVIOUS_OUTCOME_UNKNOWN = unavailable('the outcome of the command before it is unknown, so nothing happened');
+const PREVIOUS_WRITE_REFUSED = unavailable('a write before it was refused, so nothing happened');
+
+/** WATCH goes through the log, but changes no key. If it fails, its transaction is aborted as after a conflict. */
+const changesData = ({ access, request }: StoreTask): boolean =>
+  access === 'write' && !('command' in request && request.command === WATCH_KEYS);
 
 const LINEARIZABLE = { consistency: 'linearizable' } as const;
 const LOCAL = { consistency: 'local' } as const;
@@ -168,7 +174,7 @@ export class Connection {
           // that read fails.
           isSplit = error instanceof QueryError && batch.length > 1 && accessOf(batch) !== 'write';
           if (error instanceof MemoryFullError) replies = await this.#sendWhileFull(batch);
-          else if (!isSplit) replies = this.#failBatch(batch, failureFrom(error));
+          else if (!isSplit) replies = this.#failBatch(batch, error);
         }
         for (let i = 0; i < replies.length; i++) {
           const { finish } = batch[i]!;
@@ -223,19 +229,25 @@ export class Connection {
   #sendWhileFull(batch: readonly StoreTask[]): Promise<readonly Reply[]> {
     const { backend, logFormat } = this.serverState;
     const requests = batch.map(({ request }) => request);
-    return submitWhileFull(backend.client, requests, logFormat.current).catch((error) => this.#failBatch(batch, failureFrom(error)));
+    return submitWhileFull(backend.client, requests, logFormat.current).catch((error) => this.#failBatch(batch, error));
   }
 
-  #failBatch(batch: readonly StoreTask[], failure: Failure): readonly Reply[] {
+  #failBatch(batch: readonly StoreTask[], error: unknown): readonly Reply[] {
+    const failure = failureFrom(error);
     // The command that timed out may still be in flight. To preserve order, refuse the queued commands, which could overtake it.
-    if (failure.error.startsWith('TIMEOUT')) {
-      this.#queue.failStoreTasks(PREVIOUS_OUTCOME_UNKNOWN);
-      // Unparsed input from the client must not overtake the timed-out command either, so close the connection if there is any.
-      if (this.socket.isPaused() || this.#reader.bufferedBytes > 0) this.#ending = true;
-    }
+    if (failure.error.startsWith('TIMEOUT')) this.#stopPipeline(PREVIOUS_OUTCOME_UNKNOWN);
+    // An overloaded group refuses some batches and accepts the next, which would leave gaps in the pipeline's writes.
+    else if (error instanceof RefusedError && error.code === 'UNAVAILABLE' && batch.some(changesData))
+      this.#stopPipeline(PREVIOUS_WRITE_REFUSED);
     // If a batch with writes timed out, its reads get an UNAVAILABLE error instead of TIMEOUT, because a read certainly had no effect.
     const isUnknown = failure.error.startsWith('TIMEOUT') && accessOf(batch) === 'write';
     return batch.map(({ access }) => (isUnknown && access === 'read' ? PREVIOUS_OUTCOME_UNKNOWN : failure));
+  }
+
+  /** Fails the queued commands that need the store. Unparsed input must not run either, so the connection is closed if there is any. */
+  #stopPipeline(failure: Failure): void {
+    this.#queue.failStoreTasks(failure);
+    if (this.socket.isPaused() || this.#reader.bufferedBytes > 0) this.#ending = true;
   }
 
   /** Writes all buffered output to the socket in one call. */
