@@ -91,6 +91,20 @@ describe('lag detection: a learner', () => {
     expect([detector.isBehind(took + probation - 1), detector.isBehind(took + probation)]).toEqual([true, false]);
   });
 
+  test('has a mere backlog only if it has kept up through its probation, and has not lacked entries since', () => {
+    const detector = new LagDetector();
+    const hasBacklogAt = (at: number, commit: number, next: number): boolean => {
+      detector.update(commit, next, at);
+      return detector.hasBacklog(at);
+    };
+    const replay = [hasBacklogAt(0, 5, 5), hasBacklogAt(10, 600, 5), hasBacklogAt(3000, 600, 300), hasBacklogAt(6000, 600, 600)];
+    const relapse = [hasBacklogAt(7000, 700, 600), hasBacklogAt(9000, 700, 650), hasBacklogAt(10_000, 700, 700)];
+    expect([...replay, ...relapse]).not.toContain(true);
+    expect([hasBacklogAt(12_000, 900, 700), hasBacklogAt(15_000, 900, 800), detector.isLagging]).toEqual([false, true, true]);
+    detector.markLagging(900, 15_000);
+    expect(detector.hasBacklog(15_000)).toBe(false);
+  });
+
   test('that has only replayed its own log is ready at once', () => {
     const detector = new LagDetector();
     detector.update(600, 0, 0);

@@ -19,6 +19,8 @@ export class LagDetector {
   /** The time at which the learner last fell behind. Undefined while it replays its own log, unless the replay is slow. */
   #laggingSince: number | undefined;
   #probationEnd = Number.NEGATIVE_INFINITY;
+  /** The end of the probation that followed the learner's startup or its last lack of entries. Infinity until it has caught up from that. */
+  #recoveredAt = Number.POSITIVE_INFINITY;
   /** The slot that a lagging learner must reach before it can count as keeping up: the commit index when it was found to be behind. */
   #overdueEnd = 0;
   /**
@@ -34,8 +36,11 @@ export class LagDetector {
     if (isReached) this.#goal = next >= commit ? undefined : { slot: commit, at: now };
     if (next >= commit) this.#markCaughtUp(now);
     else if (goal === undefined) return;
-    else if (now - goal.at > MAX_LAG_MS) this.markLagging(0, goal.at);
+    else if (now - goal.at > MAX_LAG_MS) this.#markSlow(goal.at);
     else if (isReached && next >= this.#overdueEnd) this.#markCaughtUp(now);
+    // Without a goal, a learner that has just started may only be unaware of the log that it must replay.
+    if (goal !== undefined && !this.#isLagging && this.#recoveredAt === Number.POSITIVE_INFINITY)
+      this.#recoveredAt = Math.max(now, this.#probationEnd);
   }
 
   /** Marks the learner as lagging if its `next` slot is more than a few slots behind `commit`, the commit index of a newly seen leader. */
@@ -45,14 +50,14 @@ export class LagDetector {
 
   /** Marks the learner as lagging from time `since` on. It must execute all slots below `commit` before it can count as caught up. */
   markLagging(commit: number, since: number): void {
-    this.#isLagging = true;
-    this.#laggingSince ??= since;
+    this.#recoveredAt = Number.POSITIVE_INFINITY;
+    this.#markSlow(since);
     this.#overdueEnd = Math.max(this.#overdueEnd, commit);
   }
 
   /** True if the learner had executed all slots known to be chosen at the last update, and has not been marked as lagging since. */
   get isLevel(): boolean {
-    return this.#goal === undefined && !this.#isLagging;
+    return this.#goal === undefined && !this.#isLagging && this.#recoveredAt !== Number.POSITIVE_INFINITY;
   }
 
   /** True if the learner has not caught up yet. */
@@ -63,6 +68,17 @@ export class LagDetector {
   /** True if the learner has not caught up yet, or caught up too recently to count as recovered (see `MAX_PROBATION_MS`). */
   isBehind(now: number): boolean {
     return this.#isLagging || now < this.#probationEnd;
+  }
+
+  /** True if the learner is behind only because it executes slowly: it has kept up once, and has not lacked entries since. */
+  hasBacklog(now: number): boolean {
+    return now >= this.#recoveredAt && this.isBehind(now);
+  }
+
+  #markSlow(since: number): void {
+    this.#isLagging = true;
+    this.#laggingSince ??= since;
+    if (since < this.#recoveredAt) this.#recoveredAt = Number.POSITIVE_INFINITY;
   }
 
   #markCaughtUp(now: number): void {
