@@ -274,6 +274,20 @@ groups:
             They were refused, or their outcome is unknown. Too few nodes may be responding, too many calls may be queued, or disks may be
             nearly full: run "synod why" for the cause.
 
+      # Needs no metrics of clients. The windows bridge the scrapes that find a queue just emptied.
+      - alert: SynodOverloaded
+        expr: >-
+          sum by (namespace, job, group) (rate(synod_shed_total[2m])) > 0
+          or max by (namespace, job, group) (max_over_time(synod_group_overloaded[1m]))
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: Group {{ $labels.group }} receives more work than it can do
+          description: >-
+            Calls wait for over a second, or are dropped. Run "synod why" for the bottleneck, and reduce the load. The group then recovers
+            without a restart.
+
       - alert: SynodNodeHeldUp
         expr: >-
           histogram_quantile(0.99, sum by (namespace, job, instance, le) (rate(synod_event_loop_lag_seconds_bucket[5m]))) > 0.5

@@ -1,5 +1,6 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 import { oneLine } from '@synod/core/text';
+import { isBackloggedLeader } from './bottlenecks.js';
 import { isNonMember, isPlacedElsewhere } from './group-placement.js';
 import { isOnlyBehind, reportedVerdict } from './reported-verdict.js';
 
@@ -32,12 +33,14 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
   const needsNoVote = (status: GroupStatus): boolean =>
     isNonVoter(status) ||
     (addition === 'awaits rollout' ? isNonMember(status) : addition === undefined && isPlacedElsewhere(status, groups));
+  // Every caller waits for the backlog of a leader, so no other node serves better. That backlog also delays the node's other groups.
+  const toleratesBacklog = Object.values(groups).some(isBackloggedLeader);
   const problems = Object.entries(groups).flatMap(([group, status]) => {
     // After a restart, an emptied acceptor takes its group for new until a voter replies. A leader or a chosen slot disproves that.
     const isDisproved = status.admitted === false && (status.leader !== undefined || (status.chosen ?? 0) > 0);
     const isUnformed = (status.isNew && !isDisproved) || status.obstacleDiagnosis?.code === 'AWAITING_REMOVED_NODES';
     if ((isUnformed && hasOldGroup) || status.lackedBy?.some((other) => status.members?.includes(other) ?? true)) return [];
-    const problem = problemOf(status, needsNoVote(status), joinWaitReason);
+    const problem = problemOf(status, needsNoVote(status), toleratesBacklog, joinWaitReason);
     return problem === undefined ? [] : [oneLine(`group ${group}: ${problem}`)];
   });
   if (problems.length === 0) return undefined;
@@ -48,7 +51,12 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
 /** True if the node is a member whose roles exclude voting, such as a read replica. */
 const isNonVoter = ({ noVoteDiagnosis }: GroupStatus): boolean => noVoteDiagnosis?.code === 'NOT_A_VOTER';
 
-const problemOf = (status: GroupStatus, needsNoVote: boolean, joinWaitReason: string | undefined): string | undefined => {
+const problemOf = (
+  status: GroupStatus,
+  needsNoVote: boolean,
+  toleratesBacklog: boolean,
+  joinWaitReason: string | undefined,
+): string | undefined => {
   const { noVote, admitted, onRecord, isBecomingVoter, catchingUp, chosen, applied } = status;
   const { reads, reason } = reportedVerdict(status, 'running');
   if (!reads && !isOnlyBehind(status)) return reason;
@@ -57,9 +65,10 @@ const problemOf = (status: GroupStatus, needsNoVote: boolean, joinWaitReason: st
   // A node can serve calls through the leader before it learns that its data was lost. A non-member awaits no record.
   if (admitted === false && onRecord === false && noVote === undefined)
     return 'this node has no vote yet: the other voters have not confirmed its data';
-  if (catchingUp !== undefined) return `this node is catching up: ${catchingUp}`;
+  const mayLag = toleratesBacklog && reads && status.hasExecutionBacklog === true;
+  if (catchingUp !== undefined && !mayLag) return `this node is catching up: ${catchingUp}`;
   // The change of a group without a log completes with that of the log that it follows.
   if (isBecomingVoter && (chosen ?? applied) !== undefined) return 'the change that makes this node a voter is not complete yet';
   const behind = (chosen ?? 0) - (applied ?? chosen ?? 0);
-  return behind > MAX_READY_LAG_ENTRIES ? `this node is catching up, and ${behind} entries behind` : undefined;
+  return behind > MAX_READY_LAG_ENTRIES && !mayLag ? `this node is catching up, and ${behind} entries behind` : undefined;
 };

@@ -54,3 +54,22 @@ test('a process stall is reported for a few seconds, and not attributed to the d
   expect(recent.stats.syncs.mean).toBe(3);
   now.mockRestore();
 });
+
+test('shed work is reported for its group until ten seconds after it ends', () => {
+  let reads = 40;
+  const counts = () => [
+    { name: 'shed.reads', group: 'stock', value: reads },
+    { name: 'shed.reads', group: 'orders', value: 3 },
+    { name: 'shed.calls', group: 'orders', plugin: 'limiter', value: reads },
+  ];
+  const node = { measures: () => ({ counts: counts(), durations: [] }), status: () => ({ state: 'running' }) };
+  const recent = new StatsWindow(node as unknown as Node);
+  recent.start();
+  expect(recent.stats.shedding).toEqual({ reads: ['stock', 'orders'] });
+  vi.advanceTimersByTime(9_000);
+  reads++;
+  vi.advanceTimersByTime(5_000);
+  expect(recent.stats.shedding).toEqual({ reads: ['stock'] });
+  vi.advanceTimersByTime(5_000);
+  expect(recent.stats.shedding).toEqual({});
+});

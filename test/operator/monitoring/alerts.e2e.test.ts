@@ -59,6 +59,8 @@ const CASES: readonly (readonly [alert: string, series: readonly Series[]])[] = 
       ...series('synod_commands_total', '0+9x240', '0+9x240', ',group="kv",outcome="refused"'),
     ],
   ],
+  ['SynodOverloaded', series('synod_shed_total', '7x240', '0+40x240', ',group="kv",kind="calls"')],
+  ['SynodOverloaded', series('synod_group_overloaded', '_x240', '1 stale '.repeat(60).trim(), ',group="kv",bottleneck="reads"')],
   ['SynodNodeHeldUp', slow('synod_event_loop_lag_seconds')],
   ['SynodActorDeadLetters', series('synod_actors_dead_letters', '1x240')],
   ['SynodActorTurnsStuck', series('synod_actors_stuck_turns', '0x240', '1 0x9 '.repeat(20).trim())],
@@ -81,6 +83,8 @@ const HEALTHY = [
   ...['stored_limit_bytes', 'idempotency_limit_bytes', 'inbox_limit_messages'].flatMap((name) =>
     series(`synod_actors_${name}`, '1000x240'),
   ),
+  // One short surge.
+  ...series('synod_shed_total', '7x66 900x170', '7x240', ',group="kv",kind="batches"'),
   // One slow turn, and one burst of messages that drains.
   ...series('synod_actors_stuck_turns', '0x240', '0x58 1 0x180'),
   ...series('synod_actors_inbox_messages', '5x50 9000-500x17 5x170'),

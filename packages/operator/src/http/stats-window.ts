@@ -11,6 +11,8 @@ const STALL_THRESHOLD_MS = 2_000;
 const CONNECT_GRACE_MS = 3_000;
 /** Min number of recent event-loop lag measurements needed to conclude that a process has recovered from overload. */
 const MIN_LAG_SAMPLES = 20;
+/** The prefix of the counts of work that a node has dropped under overload. */
+const SHED_PREFIX = 'shed.';
 
 /** Summary statistics of measured durations. */
 export interface DurationStats {
@@ -41,6 +43,11 @@ export interface RecentStats {
   readonly stoodStill?: number;
   /** Number of commands of this node's callers that completed since it started, by group. Absent if the node runs an older version. */
   readonly commands?: Readonly<Record<string, number>>;
+  /**
+   * For each kind of work, the groups in which the node has shed some during the last 5 to 10 s.
+   * @internal
+   */
+  readonly shedding?: Readonly<Record<string, readonly string[]>>;
 }
 
 interface Sample {
@@ -48,6 +55,7 @@ interface Sample {
   readonly sync: Durations;
   readonly lag: Durations;
   readonly leaderChanges: ReadonlyMap<string, number>;
+  readonly shed: Measures['counts'];
   /**
    * True if the process had just resumed from a stall when this sample was taken. Operations that were in flight include the stall in their
    * duration, and may be counted in this sample or the next.
@@ -62,7 +70,7 @@ const NONE: Durations = { count: 0, sum: 0, longest: 0, ranges: [] };
  * earlier totals to subtract.
  */
 export class StatsWindow {
-  #samples: Sample[] = [{ at: performance.now(), sync: NONE, lag: NONE, leaderChanges: new Map(), isWaking: false }];
+  #samples: Sample[] = [{ at: performance.now(), sync: NONE, lag: NONE, leaderChanges: new Map(), shed: [], isWaking: false }];
   #timer: NodeJS.Timeout | undefined;
   /** When the node was first seen in the state `running`. */
   #runningSince: number | undefined;
@@ -127,13 +135,29 @@ export class StatsWindow {
       ...(this.#runningForMs() < CONNECT_GRACE_MS && { justStarted: true }),
       ...(sinceResumeMs < CONNECT_GRACE_MS && { stoodStill: Math.round(this.#lastStall.after) }),
       commands: Object.fromEntries(sumsOf(measures, 'commands.done')),
+      ...(now.shed.length > 0 && { shedding: sheddingBetween(this.#samples.at(-2) ?? before, now) }),
     };
   }
 }
 
 const sampleOf = ({ counts, durations }: Measures): Omit<Sample, 'isWaking'> => {
   const ofNode = (wanted: string): Durations => durations.find(({ name, group }) => name === wanted && group === undefined) ?? NONE;
-  return { at: performance.now(), sync: ofNode('sync'), lag: ofNode('lag'), leaderChanges: new Map(sumsOf({ counts }, 'leader.changes')) };
+  const shed = counts.filter(({ name, plugin }) => name.startsWith(SHED_PREFIX) && plugin === undefined);
+  return {
+    at: performance.now(),
+    shed,
+    sync: ofNode('sync'),
+    lag: ofNode('lag'),
+    leaderChanges: new Map(sumsOf({ counts }, 'leader.changes')),
+  };
+};
+
+const sheddingBetween = (before: Sample, now: Sample): Readonly<Record<string, readonly string[]>> => {
+  const groups: Record<string, string[]> = {};
+  for (const { name, group = '', value } of now.shed)
+    if (value > (before.shed.find((each) => each.name === name && each.group === group)?.value ?? 0))
+      (groups[name.slice(SHED_PREFIX.length)] ??= []).push(group);
+  return groups;
 };
 
 const sumsOf = ({ counts }: Pick<Measures, 'counts'>, wanted: string): readonly [string, number][] =>

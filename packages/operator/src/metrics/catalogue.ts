@@ -1,5 +1,6 @@
 import type { Durations, GroupStatus, Measures, NodeStatus } from '@synod/core';
 import type { DurableActorsStatus } from '@synod/durable-actors';
+import { bottlenecksOf } from '../bottlenecks.js';
 import { isPlacedElsewhere } from '../group-placement.js';
 
 /** A snapshot of a node's status and measurements, from which metrics are read. */
@@ -264,6 +265,11 @@ export const METRICS: readonly Metric[] = [
     GROUP,
     perGroup(({ waiting }) => number(waiting)),
   ),
+  gauge('synod_group_overloaded', '1 while the group is overloaded on this node; otherwise absent', ['group', 'bottleneck'], ({ status }) =>
+    Object.entries(status.groups).flatMap(([group, each]) =>
+      bottlenecksOf(each).map((bottleneck) => ({ labels: { group, bottleneck }, value: 1 })),
+    ),
+  ),
   gauge(
     'synod_group_open_proposals',
     'Proposals of the leader on this node that are not chosen yet',
@@ -287,6 +293,12 @@ export const METRICS: readonly Metric[] = [
     'Reads that callers of this node have requested, by outcome',
     ['group', 'outcome'],
     countsByPrefix('reads', 'outcome'),
+  ),
+  counter(
+    'synod_shed_total',
+    'Work that this node dropped because it could not finish in time',
+    ['group', 'kind'],
+    countsByPrefix('shed', 'kind'),
   ),
   counter('synod_ballots_total', 'Ballots with which this node stood for election', GROUP, countOf('ballots')),
   counter('synod_leader_changes_total', 'Leader changes that this node has observed', GROUP, countOf('leader.changes')),

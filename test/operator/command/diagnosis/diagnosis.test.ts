@@ -54,6 +54,45 @@ test('a healthy cluster has no findings', () => {
   expect(foundIn(answer('a'), answer('b'), answer('c'))).toEqual([]);
 });
 
+/** Returns the status of node a with further gauges. It has recently shed work of the given kinds. */
+const loaded = (gauges: object, kinds: readonly string[] = [], changed: Partial<OperatorStatus> = {}): StatusResult => {
+  const verdict = nodeVerdict({ state: 'running', watchesQuorum: true, hasReplica: true });
+  const shedding = Object.fromEntries(kinds.map((kind) => [kind, ['counters']]));
+  const lately = { seconds: 60, syncs: NO_TIMES, lag: NO_TIMES, leaderChanges: 0, shedding };
+  return answer('a', { groups: { counters: { ...counters, verdict, ...gauges } }, lately, ...changed });
+};
+
+test.each([
+  [{ queueMs: 900, readQueueMs: 900 }, [], []],
+  [{ queueMs: 1200, readQueueMs: 1200 }, [], ['OVERLOADED_COMMANDS: slow', 'OVERLOADED_READS: slow']],
+  [{ queueMs: 3000, overloaded: 'execution' }, ['batches'], ['OVERLOADED_EXECUTION: work fails']],
+  [{ queueMs: 20, overloaded: 'replication' }, ['batches'], ['OVERLOADED_REPLICATION: work fails']],
+  [{ phase: 'active', hasExecutionBacklog: true, catchingUp: 'it lacks 90 slots' }, [], ['OVERLOADED_EXECUTION: slow']],
+  [{ hasExecutionBacklog: true, catchingUp: 'it lacks 90 slots' }, [], ['BEHIND: slow']],
+  [{ readQueueMs: 20 }, ['reads', 'calls'], ['OVERLOADED_READS: work fails', 'OVERLOADED_ACTORS: work fails']],
+])('the gauges %j and shed work %j are diagnosed as %j', (gauges, kinds, expected) => {
+  expect(foundIn(loaded(gauges, kinds), answer('b'), answer('c')).map(({ code, weight }) => `${code}: ${weight}`)).toEqual(expected);
+});
+
+test('requests that wait or expire during an outage are no overload', () => {
+  const verdict = nodeVerdict({ state: 'running', watchesQuorum: true, hasReplica: true, noQuorum: 'no node leads' });
+  const found = foundIn(loaded({ verdict, queueMs: 4000, readQueueMs: 4000 }, ['batches']), answer('b'), answer('c'));
+  expect(found.map(({ code }) => code)).toEqual(['SERVES_NOBODY']);
+});
+
+test('the delays of an overloaded cluster are not attributed to the network or the clocks, unless a connection is missing', () => {
+  const warnings = [{ event: 'log time behind', reason: 'log time is 6 s behind', at: 999_000 }] as unknown as OperatorStatus['warnings'];
+  const adviceWith = (gauges: object, changed = {}): string => {
+    const leaderless = answer('b', { groups: { counters: { ...counters, obstacle: 'no node leads' } }, ...changed });
+    return foundIn(loaded(gauges, [], { warnings }), leaderless, answer('c'))
+      .map(({ advice }) => advice)
+      .join();
+  };
+  expect(adviceWith({})).toMatch(/Repair the network.*clocks/);
+  expect(adviceWith({ readQueueMs: 3000 })).not.toMatch(/network|clocks/);
+  expect(adviceWith({ readQueueMs: 3000 }, { peers: { a: 'disconnected', c: 'connected' } })).toMatch(/Repair the network/);
+});
+
 /** Returns the status of a node with healthy durable actors, with changes. */
 const withActors = (node: string, changed: object, versions = {}): StatusResult => {
   const durableActors = { actors: 1, messages: 0, timers: 0, deadLetters: 0, bytes: 0, storeVersion: 2, ...changed };

@@ -13,6 +13,7 @@ import { lostGroups, withoutLostGroups } from './lost-groups.js';
 import { lowDiskSpace } from './low-disk-space.js';
 import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
 import { groupOutages, nodeOutages, refusedClients } from './outages.js';
+import { overloadedGroups, withoutOverloadSymptoms } from './overload.js';
 import { protocolSwitches } from './protocol-switch.js';
 import {
   laggingNodes,
@@ -61,6 +62,7 @@ const CHECKS: readonly Check[] = [
   withoutVote,
   nonVotersWithoutQuorumRule,
   expiringCertificates,
+  overloadedGroups,
   slowDisks,
   overloadedNodes,
   laggingNodes,
@@ -85,7 +87,7 @@ export const findingsOf = (clusterView: ClusterView): readonly Finding[] => {
   const unstranded = withoutStrandedGroups(clusterView);
   const rest = withoutLostGroups(unstranded);
   const findings = [...strandedGroups(clusterView), ...lostGroups(unstranded), ...CHECKS.flatMap((check) => check(rest))];
-  return findings.sort((a, b) => SEVERITIES.indexOf(a.weight) - SEVERITIES.indexOf(b.weight));
+  return withoutOverloadSymptoms(findings, rest).toSorted((a, b) => SEVERITIES.indexOf(a.weight) - SEVERITIES.indexOf(b.weight));
 };
 
 /** True if any finding is more severe than a note. */

@@ -1,0 +1,24 @@
+import type { GroupStatus } from '@synod/core';
+
+/** Time in ms that the oldest request of a queue must have waited for the queue to count as overloaded. */
+const OVERLOADED_QUEUE_MS = 1_000;
+
+/** What limits an overloaded group. `commands` is either of the first two, until the leader drops batches and reports which. */
+export type Bottleneck = 'execution' | 'replication' | 'commands' | 'reads';
+
+/** True if the node leads the group, and its replica has fallen behind only because commands execute slowly. */
+export const isBackloggedLeader = ({ phase, hasExecutionBacklog }: GroupStatus): boolean =>
+  phase === 'active' && hasExecutionBacklog === true;
+
+/** Returns the bottlenecks that a node's status of a group shows. Requests also queue during an outage, which is no overload. */
+export const bottlenecksOf = (status: GroupStatus): readonly Bottleneck[] => {
+  const { verdict, overloaded, queueMs, readQueueMs } = status;
+  const bottlenecks: Bottleneck[] = [];
+  if (verdict?.writes) {
+    if (overloaded === 'execution' || overloaded === 'replication') bottlenecks.push(overloaded);
+    else if (isBackloggedLeader(status)) bottlenecks.push('execution');
+    else if (Number(queueMs) >= OVERLOADED_QUEUE_MS) bottlenecks.push('commands');
+  }
+  if (verdict?.reads && Number(readQueueMs) >= OVERLOADED_QUEUE_MS) bottlenecks.push('reads');
+  return bottlenecks;
+};
