@@ -19,6 +19,14 @@ const MAX_PROBES_NEEDED = 8;
 
 const isCutOff = ({ leader, obstacle }: GroupStatus): boolean => leader === undefined && obstacle !== undefined;
 
+/** The backlog of a leader is no reason to use another node, whose clients would wait for it too. */
+const isBackloggedLeader = ({ phase, hasExecutionBacklog }: GroupStatus): boolean => phase === 'active' && hasExecutionBacklog === true;
+
+const isCatchingUp = (group: GroupStatus): boolean => group.catchingUp !== undefined && !isBackloggedLeader(group);
+
+/** True if the node's own queues explain a late probe. Disconnecting its clients would only move the load to the next node. */
+const isOverloaded = (group: GroupStatus): boolean => Number(group.readQueueMs) >= FAST_PROBE_MS || isBackloggedLeader(group);
+
 /**
  * Health check that decides whether this node serves Redis clients. The node's status is not enough: a node that has just started or
  * reconnected does not know how far it lags. So linearizable reads probe the whole path, from the leader to the local replica.
@@ -71,7 +79,7 @@ export class AvailabilityCheck {
     const group = this.#group;
     if (isCutOff(group)) return group.obstacle;
     if (group.noVote !== undefined) return `this node has no vote: ${group.noVote}`;
-    return group.catchingUp === undefined ? this.probeFailure : `this node is catching up: ${group.catchingUp}`;
+    return isCatchingUp(group) ? `this node is catching up: ${group.catchingUp}` : this.probeFailure;
   }
 
   /**
@@ -80,9 +88,9 @@ export class AvailabilityCheck {
    */
   check(isWatched: boolean): void {
     const group = this.#group;
-    this.#silentChecks = isCutOff(group) || this.#probe !== 'answered' ? this.#silentChecks + 1 : 0;
+    this.#silentChecks = isCutOff(group) || (this.#probe !== 'answered' && !isOverloaded(group)) ? this.#silentChecks + 1 : 0;
     if (!this.#hasLog) return;
-    if (group.catchingUp !== undefined || this.isStalled) this.#requireAnotherProbe();
+    if (isCatchingUp(group) || this.isStalled) this.#requireAnotherProbe();
     const isDue = this.#probesNeeded > 0 || this.#probe === 'failed' || (isWatched && ++this.#checks % CHECKS_PER_PROBE === 0);
     if (isDue && this.#probe !== 'in flight' && !isCutOff(group)) void this.#sendProbe();
   }
