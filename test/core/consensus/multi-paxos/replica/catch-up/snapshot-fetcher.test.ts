@@ -120,7 +120,7 @@ describe('a fragment that waits for the disk', () => {
   test('does not count as silence of the donor, and the transfer is checked again', () => {
     const { t, waits, requested, continuesAt } = waitingForDisk();
     waits.length = 0;
-    expect([continuesAt(600_000), requested(), t.aside.length, waits]).toEqual([true, [], 2, [RETRY_MS]]);
+    expect([continuesAt(600_000), requested(), t.aside.length, waits]).toEqual([true, [], 2, [RETRY_MS + 350]]);
   });
 
   test('is deleted with the others if the disk can no longer hold the whole snapshot twice, and the transfer continues', () => {

@@ -6,6 +6,7 @@ import { concatBytes } from '../../../../encoding/concat-bytes.js';
 import type { ChangeFeedCursor } from '../../messages/cursors.js';
 import { Kind } from '../../messages/kinds.js';
 import type { ChangeFeedTimer, ChangePageChunk, ChangePageRead, MultiPaxosMessage, ReadChanges } from '../../messages.js';
+import { LossDetector } from '../../shared/loss-detector.js';
 import { withoutDownNodes } from '../../shared/peer-liveness.js';
 import type { Placement } from '../../shared/role-placement.js';
 import { LONG_POLL_TIMEOUT_MS } from './change-feed-server.js';
@@ -43,6 +44,7 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
    * if a reader's closing message is dropped because this node is overloaded.
    */
   readonly #readers = new WeakMap<ChangeFeedCursor, { readonly id: number; donor: string | undefined }>();
+  readonly #lossDetector = new LossDetector();
   #isTimerRunning = false;
 
   /** `retryMs` is the time in ms within which a learner that has changes to send should answer a page request. */
@@ -78,6 +80,7 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
       request.evicted.add(node);
       return this.#requestFromAny(request);
     }
+    if (bytes.length > 0) this.#lossDetector.onResponse(request.askedAt, this.context.now());
     request.parts = [...request.parts, bytes];
     request.at += bytes.length;
     if (request.at < size) return this.#sendRequest(request, node);
@@ -92,7 +95,7 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     this.#isTimerRunning = false;
     const now = this.context.now();
     for (const request of this.#requests.values()) {
-      if (now < request.askedAt + LONG_POLL_TIMEOUT_MS + 2 * this.retryMs) continue;
+      if (!this.#lossDetector.isLost(request.askedAt, LONG_POLL_TIMEOUT_MS + 2 * this.retryMs, now)) continue;
       if (now >= request.begun + READ_TIMEOUT_MS) {
         this.#finish(request, 'silent');
         continue;

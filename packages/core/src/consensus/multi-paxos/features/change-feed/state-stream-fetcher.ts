@@ -5,6 +5,7 @@ import type { Role } from '../../../../actor/role-to-actor.js';
 import type { StateCursor } from '../../messages/cursors.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, ReadStateFragment, ReadTimer, SnapshotFragment, StateFragmentRead, StateRefused } from '../../messages.js';
+import { LossDetector, transferAllowanceMs } from '../../shared/loss-detector.js';
 import { isKnownDown } from '../../shared/peer-liveness.js';
 import type { Placement } from '../../shared/role-placement.js';
 
@@ -30,6 +31,10 @@ interface Transfer {
   since: number;
   /** Number of times that the snapshot fragment now awaited was requested from a learner. */
   asked: number;
+  /** When the current fragment was last requested. */
+  askedAt: number;
+  /** The size of the last fragment, which is the estimate for the next. */
+  fragmentBytes: number;
 }
 
 /** Fetches the group's whole state for the clients on a proposer's node, from the local learner if there is one. */
@@ -41,6 +46,7 @@ export class StateStreamFetcher implements Role<ReadStateFragment | SnapshotFrag
   readonly #transfers = new WeakMap<StateCursor, Transfer>();
   /** The state reads that are waiting for a learner to send a snapshot fragment, by transfer id. */
   readonly #waiting = new Map<number, Transfer>();
+  readonly #lossDetector = new LossDetector();
   #isTimerRunning = false;
 
   /** `retryMs` is the time in ms after which a fragment is requested again. */
@@ -69,7 +75,10 @@ export class StateStreamFetcher implements Role<ReadStateFragment | SnapshotFrag
 
   snapshotFragment(found: SnapshotFragment, { node }: Address): void {
     const transfer = this.#waiting.get(found.transfer);
-    if (transfer === undefined || transfer.donors[0] !== node || transfer.wanted !== found.fragment) return;
+    if (transfer === undefined || transfer.donors[0] !== node) return;
+    this.#lossDetector.onResponse(transfer.since, this.context.now());
+    if (transfer.wanted !== found.fragment) return;
+    transfer.fragmentBytes = found.bytes.length;
     // If the learner restarts, a delayed duplicate of the first request can make it take a new snapshot. Fragments of two snapshots must
     // not be mixed.
     if ((transfer.cut ?? found.cut) !== found.cut) return this.#replyToClient(transfer, { node, why: 'gone' });
@@ -89,11 +98,10 @@ export class StateStreamFetcher implements Role<ReadStateFragment | SnapshotFrag
     this.#isTimerRunning = false;
     const now = this.context.now();
     for (const transfer of this.#waiting.values()) {
-      const { wanted, since, donors } = transfer;
-      if (now < since + this.retryMs) continue;
+      const { wanted, since, donors, asked, askedAt, fragmentBytes } = transfer;
       if (now >= since + FRAGMENT_TIMEOUT_MS) this.#replyToClient(transfer, { node: donors[0] as string, why: 'silent' });
-      else {
-        if (wanted === 0 && transfer.asked % MAX_ATTEMPTS_PER_LEARNER === 0) transfer.donors = [...donors.slice(1), donors[0] as string];
+      else if (this.#lossDetector.isLost(askedAt, this.retryMs + transferAllowanceMs(fragmentBytes, asked), now)) {
+        if (wanted === 0 && asked % MAX_ATTEMPTS_PER_LEARNER === 0) transfer.donors = [...donors.slice(1), donors[0] as string];
         this.#requestFragment(transfer);
       }
     }
@@ -107,13 +115,14 @@ export class StateStreamFetcher implements Role<ReadStateFragment | SnapshotFrag
     const rank = (node: string): number => (node === own ? 0 : isKnownDown(this.context, node) ? 2 : 1);
     const donors = [...learners].sort((one, other) => rank(one) - rank(other));
     const id = this.context.random.uint32();
-    const transfer = { id, reading, donors, cut: undefined, wanted: 0, since: 0, asked: 0 };
+    const transfer = { id, reading, donors, cut: undefined, wanted: 0, since: 0, asked: 0, askedAt: 0, fragmentBytes: 0 };
     this.#transfers.set(reading, transfer);
     return transfer;
   }
 
   #requestFragment(transfer: Transfer): void {
     transfer.asked++;
+    transfer.askedAt = this.context.now();
     const { id, wanted: fragment, donors, reading } = transfer;
     const learner = this.context.address('learner', donors[0]);
     this.effects.send(learner, { kind: Kind.stateRequest, transfer: id, fragment, atLeast: reading.atLeast });

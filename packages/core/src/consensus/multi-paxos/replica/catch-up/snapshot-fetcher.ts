@@ -4,6 +4,7 @@ import type { Replica } from '../../../../replication/replica.js';
 import type { Restoring } from '../../../../replication/state-machine.js';
 import { Kind } from '../../messages/kinds.js';
 import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSizeOrGone } from '../../messages.js';
+import { transferAllowanceMs } from '../../shared/loss-detector.js';
 import { EtaEstimator } from './eta-estimator.js';
 import { FragmentStore } from './fragment-store.js';
 import { SnapshotReceiver } from './snapshot-transfer.js';
@@ -50,6 +51,8 @@ interface Transfer {
   lastResponseAt: number;
   /** Number of requests sent since the snapshot's sender last responded. */
   asked: number;
+  /** The size of the largest fragment that has arrived, which is the estimate for the next. */
+  fragmentBytes: number;
 }
 
 /**
@@ -129,7 +132,15 @@ export class SnapshotFetcher {
   /** Handles a fragment. Returns the restored state if the fragment was the last one. */
   onFragment(fragment: SnapshotFragment, donor: string): Restoring | undefined {
     const transfer = this.#transfer;
-    if (transfer?.receiver.donor !== donor || !transfer.receiver.acceptFragment(fragment)) return undefined;
+    if (transfer?.receiver.donor !== donor) return undefined;
+    transfer.fragmentBytes = Math.max(transfer.fragmentBytes, fragment.bytes.length);
+    if (!transfer.receiver.acceptFragment(fragment)) {
+      if (fragment.transfer !== transfer.receiver.transfer) return undefined;
+      // The link is still delivering an earlier window, and another request would queue a copy of it.
+      if (fragment.fragment < transfer.receiver.expected) transfer.lastResponseAt = this.context.now();
+      this.#awaitFragment(transfer);
+      return undefined;
+    }
     this.fetched++;
     transfer.lastResponseAt = this.context.now();
     transfer.asked = 0;
@@ -224,6 +235,7 @@ export class SnapshotFetcher {
       startedAt: now,
       lastResponseAt: now,
       asked: 0,
+      fragmentBytes: 0,
     };
   }
 
@@ -234,13 +246,20 @@ export class SnapshotFetcher {
     // Also request the first missing fragment explicitly, which all releases understand. Senders that support the sliding window continue
     // from that fragment.
     this.#request(transfer);
-    this.wait(this.retryMs * Math.min(++transfer.asked, MAX_RETRY_BACKOFF_FACTOR));
+    transfer.asked++;
+    this.#awaitFragment(transfer);
+  }
+
+  /** Restarts the timeout, and allows for the transfer of a fragment. */
+  #awaitFragment({ fragmentBytes, asked }: Transfer): void {
+    const backoff = Math.max(1, Math.min(asked, MAX_RETRY_BACKOFF_FACTOR));
+    this.wait(Math.max(backoff * this.retryMs, this.retryMs + transferAllowanceMs(fragmentBytes, asked + 1)));
   }
 
   #advanceWindow(transfer: Transfer): void {
     if (transfer.size > 0) this.#sendWindow(transfer);
     else if (transfer.ackedBelow === transfer.receiver.expected) this.#request(transfer);
-    this.wait(this.retryMs);
+    this.#awaitFragment(transfer);
   }
 
   #request({ receiver }: Transfer): void {
