@@ -10,6 +10,8 @@ const PROXIED_READ_TIMEOUT_MS = 1000;
 /** No-op callbacks for a call that has no local caller. */
 const NOOP_CALLBACKS = { resolve: (): void => {}, reject: (): void => {} };
 
+const keyOf = ({ node }: Address, id: number): string => `${node}:${id}`;
+
 /** A query made on behalf of another node. */
 class ProxiedCall extends QueryCall {
   constructor(
@@ -28,6 +30,9 @@ class ProxiedCall extends QueryCall {
  * and the results are sent back.
  */
 export class ReadProxy {
+  /** The reads that are in flight, by `keyOf`. */
+  readonly #pending = new Set<string>();
+
   constructor(
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly now: () => number,
@@ -36,7 +41,11 @@ export class ReadProxy {
     private readonly observedBelow: () => number,
   ) {}
 
+  /** Returns no calls for a copy of a read that is in flight. */
   proxiedCallsOf({ id, queries }: ProxyReadRequest, requester: Address): readonly QueryCall[] {
+    const key = keyOf(requester, id);
+    if (queries.length === 0 || this.#pending.has(key)) return [];
+    this.#pending.add(key);
     const deadline = this.now() + PROXIED_READ_TIMEOUT_MS;
     return queries.map((query, index) => new ProxiedCall(query, deadline, requester, id, index));
   }
@@ -49,7 +58,7 @@ export class ReadProxy {
       settlement,
     );
     // Send the results of proxied queries last to first, as learners do, because older releases would otherwise misread them (see
-    // `QueryExecutor.answer`).
+    // `QueryExecutor`).
     for (let i = calls.length - 1; i >= 0; i--) {
       const call = calls[i];
       if (call instanceof ProxiedCall) this.#answer(call, settlement, i);
@@ -58,6 +67,7 @@ export class ReadProxy {
 
   /** Sends a query's result to the remote proposer. Failures are not sent; that node retries or times out. */
   #answer({ requester, id, index: first }: ProxiedCall, settlement: Settlement, i: number): void {
+    this.#pending.delete(keyOf(requester, id));
     const outcome = 'outcomes' in settlement ? settlement.outcomes[i] : undefined;
     if (outcome === undefined) return;
     this.effects.send(requester, { kind: Kind.queryResults, id, index: this.observedBelow(), first, outcomes: encodeOutcomes([outcome]) });
