@@ -39,6 +39,7 @@ export const RULES: Readonly<Record<string, string>> = {
   ReconfigurationCompletesSafely: 'Old members are released only after the remaining members have every chosen value.',
   SlotAgreement: 'All nodes execute the same command in a slot.',
   SnapshotSound: 'A snapshot that a node installs or starts from equals the state that the log produces.',
+  RecordedChosen: 'An entry that an acceptor records as chosen is the chosen one, also after a restart.',
   TallySound: 'A learner never counts the votes of different steps or ballots together.',
   Validity: 'Only a value that a client has proposed is chosen.',
   ReportedVoteHonesty: 'An acceptor correctly reports the ballot at which it voted.',

@@ -8,6 +8,7 @@ import { FAST_RULES, type FastQuorumSystem, type FastQuorums, fastQuorumsOf } fr
 import type { FastMessage } from '../messages.js';
 import { withFastDefaults } from '../options.js';
 import type { FastPaxosSettings } from '../protocol.js';
+import { recordedChosen } from './recorded-chosen.js';
 import { tallySound } from './tally-sound.js';
 
 /** The group configuration that the invariants of `fastPaxos()` need. */
@@ -56,5 +57,6 @@ export const fastPaxosInvariants = ({
     fastQuorumValid(quorum, changes),
     asSpecified(quorum, evidence, changes, specifiedWith(withFastDefaults(fast ?? {}).steps)),
     tallySound,
+    recordedChosen,
   ];
 };

@@ -7,7 +7,7 @@ import { membershipField } from '../../../replication/log/membership.js';
 import { ballotField, formatBallot, readStep } from '../../ballot.js';
 import { noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
 import { lastEpochOf } from '../../enrolment/data-epochs.js';
-import { head, Kind, recoverAcceptor, TIME_OFFSET_BIAS_MS } from '../acceptor/acceptor-log.js';
+import { head, Kind, readLearned, recoverAcceptor, TIME_OFFSET_BIAS_MS } from '../acceptor/acceptor-log.js';
 
 /** Human-readable summary of the data that a log's acceptor has persisted. */
 export interface AcceptorLogDump {
@@ -72,7 +72,10 @@ const readEvent = (kind: number, reader: ByteReader): TraceEvent => {
     case Kind.Votes: {
       const [ballot, first, commit] = [readStep(reader), reader.index(), reader.index()];
       const entries = readEntries(reader);
-      return entries.length === 0 ? { event: 'commit', below: commit } : { event: 'vote', ballot, first, entries, commit };
+      if (entries.length > 0) return { event: 'vote', ballot, first, entries, commit };
+      const learned = readLearned(reader);
+      if (learned === undefined) return { event: 'commit', below: commit };
+      return { event: 'learned entries', first: learned.first, count: learned.voted + learned.entries.length, commit };
     }
     case Kind.Members:
       return { event: 'members', members: membershipField.read(reader).newest.members.map(({ node }) => node) };

@@ -42,6 +42,8 @@ export interface Memory {
   readonly promised: Ballot;
   /** The last vote of each slot from `truncatedBelow` on. */
   readonly votes: Iterable<{ readonly slot: number; readonly ballot: Step; readonly entry: Entry }>;
+  /** @internal The entries that the acceptor has recorded as chosen, by slot. */
+  readonly learned?: ReadonlyMap<number, Entry>;
   readonly truncatedBelow: number;
   /** According to the acceptor's recovered data, every slot below this one is chosen, even if the acceptor did not vote there. */
   readonly settledBelow?: number;
