@@ -5,7 +5,7 @@ import type { SalvageReport } from '@synod/core/consensus';
  * the data came from.
  */
 export const completenessText = (
-  { next, time, unproven, missing, leftOut, possiblyNewerFiles = [] }: SalvageReport,
+  { next, time, unproven, unconfirmedFastVotes = 0, missing, leftOut, possiblyNewerFiles = [] }: SalvageReport,
   source: string,
 ): readonly string[] => [
   next === 0
@@ -14,6 +14,11 @@ export const completenessText = (
   ...(unproven > 0
     ? [
         `${unproven === 1 ? 'the last entry is' : `the last ${unproven} entries are`} in it, but ${source} do not show that a majority had ${unproven === 1 ? 'it' : 'them'}: the client that sent ${unproven === 1 ? 'it' : 'them'} may not have received OK`,
+      ]
+    : []),
+  ...(unconfirmedFastVotes > 0
+    ? [
+        `POSSIBLY WRONG: ${unconfirmedFastVotes === 1 ? '1 entry is an unconfirmed fast vote' : `${unconfirmedFastVotes} entries are unconfirmed fast votes`}. Such a vote may have lost to an acknowledged write, which is then missing. If you can still find the directory of another node, use that too`,
       ]
     : []),
   ...(missing > 0 ? [`MISSING: the next ${missing} entries were acknowledged, and are not in ${source}`] : []),

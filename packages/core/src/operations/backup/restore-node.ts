@@ -261,11 +261,12 @@ const sameNameError = (name: string, label: string): ConfigurationError =>
   );
 
 const reportOf = ({ salvaged, possiblyNewerFiles }: RecoveredGroup): SalvageReport => {
-  const { next, time, unproven, missing, leftOut, isQuorum, onlyUntilBackup = false, outdatedCopies } = salvaged;
+  const { next, time, unproven, unconfirmedFastVotes, missing, leftOut, isQuorum, onlyUntilBackup = false, outdatedCopies } = salvaged;
   return {
     next,
     time,
     unproven,
+    ...(unconfirmedFastVotes !== undefined && { unconfirmedFastVotes }),
     missing,
     leftOut,
     isQuorum,

@@ -76,3 +76,14 @@ export const replayDivergedError = (mismatch: string, where: 'node' | 'copy'): A
     `${mismatch}. Either a command was changed without a new version, or it depends on a clock, on randomness or on something else outside the state. ${outcome}. To keep the results that callers received, ${remedy}; to accept the difference, set the protocol option changedReplay: 'accept'${where === 'node' ? ' for one start' : ''} (docs/upgrade-your-application.md)`,
   );
 };
+
+/** Explains a failed replay of copies that has executed an unconfirmed fast vote. */
+export const LOST_VOTE_TEXT =
+  'This slot or an earlier one was replayed from an unconfirmed fast vote, which may have lost to another command. Use the directory of another node, or restore from those of a majority';
+
+/** Creates the error for a replay of copies that diverges at or after an unconfirmed fast vote. */
+export const lostVoteError = (mismatch: string): ApplyError =>
+  new ApplyError(
+    'REPLAY_DIFFERS',
+    `${mismatch}. ${LOST_VOTE_TEXT}, with the program that the nodes ran. Nothing was written. If no other directory or backup is left, the protocol option changedReplay: 'accept' continues, but can lose acknowledged writes (docs/backup.md)`,
+  );
