@@ -107,8 +107,10 @@ describe('under every fault, in all cluster sizes', () => {
     expect(missing()).toEqual([]);
   });
 
-  test('every protocol of the simulator is in this list', () => {
-    expect(Object.keys(PROTOCOLS).filter((name) => !regional.includes(name))).toEqual(deepRuns.map(([protocol]) => protocol));
+  test('every protocol of the simulator is in this list, or in the test of overload', () => {
+    expect(Object.keys(PROTOCOLS).filter((name) => !regional.includes(name) && !name.includes('-overload-'))).toEqual(
+      deepRuns.map(([protocol]) => protocol),
+    );
   });
 
   // This is rare, so the seed is pinned: the proposer and every node that received the command must be down.

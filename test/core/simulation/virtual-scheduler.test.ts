@@ -155,3 +155,18 @@ describe('a process in virtual time', () => {
     expect(process.now()).toBe(1005);
   });
 });
+
+test('spent CPU time shows on the clock at once, and delays the events of only that process', () => {
+  const scheduler = new VirtualScheduler();
+  const [busy, other] = [scheduler.child(100), scheduler.child()];
+  const ranAt: Record<string, number> = {};
+  const record = (name: string) => (): void => void (ranAt[name] = scheduler.now());
+  busy.schedule(record('earlier timer'), 5);
+  other.schedule(record('other process'), 5);
+  busy.spend(12);
+  busy.spend(8);
+  expect(busy.now()).toBe(120);
+  busy.schedule(record('later timer'), 5);
+  scheduler.flush();
+  expect(ranAt).toEqual({ 'other process': 5, 'earlier timer': 20, 'later timer': 25 });
+});

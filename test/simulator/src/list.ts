@@ -8,10 +8,15 @@ import { PROTOCOLS } from './protocols.js';
 /** Returns the output of `--list`. */
 export const listing = (): string => {
   const protocols = Object.keys(PROTOCOLS).flatMap((protocol) => {
-    const { invariants, coverage = [], model } = subjectOf(protocol, 3);
+    const { invariants, coverage = [], model, overload } = subjectOf(protocol, 3);
     return [
       `protocol ${protocol}: ${ABOUT[protocol]}`,
-      ...section('invariants', [...invariants.map(({ name }) => name), ...(model === undefined ? [] : ['Linearizable']), ...BUILT_IN]),
+      ...section('invariants', [
+        ...invariants.map(({ name }) => name),
+        ...(model === undefined ? [] : ['Linearizable']),
+        ...BUILT_IN,
+        ...(overload ? ['RecoversUnderLoad'] : []),
+      ]),
       ...section(
         'coverage',
         coverage.map(({ name }) => name),

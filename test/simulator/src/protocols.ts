@@ -22,6 +22,7 @@ import {
 } from './subjects/lists.js';
 import { locksOn } from './subjects/locks.js';
 import { FAST_PAXOS, FAST_PAXOS_PLUGIN } from './subjects/log-kits.js';
+import { overloadedListOn } from './subjects/overloaded-lists.js';
 import { regionalFastListOn, regionalListOn, regionalQuorumReadListOn } from './subjects/regional-lists.js';
 import { changingRegistersOn, registersOn } from './subjects/registers.js';
 import { replacedFastListOn } from './subjects/replaced-fast-parts.js';
@@ -64,6 +65,10 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'multi-paxos-streams': (nodes) => withLowStreamThresholds(listOn(colocated(nodes))),
   'multi-paxos-streams-members': (nodes) => withLowStreamThresholds(changingListOn(colocated(nodes))),
   'multi-paxos-replaced-parts': replacedListOn,
+  'multi-paxos-overload-commands': (nodes) => overloadedListOn(colocated(nodes), listOn, 'commands'),
+  'multi-paxos-overload-reads': (nodes) => overloadedListOn(colocated(nodes), listOn, 'reads'),
+  'multi-paxos-overload-mixed': (nodes) => overloadedListOn(colocated(nodes), listOn, 'mixed'),
+  'multi-paxos-overload-links': (nodes) => overloadedListOn(colocated(nodes), listOn, 'links'),
   'fast-paxos': (nodes) => fastListOn(colocated(nodes)),
   'fast-paxos-members': (nodes) => changingFastListOn(colocated(nodes)),
   'fast-paxos-interrupted': (nodes) => interruptedFastListOn(colocated(nodes)),
@@ -74,6 +79,9 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   },
   'fast-paxos-replaced-parts': replacedFastListOn,
   'fast-paxos-locks': (nodes) => locksOn(colocated(nodes), FAST_PAXOS_PLUGIN),
+  'fast-paxos-overload-commands': (nodes) => overloadedListOn(colocated(nodes), fastListOn, 'commands'),
+  'fast-paxos-overload-mixed': (nodes) => overloadedListOn(colocated(nodes), fastListOn, 'mixed'),
+  'fast-paxos-overload-links': (nodes) => overloadedListOn(colocated(nodes), fastListOn, 'links'),
   synod: (nodes) => decreeOn(colocated(nodes), QUICK),
   'synod-apart': (nodes) => decreeOn(decreeApart(nodes), { ...QUICK, learning: { distinguished: ['learner-1', 'proposer-2'] } }, flexible),
   'synod-members': (nodes) => changingDecreeOn(colocated(nodes)),

@@ -137,11 +137,25 @@ export class Clients<Client = unknown> {
     return operation;
   }
 
+  /** Starts the workload's next operation as a separate client, on a random one of `nodes`. Returns false if none of them is up. */
+  invokeNext(random: SeededRandom, askOptions: Asking, nodes = this.options.nodes): boolean {
+    const hosts = this.#hostsAmong(nodes);
+    if (hosts.length === 0) return false;
+    const id = `call-${this.operations.length}:0`;
+    this.#invoke(id, this.options.workload.next(random, id), random.pick(hosts), askOptions, () => {});
+    return true;
+  }
+
+  #hostsAmong(nodes: readonly string[]): readonly Host[] {
+    const { acceptsRequests = () => true } = this.options;
+    return nodes.map((id) => this.world.host(id)).filter(({ id, up }) => up && acceptsRequests(id));
+  }
+
   #scheduleNext(client: string, random: SeededRandom, number: number, wait: Delay): void {
     this.world.scheduler.schedule(() => {
       if (!this.#running) return;
-      const { think = between(0, 20), workload, nodes, acceptsRequests = () => true } = this.options;
-      const hosts = nodes.map((id) => this.world.host(id)).filter(({ id, up, paused }) => up && !paused && acceptsRequests(id));
+      const { think = between(0, 20), workload, nodes } = this.options;
+      const hosts = this.#hostsAmong(nodes).filter(({ paused }) => !paused);
       if (hosts.length === 0) {
         this.#scheduleNext(client, random, number, BACKOFF_MS);
         return;

@@ -112,9 +112,10 @@ export class Host {
     this.#clock = new MachineClock(scheduler);
   }
 
-  /** The current readings of this machine's monotonic and wall clocks. */
+  /** The current readings of this machine's monotonic and wall clocks, including the CPU time that its process is spending. */
   get clocks(): Clocks {
-    const steady = this.#clock.micros / 1000;
+    const busyMicros = Math.round(1000 * (this.#incarnation?.scheduler.busyMs ?? 0));
+    const steady = this.#clock.microsAt(this.scheduler.micros + busyMicros) / 1000;
     return { steady, day: START_WALL_CLOCK_MS + Math.floor(steady) + this.clockOffset };
   }
 
@@ -176,7 +177,7 @@ export class Host {
       life: incarnation,
       scheduler,
       random,
-      wallClock: { now: () => this.clocks.day + Math.floor(scheduler.busyMs) },
+      wallClock: { now: () => this.clocks.day },
       transport: this.network.transport(id, scheduler),
       disk: this.disk.mount(scheduler),
       tracing: this.trace.sink === undefined ? 'rules' : 'messages',

@@ -81,9 +81,11 @@ export {
 } from './linearizability/models/key-value-store.js';
 export { type RegisterInvocation, type RegisterResult, register } from './linearizability/models/register.js';
 export type { Blocked, LinearizabilityVerdict, Linearization } from './linearizability/verdict.js';
+export type { Bandwidth } from './link-queue.js';
 export { type ListClient, listWorkload } from './list-workload.js';
 export type { PlannedFault } from './nemesis.js';
 export type { NetworkConditions } from './network-link-types.js';
+export { type Overload, type RandomOverloadOptions, randomOverload } from './overload.js';
 export type { Cell, FixedQuorums, ProtocolAdapter, Reading, Staged } from './playground-adapters/protocol-adapter.js';
 export { PlatformTimerError } from './real-timer-detector.js';
 export { type Append, RecordingMachine, type ReplicaRecorder } from './recording-machine.js';

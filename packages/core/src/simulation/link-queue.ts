@@ -1,3 +1,4 @@
+import { ConfigurationError } from '../errors.js';
 import type { ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
 
 /** The capacity of one direction of a link. */
@@ -41,6 +42,8 @@ export class LinkQueue {
 
   /** Adds a frame, and calls `onSent` when its last byte has left. */
   push(bytes: number, bandwidth: Bandwidth, sender: ChildScheduler | undefined, onSent: () => void): void {
+    if (!(bandwidth.mbitPerSecond > 0))
+      throw new ConfigurationError('BAD_OPTION', `bandwidthOf: mbitPerSecond is ${bandwidth.mbitPerSecond}. Use a number above 0`);
     const readyAt = this.scheduler.now() + (sender?.busyMs ?? 0);
     this.#bytes += bytes;
     if (this.#frames.push({ bytes, bandwidth, sender, readyAt, onSent, unsentBytes: bytes }) === 1) this.#sendNext();

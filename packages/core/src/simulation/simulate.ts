@@ -2,6 +2,8 @@ import type { TracedEvent } from '../actor/tracer.js';
 import { between } from './delay-distributions.js';
 import type { Fault } from './faults/fault.js';
 import { Nemesis, type PlannedFault, planFaults } from './nemesis.js';
+import { OpenLoopLoad } from './open-loop-load.js';
+import { checkOverload } from './overload.js';
 import { SeededRandom } from './seeded-random.js';
 import { SimulatedCluster } from './simulated-cluster.js';
 import { HISTORY_DEFAULTS, type HistoryResult, type PartSimulationOptions, type Run } from './simulation-types.js';
@@ -50,18 +52,22 @@ export const simulateAsync = async <Client>(
 
 /** Sets up a history. Iterating over `steps` performs it, and yields each time in ms by which the caller must advance the world. */
 const prepare = <Client>(...[options, onEvent, onFrame]: Parameters<typeof simulate<Client>>) => {
-  const { seed, duration, faults = [], plan = drawnPlan(seed, duration, faults) } = { ...HISTORY_DEFAULTS, ...options };
-  const cluster = new SimulatedCluster(options, onEvent, onFrame);
+  const { seed, duration, recovery, faults = [], plan = drawnPlan(seed, duration, faults) } = { ...HISTORY_DEFAULTS, ...options };
+  const overload = typeof options.overload === 'function' ? options.overload(new SeededRandom(seed).split('overload')) : options.overload;
+  if (overload) checkOverload(overload);
+  const cluster = new SimulatedCluster(options, onEvent, onFrame, overload);
   const { world, clients } = cluster;
   let nemesis: Nemesis | undefined;
   function* steps(): Generator<number> {
     const endOperation = options.operate?.(world, cluster.of);
     nemesis = new Nemesis(world, faults, plan);
+    const load = overload && new OpenLoopLoad(world, clients, overload);
     yield duration;
     nemesis.stop();
     endOperation?.();
     world.heal();
-    yield LOAD_AFTER_FAULTS_MS;
+    if (load) yield* load.recoverySteps(recovery);
+    else yield LOAD_AFTER_FAULTS_MS;
     clients.stop();
   }
   return { cluster, steps: steps(), runOf: (result: HistoryResult): Run => ({ ...result, plan, faults: nemesis?.counts ?? {} }) };

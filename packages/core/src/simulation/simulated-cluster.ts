@@ -13,12 +13,14 @@ import type { Host, NodeParts } from './host.js';
 import { describeDifferences, describeProgress } from './invariants/progress-diagnosis.js';
 import { checkLinearizability } from './linearizability/check.js';
 import type { Model } from './linearizability/model.js';
+import { CALL_TIMEOUT_MS } from './open-loop-load.js';
 import { historyOf } from './operations-to-history.js';
+import { callerNodesOf, type Overload } from './overload.js';
 import { PlatformTimerError } from './real-timer-detector.js';
 import { RoleLayout } from './role-layout.js';
 import { quickDisk } from './simulated-disk.js';
 import { calm } from './simulated-network.js';
-import { observeMessages, simulated, withSimulatedOverload, withStateChecker } from './simulated-node-modules.js';
+import { observeMessages, simulated, withCosts, withSimulatedOverload, withStateChecker } from './simulated-node-modules.js';
 import { simulatedThreads } from './simulated-threads.js';
 import { HISTORY_DEFAULTS, type History, type HistoryResult, type PartSimulationOptions, type Verdict } from './simulation-types.js';
 import type { Flight } from './trace.js';
@@ -53,12 +55,13 @@ export class SimulatedCluster<Client> {
     private readonly options: PartSimulationOptions<Client>,
     onEvent?: (event: TracedEvent) => void,
     onFrame?: (flight: Flight) => void,
+    private readonly overload?: Overload,
   ) {
     const { seed, topology, newcomers = [], newcomersCome = false, clientNodes = [] } = options;
     const { network = calm, disk = quickDisk, broker = false } = options;
     const { clients, think = between(0, 50), workload, duration, recovery } = { ...HISTORY_DEFAULTS, ...options };
     const observing = [...options.invariants, ...this.#coverageCounters()];
-    const nodes = [...topology.nodes, ...(newcomersCome ? [] : newcomers), ...clientNodes];
+    const nodes = [...topology.nodes, ...(newcomersCome ? [] : newcomers), ...clientNodes, ...(overload ? callerNodesOf(overload) : [])];
     this.#nodes = nodes;
     this.#layout = new RoleLayout(topology, newcomers);
     const { mayLose = (lost) => this.#layout.survivesLossOf(lost), mayFail, mostDrift, maxDrift = mostDrift, restart } = options;
@@ -70,10 +73,12 @@ export class SimulatedCluster<Client> {
       ...(restart && { restart }),
       ...(maxDrift !== undefined && { mostDrift: maxDrift }),
     });
+    this.world.network.bandwidthOf = overload?.bandwidthOf;
     this.world.trace.sink = onEvent;
     this.world.trace.flights = onFrame;
     const acceptsRequests = (node: string): boolean => this.#layout.acceptsRequests(node);
-    this.clients = new Clients(this.world, { workload, clients, nodes, acceptsRequests, of: this.of, think });
+    const load = overload ? { clients: 0, deadline: CALL_TIMEOUT_MS } : { clients };
+    this.clients = new Clients(this.world, { ...load, workload, nodes, acceptsRequests, of: this.of, think });
   }
 
   /** Returns the simulated group's client API, `node.of(group)`, on the node that currently runs on the given machine. */
@@ -195,13 +200,15 @@ export class SimulatedCluster<Client> {
     });
   }
 
+  #instrument(nodeParts: NodeParts, group: Group<Client>): Group<Client> {
+    const observed = withSimulatedOverload(nodeParts, withStateChecker(nodeParts, this.#layout.observeGroup(group)));
+    return this.overload ? withCosts(nodeParts, observed, this.overload) : observed;
+  }
+
   #create(nodeParts: NodeParts, observing: readonly Invariant[]): Node {
     const { topology, group: partOf, storage, newcomers = [], faults = [], besides, threads = 0 } = this.options;
     const part = partOf(nodeParts);
-    const group =
-      'actorDefinition' in part
-        ? part
-        : withSimulatedOverload(nodeParts, withStateChecker(nodeParts, this.#layout.observeGroup(groupIn(part))));
+    const group = 'actorDefinition' in part ? part : this.#instrument(nodeParts, groupIn(part));
     const instrumentation = [...observeMessages(nodeParts, observing), ...faults.flatMap(({ parts }) => parts?.(nodeParts) ?? [])];
     const { wiped } = this.world;
     const node = createNode(

@@ -11,6 +11,7 @@ import { type ClientPort, PROTOCOL } from '../wiring/protocol.js';
 import { ALL_ROLES } from '../wiring/topology.js';
 import { wrapProtocol } from '../wiring/wrap-protocol.js';
 import type { NodeParts } from './host.js';
+import type { Overload } from './overload.js';
 
 /**
  * Binds the simulated scheduler, RNG, clock and network for one incarnation of a node, with the tracing that the world needs, and forwards
@@ -38,6 +39,30 @@ export const withStateChecker = <Client>(nodeParts: NodeParts, part: GroupLike<C
   new Group(groupOf(part).name, [
     ...groupOf(part).parts,
     new ContainerModule(({ onActivation }) => onActivation(STATE_MACHINE, (_context, machine) => nodeParts.watch(machine))),
+  ]);
+
+/** Returns a copy of the group whose state machine takes CPU time for each command and read. */
+export const withCosts = <Client>(
+  { scheduler }: NodeParts,
+  { name, parts }: Group<Client>,
+  { commandMs = 0, readMs = 0 }: Overload,
+): Group<Client> =>
+  new Group(name, [
+    ...parts,
+    new ContainerModule(({ onActivation }) =>
+      onActivation(STATE_MACHINE, (_context, machine) => {
+        const [apply, query] = [machine.apply.bind(machine), machine.query.bind(machine)];
+        machine.apply = (command, at) => {
+          scheduler.spend(commandMs);
+          return apply(command, at);
+        };
+        machine.query = (request) => {
+          scheduler.spend(readMs);
+          return query(request);
+        };
+        return machine;
+      }),
+    ),
   ]);
 
 /** Wraps a group so that callers are refused while the node's queue is flagged as full. Actually filling the queue would take too long. */

@@ -15,7 +15,9 @@ import type { CheckOptions } from './linearizability/check.js';
 import type { Model } from './linearizability/model.js';
 import type { PlannedFault } from './nemesis.js';
 import type { NetworkConditions } from './network-link-types.js';
+import type { Overload } from './overload.js';
 import type { RollingUpgradeOperator } from './rolling-upgrade-operator.js';
+import type { SeededRandom } from './seeded-random.js';
 import type { Workload } from './workload-interface.js';
 import type { World } from './world.js';
 
@@ -36,6 +38,11 @@ export interface Subject<Client> {
   /** Creates the storage for one incarnation of a node. It must use `parts.disk` to survive a crash. */
   readonly storage: (parts: NodeParts) => ContainerModule;
   readonly workload: Workload<Client>;
+  /**
+   * Limits CPU time and bandwidth, and replaces the `clients` with calls at a fixed rate. After the faults, these calls must succeed again
+   * within `recovery` ms while they continue. A function, such as `randomOverload()`, draws the numbers from the seed. Default: none.
+   */
+  readonly overload?: Overload | ((random: SeededRandom) => Overload);
   /** Human-readable descriptions of the protocol's messages, for transcripts. */
   readonly phrasebook?: Phrasebook;
   readonly invariants: readonly Invariant[];
