@@ -94,3 +94,9 @@ test('wrapProtocol reads the current members of the inner protocol, and an assig
   expect(wrapper).toMatchObject({ name: 'second/1', entry: 'caller', extra: 7 });
   expect(inner.entry).toBe('proposer');
 });
+
+test('an assignment to an object that inherits from a wrapper leaves the wrapper alone', () => {
+  const wrapper = wrapProtocol({ name: 'first/1' } as Protocol, {});
+  const heir: Protocol = Object.assign(Object.create(wrapper), { name: 'second/1' });
+  expect([wrapper.name, heir.name]).toEqual(['first/1', 'second/1']);
+});
