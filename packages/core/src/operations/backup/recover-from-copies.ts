@@ -45,6 +45,8 @@ export interface RecoveredGroups extends SourceCluster {
 /** The inputs of `recoverFromCopies`. */
 export interface Recovery {
   readonly purpose: Purpose;
+  /** See `RestoreOptions`. */
+  readonly confirmOwnFiles?: readonly string[] | undefined;
   /** Returns the identity to resolve the groups for. It is called with the first copy's data, preferring a node's data to a backup. */
   identityOf(first: PersistedData, label: string): NodeIdentity;
   /** Called once the parts are loaded. Returns the directories for the state machines' files, which are temporary by default. */
@@ -138,7 +140,7 @@ const recoveriesOf = async (
   scope: ContainerScope,
   identity: NodeIdentity,
   parts: readonly ContainerModule[],
-  { purpose, stateDirectories, beforeOwnFilesChange }: Recovery,
+  { purpose, confirmOwnFiles = [], stateDirectories, beforeOwnFilesChange }: Recovery,
 ): Promise<ReadonlyMap<string, GroupRecovery>> => {
   const { container } = scope;
   container.bind(NODE_IDENTITY).toConstantValue(identity);
@@ -158,8 +160,9 @@ const recoveriesOf = async (
       .inTransientScope();
   const groups = await runAsync(groupsOf(scope, identity));
   if (purpose === 'read') refuseOwnFiles(groups);
+  checkConfirmedGroups(confirmOwnFiles, groups);
   if (groups.some(hasOwnPath)) await beforeOwnFilesChange?.();
-  const context = { scope, identity, purpose, stateDirectoryOf };
+  const context = { scope, identity, purpose, confirmOwnFiles, stateDirectoryOf };
   return new Map(groups.map((wired) => [wired.group.name, new GroupRecovery(context, wired)]));
 };
 
@@ -192,4 +195,13 @@ const byGroup = ({ roles }: PersistedData): ReadonlyMap<string, ReadonlyMap<stri
     else groupRoles.set(role, recovered);
   }
   return groups;
+};
+
+const checkConfirmedGroups = (confirmed: readonly string[], groups: readonly WiredGroup[]): void => {
+  const allowed = groups.filter(hasOwnPath).map(({ group }) => group.name);
+  if (Array.isArray(confirmed) && confirmed.every((name) => allowed.includes(name))) return;
+  throw new ConfigurationError(
+    'BAD_OPTION',
+    `"confirmOwnFiles" (SYNOD_RESTORE_OWN_FILES) is ${JSON.stringify(confirmed)}. It must be a list of groups whose state machines keep files at their own paths: ${allowed.join(', ') || 'the program has none'}`,
+  );
 };

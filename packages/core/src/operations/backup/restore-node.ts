@@ -41,6 +41,11 @@ export interface RestoreOptions extends NodeOptions {
    * returns false, `restoreNode` rejects with `ConfigurationError` (`NOT_CONFIRMED`).
    */
   readonly confirm?: (summary: Restored) => boolean | Promise<boolean>;
+  /**
+   * Names groups whose state machines keep files at their own paths, and confirms that these files are in place or that the state is empty.
+   * Otherwise a restore from data directories rejects with `STATE_LOST` if `bytes()` returns 0, whatever `confirm` returns.
+   */
+  readonly confirmOwnFiles?: readonly string[];
   /** @internal Called if the error that follows concerns a target instead of a copy, since both have the same codes. */
   readonly onTargetRefused?: () => void;
   /** @internal Called before the groups are assigned to nodes, so that `runNode` can check its variables. It may throw. */
@@ -156,6 +161,7 @@ const restore = async (
   };
   const { groups, ...origin } = await recoverFromCopies(scope, copies, parts, {
     purpose: 'restore',
+    confirmOwnFiles: options.confirmOwnFiles,
     identityOf,
     stateDirectories: async () => {
       for (const [node, part] of [[self, storagePart] as const, ...Object.entries(otherNodes)])
