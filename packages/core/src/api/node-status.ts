@@ -57,6 +57,11 @@ export interface NodeStatus {
    * @internal
    */
   readonly lacksJoin?: boolean;
+  /**
+   * True during the first run of a joining node, unless its cluster has reported earlier data of it. The node founds no group in this run.
+   * @internal
+   */
+  readonly mayBeNewJoiner?: boolean;
   /** The kind of transport, such as "TCP"; absent if the transport does not report it. */
   readonly transport?: string;
   /** @internal Present if the node has `swapTransport`. */

@@ -313,6 +313,53 @@ describe.each<[string, StartOptions]>([
   });
 });
 
+describe('at their first start, joining nodes', () => {
+  const founded = (groups: readonly Part[], foundWith?: 'none'): Sites => {
+    const cluster = new Sites(groups, colocated(EAST));
+    cluster.foundWith = undefined;
+    cluster.launch(EAST, 1000).foundWith = foundWith;
+    return cluster;
+  };
+
+  test.each<[string, StartOptions, readonly Part[], 'none'?]>([
+    ['def', { join: EAST }, []],
+    ['def', { joins: true }, []],
+    ['def', { join: EAST }, [autoJoin()], 'none'],
+    ['ade', { join: EAST }, []],
+  ])('are asked for a second start, which forms their new group on %s (%j, case %#)', (members, place, parts, foundWith) => {
+    const placed = counterOn('west', [...members]);
+    const nodes = WEST.filter((id) => members.includes(id));
+    const cluster = founded([east, placed, ...parts], foundWith);
+    cluster.placeOfAdded = place;
+    expect(cluster.launch(nodes).findings).toMatchObject([{ code: 'SECOND_START_NEEDED', groups: ['west'], nodes }]);
+    expect([cluster.launch(nodes).add('d', placed), cluster.findings]).toEqual([3, []]);
+  });
+
+  test('are not asked for a second start if the cluster knows them with other data', () => {
+    const cluster = serving(founded([east, west]).launch(WEST));
+    cluster.unmount(WEST);
+    expect(cluster.launch(ALL).findings[0]).toMatchObject({ code: 'NO_LEADER', step: 'RETURN_DATA' });
+  });
+
+  test('do not found their group again after the cluster has forgotten them', () => {
+    const cluster = founded([east], 'none');
+    cluster.groups = [east, west];
+    expect(cluster.launch(WEST).launch(WEST).add('d')).toBe(3);
+    const mount = cluster.unmount(WEST);
+    cluster.run(600_000).launch(WEST);
+    expect([cluster.recorded, cluster.admitted(), mount().add('d')]).toEqual([[], [], 6]);
+  });
+
+  test('do not found their group again on the reply of a member that has missed them', () => {
+    const cluster = founded([east, west], 'none').crash('a');
+    expect(cluster.launch(WEST).launch(WEST).add('d')).toBe(3);
+    const mount = cluster.unmount(WEST);
+    cluster.network.partition(['a'], ['b', 'c']);
+    cluster.launch(['a']).launch(WEST);
+    expect([cluster.recorded, cluster.admitted(), mount().add('d')]).toEqual([[], [], 6]);
+  });
+});
+
 test('new nodes with "joins" start before the founders, and form their group', () => {
   const cluster = new Sites([east, west], colocated(EAST));
   cluster.placeOfAdded = { joins: true };

@@ -42,6 +42,10 @@ const hasLostData = ({ identity: { self, foundWith }, reply }: InitialTopology, 
   dataAtFirstStart(recovered) === 'nothing' &&
   knowsOtherData(reply, self, recovered.generation);
 
+/** True if the node starts empty, and no reply has shown earlier data. That is no proof, so only advice may depend on it. */
+export const mayBeNew = ({ identity, reply }: InitialTopology, recovered: Recovered): boolean =>
+  dataAtFirstStart(recovered) === 'nothing' && (reply === undefined || !knowsOtherData(reply, identity.self, recovered.generation));
+
 /** A node advertises its address, and answers as an acceptor, only after it has written to its storage. So both prove earlier data. */
 const knowsOtherData = ({ data, places, groups }: TopologyResponse, self: string, generation: string): boolean => {
   if (data?.requesterData !== undefined) return data.requesterData !== generation;
