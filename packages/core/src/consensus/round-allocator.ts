@@ -19,7 +19,7 @@ export class RoundAllocator {
   constructor(
     context: ActorContext,
     effects: Effects<RecordDataDirectory | RecordDataDirectoryRetryTimer | CheckpointDurable>,
-    private readonly acceptors: readonly string[],
+    acceptors: readonly string[],
     retry: number,
   ) {
     this.#log = new RoundLog(effects, context.recovered);
@@ -45,7 +45,7 @@ export class RoundAllocator {
 
   /** @internal Returns true if this node still has to register, and too few of its acceptors are among `founders` to confirm that. */
   lacksFounders(founders: readonly string[]): boolean {
-    return !this.canAllocate && 2 * this.acceptors.filter((node) => founders.includes(node)).length <= this.acceptors.length;
+    return !this.canAllocate && this.#enrolment.lacksFounders(founders);
   }
 
   /**

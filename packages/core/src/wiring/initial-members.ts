@@ -21,15 +21,16 @@ export const initialMembers = (nodes: readonly string[]): ContainerModule => {
 /**
  * Adapts the node's `identity` to one group: sets the group's initial members (`nodes`, if given), and whether this node must join the
  * group. A node that joins the cluster still counts as an initial member of a group that lists it, if its data shows that the group was
- * never reconfigured.
+ * never reconfigured. At its first start it has no such data, and founds no group. (`DESIGN.md`, "Identity")
  */
 export const identityIn = (group: string, identity: NodeIdentity, nodes: readonly string[] | undefined): NodeIdentity => {
-  const { self, changed } = identity;
+  const { self, changed, joins: mustJoinCluster = false } = identity;
   const topology = nodes === undefined ? identity.topology : topologyFor(nodes, identity.topology);
-  const isParticipant = identity.joins === true || identity.topology.nodes.includes(self);
-  const mustJoin = identity.joins === true && (changed === undefined || changed.includes(group));
+  const isParticipant = mustJoinCluster || identity.topology.nodes.includes(self);
+  const mayHaveChanged = changed === undefined || changed.includes(group);
+  const mustJoinGroup = isParticipant && ((mustJoinCluster && mayHaveChanged) || !topology.nodes.includes(self));
   const placed = nodes !== undefined && { clusterTopology: identity.topology };
-  return { ...identity, topology, ...placed, joins: isParticipant && (mustJoin || !topology.nodes.includes(self)) };
+  return { ...identity, topology, ...placed, joins: mustJoinGroup };
 };
 
 /**

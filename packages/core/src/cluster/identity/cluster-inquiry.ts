@@ -90,8 +90,11 @@ export class ClusterInquiry {
     });
   }
 
-  /** Starts the transport, and emits after each reply and each retry. Never completes. Fails with `ConfigurationError` (`BAD_ADDRESS`). */
-  progress$(): Observable<InquiryProgress> {
+  /**
+   * Starts the transport, calls `conclude` after each reply and each retry, and emits its first result other than undefined. Fails with
+   * `ConfigurationError` (`BAD_ADDRESS`).
+   */
+  until$<T>(conclude: (progress: InquiryProgress) => T | undefined): Observable<T> {
     const { transport, scheduler } = this.components;
     return merge(
       this.#channel.received$.pipe(filter(({ from, message }) => message.kind === 'topologyResponse' && this.#accept(from, message))),
@@ -108,6 +111,9 @@ export class ClusterInquiry {
         reports: [...this.#reports.values()],
         isComplete: scheduler.now() >= this.#listensUntil && !this.#awaitsCaller && (this.targets.rollCall?.isComplete ?? true),
       })),
+      map(conclude),
+      filter((result) => result !== undefined),
+      take(1),
     );
   }
 

@@ -153,14 +153,11 @@ export class FoundingGuard {
   #awaitMember$(initial: InitialTopology): Observable<InitialTopology> {
     const { topology, seeds = [], foundWith } = initial.identity;
     const targets = { nodes: topology.nodes, addresses: { seeds }, rollCall: new RollCall([], this.components.random.uint32()) };
-    const outcome$ = new ClusterInquiry(this.components, targets).progress$().pipe(
-      concatMap(({ reports, isComplete }) => {
-        const reply = reports.find((report) => membersIn(report).includes(report.by));
-        if (reply !== undefined) return of({ ...initial, reply });
-        return isComplete && foundWith !== 'none' ? of(initial) : EMPTY;
-      }),
-      take(1),
-    );
+    const outcome$ = new ClusterInquiry(this.components, targets).until$(({ reports, isComplete }) => {
+      const reply = reports.find((report) => membersIn(report).includes(report.by));
+      if (reply !== undefined) return { ...initial, reply };
+      return isComplete && foundWith !== 'none' ? initial : undefined;
+    });
     return foundWith === 'none' ? this.#asJoiner$(outcome$) : outcome$;
   }
 
@@ -176,19 +173,16 @@ export class FoundingGuard {
     const { scheduler, onWait } = this.components;
     const { rollCall } = targets;
     let round = { number: rollCall?.round, since: scheduler.now() };
-    return new ClusterInquiry(this.components, targets).progress$().pipe(
-      concatMap((progress) => {
-        const evidence = evidenceOf(progress, inquirer);
-        const decision = decide(data, evidence.kind);
-        if (decision !== 'wait') return of({ decision, report: evidence.report });
-        if (round.number !== rollCall?.round) round = { number: rollCall?.round, since: scheduler.now() };
-        // Name the missing nodes only once they have had time to answer.
-        if (rollCall !== undefined && scheduler.now() - round.since >= INQUIRY_MS)
-          onWait(waitOf(evidence, rollCall.missing, inquirer.conditions));
-        return EMPTY;
-      }),
-      take(1),
-    );
+    return new ClusterInquiry(this.components, targets).until$((progress) => {
+      const evidence = evidenceOf(progress, inquirer);
+      const decision = decide(data, evidence.kind);
+      if (decision !== 'wait') return { decision, report: evidence.report };
+      if (round.number !== rollCall?.round) round = { number: rollCall?.round, since: scheduler.now() };
+      // Name the missing nodes only once they have had time to answer.
+      if (rollCall !== undefined && scheduler.now() - round.since >= INQUIRY_MS)
+        onWait(waitOf(evidence, rollCall.missing, inquirer.conditions));
+      return undefined;
+    });
   }
 
   #carryOut({ decision, report }: Outcome, data: LocalData, initial: InitialTopology): InitialTopology {

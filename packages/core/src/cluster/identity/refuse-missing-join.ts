@@ -1,4 +1,4 @@
-import { concatMap, EMPTY, type Observable, of, take } from 'rxjs';
+import { type Observable, of } from 'rxjs';
 import { ConfigurationError } from '../../errors.js';
 import { addressesOfKind } from '../../transport/dual-address.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
@@ -28,16 +28,13 @@ export const refuseMissingJoin$ = (
   const nodes = [...index.members].filter((node) => node !== called);
   const storedAddresses = before.places.filter(({ node }) => nodes.includes(node)).flatMap(({ at }) => addressesOfKind(at, transport.kind));
   const deadline = scheduler.now() + INQUIRY_MS;
-  return new ClusterInquiry(components, { nodes, storedAddresses }).progress$().pipe(
-    concatMap(({ reports }) => {
-      for (const each of reports.flatMap((report) => report.groups)) index.learn(each);
-      if (!isMember()) return of(initial);
-      if (scheduler.now() < deadline) return EMPTY;
-      throw new ConfigurationError(
-        'MISSING_JOIN',
-        `node ${called} has the data of a member, but "cluster" does not list it, so it would run as a client, without its vote. Keep its data, and add "join" with the address of a member in place of "cluster", or add "joins: true"`,
-      );
-    }),
-    take(1),
-  );
+  return new ClusterInquiry(components, { nodes, storedAddresses }).until$(({ reports }) => {
+    for (const each of reports.flatMap((report) => report.groups)) index.learn(each);
+    if (!isMember()) return initial;
+    if (scheduler.now() < deadline) return undefined;
+    throw new ConfigurationError(
+      'MISSING_JOIN',
+      `node ${called} has the data of a member, but "cluster" does not list it, so it would run as a client, without its vote. Keep its data, and add "join" with the address of a member in place of "cluster", or add "joins: true"`,
+    );
+  });
 };

@@ -99,6 +99,11 @@ export class Enrolment {
     return this.#admitted.size === this.acceptors.length;
   }
 
+  /** @internal True if too few of the acceptors are among `founders` for the majority that confirms this node's data. */
+  lacksFounders(founders: readonly string[]): boolean {
+    return 2 * this.acceptors.filter((node) => founders.includes(node)).length <= this.acceptors.length;
+  }
+
   /** Asks the acceptors that have not confirmed this node's data yet to record it, and schedules a retry. */
   requestFromAcceptors(): void {
     this.#updateGauges();

@@ -1,4 +1,4 @@
-import { FOUNDER_GENERATION, type Membership } from '../../replication/log/membership.js';
+import { hasGeneration, type Membership } from '../../replication/log/membership.js';
 import type { Topology } from '../../wiring/topology.js';
 import type { Ballot } from '../ballot.js';
 import type { QuorumSystem } from '../quorum.js';
@@ -91,7 +91,7 @@ export class InheritedMembership extends Members {
     const configurations = isJointPhase(term) ? [newest, before] : [configurationOf(this.membership, eraOfPhase(term))];
     for (const configuration of configurations) {
       const member = configuration && membersWithRole(configuration, 'proposer').find((one) => one.node === node);
-      if (member !== undefined) return member.data === FOUNDER_GENERATION || member.data === generation;
+      if (member !== undefined) return hasGeneration(member, generation, { ifFounder: true });
     }
     return false;
   }

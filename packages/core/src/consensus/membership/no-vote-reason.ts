@@ -1,5 +1,5 @@
 import type { ActorContext } from '../../actor/actor.js';
-import { FOUNDER_GENERATION, type Membership } from '../../replication/log/membership.js';
+import { hasGeneration, type Membership } from '../../replication/log/membership.js';
 import type { Diagnosed, NoVoteDiagnosis } from '../../text/diagnosis-codes.js';
 
 /**
@@ -14,7 +14,7 @@ export const noVoteReason = (
   isFounder = false,
 ): Diagnosed<NoVoteDiagnosis> => {
   const member = newest.members.find((each) => each.node === node);
-  if (member !== undefined && (member.data === FOUNDER_GENERATION ? isFounder : member.data === generation)) {
+  if (member !== undefined && hasGeneration(member, generation, { ifFounder: isFounder })) {
     const { roles } = member;
     return { text: `it is a non-voting member with the roles ${roles.join(', ')}`, diagnosis: { code: 'NOT_A_VOTER', roles } };
   }

@@ -1,5 +1,5 @@
 import type { ActorContext } from '../../actor/actor.js';
-import { type Configuration, FOUNDER_GENERATION, type Member, type Membership } from '../../replication/log/membership.js';
+import { type Configuration, FOUNDER_GENERATION, hasGeneration, type Member, type Membership } from '../../replication/log/membership.js';
 import type { KnownMembers, VoterAdmission } from '../enrolment/voter-admission.js';
 import { configurationOf, membersWithRole } from './configuration-helpers.js';
 
@@ -170,6 +170,6 @@ export class VotingEligibility implements KnownMembers {
     // The membership lists founders by name only, without a data directory id. Such an entry refers to this node if the node is a confirmed
     // founder, or if the membership has never changed and the node is not joining an existing cluster.
     const isFormed = (this.changes === 0 && !this.joins) || this.isFormed();
-    return members.some(({ node, data }) => node === self.node && (data === FOUNDER_GENERATION ? isFormed : data === generation));
+    return members.some((member) => member.node === self.node && hasGeneration(member, generation, { ifFounder: isFormed }));
   }
 }

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { FOUNDER_GENERATION, type Member, type Membership } from '../../../replication/log/membership.js';
+import { hasGeneration, type Member, type Membership } from '../../../replication/log/membership.js';
 import type { Replica } from '../../../replication/replica.js';
 import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
@@ -105,7 +105,7 @@ export class ReplicaRetentionPolicy {
     const { localReplica, initial, membership, joins } = this.membershipView;
     if (localReplica !== 'until removed') return localReplica === 'always';
     const { self, generation } = this.context;
-    const isSelf = ({ node, data }: Member): boolean => node === self.node && (data === FOUNDER_GENERATION ? !joins : data === generation);
+    const isSelf = (member: Member): boolean => member.node === self.node && hasGeneration(member, generation, { ifFounder: !joins });
     // A removed replica stops at its removal, so its own membership still lists it as a former member after a restart.
     this.#hasBeenMember ||= [initial, membership, this.replica.membership].some(
       (each) => each?.newest.members.some(isSelf) || each?.before?.members.some(isSelf),

@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Message } from '../../../actor/envelope.js';
 import { extended, type Role } from '../../../actor/role-to-actor.js';
-import type { Membership } from '../../../replication/log/membership.js';
+import { hasGeneration, type Membership } from '../../../replication/log/membership.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
 import type { CheckpointDurable } from '../../eager-checkpointer.js';
 import type { DataDirectoryRecorded, RecordDataDirectory, RecordDataDirectoryRetryTimer } from '../../enrolment/messages.js';
@@ -79,7 +79,7 @@ export class BallotAllocator implements Role<BallotMessage> {
     const { self, generation } = this.context;
     // If the membership lists this node with its data directory id, it need not register that id with the acceptors before it takes
     // ballots.
-    if (membership.newest.members.some(({ node, data }) => node === self.node && data === generation))
+    if (membership.newest.members.some((member) => member.node === self.node && hasGeneration(member, generation, { ifFounder: false })))
       this.#rounds.enableWithoutEnrolment();
     this.#checkTerm();
     return true;

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
-import { FOUNDER_GENERATION, type Member } from '../../../../replication/log/membership.js';
+import { FOUNDER_GENERATION, hasGeneration, type Member } from '../../../../replication/log/membership.js';
 import { hasRole } from '../../../membership/configuration-helpers.js';
 import { voterKey } from '../../../membership/joint-quorum.js';
 import type { RoundAllocator } from '../../../round-allocator.js';
@@ -99,8 +99,8 @@ export class DataLossTracker {
     const { self, generation } = this.context;
     const member = this.#memberOf(self.node);
     if (member === undefined || !hasRole(member, 'leader')) return false;
-    if (member.data !== FOUNDER_GENERATION) return member.data !== generation;
-    return this.rounds.isRefused || (!this.#isVoter(self.node) && this.rounds.lacksFounders(this.#votingFounders));
+    const cannotEnrol = this.rounds.isRefused || (!this.#isVoter(self.node) && this.rounds.lacksFounders(this.#votingFounders));
+    return !hasGeneration(member, generation, { ifFounder: !cannotEnrol });
   }
 
   /** The only voters that can confirm or refuse a founder's data. (`RULES.md` §10) */
