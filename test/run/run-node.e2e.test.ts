@@ -158,6 +158,27 @@ test.each(['http', 'zmq', 'nats'])('nodes of the program %s form a cluster, whic
   expect(await c.add('milk')).toEqual(['tea', 'milk']);
 });
 
+test.each(['zmq', 'nats'])('an initial read replica of the program %s is replaced after it has lost its disk', async (variant) => {
+  const { cluster, start } = await open();
+  const shared = {
+    SYNOD_PEERS: ['a', 'b'].map((id) => (variant === 'nats' ? id : `${id}=127.0.0.1:${cluster.peerPort(id)}`)).join(),
+    SYNOD_ROLES: 'b=learner+proposer',
+    ...(variant === 'nats' && { NATS_URL: (await runningNatsServer()).url }),
+  };
+  const startNode = (id: string, SYNOD_DATA: string) => start(variant, { ...shared, SYNOD_NODE: id, SYNOD_DATA }, id);
+  const [voter, lost] = await Promise.all([startNode('a', 'kept'), startNode('b', 'lost')]);
+  for (const { operator } of [voter, lost]) await expect.poll(() => statusOf(`${operator}/readyz`)).toBe(200);
+  expect(await voter.add('tea')).toEqual(['tea']);
+  await lost.program.kill();
+
+  const replica = await startNode('b', 'empty');
+  const cli = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
+  const replacement = cluster.program(cli, 'members', 'replace', 'b', '--yes', '--at', voter.operator);
+  expect(await replacement.ending()).toEqual([0, expect.stringContaining('done')]);
+  await expect.poll(() => statusOf(`${replica.operator}/readyz`)).toBe(200);
+  expect(await replica.add('milk')).toEqual(['tea', 'milk']);
+});
+
 test.each(['http', 'nats'])('with SYNOD_FOUND_WITH, the program %s passes its probes while it waits for a node', async (variant) => {
   const { cluster, spawn, start } = await open();
   const at = (id: string) => `127.0.0.1:${cluster.peerPort(id)}`;

@@ -1,0 +1,113 @@
+import { autoJoin, group, initialMembers, type MemberChanges, multiPaxos, topology } from '@synod/core';
+import { fastPaxos } from '@synod/fast-paxos';
+import { whyNotReady } from '@synod/operator';
+import { expect, test } from 'vitest';
+import { counter } from '../../../../../support/counters.js';
+import { FIRST_SEED, isDeep } from '../../../../../support/tier.js';
+import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
+
+const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
+const FEATURES = ['foundWith', 'autoJoin', 'placed groups', 'Fast Paxos', 'a restart'] as const;
+const VOTERS = ['a', 'b', 'c'];
+const DEADLINE_MS = 15_000;
+
+type Roles = readonly (typeof ROLES)[number][];
+type Features = readonly (typeof FEATURES)[number][];
+type Origin = 'initial' | 'added';
+
+const nonEmptySubsetsOf = <T>(all: readonly T[]): T[][] =>
+  Array.from({ length: 2 ** all.length - 1 }, (_, i) => all.filter((_, bit) => ((i + 1) >> bit) & 1));
+
+/** Three voters and the node x. */
+class MatrixCluster extends VirtualCluster {
+  readonly #groups;
+  #total = 0;
+
+  constructor(
+    origin: Origin,
+    private readonly roles: Roles,
+    private readonly features: Features,
+  ) {
+    const initial = topology({ a: ROLES, b: ROLES, c: ROLES, ...(origin === 'initial' && { x: roles }) });
+    const protocol = features.includes('Fast Paxos') ? fastPaxos : multiPaxos;
+    const groups = [group('orders', protocol(), counter)];
+    if (features.includes('placed groups'))
+      groups.push(
+        group('east', protocol(), counter, initialMembers(VOTERS)),
+        group('west', protocol(), counter, initialMembers(initial.nodes.slice(1))),
+      );
+    super({ topology: initial, parts: [...groups, ...(features.includes('autoJoin') ? [autoJoin()] : [])], seed: FIRST_SEED });
+    this.#groups = groups;
+    for (const id of [...VOTERS, 'x']) this.#launch(id, initial.nodes);
+    this.run(1500);
+    if (origin === 'added') this.add();
+    this.expectWrites('a');
+  }
+
+  async letXLead(): Promise<void> {
+    if (this.leader() !== 'x') await this.settle(this.node(this.leader()).transferLeadership({ to: 'x' }));
+    this.runUntil(() => this.node('x').status().groups.orders?.leader === 'x', DEADLINE_MS);
+  }
+
+  add(): void {
+    this.change({ add: ['x'], roles: { x: this.roles } });
+  }
+
+  change(changes: MemberChanges): this {
+    if (this.features.includes('a restart') && this.running.includes('x')) this.restart('x');
+    const outcome = this.outcome(this.node('a').members.change$(changes, { deadline: DEADLINE_MS }));
+    if (outcome instanceof Error) throw outcome;
+    return this;
+  }
+
+  startEmpty(): this {
+    this.wipe('x').#launch('x', 'none');
+    return this.run(2000);
+  }
+
+  expectWrites(id: string): void {
+    this.#total += 3;
+    for (const each of this.#groups) expect(this.outcome(this.node(id).of(each).submit$({ add: 3 }))).toBe(this.#total);
+  }
+
+  #launch(id: string, foundWith: readonly string[] | 'none'): void {
+    this.start(id, {
+      ...(!this.topology.nodes.includes(id) && { join: ['a'] }),
+      ...(this.features.includes('foundWith') && { foundWith }),
+    });
+  }
+}
+
+const PROCEDURES: Record<string, (cluster: MatrixCluster) => unknown> = {
+  'replaced with its disk': (cluster) => cluster.change({ replace: ['x'] }),
+  'replaced without its disk': (cluster) => cluster.startEmpty().change({ replace: ['x'] }),
+  removed: (cluster) => cluster.change({ remove: ['x'] }).crash('x'),
+  'removed and added again': (cluster) => {
+    cluster.crash('x').change({ remove: ['x'] });
+    cluster.startEmpty().add();
+  },
+};
+
+const CELLS = (['initial', 'added'] as const).flatMap((origin) =>
+  Object.keys(PROCEDURES).flatMap((procedure) => nonEmptySubsetsOf(ROLES).map((roles) => [origin, roles, procedure] as const)),
+);
+
+const expectCompletion = async (origin: Origin, roles: Roles, procedure: string, features: Features): Promise<void> => {
+  const cluster = new MatrixCluster(origin, roles, features);
+  if (roles.includes('leader')) await cluster.letXLead();
+  PROCEDURES[procedure]!(cluster);
+  const stays = procedure !== 'removed';
+  if (stays) cluster.runUntil(() => whyNotReady(cluster.node('x').status()) === undefined, DEADLINE_MS, 100);
+  cluster.expectWrites(stays && roles.includes('proposer') ? 'x' : 'a');
+  const members = cluster.node('a').members.list();
+  expect(members.find(({ node }) => node === 'x')?.roles.toSorted()).toEqual(stays ? roles.toSorted() : undefined);
+};
+
+test.each(CELLS)('an %s node with the roles %j is %s', (origin, roles, procedure) => expectCompletion(origin, roles, procedure, []));
+
+/** CI runs one cell in 331 of the larger table. The stride is coprime to both of its dimensions. */
+const CELLS_WITH_FEATURES = CELLS.flatMap((cell) => nonEmptySubsetsOf(FEATURES).map((features) => [...cell, features] as const)).filter(
+  (_, i) => isDeep || (i + FIRST_SEED) % 331 === 0,
+);
+
+test.each(CELLS_WITH_FEATURES)('an %s node with the roles %j is %s, with %j', expectCompletion);
