@@ -26,7 +26,11 @@ const executionOf = (commandMs = 0) => {
   const shared = new HealthContext(t.context, t.effects, membershipViewOf(), DEFAULTS.retry, replica, () => false);
   const execution = new ApplyLoop(shared, DEFAULTS, snapshots, replay, guard as never, host);
   const proceed = vi.fn(() => execution.proceed());
-  t.role = { proceed };
+  const resumeExecution = (): void => {
+    execution.resume();
+    proceed();
+  };
+  t.role = { proceed, resumeExecution };
   execution.take(0, LOG_START);
   for (const spy of [snapshots.executed, replay.executed, host.executed]) spy.mockClear();
   return { t, machine, replica, execution, snapshots, replay, guard, host, proceed };

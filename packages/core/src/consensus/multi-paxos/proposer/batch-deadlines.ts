@@ -9,6 +9,9 @@ import type { Batch } from './in-flight-batches.js';
 /** The payload of a request, with the ballot and deadline under which it may be proposed. */
 export type TimedPayload = Pick<Request, 'payload' | 'ballot' | 'until'>;
 
+/** A queued batch gets a later proposal deadline this many ms before the current one, if it gains at least `MIN_RENEWAL_GAIN_MS`. */
+const RENEWAL_MS = 700;
+const MIN_RENEWAL_GAIN_MS = 200;
 const EMPTY_BYTES = new Uint8Array();
 
 /**
@@ -111,8 +114,18 @@ export class BatchDeadlines {
    * True if the leader's report of its ballot and time since election shows that it refused the batch's last request. Either the request
    * named another ballot, or it was sent before the callers' deadline but has expired on the leader's clock.
    */
-  isRefused({ named, sentAt, deadline }: Batch, { ballot, time }: LeaderTimeInOffice): boolean {
-    return named !== undefined && (named.ballot !== ballot || (named.until < time && sentAt < deadline));
+  isRefused({ named, sentAt, deadline, atLeader }: Batch, { ballot, time }: LeaderTimeInOffice): boolean {
+    return named !== undefined && (named.ballot !== ballot || (named.until < time && sentAt < deadline && atLeader !== 'dropped'));
+  }
+
+  /**
+   * True if a batch that waits at the leader is about to expire there well before its callers' deadline. The allowance for clock drift
+   * shortens a timeout by a tenth. A new copy has a later proposal deadline, and keeps the position in the queue.
+   */
+  needsRenewal({ named, deadline }: Batch, now: number): boolean {
+    const clock = this.#proposalDeadlines.timeInOfficeAt(now);
+    if (named === undefined || named.ballot !== clock?.ballot || named.until - clock.time > RENEWAL_MS) return false;
+    return (this.#proposalDeadlines.toLeaderDeadline(deadline)?.until ?? 0) - named.until >= MIN_RENEWAL_GAIN_MS;
   }
 
   /**

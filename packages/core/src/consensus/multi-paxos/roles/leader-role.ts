@@ -66,6 +66,7 @@ export class LeaderRole implements Role<M.LeaderMessage> {
   /** Notifies `proposer` if disks are full. Called in Fast Paxos, where a proposer sends its entries directly to the other nodes. */
   goesElsewhere(proposer: string): void {
     this[COMPONENTS].disks?.notifyIfFull(proposer);
+    this[COMPONENTS].leader.activeLeader?.onDirectProposal(proposer);
   }
 
   /**
@@ -149,5 +150,7 @@ export interface LeaderRole {
   timeVoted(message: M.VotedTimeResponse): void;
   truncated(message: M.LegacyAcceptRejected): void;
   wake(): void;
+  /** @internal */
+  executionReport(message: M.ExecutionReport): void;
   wantsTick(message: M.NextDeadlineReport): void;
 }

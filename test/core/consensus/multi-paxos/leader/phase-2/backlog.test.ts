@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import {
+  type Admission,
   Backlog,
   MAX_QUEUED_REQUESTS,
   ReadQueue,
@@ -13,6 +14,7 @@ import { RoleBench } from '../../../role-bench.js';
 import { requestOf } from '../leader-bench.js';
 import { batchRequest, entryOfBytes, Phase2Bench } from '../phase-2-bench.js';
 
+const ADMIT_ALL: Admission = { decide: () => 'propose', onProposed: () => {} };
 const localRead = (id: number, origin = 'a'): ReadIndexRequest => ({ kind: 'read', hops: 0, origin, id, queries: [] });
 
 describe('the backlog of a leader', () => {
@@ -44,7 +46,7 @@ describe('the backlog of a leader', () => {
     const backlog = new Backlog(addressOf('a', 'leader'), leader.effects, DEFAULTS.window);
     backlog.scheduleFlush();
     expect(leader.sent).toEqual([]);
-    backlog.queueRequest(batchRequest(1));
+    backlog.queueRequest(batchRequest(1), 5);
     backlog.queueRead(localRead(1));
     expect(leader.sent).toEqual(['flush → a']);
     backlog.onFlushStarted();
@@ -56,16 +58,16 @@ describe('the backlog of a leader', () => {
     const size = sizeOfEntry(batchRequest(1));
     const taken = (bytes: number, openBytes = 0): number => {
       const backlog = new Backlog(addressOf('a', 'leader'), new Phase2Bench('a').effects, { slots: 10, bytes });
-      for (const seq of [1, 2, 3]) backlog.queueRequest(batchRequest(seq));
-      return backlog.takeFitting({ openSlots: 0, openBytes }, 0).length;
+      for (const seq of [1, 2, 3]) backlog.queueRequest(batchRequest(seq), 5);
+      return backlog.takeFitting({ openSlots: 0, openBytes, next: 7 }, 0, ADMIT_ALL).length;
     };
     expect([taken(2 * size), taken(1), taken(1, 1)]).toEqual([2, 1, 0]);
   });
 
   test('is throttled for one second to the rate that a learner requested', () => {
     const backlog = new Backlog(addressOf('a', 'leader'), new Phase2Bench('a').effects, DEFAULTS.window);
-    for (let seq = 1; seq <= 40; seq++) backlog.queueRequest(batchRequest(seq));
-    const taken = (now: number): number => backlog.takeFitting({ openSlots: 0, openBytes: 0 }, now).length;
+    for (let seq = 1; seq <= 40; seq++) backlog.queueRequest(batchRequest(seq), 5);
+    const taken = (now: number): number => backlog.takeFitting({ openSlots: 0, openBytes: 0, next: 7 }, now, ADMIT_ALL).length;
     // Ten requests per second.
     backlog.throttle.setLimit(10 * sizeOfEntry(batchRequest(1)), 1000);
     expect([1000, 1050, 1100, 1200, 1900].map(taken)).toEqual([0, 1, 0, 1, 1]);
@@ -84,6 +86,6 @@ test('a request queue counts the bytes of each distinct request, until it is rem
 test('a backlog releases no more requests than the window has free slots', () => {
   const t = new RoleBench('leader');
   const backlog = new Backlog(t.context.self, t.effects, { slots: 3, bytes: 1000 });
-  for (const seq of [1, 2, 3]) backlog.queueRequest(requestOf(seq));
-  expect(backlog.takeFitting({ openSlots: 1, openBytes: 0 }, 0).map(({ seq }) => seq)).toEqual([1, 2]);
+  for (const seq of [1, 2, 3]) backlog.queueRequest(requestOf(seq), 5);
+  expect(backlog.takeFitting({ openSlots: 1, openBytes: 0, next: 7 }, 0, ADMIT_ALL).map(({ seq }) => seq)).toEqual([1, 2]);
 });

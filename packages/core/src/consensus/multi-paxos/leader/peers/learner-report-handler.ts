@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
-import type { LearnerState, NextDeadlineReport, ProgressReport } from '../../messages.js';
+import type { ExecutionReport, LearnerState, NextDeadlineReport, ProgressReport } from '../../messages.js';
 import type { Leader } from '../leader.js';
 import type { PeerTracker } from './peer-tracker.js';
 
@@ -24,6 +24,12 @@ export class LearnerReportHandler {
     activeLeader?.switchFormatTo(learners.format);
     truncation.snapshotted(node, report.snapshot);
     this.leader.onLearnerProgress();
+  }
+
+  onExecutionReport(report: ExecutionReport): void {
+    const { activeLeader } = this.leader;
+    this.peers.execution.onReport(report, activeLeader?.phase2.next ?? 0, this.context.now());
+    activeLeader?.backlog.scheduleFlush();
   }
 
   onLearnerState(state: LearnerState): void {

@@ -5,6 +5,7 @@ import type { MultiPaxosMessage } from '../../messages.js';
 import { logShareBytes } from '../../shared/log-memory.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
+import { ExecutionPacer } from '../admission/execution-pacer.js';
 import { LogTruncationPolicy } from '../log-truncation-policy.js';
 import { JoiningNodes } from '../members/joining-nodes.js';
 import { ReconfigurationCoordinator } from '../members/reconfiguration-coordinator.js';
@@ -20,6 +21,7 @@ import { PeerTable } from './peer-table.js';
  */
 export class PeerTracker {
   readonly learners: LearnerTracker;
+  readonly execution = new ExecutionPacer();
   readonly truncation: LogTruncationPolicy;
   readonly nodeInfo: NodeInfoPoller;
   readonly clocks: ClusterClock;

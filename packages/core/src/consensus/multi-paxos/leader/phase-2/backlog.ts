@@ -11,11 +11,30 @@ import type { Phase2 } from './proposals.js';
 /** Max total size and max number of waiting requests. */
 const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
 export const MAX_QUEUED_REQUESTS = 16_384;
+/** The share of an active leader's waiting requests that is reserved for those without commands. */
+const MAX_CONTROL_REQUESTS = 4096;
+
+export interface QueuedRequest {
+  readonly request: Request;
+  /** When the first copy arrived. */
+  readonly arrivedAt: number;
+}
+
+/** The policy that decides on the next queued request. */
+export interface Admission {
+  decide(oldest: QueuedRequest, now: number): 'propose' | 'hold' | 'drop';
+  onProposed(queued: QueuedRequest, slot: number, now: number): void;
+}
+
+/** False if the request only opens a session, or asks for a batch's outcome. */
+export const hasCommands = ({ seq, payload }: Request): boolean => seq > 0 && payload.length > 0;
 
 /** Bounded FIFO queue of requests. A repeated request replaces the earlier one, and keeps its position. */
 export class RequestQueue {
-  readonly #requests = new Map<string, Request>();
+  readonly #requests = new Map<string, QueuedRequest>();
   #bytes = 0;
+
+  constructor(private readonly maxSize = MAX_QUEUED_REQUESTS) {}
 
   get size(): number {
     return this.#requests.size;
@@ -26,17 +45,21 @@ export class RequestQueue {
     return this.#bytes;
   }
 
-  get first(): Request | undefined {
+  get all(): Iterable<QueuedRequest> {
+    return this.#requests.values();
+  }
+
+  get first(): QueuedRequest | undefined {
     return this.#requests.size === 0 ? undefined : this.#requests.values().next().value;
   }
 
   /** Queues a request. Returns false if the queue is full. */
-  add(request: Request): boolean {
+  add(request: Request, now = 0): boolean {
     const key = keyOf(request);
     const repeated = this.#requests.get(key);
-    const bytes = this.#bytes + sizeOfEntry(request) - (repeated === undefined ? 0 : sizeOfEntry(repeated));
-    if (bytes > MAX_QUEUED_BYTES || (repeated === undefined && this.#requests.size >= MAX_QUEUED_REQUESTS)) return false;
-    this.#requests.set(key, request);
+    const bytes = this.#bytes + sizeOfEntry(request) - (repeated === undefined ? 0 : sizeOfEntry(repeated.request));
+    if (bytes > MAX_QUEUED_BYTES || (repeated === undefined && this.#requests.size >= this.maxSize)) return false;
+    this.#requests.set(key, { request, arrivedAt: repeated?.arrivedAt ?? now });
     this.#bytes = bytes;
     return true;
   }
@@ -49,7 +72,7 @@ export class RequestQueue {
 
   /** Removes and returns all requests. */
   takeAll(): readonly Request[] {
-    const all = [...this.#requests.values()];
+    const all = Array.from(this.all, ({ request }) => request);
     this.#requests.clear();
     this.#bytes = 0;
     return all;
@@ -99,7 +122,9 @@ const MAX_QUEUED_READS = 16_384;
  * so requests that arrive together, from any proposer, share one Accept, and reads share one heartbeat.
  */
 export class Backlog {
-  readonly #requests = new RequestQueue();
+  readonly batches = new RequestQueue(MAX_QUEUED_REQUESTS - MAX_CONTROL_REQUESTS);
+  /** The requests without commands. They cost no execution time, and overtake the batches. */
+  readonly #control = new RequestQueue(MAX_CONTROL_REQUESTS);
   readonly #reads = new ReadQueue(MAX_QUEUED_READS);
   readonly throttle = new ProposalThrottle();
   #isFlushPending = false;
@@ -111,18 +136,18 @@ export class Backlog {
   ) {}
 
   get requests(): number {
-    return this.#requests.size;
+    return this.batches.size + this.#control.size;
   }
 
   /** True if the requests waiting to be proposed exceed their byte limit, so that the leader must refuse new ones. */
   get isFull(): boolean {
-    return this.#requests.bytes > MAX_BACKLOG_WINDOWS * this.window.bytes;
+    return this.batches.bytes > MAX_BACKLOG_WINDOWS * this.window.bytes;
   }
 
   /** Queues a request. Returns false if the queue is full. */
-  queueRequest(request: Request): boolean {
+  queueRequest(request: Request, now: number): boolean {
     this.#flushLater();
-    return this.#requests.add(request);
+    return (hasCommands(request) ? this.batches : this.#control).add(request, now);
   }
 
   queueRead(read: ReadIndexRequest): void {
@@ -135,7 +160,7 @@ export class Backlog {
    * chosen.
    */
   scheduleFlush(): void {
-    if (this.#requests.size > 0 || this.#reads.size > 0) this.#flushLater();
+    if (this.requests > 0 || this.#reads.size > 0) this.#flushLater();
   }
 
   /** Notes that the leader has started to process the queued requests and reads, so that the next one to arrive schedules another flush. */
@@ -145,16 +170,30 @@ export class Backlog {
 
   /**
    * Removes and returns the oldest requests that may be proposed now: as many as the limit on proposals in flight (`window`) and the rate
-   * limit during snapshot transfers allow.
+   * limit during snapshot transfers allow. `admission` may hold back or drop batches.
    */
-  takeFitting({ openSlots, openBytes }: Pick<Phase2, 'openSlots' | 'openBytes'>, now: number): readonly Request[] {
+  takeFitting(
+    { openSlots, openBytes, next }: Pick<Phase2, 'openSlots' | 'openBytes' | 'next'>,
+    now: number,
+    admission: Admission,
+  ): readonly Request[] {
     const taken: Request[] = [];
     let budgetBytes = this.throttle.availableBytes(now);
     let bytes = openBytes;
-    for (let request = this.#requests.first; request !== undefined; request = this.#requests.first) {
+    while (this.requests > 0) {
+      const queue = this.#control.size > 0 ? this.#control : this.batches;
+      const oldest = queue.first as QueuedRequest;
+      const { request } = oldest;
+      const verdict = admission.decide(oldest, now);
+      if (verdict === 'hold') break;
+      if (verdict === 'drop') {
+        queue.remove(request);
+        continue;
+      }
       const size = sizeOfEntry(request);
       if (openSlots + taken.length >= this.window.slots || (bytes > 0 && bytes + size > this.window.bytes) || budgetBytes <= 0) break;
-      this.#requests.remove(request);
+      queue.remove(request);
+      admission.onProposed(oldest, next + taken.length, now);
       taken.push(request);
       bytes += size;
       budgetBytes -= size;
@@ -164,7 +203,7 @@ export class Backlog {
   }
 
   takeRequests(): readonly Request[] {
-    return this.#requests.takeAll();
+    return [...this.batches.takeAll(), ...this.#control.takeAll()];
   }
 
   takeReads(): readonly ReadIndexRequest[] {

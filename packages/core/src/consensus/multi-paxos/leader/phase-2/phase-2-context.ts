@@ -36,4 +36,6 @@ export interface Phase2Context {
   format?(): number;
   /** @internal Returns true while the leader refuses commands because of a full witness, so that none may bypass it. */
   isWitnessFull?(): boolean;
+  /** @internal Returns true while commands wait at the leader, so that proposers should not be invited to bypass it. */
+  isBacklogged?(): boolean;
 }

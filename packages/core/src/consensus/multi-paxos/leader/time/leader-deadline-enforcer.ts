@@ -49,14 +49,14 @@ export class LeaderDeadlineEnforcer {
    * True unless the request names another leader's ballot. Such a request may be stale; its proposer resends it if it is still wanted. Also
    * sends the proposer the time since this leader's election, if it may not know it.
    */
-  isForThisLeader({ seq, origin, ballot }: Request): boolean {
+  isForThisLeader({ seq, origin, ballot }: Request, now = this.leader.context.now()): boolean {
     // Accept a request that names a ballot only if it is this leader's.
     // Spec rule "propose: it leads at the ballot that the request names"
     const isForThisLeader = ballot === undefined || ballot === ballotName(this.leader.ballot);
     // Send this leader's ballot and time since election to a proposer that may not know them, and repeat them periodically, because clocks
     // drift.
-    if (seq === 0 || !isForThisLeader || this.leader.context.now() >= (this.#sentAt.get(origin) ?? 0) + CLOCK_REPORT_INTERVAL_MS)
-      this.sendClockTo(origin);
+    if (seq === 0 || !isForThisLeader) this.sendClockTo(origin);
+    else this.refreshClock(origin, now);
     return isForThisLeader;
   }
 
@@ -76,6 +76,16 @@ export class LeaderDeadlineEnforcer {
     if (payload.length === 0) return isExpired && this.barrier.firstBallot !== undefined;
     if (isExpired) this.sendClockTo(origin);
     return !isExpired;
+  }
+
+  /** Returns the time in ms for which the request may still be proposed. It is infinite unless its deadline is on this leader's clock. */
+  timeLeftMs({ ballot, until }: Request, now: number): number {
+    return ballot === undefined || until === undefined ? Number.POSITIVE_INFINITY : until - Math.floor(now - this.#electedAt) - 1;
+  }
+
+  /** Sends the clock to a proposer, unless it was sent recently. */
+  refreshClock(proposer: string, now: number): void {
+    if (now >= (this.#sentAt.get(proposer) ?? 0) + CLOCK_REPORT_INTERVAL_MS) this.sendClockTo(proposer);
   }
 
   sendClockTo(proposer: string): void {

@@ -1,0 +1,15 @@
+/** Max time in ms that one batch should keep a replica busy. Heartbeats and other groups wait for that long. */
+export const MAX_BATCH_MS = 50;
+
+/** The time that a replica has needed for its recent batches. */
+export interface ExecutionCost {
+  readonly msPerBatch: number;
+  readonly msPerByte: number;
+}
+
+/**
+ * Estimates the execution time of a batch. The size reflects the number of commands, but a large command may be cheap. So the estimate is
+ * the mean of both measures, and the size alone cannot make it much longer than a usual batch.
+ */
+export const estimateExecutionMs = ({ msPerBatch, msPerByte }: ExecutionCost, bytes: number): number =>
+  bytes === 0 ? 0 : (msPerBatch + Math.min(bytes * msPerByte, 4 * Math.max(msPerBatch, MAX_BATCH_MS))) / 2;
