@@ -96,6 +96,25 @@ export const isHealthy = (week: OperatorWeek): boolean => {
   return cutOff.length === 0 && servers.every(({ shortOf }) => shortOf === undefined) && unreadyMembers(week).length === 0;
 };
 
+/** Returns true if each group must serve `caller`, and all members outside `except` are ready, with their data and with room. */
+export const isIntact = (week: OperatorWeek, caller: string, except: readonly string[] = []): boolean => {
+  const { cluster, model } = week;
+  const isIntactGroup = (spec: GroupSpec): boolean => {
+    const works = workingMembers(week, { caller, spec });
+    const configurations = model.configurations(spec);
+    // An unfinished change may wait for any member.
+    const isExempt = (node: string): boolean => configurations.length === 1 && except.includes(node);
+    return (
+      cluster.machine(caller).lists.has(spec.name) &&
+      mustServe(week, { caller, spec }, works) &&
+      configurations.every((each) =>
+        each.members.every((member) => isExempt(member.node) || (works(member, each) && week.whyNotReady(member.node) === undefined)),
+      )
+    );
+  };
+  return cluster.cutOff.length === 0 && cluster.groups.every(isIntactGroup);
+};
+
 /** Check 4. Stops a node and starts it again. If the cluster was healthy, each group that can do without that node must serve meanwhile. */
 export const restartChecked = (week: OperatorWeek, node: string, beforeStart?: () => void): void => {
   const wasHealthy = isHealthy(week);

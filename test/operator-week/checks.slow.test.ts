@@ -2,19 +2,24 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { checkProgress, restartChecked } from './availability-checks.js';
 import { drawHistory } from './draw-history.js';
-import { formatHistory, type History } from './history.js';
+import { formatHistory, type History, type Step } from './history.js';
 import { AVAILABILITY_LIMITS, DURABILITY_LIMITS } from './limits.js';
 import { OperatorWeek } from './operator-week.js';
 import { play } from './play.js';
+import { CHANGE_REFUSALS, RESTORE_REFUSALS } from './refusals.js';
 import { repair } from './repair.js';
+import { RunTotals } from './run-totals.js';
 import { shrink } from './shrink.js';
 
 const nodes = ['a', 'b', 'c'];
 const groups = [{ name: 'orders' }];
 
-test.each([...AVAILABILITY_LIMITS, ...DURABILITY_LIMITS])('the manual states the limit: $quotation', ({ page, quotation }) => {
-  expect(readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8').replace(/\s+/g, ' ')).toContain(quotation);
-});
+test.each([...AVAILABILITY_LIMITS, ...DURABILITY_LIMITS, ...CHANGE_REFUSALS, ...RESTORE_REFUSALS])(
+  'the manual states the limit: $quotation',
+  ({ page, quotation }) => {
+    expect(readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8').replace(/\s+/g, ' ')).toContain(quotation);
+  },
+);
 
 describe('a fault that no step explains', () => {
   const servingWeek = (): OperatorWeek => {
@@ -55,15 +60,29 @@ describe('a fault that no step explains', () => {
 const refounding: History = {
   seed: 1,
   deployment: { nodes, groups: [...groups, { name: 'stock' }], slowLinks: true },
-  steps: [{ do: 'backup' }, { do: 'loseVolume', nodes }, { do: 'heal' }, { do: 'start', nodes }, { do: 'wait', ms: 3000 }, { do: 'check' }],
+  steps: [{ do: 'loseVolume', nodes }, { do: 'heal' }, { do: 'start', nodes }, { do: 'wait', ms: 3000 }, { do: 'check' }],
 };
 
-test('a history that loses writes within a limit of the manual ends early, and shrinks to the steps that matter', async () => {
-  const endsEarly = async (history: History) => (await play(history)).earlyEnd === DURABILITY_LIMITS[0]!.quotation;
+test('a history that loses writes within a limit of the manual and has no backup ends early, and shrinks to the steps that matter', async () => {
+  const endsEarly = async (history: History) => (await play(history)).ending === 'ended early';
   expect(await endsEarly(refounding)).toBe(true);
   const { deployment, steps } = await shrink(refounding, endsEarly);
   expect(deployment).toEqual({ nodes: [expect.anything()], groups: [expect.anything()] });
-  expect(steps.map((step) => step.do)).toEqual(['loseVolume', 'start', 'check']);
+  expect(steps.map((step) => step.do)).toEqual(['loseVolume', 'start', expect.stringMatching(/^(wait|check)$/)]);
+});
+
+test('a run reports for how long the checks of its histories applied', async () => {
+  const totals = new RunTotals();
+  const endingOf = async (...steps: readonly Step[]) => {
+    const outcome = await play({ seed: 1, deployment: { nodes, groups }, steps });
+    totals.add(outcome);
+    return outcome.ending;
+  };
+  const replacements = nodes.flatMap((node): Step[] => [{ do: 'loseVolume', nodes: [node] }, { do: 'start', nodes }, { do: 'repair' }]);
+  expect(await endingOf(...replacements)).toBe('kept all checks');
+  expect(await endingOf({ do: 'backup' }, ...refounding.steps)).toBe('regained all checks');
+  expect(await endingOf({ do: 'loseVolume', nodes }, { do: 'start', nodes }, { do: 'crash', nodes })).toBe('ended under a limit');
+  expect(`${totals}`).toContain('1 kept all checks, 1 regained all checks, 1 ended under a limit, 0 ended early, 0 failed');
 });
 
 test('a saved history replays exactly as its seed does', async () => {

@@ -140,6 +140,11 @@ export class DeployedCluster extends VirtualCluster {
     return defer(() => this.client(at, group).submit$(['put', key]) as Observable<readonly string[]>);
   }
 
+  /** Emits all keys of the group. */
+  keys$(at: string, group: string): Observable<readonly string[]> {
+    return defer(() => this.client(at, group).query$(['keys', undefined]) as Observable<readonly string[]>);
+  }
+
   client(at: string, group: string) {
     return this.node(at).of(this.machine(at).lists.get(group)!);
   }

@@ -1,10 +1,14 @@
 import { SeededRandom } from '@synod/core/simulation';
 import { drawDeployment, drawSwitches, drawUniformDeployment, NAMES } from './draw-deployment.js';
 import type { Deployment, History, Step } from './history.js';
+import { DETECTION_MS } from './member-changes.js';
 import { ROLLS, replaceFounders } from './switch-tasks.js';
 import { addNode, Plan, removeNode, TASKS } from './tasks.js';
 
 const DAYS = 4;
+/** Pauses that outlast two epochs of a voter, and the eight minutes after which a directory forgets a node. */
+const LONG_PAUSE_MS = 65_000;
+const VERY_LONG_PAUSE_MS = 600_000;
 
 type TaskName = keyof typeof TASKS;
 
@@ -71,10 +75,10 @@ const drawSwitchWeek = (plan: Plan, tasks: readonly TaskName[]): readonly Step[]
 };
 
 /**
- * Draws the history of a seed. Of each twenty seeds, two found and grow a uniform cluster, one replaces all of its nodes, and four switch
+ * Draws the deployment and the tasks of a seed. Of each twenty seeds, two found and grow a uniform cluster, one replaces all of its nodes, and four switch
  * their protocol.
  */
-export const drawHistory = (seed: number): History => {
+const drawTasks = (seed: number): History => {
   const random = new SeededRandom(seed);
   if (seed % 10 === 0) {
     const deployment = drawUniformDeployment(random);
@@ -94,4 +98,28 @@ export const drawHistory = (seed: number): History => {
   const deployment = drawDeployment(random, isOn);
   const tasks = COMPOSED_TASKS.filter(isOn);
   return { seed, deployment, steps: drawWeek(new Plan(random, deployment), tasks.length > 0 ? tasks : COMPOSED_TASKS) };
+};
+
+/** Lets the cluster calm down before some changes, so that their checks apply. */
+const withCalmChanges = (random: SeededRandom, steps: readonly Step[]): readonly Step[] =>
+  steps.flatMap((step): readonly Step[] => {
+    if (step.do !== 'change' || step.inBackground || random.chance(400)) return [step];
+    return [...(random.chance(400) ? [{ do: 'repair' } as const] : []), { do: 'wait', ms: DETECTION_MS }, step];
+  });
+
+/** Prolongs one pause in some histories. */
+const withLongPause = (random: SeededRandom, steps: readonly Step[]): readonly Step[] => {
+  if (!random.chance(150)) return steps;
+  const at = random.pick(steps.flatMap((step, i) => (step.do === 'wait' ? i : [])));
+  return steps.with(at, { do: 'wait', ms: random.chance(200) ? VERY_LONG_PAUSE_MS : LONG_PAUSE_MS });
+};
+
+const RESTORE_DRILL: readonly Step[] = [{ do: 'backup' }, { do: 'restore', copies: [], withBackup: true }, { do: 'repair' }];
+
+/** Draws the history of a seed. Some histories end with a restore from a new backup. */
+export const drawHistory = (seed: number): History => {
+  const history = drawTasks(seed);
+  const random = new SeededRandom(seed).split('pace');
+  const steps = withCalmChanges(random, withLongPause(random, history.steps));
+  return { ...history, steps: random.chance(200) ? [...steps, ...RESTORE_DRILL] : steps };
 };

@@ -3,9 +3,9 @@
 import type { DeployedCluster } from './deployed-cluster.js';
 import type { GroupSpec } from './history.js';
 import { type MemberFilter, type MembershipModel, withRole } from './membership-model.js';
-import { hasRole } from './program.js';
+import { hasRole, initialRolesOf } from './program.js';
 
-interface Limit<Situation> {
+export interface Limit<Situation> {
   readonly page: string;
   readonly quotation: string;
   applies(situation: Situation): boolean;
@@ -25,6 +25,7 @@ export interface WriteAttempt {
 export interface NodeStart {
   readonly cluster: DeployedCluster;
   readonly model: MembershipModel;
+  readonly spec: GroupSpec;
   readonly node: string;
 }
 
@@ -89,19 +90,20 @@ export const AVAILABILITY_LIMITS: readonly Limit<WriteAttempt>[] = [
   },
 ];
 
-/** The starts after which a group may lose writes, or have two histories. A history that then fails a check ends without an error. */
+/** The starts after which a group may lose writes, or have two histories. They excuse only the check of that group's durability. */
 export const DURABILITY_LIMITS: readonly Limit<NodeStart>[] = [
   {
     page: 'membership.md',
     quotation: 'empty initial nodes found a cluster, as the first start requires. They would do so again after losing their disks',
-    applies: ({ cluster, model }) =>
-      cluster.groups.some((spec) => {
-        const isEmptied = (node: string): boolean => !model.isFounder(spec.name, node, cluster.storages.get(node));
-        const founders = (spec.members ?? cluster.initial.nodes).filter(
-          (node) => !cluster.initial.nodes.includes(node) || cluster.initial.plays(node, 'acceptor'),
-        );
-        return cluster.foundWith === undefined && model.isFormed(spec.name) && founders.every(isEmptied);
-      }),
+    applies: ({ cluster, model, spec, node }) => {
+      const members = model.configurations(spec).flatMap((configuration) => configuration.members);
+      const isEmptied = (founder: string): boolean =>
+        !cluster.machine(founder).isRetired &&
+        !model.isFounder(spec.name, founder, cluster.storages.get(founder)) &&
+        !members.some((member) => member.node === founder && model.hasData(spec, member));
+      const founders = initialRolesOf(spec, cluster.initial).flatMap((member) => (hasRole(member, 'acceptor') ? member.node : []));
+      return cluster.foundWith === undefined && model.isFormed(spec.name) && founders.includes(node) && founders.every(isEmptied);
+    },
   },
   {
     page: 'membership.md',
@@ -109,25 +111,21 @@ export const DURABILITY_LIMITS: readonly Limit<NodeStart>[] = [
     applies: ({ cluster, model }) =>
       typeof cluster.foundWith === 'object' &&
       cluster.groups.some(({ name }) => model.isFormed(name)) &&
-      [...cluster.foundWith, ...cluster.initial.playing('acceptor')].every((node) => !cluster.storages.get(node)?.hasClusterId),
+      [...cluster.foundWith, ...cluster.initial.playing('acceptor')].every((node) => !cluster.storages.get(node)?.clusterId),
   },
   {
     page: 'troubleshooting.md',
     quotation: 'Do not rely on this detection. It misses a copy made in the last 30 s before the original stopped',
-    applies: ({ cluster, model, node }) => {
+    applies: ({ cluster, model, spec, node }) => {
       const { isOutdated, generation, starts } = cluster.volume(node);
       const detectsCopy = (group: string, voter: string): boolean =>
         (cluster.storages.get(voter)?.knownStarts.get(`${group} ${generation}`) ?? 0) > starts;
       return (
         isOutdated &&
-        cluster.groups.some((spec) =>
-          model.configurations(spec).some((configuration) => {
-            const voters = withRole(configuration, 'acceptor').map((member) => member.node);
-            return (
-              voters.includes(node) && (voters.length === 1 || voters.some((voter) => voter !== node && !detectsCopy(spec.name, voter)))
-            );
-          }),
-        )
+        model.configurations(spec).some((configuration) => {
+          const voters = withRole(configuration, 'acceptor').map((member) => member.node);
+          return voters.includes(node) && (voters.length === 1 || voters.some((voter) => voter !== node && !detectsCopy(spec.name, voter)));
+        })
       );
     },
   },

@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 import { drawHistory } from './draw-history.js';
 import { formatHistory, type History } from './history.js';
 import { type Outcome, play } from './play.js';
+import { RunTotals } from './run-totals.js';
 import { shrink } from './shrink.js';
 
 const HELP = `Plays the operator's week: random deployments, and random steps of their operator. Exits with 1 if a check fails.
@@ -56,9 +57,9 @@ const save = async (history: History, outcome: Outcome, folder: string, shrinks:
 const replay = async (source: string, folder: string, shrinks: boolean): Promise<boolean> => {
   const history: History = /^\d+$/.test(source) ? drawHistory(Number(source)) : JSON.parse(readFileSync(source, 'utf8'));
   const outcome = await play(history);
-  const { journal, violation, earlyEnd } = outcome;
+  const { journal, violation, ending } = outcome;
   console.log([JSON.stringify(history.deployment), ...journal].join('\n'));
-  console.log(violation ? `FAILED (${violation.rule}): ${violation.message}` : `passed${earlyEnd ? `, but ended early: ${earlyEnd}` : ''}`);
+  console.log(violation ? `FAILED (${violation.rule}): ${violation.message}` : `passed, and ${ending}`);
   if (violation && shrinks) await save(history, outcome, folder, true);
   return violation === undefined;
 };
@@ -70,21 +71,18 @@ const search = async (
   folder: string,
   shrinks: boolean,
 ): Promise<boolean> => {
-  const totals = { histories: 0, steps: 0, 'ended early': 0, failed: 0 };
+  const totals = new RunTotals();
   const report = (): void => {
-    const counts = Object.entries(totals).map(([name, count]) => `${count} ${name}`);
     const cpuSeconds = Math.round(process.cpuUsage().user / 1e6);
     console.log(
-      `${(performance.now() / 60_000).toFixed(1)} min, ${cpuSeconds} s of CPU, up to seed ${seedOf(totals.histories - 1)}: ${counts.join(', ')}`,
+      `${(performance.now() / 60_000).toFixed(1)} min, ${cpuSeconds} s of CPU, up to seed ${seedOf(totals.histories - 1)}: ${totals}`,
     );
   };
   for (let reportedAt = 0; totals.histories < runs && performance.now() < minutes * 60_000; await new Promise(setImmediate)) {
-    const history = drawHistory(seedOf(totals.histories++));
+    const history = drawHistory(seedOf(totals.histories));
     const outcome = await play(history);
-    totals.steps += outcome.steps;
-    if (outcome.earlyEnd) totals['ended early']++;
+    totals.add(outcome);
     if (outcome.violation) {
-      totals.failed++;
       console.log(`seed ${history.seed} FAILED (${outcome.violation.rule}): ${outcome.violation.message}`);
       await save(history, outcome, folder, shrinks);
     }
@@ -93,7 +91,7 @@ const search = async (
     report();
   }
   report();
-  return totals.failed === 0;
+  return totals.count('failed') === 0;
 };
 
 const main = async (): Promise<boolean> => {

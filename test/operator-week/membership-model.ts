@@ -95,6 +95,11 @@ export class MembershipModel {
     return volume !== undefined && volume.generation === generation && !volume.isOutdated;
   }
 
+  /** Returns true if the latest data of a member is mounted. */
+  hasData({ name }: GroupSpec, member: Member): boolean {
+    return this.isDataOf(name, member, this.cluster.storages.get(member.node));
+  }
+
   /** Returns true if the selected voters are a quorum for both phases, in each configuration. */
   isQuorum(spec: GroupSpec, isSelected: MemberFilter): boolean {
     return this.configurations(spec).every((configuration) => {

@@ -1,4 +1,5 @@
 import type { Node, NodeStatus } from '@synod/core';
+import { catchError, forkJoin, map, of, tap } from 'rxjs';
 import { whyNotReady } from '../../packages/operator/src/readiness.js';
 import { DeployedCluster, hasSlip, type Machine } from './deployed-cluster.js';
 import { FoundingInvariants, type FoundingRule } from './founding-invariants.js';
@@ -16,7 +17,18 @@ const EXPECTED_FAILURES = ['OLD_DATA', 'OTHER_CLUSTER', 'CANNOT_JOIN'];
 /** The errors with which a node may refuse a program that has a wrong identity. */
 export const IDENTITY_FAILURES = ['CHANGED_ACCEPTORS', 'CHANGED_PROTOCOL'];
 
-export type Rule = 'durability' | 'progress' | 'change' | 'switch' | 'remedy' | 'restart' | 'restore' | 'failure' | FoundingRule;
+export type Rule =
+  | 'durability'
+  | 'progress'
+  | 'change'
+  | 'completion'
+  | 'backup'
+  | 'switch'
+  | 'remedy'
+  | 'restart'
+  | 'restore'
+  | 'failure'
+  | FoundingRule;
 
 /** A failed check. It ends the history. */
 export class Violation extends Error {
@@ -27,6 +39,9 @@ export class Violation extends Error {
     super(message);
   }
 }
+
+/** A group has lost writes within a limit of the manual. It ends the step, and the operator restores the cluster. */
+export class ExcusedLoss extends Error {}
 
 /** A copy of some data, with the writes that were acknowledged when it was made. */
 export interface Copy<Data> {
@@ -44,17 +59,24 @@ export class OperatorWeek {
   /** The events so far, for the report of a failure. */
   readonly journal: string[] = [];
   readonly snapshots = new Map<string, Copy<Volume>>();
-  backup: Copy<readonly Uint8Array[]> | undefined;
+  backup: (Copy<readonly Uint8Array[]> & { readonly clusterId: string | undefined }) | undefined;
+  /** The number of changes and backups, and how many of them had to succeed or be refused for a documented reason. */
+  readonly counts = { changes: 0, checkedChanges: 0, backups: 0, checkedBackups: 0 };
+  /** The volumes that the operator has tried in the current repair. */
+  readonly triedVolumes = new Set<Volume>();
   /** Undefined if the deployment or a step breaks their assumptions. */
   founding: FoundingInvariants | undefined;
   /** True while the operator runs two clusters of one name on purpose. Only `founding` checks their writes. */
   hasTwoClusters = false;
-  /** The quotation of the first limit of durability that the history has reached. */
-  reachedLimit: string | undefined;
+  /** True once the history has reached a limit of durability. */
+  hasReachedLimit = false;
+  /** The groups that may lose writes under such a limit, until a restore or a complete repair. */
+  readonly excusedGroups = new Set<string>();
   /** The time of the last start, stop or change of the network. */
   disturbedAt = 0;
   #model: MembershipModel;
   #violation: Violation | undefined;
+  #loss: ExcusedLoss | undefined;
   #writes = 0;
 
   constructor(deployment: Deployment, seed: number) {
@@ -75,6 +97,7 @@ export class OperatorWeek {
   onRestored(kept: Acknowledged): void {
     this.ledger.reset(kept);
     this.snapshots.clear();
+    this.excusedGroups.clear();
     this.backup = undefined;
     this.hasTwoClusters = false;
     this.#model = new MembershipModel(this.cluster);
@@ -94,7 +117,13 @@ export class OperatorWeek {
     if (!machine.isClient) {
       const { model } = this;
       model.onStart(node);
-      this.reachedLimit ??= DURABILITY_LIMITS.find((limit) => limit.applies({ cluster, model, node }))?.quotation;
+      for (const spec of cluster.groups) {
+        const limit = DURABILITY_LIMITS.find(({ applies }) => applies({ cluster, model, spec, node }));
+        if (limit === undefined) continue;
+        this.note(`${spec.name} may lose writes: ${limit.quotation}`);
+        this.hasReachedLimit = true;
+        this.excusedGroups.add(spec.name);
+      }
     }
     cluster.launch(node);
     return true;
@@ -153,22 +182,30 @@ export class OperatorWeek {
     return this.cluster.machine(node).isUp ? whyNotReady(this.cluster.node(node).status()) : 'the node is down';
   }
 
-  /** Submits a write, and checks its result. `onEnd` receives the error, if there is one. */
+  /** Submits a read and a write, and checks their results. `onEnd` is called once both have ended, with the error of either. */
   write(caller: string, group: string, onEnd: (error?: Error) => void = () => {}): void {
-    const { founding } = this;
-    const before = founding?.acknowledged;
-    this.cluster.put$(caller, String(++this.#writes), group).subscribe({
-      next: (keys) => {
-        if (!this.cluster.machine(caller).isClient) founding?.onAcknowledged(caller, group, keys, before!);
-        if (!this.hasTwoClusters) {
-          this.#model.onAcknowledged(group);
-          const contradiction = this.ledger.record(group, keys);
-          if (contradiction !== undefined) this.#violation ??= new Violation('durability', `${contradiction}, as ${caller} reports`);
-        }
-        onEnd();
-      },
-      error: onEnd,
-    });
+    const { cluster, founding } = this;
+    const [before, countAtCall] = [founding?.acknowledged, this.ledger.count(group)];
+    const onWritten = (keys: readonly string[]): void => {
+      if (!cluster.machine(caller).isClient) founding?.onAcknowledged(caller, group, keys, before!);
+      if (!this.hasTwoClusters) this.#model.onAcknowledged(group);
+    };
+    const calls = [cluster.keys$(caller, group), cluster.put$(caller, String(++this.#writes), group).pipe(tap(onWritten))];
+    const errors = calls.map((call$) =>
+      call$.pipe(
+        map((keys) => void this.#checkResult(caller, group, keys, countAtCall)),
+        catchError((error: Error) => of(error)),
+      ),
+    );
+    forkJoin(errors).subscribe(([ofRead, ofWrite]) => onEnd(ofWrite ?? (ofRead && new Error(`a read has failed: ${ofRead.message}`))));
+  }
+
+  #checkResult(caller: string, group: string, keys: readonly string[], countAtCall: number): void {
+    const contradiction = this.hasTwoClusters ? undefined : this.ledger.record(group, keys, countAtCall);
+    if (contradiction === undefined) return;
+    const message = `${contradiction}, as ${caller} reports`;
+    if (this.excusedGroups.has(group)) this.#loss ??= new ExcusedLoss(message);
+    else this.#violation ??= new Violation('durability', message);
   }
 
   /** Submits a write to each group through each machine that is up, and does not wait. */
@@ -189,13 +226,16 @@ export class OperatorWeek {
     return true;
   }
 
-  /** Ends the processes that have failed, and throws the first `Violation`. */
+  /** Ends the processes that have failed, and throws the first `Violation` or `ExcusedLoss`. */
   observe(): void {
     const { cluster, founding } = this;
     for (const machine of cluster.machines.values()) if (machine.isUp && machine.failure !== undefined) this.#onFailure(machine);
     founding?.observe(this.#statuses());
     for (const [rule, text] of founding?.violations ?? []) this.#violation ??= new Violation(rule, text);
     if (this.#violation !== undefined) throw this.#violation;
+    const loss = this.#loss;
+    this.#loss = undefined;
+    if (loss !== undefined) throw loss;
   }
 
   #onFailure(machine: Machine): void {
@@ -211,11 +251,15 @@ export class OperatorWeek {
     if (!isExpected) this.#violation ??= new Violation('failure', `${id} has failed with ${code}: ${stack}`);
   }
 
-  /** Labels the volumes with the cluster id and the starts that they have recorded. Call this before a volume is copied, and before the situation changes. */
+  /** Labels the volumes with their cluster id, replicas and recorded starts. Call this before a volume is copied, and before the situation changes. */
   labelVolumes(): void {
     const { cluster } = this;
-    for (const { id, isUp } of cluster.servers)
-      if (isUp) cluster.volume(id).hasClusterId ||= cluster.node(id).status().identity !== undefined;
+    for (const { id } of cluster.servers.filter(({ isUp }) => isUp)) {
+      const [volume, { identity, groups }] = [cluster.volume(id), cluster.node(id).status()];
+      volume.clusterId ??= identity;
+      for (const [name, { admitted, noVote, applied = 0 }] of Object.entries(groups))
+        if (admitted && noVote === undefined && applied > 0) volume.replicas.add(name);
+    }
     if (this.now - this.disturbedAt < ENROLMENT_MS || cluster.cutOff.length > 0) return;
     const running = this.#statuses();
     for (const { name } of cluster.groups) {

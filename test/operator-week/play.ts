@@ -1,13 +1,19 @@
 import { checkProgress } from './availability-checks.js';
 import type { History } from './history.js';
-import { OperatorWeek, type Rule, Violation } from './operator-week.js';
-import { TotalLoss } from './repair.js';
+import { ExcusedLoss, OperatorWeek, type Rule, Violation } from './operator-week.js';
+import { recoverFromLoss, TotalLoss } from './repair.js';
 import { perform } from './steps.js';
+
+/**
+ * For how long the checks of a history applied. A limit of durability suspends that check for some groups, until a restore or a repair. A
+ * history ends early if no copy of some group is left.
+ */
+export const ENDINGS = ['kept all checks', 'regained all checks', 'ended under a limit', 'ended early', 'failed'] as const;
 
 export interface Outcome {
   readonly violation?: { readonly rule: Rule; readonly message: string };
-  /** Why the history has ended early without a violation. */
-  readonly earlyEnd?: string;
+  readonly ending: (typeof ENDINGS)[number];
+  readonly counts: Readonly<OperatorWeek['counts']>;
   /** The number of steps that have begun. */
   readonly steps: number;
   readonly journal: readonly string[];
@@ -16,7 +22,7 @@ export interface Outcome {
 /** Founds the cluster, and performs the steps. Writes are in flight during most of them. */
 export const play = async ({ seed, deployment, steps }: History): Promise<Outcome> => {
   const week = new OperatorWeek(deployment, seed);
-  const { cluster, journal } = week;
+  const { cluster, journal, counts } = week;
   let begun = 0;
   try {
     for (const node of cluster.machines.keys()) week.start(node);
@@ -26,18 +32,23 @@ export const play = async ({ seed, deployment, steps }: History): Promise<Outcom
     for (const step of steps) {
       week.note(`STEP ${++begun} ${JSON.stringify(step)}`);
       week.writeEverywhere();
-      await perform(week, step);
+      try {
+        await perform(week, step);
+        week.observe();
+      } catch (error) {
+        if (!(error instanceof ExcusedLoss)) throw error;
+        await recoverFromLoss(week, error);
+      }
     }
-    week.observe();
-    return { steps: begun, journal };
+    const afterLimit = week.excusedGroups.size > 0 ? 'ended under a limit' : 'regained all checks';
+    return { ending: week.hasReachedLimit ? afterLimit : 'kept all checks', steps: begun, journal, counts };
   } catch (error) {
-    if (error instanceof TotalLoss) return { earlyEnd: 'no copy of a group is left', steps: begun, journal };
-    if (week.reachedLimit !== undefined) return { earlyEnd: week.reachedLimit, steps: begun, journal };
+    if (error instanceof TotalLoss) return { ending: 'ended early', steps: begun, journal, counts };
     const violation =
       error instanceof Violation
         ? { rule: error.rule, message: error.message }
         : { rule: 'failure' as const, message: `${(error as Error).stack}` };
-    return { violation, steps: begun, journal };
+    return { ending: 'failed', violation, steps: begun, journal, counts };
   } finally {
     cluster.crash(...[...cluster.machines.values()].flatMap(({ id, isUp }) => (isUp ? id : [])));
   }

@@ -67,6 +67,8 @@ export const quorumRuleFor = (shape: QuorumShape, { protocol }: GroupSpec, voter
 export const initialRolesOf = ({ members }: GroupSpec, topology: Topology): readonly { node: string; roles: readonly string[] }[] =>
   (members ?? topology.nodes).map((node) => ({ node, roles: topology.nodes.includes(node) ? topology.roles(node) : ['*'] }));
 
+export const ROLES = ['proposer', 'leader', 'acceptor', 'learner'];
+
 export const hasRole = ({ roles }: { readonly roles: readonly string[] }, role: string): boolean =>
   roles.includes('*') || roles.includes(role);
 
@@ -114,6 +116,7 @@ export const keyList = (spec: GroupSpec, topology: Topology, options: ProgramOpt
           return [...value.keys];
         },
       },
+      reads: { keys: (value) => [...value.keys] },
     },
     ...(spec.members ? [initialMembers(spec.members)] : []),
     ...(spec.election ? [election(() => spec.election!)] : []),

@@ -14,21 +14,28 @@ type Remedy = (week: OperatorWeek, finding: Finding, all: readonly Finding[]) =>
 
 const forEach = <Item>(items: readonly Item[], act: (item: Item) => boolean): boolean => items.map(act).includes(true);
 
-/** Mounts the volume that the groups have on record for a node, if it is unmounted. */
-const returnData = (week: OperatorWeek, node: string, groups: readonly string[] | undefined): boolean => {
-  const { cluster, model } = week;
-  for (const spec of cluster.groups.filter(({ name }) => groups?.includes(name) ?? true)) {
-    const [mounted, unmounted] = [cluster.storages.get(node), cluster.machines.get(node)?.unmounted ?? []];
-    // During a replacement, the newest configuration comes first.
-    const [volume] = model
-      .configurations(spec)
-      .flatMap(({ members }) => members.filter((member) => member.node === node))
-      .flatMap((member) => [mounted, ...unmounted].filter((each) => model.isDataOf(spec.name, member, each)));
-    if (volume === undefined || volume === mounted) continue;
-    week.remount(node, volume);
-    return week.start(node);
-  }
-  return false;
+/**
+ * Starts a node on the last unmounted volume that this repair has not tried. The operator does not know which one the groups have on record,
+ * and so returns to the current one if the advice continues.
+ */
+const returnData = (week: OperatorWeek, node: string): boolean => {
+  const { cluster, triedVolumes } = week;
+  const machine = cluster.servers.find(({ id }) => id === node);
+  const volume = machine?.unmounted.findLast((each) => !each.isOutdated && !triedVolumes.has(each));
+  if (volume === undefined) return false;
+  triedVolumes.add(volume);
+  week.remount(node, volume);
+  return week.start(node);
+};
+
+/** Returns true if a node's own status shows that it lacks the data of the cluster, or of one of `groups`. */
+const reportsMissingData = ({ cluster }: OperatorWeek, node: string, groups: readonly string[] = []): boolean => {
+  if (!cluster.machine(node).isUp) return false;
+  const status = cluster.node(node).status();
+  const reports = groups.flatMap((group) => status.groups[group] ?? []);
+  return (
+    status.identity === undefined || reports.some(({ lostData, noVoteDiagnosis }) => lostData || noVoteDiagnosis?.code === 'DATA_REPLACED')
+  );
 };
 
 /** Starts a node. If its last start has failed, it first follows the advice of that error. */
@@ -39,7 +46,7 @@ export const startNode = (week: OperatorWeek, node: string): boolean => {
   if (code === 'MISSING_JOIN') machine.forgetsJoin = false;
   if (IDENTITY_FAILURES.includes(code ?? '')) installLines(week, machine, week.cluster.groups);
   if (machine.isClient || (code !== 'OLD_DATA' && code !== 'OTHER_CLUSTER')) return week.start(node);
-  if (returnData(week, node, undefined)) return true;
+  if (returnData(week, node)) return true;
   if (code === 'OTHER_CLUSTER') return false;
   week.swapVolume(node);
   return week.start(node);
@@ -56,9 +63,15 @@ const recallNodes: Remedy = (week, { nodes }) =>
     return week.start(node);
   });
 
+const restartNodes: Remedy = (week, { nodes }) => forEach(nodes, (node) => week.crash(node) && week.start(node));
+
 const startAll: Remedy = (week) => forEach(week.cluster.servers, ({ id }) => startNode(week, id));
 
-const returnAllData: Remedy = (week, { groups }) => forEach(week.cluster.servers, ({ id }) => returnData(week, id, groups));
+const returnAllData: Remedy = (week, { nodes, groups }) =>
+  forEach(
+    week.cluster.servers,
+    ({ id, isUp }) => ((isUp && nodes.includes(id)) || reportsMissingData(week, id, groups)) && returnData(week, id),
+  );
 
 const repairNetwork: Remedy = (week) => {
   const isCut = week.cluster.cutOff.length > 0;
@@ -77,16 +90,7 @@ const makeRoom =
       return true;
     });
 
-/**
- * If other groups have the mounted volume on record, the previous one would only move the problem, so the operator replaces the node. An
- * unfinished change may need the previous one, however.
- */
-const returnVoterData: Remedy = (week, { nodes: [node = ''], groups, weight }) => {
-  const { cluster, model } = week;
-  const isInUse = model.entriesOf(node).some(({ spec, member }) => model.isDataOf(spec.name, member, cluster.storages.get(node)));
-  const isChanging = cluster.groups.some((spec) => groups?.includes(spec.name) && model.configurations(spec).length > 1);
-  return weight !== 'note' && (!isInUse || isChanging) && returnData(week, node, groups);
-};
+const returnVoterData: Remedy = (week, { nodes: [node = ''], weight }) => weight !== 'note' && returnData(week, node);
 
 /** The advice offers a replacement only while the groups can decide. */
 const replaceNodes: Remedy = (week, { nodes, weight }, all) =>
@@ -141,7 +145,7 @@ const addJoin: Remedy = (week, { nodes }) =>
   forEach(nodes, (node) => {
     week.cluster.machine(node).forgetsJoin = false;
     week.crash(node);
-    return returnData(week, node, undefined) || week.start(node);
+    return week.start(node);
   });
 
 const setInitialMembers: Remedy = (week, { groups = [] }) => {
@@ -176,6 +180,7 @@ const REMEDIES: Readonly<Record<string, readonly Remedy[]>> = {
   WITNESS_FULL: [startAll, repairNetwork],
   CUT_OFF: [repairNetwork],
   SERVES_NOBODY: [repairNetwork],
+  SECOND_START_NEEDED: [returnAllData, restartNodes],
   MISSING_JOIN: [addJoin],
   NO_VOTE: [returnVoterData, replaceNodes],
   UNKNOWN_QUORUMS: [deployCurrentProgram],

@@ -1,8 +1,9 @@
 import type { Finding } from '../../packages/operator/src/command/diagnosis/finding.js';
 import { checkProgress, PROGRESS_TIMEOUT_MS, unreadyMembers } from './availability-checks.js';
-import { type OperatorWeek, Violation } from './operator-week.js';
+import { withRole } from './membership-model.js';
+import { type ExcusedLoss, type OperatorWeek, Violation } from './operator-week.js';
 import { advisesRestore, performRemedy, startNode } from './remedies.js';
-import { restore, takeBackup, withAllStopped } from './restores.js';
+import { restore, withAllStopped } from './restores.js';
 import { unfinishedSwitches } from './switches.js';
 import { synodWhy } from './synod-why.js';
 
@@ -21,14 +22,31 @@ const restoreSurvivors = (week: OperatorWeek): Promise<boolean> =>
   withAllStopped(week, () => {
     const { cluster, ledger } = week;
     const volumes = [...cluster.machines.values()].flatMap(({ id, unmounted }) => [cluster.storages.get(id) ?? [], unmounted].flat());
-    const usable = volumes.filter(({ isOutdated, hasClusterId }) => hasClusterId && !isOutdated);
+    const usable = volumes.filter(
+      ({ isOutdated, clusterId }) => clusterId !== undefined && clusterId === (week.backup?.clusterId ?? clusterId) && !isOutdated,
+    );
     const copies = usable.map((data) => ({ data, acknowledged: ledger.acknowledged }));
     return restore(week, copies, true);
   });
 
+/** Returns to the newest backup after a loss that the manual admits. The volumes may belong to two histories. */
+export const recoverFromLoss = async (week: OperatorWeek, { message }: ExcusedLoss): Promise<void> => {
+  week.note(`within a limit of the manual, ${message}`);
+  await withAllStopped(week, async () => {
+    if (!(await restore(week, [], true))) throw new TotalLoss();
+  });
+};
+
+/** Ends the excuse of each group that has survived its limit: it serves all writes, and its voters have their latest data. */
+const endExcuses = ({ cluster, model, excusedGroups }: OperatorWeek): void => {
+  for (const spec of cluster.groups)
+    if (withRole(model.newest(spec), 'acceptor').every((member) => model.hasData(spec, member))) excusedGroups.delete(spec.name);
+};
+
 /** Check 3. Follows the advice of `synod why` until all groups serve, all members are ready, and all switches are complete. */
 export const repair = async (week: OperatorWeek): Promise<void> => {
   const { cluster } = week;
+  week.triedVolumes.clear();
   for (let [remedies, actedAt] = [0, week.now]; ; week.run(PAUSE_MS)) {
     for (const { id, isClient } of cluster.machines.values()) if (isClient) startNode(week, id);
     const stopped = checkProgress(week);
@@ -52,10 +70,9 @@ export const repair = async (week: OperatorWeek): Promise<void> => {
       (spec) => (stopped.includes(spec) || doomed.includes(spec.name)) && !week.model.canRecover(spec),
     );
     if (performRemedy(week, findings)) [remedies, actedAt] = [remedies + 1, week.now];
-    else if (problem === undefined) return;
+    else if (problem === undefined) return endExcuses(week);
     else if (needsRestore && advisesRestore(findings)) {
       if (!(await restoreSurvivors(week))) throw new TotalLoss();
-      await takeBackup(week);
       [remedies, actedAt] = [remedies + 1, week.now];
     } else if (week.now - actedAt > PROGRESS_TIMEOUT_MS) {
       const fault = stopped.length > 0 && advisesRestore(findings) ? 'only a needless restore is left' : 'no step helps';

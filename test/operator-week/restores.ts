@@ -1,33 +1,41 @@
 import { backupCopy, type DataCopy, memoryStorage, type Restored, restoreNode, SynodError, topology } from '@synod/core';
 import { from, lastValueFrom, toArray } from 'rxjs';
-import { routesOf } from './availability-checks.js';
+import { isIntact, PROGRESS_TIMEOUT_MS, routesOf } from './availability-checks.js';
 import type { Machine } from './deployed-cluster.js';
 import { BACKUP_KEY, foreignBackup, restoreForeignBackup } from './foreign-backup.js';
 import type { CopySpec, StepArguments } from './history.js';
+import type { MemberFilter } from './membership-model.js';
 import { type Copy, type OperatorWeek, Violation } from './operator-week.js';
 import { hasRole, initialRolesOf } from './program.js';
+import { RESTORE_REFUSALS } from './refusals.js';
 import { installLines } from './switches.js';
 import type { Volume } from './volume.js';
 import type { Acknowledged } from './write-ledger.js';
 
+/** Time for which the operator waits for a backup that need not succeed. */
 const BACKUP_TIMEOUT_MS = 5000;
-/** The errors with which a restore may refuse an arbitrary mix of copies. */
-const REFUSALS = ['NO_DATA', 'MISSING_PART', 'FOREIGN_STORAGE'];
 
-/** Takes a backup through the first running node, unless that fails or takes too long. */
+/** Takes a backup through the first running node. In a healthy cluster, that must succeed. */
 export const takeBackup = async (week: OperatorWeek): Promise<void> => {
   const { cluster } = week;
   const source = routesOf(week).find(({ caller }) => week.isRunning(caller))?.caller;
   if (source === undefined) return;
   const { acknowledged } = week.ledger;
+  const isChecked = isIntact(week, source);
+  week.counts.backups++;
+  if (isChecked) week.counts.checkedBackups++;
   let outcome: Uint8Array[] | Error | undefined;
   lastValueFrom(from(cluster.node(source).backup()).pipe(toArray())).then(
     (bytes) => (outcome = bytes),
     (error) => (outcome = error),
   );
-  for (const end = week.now + BACKUP_TIMEOUT_MS; outcome === undefined && week.now < end; week.run(50)) await new Promise(setImmediate);
+  const timeoutMs = isChecked ? PROGRESS_TIMEOUT_MS : BACKUP_TIMEOUT_MS;
+  for (const end = week.now + timeoutMs; outcome === undefined && week.now < end; week.run(50)) await new Promise(setImmediate);
   week.note(`back up through ${source}: ${Array.isArray(outcome) ? 'done' : (outcome ?? 'no answer')}`);
-  if (Array.isArray(outcome)) week.backup = { data: outcome, acknowledged };
+  if (Array.isArray(outcome)) {
+    // The operator keeps the previous backup while the cluster may have lost writes.
+    if (week.excusedGroups.size === 0) week.backup = { data: outcome, acknowledged, clusterId: cluster.node(source).status().identity };
+  } else if (isChecked) throw new Violation('backup', `the backup of a healthy cluster has failed: ${outcome ?? 'no answer'}`);
 };
 
 /** Returns the volumes that `specs` name, if they exist and have data. */
@@ -46,6 +54,16 @@ const warnsOfLoss = ({ groups }: Restored, group: string): boolean => {
   return !report.isQuorum || report.missing > 0 || report.onlyUntilBackup === true || report.outdatedCopies !== undefined;
 };
 
+/** Returns the groups of which `volumes` include the latest data of a quorum and of a replica. No warning excuses a loss in them. */
+const completeGroups = ({ cluster, model, snapshots }: OperatorWeek, volumes: readonly Copy<Volume>[]): readonly string[] => {
+  const latest = volumes.filter((copy) => ![...snapshots.values()].includes(copy));
+  return cluster.groups.flatMap((spec) => {
+    const isCopied: MemberFilter = (member) => latest.some(({ data }) => model.isDataOf(spec.name, member, data));
+    const isReplica: MemberFilter = (member, configuration) => hasRole(member, 'acceptor') && isCopied(member, configuration);
+    return model.isQuorum(spec, isCopied) && model.isMajority(spec, isCopied) && model.hasRole(spec, 'learner', isReplica) ? spec.name : [];
+  });
+};
+
 /**
  * Returns the writes that a restore must keep: those of the backup and, unless it warns of a loss, those before the earliest copy. A copy that
  * another proves to be outdated does not count.
@@ -56,7 +74,8 @@ const promisedWrites = (week: OperatorWeek, report: Restored, volumes: readonly 
       const isOutdated = ({ generation, starts }: Volume): boolean =>
         volumes.some(({ data }) => (data.knownStarts.get(`${name} ${generation}`) ?? 0) > starts);
       const lists = volumes.flatMap(({ data, acknowledged }) => (isOutdated(data) ? [] : [acknowledged.get(name) ?? []]));
-      const ofVolumes = warnsOfLoss(report, name) ? [] : (lists.sort((a, b) => a.length - b.length)[0] ?? []);
+      const ofVolumes =
+        warnsOfLoss(report, name) || week.excusedGroups.has(name) ? [] : (lists.sort((a, b) => a.length - b.length)[0] ?? []);
       const ofBackup = backup?.get(name) ?? [];
       return [name, ofVolumes.length > ofBackup.length ? ofVolumes : ofBackup];
     }),
@@ -103,23 +122,29 @@ const crashAll = (week: OperatorWeek): void => {
   for (const node of week.cluster.machines.keys()) week.crash(node);
 };
 
-/** Restores a stopped cluster, and confirms any loss. Returns false if the restore was refused. */
+/** Restores a stopped cluster, and confirms any loss. Returns false if the restore was refused for a documented reason. */
 export const restore = async (week: OperatorWeek, volumes: readonly Copy<Volume>[], withBackup: boolean): Promise<boolean> => {
   const backup = withBackup ? week.backup : undefined;
   const copies = volumes.map(({ data }, i) => data.asCopy(`copy ${i + 1}`));
   week.note(`restore from ${copies.length} volumes${backup ? ' and the backup' : ''}`);
+  const complete = completeGroups(week, volumes).filter((group) => !week.excusedGroups.has(group));
+  const ofQuorums = [...week.ledger.acknowledged].filter(([group]) => complete.includes(group));
   try {
     const report = await restoreCluster(week, [...copies, ...(backup ? [backupCopy('backup', () => backup.data)] : [])]);
-    week.onRestored(promisedWrites(week, report, volumes, backup?.acknowledged));
+    week.onRestored(new Map([...promisedWrites(week, report, volumes, backup?.acknowledged), ...ofQuorums]));
     return true;
   } catch (error) {
-    if (!(error instanceof SynodError) || !REFUSALS.includes(error.code)) throw new Violation('restore', `${(error as Error).stack}`);
+    const disks = volumes.map(({ data }) => data);
+    const clusterIds = new Set([...disks, backup].flatMap((copy) => copy?.clusterId ?? []));
+    const attempt = { cluster: week.cluster, volumes: disks, backup: backup?.acknowledged, clusterIds };
+    if (!(error instanceof SynodError) || !RESTORE_REFUSALS.some(({ code, applies }) => code === error.code && applies(attempt)))
+      throw new Violation('restore', `${(error as Error).stack}`);
     week.note(`refused: ${error.message}`);
     return false;
   }
 };
 
-/** Runs `work` while all nodes are stopped. Then it starts them, and waits for the first start of a new cluster. */
+/** Runs `work` while all nodes are stopped. Then it starts them, waits for the first start of a new cluster, and backs that up. */
 export const withAllStopped = async <Result>(week: OperatorWeek, work: () => Promise<Result>): Promise<Result> => {
   crashAll(week);
   const result = await work();
@@ -128,6 +153,7 @@ export const withAllStopped = async <Result>(week: OperatorWeek, work: () => Pro
   week.run(5000);
   week.writeEverywhere();
   week.run(1000);
+  if (week.backup === undefined) await takeBackup(week);
   return result;
 };
 

@@ -14,8 +14,10 @@ export class Volume extends MemoryStorage {
   starts = 0;
   /** True for a copy that lacks later writes of its original. */
   isOutdated = false;
-  /** True once a node has reported the cluster's id while it ran on this volume. */
-  hasClusterId = false;
+  /** The cluster's id, once a node has reported it while it ran on this volume. */
+  clusterId: string | undefined;
+  /** The groups in which a node has voted and executed commands on this volume. */
+  readonly replicas = new Set<string>();
   /** For a voter in a group, as `group generation`, the value of its `starts` that this volume has certainly recorded. */
   readonly knownStarts = new Map<string, number>();
   #identity: StorageIdentity | undefined;
@@ -59,7 +61,8 @@ export class Volume extends MemoryStorage {
     const clone = new Volume(this.generation, this.isFull);
     this.#replayInto(clone);
     clone.starts = this.starts;
-    clone.hasClusterId = this.hasClusterId;
+    clone.clusterId = this.clusterId;
+    for (const group of this.replicas) clone.replicas.add(group);
     clone.isOutdated = this.isOutdated;
     for (const [voter, starts] of this.knownStarts) clone.knownStarts.set(voter, starts);
     return clone;

@@ -6,7 +6,7 @@ const firstDifference = (one: readonly string[], other: readonly string[]): numb
 
 /**
  * Checks that no acknowledged write is lost, and that no group has two histories. A write returns all keys up to its own, so both hold if
- * and only if each result is a prefix of the longest one.
+ * and only if each result is a prefix of the longest one. A read returns all keys, and counts as their acknowledgement.
  */
 export class WriteLedger {
   #longest = new Map<string, readonly string[]>();
@@ -15,12 +15,17 @@ export class WriteLedger {
     return new Map(this.#longest);
   }
 
-  /** Records a result, and returns a description if it contradicts an earlier one. */
-  record(group: string, keys: readonly string[]): string | undefined {
+  count(group: string): number {
+    return this.#longest.get(group)?.length ?? 0;
+  }
+
+  /** Records a result, and returns a description if it contradicts an earlier one. `countAtCall` is `count` from when the call began. */
+  record(group: string, keys: readonly string[], countAtCall: number): string | undefined {
     const known = this.#longest.get(group) ?? [];
     const at = firstDifference(known, keys);
     if (at >= 0)
       return `${group} has acknowledged key ${known[at]} at position ${at} of ${known.length}, and now has key ${keys[at]} there`;
+    if (keys.length < countAtCall) return `a read of ${group} lacks key ${known[keys.length]}, which was acknowledged before it`;
     if (new Set(keys).size < keys.length) return `${group} has executed a write twice: ${keys}`;
     if (keys.length > known.length) this.#longest.set(group, keys);
     return undefined;
