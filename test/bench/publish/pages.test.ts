@@ -35,6 +35,12 @@ const RESULTS: Results = {
     ...pointsOf(FAILURES.hang, 1, { transport: 'tcp', longestMs: 456 }),
     ...pointsOf(FAILURES.hang, 1, { transport: 'nats', longestMs: 789 }),
   ],
+  overloadMethod: 'Measured on a third machine.',
+  overload: [
+    { ...STEADY, system: STORE, offeredPerSecond: 200, perSecond: 190 },
+    { ...STEADY, system: STORE, offeredPerSecond: 800, perSecond: 0 },
+    { ...STEADY, system: STORE, offeredPerSecond: 200, perSecond: 170, isAfterOverload: true },
+  ],
   pausesMethod: 'Measured on another machine.',
   pauses: [
     { ...STEADY, system: REPLICATED, entries: 1_000_000, elections: 2, forcedCollections: 3 },
@@ -99,6 +105,14 @@ test('the section on pauses has one row for each run, and its own method', () =>
       'Measured on another machine.',
     ],
   ]);
+});
+
+test('the section on overload shows a rate without successes, and plots only the rising rates', () => {
+  const after = publish(RESULTS);
+  expect(after(PAGE)).toContain(
+    '| 200 | 800 | 200 again |\n|---|---|---|---|\n| Synod store | **190** (4.4 / 56) | **0** | **170** (4.4 / 56) |',
+  );
+  expect(after('docs/overload.svg')).toContain('<polyline points="175,56 520,350"');
 });
 
 test('the rounds of a load are merged into the median of each figure', () => {

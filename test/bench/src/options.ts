@@ -54,7 +54,7 @@ Options (a list is comma-separated, and its items are measured in turn):
   --only LIST              with --publish: ${SECTION_NAMES.join(', ')}
                            with --counts: ${CHECK_NAMES.join(', ')}
   --entries N              with --publish: the size of the large state in the section "pauses". Default: 1000000
-  --duration N             with --publish: the seconds of each run in that section. Default: 40
+  --duration N             with --publish: the seconds of each run in that section, and of four rates in "overload". Default: 40
   --long-duration N        the same for its runs with the replicated value, of which there are four. Default: 300
   --times N                with --keys: how often each key is written. Default: 1
   --directory DIR          where nodes keep their data. Default: the system's temporary directory

@@ -35,6 +35,11 @@ export class Connection implements OpenConnection {
     return this.#ask(`*3\r\n$3\r\nSET\r\n${bulk(key)}${bulk(this.value)}`);
   }
 
+  putAll(keys: readonly string[]): Promise<void> {
+    const value = bulk(this.value);
+    return this.#ask(`*${1 + 2 * keys.length}\r\n$4\r\nMSET\r\n${keys.map((key) => bulk(key) + value).join('')}`);
+  }
+
   get(key: string): Promise<void> {
     return this.#ask(`*2\r\n$3\r\nGET\r\n${bulk(key)}`);
   }

@@ -25,6 +25,8 @@ export const putRequest = (key: string, value: Buffer): Buffer => framed(field(1
  */
 export class EtcdConnection implements OpenConnection {
   readonly #value: Buffer;
+  /** The encoded transaction for each list of keys, so that repeating one costs the client little. */
+  readonly #transactions = new WeakMap<readonly string[], Buffer>();
 
   private constructor(
     private readonly session: ClientHttp2Session,
@@ -48,8 +50,11 @@ export class EtcdConnection implements OpenConnection {
 
   /** Writes the keys in one transaction. */
   putAll(keys: readonly string[]): Promise<void> {
-    const puts = keys.map((key) => Buffer.concat([field(1, Buffer.from(key)), field(2, this.#value)]));
-    return this.#call('Txn', framed(...puts.map((put) => field(2, field(2, put)))));
+    if (!this.#transactions.has(keys)) {
+      const puts = keys.map((key) => Buffer.concat([field(1, Buffer.from(key)), field(2, this.#value)]));
+      this.#transactions.set(keys, framed(...puts.map((put) => field(2, field(2, put)))));
+    }
+    return this.#call('Txn', this.#transactions.get(keys)!);
   }
 
   /** Linearizable, as is usual in etcd. */

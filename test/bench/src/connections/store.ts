@@ -28,7 +28,7 @@ export const startStore = async (
   { protocol, transport, storage }: StoreParts,
   directory: string,
   layout = THREE_NODES,
-  maxmemory?: number,
+  settings?: { readonly maxmemory?: number; readonly maxclients?: number },
 ): Promise<Served & { readonly nodes: readonly StoreServer[] }> => {
   mkdirSync(directory, { recursive: true });
   const ids = Object.keys(layout);
@@ -44,7 +44,7 @@ export const startStore = async (
     ...(roles && { roles: ['proposer', ...roles] }),
   }));
   const config = { cluster: 'bench', ...agreementOf(protocol), transport, ...servers, storage, data: 'data', nodes };
-  writeFileSync(configFile, JSON.stringify({ ...config, ...(maxmemory !== undefined && { redis: { maxmemory } }) }));
+  writeFileSync(configFile, JSON.stringify({ ...config, redis: settings }));
   const processes = ids.map((id) => new NodeProcess({ id, configFile, onLine: () => {}, environment: NO_SECURITY_ENV }));
   await Promise.all(processes.map(({ listening }) => listening));
   const served = processes.map((node, i) => {

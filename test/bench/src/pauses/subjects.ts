@@ -103,7 +103,7 @@ const storeRoundAt = async (port: number): Promise<number> => {
 
 export const store: Subject = async ({ directory, entries, maxEntries, bytes }, measure) => {
   const parts = { protocol: 'multi-paxos', transport: 'tcp', storage: 'file' } as const;
-  const served = await startStore(parts, directory, THREE_NODES, budgetFor(maxEntries * (BYTES.key + bytes), maxEntries));
+  const served = await startStore(parts, directory, THREE_NODES, { maxmemory: budgetFor(maxEntries * (BYTES.key + bytes), maxEntries) });
   await withConnections(
     served,
     () => Connection.to(served.port, 'x'.repeat(bytes)),

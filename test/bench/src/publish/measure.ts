@@ -54,8 +54,9 @@ export const publish = async (sections: readonly SectionName[], options: BenchOp
       },
     };
     await SECTIONS[section](run);
-    const method = section === 'pauses' ? { pausesMethod: PLATFORM } : { method: methodOf(options) };
-    results = { ...results, ...method, [section]: section === 'failover' || section === 'pauses' ? points : mediansOf(points) };
+    const hasFixedRates = section === 'pauses' || section === 'overload';
+    const method = hasFixedRates ? { [`${section}Method`]: PLATFORM } : { method: methodOf(options) };
+    results = { ...results, ...method, [section]: section === 'failover' || hasFixedRates ? points : mediansOf(points) };
     writeFileSync(SAVED_RESULTS, JSON.stringify(results));
     writePages('.', results);
   }

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { median } from '../report.js';
-import { chartOf } from './chart.js';
+import { chartOf, overloadChartOf } from './chart.js';
 import {
   ACTORS,
   CALLERS,
@@ -97,6 +97,14 @@ const pauseTableOf = (points: readonly Point[]): string => {
   );
 };
 
+const overloadTableOf = (points: readonly Point[]): string => {
+  const loadOf = (point: Point): string => `${figure(point.offeredPerSecond!)}${point.isAfterOverload ? ' again' : ''}`;
+  const loads = [...new Set(points.map(loadOf))];
+  return tableOf(points, ['Offered calls per second', ...loads], (own) =>
+    loads.map((load) => own.find((point) => loadOf(point) === load)).map((point) => (point?.perSecond === 0 ? '**0**' : cellOf(point))),
+  );
+};
+
 const outagesOf = (points: readonly Point[], system: string, transport: string): readonly number[] =>
   points.filter((point) => point.system === system && point.transport === transport).map(({ longestMs }) => longestMs!);
 
@@ -156,6 +164,7 @@ const fill = (file: string, blocks: Readonly<Record<string, string | undefined>>
 /** Writes the tables, the charts and the README's headline figures into the checkout at `root`. Skips those that lack a section. */
 export const writePages = (root: string, results: Results): void => {
   const { method, products, etcd, rivals, actors, restate, transports, networks, failover, pauses, pausesMethod } = results;
+  const { overload, overloadMethod } = results;
   const writes = rivals?.filter(({ isRead }) => !isRead);
   const reads = rivals?.filter(({ isRead }) => isRead);
   const libraries = products?.filter(({ system }) => system !== PLAIN_SQLITE);
@@ -178,6 +187,7 @@ export const writePages = (root: string, results: Results): void => {
     restate: restate && loadTableOf(restate, 'Writes over HTTP/2', CALLERS),
     transports: transports && transportTableOf(transports),
     networks: networks && networkTableOf(networks),
+    overload: overload && `${overloadTableOf(overload)}\n\n![Successful calls against offered load](overload.svg)\n\n${overloadMethod}`,
     pauses: pauses && `${pauseTableOf(pauses)}\n\n${pausesMethod}`,
     failover:
       failover &&
@@ -192,5 +202,7 @@ export const writePages = (root: string, results: Results): void => {
   });
   fill(join(root, 'README.md'), { headlines: headlinesOf(results) });
   if (own?.length) writeFileSync(join(root, 'docs/throughput.svg'), chartOf('Synod: latency against throughput', own));
+  const rising = overload?.filter(({ isAfterOverload }) => !isAfterOverload);
+  if (rising?.length) writeFileSync(join(root, 'docs/overload.svg'), overloadChartOf('The store and etcd under overload', rising));
   if (etcd?.length) writeFileSync(join(root, 'docs/rivals.svg'), chartOf('The store and etcd', sustained(etcd)));
 };

@@ -1,6 +1,17 @@
 import { median } from '../report.js';
 
-export const SECTION_NAMES = ['products', 'etcd', 'rivals', 'actors', 'restate', 'transports', 'networks', 'failover', 'pauses'] as const;
+export const SECTION_NAMES = [
+  'products',
+  'etcd',
+  'rivals',
+  'actors',
+  'restate',
+  'transports',
+  'networks',
+  'failover',
+  'overload',
+  'pauses',
+] as const;
 export type SectionName = (typeof SECTION_NAMES)[number];
 
 export const CALLERS = [1, 16, 64, 256] as const;
@@ -43,6 +54,9 @@ export interface Point {
   readonly failed?: number;
   readonly elections?: number;
   readonly forcedCollections?: number;
+  /** The rate at which calls started, of which `perSecond` succeeded. `isAfterOverload` marks the return to the lowest rate. */
+  readonly offeredPerSecond?: number;
+  readonly isAfterOverload?: boolean;
   /** The rate relative to TCP's, and to the bare library's, in the same round. */
   readonly ofTcp?: number;
   readonly ofBare?: number;
@@ -68,4 +82,6 @@ export interface Results extends Partial<Record<SectionName, readonly Point[]>> 
   readonly method?: string;
   /** A sentence about the hardware of the section `pauses`, which has other settings. */
   readonly pausesMethod?: string;
+  /** The same for the section `overload`. */
+  readonly overloadMethod?: string;
 }

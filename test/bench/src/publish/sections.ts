@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { KEYS, type Load, type Measured } from '../closed-loop.js';
 import { ServedContender } from '../connections/contender.js';
 import { versionOf } from '../connections/server-process.js';
+import { measureOverload } from '../overload/measure.js';
 import { measurePauses } from '../pauses/measure.js';
 import { measureRestate } from '../restate/measure.js';
 import { buildDriver } from '../sqlite/build-driver.js';
@@ -250,6 +251,8 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
         ),
       );
   },
+
+  overload: measureOverload,
 
   pauses: measurePauses,
 };
