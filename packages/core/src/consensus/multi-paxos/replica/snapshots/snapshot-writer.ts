@@ -14,6 +14,11 @@ import { StateSizeEstimator } from './state-size-estimator.js';
  */
 const GAP_SNAPSHOT_COOLDOWN = { least: 60_000, times: 20 };
 /**
+ * Number of snapshots after a change of the membership to which the min pause in ms does not apply. A distant acceptor misses the proposals
+ * of a new era until it has learned of that era, so its log gets further gaps just after the snapshot that the change requires.
+ */
+const PROMPT_GAP_SNAPSHOTS = 2;
+/**
  * Jitter: each snapshot is due earlier by a random fraction up to this value. Otherwise nodes that execute the same log would all snapshot
  * at once, and a large snapshot slows a node down.
  */
@@ -61,6 +66,10 @@ export class SnapshotWriter {
   #requestedBelow = 0;
   /** Until this time, no snapshot is written merely because the local log lacks entries that were fetched from peers. */
   #cooldownUntil = Number.NEGATIVE_INFINITY;
+  /** The end of the part of that pause which depends on the last snapshot's duration. */
+  #shortCooldownUntil = Number.NEGATIVE_INFINITY;
+  /** The membership in the last snapshot, and the number of snapshots that have had it. */
+  #lastMembership: { readonly membership: Replica['membership']; readonly snapshots: number };
   #bytesWritten = 0;
 
   /**
@@ -75,12 +84,13 @@ export class SnapshotWriter {
       Replica,
       'next' | 'checkpoint' | 'checkpointSync' | 'onCheckpointDurable' | 'bytesOnDisk' | 'verification'
     > &
-      Partial<Pick<Replica, 'needsCheckpoint' | 'onCheckpointRequested'>>,
+      Partial<Pick<Replica, 'needsCheckpoint' | 'onCheckpointRequested' | 'membership'>>,
     private readonly logBytes = 0,
     lastSize = 0,
   ) {
     this.#stateSize = new StateSizeEstimator(lastSize);
     this.#next = replica.next;
+    this.#lastMembership = { membership: replica.membership, snapshots: PROMPT_GAP_SNAPSHOTS };
     this.#headroom = new DiskHeadroom(context, interval);
     this.#logMemory = new LogMemory(context, interval.bytes, () => (replica.bytesOnDisk === undefined ? this.size : 0));
     this.#jitterFactor = this.#drawJitterFactor();
@@ -153,6 +163,7 @@ export class SnapshotWriter {
   writeIfDue(behind: boolean): void {
     if (this.#writingBelow !== undefined || !this.#isDue(behind)) return;
     this.#hasGap = false;
+    this.#lastMembership = { membership: this.replica.membership, snapshots: this.#snapshotsOfMembership + 1 };
     this.#startedAt = this.context.now();
     this.#slots = 0;
     this.#bytes = 0;
@@ -197,10 +208,18 @@ export class SnapshotWriter {
     return this.size < LARGE_SNAPSHOT_BYTES ? 1 : Math.max(1, Math.min(this.size, this.logBytes * MAX_LOG_FRACTION) / bytes);
   }
 
+  get #snapshotsOfMembership(): number {
+    return this.#lastMembership.membership === this.replica.membership ? this.#lastMembership.snapshots : 0;
+  }
+
+  get #hasCooledDown(): boolean {
+    return this.context.now() >= (this.#snapshotsOfMembership < PROMPT_GAP_SNAPSHOTS ? this.#shortCooldownUntil : this.#cooldownUntil);
+  }
+
   #isDue(behind: boolean): boolean {
     const { slots, bytes } = this.interval;
     const factor = this.#jitterFactor * this.#intervalFactor;
-    const closesGap = this.#hasGap && !behind && this.context.now() >= this.#cooldownUntil;
+    const closesGap = this.#hasGap && !behind && this.#hasCooledDown;
     const isRequested = this.#next < this.#requestedBelow && this.replica.next >= this.#requestedBelow;
     // Take the first snapshot of an on-disk state immediately. Until one refers to that state, a restart would have to replay the whole
     // log. Do the same under write verification, where a changed program might otherwise replay from another initial state.
@@ -217,7 +236,8 @@ export class SnapshotWriter {
     this.#writingBelow = undefined;
     const now = this.context.now();
     this.context.meter?.duration('snapshot', now - this.#startedAt);
-    this.#cooldownUntil = now + Math.max(GAP_SNAPSHOT_COOLDOWN.least, GAP_SNAPSHOT_COOLDOWN.times * (now - this.#startedAt));
+    this.#shortCooldownUntil = now + GAP_SNAPSHOT_COOLDOWN.times * (now - this.#startedAt);
+    this.#cooldownUntil = Math.max(now + GAP_SNAPSHOT_COOLDOWN.least, this.#shortCooldownUntil);
     if (this.context.tracing) this.effects.trace({ event: 'snapshotted', next: this.#next } satisfies ConsensusEvent);
   }
 }
