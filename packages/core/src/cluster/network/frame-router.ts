@@ -6,6 +6,7 @@ import type { Meter } from '../../actor/meter.js';
 import type { Outbox } from '../../actor/system-dependencies.js';
 import type { Tracer } from '../../actor/tracer.js';
 import type { NodeEventSink } from '../../api/node-event.js';
+import { withIgnoredFastMessages } from '../../consensus/multi-paxos/ignored-fast-messages.js';
 import { acceptedSenders } from '../../consensus/multi-paxos/relays.js';
 import type { ConnectionDiagnosis } from '../../text/diagnosis-codes.js';
 import { legacyText } from '../../text/legacy-message-parsing.js';
@@ -209,7 +210,7 @@ export const codecOf = (
     if (cached !== undefined) return cached.roles;
     const roles = definitions.map(({ name, messages, later = {}, senders, plugins }) => ({
       name,
-      kinds: kindsOf(messages, senders),
+      kinds: kindsOf(withIgnoredFastMessages(name, messages), senders),
       later: kindsOf(later, senders),
       plugins,
     }));

@@ -22,6 +22,10 @@ const NOTABLE_CLOCK_SKEW_MS = 2_000;
 const SEVERE_CLOCK_SKEW_MS = 60_000;
 /** Number of leader changes within a minute from which leadership counts as unstable. */
 const UNSTABLE_ELECTIONS_PER_MINUTE = 4;
+/** A restart explains this many leader changes: the node gives up its leadership, and may be preferred again afterwards. */
+const ELECTIONS_PER_RESTART = 2;
+/** A node's statistics cover at least this many seconds, unless it has started within them. */
+const FULL_WINDOW_SECONDS = 55;
 
 interface NodeSyncTime {
   readonly name: string;
@@ -117,7 +121,7 @@ export const skewedClocks: Check = ({ nodes }) => {
   });
 };
 
-/** Reports frequent leader changes. */
+/** Reports frequent leader changes that a rolling restart does not explain. */
 export const frequentElections: Check = ({ nodes }) => {
   const seen = nodes.map(({ name, status }) => ({
     name,
@@ -125,7 +129,8 @@ export const frequentElections: Check = ({ nodes }) => {
     seconds: status?.lately?.seconds ?? 0,
   }));
   const [worst] = seen.sort((a, b) => b.changes - a.changes);
-  if (worst === undefined || worst.changes < UNSTABLE_ELECTIONS_PER_MINUTE) return [];
+  const restarts = nodes.filter(({ status }) => (status?.lately?.seconds ?? FULL_WINDOW_SECONDS) < FULL_WINDOW_SECONDS).length;
+  if (worst === undefined || worst.changes - restarts * ELECTIONS_PER_RESTART < UNSTABLE_ELECTIONS_PER_MINUTE) return [];
   return [
     {
       code: 'RESTLESS',

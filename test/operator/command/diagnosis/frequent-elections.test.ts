@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest';
+import type { ClusterView } from '../../../../packages/operator/src/command/cluster/cluster-view.js';
+import { frequentElections } from '../../../../packages/operator/src/command/diagnosis/node-health.js';
+
+test.each([
+  { leaderChanges: 4, windows: [57, 60, 55], codes: ['RESTLESS'] },
+  { leaderChanges: 5, windows: [21, 14, 7], codes: [] },
+  { leaderChanges: 6, windows: [57, 60, 7], codes: ['RESTLESS'] },
+])('$leaderChanges leader changes on nodes with $windows seconds of statistics give $codes', ({ leaderChanges, windows, codes }) => {
+  const nodes = windows.map((seconds, i) => ({ name: `n${i}`, status: { lately: { seconds, leaderChanges } } }));
+  expect(frequentElections({ nodes } as unknown as ClusterView).map(({ code }) => code)).toEqual(codes);
+});
