@@ -1,12 +1,12 @@
-import { counts, type GroupStatus, group, majority, multiPaxos, type Quorums, quorums, register, topology } from '@synod/core';
+import { counts, type GroupStatus, group, majority, multiPaxos, type Quorums, quorums, register, replicated, topology } from '@synod/core';
 import { election, replicatedLog } from '@synod/core/multi-paxos';
 import { fastCounts, fastMajority, fastPaxos, fastPaxosLog, fastQuorumsOf, twoThirds } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import type { RecoveredRole } from '../../../packages/core/src/actor/actor.js';
 import { recoverAcceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { switchLines } from '../../../packages/operator/src/command/diagnosis/protocol-switch.js';
-import { viewIn } from '../../support/findings.js';
-import { CLASSIC, FAST, home, programOf, RollingCluster, switching } from './rolling-cluster.js';
+import { findingsIn, viewIn } from '../../support/findings.js';
+import { CLASSIC, FAST, home, type Program, programOf, RollingCluster, switching } from './rolling-cluster.js';
 
 const switched = (nodes = 'abc', program = FAST, rule = 'fastMajority'): RollingCluster =>
   new RollingCluster(nodes, CLASSIC).write('a').roll(nodes, program).untilActive(rule);
@@ -132,6 +132,33 @@ test('a register follows a switch, but one that is added later has fixed members
   });
 });
 
+describe('a register without membersOf beside several logs', () => {
+  const jobs = replicated({ name: 'jobs', initial: { count: 0 }, commands: { add: (value) => ++value.count } });
+  const deployAll = (cluster: RollingCluster, program: Program, options: { membersOf?: string } = {}): RollingCluster => {
+    for (const id of 'abc') cluster.deploy(id, program, { parts: [jobs, group('flags', register<string>(options))] });
+    return cluster.run(3000);
+  };
+
+  test('makes the first switch wait until it has that option, so that the members can still change', () => {
+    const cluster = deployAll(new RollingCluster('abc', CLASSIC, {}, true), FAST).write('a');
+    const advice = expect.stringMatching(/members of flags.*membersOf/);
+    expect(cluster.status()).toMatchObject({ activeProtocol: 'multiPaxos', membersVersion: 0, switchProblem: advice });
+    expect(cluster.findings()).toMatchObject([{ code: 'SWITCH_BLOCKED', text: advice }]);
+    expect(cluster.log).toContainEqual(advice);
+    deployAll(cluster, FAST, { membersOf: 'list' }).untilActive('fastMajority');
+    expect(cluster.change({ remove: ['c'] })).not.toBeInstanceOf(Error);
+  });
+
+  test('does not keep a group that has switched from changing its quorums or rolling back', () => {
+    const cluster = new RollingCluster('abc', FAST, {}, true).untilActive('fastMajority').write('a');
+    deployAll(cluster, switching(home('ab')))
+      .untilActive('fastSets')
+      .roll('abc', CLASSIC)
+      .untilActive('majority')
+      .expectAllWrites();
+  });
+});
+
 describe('the quorums of an operator', () => {
   test('are restored by a rollback, across several switches', () => {
     const cluster = new RollingCluster('abc', CLASSIC);
@@ -178,6 +205,31 @@ describe('the quorums of an operator', () => {
 });
 
 describe('the rollback', () => {
+  const rollbackFindingsIn = (cluster: RollingCluster) => findingsIn(cluster).filter(({ code }) => code.startsWith('ROLLBACK'));
+
+  test('logs only that the group switches back, although the first node receives messages of Fast Paxos', () => {
+    const cluster = switched('abc', switching(home('ab')), 'fastSets')
+      .lead('a')
+      .run(3000)
+      .write('b');
+    cluster.deploy('c', CLASSIC);
+    for (let i = 0; i < 20; i++) cluster.write('b');
+    cluster.untilReady('c').roll('ab', CLASSIC).expectAllWrites();
+    expect(cluster.log).toEqual([expect.stringContaining('so the group switches back')]);
+  });
+
+  test('still takes two rolls in an outage if it does so with all members up', () => {
+    const program = programOf(
+      fastPaxos({ startedAs: 'multiPaxos' }),
+      election(() => ['b']),
+    );
+    const cluster = new RollingCluster('abc', program).untilActive('fastMajority').crash('c').run(6000);
+    expect(rollbackFindingsIn(cluster)).toMatchObject([
+      { code: 'ROLLBACK_WAITS', nodes: ['c'] },
+      { code: 'ROLLBACK_TWO_ROLLS', nodes: ['b'] },
+    ]);
+  });
+
   test.each<[string, string, Quorums | undefined, string[], ...ReturnType<typeof election>[]]>([
     ['one voter', 'a', undefined, ['a']],
     ['two voters', 'ab', undefined, ['a', 'b']],
@@ -197,17 +249,20 @@ describe('the rollback', () => {
     cluster.roll(nodes, withRule(majority)).untilActive('majority').roll(nodes, classic).expectAllWrites();
   });
 
-  test('takes two rolls while the responding voters are no quorum of the earlier rule', () => {
+  test('waits while the responding voters are no quorum of the earlier rule', () => {
     const initialQuorums = counts({ phase1: 5, phase2: 1 });
     const cluster = new RollingCluster('abcde', switching(undefined, { initialQuorums })).untilActive('fastMajority').run(1000);
     expect(cluster.status().rollback).toEqual({ rolls: 1, quorums: 'counts', needs: [] });
     cluster.lead('a').crash('e').run(6000);
-    expect(cluster.status().rollback).toEqual({ rolls: 2, quorums: 'counts', needs: [...'abcde'] });
+    expect(cluster.status().rollback).toEqual({ rolls: 2, quorums: 'counts', needs: [...'abcde'], outage: { missing: ['e'], needs: [] } });
   });
 
-  test('takes two rolls while one of three is down, but does not wait for one of five', () => {
+  test('waits while one of three is down, but does not wait for one of five', () => {
     const three = switched();
-    expect(three.crash(three.follower()).run(6000).status().rollback?.rolls).toBe(2);
+    const down = three.follower();
+    expect(three.crash(down).run(6000).status().rollback).toMatchObject({ rolls: 2, outage: { missing: [down], needs: [] } });
+    expect(rollbackFindingsIn(three)).toMatchObject([{ code: 'ROLLBACK_WAITS', advice: expect.stringContaining(`start ${down} first`) }]);
+    expect(switchLines(viewIn(three).groups)).toEqual([expect.stringMatching(`; for a rollback, start ${down} first$`)]);
     const five = new RollingCluster('abcde', FAST).untilActive('fastMajority').run(3000).write('a').write('e').crash('e').run(6000);
     expect(five.status().rollback?.rolls).toBe(1);
     five.roll('abcd', CLASSIC).deploy('e', CLASSIC).untilReady('e').run(500).expectAllWrites();

@@ -117,6 +117,11 @@ export interface Rollback {
   readonly quorums: string;
   /** The members without which the group cannot vote or lead at present. All members, if too few respond for `quorums`. */
   readonly needs: readonly string[];
+  /**
+   * Set if no roll can succeed until the `missing` members are started or replaced. Its `needs` applies from then on: if that is empty,
+   * one roll will be enough.
+   */
+  readonly outage?: { readonly missing: readonly string[]; readonly needs: readonly string[] };
 }
 
 /** The subset of `GroupStatus` that nodes poll continuously. */

@@ -96,6 +96,11 @@ export class DependentGroups {
     );
   }
 
+  /** Returns the names of the groups that name no log, if the next membership change is the first, which would exclude them for good. */
+  groupsLeftOutAfter({ version }: Configuration): readonly string[] {
+    return version === 0 ? this.groups.filter(({ onlyIfListed }) => onlyIfListed).map(({ name }) => name) : [];
+  }
+
   /**
    * Returns true if a membership change alters the proposers while some group inherits this log's membership. The change then needs a full
    * reconfiguration (a new era), as for new acceptors, because registers require a fixed set of proposers between reconfigurations.

@@ -36,6 +36,15 @@ const twoRollsText = ({ activeProtocol, rollback }: GroupStatus): string => {
   return `first quorums(${first})${restored} with startedAs, and then the previous program`;
 };
 
+/** Returns the members that make a rollback take two rolls even if all members are up. */
+const neededWithAllUp = (report: GroupStatus | undefined): readonly string[] => (report?.rollback?.outage ?? report?.rollback)?.needs ?? [];
+
+const rollbackText = (report: GroupStatus): string => {
+  const missing = report.rollback?.outage?.missing;
+  if (missing !== undefined) return `for a rollback, start ${formatList(missing)} first`;
+  return neededWithAllUp(report).length === 0 ? 'the rollback takes one roll' : `the rollback takes two rolls: ${twoRollsText(report)}`;
+};
+
 /** Returns the lines of `synod status` about the groups that switch their protocol. */
 export const switchLines = (groups: readonly GroupView[]): readonly string[] =>
   [...groupByValue(groups.map((group) => [group.name, switchSummary(group)] as const))].flatMap(([text, names]) =>
@@ -51,8 +60,7 @@ const switchSummary = (group: GroupView): string | undefined => {
     [
       `runs ${active}`,
       ...(awaited.length > 0 ? [`a switch waits for ${formatList(awaited)}`] : []),
-      ...(report?.rollback?.rolls === 1 ? ['the rollback takes one roll'] : []),
-      ...(report?.rollback?.rolls === 2 ? [`the rollback takes two rolls: ${twoRollsText(report)}`] : []),
+      ...(report?.rollback === undefined ? [] : [rollbackText(report)]),
     ].join('; ')
   );
 };
@@ -78,18 +86,30 @@ const findingsOf = (group: GroupView): readonly GroupFinding[] => {
       code: 'SWITCH_WAITS',
       weight: 'note',
       text: `a switch of the protocol or the quorums waits for ${formatList(awaited)}.`,
-      advice: 'Finish the rolling restart, so that all members run the same program. Remove a member that is permanently gone.',
+      advice:
+        'Finish the rolling restart, so that all members run the same program: in a rollback, continue with the other members. Remove a member that is permanently gone.',
       short: 'switch waits',
       nodes: awaited,
     });
-  if (report?.rollback?.rolls === 2)
+  const missing = report?.rollback?.outage?.missing;
+  const needs = neededWithAllUp(report);
+  if (missing !== undefined)
+    found.push({
+      code: 'ROLLBACK_WAITS',
+      weight: 'note',
+      text: `a rollback to the previous protocol cannot complete without ${formatList(missing)}.`,
+      advice: `To go back, start ${formatList(missing)} first. Replace or remove a member that is permanently gone.`,
+      short: '',
+      nodes: missing,
+    });
+  if (report !== undefined && needs.length > 0)
     found.push({
       code: 'ROLLBACK_TWO_ROLLS',
       weight: 'note',
-      text: `a rollback of ${formatList(report.rollback.needs)} to the previous protocol would leave no quorum or no leader.`,
+      text: `a rollback of ${formatList(needs)} to the previous protocol would leave no quorum or no leader.`,
       advice: `To go back, start any member that is down, and roll twice: ${twoRollsText(report)}.`,
       short: '',
-      nodes: report.rollback.needs,
+      nodes: needs,
     });
   return found;
 };

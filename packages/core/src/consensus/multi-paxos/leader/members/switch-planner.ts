@@ -28,8 +28,10 @@ export const wantedQuorumsHash = ({ program, membership }: MembershipView): numb
  * a switch is an ordinary reconfiguration. (`RULES.md` §4.5, W4 and W5)
  */
 export class SwitchPlanner {
+  #hasWarned = false;
+
   constructor(
-    private readonly context: Pick<ActorContext, 'self'>,
+    private readonly context: Pick<ActorContext, 'self' | 'logger'>,
     private readonly membershipView: MembershipView,
     private readonly program: ProgramQuorums,
     private readonly nodeInfo: NodeInfoPoller,
@@ -49,31 +51,47 @@ export class SwitchPlanner {
     const wanted = this.program.wanted(newest);
     if (typeof wanted === 'string') return { problem: wanted };
     if (ruleKey(wanted) === ruleKey(this.program.active(newest))) return {};
+    const leftOut = this.membershipView.followers?.groupsLeftOutAfter(newest) ?? [];
+    if (leftOut.length > 0) return this.#waitForMembersOf(leftOut);
     const hash = wantedQuorumsHash(this.membershipView);
     const waitsFor = members.filter((node) => this.nodeInfo.wantedQuorumsOf(node) !== hash);
     return waitsFor.length > 0 ? { waitsFor } : { rule: wanted };
   }
 
-  /**
-   * Describes the rollback of a switch. One roll is enough if the responding members can vote and lead without any one of them, and are a
-   * quorum of the rule to return to.
-   */
+  #waitForMembersOf(groups: readonly string[]): SwitchPlan {
+    const { group } = this.context.self;
+    const problem = `the switch waits, because it could fix the members of ${groups.join(', ')} for good, so that no node could be replaced. Add the option membersOf there, with the name of the log to follow, and restart the members one at a time`;
+    if (!this.#hasWarned) this.context.logger.warn(problem, { group });
+    this.#hasWarned = true;
+    return { problem };
+  }
+
+  /** Describes the rollback of a switch. */
   rollback(preference: LeaderPreference): Rollback | undefined {
-    const { membership, members, acceptors, leaders, quorum } = this.membershipView;
-    const { newest } = membership;
-    if (!isSwitched(newest)) return undefined;
-    const listed = preference.listedLeadersOf(newest);
+    const { membership, members } = this.membershipView;
+    if (!isSwitched(membership.newest)) return undefined;
     const isUp = (node: string): boolean =>
       node === this.context.self.node || (this.nodeInfo.isResponsive(node) && !preference.hasLostData(node));
-    const { rule } = this.program.rollback(newest);
+    const { rule } = this.program.rollback(membership.newest);
+    const needs = this.#neededMembers(rule, preference, isUp);
+    if (needs.length === 0) return { rolls: 1, quorums: rule.name, needs };
+    const missing = members.filter((node) => !isUp(node));
+    const outage = missing.length > 0 && { outage: { missing, needs: this.#neededMembers(rule, preference, () => true) } };
+    return { rolls: 2, quorums: rule.name, needs, ...outage };
+  }
+
+  /** Returns each member without which the others that are up cannot vote or lead. Returns all if too few are up for a quorum of `rule`. */
+  #neededMembers(rule: QuorumRule, preference: LeaderPreference, isUp: (node: string) => boolean): readonly string[] {
+    const { membership, members, acceptors, leaders, quorum } = this.membershipView;
+    const { newest } = membership;
+    const listed = preference.listedLeadersOf(newest);
     const earlier = this.membershipView.validatedVoters({ ...newest, quorums: rule }).quorum;
     const responding = new Set(acceptors.filter(isUp));
     const canReturn = earlier.isPhase1(responding) && earlier.isPhase2(responding);
-    const needs = members.filter((absent) => {
+    return members.filter((absent) => {
       const isLeft = (node: string): boolean => node !== absent && isUp(node);
       const voters = new Set(acceptors.filter(isLeft));
       return !(canReturn && quorum.isPhase1(voters) && quorum.isPhase2(voters) && (listed.length > 0 ? listed : leaders).some(isLeft));
     });
-    return { rolls: needs.length > 0 ? 2 : 1, quorums: rule.name, needs };
   }
 }
