@@ -17,6 +17,7 @@ const CLAIM_RULES = 'durable-actors/store/claim-rules.test.ts';
 const BAD_BUILDS = 'simulation/bad-builds.slow.test.ts';
 const DAMAGED_FILES = 'durable-actors/store/damaged-files.slow.test.ts';
 const SCRUBBER = 'durable-actors/store/scrubber.slow.test.ts';
+const LEARNED = `${LOG}/acceptor/learned-entries.test.ts`;
 const SWITCH = 'fast-paxos/switch/switch.slow.test.ts';
 const SWITCH_SCHEDULES = 'fast-paxos/switch/schedules.slow.test.ts';
 const SWITCH_SLIPS = 'fast-paxos/switch/slips.slow.test.ts';
@@ -54,6 +55,10 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['callers-sent-to-and-fro', `${LOG}/leader/request-forwarder.test.ts`, 'does not bounce requests'],
   ['segment-dropped-with-its-last-record', 'storage-file/log/segment.test.ts', 'all but the last record of a segment'],
   ['fast-picked-by-the-newest-quorums', 'fast-paxos/log/fast-value-picker.test.ts', 'by the acceptors of its own era'],
+  ['fast-reference-to-a-replaced-vote', LEARNED, 'keep their value if a later vote'],
+  ['fast-learned-entry-promised', LEARNED, 'are not reported in phase 1'],
+  ['fast-record-implies-a-promise', LEARNED, 'imply no promise'],
+  ['fast-nothing-recorded', 'fast-paxos/recovery.slow.test.ts', 'Fast Paxos recovers like Multi-Paxos'],
   ['speculative-counts-any-view', 'speculative-paxos/acceptor/acceptor.test.ts', 'ignores sync replies from another view'],
   ['speculative-writes-while-installing', 'speculative-paxos/acceptor/acceptor.test.ts', 'until an installed snapshot is durable'],
   ['actor-token-is-a-revision', 'durable-actors/store/actor-store.test.ts', 'a pipelined commit fails if its predecessor lost'],

@@ -17,6 +17,7 @@ const protocol = 'fast-paxos';
 const apart = 'fast-paxos-apart';
 const members = 'fast-paxos-members';
 const log = 'packages/fast-paxos/src/log';
+const acceptor = 'packages/core/src/consensus/multi-paxos/acceptor';
 const pick = 'packages/fast-paxos/src/safe-value-selection.ts';
 const tally = 'packages/fast-paxos/src/fast-tally.ts';
 const phase2 = `${log}/fast-phase-2.ts`;
@@ -212,5 +213,64 @@ export const fastPaxosMutants: readonly Mutant[] = [
     replace: 'electorate.all[0]',
     nodes: 4,
     breaks: 'what may be chosen at a fast step is judged by the acceptors of its era, and by their quorums',
+  },
+  {
+    name: 'fast-records-any-vote',
+    protocol,
+    file: `${log}/fast-learner.ts`,
+    find: 'const known = tally.chosen;',
+    replace: 'const known = tally.chosen; this.#learned.push({ first: slot, entries: [entry] });',
+    nodes: 4,
+    breaks: 'a learner passes on only chosen entries (L1)',
+  },
+  {
+    name: 'fast-reference-to-a-losing-vote',
+    protocol,
+    file: `${acceptor}/learned-entries.ts`,
+    find: 'this.#copied.has(slot) ? sizeOfEntry(entry) : 0',
+    replace: '0',
+    nodes: 4,
+    breaks: 'a record refers to a vote only if that is for the chosen entry (L3)',
+  },
+  {
+    name: 'fast-learned-entry-replayed-in-another-slot',
+    protocol,
+    file: `${acceptor}/acceptor-log.ts`,
+    find: 'log.learn(slot, vote.entry)',
+    replace: 'log.learn(slot + 1, vote.entry)',
+    nodes: 4,
+    breaks: 'a replay resolves a reference in its own slot (L3)',
+  },
+  {
+    name: 'fast-reference-to-a-replaced-vote',
+    protocol,
+    file: `${acceptor}/voted-log.ts`,
+    find: 'this.learned.onVoteChanged(slot);',
+    replace: '',
+    breaks: 'a record does not refer to a vote that has changed since the entry was learned (L3)',
+  },
+  {
+    name: 'fast-learned-entry-promised',
+    protocol,
+    file: `${acceptor}/voted-log.ts`,
+    find: 'chunk.push(vote);',
+    replace: 'chunk.push({ ...vote, entry: this.learned.entries.get(vote.slot) ?? vote.entry });',
+    breaks: 'phase 1 never reads a learned entry (L2)',
+  },
+  {
+    name: 'fast-record-implies-a-promise',
+    protocol,
+    file: `${acceptor}/vote-recorder.ts`,
+    find: 'compareBallots(log.commitBallot, promised) <= 0',
+    replace: 'true',
+    breaks: 'a record of learned entries names no ballot above the promise (L4)',
+  },
+  {
+    name: 'fast-nothing-recorded',
+    protocol,
+    file: `${log}/fast-acceptor.ts`,
+    find: 'message.learned !== undefined',
+    replace: 'false',
+    breaks: 'a crashed node replays its own log',
   },
 ];
