@@ -67,6 +67,7 @@ const itemsWith = (s: string): PacketItem[] => {
     { ...request, incarnation: 'ab', startBy: 0, canMove: true, fence: { key: s, id: 'm1', attempt: 1 } },
     { kind: 'reply', id: 'c1', attempt: 0, status: 'logged', outcome: s },
     { kind: 'reply', id: 'c1', attempt: 1, status: 'unknown', outcome: undefined },
+    { kind: 'acknowledgement', caller: 'c', attempts: [3, 17] },
     update,
     { ...update, record: { state: undefined } },
     {

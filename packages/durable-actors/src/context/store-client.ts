@@ -7,6 +7,7 @@ import type { Answer, Query } from '../store/queries.js';
 import { ClaimClock } from './claim-clock.js';
 import type { Environment } from './environment.js';
 import type { Lease } from './lease.js';
+import { WriteBacklog } from './write-backlog.js';
 
 const READ_BARRIER_TIMEOUT_MS = 2000;
 const MIN_COMMAND_TIMEOUT_MS = 5000;
@@ -53,6 +54,7 @@ export class StoreClient {
   callPosition = 0;
   members: readonly string[] = [];
   readonly claimClock: ClaimClock;
+  readonly backlog: WriteBacklog;
   #session: Session | undefined;
   /** The difference between log time and this machine's wall clock, when last observed. */
   #offsetMs = 0;
@@ -73,6 +75,7 @@ export class StoreClient {
     private readonly onHealth: (isHealthy: boolean) => void,
   ) {
     this.claimClock = new ClaimClock(environment);
+    this.backlog = new WriteBacklog(environment.scheduler);
   }
 
   /** This node's own limit. */
@@ -126,6 +129,7 @@ export class StoreClient {
   queueOperation(operation: Operation, bytes: number, onEnd: QueuedOperation['onEnd']): void {
     this.#operations.push({ operation, bytes, onEnd });
     this.pendingOperations++;
+    this.backlog.add(bytes);
     this.scheduleFlush();
   }
 
@@ -206,7 +210,7 @@ export class StoreClient {
         endRoundTrip();
         this.logTime = time;
         this.claimClock.observe(time);
-        this.pendingOperations -= batch.length;
+        this.#removePending(batch, true);
         for (let i = 0; i < batch.length; i++) batch[i]?.onEnd(results[i] as OperationResult, appliedCommands);
         session?.onCommandResult(sentAt, appliedCommands, hasSession === true);
       },
@@ -221,12 +225,20 @@ export class StoreClient {
         const allowed = error instanceof OverloadedError ? batch.filter(({ operation }) => isAllowedWhenFull(operation)) : [];
         const resubmitted = new Set(allowed.length < batch.length ? allowed : []);
         this.checkHealth();
-        this.pendingOperations -= batch.length - resubmitted.size;
+        const failed = batch.filter((queued) => !resubmitted.has(queued));
+        this.#removePending(failed, false);
         const reported = error instanceof MemoryFullError ? memoryRefusalOf(this.environment.self) : error;
-        for (const queued of batch) if (!resubmitted.has(queued)) queued.onEnd(reported, 0);
+        for (const queued of failed) queued.onEnd(reported, 0);
         if (resubmitted.size > 0) this.#submitBatch(allowed, session);
       },
     });
+  }
+
+  #removePending(operations: readonly QueuedOperation[], isConfirmed: boolean): void {
+    const bytes = operations.reduce((sum, each) => sum + each.bytes, 0);
+    if (this.backlog.isFull) this.scheduleFlush();
+    this.pendingOperations -= operations.length;
+    this.backlog.remove(bytes, isConfirmed);
   }
 
   #startReadBarrier(callbacks: readonly ((isCurrent: boolean) => void)[]): void {
