@@ -1,0 +1,48 @@
+import { whyNotReady } from '@synod/operator';
+import { expect, test } from 'vitest';
+import { costlyCounter, LoadedCluster } from '../support/loaded-cluster.js';
+
+/** Starts three nodes. Commands take time only on the nodes in `slow`. */
+const start = async () => {
+  const slow = new Set<string>();
+  const cluster = new LoadedCluster({ part: (spend, id) => costlyCounter((ms) => slow.has(id) && spend(ms)), clients: 30 });
+  const add: Parameters<typeof cluster.call>[0] = (node, part) => node.of(part).add({ costMs: 40 }, { deadline: 60_000 });
+  await cluster.warmUp(add);
+  await cluster.runAsync(3000);
+  const { nodes } = cluster.topology;
+  return { cluster, slow, add, nodes, ready: () => nodes.filter((id) => whyNotReady(cluster.node(id).status()) === undefined) };
+};
+
+test('one node stays ready while all replicas execute a burst of unexpectedly slow commands', async () => {
+  const { cluster, slow, add, nodes, ready } = await start();
+  for (const id of nodes) slow.add(id);
+  cluster.burst(90, add);
+  const samples = Array.from({ length: 100 }, () => cluster.run(100) && ready());
+  expect(Math.min(...samples.map(({ length }) => length))).toBe(1);
+  expect(ready()).toEqual(nodes);
+});
+
+test('a follower that executes more slowly than the others is not ready until it has caught up', async () => {
+  const { cluster, slow, add, nodes, ready } = await start();
+  slow.add(cluster.follower());
+  cluster.burst(90, add);
+  cluster.run(2500);
+  expect(ready()).toEqual(nodes.filter((id) => !slow.has(id)));
+  cluster.run(4500);
+  expect(ready()).toEqual(nodes);
+});
+
+test('after a restart of all nodes, none is ready until it has replayed its slow log', async () => {
+  const { cluster, slow, add, nodes, ready } = await start();
+  await cluster.offer({ perSecond: 50, seconds: 1 }, add);
+  await cluster.drain();
+  const appliedOn = (id: string): number => cluster.node(id).status().groups.replicated?.applied ?? 0;
+  const end = appliedOn(cluster.leader());
+  cluster.crash(...nodes);
+  for (const id of nodes) slow.add(id);
+  for (const id of nodes) cluster.start(id);
+  const samples = Array.from({ length: 100 }, () => cluster.run(100) && ready().map(appliedOn));
+  // The last few slots are known to be chosen only after the election.
+  expect(Math.min(...samples.flat())).toBeGreaterThan(end - 10);
+  expect([samples[20], ready()]).toEqual([[], nodes]);
+});
