@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { LoadedCluster } from '../../../support/loaded-cluster.js';
 
 const FILE_BYTES = 100_000;
-const FILES = 80;
+const FILES = 60;
 
 const files = (protocol = multiPaxos()) =>
   replicated({

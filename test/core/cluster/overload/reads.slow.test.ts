@@ -47,7 +47,7 @@ describe('sustained overload', () => {
     async ({ factor, ...options }) => {
       const { cluster, runs } = await start(options);
       const capacity = options.clients === 0 ? 3 * CAPACITY : CAPACITY;
-      await cluster.offer({ perSecond: factor * capacity, seconds: 20 }, read());
+      await cluster.offer({ perSecond: factor * capacity, seconds: byTier(12, 20) }, read());
       const end = cluster.now;
       expect(cluster.successesPerSecond(end - 5000)).toBeGreaterThan(0.8 * capacity);
       await cluster.offer({ perSecond: capacity / 2, seconds: 7 }, read());

@@ -30,6 +30,20 @@ describe('a proposer reads a page of changes', () => {
     expect(completed()).toMatchObject([{ next: 5, bytes: Uint8Array.of(1, 2, 3, 4) }]);
   });
 
+  test("and does not request it again while an earlier reader's page occupies the link", () => {
+    const { reader, comes, asked, clock } = reads('A');
+    reader.readChanges({ kind: 'readChanges', reading: new ChangeFeedCursor(), slot: 4 });
+    asked();
+    clock.now += LONG_POLL_TIMEOUT_MS;
+    comes('A', 0, [1, 2, 3, 4]);
+    const resends = [2 * RETRY_MS, LONG_POLL_TIMEOUT_MS].map((ms) => {
+      clock.now += ms;
+      reader.followTimer();
+      return asked();
+    });
+    expect(resends).toEqual([[], ['A']]);
+  });
+
   test('and ignores a duplicate of the previous page', () => {
     const { ask, comes, completed } = reads('A');
     comes('A', 0, [1, 2, 3, 4]);

@@ -13,8 +13,8 @@ describe('a proposer reads a state', () => {
     const ask = (fragment: number | undefined): void => reader.readOn({ kind: 'readOn', reading, fragment });
     ask(0);
     const [{ transfer }] = sent as unknown as [StateRequest];
-    const comes = (node: string, fragment: number, cut: number): void => {
-      const rest = { next: 5, ends: false, last: false, bytes: new Uint8Array(1) };
+    const comes = (node: string, fragment: number, cut: number, size = 1): void => {
+      const rest = { next: 5, ends: false, last: false, bytes: new Uint8Array(size) };
       reader.snapshotFragment({ kind: 'snapshotFragment', transfer, cut, fragment, ...rest }, addressOf(node, 'learner'));
     };
     const refuses = (node: string, why: StateRefused['why']): void =>
@@ -35,6 +35,19 @@ describe('a proposer reads a state', () => {
     expect(completed()).toEqual([]);
     comes('A', 1, 8);
     expect(completed()).toEqual([{ node: 'A', why: 'gone' }]);
+  });
+
+  test('and allows for the transfer time of large fragments', () => {
+    const { reader, ask, comes, asked, clock } = reads('A');
+    comes('A', 0, 7, 250_000);
+    ask(1);
+    asked();
+    const resends = [RETRY_MS + 300, 100].map((ms) => {
+      clock.now += ms;
+      reader.readTimer();
+      return asked();
+    });
+    expect(resends).toEqual([[], ['A']]);
   });
 
   test('from another learner if one is busy or silent, but only before the first fragment', () => {
