@@ -142,6 +142,31 @@ describe('work that fits', () => {
     expectOrderOfEachCaller(cluster);
   });
 
+  test('the parts of a split batch keep their order if the first frame is lost', async () => {
+    const cluster = await startSlow({ clients: 1 });
+    await cluster.offer({ perSecond: 10, seconds: 4 }, add({ costMs: 70 }));
+    const send = cluster.network.send.bind(cluster.network);
+    let largeFrames = 0;
+    cluster.network.send = (from, to, bytes) => (from === 'web0' && bytes.length > 5000 && largeFrames++ === 0) || send(from, to, bytes);
+    cluster.burst(1000, add({ costMs: 0, bytes: 10 }));
+    await cluster.drain();
+    expect(largeFrames).toBeGreaterThan(2);
+    expect(cluster.failuresByCode()).toEqual({});
+    expectOrderOfEachCaller(cluster);
+  });
+
+  test('a client that cannot reach a busy leader is served through another node', async () => {
+    const cluster = await startSlow({ clients: 2 });
+    cluster.network.cut('web1', cluster.leader());
+    for (let i = 0; i < 2 * CAPACITY; i++) cluster.call(add(), 'web0');
+    const relayed = cluster.call(add(), 'web1');
+    while (relayed.endedAt === undefined) {
+      cluster.call(add(), 'web0');
+      await cluster.runAsync(COST_MS);
+    }
+    expect(relayed.error).toBeUndefined();
+  });
+
   test('a queue that takes nearly all of a long timeout keeps its order', async () => {
     const cluster = await startSlow();
     cluster.burst(28 * CAPACITY, add({ deadline: 30_000 }));

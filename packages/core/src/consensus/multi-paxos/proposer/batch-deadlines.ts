@@ -48,6 +48,11 @@ export class BatchDeadlines {
     return this.hasLogTime && this.#excludesLegacyNodes;
   }
 
+  /** Returns the newest ballot whose leader has reported its clock. */
+  ballotAt(now: number): string | undefined {
+    return this.#proposalDeadlines.timeInOfficeAt(now)?.ballot;
+  }
+
   /** Records the log time from a reply received at `at`. */
   recordLogTime(time: number, at: number): void {
     this.#logTimeDeadlines.recordLogTime(time, at);

@@ -39,8 +39,11 @@ export class OverloadDetector {
   onMissed(calls: readonly CommandCall[], repliedAt: number, now: number): boolean {
     if (now >= Math.max(repliedAt, this.#statusAt) + STATUS_TTL_MS) return false;
     if (!this.isOverloaded(now)) this.#missedTimeoutMs = 0;
-    for (const call of calls) this.#missedTimeoutMs = Math.max(this.#missedTimeoutMs, timeoutOf(call));
-    this.#overloadedUntil = now + OVERLOADED_MS;
+    for (const call of calls) {
+      if (timeoutOf(call) < this.#missedTimeoutMs) continue;
+      this.#missedTimeoutMs = timeoutOf(call);
+      this.#overloadedUntil = now + OVERLOADED_MS;
+    }
     return true;
   }
 

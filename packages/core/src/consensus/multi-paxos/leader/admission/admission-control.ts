@@ -48,7 +48,7 @@ export class AdmissionControl implements Admission {
 
   constructor(
     private readonly leader: Phase2Context,
-    private readonly phase2: Pick<Phase2, 'commit'>,
+    private readonly phase2: Pick<Phase2, 'commit' | 'isOpen'>,
     private readonly backlog: Backlog,
     private readonly deadlines: LeaderDeadlineEnforcer,
     private readonly pacer: ExecutionPacer,
@@ -80,6 +80,21 @@ export class AdmissionControl implements Admission {
     // A proposer asks for the outcome of a batch only after its caller's deadline, so for a dropped batch this proves an overload.
     const budgetMs = this.#dropped.take(session, seq);
     if (budgetMs !== undefined) this.#missedBudgetMs = Math.max(budgetMs, this.#missedBudgetMs ?? 0);
+  }
+
+  /** Queues a request, unless it continues a batch that is missing. Its proposer then resends both. Returns false if the queue is full. */
+  enqueue(request: Request, now: number): boolean {
+    const { origin, session, seq, isContinuation } = request;
+    const { batches } = this.backlog;
+    const proposer = this.statuses.recordOf(origin);
+    if (isContinuation) {
+      proposer.hasSplit = true;
+      const isInOrder = proposer.lastQueued === seq - 1 || batches.has(session, seq - 1) || this.phase2.isOpen(session, seq - 1);
+      if (!isInOrder && !batches.has(session, seq)) return true;
+    }
+    const isQueued = this.backlog.queueRequest(request, now);
+    if (isQueued && hasCommands(request)) proposer.lastQueued = seq;
+    return isQueued;
   }
 
   decide({ request, arrivedAt }: QueuedRequest, now: number): 'propose' | 'hold' | 'drop' {

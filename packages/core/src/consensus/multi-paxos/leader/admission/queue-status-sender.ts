@@ -22,6 +22,10 @@ interface ProposerRecord {
   seenAt: number;
   /** The last limit that was sent to the proposer. */
   batchBytes: number;
+  /** True if the proposer has split a batch since the last status, perhaps by a limit that this leader has forgotten. */
+  hasSplit: boolean;
+  /** The sequence number of the batch that was queued last. */
+  lastQueued: number;
 }
 
 /** Sends each proposer a `QueueStatus` while its requests wait, the group has a backlog, or the limit on its batches is outdated. */
@@ -40,7 +44,7 @@ export class QueueStatusSender {
 
   /** Records that the proposer on `node` is active. A new one gets its limit at once, and so before its first batch. */
   onActivity(node: string, now: number): void {
-    const proposer = this.#recordOf(node);
+    const proposer = this.recordOf(node);
     proposer.seenAt = now;
     if (this.#hasOutdatedLimit(proposer)) this.#send(node, proposer);
   }
@@ -58,7 +62,7 @@ export class QueueStatusSender {
       const hasBatches = proposer.held.length > 0 || proposer.dropped.length > 0;
       if (hasBatches) this.deadlines.refreshClock(node, now);
       if (!hasBatches && now > proposer.seenAt + PROPOSER_TTL_MS) this.#proposers.delete(node);
-      else if (hasBatches || hasBacklogNews || this.#hasOutdatedLimit(proposer)) this.#send(node, proposer);
+      else if (hasBatches || hasBacklogNews || proposer.hasSplit || this.#hasOutdatedLimit(proposer)) this.#send(node, proposer);
     }
   }
 
@@ -73,16 +77,16 @@ export class QueueStatusSender {
 
   /** Adds a request to the next status. */
   list({ origin, session, seq }: Request, list: 'held' | 'dropped'): void {
-    const proposer = this.#recordOf(origin);
+    const proposer = this.recordOf(origin);
     if (session > proposer.session) Object.assign(proposer, { session, held: [], dropped: [] });
     if ((seq === 0 || session === proposer.session) && proposer[list].length < MAX_LISTED) proposer[list].push(seq);
   }
 
-  #recordOf(node: string): ProposerRecord {
+  recordOf(node: string): ProposerRecord {
     let proposer = this.#proposers.get(node);
     if (proposer !== undefined) return proposer;
     if (this.#proposers.size >= MAX_PROPOSERS) this.#proposers.clear();
-    proposer = { session: 0, held: [], dropped: [], seenAt: Number.NEGATIVE_INFINITY, batchBytes: this.leader.options.batchBytes };
+    proposer = { session: 0, held: [], dropped: [], seenAt: Number.NEGATIVE_INFINITY, batchBytes: this.leader.options.batchBytes, hasSplit: false, lastQueued: 0 };
     this.#proposers.set(node, proposer);
     return proposer;
   }
@@ -91,7 +95,7 @@ export class QueueStatusSender {
     const { context, effects } = this.leader;
     const { session, held, dropped } = proposer;
     const batchBytes = this.#batchBytes;
-    Object.assign(proposer, { held: [], dropped: [], batchBytes });
+    Object.assign(proposer, { held: [], dropped: [], batchBytes, hasSplit: false });
     effects.send(context.address('proposer', node), { kind: Kind.queueStatus, session, held, dropped, waitMs: this.#waitMs, batchBytes });
   }
 }

@@ -53,6 +53,10 @@ export class RequestQueue {
     return this.#requests.size === 0 ? undefined : this.#requests.values().next().value;
   }
 
+  has(session: number, seq: number): boolean {
+    return this.#requests.has(batchKey(session, seq));
+  }
+
   /** Queues a request. Returns false if the queue is full. */
   add(request: Request, now = 0): boolean {
     const key = keyOf(request);
