@@ -42,8 +42,9 @@ export class CommandSubmitter {
    * determined and any lock that it acquired has expired.
    */
   async submit(command: QueueCommand, retryLimit: RetryLimit): Promise<SubmitResult> {
-    const options = { deadline: this.attemptTimeoutMs };
-    const submit = () => this.client.submit(command, options);
+    // Under overload, a command is dropped if the leader's queue is longer than its deadline. So a renewal gets all the time that is left.
+    const options = () => ({ deadline: Math.max(this.attemptTimeoutMs, command.do === 'renew' ? Math.ceil(retryLimit.end - performance.now()) : 0) });
+    const submit = () => this.client.submit(command, options());
     let attempt = submit;
     let submittedAt = new DualClockTimestamp();
     /** The error of an earlier attempt that may have taken effect. The failure of a later attempt does not rule that out. */
@@ -62,7 +63,7 @@ export class CommandSubmitter {
         if (error === unknownOutcome || now >= retryLimit.end || (isRefused && retryLimit.isAbandoned))
           throw isRefused ? (unknownOutcome ?? error) : error;
         if (error instanceof UnknownOutcomeError) {
-          attempt = () => (error as UnknownOutcomeError<QueueResult>).retry(options);
+          attempt = () => (error as UnknownOutcomeError<QueueResult>).retry(options());
           // Retry at once if the attempt timed out waiting for a reply. Compare with half of the timeout, because timers may fire early.
           if (now - attemptStartedAt >= this.attemptTimeoutMs / 2) continue;
           const mayBeHeld = command.do === 'acquire' && submittedAt.elapsedMs < command.lease;
