@@ -43,7 +43,9 @@ export class CommandSubmitter {
    */
   async submit(command: QueueCommand, retryLimit: RetryLimit): Promise<SubmitResult> {
     // Under overload, a command is dropped if the leader's queue is longer than its deadline. So a renewal gets all the time that is left.
-    const options = () => ({ deadline: Math.max(this.attemptTimeoutMs, command.do === 'renew' ? Math.ceil(retryLimit.end - performance.now()) : 0) });
+    const options = () => ({
+      deadline: Math.max(this.attemptTimeoutMs, command.do === 'renew' ? Math.ceil(retryLimit.end - performance.now()) : 0),
+    });
     const submit = () => this.client.submit(command, options());
     let attempt = submit;
     let submittedAt = new DualClockTimestamp();

@@ -86,7 +86,15 @@ export class QueueStatusSender {
     let proposer = this.#proposers.get(node);
     if (proposer !== undefined) return proposer;
     if (this.#proposers.size >= MAX_PROPOSERS) this.#proposers.clear();
-    proposer = { session: 0, held: [], dropped: [], seenAt: Number.NEGATIVE_INFINITY, batchBytes: this.leader.options.batchBytes, hasSplit: false, lastQueued: 0 };
+    proposer = {
+      session: 0,
+      held: [],
+      dropped: [],
+      seenAt: Number.NEGATIVE_INFINITY,
+      batchBytes: this.leader.options.batchBytes,
+      hasSplit: false,
+      lastQueued: 0,
+    };
     this.#proposers.set(node, proposer);
     return proposer;
   }
