@@ -100,7 +100,7 @@ export const leaderWire: WireMessages<
 
 /**
  * Codecs for the leader's message kinds that older versions do not know. Only ever append, with a version number that no release has used:
- * `fields.since(14, …)`.
+ * `fields.since(15, …)`.
  */
 export const laterLeaderWire = {
   clockIs: fields.since(7, fields.message<ClockReading>('clockIs', { life: fields.index, clock: fields.index })),

@@ -100,7 +100,7 @@ export const proposerWire: WireMessages<HelloReply | Executed> = {
 };
 
 /**
- * Message kinds that older versions do not know. Only ever append, with a version number that no release has used: `fields.since(14, …)`.
+ * Message kinds that older versions do not know. Only ever append, with a version number that no release has used: `fields.since(15, …)`.
  */
 export const laterWire = {
   acceptor: {
