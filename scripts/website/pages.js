@@ -43,7 +43,7 @@ const NAVIGATION = {
         ...docs('state-machines-on-disk', 'upgrade-your-application', 'write-an-actor', 'decorate', 'plugins', 'write-a-protocol'),
         ...docs('simulation'),
       ],
-      Background: docs('concepts', 'guarantees', 'time', 'protocols', 'architecture', 'correctness', 'comparison'),
+      Background: docs('concepts', 'guarantees', 'overload', 'time', 'protocols', 'architecture', 'correctness', 'comparison'),
       Examples: ['examples/'],
     },
   },
@@ -101,7 +101,7 @@ const NAVIGATION = {
   Releases: {
     pages: [
       ...docs('stability', 'releases'),
-      ...['0.10', '0.9', '0.8', '0.7', '0.6', '0.5', '0.4'].map((release) => `docs/upgrade-from-${release}.md`),
+      ...['0.11', '0.10', '0.9', '0.8', '0.7', '0.6', '0.5', '0.4'].map((release) => `docs/upgrade-from-${release}.md`),
       ...docs('deprecated'),
     ],
   },
