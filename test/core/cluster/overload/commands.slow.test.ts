@@ -167,6 +167,16 @@ describe('work that fits', () => {
     expect(relayed.error).toBeUndefined();
   });
 
+  test.each([1, 2, 3])('a large command goes to a new leader at once (seed %i)', async (seed) => {
+    const cluster = await start({ clients: 1, seed });
+    cluster.isolate(cluster.leader());
+    const call = cluster.call(add({ costMs: 0, bytes: 900_000 }));
+    while (cluster.elections === 0) await cluster.runAsync(5);
+    const electedAt = cluster.now;
+    await cluster.drain();
+    expect([call.error, call.endedAt! < electedAt + 120]).toEqual([undefined, true]);
+  });
+
   test('a queue that takes nearly all of a long timeout keeps its order', async () => {
     const cluster = await startSlow();
     cluster.burst(28 * CAPACITY, add({ deadline: 30_000 }));
