@@ -97,6 +97,18 @@ describe('a burst that fits', () => {
     expect([cluster.failuresByCode(), runs()]).toEqual([{}, 15 * CAPACITY]);
   });
 
+  test('gets its share of the time beside long commands', async () => {
+    const { cluster } = await start();
+    await cluster.warmUp(write(0));
+    cluster.burst(2, async (node, part) => {
+      for (let i = 0; i < 25; i++) await node.of(part).add({ costMs: 100 });
+    });
+    await cluster.runAsync(500);
+    cluster.burst(250, read({}, 10));
+    await cluster.drain();
+    expect([cluster.failuresByCode(), cluster.elections]).toEqual([{}, 0]);
+  });
+
   test('moves to the next leader', async () => {
     const { cluster } = await start();
     cluster.burst(2 * CAPACITY, read());

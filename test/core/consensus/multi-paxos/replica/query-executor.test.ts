@@ -73,8 +73,8 @@ describe('a read of an older release, which has no timeout,', () => {
   test('gets its results together and last to first, however long they take', () => {
     const { t, send } = setUp();
     send(1, { timeoutMs: undefined, queries: [QUERY, QUERY, QUERY] });
-    t.now += 9000;
     expect(t.fire('querySlice').take('answers')).toEqual([]);
+    t.now += 9000;
     expect(t.fire('querySlice').take('answers')).toMatchObject([{ first: 2 }, { first: 1 }, { first: 0 }]);
   });
 

@@ -85,9 +85,9 @@ export class QueryQueue {
     this.#ignoredUntil.set(readKeyOf(read.query), endsAt + this.retryMs / 2);
   }
 
-  /** Iterates over the reads, oldest first. They may be removed meanwhile. */
-  [Symbol.iterator](): Iterator<ReceivedRead> {
-    return this.#reads.values();
+  /** Yields the oldest read until the queue is empty. It yields the same read again unless that has been removed. */
+  *heads(): Generator<ReceivedRead> {
+    for (const [key, read] of this.#reads) while (this.#reads.has(key)) yield read;
   }
 
   /** Sheds the read, and returns true, if its result would be late. `queryMs` is the expected duration of a query. */
