@@ -57,7 +57,7 @@ const start = async ({ options, ...setup }: Setup = {}) => {
   type Call = Invoke<ReturnType<typeof part>>;
   const cluster = new LoadedCluster({ part, ...setup });
   const turn =
-    (method: 'compute' | 'charge', ms: number, { deadline = 5000, keyOf = (_: number) => 'hot' } = {}): Call =>
+    (method: 'compute' | 'charge', ms: number, { deadline = 5000, keyOf = (_: number): string => 'hot' } = {}): Call =>
     (node, own, index) =>
       node.of(own).Account(keyOf(index), { deadline })[method](index, ms);
   const save: Call = (node, own, index) => node.of(own).Account(`d${index}`).save('x'.repeat(100_000));
