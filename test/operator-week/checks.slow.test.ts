@@ -85,6 +85,16 @@ test('a run reports for how long the checks of its histories applied', async () 
   expect(`${totals}`).toContain('1 kept all checks, 1 regained all checks, 1 ended under a limit, 0 ended early, 0 failed');
 });
 
+test('a copy that has taken over counts as the latest data, and its original as outdated', async () => {
+  const onC = (...names: readonly ('snapshot' | 'mountSnapshot' | 'remount' | 'start')[]) =>
+    names.map((name) => ({ do: name, nodes: ['c'] }));
+  const repair = { do: 'repair' } as const;
+  const steps = [...onC('snapshot', 'mountSnapshot', 'start'), repair, ...onC('remount', 'start'), repair];
+  const { ending, journal } = await play({ seed: 1, deployment: { nodes, groups }, steps });
+  expect(journal).toContainEqual(expect.stringContaining('c has failed with OLD_DATA'));
+  expect(ending).toBe('regained all checks');
+});
+
 test('a saved history replays exactly as its seed does', async () => {
   const history = drawHistory(4);
   expect(await play(JSON.parse(formatHistory(history)))).toEqual(await play(history));

@@ -259,6 +259,9 @@ export class OperatorWeek {
       volume.clusterId ??= identity;
       for (const [name, { admitted, noVote, applied = 0 }] of Object.entries(groups))
         if (admitted && noVote === undefined && applied > 0) volume.replicas.add(name);
+      // A copy that votes has taken over, so its original lacks later votes.
+      if (volume.isOutdated && Object.values(groups).some(({ admitted, noVote }) => admitted && noVote === undefined))
+        for (const other of cluster.machine(id).unmounted) other.isOutdated ||= other.generation === volume.generation;
     }
     if (this.now - this.disturbedAt < ENROLMENT_MS || cluster.cutOff.length > 0) return;
     const running = this.#statuses();

@@ -38,7 +38,13 @@ export const recoverFromLoss = async (week: OperatorWeek, { message }: ExcusedLo
 };
 
 /** Ends the excuse of each group that has survived its limit: it serves all writes, and its voters have their latest data. */
-const endExcuses = ({ cluster, model, excusedGroups }: OperatorWeek): void => {
+const endExcuses = (week: OperatorWeek): void => {
+  const { cluster, model, excusedGroups } = week;
+  week.labelVolumes();
+  // A copy that has taken over now holds the latest data of its member.
+  for (const { id, isUp, unmounted } of cluster.servers)
+    if (isUp && unmounted.every(({ generation, isOutdated }) => isOutdated || generation !== cluster.volume(id).generation))
+      cluster.volume(id).isOutdated = false;
   for (const spec of cluster.groups)
     if (withRole(model.newest(spec), 'acceptor').every((member) => model.hasData(spec, member))) excusedGroups.delete(spec.name);
 };

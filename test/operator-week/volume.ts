@@ -12,7 +12,7 @@ export class Volume extends MemoryStorage {
   override readonly capabilities = { durable: true };
   /** The number of times that the volume was opened. */
   starts = 0;
-  /** True for a copy that lacks later writes of its original. */
+  /** True for a copy that lacks later writes of its original, and for an original whose copy has taken over. */
   isOutdated = false;
   /** The cluster's id, once a node has reported it while it ran on this volume. */
   clusterId: string | undefined;
