@@ -1,6 +1,9 @@
 import type { CommandCall } from '../messages/calls.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
 
+/** The allowance for the framing of each command in a batch. */
+export const COMMAND_OVERHEAD_BYTES = 4;
+
 /** A proposer's bounded FIFO queue of commands that are not in flight, and so have had no effect. */
 export class CommandQueue {
   #calls: CommandCall[] = [];
@@ -56,7 +59,7 @@ export class CommandQueue {
     let bytes = head.bytes.length;
     let end = 1;
     if (!head.isAlone)
-      for (; end < calls.length && bytes + 4 * end < batchBytes; end++) {
+      for (; end < calls.length && bytes + COMMAND_OVERHEAD_BYTES * end < batchBytes; end++) {
         const call = calls[end] as CommandCall;
         if (call.isAlone || Math.abs(call.deadline - head.deadline) > maxSpreadMs) break;
         bytes += call.bytes.length;
