@@ -1,8 +1,7 @@
-import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { ForkedNode } from '../support/forked-node.js';
 import { directory } from '../support/machine.js';
 import { byTier } from '../support/tier.js';
 import { type Network, natsWithTlsAndNkeys, plainTcp, tcpWithTls, zmqWithCurve } from './networks.js';
@@ -17,48 +16,17 @@ const PAYMENTS_PER_STEP = byTier(6, 60);
 /** The shorter interval occupies both cores of a small machine, which prolongs every restart. */
 const PAYMENT_INTERVAL_MS = byTier(200, 50);
 const STORE_VERSION = 4;
+const PROGRAM = new URL('actors-node.js', import.meta.url);
 const CURRENT = new URL('../../', import.meta.url);
-
-/** A process of `actors-node.js`. */
-class ActorsNode {
-  readonly #child: ChildProcess;
-  readonly #waiting = new Map<number, (result: unknown) => void>();
-  readonly #started = new Promise((resolve) => this.#waiting.set(0, resolve));
-  readonly #failure: Promise<never>;
-  #requests = 0;
-
-  constructor(settings: object, onTurn: (turnId: string) => void) {
-    this.#child = fork(new URL('actors-node.js', import.meta.url), [JSON.stringify(settings)]);
-    this.#child.on('message', ({ id, result, turnId }: { id: number; result: unknown; turnId?: string }) =>
-      turnId === undefined ? this.#waiting.get(id)?.(result) : onTurn(turnId),
-    );
-    this.#failure = once(this.#child, 'exit').then(([code]) => Promise.reject(new Error(`the node exited with ${code}`)));
-    this.#failure.catch(() => {});
-    onTestFinished(() => void this.#child.kill('SIGKILL'));
-  }
-
-  async ask<Result>(name: string, ...args: unknown[]): Promise<Result> {
-    await Promise.race([this.#started, this.#failure]);
-    const id = ++this.#requests;
-    this.#child.send({ id, name, args });
-    return Promise.race([new Promise((resolve) => this.#waiting.set(id, resolve)), this.#failure]) as Promise<Result>;
-  }
-
-  async stop(): Promise<void> {
-    await this.ask('stop');
-    this.#child.disconnect();
-    await this.#failure.catch(() => {});
-  }
-}
 
 /** Starts the members of a release whose store has `version`, and two clients that pay continuously. */
 const startRelease = async (released: URL, version: number, network: Network, clientRoots: readonly [URL, URL]) => {
   const [data, transports] = [await directory(), await network(NODES, CLIENTS)];
-  const turnIds: string[] = [];
-  const start = (self: string, root: URL): ActorsNode => {
+  const turnIds: unknown[] = [];
+  const start = (self: string, root: URL): ForkedNode => {
     const onDisk = (root === CURRENT || version > 1) && self !== 'c';
     const settings = { root, self, members: NODES, transport: transports[self], directory: `${data}/${self}` };
-    return new ActorsNode({ ...settings, onDisk, hasCallbacks: version > 1 }, (id) => turnIds.push(id));
+    return new ForkedNode(PROGRAM, { ...settings, onDisk, hasCallbacks: version > 1 }, ({ turnId }) => turnIds.push(turnId));
   };
   const members = NODES.map((self) => start(self, released));
   const clients = CLIENTS.map((self, i) => start(self, clientRoots[i]!));
