@@ -11,7 +11,7 @@ export const completenessText = (
   next === 0
     ? `nothing is in ${source}`
     : `the state after ${next} entries of the log; the last was written at ${new Date(time).toISOString()}, ${ageText(Date.now() - time)} ago`,
-  ...(unproven > 0
+  ...(unproven > unconfirmedFastVotes
     ? [
         `${unproven === 1 ? 'the last entry is' : `the last ${unproven} entries are`} in it, but ${source} do not show that a majority had ${unproven === 1 ? 'it' : 'them'}: the client that sent ${unproven === 1 ? 'it' : 'them'} may not have received OK`,
       ]

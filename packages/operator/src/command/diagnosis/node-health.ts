@@ -129,7 +129,8 @@ export const frequentElections: Check = ({ nodes }) => {
     seconds: status?.lately?.seconds ?? 0,
   }));
   const [worst] = seen.sort((a, b) => b.changes - a.changes);
-  const restarts = nodes.filter(({ status }) => (status?.lately?.seconds ?? FULL_WINDOW_SECONDS) < FULL_WINDOW_SECONDS).length;
+  const candidates = nodes.filter(({ status }) => Object.values(status?.groups ?? {}).some(({ roles }) => roles?.includes('leader')));
+  const restarts = candidates.filter(({ status }) => (status?.lately?.seconds ?? FULL_WINDOW_SECONDS) < FULL_WINDOW_SECONDS).length;
   if (worst === undefined || worst.changes - restarts * ELECTIONS_PER_RESTART < UNSTABLE_ELECTIONS_PER_MINUTE) return [];
   return [
     {

@@ -85,5 +85,5 @@ export const LOST_VOTE_TEXT =
 export const lostVoteError = (mismatch: string): ApplyError =>
   new ApplyError(
     'REPLAY_DIFFERS',
-    `${mismatch}. ${LOST_VOTE_TEXT}, with the program that the nodes ran. Nothing was written. If no other directory or backup is left, the protocol option changedReplay: 'accept' continues, but can lose acknowledged writes (docs/backup.md)`,
+    `${mismatch}. ${LOST_VOTE_TEXT}. If that fails too, a command may have changed: use the program that the nodes ran (docs/upgrade-your-application.md). Nothing was written. If no other directory or backup is left, the protocol option changedReplay: 'accept' continues, but can lose acknowledged writes (docs/backup.md)`,
   );
