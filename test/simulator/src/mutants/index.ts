@@ -18,6 +18,7 @@ import { learnerMutants } from './learner.js';
 import { leaseMutants } from './leases.js';
 import { memberMutants } from './members.js';
 import type { Mutant } from './mutant.js';
+import { overloadMutants } from './overload.js';
 import { protocolSwitchMutants } from './protocol-switch.js';
 import { restMutants } from './quiescence.js';
 import { quorumReadMutants } from './quorum-reads.js';
@@ -62,6 +63,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...repairMutants,
   ...actorFileMutants,
   ...protocolSwitchMutants,
+  ...overloadMutants,
 ];
 
 /** Throws a `UsageError` about `option` if there is no such mutant. */

@@ -55,5 +55,8 @@ export const PROFILES = {
   'all-faults': { ...LIGHT, durationMs: 10_000, maxGapMs: 800, maxFaultMs: 2000 },
 } satisfies Record<string, Profile>;
 
-/** `standard` is the history that `npm run simulate` runs by default. It is the most general one, and the most expensive. */
-export type ProfileName = keyof typeof PROFILES | 'standard';
+/**
+ * `standard` is the history that `npm run simulate` runs by default. It is the most general one, and the most expensive. `surge` has no
+ * faults, and is for protocols with an `overload`, which `PROFILES` and walks ignore.
+ */
+export type ProfileName = keyof typeof PROFILES | 'standard' | 'surge';

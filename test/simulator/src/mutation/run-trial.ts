@@ -1,5 +1,6 @@
 import {
   between,
+  calm,
   type History,
   type HistoryResult,
   Nemesis,
@@ -16,7 +17,7 @@ import { Search } from '../explore/search.js';
 import type { Schedule } from '../explore/task.js';
 import { type WalkResult, walk } from '../explore/walk.js';
 import { FAULT_KINDS } from '../options.js';
-import { PROFILES, type Profile } from './profiles.js';
+import { PROFILES, type Profile, type ProfileName } from './profiles.js';
 import type { Outcome, RandomHistory, Trial } from './trial.js';
 
 /** The load continues for this long after the faults. `simulate` waits longer, which would double the cost of a short history. */
@@ -42,13 +43,15 @@ const runHistory = (scenario: RandomHistory, only: readonly string[] | undefined
   const subject = subjectOf(protocol, nodes);
   const invariants = subject.invariants.filter(({ name }) => only?.includes(name) ?? true);
   const options = { ...subject, invariants, coverage: [], seed, network: rough };
-  const { verdict, hash } = profile === 'standard' ? simulate({ ...options, faults: faultsOf(FAULT_KINDS) }) : runProfile(options, profile);
+  const { verdict, hash } = runProfile(options, profile);
   if (verdict.verdict === 'passed') return { verdict: 'passed', hash };
   if (verdict.verdict === 'undecided') return { verdict: 'undecided', message: verdict.why };
   return { verdict: 'violated', invariant: verdict.invariant, message: verdict.what, scenario };
 };
 
-const runProfile = (options: Subject<unknown> & History, profile: keyof typeof PROFILES): HistoryResult => {
+const runProfile = (options: Subject<unknown> & History, profile: ProfileName): HistoryResult => {
+  if (profile === 'standard') return simulate({ ...options, faults: faultsOf(FAULT_KINDS) });
+  if (profile === 'surge') return simulate({ ...options, network: calm, duration: 6000, recovery: 10_000 });
   const { durationMs: duration, clients, maxThinkMs, faults: names, maxGapMs, maxFaultMs }: Profile = PROFILES[profile];
   const faults = faultsOf(FAULT_KINDS, names);
   const timing = { duration, pause: between(1, maxGapMs), lasts: between(10, maxFaultMs) };

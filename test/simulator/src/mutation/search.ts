@@ -41,7 +41,8 @@ function* candidates(mutant: Mutant, { known, runs, firstSeed = 1 }: SearchOptio
   const knownKind = known !== undefined && 'profile' in known ? known.profile : undefined;
   let cycled = 0;
   for (let run = 0; run < runs; run++) {
-    const profile = known !== undefined && run % 4 < 3 ? knownKind : KINDS[cycled++ % KINDS.length];
+    const kind = known !== undefined && run % 4 < 3 ? knownKind : KINDS[cycled++ % KINDS.length];
+    const profile = protocol.includes('-overload-') ? 'surge' : kind;
     // Walks share one seed, because each continues the search of the previous ones.
     yield profile === undefined ? { protocol, nodes, seed: firstSeed } : { protocol, nodes, seed: firstSeed + run, profile };
   }
