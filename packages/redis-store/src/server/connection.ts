@@ -1,7 +1,6 @@
 import type { Socket } from 'node:net';
 import { MemoryFullError, QueryError, RefusedError } from '@synod/core';
 import type { Failure, Reply } from '../store/reply.js';
-import { WATCH_KEYS } from '../store/watch-commands.js';
 import { accessOf } from './command-batch.js';
 import { interpret, protocolError } from './command-dispatch.js';
 import { failureFrom, unavailable } from './error-replies.js';
@@ -32,10 +31,6 @@ const CLIENT_EVICTED = unavailable(
 
 const PREVIOUS_OUTCOME_UNKNOWN = unavailable('the outcome of the command before it is unknown, so nothing happened');
 const PREVIOUS_WRITE_REFUSED = unavailable('a write before it was refused, so nothing happened');
-
-/** WATCH goes through the log, but changes no key. If it fails, its transaction is aborted as after a conflict. */
-const changesData = ({ access, request }: StoreTask): boolean =>
-  access === 'write' && !('command' in request && request.command === WATCH_KEYS);
 
 const LINEARIZABLE = { consistency: 'linearizable' } as const;
 const LOCAL = { consistency: 'local' } as const;
@@ -237,7 +232,7 @@ export class Connection {
     // The command that timed out may still be in flight. To preserve order, refuse the queued commands, which could overtake it.
     if (failure.error.startsWith('TIMEOUT')) this.#stopPipeline(PREVIOUS_OUTCOME_UNKNOWN);
     // An overloaded group refuses some batches and accepts the next, which would leave gaps in the pipeline's writes.
-    else if (error instanceof RefusedError && error.code === 'UNAVAILABLE' && batch.some(changesData))
+    else if (error instanceof RefusedError && error.code === 'UNAVAILABLE' && accessOf(batch) === 'write')
       this.#stopPipeline(PREVIOUS_WRITE_REFUSED);
     // If a batch with writes timed out, its reads get an UNAVAILABLE error instead of TIMEOUT, because a read certainly had no effect.
     const isUnknown = failure.error.startsWith('TIMEOUT') && accessOf(batch) === 'write';
