@@ -1,11 +1,16 @@
+import { colocated, topology } from '@synod/core';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
 import { costlyCounter, LoadedCluster } from '../support/loaded-cluster.js';
 
 /** Starts three nodes. Commands take time only on the nodes in `slow`. */
-const start = async () => {
+const start = async (members = colocated(['a', 'b', 'c'])) => {
   const slow = new Set<string>();
-  const cluster = new LoadedCluster({ part: (spend, id) => costlyCounter((ms) => slow.has(id) && spend(ms)), clients: 30 });
+  const cluster = new LoadedCluster({
+    part: (spend, id) => costlyCounter((ms) => slow.has(id) && spend(ms)),
+    clients: 30,
+    topology: members,
+  });
   const add: Parameters<typeof cluster.call>[0] = (node, part) => node.of(part).add({ costMs: 40 }, { deadline: 60_000 });
   await cluster.warmUp(add);
   await cluster.runAsync(3000);
@@ -19,6 +24,16 @@ test('one node stays ready while all replicas execute a burst of unexpectedly sl
   cluster.burst(90, add);
   const samples = Array.from({ length: 100 }, () => cluster.run(100) && ready());
   expect(Math.min(...samples.map(({ length }) => length))).toBe(1);
+  expect(ready()).toEqual(nodes);
+});
+
+test('the replicas of a leader without a replica stay ready during such a burst', async () => {
+  const replica = ['proposer', 'acceptor', 'learner'];
+  const { cluster, slow, add, nodes, ready } = await start(topology({ a: ['leader', 'acceptor'], b: replica, c: replica }));
+  slow.add('b').add('c');
+  cluster.burst(90, add);
+  cluster.run(2500);
+  expect(cluster.node('b').status().groups.replicated?.catchingUp).toContain('it lacks');
   expect(ready()).toEqual(nodes);
 });
 

@@ -6,9 +6,8 @@ const OVERLOADED_QUEUE_MS = 1_000;
 /** What limits an overloaded group. `commands` is either of the first two, until the leader drops batches and reports which. */
 export type Bottleneck = 'execution' | 'replication' | 'commands' | 'reads';
 
-/** True if the node leads the group, and its replica has fallen behind only because commands execute slowly. */
-export const isBackloggedLeader = ({ phase, hasExecutionBacklog }: GroupStatus): boolean =>
-  phase === 'active' && hasExecutionBacklog === true;
+/** True if the node's replica has fallen behind only because commands execute slowly, and the callers of all nodes may wait for it. */
+export const hasGroupBacklog = (status: GroupStatus): boolean => status.hasGroupBacklog === true;
 
 /** Returns the bottlenecks that a node's status of a group shows. Requests also queue during an outage, which is no overload. */
 export const bottlenecksOf = (status: GroupStatus): readonly Bottleneck[] => {
@@ -16,7 +15,7 @@ export const bottlenecksOf = (status: GroupStatus): readonly Bottleneck[] => {
   const bottlenecks: Bottleneck[] = [];
   if (verdict?.writes) {
     if (overloaded === 'execution' || overloaded === 'replication') bottlenecks.push(overloaded);
-    else if (isBackloggedLeader(status)) bottlenecks.push('execution');
+    else if (hasGroupBacklog(status)) bottlenecks.push('execution');
     else if (Number(queueMs) >= OVERLOADED_QUEUE_MS) bottlenecks.push('commands');
   }
   if (verdict?.reads && Number(readQueueMs) >= OVERLOADED_QUEUE_MS) bottlenecks.push('reads');

@@ -1,6 +1,6 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 import { oneLine } from '@synod/core/text';
-import { isBackloggedLeader } from './bottlenecks.js';
+import { hasGroupBacklog } from './bottlenecks.js';
 import { isNonMember, isPlacedElsewhere } from './group-placement.js';
 import { isOnlyBehind, reportedVerdict } from './reported-verdict.js';
 
@@ -33,8 +33,8 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
   const needsNoVote = (status: GroupStatus): boolean =>
     isNonVoter(status) ||
     (addition === 'awaits rollout' ? isNonMember(status) : addition === undefined && isPlacedElsewhere(status, groups));
-  // Every caller waits for the backlog of a leader, so no other node serves better. That backlog also delays the node's other groups.
-  const toleratesBacklog = Object.values(groups).some(isBackloggedLeader);
+  // Every caller waits for the backlog of a group, so no other node serves better. That backlog also delays the node's other groups.
+  const toleratesBacklog = Object.values(groups).some(hasGroupBacklog);
   const problems = Object.entries(groups).flatMap(([group, status]) => {
     // After a restart, an emptied acceptor takes its group for new until a voter replies. A leader or a chosen slot disproves that.
     const isDisproved = status.admitted === false && (status.leader !== undefined || (status.chosen ?? 0) > 0);

@@ -8,7 +8,7 @@ const BACKLOG = { hasExecutionBacklog: true, catchingUp: 'it lacks 90 slots of t
 
 test.each([
   ['its reads queue', true, { readQueueMs: 3000 }],
-  ['it leads with a backlog', true, { ...BACKLOG, phase: 'active' }],
+  ['it leads with a backlog', true, { ...BACKLOG, hasGroupBacklog: true }],
   ['it follows with a backlog', false, BACKLOG],
   ['its queue is short', false, { readQueueMs: 30 }],
 ])('a node whose probe gets no reply while %s keeps its clients: %s', async (_, isServing, gauges) => {

@@ -19,13 +19,11 @@ const MAX_PROBES_NEEDED = 8;
 
 const isCutOff = ({ leader, obstacle }: GroupStatus): boolean => leader === undefined && obstacle !== undefined;
 
-/** The backlog of a leader is no reason to use another node, whose clients would wait for it too. */
-const isBackloggedLeader = ({ phase, hasExecutionBacklog }: GroupStatus): boolean => phase === 'active' && hasExecutionBacklog === true;
-
-const isCatchingUp = (group: GroupStatus): boolean => group.catchingUp !== undefined && !isBackloggedLeader(group);
+/** The backlog of the whole group is no reason to use another node, whose clients would wait for it too. */
+const isCatchingUp = (group: GroupStatus): boolean => group.catchingUp !== undefined && !group.hasGroupBacklog;
 
 /** True if the node's own queues explain a late probe. Disconnecting its clients would only move the load to the next node. */
-const isOverloaded = (group: GroupStatus): boolean => Number(group.readQueueMs) >= FAST_PROBE_MS || isBackloggedLeader(group);
+const isOverloaded = (group: GroupStatus): boolean => Number(group.readQueueMs) >= FAST_PROBE_MS || group.hasGroupBacklog === true;
 
 /**
  * Health check that decides whether this node serves Redis clients. The node's status is not enough: a node that has just started or

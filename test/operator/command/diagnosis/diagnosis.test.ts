@@ -67,7 +67,7 @@ test.each([
   [{ queueMs: 1200, readQueueMs: 1200 }, [], ['OVERLOADED_COMMANDS: slow', 'OVERLOADED_READS: slow']],
   [{ queueMs: 3000, overloaded: 'execution' }, ['batches'], ['OVERLOADED_EXECUTION: work fails']],
   [{ queueMs: 20, overloaded: 'replication' }, ['batches'], ['OVERLOADED_REPLICATION: work fails']],
-  [{ phase: 'active', hasExecutionBacklog: true, catchingUp: 'it lacks 90 slots' }, [], ['OVERLOADED_EXECUTION: slow']],
+  [{ hasGroupBacklog: true, hasExecutionBacklog: true, catchingUp: 'it lacks 90 slots' }, [], ['OVERLOADED_EXECUTION: slow']],
   [{ hasExecutionBacklog: true, catchingUp: 'it lacks 90 slots' }, [], ['BEHIND: slow']],
   [{ readQueueMs: 20 }, ['reads', 'calls'], ['OVERLOADED_READS: work fails', 'OVERLOADED_ACTORS: work fails']],
 ])('the gauges %j and shed work %j are diagnosed as %j', (gauges, kinds, expected) => {
@@ -88,6 +88,7 @@ test('the delays of an overloaded cluster are not attributed to the network or t
       .map(({ advice }) => advice)
       .join();
   };
+  expect(foundIn(loaded({}, ['calls'], { warnings })).map(({ code }) => code)).toEqual(['OVERLOADED_ACTORS', 'LOG_TIME_BEHIND']);
   expect(adviceWith({})).toMatch(/Repair the network.*clocks/);
   expect(adviceWith({ readQueueMs: 3000 })).not.toMatch(/network|clocks/);
   expect(adviceWith({ readQueueMs: 3000 }, { peers: { a: 'disconnected', c: 'connected' } })).toMatch(/Repair the network/);

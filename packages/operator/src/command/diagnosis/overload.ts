@@ -1,4 +1,4 @@
-import { type Bottleneck, bottlenecksOf, isBackloggedLeader } from '../../bottlenecks.js';
+import { type Bottleneck, bottlenecksOf, hasGroupBacklog } from '../../bottlenecks.js';
 import type { OperatorStatus } from '../../http/status.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { formatList } from '../format.js';
@@ -81,14 +81,16 @@ const DELAY_NOTES = ['SERVED_THROUGH_ANOTHER', 'LOG_TIME_AHEAD', 'LOG_TIME_BEHIN
 
 /** Keeps the findings of an overloaded cluster from attributing its delays to the network, the clocks or single nodes. */
 export const withoutOverloadSymptoms = (findings: readonly Finding[], { nodes, groups }: ClusterView): readonly Finding[] => {
-  if (!findings.some(({ code }) => Object.values(EXPLANATIONS).some((each) => each.code === code))) return findings;
+  // Calls that wait for an actor delay no messages.
+  const delaying = Object.values(EXPLANATIONS).filter((each) => each !== EXPLANATIONS.actors);
+  if (!findings.some(({ code }) => delaying.some((each) => each.code === code))) return findings;
   const areConnected = nodes.every(({ missedBy, status }) => missedBy.length === 0 && status?.refusal === undefined);
   const advice = 'All nodes are connected, so the overload probably delays their messages. Reduce the load, and check again.';
   const sharesBacklog = ({ code, nodes: [node = ''], groups: names = [] }: Finding): boolean =>
     code === 'BEHIND' &&
     groups.every(
       ({ name, told: reports }) =>
-        !names.includes(name) || (reports.get(node)?.hasExecutionBacklog && [...reports.values()].some(isBackloggedLeader)),
+        !names.includes(name) || (reports.get(node)?.hasExecutionBacklog && [...reports.values()].some(hasGroupBacklog)),
     );
   return findings
     .filter((finding) => !DELAY_NOTES.includes(finding.code) && !sharesBacklog(finding))

@@ -1,3 +1,4 @@
+import type { Member } from '../../../replication/log/membership.js';
 import type { ObstacleDiagnosis } from '../../../text/diagnosis-codes.js';
 import type { BriefStatus, Gauges, GroupStatus } from '../../../wiring/protocol.js';
 import { withPluginGauges } from '../shared/plugin-gauges.js';
@@ -27,12 +28,20 @@ export const logStatus = (gauges: Gauges): Readonly<Record<string, unknown>> => 
     ...(leader.executed !== undefined && { executed: executedBy(leader.executed as Progress) }),
     ...switchStatusOf(gauges),
     ...leadershipStatus(gauges),
+    ...(replica.hasExecutionBacklog === true && mayReplyToCallers(gauges) && { hasGroupBacklog: true }),
     digests,
     format: highest(replica.format, proposer.format) ?? 1,
     chosen: highest(leader.chosen, learner.chosen, acceptor.chosen),
   };
   return withPluginGauges(status, gauges);
 };
+
+/** True if the callers of all nodes may be waiting for this node's replica: the node leads, or the leader may have no replica of its own. */
+const mayReplyToCallers = ({ leader = {}, proposer = {} }: Gauges): boolean =>
+  leader.phase === 'active' ||
+  ((proposer.memberRoles ?? []) as readonly Member[]).some(
+    ({ node, roles }) => roles.includes('leader') && !roles.includes('learner') && (!canDetectLeader(leader) || node === leader.leader),
+  );
 
 /** Returns the fields of a protocol switch. They come from one role, because each learns of a change separately, except the acceptor's votes. */
 const switchStatusOf = ({ leader, proposer, acceptor }: Gauges): object => {
