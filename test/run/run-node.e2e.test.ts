@@ -5,6 +5,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
+import type { NodeStatus } from '@synod/core';
 import { expect, test } from 'vitest';
 import { buildDriver } from '../sqlite/driver.js';
 import { runningNatsServer } from '../support/nats-server.js';
@@ -173,8 +174,14 @@ test.each(['zmq', 'nats'])('an initial read replica of the program %s is replace
 
   const replica = await startNode('b', 'empty');
   const cli = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
+  const membersVersions = async () => {
+    const { groups } = (await (await fetch(`${voter.operator}/status`)).json()) as NodeStatus;
+    return new Set(Object.values(groups).map(({ membersVersion }) => membersVersion));
+  };
+  expect(await membersVersions()).toEqual(new Set([0]));
   const replacement = cluster.program(cli, 'members', 'replace', 'b', '--yes', '--at', voter.operator);
   expect(await replacement.ending()).toEqual([0, expect.stringContaining('done')]);
+  await expect.poll(membersVersions).toEqual(new Set([1]));
   await expect.poll(() => statusOf(`${replica.operator}/readyz`)).toBe(200);
   expect(await replica.add('milk')).toEqual(['tea', 'milk']);
 });

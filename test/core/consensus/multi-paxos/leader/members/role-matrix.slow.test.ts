@@ -1,4 +1,4 @@
-import { autoJoin, group, initialMembers, type MemberChanges, multiPaxos, topology } from '@synod/core';
+import { autoJoin, group, initialMembers, type MemberChanges, multiPaxos, synod, topology } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
@@ -7,7 +7,7 @@ import { FIRST_SEED, isDeep } from '../../../../../support/tier.js';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
-const FEATURES = ['foundWith', 'autoJoin', 'placed groups', 'Fast Paxos', 'a restart'] as const;
+const FEATURES = ['foundWith', 'autoJoin', 'placed groups', 'Fast Paxos', 'a restart before', 'a restart after'] as const;
 const VOTERS = ['a', 'b', 'c'];
 const DEADLINE_MS = 15_000;
 
@@ -54,10 +54,21 @@ class MatrixCluster extends VirtualCluster {
   }
 
   change(changes: MemberChanges): this {
-    if (this.features.includes('a restart') && this.running.includes('x')) this.restart('x');
+    if (this.features.includes('a restart before') && this.running.includes('x')) this.restart('x');
     const outcome = this.outcome(this.node('a').members.change$(changes, { deadline: DEADLINE_MS }));
     if (outcome instanceof Error) throw outcome;
+    if (this.features.includes('a restart after') && changes.remove === undefined) this.restart('x');
     return this;
+  }
+
+  /** An emptied node without a vote serves even if it is not replaced, so only the version shows the effect. */
+  replaceEmptied(): void {
+    const statusOf = (name: string) => this.node('b').status().groups[name]!;
+    const names = this.#groups.map(({ name }) => name).filter((name) => statusOf(name).members!.includes('x'));
+    const versions = names.map((name) => statusOf(name).membersVersion!);
+    expect(names).toContain('orders');
+    this.startEmpty().change({ replace: ['x'] });
+    this.runUntil(() => names.every((name, i) => statusOf(name).membersVersion! > versions[i]!), DEADLINE_MS, 100);
   }
 
   startEmpty(): this {
@@ -80,7 +91,7 @@ class MatrixCluster extends VirtualCluster {
 
 const PROCEDURES: Record<string, (cluster: MatrixCluster) => unknown> = {
   'replaced with its disk': (cluster) => cluster.change({ replace: ['x'] }),
-  'replaced without its disk': (cluster) => cluster.startEmpty().change({ replace: ['x'] }),
+  'replaced without its disk': (cluster) => cluster.replaceEmptied(),
   removed: (cluster) => cluster.change({ remove: ['x'] }).crash('x'),
   'removed and added again': (cluster) => {
     cluster.crash('x').change({ remove: ['x'] });
@@ -105,9 +116,48 @@ const expectCompletion = async (origin: Origin, roles: Roles, procedure: string,
 
 test.each(CELLS)('an %s node with the roles %j is %s', (origin, roles, procedure) => expectCompletion(origin, roles, procedure, []));
 
-/** CI runs one cell in 331 of the larger table. The stride is coprime to both of its dimensions. */
+/** CI runs one cell in 661 of the larger table. The stride is coprime to both of its dimensions. */
 const CELLS_WITH_FEATURES = CELLS.flatMap((cell) => nonEmptySubsetsOf(FEATURES).map((features) => [...cell, features] as const)).filter(
-  (_, i) => isDeep || (i + FIRST_SEED) % 331 === 0,
+  (_, i) => isDeep || (i + FIRST_SEED) % 661 === 0,
 );
 
 test.each(CELLS_WITH_FEATURES)('an %s node with the roles %j is %s, with %j', expectCompletion);
+
+test.each(
+  nonEmptySubsetsOf(ROLES)
+    .filter((roles) => !roles.includes('acceptor'))
+    .map((roles) => [roles]),
+)('an initial node with the roles %j restarts after its replacement', (roles) =>
+  expectCompletion('initial', roles, 'replaced without its disk', ['a restart after']),
+);
+
+test.each<[Origin, Roles]>([
+  ['initial', ['leader']],
+  ['initial', ['leader', 'proposer']],
+  ['initial', ['leader', 'acceptor']],
+  ['added', ['leader']],
+])('an %s leader with the roles %j hands over after an interrupted request for its removal', async (origin, roles) => {
+  const cluster = new MatrixCluster(origin, roles, []);
+  await cluster.letXLead();
+  const status = () => cluster.node('b').status().groups.orders!;
+  const request = cluster
+    .node('a')
+    .members.change$({ remove: ['x'] })
+    .subscribe();
+  cluster.runUntil(() => !status().members!.includes('x'), DEADLINE_MS, 1);
+  request.unsubscribe();
+  cluster.restart('a');
+  cluster.runUntil(() => VOTERS.includes(status().leader ?? ''), DEADLINE_MS, 100);
+  cluster.crash('x').expectWrites('b');
+});
+
+test('an emptied initial proposer without a vote decides a single value after its replacement', () => {
+  const winner = group('winner', synod<string>());
+  const voter = ['acceptor', 'learner'];
+  const initial = topology({ a: voter, b: voter, c: voter, l: ['leader', 'proposer', 'learner'], x: ['proposer', 'learner'] });
+  const cluster = new VirtualCluster({ topology: initial, parts: [group('orders', multiPaxos(), counter), winner], seed: FIRST_SEED });
+  for (const id of initial.nodes) cluster.start(id);
+  cluster.run(1500).wipe('x').start('x');
+  expect(cluster.run(2000).outcome(cluster.node('l').members.change$({ replace: ['x'] }))).not.toBeInstanceOf(Error);
+  expect(cluster.crash('l').outcome(cluster.node('x').of(winner).propose$('tea'))).toBe('tea');
+});
