@@ -58,10 +58,11 @@ export interface NodeStatus {
    */
   readonly lacksJoin?: boolean;
   /**
-   * True during the first run of a joining node, unless its cluster has reported earlier data of it. The node founds no group in this run.
+   * Set during the first run of a joining node, unless its cluster has reported earlier data of it. The node founds no group in this run.
+   * `hasReply` is false if it has started without a member's reply, which could have shown such data.
    * @internal
    */
-  readonly mayBeNewJoiner?: boolean;
+  readonly possiblyNewJoiner?: { readonly hasReply: boolean };
   /** The kind of transport, such as "TCP"; absent if the transport does not report it. */
   readonly transport?: string;
   /** @internal Present if the node has `swapTransport`. */

@@ -331,7 +331,9 @@ describe('at their first start, joining nodes', () => {
     const nodes = WEST.filter((id) => members.includes(id));
     const cluster = founded([east, placed, ...parts], foundWith);
     cluster.placeOfAdded = place;
-    expect(cluster.launch(nodes).findings).toMatchObject([{ code: 'SECOND_START_NEEDED', groups: ['west'], nodes }]);
+    const [first, ...others] = cluster.launch(nodes).findings;
+    expect(first).toMatchObject({ code: 'SECOND_START_NEEDED', groups: ['west'], nodes });
+    expect(others.map(({ code }) => code)).toEqual(place.joins ? ['NO_LEADER', 'NO_VOTE', 'NO_VOTE', 'NO_VOTE'] : []);
     expect([cluster.launch(nodes).add('d', placed), cluster.findings]).toEqual([3, []]);
   });
 
@@ -341,12 +343,45 @@ describe('at their first start, joining nodes', () => {
     expect(cluster.launch(ALL).findings[0]).toMatchObject({ code: 'NO_LEADER', step: 'RETURN_DATA' });
   });
 
+  const servingWithJoins = (): Sites => {
+    const cluster = founded([east, west]);
+    cluster.placeOfAdded = { joins: true };
+    expect(cluster.launch(WEST).launch(WEST).add('d')).toBe(3);
+    return cluster;
+  };
+  const WARNS_FIRST = {
+    advice: expect.stringMatching(/^If the group has ever served.* do not restart .* Only if .* never served, restart/),
+  };
+
+  test('are asked for their previous data if they start without a reply', () => {
+    const cluster = servingWithJoins();
+    const mount = cluster.unmount(WEST);
+    expect(cluster.launch(WEST).findings).toMatchObject([
+      WARNS_FIRST,
+      { code: 'NO_LEADER', step: 'RETURN_DATA' },
+      ...WEST.map((node) => ({ code: 'NO_VOTE', nodes: [node] })),
+    ]);
+    expect(mount().add('d')).toBe(6);
+  });
+
+  test('are not asked for a second start while another member is silent or has data', () => {
+    const cluster = servingWithJoins().crash('e', 'f').wipe('d');
+    for (const started of ['d', 'e']) {
+      const codes = cluster.launch([started]).findings.map(({ code }) => code);
+      expect(codes).toContain('NO_LEADER');
+      expect(codes).not.toContain('SECOND_START_NEEDED');
+    }
+    expect(cluster.launch(['f']).add('e')).toBe(6);
+    cluster.crash('e').wipe('f').launch(['e', 'f']);
+    expect(cluster.findings[0]).toMatchObject({ code: 'NO_LEADER', step: 'RETURN_DATA' });
+  });
+
   test('do not found their group again after the cluster has forgotten them', () => {
     const cluster = founded([east], 'none');
     cluster.groups = [east, west];
     expect(cluster.launch(WEST).launch(WEST).add('d')).toBe(3);
     const mount = cluster.unmount(WEST);
-    cluster.run(600_000).launch(WEST);
+    expect(cluster.run(600_000).launch(WEST).findings[0]).toMatchObject(WARNS_FIRST);
     expect([cluster.recorded, cluster.admitted(), mount().add('d')]).toEqual([[], [], 6]);
   });
 

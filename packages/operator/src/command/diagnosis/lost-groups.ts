@@ -1,4 +1,4 @@
-import { type ClusterView, type GroupView, isBlocked } from '../cluster/cluster-view.js';
+import { type ClusterView, type GroupView, isBlocked, type NodeView } from '../cluster/cluster-view.js';
 import { formatList, groupsText } from '../format.js';
 import { hasGroupData } from './emptied-nodes.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
@@ -12,14 +12,26 @@ const emptiedVotersOf = ({ told, verdict }: GroupView): readonly string[] => {
   return hasSurvivor || verdict.writes || 2 * emptied.length < voters.size ? [] : emptied;
 };
 
-/** Returns the voters of a blocked group that would found it at their next start, unless there is a sign that it has had data. */
-const firstStartVotersOf = (group: GroupView, { nodes }: ClusterView): readonly string[] => {
-  const hasServed = [...group.told.values()].some(({ chosen, applied, membersVersion }) => chosen || applied || membersVersion);
+const statusOf = (node: string, { nodes }: ClusterView): NodeView['status'] => nodes.find(({ name }) => name === node)?.status;
+
+/** Returns true if every member runs, and reports no data of the group. A silent member may have it. */
+const isEmptyEverywhere = ({ members, told }: GroupView, view: ClusterView): boolean => {
+  // A group with fixed members does not report them.
+  const expected = members.length > 0 ? members : view.nodes.map(({ name }) => name);
+  return (
+    expected.every((node) => statusOf(node, view)?.state === 'running') &&
+    (members.length > 0 ? members.every((node) => told.has(node)) : view.silent.length === 0) &&
+    ![...told.values()].some(({ chosen, applied, membersVersion }) => chosen || applied || membersVersion)
+  );
+};
+
+/** Returns the voters of a blocked group that would found it at their next start, unless a member may have its data. */
+const firstStartVotersOf = (group: GroupView, view: ClusterView): readonly string[] => {
   const empty = [...group.told].flatMap(([node, { noVoteDiagnosis, lostData }]) =>
     noVoteDiagnosis?.code === 'DATA_REPLACED' || lostData ? node : [],
   );
-  const mayBeNew = (node: string): boolean => nodes.some(({ name, status }) => name === node && status?.mayBeNewJoiner);
-  return isBlocked(group) && !hasServed && empty.every(mayBeNew) ? empty.sort() : [];
+  const mayBeNew = (node: string): boolean => statusOf(node, view)?.possiblyNewJoiner !== undefined;
+  return isBlocked(group) && isEmptyEverywhere(group, view) && empty.every(mayBeNew) ? empty.sort() : [];
 };
 
 /** Reports the groups whose voters have started empty, and refuse to form them. */
@@ -34,9 +46,9 @@ export const lostGroups: Check = (view) => {
 const secondStartNeeded = (nodes: readonly string[], names: readonly string[]): Finding => ({
   code: 'SECOND_START_NEEDED',
   weight: 'nothing commits',
-  text: `Nothing can be decided in ${groupsText(names)}. ${formatList(nodes)} joined with an empty data directory, and a joining node founds a group only at its second start.`,
-  advice: `If the group is new, start all its initial members, and restart ${formatList(nodes)} once, keeping the data directories. If it has served before, that restart could start it empty: mount the previous volumes first, or see "synod recover".`,
-  short: 'awaits its second start',
+  text: `Nothing can be decided in ${groupsText(names)}. ${formatList(nodes)} joined with an empty data directory: either the group is new, or its data is missing.`,
+  advice: `If the group has ever served, or you are not sure, do not restart these nodes on their current directories: the group could start empty. Mount their previous volumes first, or see "synod recover". Only if the group has never served, restart ${formatList(nodes)} once, keeping the data directories: a joining node founds a group at its second start.`,
+  short: 'new, or lost its data',
   nodes,
   groups: names,
 });
@@ -52,8 +64,14 @@ const dataLost = (nodes: readonly string[], names: readonly string[]): Finding =
   groups: names,
 });
 
+/** Without a member's reply, an emptied node looks exactly like a new one, so the findings about lost data must remain. */
+const isProbablyNew = (group: GroupView, view: ClusterView): boolean => {
+  const voters = firstStartVotersOf(group, view);
+  return voters.length > 0 && voters.every((node) => statusOf(node, view)?.possiblyNewJoiner?.hasReply);
+};
+
 /** Returns the view without those groups, for which the usual advice is wrong. */
 export const withoutLostGroups = (view: ClusterView): ClusterView => ({
   ...view,
-  groups: view.groups.filter((group) => emptiedVotersOf(group).length === 0 && firstStartVotersOf(group, view).length === 0),
+  groups: view.groups.filter((group) => emptiedVotersOf(group).length === 0 && !isProbablyNew(group, view)),
 });
