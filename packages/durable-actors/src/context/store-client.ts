@@ -235,7 +235,8 @@ export class StoreClient {
   }
 
   #removePending(operations: readonly QueuedOperation[], isConfirmed: boolean): void {
-    const bytes = operations.reduce((sum, each) => sum + each.bytes, 0);
+    let bytes = 0;
+    for (const operation of operations) bytes += operation.bytes;
     if (this.backlog.isFull) this.scheduleFlush();
     this.pendingOperations -= operations.length;
     this.backlog.remove(bytes, isConfirmed);

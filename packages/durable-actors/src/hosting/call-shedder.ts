@@ -71,11 +71,13 @@ export class CallShedder {
   }
 
   /** A call that has hardly waited is never late, which corrects an estimate that is too high. */
-  #isLate({ request: { method, timeoutMs }, deadline, transitMs, phase }: QueuedCall, now: number): boolean {
+  #isLate({ request: { method, timeoutMs, startBy }, deadline, phase }: QueuedCall, now: number): boolean {
     if (now >= this.#shedsUntil || timeoutMs > this.#missedTimeoutMs) return false;
     const reserveMs = RESERVE_FRACTION * timeoutMs;
     // The next call is always close to the limit. If the same one applied after its claim, every claim would be wasted.
     const turnMs = phase === 'claimed' ? reserveMs / 2 : (this.#durationsMs.get(method) ?? 0) + reserveMs;
+    // `deadline` counts from the arrival of the request, and a client's log time lags by the delay of a reply.
+    const transitMs = startBy === undefined ? 0 : Math.max(0, deadline - now - (startBy - this.context.store.logTime));
     const neededMs = turnMs + Math.min(transitMs, MAX_TRANSIT_FRACTION * timeoutMs);
     return deadline - now < Math.min(neededMs, timeoutMs - reserveMs);
   }
