@@ -1,11 +1,10 @@
+import type { ExecutionReport } from '../messages.js';
+
 /** Max time in ms that one batch should keep a replica busy. Heartbeats and other groups wait for that long. */
 export const MAX_BATCH_MS = 50;
 
 /** The time that a replica has needed for its recent batches. */
-export interface ExecutionCost {
-  readonly msPerBatch: number;
-  readonly msPerByte: number;
-}
+export type ExecutionCost = Pick<ExecutionReport, 'msPerBatch' | 'msPerByte'>;
 
 /**
  * Estimates the execution time of a batch. The size reflects the number of commands, but a large command may be cheap. So the estimate is
