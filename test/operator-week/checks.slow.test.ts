@@ -95,6 +95,13 @@ test('a copy that has taken over counts as the latest data, and its original as 
   expect(ending).toBe('regained all checks');
 });
 
+test('a change that is refused beside another is repeated, and must then complete', async () => {
+  const change = { do: 'change', group: 'orders', remove: ['c'] } as const;
+  const outcome = await play({ seed: 1, deployment: { nodes, groups }, steps: [{ ...change, inBackground: true }, change] });
+  expect(outcome.journal).toContainEqual(expect.stringContaining('another membership change'));
+  expect(outcome).toMatchObject({ ending: 'kept all checks', counts: { checkedChanges: 1 } });
+});
+
 test('a saved history replays exactly as its seed does', async () => {
   const history = drawHistory(4);
   expect(await play(JSON.parse(formatHistory(history)))).toEqual(await play(history));

@@ -1,5 +1,5 @@
 import { GroupRefusedError, type SynodError } from '@synod/core';
-import { concatMap, defer, type Observable, takeUntil, throwError, timer } from 'rxjs';
+import { concatMap, defer, finalize, type Observable, takeUntil, throwError, timer } from 'rxjs';
 import { follow } from '../support/follow.js';
 import { failingRoutes, isIntact, PROGRESS_TIMEOUT_MS, requireWrites, routesOf } from './availability-checks.js';
 import { type Change, type ExpectedChange, expectedChanges, missingEffect } from './expected-change.js';
@@ -72,10 +72,21 @@ export const requestChange = (week: OperatorWeek, change: Change): boolean => {
   const request$ = (): Observable<unknown> =>
     group === undefined ? cluster.node(via).members.change$(changes) : cluster.client(via, group).changeMembers$(changes);
   const interruption$ = timer(timeoutMs, cluster.scheduler).pipe(concatMap(() => throwError(() => INTERRUPTED)));
-  const result = follow(defer(request$).pipe(takeUntil(interruption$)));
+  const mayBeBusy = week.pendingChanges++ > 0;
+  const result = follow(
+    defer(request$).pipe(
+      takeUntil(interruption$),
+      finalize(() => week.pendingChanges--),
+    ),
+  );
   if (inBackground) return false;
   week.runUntil(() => result.completed || result.error !== undefined, timeoutMs);
   week.note(result.completed ? 'done' : `${result.error}, after ${JSON.stringify(result.value)}`);
+  if (mayBeBusy && (result.error as SynodError | undefined)?.code === 'BUSY') {
+    // The manual advises waiting for the other change, and repeating the command.
+    week.runUntil(() => week.pendingChanges === 0, CHANGE_TIMEOUT_MS);
+    return requestChange(week, change);
+  }
   week.counts.changes++;
   if (!isChecked) return result.completed;
   week.counts.checkedChanges++;

@@ -64,6 +64,8 @@ export class OperatorWeek {
   readonly counts = { changes: 0, checkedChanges: 0, backups: 0, checkedBackups: 0 };
   /** The volumes that the operator has tried in the current repair. */
   readonly triedVolumes = new Set<Volume>();
+  /** The number of the operator's change requests that have not ended. */
+  pendingChanges = 0;
   /** Undefined if the deployment or a step breaks their assumptions. */
   founding: FoundingInvariants | undefined;
   /** True while the operator runs two clusters of one name on purpose. Only `founding` checks their writes. */
