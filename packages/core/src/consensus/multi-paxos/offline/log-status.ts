@@ -48,7 +48,7 @@ const switchStatusOf = ({ leader, proposer, acceptor }: Gauges): object => {
   const ofAcceptor = acceptor?.protocolSwitch as GroupStatus | undefined;
   const status = (leader?.protocolSwitch ?? proposer?.protocolSwitch ?? ofAcceptor) as GroupStatus | undefined;
   // A node that cannot lead yet must be unready, although it serves calls. Otherwise a roll could remove the last node that can.
-  const cannotLead = status?.activeProtocol !== undefined && leader?.mayLead === true && leader.unknownQuorums !== undefined;
+  const cannotLead = leader?.mayLead === true && leader.unknownQuorums !== undefined;
   const hasLostData = (acceptor?.noVoteDiagnosis as GroupStatus['noVoteDiagnosis'])?.code === 'DATA_REPLACED';
   return {
     protocolSwitch: undefined,
