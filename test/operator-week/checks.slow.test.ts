@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { checkProgress, restartChecked } from './availability-checks.js';
 import { drawHistory } from './draw-history.js';
 import { formatHistory, type History, type Step } from './history.js';
-import { AVAILABILITY_LIMITS, DURABILITY_LIMITS } from './limits.js';
+import { AVAILABILITY_LIMITS, DURABILITY_LIMITS, REJECTED_ORIGINAL_LIMIT } from './limits.js';
 import { OperatorWeek } from './operator-week.js';
 import { play } from './play.js';
 import { CHANGE_REFUSALS, RESTORE_REFUSALS } from './refusals.js';
@@ -14,7 +14,7 @@ import { shrink } from './shrink.js';
 const nodes = ['a', 'b', 'c'];
 const groups = [{ name: 'orders' }];
 
-test.each([...AVAILABILITY_LIMITS, ...DURABILITY_LIMITS, ...CHANGE_REFUSALS, ...RESTORE_REFUSALS])(
+test.each([...AVAILABILITY_LIMITS, ...DURABILITY_LIMITS, REJECTED_ORIGINAL_LIMIT, ...CHANGE_REFUSALS, ...RESTORE_REFUSALS])(
   'the manual states the limit: $quotation',
   ({ page, quotation }) => {
     expect(readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8').replace(/\s+/g, ' ')).toContain(quotation);
@@ -93,6 +93,26 @@ test('a copy that has taken over counts as the latest data, and its original as 
   const { ending, journal } = await play({ seed: 1, deployment: { nodes, groups }, steps });
   expect(journal).toContainEqual(expect.stringContaining('c has failed with OLD_DATA'));
   expect(ending).toBe('regained all checks');
+});
+
+test.each([
+  { down: ['c'], rejections: 2, ending: 'regained all checks' },
+  { down: [], rejections: 1, ending: 'kept all checks' },
+])('an original is rejected after its copy only if a voter missed its restart (down: $down)', async ({ down, rejections, ending }) => {
+  const steps: Step[] = [
+    { do: 'crash', nodes: down },
+    { do: 'snapshot', nodes: ['b'] },
+    { do: 'rollingRestart', nodes: ['b'] },
+    { do: 'wait', ms: 9000 },
+    { do: 'mountSnapshot', nodes: ['b'] },
+    { do: 'start', nodes: ['c', 'b'] },
+    { do: 'wait', ms: 3000 },
+    { do: 'repair' },
+  ];
+  const outcome = await play({ seed: 1, deployment: { nodes, groups }, steps });
+  expect(outcome.ending).toBe(ending);
+  expect(outcome.journal.filter((line) => line.includes('b has failed with OLD_DATA'))).toHaveLength(rejections);
+  expect(outcome.journal).not.toContainEqual(expect.stringContaining('within a limit of the manual'));
 });
 
 test('a change that is refused beside another is repeated, and must then complete', async () => {

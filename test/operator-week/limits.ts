@@ -90,6 +90,27 @@ export const AVAILABILITY_LIMITS: readonly Limit<WriteAttempt>[] = [
   },
 ];
 
+/** Returns true if the node starts on an outdated copy that some voter may not detect. */
+const mayMissCopy = ({ cluster, model, spec, node }: NodeStart): boolean => {
+  const { isOutdated, generation, starts } = cluster.volume(node);
+  const detectsCopy = (group: string, voter: string): boolean =>
+    (cluster.storages.get(voter)?.knownStarts.get(`${group} ${generation}`) ?? 0) > starts;
+  return (
+    isOutdated &&
+    model.configurations(spec).some((configuration) => {
+      const voters = withRole(configuration, 'acceptor').map((member) => member.node);
+      return voters.includes(node) && (voters.length === 1 || voters.some((voter) => voter !== node && !detectsCopy(spec.name, voter)));
+    })
+  );
+};
+
+/** The start of a copy after which the node's latest data may be rejected. */
+export const REJECTED_ORIGINAL_LIMIT: Limit<NodeStart> = {
+  page: 'troubleshooting.md',
+  quotation: 'The original can also stop with `OLD_DATA` if a voter did not detect the copy',
+  applies: mayMissCopy,
+};
+
 /** The starts after which a group may lose writes, or have two histories. They excuse only the check of that group's durability. */
 export const DURABILITY_LIMITS: readonly Limit<NodeStart>[] = [
   {
@@ -116,17 +137,6 @@ export const DURABILITY_LIMITS: readonly Limit<NodeStart>[] = [
   {
     page: 'troubleshooting.md',
     quotation: 'Do not rely on this detection. It misses a copy made in the last 30 s before the original stopped',
-    applies: ({ cluster, model, spec, node }) => {
-      const { isOutdated, generation, starts } = cluster.volume(node);
-      const detectsCopy = (group: string, voter: string): boolean =>
-        (cluster.storages.get(voter)?.knownStarts.get(`${group} ${generation}`) ?? 0) > starts;
-      return (
-        isOutdated &&
-        model.configurations(spec).some((configuration) => {
-          const voters = withRole(configuration, 'acceptor').map((member) => member.node);
-          return voters.includes(node) && (voters.length === 1 || voters.some((voter) => voter !== node && !detectsCopy(spec.name, voter)));
-        })
-      );
-    },
+    applies: mayMissCopy,
   },
 ];

@@ -4,7 +4,7 @@ import { whyNotReady } from '../../packages/operator/src/readiness.js';
 import { DeployedCluster, hasSlip, type Machine } from './deployed-cluster.js';
 import { FoundingInvariants, type FoundingRule } from './founding-invariants.js';
 import type { Deployment } from './history.js';
-import { DURABILITY_LIMITS } from './limits.js';
+import { DURABILITY_LIMITS, REJECTED_ORIGINAL_LIMIT } from './limits.js';
 import { MembershipModel } from './membership-model.js';
 import type { Volume } from './volume.js';
 import { type Acknowledged, WriteLedger } from './write-ledger.js';
@@ -120,6 +120,8 @@ export class OperatorWeek {
       const { model } = this;
       model.onStart(node);
       for (const spec of cluster.groups) {
+        if (REJECTED_ORIGINAL_LIMIT.applies({ cluster, model, spec, node }))
+          for (const other of machine.unmounted) other.mayBeRejected ||= other.generation === cluster.volume(node).generation;
         const limit = DURABILITY_LIMITS.find(({ applies }) => applies({ cluster, model, spec, node }));
         if (limit === undefined) continue;
         this.note(`${spec.name} may lose writes: ${limit.quotation}`);
@@ -245,6 +247,7 @@ export class OperatorWeek {
     const { code = '', message, stack } = failure!;
     this.#disturb(`${id} has failed with ${code}: ${message}`);
     this.cluster.crash(id);
+    if (code === 'OLD_DATA' && this.cluster.volume(id).mayBeRejected) this.cluster.volume(id).isOutdated = true;
     const isWrongAboutData = code === 'OLD_DATA' && !this.cluster.volume(id).isOutdated;
     const isExpected =
       (EXPECTED_FAILURES.includes(code) && !isWrongAboutData) ||

@@ -12,8 +12,10 @@ export class Volume extends MemoryStorage {
   override readonly capabilities = { durable: true };
   /** The number of times that the volume was opened. */
   starts = 0;
-  /** True for a copy that lacks later writes of its original, and for an original whose copy has taken over. */
+  /** True for a copy that lacks later writes of its original, and for an original whose copy has taken over or caused its rejection. */
   isOutdated = false;
+  /** True for an original if a voter may have recorded the start of its copy. */
+  mayBeRejected = false;
   /** The cluster's id, once a node has reported it while it ran on this volume. */
   clusterId: string | undefined;
   /** The groups in which a node has voted and executed commands on this volume. */
@@ -64,6 +66,7 @@ export class Volume extends MemoryStorage {
     clone.clusterId = this.clusterId;
     for (const group of this.replicas) clone.replicas.add(group);
     clone.isOutdated = this.isOutdated;
+    clone.mayBeRejected = this.mayBeRejected;
     for (const [voter, starts] of this.knownStarts) clone.knownStarts.set(voter, starts);
     return clone;
   }

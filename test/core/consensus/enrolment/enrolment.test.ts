@@ -223,6 +223,20 @@ describe('an old copy of the data of a node', () => {
     refused(t, 'B', () => t.restoreDisk('B', other).runFor(1000));
   });
 
+  test.each([true, false])('that one node has recorded disqualifies the original data (the copy was admitted: %s)', (isAdmitted) => {
+    const t = ScriptedCluster.withLeader('A').crash('C');
+    const copy = t.disk('B').copy();
+    t.restart('B').runFor(100, 'A', 'B');
+    const original = t.disk('B').copy();
+    t.start('C').restoreDisk('B', copy).deliver('B→C', 'enrol').deliver('B→A', 'enrol');
+    // Only the order of the replies differs, which neither A, C nor the original data records.
+    if (isAdmitted) t.deliver('C→B', 'enrolled');
+    expect(t.gauges('B', 'acceptor').admitted).toBe(isAdmitted);
+    refused(t, 'B', () => t.deliver('A→B', 'enrolled'));
+    const { message } = refused(t, 'B', () => t.restoreDisk('B', original).runFor(1000));
+    expect(message).toMatch(/that C has on record.*or also rejected, start the node with an empty directory and replace it/);
+  });
+
   test('that was rejected does not disqualify the newest data through late enrolments', () => {
     const { t, copy } = withOldCopy();
     const newest = t.disk('B').copy();

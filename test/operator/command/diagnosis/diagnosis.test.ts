@@ -594,8 +594,10 @@ test('whether a node with lost data can be replaced depends on the other nodes',
     return found.find(({ code }) => code === 'OLD_DATA')?.advice;
   };
   expect(adviceWhere(['a', 'b', 'c'], 'c')).toContain('start it with an empty directory, and run "synod members replace b"');
-  expect(adviceWhere(['a', 'b', 'c'])).toContain('If that data is lost, start the other nodes first');
-  expect(adviceWhere(['a', 'b'])).toContain('If that data is lost, the cluster has lost its majority: see "synod recover"');
+  expect(adviceWhere(['a', 'b', 'c'])).toContain('If that data is lost or also rejected, start the other nodes first');
+  expect(adviceWhere(['a', 'b'])).toContain(
+    'If that data is lost or also rejected, the cluster has lost its majority: see "synod recover"',
+  );
 });
 
 test('a node that stopped because it diverged from the majority is reported as diverged', () => {

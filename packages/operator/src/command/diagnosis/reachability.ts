@@ -125,7 +125,7 @@ const unreachableFinding = (
       code: 'OLD_DATA',
       weight: 'may soon',
       text: `${text} At its last start it had an old copy of its data, which lacks its later promises, so it stopped itself.`,
-      advice: `Restore its newest data and start it. If that data is lost, ${lost}.`,
+      advice: `Restore its newest data and start it. If that data is lost or also rejected, ${lost}.`,
       short: 'stopped with old data',
       nodes,
       groups,
