@@ -33,7 +33,8 @@ test('a peer that accepts connections but sends nothing is reported as silent, n
 const afterClosedConnections = async (count: number) => {
   const peers = await freePeers();
   const [a, b] = [await started('a', { bind: peers.a, peers }), await started('b', { bind: peers.b, peers })];
-  await connected(a, 'b');
+  // If b stopped during the handshake of its own connection, a would report that one.
+  await Promise.all([connected(a, 'b'), connected(b, 'a')]);
   await b.transport.stop();
   let closed = 0;
   const listener = createServer((socket) => {
