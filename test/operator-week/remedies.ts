@@ -96,6 +96,15 @@ const returnVoterData: Remedy = (week, { nodes: [node = ''], weight }) => weight
 const replaceNodes: Remedy = (week, { nodes, weight }, all) =>
   weight !== 'note' && !all.some((each) => each.weight === 'nothing commits') && requestChange(week, { replace: nodes });
 
+/** Replaces a node together with the other members of its groups that have lost their data. */
+const replaceTogether: Remedy = (week, finding, all) => {
+  const lost = all.filter(
+    ({ code, weight, groups }) => code === 'NO_VOTE' && weight !== 'note' && groups?.some((group) => finding.groups?.includes(group)),
+  );
+  const nodes = [...new Set(lost.flatMap((each) => each.nodes))];
+  return nodes.length > 1 && replaceNodes(week, { ...finding, nodes }, all);
+};
+
 const deployCurrentProgram: Remedy = (week, { nodes }) =>
   forEach(nodes, (node) => {
     const machine = week.cluster.machines.get(node);
@@ -182,7 +191,7 @@ const REMEDIES: Readonly<Record<string, readonly Remedy[]>> = {
   SERVES_NOBODY: [repairNetwork],
   SECOND_START_NEEDED: [returnAllData, restartNodes],
   MISSING_JOIN: [addJoin],
-  NO_VOTE: [returnVoterData, replaceNodes],
+  NO_VOTE: [returnVoterData, replaceNodes, replaceTogether],
   UNKNOWN_QUORUMS: [deployCurrentProgram],
   RESTORE_STARTED_AS: [returnLine, startAll],
   FRAMES_REFUSED: [correctIdentities],

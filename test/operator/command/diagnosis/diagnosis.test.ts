@@ -631,6 +631,21 @@ test('replacing members is not advised without a majority', () => {
   expect(found.every(({ advice }) => advice.includes('"synod recover"'))).toBe(true);
 });
 
+test('one replacement is advised for all members of a group that have lost their data', () => {
+  const members = ['a', 'b', 'c', 'd', 'e'];
+  const group: GroupStatus = { roles: ['acceptor'], leader: 'a', members };
+  const emptied: GroupStatus = { ...group, noVote: 'its data was lost', noVoteDiagnosis: { code: 'DATA_REPLACED' } };
+  const adviceAfterLossOf = (...lost: readonly string[]) =>
+    foundIn(...members.map((node) => answer(node, { groups: { counters: lost.includes(node) ? emptied : group } }))).flatMap(
+      ({ code, advice }) => (code === 'NO_VOTE' ? [advice.match(/replace [a-e ]+(?=")/g)] : []),
+    );
+  expect(adviceAfterLossOf('b')).toEqual([['replace b']]);
+  expect(adviceAfterLossOf('b', 'd')).toEqual([
+    ['replace b', 'replace b d'],
+    ['replace d', 'replace b d'],
+  ]);
+});
+
 test('a leadership transfer is advised only to a much faster disk, and ports are requested only if some are missing', () => {
   const disk = (node: string, mean: number, count = 100): StatusResult =>
     answer(node, { lately: { seconds: 60, syncs: { count, mean }, lag: NO_TIMES, leaderChanges: 0 } });

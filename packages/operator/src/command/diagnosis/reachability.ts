@@ -206,6 +206,17 @@ export const membersWithoutJoin: Check = ({ nodes }) =>
 const UNKNOWN_QUORUMS_ADVICE =
   'Restart it on its data, with a program that defines this quorum rule. Until then, stop no other voting node.';
 
+/** A replacement may need the snapshot of another member that has lost its data. Separate changes then wait for each other. */
+const replacementAdvice = (node: string, groups: ClusterView['groups']): string => {
+  const lostByGroup = groups.map(({ told: reports }) =>
+    [...reports].flatMap(([name, { noVoteDiagnosis }]) => (noVoteDiagnosis?.code === 'DATA_REPLACED' ? name : [])),
+  );
+  const lost = [...new Set(lostByGroup.filter((names) => names.includes(node)).flat())].sort();
+  const advice = `run "synod members replace ${node}"`;
+  if (lost.length < 2) return advice;
+  return `${advice}. If that waits for another node whose data is permanently lost, replace them in one change: "synod members replace ${lost.join(' ')}"`;
+};
+
 /** Reports running nodes that may not vote in some group: they have lost their data, lack its quorum rule, or are non-voters. */
 export const withoutVote: Check = ({ nodes, groups, ...view }) => [
   ...[
@@ -227,7 +238,7 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
     // The node's explanation of why it cannot vote may advise a membership change. Remove that advice if a group cannot decide anything,
     // because such a change needs a majority.
     const reason = isStuck ? legacyText.withoutMemberAdvice(why) : why;
-    const replace = isStuck ? START_NODES_ADVICE : `run "synod members replace ${node}"`;
+    const replace = isStuck ? START_NODES_ADVICE : replacementAdvice(node, groups);
     const text = `Node ${node} has no vote in ${groupsText(names)}. ${sentence(withCommands(reason))}`;
     const found = { text, short: 'no vote', nodes: [node], groups: names };
     if (cause === 'UNKNOWN_QUORUMS')
