@@ -48,6 +48,7 @@ export const lateCommandMutants: readonly Mutant[] = [
     file: leaderAge,
     find: 'return !isExpired;',
     replace: 'return true;',
+    also: { file: 'packages/core/src/consensus/multi-paxos/leader/admission/admission-control.ts', find: 'leftMs >= 0 && ', replace: '' },
     breaks: 'a leader does not propose expired commands',
   },
   {
