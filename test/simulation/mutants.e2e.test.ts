@@ -54,7 +54,7 @@ test('each planted bug without a history fails its directed test', async () => {
 
 test.each([
   ['window-without-end', 'multi-paxos', 104],
-  ['log-without-end', 'multi-paxos-apart', 159],
+  ['log-without-end', 'multi-paxos-apart', 207],
 ])('BoundedLog catches %s without the other invariants', async (name, protocol, seed) => {
   const known = { protocol, nodes: 3, seed, profile: 'standard' } as const;
   const found = await searchFor(runner, mutantOf(name), { known, runs: MAX_RUNS, firstSeed: seed + 1, only: 'BoundedLog' });
