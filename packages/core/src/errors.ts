@@ -38,6 +38,8 @@ export class RefusedError extends SynodError {
   }
 
   override readonly name = 'RefusedError';
+  /** @internal True if a command was not sent because its group is overloaded, so that the next one may well succeed. */
+  declare readonly isShed?: boolean;
 }
 
 /** Backpressure: a bounded queue is full, so the call had no effect. Try again later. The code is `OVERLOADED`. */

@@ -3,7 +3,7 @@ import type { GroupStatus } from '@synod/core';
 /** Time in ms that the oldest request of a queue must have waited for the queue to count as overloaded. */
 const OVERLOADED_QUEUE_MS = 1_000;
 
-/** What limits an overloaded group. `commands` is either of the first two, until the leader drops batches and reports which. */
+/** The bottleneck of a group. `commands` is either of the first two, until the leader drops batches and reports which. */
 export type Bottleneck = 'execution' | 'replication' | 'commands' | 'reads';
 
 /** True if the node's replica has fallen behind only because commands execute slowly, and the callers of all nodes may wait for it. */

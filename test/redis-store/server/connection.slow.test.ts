@@ -80,7 +80,8 @@ describe('the server', () => {
   test('stops a pipeline at a refused write, but not at a refused read, and serves the commands that are sent afterwards', async () => {
     const client = await RawClient.to(port);
     store.before = (sent) => {
-      if (sent === 'read STRLEN' || sent === 'write INCR') throw new RefusedError('UNAVAILABLE', 'too late');
+      if (sent === 'read STRLEN' || sent === 'write INCR')
+        throw Object.assign(new RefusedError('UNAVAILABLE', 'too late'), { isShed: true });
     };
     // Each PING ends a batch.
     client.send('STRLEN k\r\nPING\r\nSET k 7\r\nPING\r\nINCR k\r\nPING\r\nAPPEND k 9\r\nMULTI\r\nDEL k\r\nEXEC\r\n');
@@ -93,7 +94,7 @@ describe('the server', () => {
 
   test.each([
     ['one with an unknown outcome', new UnknownOutcomeError('no outcome in time', () => EMPTY), ['-TIMEOUT', '-UNAVAILABLE', '']],
-    ['a refused write', new RefusedError('UNAVAILABLE', 'too late'), ['-UNAVAILABLE', '']],
+    ['a refused write', Object.assign(new RefusedError('UNAVAILABLE', 'too late'), { isShed: true }), ['-UNAVAILABLE', '']],
   ])('runs no command pipelined after %s, even if it was not read yet', async (_, error, expected) => {
     const client = await RawClient.to(port);
     let isFirst = true;

@@ -116,23 +116,23 @@ test('if clients at two nodes watch one key, only the first EXEC succeeds', asyn
 test('EXEC does nothing if a WATCH in the same pipeline has failed', async () => {
   const store = new LocalClient();
   store.before = (sent) => {
-    if (sent === 'write WATCH') throw new RefusedError('OVERLOADED', 'the queue is full');
+    if (sent === 'write WATCH') throw new RefusedError('UNAVAILABLE', 'nobody leads');
   };
   const client = await RawClient.to(await startServer({}, store));
   client.send('WATCH k\r\nMULTI\r\nSET k v\r\nEXEC\r\nMULTI\r\nGET k\r\nEXEC\r\n');
-  await client.expect('-UNAVAILABLE the queue is full\r\n+OK\r\n+QUEUED\r\n*-1\r\n+OK\r\n+QUEUED\r\n*1\r\n$-1\r\n');
+  await client.expect('-UNAVAILABLE nobody leads\r\n+OK\r\n+QUEUED\r\n*-1\r\n+OK\r\n+QUEUED\r\n*1\r\n$-1\r\n');
   // The client that reads the error need not send UNWATCH, because a pool may pass the connection to another user.
   client.send('WATCH k\r\n');
-  await client.expect('-UNAVAILABLE the queue is full\r\n');
+  await client.expect('-UNAVAILABLE nobody leads\r\n');
   client.send('MULTI\r\nGET k\r\nEXEC\r\n');
   await client.expect('+OK\r\n+QUEUED\r\n*1\r\n$-1\r\n');
   client.socket.destroy();
 });
 
-test('a WATCH that no leader accepted in time stops its pipeline, which would otherwise skip the transaction', async () => {
+test('a WATCH that is refused under overload stops its pipeline, which would otherwise skip the transaction', async () => {
   const store = new LocalClient();
   store.before = (sent) => {
-    if (sent === 'write WATCH') throw new RefusedError('UNAVAILABLE', 'too late');
+    if (sent === 'write WATCH') throw Object.assign(new RefusedError('UNAVAILABLE', 'too late'), { isShed: true });
   };
   const client = await RawClient.to(await startServer({}, store));
   client.send('WATCH k\r\nMULTI\r\nSET k v\r\nEXEC\r\nSET done 1\r\n');

@@ -232,8 +232,7 @@ export class Connection {
     // The command that timed out may still be in flight. To preserve order, refuse the queued commands, which could overtake it.
     if (failure.error.startsWith('TIMEOUT')) this.#stopPipeline(PREVIOUS_OUTCOME_UNKNOWN);
     // An overloaded group refuses some batches and accepts the next, which would leave gaps in the pipeline's writes.
-    else if (error instanceof RefusedError && error.code === 'UNAVAILABLE' && accessOf(batch) === 'write')
-      this.#stopPipeline(PREVIOUS_WRITE_REFUSED);
+    else if (error instanceof RefusedError && error.isShed && accessOf(batch) === 'write') this.#stopPipeline(PREVIOUS_WRITE_REFUSED);
     // If a batch with writes timed out, its reads get an UNAVAILABLE error instead of TIMEOUT, because a read certainly had no effect.
     const isUnknown = failure.error.startsWith('TIMEOUT') && accessOf(batch) === 'write';
     return batch.map(({ access }) => (isUnknown && access === 'read' ? PREVIOUS_OUTCOME_UNKNOWN : failure));

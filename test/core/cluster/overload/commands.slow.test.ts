@@ -83,7 +83,7 @@ describe('sustained overload', () => {
       await expectToServeAndRecover(cluster, load);
       const refusals = cluster.calls.flatMap(({ error }) => (error instanceof RefusedError ? [error] : []));
       expect(new Set(refusals.map(({ code }) => code))).toEqual(new Set(['UNAVAILABLE']));
-      expect(refusals[0]?.message).toContain('overloaded');
+      expect(refusals[0]).toMatchObject({ isShed: true, message: expect.stringContaining('overloaded') });
       if (protocol === 'Fast Paxos') return;
       expect(cluster.elections).toBe(0);
       expectOrderOfEachCaller(cluster);

@@ -39,7 +39,9 @@ export const refusalError = (
         'BEYOND_THE_LOG',
         `atLeast is ${(call as QueryCall).atLeast}, but the log ends at ${failedSettlement.end}. Pass a position returned by a client of this group`,
       );
-    default:
-      return errorOf(failedSettlement.status === 'overloaded' ? 'overloaded' : 'refused', failedSettlement.reason, port);
+    default: {
+      const { status, reason, isShed } = failedSettlement;
+      return Object.assign(errorOf(status === 'overloaded' ? 'overloaded' : 'refused', reason, port), isShed && { isShed });
+    }
   }
 };
