@@ -15,6 +15,8 @@ test('the page names every code of an error that is thrown, and no other', () =>
     // These print messages for users, and have no codes for programs.
     'packages/redis-store/',
     'packages/operator/src/command/',
+    'packages/operator/src/diagnosis/',
+    'packages/operator/src/view/',
     'packages/playground/',
   ]);
   const others = ['DAMAGED_LOG', 'DAMAGED_CHECKPOINT', 'NO_LOCK'];

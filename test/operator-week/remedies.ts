@@ -1,6 +1,6 @@
 /** The operator's response to each finding of `synod why`. It reads the finding's code, step, nodes and groups, and never its text. */
 
-import type { Finding } from '../../packages/operator/src/command/diagnosis/finding.js';
+import type { Finding } from '../../packages/operator/src/diagnosis/finding.js';
 import { hasSlip } from './deployed-cluster.js';
 import type { GroupSpec, Resource } from './history.js';
 import { requestChange } from './member-changes.js';

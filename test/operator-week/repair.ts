@@ -1,4 +1,4 @@
-import type { Finding } from '../../packages/operator/src/command/diagnosis/finding.js';
+import type { Finding } from '../../packages/operator/src/diagnosis/finding.js';
 import { checkProgress, PROGRESS_TIMEOUT_MS, unreadyMembers } from './availability-checks.js';
 import { withRole } from './membership-model.js';
 import { type ExcusedLoss, type OperatorWeek, Violation } from './operator-week.js';

@@ -1,10 +1,10 @@
-import type { AdminAddress } from '../../packages/operator/src/command/admin-address.js';
-import { CliError, EXIT } from '../../packages/operator/src/command/cli-error.js';
-import { viewOf } from '../../packages/operator/src/command/cluster/cluster-view.js';
-import type { StatusResult } from '../../packages/operator/src/command/cluster/status-result.js';
-import { findingsOf } from '../../packages/operator/src/command/diagnosis/diagnosis.js';
-import type { Finding } from '../../packages/operator/src/command/diagnosis/finding.js';
-import { type NodeHistory, statusOf } from '../../packages/operator/src/http/status.js';
+import { findingsOf } from '../../packages/operator/src/diagnosis/diagnosis.js';
+import type { Finding } from '../../packages/operator/src/diagnosis/finding.js';
+import { type NodeHistory, statusOf } from '../../packages/operator/src/status/status.js';
+import type { AdminAddress } from '../../packages/operator/src/view/admin-address.js';
+import { CliError, EXIT } from '../../packages/operator/src/view/cli-error.js';
+import { viewOf } from '../../packages/operator/src/view/cluster-view.js';
+import type { StatusResult } from '../../packages/operator/src/view/status-result.js';
 import type { DeployedCluster } from './deployed-cluster.js';
 
 /** Time for which a node's statistics report that it has just started. */

@@ -1,8 +1,8 @@
 import { colocated, initialMembers, MEMORY, MemoryFullError, replicated, type Topology, topology } from '@synod/core';
 import { METRICS, type OperatorStatus } from '@synod/operator';
 import { expect, test } from 'vitest';
-import { viewOf } from '../../packages/operator/src/command/cluster/cluster-view.js';
-import { findingsOf } from '../../packages/operator/src/command/diagnosis/diagnosis.js';
+import { findingsOf } from '../../packages/operator/src/diagnosis/diagnosis.js';
+import { viewOf } from '../../packages/operator/src/view/cluster-view.js';
 import { constantPart } from '../support/part.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 

@@ -1,8 +1,8 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 import { METRICS, type OperatorStatus, whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
-import { viewOf } from '../../packages/operator/src/command/cluster/cluster-view.js';
-import { findingsOf } from '../../packages/operator/src/command/diagnosis/diagnosis.js';
+import { findingsOf } from '../../packages/operator/src/diagnosis/diagnosis.js';
+import { viewOf } from '../../packages/operator/src/view/cluster-view.js';
 
 const member: GroupStatus = { roles: ['acceptor'], leader: 'd', membersVersion: 0 };
 const outsider: GroupStatus = { ...member, noVote: 'it is not a member', noVoteDiagnosis: { code: 'NOT_YET_MEMBER' } };

@@ -1,7 +1,7 @@
 import type { Disk, Recovered } from '@synod/core/storage';
+import { crc32 } from '@synod/core/storage';
 import { FileStorage, type FileStorageOptions } from '@synod/storage-file/log';
 import { from, type ObservableInput, VirtualTimeScheduler } from 'rxjs';
-import { crc32 } from '../../packages/storage-file/src/log/crc32.js';
 import { IDENTITY, record } from '../support/storage.js';
 
 export { checkpointOf, contents, IDENTITY, pieces, record } from '../support/storage.js';

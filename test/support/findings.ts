@@ -1,6 +1,6 @@
-import { type ClusterView, viewOf } from '../../packages/operator/src/command/cluster/cluster-view.js';
-import { findingsOf } from '../../packages/operator/src/command/diagnosis/diagnosis.js';
-import type { Finding } from '../../packages/operator/src/command/diagnosis/finding.js';
+import { findingsOf } from '../../packages/operator/src/diagnosis/diagnosis.js';
+import type { Finding } from '../../packages/operator/src/diagnosis/finding.js';
+import { type ClusterView, viewOf } from '../../packages/operator/src/view/cluster-view.js';
 import type { VirtualCluster } from './virtual-cluster.js';
 
 /** Returns the view that `synod status` has of the running nodes, without recent statistics or warnings. */

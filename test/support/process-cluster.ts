@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ListenAddress } from '@synod/run/settings';
 import { onTestFailed, onTestFinished, type TestContext, vi } from 'vitest';
 import { fetchInfo, oneShotClient } from '../../packages/redis-store/src/cluster/redis-info-client.js';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
-import type { ListenAddress } from '../../packages/redis-store/src/server/listen-address.js';
 import { Program, programCalled } from './program.js';
 
 const HOST = '127.0.0.1';

@@ -1,8 +1,8 @@
 import { oneLine } from '@synod/core/text';
+import type { ListenAddress } from '@synod/run/settings';
 import { exitOnBrokenPipe, exitWithError, readOptions, UsageError, wholeNumberFrom } from './cli-helpers.js';
+import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './cluster/connect.js';
 import type { ClientAccess } from './cluster/redis-info-client.js';
-import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './operator/connect.js';
-import type { ListenAddress } from './server/listen-address.js';
 
 const HELP = `Sends one command to the store and prints the reply: a small redis-cli, for machines without one.
 

@@ -15,7 +15,7 @@ Each command has --help.
 
 const PROGRAMS: ReadonlyMap<string, () => Promise<unknown>> = new Map<string, () => Promise<unknown>>([
   ['start', () => import('./start.js')],
-  ['node', () => import('./memory/launcher.js').then(({ launchNode }) => launchNode())],
+  ['node', () => import('./cluster/launcher.js').then(({ launchNode }) => launchNode())],
   ['members', () => import('./members.js')],
   ['cli', () => import('./cli.js')],
   ['import', () => import('./transfer/transfer-cli.js').then(({ runTransfer }) => runTransfer('import'))],

@@ -1,6 +1,6 @@
 import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, positionalsLast, readOptions, UsageError } from './cli-helpers.js';
+import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './cluster/connect.js';
 import { CHANGES, changeMembers, doneText, faultToleranceWarning, isChange, nonMembersMessage } from './operator/change-members.js';
-import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './operator/connect.js';
 
 const HELP = `Shows and changes the members of a running cluster.
 

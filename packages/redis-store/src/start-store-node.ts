@@ -21,7 +21,6 @@ import { contactsIn, flagIn, hasEntries, joinContacts, maxmemoryOf } from '@syno
 import { ContainerModule } from 'inversify';
 import { ConfigError, type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 import { hasHeapFlag } from './memory/heap-size.js';
-import { MemoryLimitRecorder } from './memory/memory-limit-recorder.js';
 import { StoreMemory } from './memory/store-memory.js';
 import {
   clientTransportOf,
@@ -34,6 +33,7 @@ import {
 } from './node-components.js';
 import { remarkOf } from './peer-password-check.js';
 import type { Backend, StoreClient } from './server/backend-interface.js';
+import { MemoryLimitRecorder } from './server/memory-limit-recorder.js';
 import { ObservedMachine, PeerChannel } from './server/peers/peer-channel.js';
 import { withoutDigest } from './store/deferred-hashing.js';
 import { LocalListeners } from './store/local-listeners.js';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { vi } from 'vitest';
-import type { OperatorStatus } from '../../../packages/operator/src/http/status.js';
+import type { OperatorStatus } from '../../../packages/operator/src/status/status.js';
 import { type Checker, checker } from '../../support/checkers.js';
 import { CHART } from '../support/chart.js';
 import type { ApiClient } from './api-client.js';

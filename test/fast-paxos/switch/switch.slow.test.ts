@@ -4,7 +4,7 @@ import { fastCounts, fastMajority, fastPaxos, fastPaxosLog, fastQuorumsOf, twoTh
 import { describe, expect, test } from 'vitest';
 import type { RecoveredRole } from '../../../packages/core/src/actor/actor.js';
 import { recoverAcceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
-import { switchLines } from '../../../packages/operator/src/command/diagnosis/protocol-switch.js';
+import { switchLines } from '../../../packages/operator/src/diagnosis/protocol-switch.js';
 import { findingsIn, viewIn } from '../../support/findings.js';
 import { CLASSIC, FAST, home, type Program, programOf, RollingCluster, switching } from './rolling-cluster.js';
 

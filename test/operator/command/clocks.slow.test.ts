@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { clock } from '@synod/core';
 import { expect, onTestFinished, test } from 'vitest';
-import { CliError } from '../../../packages/operator/src/command/cli-error.js';
+import { CliError } from '../../../packages/operator/src/view/cli-error.js';
 import { called, runInteractively } from '../command.js';
 import { threeNodes } from '../nodes.js';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Finding } from '../../../packages/operator/src/command/diagnosis/finding.js';
+import type { Finding } from '../../../packages/operator/src/diagnosis/finding.js';
 import { called } from '../command.js';
 import { expectAlerts } from '../monitoring/alert-rules.js';
 import { Deployment } from './deployment.js';

@@ -1,7 +1,7 @@
 import type { GroupStatus } from '@synod/core';
 import { expect, test } from 'vitest';
-import { viewOf } from '../../../packages/operator/src/command/cluster/cluster-view.js';
-import type { OperatorStatus } from '../../../packages/operator/src/http/status.js';
+import type { OperatorStatus } from '../../../packages/operator/src/status/status.js';
+import { viewOf } from '../../../packages/operator/src/view/cluster-view.js';
 import { LiveRecorder } from '../../../packages/playground/src/live/live-recorder.js';
 import type { LiveView } from '../../../packages/playground/src/live/live-view-builder.js';
 

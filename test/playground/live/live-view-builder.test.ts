@@ -1,8 +1,8 @@
 import type { GroupStatus } from '@synod/core';
 import { expect, test } from 'vitest';
-import { viewOf } from '../../../packages/operator/src/command/cluster/cluster-view.js';
-import type { PastEvent } from '../../../packages/operator/src/http/recent-events.js';
-import type { OperatorStatus } from '../../../packages/operator/src/http/status.js';
+import type { PastEvent } from '../../../packages/operator/src/status/recent-events.js';
+import type { OperatorStatus } from '../../../packages/operator/src/status/status.js';
+import { viewOf } from '../../../packages/operator/src/view/cluster-view.js';
 import { newestOf, type ReceivedHistory, segmentsOf } from '../../../packages/playground/src/live/chart-points.js';
 import { electionsOf } from '../../../packages/playground/src/live/elections.js';
 import type { StatusMessage } from '../../../packages/playground/src/live/feed-messages.js';

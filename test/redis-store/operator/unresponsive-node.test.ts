@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { connectToStore } from '../../../packages/redis-store/src/cluster/connect.js';
 import { changeMembers } from '../../../packages/redis-store/src/operator/change-members.js';
-import { connectToStore } from '../../../packages/redis-store/src/operator/connect.js';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });

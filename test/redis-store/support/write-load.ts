@@ -1,8 +1,8 @@
+import type { ListenAddress } from '@synod/run/settings';
 import { expect, onTestFinished } from 'vitest';
 import { checkConvergence, checkNoDuplicateWrites, checkNoLostWrites } from '../../../packages/redis-store/src/demo/checks.js';
 import { DemoWriter } from '../../../packages/redis-store/src/demo/demo-writer.js';
 import { WriteHistory } from '../../../packages/redis-store/src/demo/write-history.js';
-import type { ListenAddress } from '../../../packages/redis-store/src/server/listen-address.js';
 import type { ProcessCluster } from '../../support/process-cluster.js';
 import { byTier } from '../../support/tier.js';
 

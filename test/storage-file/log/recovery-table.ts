@@ -1,5 +1,5 @@
 import type { LogRecord } from '@synod/core/storage';
-import { crc32 } from '../../../packages/storage-file/src/log/crc32.js';
+import { crc32 } from '@synod/core/storage';
 import {
   type EncodedFrame,
   encodeFrame,

@@ -6,28 +6,28 @@
 /** @internal */
 export type { ActorReport, DeadLetterReport, TurnReport } from '@synod/durable-actors';
 /** @internal */
-export { actorTables, messageTable, STALE_REPLICA_WARNING, type TextTable } from '../actor-tables.js';
+export { findingsOf, hasProblems } from '../diagnosis/diagnosis.js';
 /** @internal */
-export { CliError, EXIT } from '../command/cli-error.js';
-/** @internal */
-export { type ClusterView, type GroupView, isUp, type NodeView, viewOf } from '../command/cluster/cluster-view.js';
-/** @internal */
-export type { StatusResult } from '../command/cluster/status-result.js';
-/** @internal */
-export { findingsOf, hasProblems } from '../command/diagnosis/diagnosis.js';
-/** @internal */
-export type { Finding } from '../command/diagnosis/finding.js';
-/** @internal */
-export { bytesText, countText, formatList, msText, spanText } from '../command/format.js';
-/** @internal */
-export { eventText } from '../event-text.js';
-/** @internal */
-export { isSyncInflatedByLag } from '../http/inflated-sync-time.js';
-/** @internal */
-export type { HistoryResponse, HistorySample } from '../http/metrics-history.js';
-/** @internal */
-export type { PastEvent } from '../http/recent-events.js';
-/** @internal */
-export type { OperatorStatus } from '../http/status.js';
+export type { Finding } from '../diagnosis/finding.js';
 /** @internal */
 export { KIND as TRACE_KIND, type NodeTextEvent, type TraceHeader, VERSION as TRACE_VERSION } from '../recorder/format.js';
+/** @internal */
+export { isSyncInflatedByLag } from '../status/inflated-sync-time.js';
+/** @internal */
+export type { HistoryResponse, HistorySample } from '../status/metrics-history.js';
+/** @internal */
+export type { PastEvent } from '../status/recent-events.js';
+/** @internal */
+export type { OperatorStatus } from '../status/status.js';
+/** @internal */
+export { actorTables, messageTable, STALE_REPLICA_WARNING, type TextTable } from '../text/actor-tables.js';
+/** @internal */
+export { eventText } from '../text/event-text.js';
+/** @internal */
+export { bytesText, countText, formatList, msText, spanText } from '../text/format.js';
+/** @internal */
+export { CliError, EXIT } from '../view/cli-error.js';
+/** @internal */
+export { type ClusterView, type GroupView, isUp, type NodeView, viewOf } from '../view/cluster-view.js';
+/** @internal */
+export type { StatusResult } from '../view/status-result.js';

@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { backupPieces } from '@synod/core';
 import { retryIfBlocked } from '@synod/core/storage';
-import { CliError, ConnectionLostError, EXIT, usageError } from './cli-error.js';
+import { CliError, ConnectionLostError, EXIT, usageError } from '../view/cli-error.js';
 
 const BACKUP_EXTENSION = '.backup';
 

@@ -1,10 +1,10 @@
-import type { OperatorStatus } from '../http/status.js';
-import type { AdminAddress } from './admin-address.js';
-import { jsonFrom, sendRequest } from './admin-http-client.js';
-import { CliError, EXIT, isTransient, usageError } from './cli-error.js';
-import { fetchStatuses } from './cluster/fetch-statuses.js';
+import type { OperatorStatus } from '../status/status.js';
+import { bytesText } from '../text/format.js';
+import type { AdminAddress } from '../view/admin-address.js';
+import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
+import { CliError, EXIT, isTransient, usageError } from '../view/cli-error.js';
+import { fetchStatuses } from '../view/fetch-statuses.js';
 import type { Command } from './command-interface.js';
-import { bytesText } from './format.js';
 import { interruptible } from './interrupt.js';
 
 /** Max time in ms to wait for the first byte of a backup. The node consults its peers before it sends anything, which takes up to 10 s. */

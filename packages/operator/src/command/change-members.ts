@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withoutVote } from '../diagnosis/reachability.js';
+import { withoutStrandedGroups } from '../diagnosis/stranded-groups.js';
 import { changeDone, type MemberChange, mayLose, noMembers } from '../membership-change-text.js';
+import { formatList, withCommands } from '../text/format.js';
+import type { AdminAddress } from '../view/admin-address.js';
+import { linesOf, sendRequest, throwIfError } from '../view/admin-http-client.js';
+import { CliError, EXIT, type Exit, isTransient } from '../view/cli-error.js';
+import { type ClusterView, isBlocked, viewOf } from '../view/cluster-view.js';
+import { fetchStatuses } from '../view/fetch-statuses.js';
 import { votersOf } from '../voters-after-change.js';
-import type { AdminAddress } from './admin-address.js';
-import { linesOf, sendRequest, throwIfError } from './admin-http-client.js';
-import { CliError, EXIT, type Exit, isTransient } from './cli-error.js';
-import { type ClusterView, isBlocked, viewOf } from './cluster/cluster-view.js';
-import { fetchStatuses } from './cluster/fetch-statuses.js';
 import type { Invocation } from './command-interface.js';
-import { withoutVote } from './diagnosis/reachability.js';
-import { withoutStrandedGroups } from './diagnosis/stranded-groups.js';
-import { formatList, withCommands } from './format.js';
 import { interruptible } from './interrupt.js';
 import { type MembershipView, membershipViews } from './membership-views.js';
 

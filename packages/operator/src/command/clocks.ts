@@ -1,9 +1,9 @@
-import { EXIT, type Exit, usageError } from './cli-error.js';
-import { viewOf } from './cluster/cluster-view.js';
-import { fetchStatuses } from './cluster/fetch-statuses.js';
-import { clockSkewsOf, type LogTimeView, logTimesOf } from './cluster/log-time.js';
+import { spanText, table } from '../text/format.js';
+import { EXIT, type Exit, usageError } from '../view/cli-error.js';
+import { viewOf } from '../view/cluster-view.js';
+import { fetchStatuses } from '../view/fetch-statuses.js';
+import { clockSkewsOf, type LogTimeView, logTimesOf } from '../view/log-time.js';
 import type { Command, Invocation } from './command-interface.js';
-import { spanText, table } from './format.js';
 import { resyncLogTime } from './resync-log-time.js';
 import { groupsIn } from './select-groups.js';
 

@@ -1,5 +1,5 @@
-import type { AdminAddress } from './admin-address.js';
-import type { Exit } from './cli-error.js';
+import type { AdminAddress } from '../view/admin-address.js';
+import type { Exit } from '../view/cli-error.js';
 import type { OptionName, ParsedArgs } from './options.js';
 
 /** One invocation of a CLI command, with its parsed arguments and its I/O. */

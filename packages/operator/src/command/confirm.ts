@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline/promises';
-import { CliError, EXIT, usageError } from './cli-error.js';
+import { CliError, EXIT, usageError } from '../view/cli-error.js';
 
 /** Prompts the user at the terminal for confirmation. Throws `CliError` unless the answer is yes, or if stdin is not a terminal. */
 export const confirm = async (question: string): Promise<void> => {

@@ -1,5 +1,5 @@
 import { secretIn } from '../secrets.js';
-import { CliError, EXIT, usageError } from './cli-error.js';
+import { CliError, EXIT, usageError } from '../view/cli-error.js';
 
 const KEY_VARIABLE = 'SYNOD_KEY';
 

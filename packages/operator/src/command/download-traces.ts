@@ -1,11 +1,11 @@
-import type { OperatorStatus } from '../http/status.js';
-import type { AdminAddress } from './admin-address.js';
-import { jsonFrom, sendRequest } from './admin-http-client.js';
-import { CliError, EXIT } from './cli-error.js';
-import { fetchStatuses } from './cluster/fetch-statuses.js';
-import { unresponsiveText } from './cluster/unresponsive-text.js';
+import type { OperatorStatus } from '../status/status.js';
+import { bytesText, formatList, table } from '../text/format.js';
+import type { AdminAddress } from '../view/admin-address.js';
+import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
+import { CliError, EXIT } from '../view/cli-error.js';
+import { fetchStatuses } from '../view/fetch-statuses.js';
+import { unresponsiveText } from '../view/unresponsive-text.js';
 import type { Command } from './command-interface.js';
-import { bytesText, formatList, table } from './format.js';
 
 /** Idle timeout in ms while downloading a node's traces. */
 const IDLE_TIMEOUT_MS = 30_000;

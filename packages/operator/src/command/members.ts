@@ -1,10 +1,10 @@
 import type { MemberChange } from '../membership-change-text.js';
 import { parseQuorumRule, QUORUM_RULE_SYNTAX } from '../parse-quorum-rule.js';
+import { formatList, table } from '../text/format.js';
+import { EXIT, type Exit, usageError } from '../view/cli-error.js';
+import { fetchStatuses } from '../view/fetch-statuses.js';
 import { changeMembers } from './change-members.js';
-import { EXIT, type Exit, usageError } from './cli-error.js';
-import { fetchStatuses } from './cluster/fetch-statuses.js';
 import type { Command, Invocation } from './command-interface.js';
-import { formatList, table } from './format.js';
 import { membershipViews } from './membership-views.js';
 
 const CHANGES = ['add', 'remove', 'replace', 'change'] as const satisfies readonly MemberChange[];

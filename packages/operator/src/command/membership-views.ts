@@ -1,8 +1,8 @@
 import type { Member } from '@synod/core';
-import type { OperatorStatus } from '../http/status.js';
-import type { AdminAddress } from './admin-address.js';
-import { CliError, EXIT } from './cli-error.js';
-import type { StatusResult } from './cluster/status-result.js';
+import type { OperatorStatus } from '../status/status.js';
+import type { AdminAddress } from '../view/admin-address.js';
+import { CliError, EXIT } from '../view/cli-error.js';
+import type { StatusResult } from '../view/status-result.js';
 
 /** One node's view of the membership. */
 export interface MembershipView {

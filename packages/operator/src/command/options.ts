@@ -1,6 +1,6 @@
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { nearest, unknownOptions } from '@synod/core/text';
-import { usageError } from './cli-error.js';
+import { usageError } from '../view/cli-error.js';
 
 /** The options of all commands. Each command lists the ones that it accepts. */
 export const OPTIONS = {

@@ -1,10 +1,10 @@
-import { jsonFrom, sendRequest } from './admin-http-client.js';
-import { CliError, EXIT, usageError } from './cli-error.js';
-import { type GroupView, viewOf } from './cluster/cluster-view.js';
-import { fetchMemberStatuses } from './cluster/fetch-member-statuses.js';
-import { formatSplit, isSplit, saveFailuresOf, splitOf } from './cluster/splits.js';
+import { formatList } from '../text/format.js';
+import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
+import { CliError, EXIT, usageError } from '../view/cli-error.js';
+import { type GroupView, viewOf } from '../view/cluster-view.js';
+import { fetchMemberStatuses } from '../view/fetch-member-statuses.js';
+import { formatSplit, isSplit, saveFailuresOf, splitOf } from '../view/splits.js';
 import type { Command } from './command-interface.js';
-import { formatList } from './format.js';
 import { groupsIn } from './select-groups.js';
 
 /** Request timeout in ms. The node itself ends a repair that makes no progress. */

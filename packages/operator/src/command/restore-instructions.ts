@@ -1,4 +1,4 @@
-import { EXIT, usageError } from './cli-error.js';
+import { EXIT, usageError } from '../view/cli-error.js';
 import type { Command } from './command-interface.js';
 
 const BACKUP_HELP = `A backup contains the state of the groups, which only the nodes' program can interpret, so that program must restore it.

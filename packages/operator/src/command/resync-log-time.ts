@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AdminAddress } from './admin-address.js';
-import { jsonFrom, sendRequest } from './admin-http-client.js';
-import { CliError, EXIT, type Exit, isTransient } from './cli-error.js';
-import { type ClusterView, viewOf } from './cluster/cluster-view.js';
-import { fetchStatuses } from './cluster/fetch-statuses.js';
-import { clockSkewsOf, type LogTimeView, logTimesOf } from './cluster/log-time.js';
+import { formatList, groupsText, spanText } from '../text/format.js';
+import type { AdminAddress } from '../view/admin-address.js';
+import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
+import { CliError, EXIT, type Exit, isTransient } from '../view/cli-error.js';
+import { type ClusterView, viewOf } from '../view/cluster-view.js';
+import { fetchStatuses } from '../view/fetch-statuses.js';
+import { clockSkewsOf, type LogTimeView, logTimesOf } from '../view/log-time.js';
 import type { Invocation } from './command-interface.js';
-import { formatList, groupsText, spanText } from './format.js';
 import { groupsIn } from './select-groups.js';
 
 /**

@@ -1,13 +1,13 @@
 import { envFileMistakes, nearest } from '@synod/core/text';
+import { withCommands } from '../text/format.js';
+import { parseAddresses } from '../view/admin-address.js';
+import { CliError, EXIT, type Exit, usageError } from '../view/cli-error.js';
 import { actors } from './actors/actors.js';
-import { parseAddresses } from './admin-address.js';
 import { backup } from './backup.js';
-import { CliError, EXIT, type Exit, usageError } from './cli-error.js';
 import { clocks } from './clocks.js';
 import type { Command, Invocation } from './command-interface.js';
 import { confirm } from './confirm.js';
 import { record } from './download-traces.js';
-import { withCommands } from './format.js';
 import { generalHelp, helpOf } from './help.js';
 import { log } from './inspect-data-directory.js';
 import { kubernetes } from './kubernetes/kubernetes.js';

@@ -1,6 +1,6 @@
-import { usageError } from './cli-error.js';
-import type { ClusterView } from './cluster/cluster-view.js';
-import { formatList } from './format.js';
+import { formatList } from '../text/format.js';
+import { usageError } from '../view/cli-error.js';
+import type { ClusterView } from '../view/cluster-view.js';
 
 /** Returns the groups that --group names, or all groups by default. Throws `CliError` for an unknown group. */
 export const groupsIn = ({ groups }: ClusterView, names: readonly string[] | undefined): ClusterView['groups'] => {

@@ -1,9 +1,9 @@
-import type { AdminAddress } from './admin-address.js';
-import { jsonFrom, sendRequest } from './admin-http-client.js';
-import { CliError, EXIT, usageError } from './cli-error.js';
-import { viewOf } from './cluster/cluster-view.js';
-import { fetchStatuses } from './cluster/fetch-statuses.js';
-import { quarantinesOf } from './cluster/quarantines.js';
+import type { AdminAddress } from '../view/admin-address.js';
+import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
+import { CliError, EXIT, usageError } from '../view/cli-error.js';
+import { viewOf } from '../view/cluster-view.js';
+import { fetchStatuses } from '../view/fetch-statuses.js';
+import { quarantinesOf } from '../view/quarantines.js';
 import type { Command } from './command-interface.js';
 import { groupsIn } from './select-groups.js';
 

@@ -1,11 +1,12 @@
-import { actorReportsOf } from './cluster/actor-status.js';
-import { type ClusterView, type GroupView, isGroupWide, isUp, type NodeView, unqueriedNodes } from './cluster/cluster-view.js';
-import { unresponsiveText } from './cluster/unresponsive-text.js';
-import { hasProblems } from './diagnosis/diagnosis.js';
-import { type Finding, groupByValue } from './diagnosis/finding.js';
-import { writeTurnOf } from './diagnosis/long-write-locks.js';
-import { switchLines } from './diagnosis/protocol-switch.js';
-import { bytesText, CAUSE_LABELS, counted, countText, formatList, groupsText, msText, table } from './format.js';
+import { hasProblems } from '../diagnosis/diagnosis.js';
+import type { Finding } from '../diagnosis/finding.js';
+import { writeTurnOf } from '../diagnosis/long-write-locks.js';
+import { switchLines } from '../diagnosis/protocol-switch.js';
+import { bytesText, CAUSE_LABELS, counted, countText, formatList, groupsText, msText, table } from '../text/format.js';
+import { actorReportsOf } from '../view/actor-status.js';
+import { type ClusterView, type GroupView, isGroupWide, isUp, type NodeView, unqueriedNodes } from '../view/cluster-view.js';
+import { groupByValue } from '../view/group-by-value.js';
+import { unresponsiveText } from '../view/unresponsive-text.js';
 
 /** Max number of groups that are listed one per line. More are summarized. */
 const MAX_LISTED_GROUPS = 12;

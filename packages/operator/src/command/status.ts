@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CliError, EXIT, type Exit } from './cli-error.js';
-import { type ClusterView, viewOf } from './cluster/cluster-view.js';
-import { fetchStatuses } from './cluster/fetch-statuses.js';
-import type { StatusResult } from './cluster/status-result.js';
+import { findingsOf, hasProblems } from '../diagnosis/diagnosis.js';
+import { CliError, EXIT, type Exit } from '../view/cli-error.js';
+import { type ClusterView, viewOf } from '../view/cluster-view.js';
+import { fetchStatuses } from '../view/fetch-statuses.js';
+import type { StatusResult } from '../view/status-result.js';
 import type { Command, Invocation } from './command-interface.js';
-import { findingsOf, hasProblems } from './diagnosis/diagnosis.js';
 import { interruptible } from './interrupt.js';
 import { statusText } from './status-text.js';
 

@@ -1,5 +1,5 @@
 import { secretIn } from '../secrets.js';
-import { usageError } from './cli-error.js';
+import { usageError } from '../view/cli-error.js';
 
 const TOKEN = 'SYNOD_TOKEN';
 

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AdminAddress } from './admin-address.js';
-import { jsonFrom, sendRequest } from './admin-http-client.js';
-import { CliError, EXIT, isTransient, usageError } from './cli-error.js';
-import { type ClusterView, viewOf } from './cluster/cluster-view.js';
-import { fetchStatuses } from './cluster/fetch-statuses.js';
+import { formatList, groupsText } from '../text/format.js';
+import type { AdminAddress } from '../view/admin-address.js';
+import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
+import { CliError, EXIT, isTransient, usageError } from '../view/cli-error.js';
+import { type ClusterView, viewOf } from '../view/cluster-view.js';
+import { fetchStatuses } from '../view/fetch-statuses.js';
 import type { Command, Invocation } from './command-interface.js';
-import { formatList, groupsText } from './format.js';
 import { groupsIn } from './select-groups.js';
 
 /** Max time in ms to wait for the leadership transfer. The node itself times out after 5 s. */

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AdminAddress } from './admin-address.js';
-import { EXIT } from './cli-error.js';
-import { type ClusterView, viewOf } from './cluster/cluster-view.js';
-import { fetchMemberStatuses } from './cluster/fetch-member-statuses.js';
+import { withAddresses } from '../diagnosis/command-addresses.js';
+import { findingsOf, hasProblems } from '../diagnosis/diagnosis.js';
+import type { Finding } from '../diagnosis/finding.js';
+import { uncheckedNodes } from '../diagnosis/unchecked-nodes.js';
+import { formatList, groupsText } from '../text/format.js';
+import type { AdminAddress } from '../view/admin-address.js';
+import { EXIT } from '../view/cli-error.js';
+import { type ClusterView, viewOf } from '../view/cluster-view.js';
+import { fetchMemberStatuses } from '../view/fetch-member-statuses.js';
 import type { Command } from './command-interface.js';
-import { withAddresses } from './diagnosis/command-addresses.js';
-import { findingsOf, hasProblems } from './diagnosis/diagnosis.js';
-import type { Finding } from './diagnosis/finding.js';
-import { uncheckedNodes } from './diagnosis/unchecked-nodes.js';
-import { formatList, groupsText } from './format.js';
 
 /** `synod why`: diagnoses the cluster and prints its problems, most severe first, with remedies. */
 export const why: Command = {

@@ -1,5 +1,5 @@
-import type { AdminAddress } from '../command/admin-address.js';
-import { sendRequest, textOf } from '../command/admin-http-client.js';
+import type { AdminAddress } from '../view/admin-address.js';
+import { sendRequest, textOf } from '../view/admin-http-client.js';
 
 /** Timeout in ms for a peer's response to start, and again for it to complete. */
 const RESPONSE_TIMEOUT_MS = 2_000;

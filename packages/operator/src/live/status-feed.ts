@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CliError } from '../command/cli-error.js';
 import { errorBodyOf, line, text } from '../http/http-helpers.js';
+import { CliError } from '../view/cli-error.js';
 import { fetchStatusText, type PeerAdminAddress } from './fetch-peer-status.js';
 
 /**

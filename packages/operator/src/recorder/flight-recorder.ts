@@ -2,8 +2,8 @@ import { ConfigurationError, type Logger, type Node, type NodeEvent, service, tr
 import type { TracedEvent } from '@synod/core/tracing';
 import { ContainerModule } from 'inversify';
 import type { Subscription } from 'rxjs';
-import { eventText } from '../event-text.js';
-import { isRepeatingStatus } from '../http/recent-events.js';
+import { isRepeatingStatus } from '../status/recent-events.js';
+import { eventText } from '../text/event-text.js';
 import type { NodeTextEvent } from './format.js';
 import { IncidentDetector } from './incident-detector.js';
 import { RotatingTraceFile } from './rotating-trace-file.js';

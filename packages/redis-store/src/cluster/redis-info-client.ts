@@ -1,6 +1,6 @@
 import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
+import type { ListenAddress } from '@synod/run/settings';
 import { Redis } from 'ioredis';
-import type { ListenAddress } from '../server/listen-address.js';
 
 /** The fields of a node's INFO reply. */
 export interface NodeInfo {

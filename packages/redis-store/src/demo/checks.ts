@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ListenAddress } from '@synod/run/settings';
 import { oneShotClient, parseInfo } from '../cluster/redis-info-client.js';
-import type { ListenAddress } from '../server/listen-address.js';
 import type { WriteHistory } from './write-history.js';
 
 /** The result of checking one property of the store. */

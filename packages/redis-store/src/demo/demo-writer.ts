@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ListenAddress } from '@synod/run/settings';
 import type { Redis } from 'ioredis';
 import { oneShotClient } from '../cluster/redis-info-client.js';
-import type { ListenAddress } from '../server/listen-address.js';
 import type { WriteHistory } from './write-history.js';
 
 /** Reply timeout in ms, after which a writer abandons a node. The node itself replies -TIMEOUT after 5 s. */

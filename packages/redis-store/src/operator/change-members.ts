@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type MemberChange, mayLose, noMembers, votersOf } from '@synod/operator';
 import type { Redis } from 'ioredis';
-import { parseMemberLines } from '../server/members-reply-format.js';
+import { parseMemberLines } from './members-reply-format.js';
 
 export { changeDone as doneText } from '@synod/operator';
 

@@ -1,6 +1,6 @@
+import type { ListenAddress } from '@synod/run/settings';
 import { formatHostPort } from '@synod/run/settings';
 import { acceptorsOf, type KvConfig, majorityOf, type NodeConfig } from '../config.js';
-import type { ListenAddress } from '../server/listen-address.js';
 import { commandText, synodText } from './shell-command-hints.js';
 
 /**

@@ -1,9 +1,9 @@
 import { type Member, type MemberChanges, type MemberRole, type Members, RefusedError } from '@synod/core';
 import { lastValueFrom, tap } from 'rxjs';
+import { leavingLine, memberLine } from '../operator/members-reply-format.js';
 import { Failure, type Reply, Status } from '../store/reply.js';
 import { failureOfChange } from './error-replies.js';
 import type { Subcommand } from './local-command.js';
-import { leavingLine, memberLine } from './members-reply-format.js';
 
 /** Max time in ms that a client waits for a membership change. The client can repeat the command to get its progress. */
 const CHANGE_WAIT_MS = 1500;

@@ -1,9 +1,9 @@
 import { createServer, type Server, type ServerOpts, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
+import type { ListenAddress } from '@synod/run/settings';
 import { CHECK_INTERVAL_MS } from './availability-check.js';
 import type { Backend } from './backend-interface.js';
 import { Connection } from './connection.js';
-import type { ListenAddress } from './listen-address.js';
 import { ServerState } from './server-state.js';
 import { DEFAULT_SETTINGS, KEEP_ALIVE_SECONDS, type ServerSettings } from './settings.js';
 

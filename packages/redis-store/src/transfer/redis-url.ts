@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
+import type { ListenAddress } from '@synod/run/settings';
 import { UsageError } from '../cli-helpers.js';
 import { type ClientAccess, oneShotClient } from '../cluster/redis-info-client.js';
-import type { ListenAddress } from '../server/listen-address.js';
 import { CLIENT_OPTIONS, Endpoint } from './endpoint.js';
 
 export interface RedisUrl extends ListenAddress, Pick<ClientAccess, 'username' | 'password'> {

@@ -1,6 +1,6 @@
 import { readSecret } from '@synod/run';
 import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, positionalsLast, readOptions, UsageError } from '../cli-helpers.js';
-import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore, readCaCertificate } from '../operator/connect.js';
+import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore, readCaCertificate } from '../cluster/connect.js';
 import { CLIENT_OPTIONS, Endpoint } from './endpoint.js';
 import { KeyCopier } from './key-copier.js';
 import { connectToUrl, parseRedisUrl } from './redis-url.js';

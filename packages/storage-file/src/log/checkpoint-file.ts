@@ -1,6 +1,6 @@
 import type { DiskFile } from '@synod/core/storage';
+import { crc32 } from '@synod/core/storage';
 import type { CheckpointAllocator } from './checkpoint-space-admission.js';
-import { crc32 } from './crc32.js';
 import { getUint64, setUint64, viewOf } from './frame.js';
 import { type Steps, wait } from './observable-coroutines.js';
 

@@ -1,5 +1,4 @@
-import { type LogRecord, piecesOf } from '@synod/core/storage';
-import { crc32 } from './crc32.js';
+import { crc32, type LogRecord, piecesOf } from '@synod/core/storage';
 import { decodeRole, encodeRole } from './role-name-codec.js';
 
 /**

@@ -1,4 +1,4 @@
-import { crc32 } from './crc32.js';
+import { crc32 } from '@synod/core/storage';
 import { getUint64, type LogEnd, setUint64, viewOf } from './frame.js';
 
 /**

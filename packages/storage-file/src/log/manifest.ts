@@ -1,6 +1,6 @@
 import type { Disk, DiskFile } from '@synod/core/storage';
+import { crc32 } from '@synod/core/storage';
 import { AsyncSubject } from 'rxjs';
-import { crc32 } from './crc32.js';
 import type { SpaceAllocator } from './disk-space-budget.js';
 import { saltOf } from './frame.js';
 import { MANIFEST_FILE, readWholeFile, removeTemporaryFor, writeAtomically } from './log-files.js';

@@ -126,14 +126,14 @@ export const foundingMutants: readonly Mutant[] = [
   },
   {
     name: 'why-asks-one-node',
-    file: 'packages/operator/src/command/cluster/fetch-member-statuses.ts',
+    file: 'packages/operator/src/view/fetch-member-statuses.ts',
     find: 'missing.length === 0',
     replace: 'true',
     breaks: 'synod why queries every member',
   },
   {
     name: 'unchecked-node-is-well',
-    file: 'packages/operator/src/command/diagnosis/unchecked-nodes.ts',
+    file: 'packages/operator/src/diagnosis/unchecked-nodes.ts',
     find: 'names.length === 0',
     replace: 'true',
     breaks: 'synod why reports a member that it could not check',

@@ -1,9 +1,9 @@
 import { nearest } from '@synod/core/text';
 import type { OverviewReport } from '@synod/durable-actors';
-import { classTable, messageTable, turnTable } from '../../actor-tables.js';
-import { EXIT, usageError } from '../cli-error.js';
+import { classTable, messageTable, turnTable } from '../../text/actor-tables.js';
+import { bytesText, table } from '../../text/format.js';
+import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
-import { bytesText, table } from '../format.js';
 import { actorsCancel, actorsDiscard, actorsRetry } from './amend-message.js';
 import { actorsDeadLetters } from './dead-letters.js';
 import { actorsDelete } from './delete.js';

@@ -1,7 +1,7 @@
 import { oneLine } from '@synod/core/text';
 import type { MessageReport } from '@synod/durable-actors';
-import { addressText, kindText } from '../../actor-tables.js';
-import { EXIT, usageError } from '../cli-error.js';
+import { addressText, kindText } from '../../text/actor-tables.js';
+import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { jsonLine } from './output.js';
 import { RemoteActors } from './remote-actors.js';

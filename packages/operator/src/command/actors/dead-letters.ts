@@ -1,8 +1,8 @@
 import type { DeadLetterReport, MessageReport } from '@synod/durable-actors';
-import { deadLetterTable, messageTable } from '../../actor-tables.js';
-import { CliError, EXIT, usageError } from '../cli-error.js';
+import { deadLetterTable, messageTable } from '../../text/actor-tables.js';
+import { counted, countText } from '../../text/format.js';
+import { CliError, EXIT, usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
-import { counted, countText } from '../format.js';
 import { ProgressLine } from '../sqlite/progress-line.js';
 import { caveatsOf, jsonLine, tablesText } from './output.js';
 import { RemoteActors } from './remote-actors.js';

@@ -1,6 +1,6 @@
 import { oneLine } from '@synod/core/text';
-import { addressText } from '../../actor-tables.js';
-import { EXIT, usageError } from '../cli-error.js';
+import { addressText } from '../../text/actor-tables.js';
+import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { jsonLine } from './output.js';
 import { RemoteActors, ROUTES_SINCE } from './remote-actors.js';

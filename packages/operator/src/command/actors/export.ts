@@ -1,10 +1,10 @@
 import { createReadStream } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
-import { jsonFrom, sendRequest } from '../admin-http-client.js';
-import { ConnectionLostError, EXIT, usageError } from '../cli-error.js';
+import { countText } from '../../text/format.js';
+import { jsonFrom, sendRequest } from '../../view/admin-http-client.js';
+import { ConnectionLostError, EXIT, usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { decryptedBackup, KEY_HELP } from '../decrypted-backup.js';
-import { countText } from '../format.js';
 import { asCliError } from '../sqlite/file-errors.js';
 import { ProgressLine } from '../sqlite/progress-line.js';
 import { jsonLine, printLines } from './output.js';

@@ -1,5 +1,5 @@
 import type { HistoryReport } from '@synod/durable-actors';
-import { CliError, EXIT, usageError } from '../cli-error.js';
+import { CliError, EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, printLines } from './output.js';
 import { RemoteActors, ROUTES_SINCE } from './remote-actors.js';

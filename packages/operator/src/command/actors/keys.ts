@@ -1,6 +1,6 @@
 import { oneLine } from '@synod/core/text';
 import type { KeyReport } from '@synod/durable-actors';
-import { EXIT, usageError } from '../cli-error.js';
+import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, printLines } from './output.js';
 import { RemoteActors, ROUTES_SINCE } from './remote-actors.js';

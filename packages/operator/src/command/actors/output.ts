@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { oneLine } from '@synod/core/text';
-import { STALE_REPLICA_WARNING, type TextTable } from '../../actor-tables.js';
+import { STALE_REPLICA_WARNING, type TextTable } from '../../text/actor-tables.js';
+import { formatList, table } from '../../text/format.js';
 import type { Invocation } from '../command-interface.js';
-import { formatList, table } from '../format.js';
 
 /** Formats one line of JSON. It also escapes the control characters that JSON allows, which does not change the value. */
 export const jsonLine = (value: unknown): string => oneLine(JSON.stringify(value));

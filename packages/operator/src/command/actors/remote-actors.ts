@@ -1,10 +1,10 @@
 import { oneLine } from '@synod/core/text';
 import type { ActorAddress, TurnReport } from '@synod/durable-actors';
-import type { AdminAddress } from '../admin-address.js';
-import { jsonFrom, sendRequest } from '../admin-http-client.js';
-import { CliError, EXIT, isTransient, usageError } from '../cli-error.js';
-import { actorStatusOf } from '../cluster/actor-status.js';
-import { fetchStatuses } from '../cluster/fetch-statuses.js';
+import { actorStatusOf } from '../../view/actor-status.js';
+import type { AdminAddress } from '../../view/admin-address.js';
+import { jsonFrom, sendRequest } from '../../view/admin-http-client.js';
+import { CliError, EXIT, isTransient, usageError } from '../../view/cli-error.js';
+import { fetchStatuses } from '../../view/fetch-statuses.js';
 import type { Invocation } from '../command-interface.js';
 
 /** Max time in ms to wait for a response. It covers the node's own deadlines for a read and a write, and the scan of a large store. */

@@ -1,6 +1,6 @@
 import type { ActorReport } from '@synod/durable-actors';
-import { actorTables } from '../../actor-tables.js';
-import { EXIT, usageError } from '../cli-error.js';
+import { actorTables } from '../../text/actor-tables.js';
+import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, tablesText } from './output.js';
 import { RemoteActors } from './remote-actors.js';

@@ -7,7 +7,7 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { fileCopy } from '@synod/storage-file';
 import { levelCopy } from '@synod/storage-level';
 import { from, lastValueFrom } from 'rxjs';
-import { CliError, EXIT } from '../cli-error.js';
+import { CliError, EXIT } from '../../view/cli-error.js';
 
 /** A summary of the persisted data of one role in a group. */
 export interface RoleDataSummary {

@@ -1,6 +1,6 @@
+import { formatList } from '../../text/format.js';
 import { changeMembers, type RequestedChange } from '../change-members.js';
 import type { Invocation } from '../command-interface.js';
-import { formatList } from '../format.js';
 import type { Pod } from './pods.js';
 
 /** Changes the members through the given pods. It asks for no confirmation, and never overrides the cluster's own refusals. */

@@ -1,4 +1,4 @@
-import { EXIT, usageError } from '../cli-error.js';
+import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { prepare, refuseRestoreInPlace } from './prepare.js';
 import { reconcile } from './reconcile.js';

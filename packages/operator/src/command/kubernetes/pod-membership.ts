@@ -1,6 +1,6 @@
 import type { Member } from '@synod/core';
+import { formatList } from '../../text/format.js';
 import { votersOf } from '../../voters-after-change.js';
-import { formatList } from '../format.js';
 import { isSurplus, type Pod, podNames, type StatefulSet } from './pods.js';
 
 const majorityOf = (voters: readonly string[]): number => Math.floor(voters.length / 2) + 1;

@@ -1,10 +1,10 @@
 import { lookup } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
-import type { OperatorStatus } from '../../http/status.js';
-import type { AdminAddress } from '../admin-address.js';
-import { CliError, EXIT } from '../cli-error.js';
-import { fetchStatus } from '../cluster/fetch-statuses.js';
-import { assertSingleCluster } from '../cluster/single-cluster.js';
+import type { OperatorStatus } from '../../status/status.js';
+import type { AdminAddress } from '../../view/admin-address.js';
+import { CliError, EXIT } from '../../view/cli-error.js';
+import { fetchStatus } from '../../view/fetch-statuses.js';
+import { assertSingleCluster } from '../../view/single-cluster.js';
 
 /** The desired state of a StatefulSet, whose pods `NAME-0`, `NAME-1` and so on are nodes of the same names. */
 export interface StatefulSet {

@@ -1,7 +1,7 @@
-import { CliError, EXIT } from '../cli-error.js';
-import { fetchStatus } from '../cluster/fetch-statuses.js';
+import { formatList } from '../../text/format.js';
+import { CliError, EXIT } from '../../view/cli-error.js';
+import { fetchStatus } from '../../view/fetch-statuses.js';
 import type { Invocation } from '../command-interface.js';
-import { formatList } from '../format.js';
 import { changePods } from './change-pods.js';
 import { PodMembership } from './pod-membership.js';
 import { fetchPods, podAddresses, type StatefulSet } from './pods.js';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CliError } from '../cli-error.js';
+import { formatList } from '../../text/format.js';
+import { CliError } from '../../view/cli-error.js';
 import type { Invocation } from '../command-interface.js';
-import { formatList } from '../format.js';
 import { changePods } from './change-pods.js';
 import { PodMembership } from './pod-membership.js';
 import { fetchPods, type Pod, podAddresses, podNames, type StatefulSet } from './pods.js';

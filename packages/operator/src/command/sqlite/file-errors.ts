@@ -1,5 +1,5 @@
 import { oneLine } from '@synod/core/text';
-import { CliError, EXIT } from '../cli-error.js';
+import { CliError, EXIT } from '../../view/cli-error.js';
 
 /** Converts an error with a code, from the library or from the system, into a `CliError`. Any other error is a bug, and stays as it is. */
 export const asCliError = (error: unknown, describe: (reason: string) => string): unknown => {

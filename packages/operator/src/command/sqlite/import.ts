@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
 import { oneLine } from '@synod/core/text';
-import { CliError, EXIT, usageError } from '../cli-error.js';
+import { countText } from '../../text/format.js';
+import { CliError, EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
-import { countText } from '../format.js';
 import { interruptible } from '../interrupt.js';
 import { asCliError, interruptedError } from './file-errors.js';
 import { ProgressLine } from './progress-line.js';

@@ -1,5 +1,5 @@
+import { bytesText } from '../../text/format.js';
 import type { Invocation } from '../command-interface.js';
-import { bytesText } from '../format.js';
 
 /** Min interval in ms between progress updates on a terminal. */
 const TERMINAL_INTERVAL_MS = 250;

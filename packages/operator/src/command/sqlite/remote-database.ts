@@ -1,9 +1,9 @@
 import type { AdminResult } from '@synod/sqlite';
 import type { DatabaseInfo } from '../../http/sqlite.js';
-import type { AdminAddress } from '../admin-address.js';
-import { type AdminRequestOptions, jsonFrom, sendRequest } from '../admin-http-client.js';
-import { CliError, EXIT, isTransient, usageError } from '../cli-error.js';
-import { fetchStatuses } from '../cluster/fetch-statuses.js';
+import type { AdminAddress } from '../../view/admin-address.js';
+import { type AdminRequestOptions, jsonFrom, sendRequest } from '../../view/admin-http-client.js';
+import { CliError, EXIT, isTransient, usageError } from '../../view/cli-error.js';
+import { fetchStatuses } from '../../view/fetch-statuses.js';
 import type { Invocation } from '../command-interface.js';
 
 /**

@@ -1,7 +1,7 @@
 import { oneLine } from '@synod/core/text';
 import type { AdminResult } from '@synod/sqlite';
-import { CliError, EXIT } from '../cli-error.js';
-import { countText } from '../format.js';
+import { countText } from '../../text/format.js';
+import { CliError, EXIT } from '../../view/cli-error.js';
 import type { RemoteDatabase } from './remote-database.js';
 import { resultLines } from './result-text.js';
 import { type ScriptStatement, StatementSplitter } from './statement-splitter.js';

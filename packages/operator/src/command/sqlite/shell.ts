@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { StringDecoder } from 'node:string_decoder';
 import { oneLine } from '@synod/core/text';
-import { CliError, EXIT } from '../cli-error.js';
+import { CliError, EXIT } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { RemoteDatabase } from './remote-database.js';
 import { DOT_COMMANDS_HELP, ShellSession } from './shell-session.js';

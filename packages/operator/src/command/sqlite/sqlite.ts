@@ -1,7 +1,7 @@
 import { nearest } from '@synod/core/text';
-import { usageError } from '../cli-error.js';
+import { table } from '../../text/format.js';
+import { usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
-import { table } from '../format.js';
 import { sqliteExport } from './export.js';
 import { sqliteImport } from './import.js';
 import { sqliteShell } from './shell.js';

@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip, type Gzip } from 'node:zlib';
 import { KIND, type TraceHeader } from '../../recorder/format.js';
-import { CliError, EXIT } from '../cli-error.js';
+import { CliError, EXIT } from '../../view/cli-error.js';
 
 /** Traces written within this many ms of each other belong to the same incident, since some nodes notice it later than others. */
 const INCIDENT_WINDOW_MS = 60_000;

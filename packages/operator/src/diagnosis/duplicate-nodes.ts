@@ -1,0 +1,43 @@
+import { formatList } from '../text/format.js';
+import type { NodeView } from '../view/cluster-view.js';
+import { diagnosisOf } from '../view/cluster-view.js';
+import { groupByValue } from '../view/group-by-value.js';
+import type { Check } from './finding.js';
+
+/** Max age in ms of a duplicate-node warning that still counts. A refused node retries within seconds, which renews the warning. */
+const MAX_WARNING_AGE_MS = 15_000;
+
+/** A node name that two running processes use. */
+interface DuplicateNode {
+  readonly name: string;
+  /** The address of the process that the other nodes accept. */
+  readonly at: string;
+  /** The nodes that report refusing the second process that uses this node name. */
+  readonly by: readonly string[];
+}
+
+/** Returns the node names that two running processes use, according to the nodes' recent warnings. */
+export const findDuplicates = (nodes: readonly NodeView[]): readonly DuplicateNode[] => {
+  const reported = nodes.flatMap(({ name: by, status }) =>
+    (status?.warnings ?? []).flatMap((warning): [string, string][] => {
+      const found = diagnosisOf(warning);
+      const isRecent = warning.at > (status?.time ?? 0) - MAX_WARNING_AGE_MS;
+      return found?.code === 'DUPLICATE_NODE' && isRecent ? [[by, JSON.stringify([found.node, found.at])]] : [];
+    }),
+  );
+  return [...groupByValue(reported)].map(([key, by]) => {
+    const [name, at] = JSON.parse(key) as [string, string];
+    return { name, at, by: [...new Set(by)].filter((node) => node !== name) };
+  });
+};
+
+/** Reports duplicate nodes: nodes that were started a second time at another address. */
+export const duplicateNodes: Check = ({ nodes }) =>
+  findDuplicates(nodes).map(({ name, at, by }) => ({
+    code: 'DUPLICATE_NODE',
+    weight: 'may soon',
+    text: `Two nodes run under the name ${name}. ${by.length === 0 ? 'The other nodes' : formatList(by)} ${by.length === 1 ? 'accepts' : 'accept'} the one at ${at}, and ${by.length === 1 ? 'refuses' : 'refuse'} the duplicate.`,
+    advice: `Stop the duplicate; the node at ${at} is not affected. To add a node, start it with its own name and an empty directory.`,
+    short: 'runs twice',
+    nodes: [name],
+  }));

@@ -1,0 +1,22 @@
+import { formatList, groupsText } from '../text/format.js';
+import { groupByValue } from '../view/group-by-value.js';
+import { irreplaceableVotersOf } from './emptied-nodes.js';
+import type { Check } from './finding.js';
+import { RECOVERY_STEPS } from './outages.js';
+
+/** Reports groups that still have a leader, although the voters that have their data could not elect another. */
+export const lostElectionQuorums: Check = ({ groups }) =>
+  [...groupByValue(groups.map((group) => [group.name, JSON.stringify(irreplaceableVotersOf(group))] as const))].flatMap(([key, names]) => {
+    const nodes = JSON.parse(key) as string[];
+    if (nodes.length === 0) return [];
+    return {
+      code: 'ELECTION_QUORUM_LOST',
+      weight: 'may soon',
+      text: `Without the previous data of ${formatList(nodes)}, the quorum rule of ${groupsText(names)} allows neither an election nor a replacement. Writes stop at the next election.`,
+      step: 'RETURN_DATA',
+      advice: `Keep the leader running, and restart ${formatList(nodes)} on the previous data: check that the volumes are mounted. If that data is permanently lost, ${RECOVERY_STEPS}`,
+      short: 'no vote',
+      nodes,
+      groups: names,
+    };
+  });

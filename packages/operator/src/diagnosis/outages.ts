@@ -1,0 +1,312 @@
+/** Turns the verdicts of groups and nodes into findings, by adding the remedy for each cause. */
+
+import type { OutageCause } from '@synod/core/text';
+import { isOnlyBehind } from '../reported-verdict.js';
+import { CAUSE_LABELS, formatList, groupsText, sentence, withCommands } from '../text/format.js';
+import { type ClusterView, type GroupView, isGroupWide, isHanging, isUp, isWarmingUp } from '../view/cluster-view.js';
+import { groupByValue } from '../view/group-by-value.js';
+import { findDuplicates } from './duplicate-nodes.js';
+import { emptiedNodesIn, refusalsWithoutId } from './emptied-nodes.js';
+import type { Check, Finding } from './finding.js';
+import { awaitsBootstrap, downListedLeadersOf, type LostQuorum, lostQuorumOf } from './lost-quorum.js';
+import { DO_NOT_DELETE_ADVICE, disksText } from './low-disk-space.js';
+import { quarantineFindings } from './quarantined.js';
+import { acceptsConnections, peersUnableToReach } from './reachability.js';
+import { haveSeveralTransports } from './transport-mismatch.js';
+import { lacksQuorumRule, rolledBackRemedy } from './unknown-quorum-rules.js';
+
+/** Some nodes that do not serve some groups, for one reason. */
+interface Outage {
+  readonly cause: OutageCause;
+  readonly reason: string;
+  readonly reads: boolean;
+  readonly nodes: readonly string[];
+  readonly groups: readonly GroupView[];
+  /** True if no node serves these groups. */
+  readonly isTotal: boolean;
+}
+
+/** Reports the groups that no node can serve. */
+export const groupOutages: Check = (view) => findingsFor(view, true);
+
+/** Reports the nodes that cannot serve a group for a cause of their own. */
+export const nodeOutages: Check = (view) => findingsFor(view, false);
+
+const findingsFor = (view: ClusterView, isTotal: boolean): readonly Finding[] => {
+  const outages = outagesOf(view).filter((outage) => outage.isTotal === isTotal);
+  return [...groupByValue(outages.map((outage) => [outage, outage.cause] as const))].flatMap(([cause, all]) =>
+    // A node of a later release may report a cause that this one does not know.
+    (EXPLAIN[cause] ?? advise('Check the log of that node.'))(all, view),
+  );
+};
+
+/** Collects the verdicts that have a cause. Nodes with the same reason in the same groups share one outage. */
+const outagesOf = (view: ClusterView): readonly Outage[] => {
+  const reported = view.groups.flatMap((group) =>
+    [...group.told].flatMap(([node, { verdict }]) => {
+      const { cause, reason = '', reads } = verdict;
+      if (cause === undefined) return [];
+      // Replicas may have stopped for different causes, which all fail the same check.
+      const isTotal = isGroupWide(group, view) && failedCheck(verdict) === failedCheck(group.verdict);
+      return [[{ node, group }, JSON.stringify({ cause, reason, reads, isTotal })] as const];
+    }),
+  );
+  return [...groupByValue(reported)].flatMap(([key, all]) => {
+    const groupsByNode = groupByValue(all.map(({ group, node }) => [group, node] as const));
+    const nodesByGroups = groupByValue([...groupsByNode].map(([node, groups]) => [node, groups.map(({ name }) => name).join()] as const));
+    return [...nodesByGroups.values()].map((nodes) => ({ ...JSON.parse(key), nodes, groups: groupsByNode.get(nodes[0] as string) }));
+  });
+};
+
+const failedCheck = ({ checks }: GroupView['verdict']): string | undefined => Object.entries(checks).find(([, passed]) => !passed)?.[0];
+
+const groupsIn = (outages: readonly Outage[]): readonly GroupView[] => [...new Set(outages.flatMap(({ groups }) => groups))];
+
+type Explainer = (outages: readonly Outage[], view: ClusterView) => readonly Finding[];
+
+const findingOf = ({ cause, reason, reads, nodes, groups, isTotal }: Outage, advice: string): Finding => {
+  const names = groups.map(({ name }) => name);
+  const subject = `${nodes.length === 1 ? 'Node' : 'Nodes'} ${formatList(nodes)}`;
+  const others = isTotal ? ', and no other node can' : groups.every(({ verdict }) => verdict.writes) ? ', although other nodes can' : '';
+  return {
+    code: cause,
+    weight: isTotal ? 'nothing commits' : 'may soon',
+    text: `${subject} cannot serve ${reads ? 'writes' : 'requests'} in ${groupsText(names)}${others}. ${sentence(withCommands(reason))}`,
+    advice,
+    short: CAUSE_LABELS[cause] ?? cause,
+    nodes,
+    groups: names,
+  };
+};
+
+const advise =
+  (advice: string): Explainer =>
+  (outages) =>
+    outages.map((outage) => findingOf(outage, advice));
+
+const leaderlessGroups: Explainer = (outages, view) => {
+  const byListed = groupByValue(groupsIn(outages).map((group) => [group, downListedLeadersOf(group, view)?.join()] as const));
+  return [...byListed].flatMap(([listed, groups]) =>
+    listed === undefined ? lostQuorums(groups, view) : [listedLeadersDown(groups, view)],
+  );
+};
+
+const listedLeadersDown = (groups: readonly GroupView[], view: ClusterView): Finding => {
+  const nodes = downListedLeadersOf(groups[0] as GroupView, view) ?? [];
+  const names = groups.map(({ name }) => name);
+  return {
+    code: 'LISTED_LEADERS_DOWN',
+    weight: 'nothing commits',
+    text: `Nothing can be decided in ${groupsText(names)}, although a quorum is up: election(…) lets only ${formatList(nodes)} lead.`,
+    advice: `${restartAdvice(view, nodes)}. If a disk is permanently lost, start its node with an empty directory: once no listed node has its data, another member leads. The group has lost no data, and needs no restore.`,
+    short: '',
+    nodes,
+    groups: names,
+  };
+};
+
+const lostQuorums = (blocked: readonly GroupView[], view: ClusterView): readonly Finding[] => {
+  const reasons = blocked.map((group) => [group.name, JSON.stringify(lostQuorumOf(group))] as const);
+  const unreachable = view.nodes.filter((node) => !isUp(node)).map(({ name }) => name);
+  return [...groupByValue(reasons)].map(([key, groups]) => {
+    const { text, code } = JSON.parse(key) as LostQuorum;
+    const affected = blocked.filter(({ name }) => groups.includes(name));
+    return {
+      code: 'NO_LEADER',
+      weight: 'nothing commits',
+      text: `Nothing can be decided in ${groupsText(groups)}. ${sentence(withCommands(text))}`,
+      ...((code !== 'VOTERS_LOST_DATA' && rolledBackRemedy(affected)) ||
+        quorumAdvice(view, code, unreachable, emptiedNodesIn(affected, view))),
+      short: '',
+      nodes: unreachable,
+      groups,
+    };
+  });
+};
+
+/** It follows the advice to bring the old data back, because an unmounted volume looks like a lost disk. */
+export const RECOVERY_STEPS =
+  'stop all nodes, and give them a new SYNOD_CLUSTER and an empty SYNOD_DATA. Run the first node once with SYNOD_RESTORE set to the surviving data directories and the newest backup, and then start all nodes and clients. SYNOD_PEERS must list the initialMembers of every group. A storage driver needs restoreNode with its copy() instead. For details and other programs, see "synod recover".';
+
+const quorumAdvice = (
+  view: ClusterView,
+  code: LostQuorum['code'],
+  unreachable: readonly string[],
+  emptied: readonly string[],
+): Pick<Finding, 'advice' | 'step'> => {
+  const RESUMES = 'the group resumes once a majority of the voting nodes is connected';
+  if (code === 'VOTERS_LOST_DATA')
+    return {
+      step: 'RETURN_DATA',
+      advice: `Restore the previous data of these nodes: check that their volumes are mounted. If it is permanently lost, the cluster has lost its majority: ${RECOVERY_STEPS}`,
+    };
+  if (haveSeveralTransports(view.nodes)) return { step: 'MATCH_TRANSPORTS', advice: 'See below: the nodes use different transports.' };
+  if (unreachable.length > 0)
+    return {
+      step: 'START_NODES',
+      advice: awaitsBootstrap(view)
+        ? `${restartAdvice(view, unreachable)}. No data is lost: nothing has been written yet.`
+        : `${restartAdvice(view, unreachable)}: ${RESUMES}. If their disks are permanently lost, ${RECOVERY_STEPS}`,
+    };
+  const starting = view.nodes.filter(isWarmingUp).map(({ name }) => name);
+  if (starting.length > 0)
+    return { step: 'WAIT', advice: `Wait: ${formatList(starting)} ${starting.length === 1 ? 'is' : 'are'} starting.` };
+  const isRefused = refusalsWithoutId(view);
+  const areConnected = view.nodes.every(({ name, missedBy }) => missedBy.every(({ node }) => isRefused(name, node)));
+  // Only a voter that restarts reports `VOTERS_LOST_DATA`. It also counts a majority, whereas the quorum rule or the roles may need more.
+  if (emptied.length > 0 && areConnected)
+    return {
+      step: 'RETURN_DATA',
+      advice: `Restart ${formatList(emptied)} on the previous data: check that the volumes are mounted. If that data is permanently lost, and this outage lasts for a minute with no other cause below, the remaining nodes cannot elect a leader: ${RECOVERY_STEPS}`,
+    };
+  const unsynced = view.nodes.filter(({ status }) => (status?.unsynced ?? 0) > 0).map(({ name }) => name);
+  if (unsynced.length > 0 && areConnected)
+    return {
+      step: 'CHECK_DISKS',
+      advice: `All nodes are connected, but writes to disk are pending on ${formatList(unsynced)}. If that lasts, check those disks.`,
+    };
+  return { advice: `Fix the cause that this report names; ${RESUMES}.` };
+};
+
+/** Returns advice on how to bring unreachable nodes back. */
+const restartAdvice = ({ nodes, silent }: ClusterView, unreachable: readonly string[]): string => {
+  const hung = nodes.filter(({ name, hangs }) => hangs && unreachable.includes(name)).map(({ name }) => name);
+  const accepting = nodes
+    .filter(({ name, missedBy }) => unreachable.includes(name) && acceptsConnections(missedBy))
+    .map(({ name }) => name);
+  if (accepting.length > 0) return `See below why ${formatList(accepting)} cannot be reached, although the address accepts connections`;
+  if (hung.length > 0) return `Resume ${formatList(hung)}, which ${hung.length === 1 ? 'is' : 'are'} hung`;
+  return `Start ${silent.some(isHanging) ? `those of ${formatList(unreachable)} that are not running` : formatList(unreachable)}, or repair the network between the nodes`;
+};
+
+/** Skips the nodes that other checks report: those that are starting, were started twice, lack the quorum rule, or are unreachable by all peers. */
+const cutOffNodes: Explainer = (outages, { nodes }) => {
+  const isExplained = (name: string): boolean =>
+    findDuplicates(nodes).some((copy) => copy.name === name) ||
+    nodes.some(
+      (node) => node.name === name && (isWarmingUp(node) || (node.heardBy.length === 0 && peersUnableToReach(node, nodes).length > 0)),
+    );
+  return outages.flatMap((outage) => {
+    const lacksRule = (node: string): boolean => outage.groups.every(({ told: reports }) => lacksQuorumRule(reports.get(node)));
+    const cutOff = outage.nodes.filter((node) => !isExplained(node) && !lacksRule(node));
+    if (cutOff.length === 0) return [];
+    const names = formatList(cutOff);
+    // The refused frames may come from another cluster, so the network remains a possible cause.
+    const advice = nodes.some(({ name, status }) => cutOff.includes(name) && status?.refusal !== undefined)
+      ? `Give ${names} the same cluster name, groups, protocol options, initialMembers and maxFrameBytes as the other nodes; until then, send requests to them. If the settings already match, check the network.`
+      : `Repair the network between ${names} and the other nodes; until then, send requests to them.`;
+    return [{ ...findingOf({ ...outage, nodes: cutOff }, advice), code: 'SERVES_NOBODY', short: 'unavailable' }];
+  });
+};
+
+const fullDisks: Explainer = (outages, view) =>
+  outages.map((outage) => {
+    const [[leader], [group]] = [outage.nodes, outage.groups];
+    const nodes = group?.told.get(leader as string)?.fullDisks as readonly string[];
+    const advice = `Free some space or enlarge the disks; new commands are then accepted again, without a restart. ${DO_NOT_DELETE_ADVICE}`;
+    const groups = groupsText(outage.groups.map(({ name }) => name));
+    return {
+      ...findingOf(outage, advice),
+      text: `New commands are refused in ${groups}, but reads still work: the ${disksText(nodes, view.nodes)} ${nodes.length === 1 ? 'is' : 'are'} nearly full.`,
+      nodes,
+    };
+  });
+
+/** The finding's nodes are the silent replicas, because the remedy applies to them. */
+const fullWitnesses: Explainer = (outages) =>
+  outages.map((outage) => {
+    const shortage = outage.groups[0]?.told.get(outage.nodes[0] as string)?.witnessShortage;
+    const nodes = (shortage as { readonly replicas: readonly string[] } | undefined)?.replicas ?? [];
+    const advice = `Start ${formatList(nodes)}. If a machine is permanently lost, replace or remove its node. Keep the witness running: the quorum needs it, and a restart frees no memory.`;
+    const groups = groupsText(outage.groups.map(({ name }) => name));
+    return {
+      ...findingOf(outage, advice),
+      text: `Only reads and deletions work in ${groups}. ${sentence(outage.reason)}`,
+      short: '',
+      nodes,
+    };
+  });
+
+/** Adds the replica's own explanation of its health state. */
+const unhealthyReplicas =
+  (advice: string): Explainer =>
+  (outages) =>
+    outages.map((outage) => {
+      const reason = outage.groups[0]?.told.get(outage.nodes[0] as string)?.health?.reason;
+      return findingOf(reason === undefined ? outage : { ...outage, reason: `${outage.reason}: ${reason}` }, advice);
+    });
+
+/** Returns true if the responding voters have all truncated entries that every responding replica lacks. */
+const lacksState = ({ told, members }: GroupView): boolean => {
+  const reports = members.flatMap((node) => told.get(node) ?? []);
+  const logStarts = reports.flatMap(({ admitted, truncatedBelow }) =>
+    admitted && typeof truncatedBelow === 'number' ? truncatedBelow : [],
+  );
+  return logStarts.length > 0 && reports.every(({ applied }) => applied === undefined || applied < Math.min(...logStarts));
+};
+
+const stalledReplicas: Explainer = (outages) =>
+  outages.flatMap((outage): readonly Finding[] => {
+    const { isTotal, nodes, groups } = outage;
+    const areBehind = nodes.every((node) => isOnlyBehind(groups[0]?.told.get(node) ?? { roles: [] }));
+    // The `laggingNodes` check reports a node that catches up while others serve.
+    if (areBehind && !isTotal) return [];
+    if (!areBehind || !groups.some(lacksState))
+      return [findingOf(outage, 'Check the log of that node for what it waits for, and start all nodes that are down.')];
+    const advice = `The log no longer has the missing entries, and no responding replica has the state. Start the replicas that are down, or restart ${formatList(nodes)} on the previous data: check that the volumes are mounted. If that data is permanently lost, ${RECOVERY_STEPS}`;
+    return [{ ...findingOf(outage, advice), step: 'RETURN_DATA' }];
+  });
+
+const BUDGET_SETTINGS = 'SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store';
+const FREE_MEMORY_ADVICE = `Reads and deletions still work. Delete data (a replicated value must declare that command in "removes"), or raise the budget: ${BUDGET_SETTINGS}.`;
+
+const clientsRefusedBy = ({ told }: GroupView): readonly string[] =>
+  [...new Set([...told.values()].flatMap((report) => report.clientsRefusedBy ?? []))].sort();
+
+/** Reports the groups that refuse the writes of clients, although some members still serve their own callers. */
+export const refusedClients: Check = (view) => {
+  const refusing = view.groups.filter((group) => clientsRefusedBy(group).length > 0 && !isGroupWide(group, view));
+  return [...groupByValue(refusing.map((group) => [group.name, clientsRefusedBy(group).join()] as const))].map(([key, groups]) => {
+    const nodes = key.split(',');
+    return {
+      code: 'CLIENTS_REFUSED',
+      weight: 'nothing commits',
+      text: `Clients cannot add data to ${groupsText(groups)}: the memory of ${formatList(nodes)} is full, and the responding replicas with free memory are no majority.`,
+      advice: `${FREE_MEMORY_ADVICE} Start the replicas that are down, and restart a node whose program leaks memory.`,
+      short: CAUSE_LABELS.MEMORY_FULL,
+      nodes,
+      groups,
+    };
+  });
+};
+
+/** Skips a node that copies a state: it holds two for that time, and the `laggingNodes` check reports it. */
+const fullMemory: Explainer = (outages, view) =>
+  outages.flatMap((outage) => {
+    const nodes = outage.nodes.filter((node) => outage.isTotal || !view.groups.some(({ told }) => told.get(node)?.isCopyingState));
+    if (nodes.length === 0) return [];
+    const isOutnumbered = outage.groups.some((group) => group.verdict.writes && clientsRefusedBy(group).length === 0);
+    const advice = isOutnumbered
+      ? `Restart ${formatList(nodes)}${nodes.length === 1 ? ', or raise its budget' : ' one at a time, or raise their budgets'}: ${BUDGET_SETTINGS}. A full replica keeps executing the writes that the others accept, so the system may kill it.`
+      : FREE_MEMORY_ADVICE;
+    return [{ ...findingOf({ ...outage, nodes }, advice), step: isOutnumbered ? 'RESTART_OR_RAISE_BUDGET' : 'FREE_MEMORY' }];
+  });
+
+const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
+  // The `notRunning` check reports these nodes, including those that have no groups yet.
+  NOT_RUNNING: () => [],
+  THREAD_BLOCKED: advise(
+    'Wait if the state machine is saving or loading a large state. If a command hangs, the node fails at its timeout: restart it until it has quarantined the command.',
+  ),
+  NO_QUORUM: (outages, view) => (outages[0]?.isTotal ? leaderlessGroups : cutOffNodes)(outages, view),
+  NO_REPLICA: advise('Start one of those nodes, or repair the network to it.'),
+  COMMAND_QUARANTINED: (outages) => quarantineFindings(groupsIn(outages), outages[0]?.isTotal ? 'nothing commits' : 'may soon'),
+  REPLICA_CHECKING: unhealthyReplicas('The replica waits for the results of the other replicas. Start the nodes that are down.'),
+  REPLICA_REPAIRING: unhealthyReplicas('Wait while the replica copies the state of another node, unless it cannot save its own.'),
+  REPLICA_FAILED: unhealthyReplicas('The node stops. Its log shows the error and the remedy.'),
+  REPLICA_STALLED: stalledReplicas,
+  DISKS_FULL: fullDisks,
+  LOG_FULL: advise('Start the replicas that are down, or remove them from the members. If all are up, check why their snapshots fail.'),
+  WITNESS_FULL: fullWitnesses,
+  MEMORY_FULL: fullMemory,
+};

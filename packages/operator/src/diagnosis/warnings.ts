@@ -1,0 +1,241 @@
+import type { ConnectionDiagnosis } from '@synod/core/text';
+import { bytesText, formatList, groupsText, sentence, withCommands } from '../text/format.js';
+import { diagnosisOf, type GroupView, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';
+import { groupByValue } from '../view/group-by-value.js';
+import type { Check, Finding } from './finding.js';
+import { haveSeveralTransports } from './transport-mismatch.js';
+
+/** Max age in ms of a one-off warning that is still reported. The node repeats the warning if the problem recurs. */
+const MAX_WARNING_AGE_MS = 60_000;
+/**
+ * Max age in ms of a warning about a refused peer. Such a peer retries within seconds, which renews the warning while the problem lasts.
+ */
+const MAX_REFUSAL_AGE_MS = 15_000;
+/** Size in bytes from which a log that is retained for a lagging node is reported. */
+const LONG_LOG_BYTES = 256_000_000;
+
+/** Warning events that stay in effect until the node reports that they have ended. */
+const PERSISTENT_EVENTS = ['clock off', 'log time ahead', 'log time behind', 'served through another'];
+
+/** Warning events of a node that adds or replaces itself. They are obsolete once it votes. */
+const JOIN_EVENTS = ['joins', 'cannot join yet'];
+
+/** Warning events that the `warnings` check does not report, because other fields of a node's status carry the same information. */
+const SKIPPED_EVENTS = [
+  'disks full',
+  'command quarantined',
+  'replica health',
+  'generation refused',
+  'change waits',
+  'waiting',
+  'stepped down',
+  'failed',
+  'certificate runs out',
+];
+
+/** Reports the warnings that nodes have raised and not cleared. */
+export const warnings: Check = ({ nodes }) => {
+  const hasTransportMismatch = haveSeveralTransports(nodes);
+  const unreachable = nodes.filter((node) => !isUp(node)).map(({ name }) => name);
+  const warmedUp = nodes.filter((node) => !isWarmingUp(node)).map(({ name }) => name);
+  const reported = nodes.flatMap(({ name, status }) =>
+    (status?.warnings ?? [])
+      .filter(({ node }) => !unreachable.includes(String(node)))
+      // A transport mismatch is reported once, by its own check.
+      .filter(({ status: kind }) => !hasTransportMismatch || (kind !== 'refused' && kind !== 'dropped'))
+      // Skip warnings about messages dropped while a peer was not connected, because the node's status has the current connection state.
+      .filter((warning) => warning.status !== 'dropped' || diagnosisOf(warning)?.code !== 'NOT_CONNECTED')
+      .filter((warning) => diagnosisOf(warning)?.code !== 'DUPLICATE_NODE')
+      // Skip warnings about frames while the node still refuses some, because the `refusals` check reports those.
+      .filter(({ event }) => event !== 'frame refused' || status?.refusal === undefined)
+      .filter(({ event }) => event !== 'message too large' || status?.oversizedMessage === undefined)
+      // Skip clock-skew warnings if at least two clocks are known, because the `skewedClocks` check then compares their current values.
+      .filter(({ event }) => event !== 'clock off' || nodes.filter(({ clock }) => clock !== undefined).length < 2)
+      .filter(({ event }) => !JOIN_EVENTS.includes(event) || Object.values(status?.groups ?? {}).some(({ noVote }) => noVote !== undefined))
+      // Frames in flight are expected to be lost when a peer restarts, stalls or leaves the cluster.
+      .filter(
+        (warning) =>
+          warning.status !== 'dropped' ||
+          diagnosisOf(warning)?.code !== 'CONNECTION_LOST' ||
+          warning.node === undefined ||
+          (warmedUp.includes(String(warning.node)) && status?.peers[String(warning.node)] !== 'connected'),
+      )
+      .filter(
+        ({ event, status: kind, at }) =>
+          !SKIPPED_EVENTS.includes(event) &&
+          (PERSISTENT_EVENTS.includes(event) || at > (status?.time ?? 0) - (kind === 'refused' ? MAX_REFUSAL_AGE_MS : MAX_WARNING_AGE_MS)),
+      )
+      .map((warning): [string, string] => [
+        name,
+        JSON.stringify([warning.status ?? warning.event, warning.reason, diagnosisOf(warning)?.code]),
+      ]),
+  );
+  return [...groupByValue(reported)].map(([key, reporters]): Finding => {
+    const names = [...new Set(reporters)];
+    const [kind, reason, code] = JSON.parse(key) as [string, string, ConnectionDiagnosis['code'] | null];
+    const isBroker = kind === 'unreachable';
+    return {
+      code: kind.toUpperCase().replaceAll(' ', '_'),
+      weight: isBroker ? 'nothing commits' : 'note',
+      text: `${names.join(', ')}: ${sentence(withCommands(reason))}`,
+      advice: isBroker
+        ? 'All messages go through that broker: restart it, or repair the network to it.'
+        : kind === 'refused' && (code === 'TLS_UNTRUSTED' || nodes.some(hasExpiredCertificate))
+          ? CERTIFICATE_ADVICE
+          : (ADVICE[code ?? kind] ?? ADVICE[kind] ?? ''),
+      short: isBroker ? 'has no broker' : '',
+      nodes: names,
+    };
+  });
+};
+
+/** Advice for when one end of a TLS connection does not trust the other. */
+export const CERTIFICATE_ADVICE = 'Check the certificates of both ends: their expiry, their names and their issuer.';
+
+/** Advice by diagnosis code, or else by kind of warning. */
+const ADVICE: Readonly<Record<string, string>> = {
+  TOO_MANY_CLIENTS: 'Check that each process calls connect() only once, or raise maxConnections on every member.',
+  refused: 'Another program connects to that port, or a node of another cluster: check addresses, keys and cluster names.',
+  'frame refused': "Check the addresses and cluster names: nodes of another cluster may be configured with this node's address.",
+  'log time behind':
+    'Check that the clocks are correct ("synod clocks" shows them). Then run "synod clocks resync": it shows what will expire immediately, and resynchronizes log time.',
+  dropped: 'Check whether the network is too slow for the write load, or a node is overloaded.',
+};
+
+/**
+ * Reports nodes that have recently rejected incoming network messages from any sender, as when cluster names, groups or protocols differ.
+ */
+export const refusals: Check = ({ nodes }) =>
+  nodes.flatMap(({ name, status }): Finding[] =>
+    status?.refusal === undefined
+      ? []
+      : [
+          {
+            code: 'FRAMES_REFUSED',
+            weight: 'may soon',
+            text: `Node ${name} refuses messages from other nodes: ${status.refusal}.`,
+            advice:
+              'Nodes of one cluster need the same cluster name, groups, protocols and maxFrameBytes; other nodes need different addresses. A rollout that adds initialMembers to a group also causes this: finish it.',
+            short: 'refuses messages',
+            nodes: [name],
+          },
+        ],
+  );
+
+/** True if one of the node's certificates has expired, according to the node's own clock. */
+export const hasExpiredCertificate = ({ status }: NodeView): boolean =>
+  (status?.certificates ?? []).some(({ until }) => until <= (status?.time ?? 0));
+
+/** Reports expired certificates, which may be why nodes cannot connect. */
+export const expiredCertificates: Check = ({ nodes }) => certificateFindings(nodes, (until, now) => until <= now);
+
+/** Reports certificates that expire within days. */
+export const expiringCertificates: Check = ({ nodes }) => certificateFindings(nodes, (until, now) => until > now);
+
+const certificateFindings = (nodes: readonly NodeView[], matches: (until: number, now: number) => boolean): readonly Finding[] =>
+  nodes.flatMap(({ name, status }) =>
+    (status?.certificates ?? []).flatMap(({ until, warning, notReplaced }): Finding[] =>
+      warning === undefined || !matches(until, status?.time ?? 0)
+        ? []
+        : notReplaced !== undefined
+          ? [
+              {
+                code: 'CERTIFICATE_NOT_REPLACED',
+                weight: 'may soon',
+                text: sentence(warning),
+                advice: 'Install a key with its matching certificate. The node loads them within a minute; do not restart it before that.',
+                short: 'new certificate refused',
+                nodes: [name],
+              },
+            ]
+          : [
+              {
+                code: 'CERTIFICATE_RUNS_OUT',
+                weight: 'may soon',
+                text: sentence(warning),
+                advice:
+                  'Replace the old file with a new certificate. The node loads it within a minute; an older release needs a restart for its Redis port.',
+                short: until > (status?.time ?? 0) ? 'certificate expires soon' : 'certificate expired',
+                nodes: [name],
+              },
+            ],
+    ),
+  );
+
+/** Reports membership changes that are still in progress. */
+export const pendingMemberChanges: Check = ({ groups }) => [
+  ...changesAwaitingLeaders(groups),
+  ...changesInProgress(groups.filter((group) => leadersAwaitedIn(group) === undefined)),
+];
+
+const leadersAwaitedIn = ({ leader = '', told: reports }: GroupView): readonly string[] | undefined =>
+  reports.get(leader)?.changeAwaitsLeaders as readonly string[] | undefined;
+
+const changesAwaitingLeaders = (groups: readonly GroupView[]): readonly Finding[] =>
+  [...groupByValue(groups.map((group) => [group.name, JSON.stringify(leadersAwaitedIn(group) ?? [])] as const))].flatMap(([key, names]) => {
+    const nodes = JSON.parse(key) as readonly string[];
+    if (nodes.length === 0) return [];
+    return {
+      code: 'CHANGE_AWAITS_LISTED_LEADER',
+      weight: 'work fails',
+      text: `A membership change waits in ${groupsText(names)}: afterwards, election(…) would let only nodes lead that do not respond.`,
+      advice: `Start ${formatList(nodes)}. Otherwise interrupt the change, run "synod members remove ${nodes.join(' ')}", and then repeat it.`,
+      short: '',
+      nodes,
+      groups: names,
+    };
+  });
+
+const changesInProgress = (groups: readonly GroupView[]): readonly Finding[] =>
+  [
+    ...groupByValue(
+      groups.flatMap(({ name, told: reports }) =>
+        [...reports.values()].flatMap(({ change }) => (change === undefined ? [] : [[name, change] as const])),
+      ),
+    ),
+  ].map(
+    ([change, names]): Finding => ({
+      code: 'MEMBERS_CHANGING',
+      weight: 'note',
+      text: `A membership change is in progress in ${groupsText([...new Set(names)])}. ${sentence(withCommands(change))}`,
+      advice: 'Keep the nodes that are being removed running until it completes; "synod members" lists them.',
+      short: '',
+      nodes: [],
+      groups: [...new Set(names)],
+    }),
+  );
+
+/** Reports logs that cannot be truncated, and keep growing, because a node has not executed them. */
+export const longLogs: Check = ({ groups }) =>
+  groups.flatMap(({ name, told: reports, behind }): Finding[] => {
+    const bytes = Math.max(0, ...[...reports.values()].map(({ unforgettableBytes }) => Number(unforgettableBytes ?? 0)));
+    if (bytes < LONG_LOG_BYTES) return [];
+    const [slowest] = [...behind].sort(([, a], [, b]) => b - a);
+    return [
+      {
+        code: 'LONG_LOG',
+        weight: 'may soon',
+        text: `${bytesText(bytes)} of the log of group ${name} must be kept until ${slowest?.[0] ?? 'an unreachable node'} has executed them, and the log keeps growing.`,
+        advice: `Bring that node back. If it is permanently gone, remove it: "synod members remove ${slowest?.[0] ?? 'NODE'}".`,
+        short: '',
+        nodes: [],
+        groups: [name],
+      },
+    ];
+  });
+
+export const oversizedMessages: Check = ({ nodes }) =>
+  nodes.flatMap(({ name, status }) =>
+    status?.oversizedMessage === undefined
+      ? []
+      : [
+          {
+            code: 'MESSAGE_TOO_LARGE',
+            weight: 'may soon',
+            text: `Node ${name} cannot send a message: ${status.oversizedMessage}.`,
+            advice: 'If the cluster had larger frames before, restore that size. The stored commands are intact.',
+            short: 'message too large',
+            nodes: [name],
+          },
+        ],
+  );

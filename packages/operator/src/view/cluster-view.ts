@@ -1,0 +1,161 @@
+import type { GroupStatus } from '@synod/core';
+import { type ConnectionDiagnosis, groupVerdict, legacyText, type Verdict } from '@synod/core/text';
+import { reportedVerdict } from '../reported-verdict.js';
+import type { Warning } from '../status/active-warnings.js';
+import type { OperatorStatus } from '../status/status.js';
+import type { AdminAddress } from './admin-address.js';
+import type { CliError } from './cli-error.js';
+import type { StatusResult } from './status-result.js';
+
+/** The state of one node, as inferred from the status responses. */
+export interface NodeView {
+  readonly name: string;
+  /** The node's own status. Absent if the node was not queried or did not respond. */
+  readonly status?: OperatorStatus;
+  readonly place?: AdminAddress;
+  readonly clock?: { readonly least: number; readonly most: number };
+  /** True if the node's operator port accepts connections but does not respond, because its process is suspended or overloaded. */
+  readonly hangs?: true;
+  /** The nodes that are in contact with this node. */
+  readonly heardBy: readonly string[];
+  /** The nodes that have no connection to this node, each with the reason if it is known. */
+  readonly missedBy: readonly { readonly node: string; readonly why?: string; readonly diagnosis?: ConnectionDiagnosis | undefined }[];
+}
+
+/** The state of one group, as inferred from the status responses. */
+export interface GroupView {
+  readonly name: string;
+  /** Whether the group serves writes and reads, judging by the responding nodes. */
+  readonly verdict: Verdict;
+  readonly leader?: string;
+  readonly members: readonly string[];
+  /** All log entries below this slot are chosen. */
+  readonly chosen?: number;
+  /** Number of chosen entries that each node has not executed yet. */
+  readonly behind: ReadonlyMap<string, number>;
+  /** The group's status as reported by each responding node. */
+  readonly told: ReadonlyMap<string, GroupStatus & { readonly verdict: Verdict }>;
+}
+
+/** A view of the whole cluster, merged from the status responses of its nodes. */
+export interface ClusterView {
+  readonly nodes: readonly NodeView[];
+  readonly groups: readonly GroupView[];
+  /** Addresses at which no node responded. */
+  readonly silent: readonly { readonly place: AdminAddress; readonly problem: CliError }[];
+}
+
+export const viewOf = (answers: readonly StatusResult[]): ClusterView => {
+  const responses = answers.flatMap((answer) => ('status' in answer ? [answer] : []));
+  const statuses = responses.map(({ status }) => status);
+  const names = new Set(
+    statuses.flatMap(({ node, members, peers }) => [node, ...(members?.list.map((each) => each.node) ?? Object.keys(peers))]),
+  );
+  const groups = new Set(statuses.flatMap((status) => Object.keys(status.groups)));
+  const silent = answers.flatMap((answer) => ('problem' in answer ? [answer] : []));
+  const isPresumedUp = (name: string): boolean => silent.length === 0 || statuses.some(({ node }) => node === name);
+  const withoutStatus = [...names].filter((name) => !statuses.some(({ node }) => node === name));
+  // An admin address that does not respond reveals no node name. So mark the nodes that sent no status as hung only if their number equals
+  // that of the unresponsive addresses, and all those addresses hang (accept connections but never respond).
+  const hungNodes = silent.length > 0 && silent.length === withoutStatus.length && silent.every(isHanging) ? withoutStatus : [];
+  return {
+    nodes: [...names].sort().map((name) => {
+      const own = responses.find(({ status }) => status.node === name);
+      return { name, ...own, ...(hungNodes.includes(name) && { hangs: true }), ...reachabilityOf(name, statuses, isPresumedUp) };
+    }),
+    groups: [...groups].sort().map((name) => groupOf(name, statuses)),
+    silent,
+  };
+};
+
+/**
+ * Returns the machine-readable diagnosis of a connection warning. For nodes of older releases, which send only a message, it is derived
+ * from the text.
+ */
+export const diagnosisOf = ({ diagnosis, reason }: Warning): ConnectionDiagnosis | undefined => diagnosis ?? legacyText.warning(reason);
+
+export const isHanging = ({ problem }: ClusterView['silent'][number]): boolean => problem.portState === 'HUNG';
+
+/**
+ * Determines which running nodes can reach the node `name`, and which cannot. `isPresumedUp` decides for a node whose transport reports no
+ * connection state for `name`, unless that node has received nothing from `name` for half a minute.
+ */
+const reachabilityOf = (
+  name: string,
+  statuses: readonly OperatorStatus[],
+  isPresumedUp: (name: string) => boolean,
+): Pick<NodeView, 'heardBy' | 'missedBy'> => {
+  const others = statuses.filter(({ node, state }) => node !== name && state === 'running');
+  const canReach = ({ peers, members }: OperatorStatus): boolean => {
+    if (peers[name] === 'connected') return true;
+    if (peers[name] === 'disconnected' || members?.list.find(({ node }) => node === name)?.answers === false) return false;
+    return isPresumedUp(name);
+  };
+  return {
+    heardBy: others.filter(canReach).map(({ node }) => node),
+    missedBy: others
+      .filter((other) => !canReach(other))
+      .map(({ node, whyDisconnected, disconnectDiagnoses }) => {
+        const why = whyDisconnected?.[name];
+        return { node, ...(why !== undefined && { why, diagnosis: disconnectDiagnoses?.[name] ?? legacyText.disconnect(why) }) };
+      }),
+  };
+};
+
+const groupOf = (name: string, statuses: readonly OperatorStatus[]): GroupView => {
+  const reports: GroupView['told'] = new Map(
+    statuses.flatMap(({ node, state, groups: { [name]: report } }) =>
+      report === undefined ? [] : [[node, { ...report, verdict: reportedVerdict(report, state) }] as const],
+    ),
+  );
+  // Prefer the report of a node that considers itself the leader. A deposed leader that is unaware of its successor has chosen fewer slots.
+  const withLeader = [...reports]
+    .filter(([, { leader }]) => leader !== undefined)
+    .sort(([, a], [, b]) => (b.chosen ?? 0) - (a.chosen ?? 0));
+  const [, best] = withLeader.find(([node, { leader }]) => node === leader) ?? withLeader[0] ?? [];
+  const chosen = [...reports.values()].reduce<number | undefined>((max, each) => highest(max, each.chosen), undefined);
+  const executed = new Map(Object.entries((best?.executed ?? {}) as Readonly<Record<string, number>>));
+  for (const [node, { applied }] of reports) if (applied !== undefined) executed.set(node, applied);
+  const newest = [...reports.values()].reduce<GroupStatus | undefined>(
+    (max, each) => ((each.membersVersion ?? 0) > (max?.membersVersion ?? -1) ? each : max),
+    undefined,
+  );
+  return {
+    name,
+    verdict: groupVerdict([...reports.values()].map(({ verdict }) => verdict)),
+    ...(best?.leader !== undefined && { leader: best.leader }),
+    members: newest?.members ?? [],
+    ...(chosen !== undefined && { chosen }),
+    behind: new Map([...executed].map(([node, applied]) => [node, Math.max(0, (chosen ?? 0) - applied)])),
+    told: reports,
+  };
+};
+
+const highest = (a: number | undefined, b: number | undefined): number | undefined =>
+  a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
+
+/** Returns true if the group cannot decide anything, because it has no quorum. */
+export const isBlocked = ({ verdict }: GroupView): boolean => verdict.cause === 'NO_QUORUM';
+
+/** Returns true if the group has an outage that affects all nodes. Nodes that were not queried may still have a replica, and memory. */
+export const isGroupWide = ({ verdict: { cause } }: GroupView, view: ClusterView): boolean =>
+  cause !== undefined && (['NO_QUORUM', 'DISKS_FULL', 'LOG_FULL', 'WITNESS_FULL'].includes(cause) || unqueriedNodes(view).length === 0);
+
+/** Returns true if the node appears to be up: it responded, or another node is in contact with it. */
+export const isUp = ({ status, heardBy }: NodeView): boolean => status !== undefined || heardBy.length > 0;
+
+/** Returns the running nodes that were not queried, because fewer addresses were given than there are nodes. */
+export const unqueriedNodes = ({ nodes, silent }: ClusterView): readonly string[] => {
+  const withoutStatus = nodes.filter(({ status }) => status === undefined);
+  return withoutStatus.length <= silent.length ? [] : withoutStatus.filter((node) => isUp(node)).map(({ name }) => name);
+};
+
+/**
+ * Returns true if the node is starting, or has just started or resumed. Missing connections to it then do not indicate a fault of the node
+ * or the network.
+ */
+export const isWarmingUp = (node: NodeView): boolean =>
+  node.status?.state === 'starting' || node.status?.lately?.justStarted === true || hasJustResumed(node);
+
+/** Returns true if the node's process has just resumed from a stall, during which peers may have considered it dead. */
+export const hasJustResumed = ({ status }: NodeView): boolean => status?.lately?.stoodStill !== undefined;

@@ -1,0 +1,27 @@
+import type { SplitStatus } from '@synod/core';
+import { formatList } from '../text/format.js';
+import type { GroupView } from './cluster-view.js';
+
+/** Returns true if the replicas of a group differ, and no automatic repair ends that. */
+export const isSplit = ({ verdict }: GroupView): boolean => verdict.checks.agreement === false;
+
+/** Returns the nodes that cannot save their state of a group, each with the reason. */
+export const saveFailuresOf = ({ told }: GroupView): ReadonlyMap<string, string> =>
+  new Map([...told].flatMap(([node, { saveFailure }]) => (typeof saveFailure === 'string' ? [[node, saveFailure] as const] : [])));
+
+/** Returns the latest comparison without a majority that a node reports. Nodes of Synod 0.7 and earlier report none. */
+export const splitOf = ({ told }: GroupView): SplitStatus | undefined =>
+  [...told.values()]
+    .flatMap(({ split }) => (split as SplitStatus | undefined) ?? [])
+    .sort((a, b) => b.at - a.at || a.missing.length - b.missing.length)[0];
+
+/** Describes in full sentences which nodes agree, and the first difference. */
+export const formatSplit = ({ at, states, copies, missing, difference }: SplitStatus): string =>
+  [
+    `At slot ${at}, there are ${states.length} states: ${states.map((nodes) => `one on ${formatList(nodes)}`).join('; ')}`,
+    copies.length > 0 && `The state of ${formatList(copies)} may be a copy of another node's, and has no vote`,
+    missing.length > 0 && `The state of ${formatList(missing)} is unknown`,
+    difference,
+  ]
+    .flatMap((sentence) => (sentence ? `${sentence}.` : []))
+    .join(' ');

@@ -1,0 +1,13 @@
+import type { OperatorStatus } from '../status/status.js';
+import type { AdminAddress } from './admin-address.js';
+import type { CliError } from './cli-error.js';
+
+/** The result of a status request to one address. */
+export type StatusResult =
+  | {
+      readonly place: AdminAddress;
+      readonly status: OperatorStatus;
+      /** Lower and upper bound in ms on how far the node's clock is ahead of the local clock. The range is due to request latency. */
+      readonly clock: { readonly least: number; readonly most: number };
+    }
+  | { readonly place: AdminAddress; readonly problem: CliError };

@@ -1,1 +1,0 @@
-export type { ListenAddress } from '@synod/run/settings';

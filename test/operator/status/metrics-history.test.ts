@@ -1,0 +1,35 @@
+import type { Measures, NodeStatus } from '@synod/core';
+import { expect, test } from 'vitest';
+import { MetricsHistory } from '../../../packages/operator/src/status/metrics-history.js';
+import { quantile } from '../../../packages/operator/src/status/quantiles.js';
+
+/** A histogram with these counts in its first buckets: up to 0.1 ms, 0.2, 0.5, 1, 2, 5 and 10. */
+const ranges = (...counts: readonly number[]): readonly number[] => Array.from({ length: 16 }, (_, i) => counts[i] ?? 0);
+
+test('a quantile covers only the measurements since the previous sample, and lies within its bucket', () => {
+  const before = { ranges: ranges(1000) };
+  const now = { ranges: ranges(1000, 0, 0, 50, 49, 0, 1) };
+  expect(quantile(before, now, 0.5)).toBe(1);
+  expect(quantile(before, now, 0.99)).toBe(2);
+  expect(quantile(before, now, 1)).toBe(10);
+  expect(quantile(now, now, 0.5)).toBeUndefined();
+  expect(quantile(before, { ranges: ranges(1000).with(15, 7) }, 0.5)).toBe(5000);
+});
+
+test('a node keeps one hour of history, summed over its groups', () => {
+  let count = 0;
+  const measured = (name: string, group: string) => ({ name, group, count, sum: 0, longest: 0, ranges: ranges(0, 0, 0, count) });
+  const node = {
+    measures: () => ({ counts: [], sizes: [], durations: [measured('command', 'x'), measured('command', 'y')] }) as Measures,
+    status: () => ({ stateBytes: 7 }) as NodeStatus,
+  };
+  const hour = new MetricsHistory(node);
+  hour.sample();
+  expect(hour.all.curves).toMatchObject({ commands: [0], median: [null], slow: [null], state: [7] });
+  for (count = 1; count <= 200; count++) hour.sample();
+  const { every, curves } = hour.all;
+  expect(curves.commands.length * every).toBe(3_600_000);
+  expect(curves.median.at(-1)).toBeGreaterThan(0.5);
+  expect(curves.median.at(-1)).toBeLessThanOrEqual(1);
+  expect(JSON.stringify(hour.all).length).toBeLessThan(10_000);
+});
