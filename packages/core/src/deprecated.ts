@@ -83,6 +83,10 @@ export type {
   WriteVerification,
 } from './replication/divergence/write-verification.js';
 export type {
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
+  Gauges,
+} from './status/role-gauges.js';
+export type {
   /** @deprecated Import it from `@synod/core/storage` instead. */
   Disk,
   /** @deprecated Import it from `@synod/core/storage` instead. */
@@ -94,6 +98,24 @@ export type {
   /** @deprecated Import `PersistedData` from `@synod/core/storage` instead. */
   PersistedData as LeftData,
 } from './storage/offline-reader-interface.js';
+export type {
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
+  Purpose,
+  /** @deprecated Import `RecoveredGroupData` from `@synod/core/consensus` instead. */
+  RecoveredGroupData as Remains,
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
+  Salvage,
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
+  Salvaged,
+  /** @deprecated Import `SalvageReport` from `@synod/core/consensus` instead. */
+  SalvageReport as Extract,
+} from './storage/salvage-interfaces.js';
+export type {
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
+  GivesState,
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
+  StateFragment,
+} from './storage/snapshot-stream-interface.js';
 export type {
   /** @deprecated Import it from `@synod/core/storage` instead. */
   LogRecord,
@@ -234,29 +256,9 @@ export {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   type ClientPort,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
-  type Gauges,
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
   PROTOCOL,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   type Protocol,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   type RoleDefinition,
 } from './wiring/protocol.js';
-export type {
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
-  Purpose,
-  /** @deprecated Import `RecoveredGroupData` from `@synod/core/consensus` instead. */
-  RecoveredGroupData as Remains,
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
-  Salvage,
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
-  Salvaged,
-  /** @deprecated Import `SalvageReport` from `@synod/core/consensus` instead. */
-  SalvageReport as Extract,
-} from './wiring/salvage-interfaces.js';
-export type {
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
-  GivesState,
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
-  StateFragment,
-} from './wiring/snapshot-stream-interface.js';

@@ -1,6 +1,6 @@
 import { brandClass } from './duplicate-package-support.js';
-import type { ErrorDiagnosis, WitnessShortage } from './text/diagnosis-codes.js';
-import { describeShortage } from './text/verdict.js';
+import type { ErrorDiagnosis, WitnessShortage } from './status/diagnosis-codes.js';
+import { describeShortage } from './status/verdict.js';
 
 /** Base class of every error that Synod throws deliberately. `code` is stable across versions; the message is human-readable. */
 export class SynodError extends Error {

@@ -1,4 +1,4 @@
-import type { RoleGauges } from './actor.js';
+import type { RoleGauges } from '../status/role-gauges.js';
 import type { Address } from './address.js';
 import type { Envelope } from './envelope.js';
 

@@ -1,7 +1,7 @@
-import type { ConnectionDiagnosis } from '../text/diagnosis-codes.js';
+import type { ConnectionDiagnosis } from '../status/diagnosis-codes.js';
+import type { GroupStatus } from '../status/group-status.js';
 import type { Certificate } from '../transport/transport.js';
 import type { TransportSwapStatus } from '../transport/transport-swap-interface.js';
-import type { GroupStatus } from '../wiring/protocol.js';
 import type { NodeDurations } from './measures.js';
 
 /** A node's memory usage. The sizes are absent if the program bound a memory monitor of its own. */

@@ -31,7 +31,7 @@ export type {
   RecoveredGroupData as Remains,
   /** @deprecated Use `SalvageReport`. */
   SalvageReport as Extract,
-} from '../wiring/salvage-interfaces.js';
+} from '../storage/salvage-interfaces.js';
 export type {
   /** @deprecated Use `NodePort`. */
   NodePort as CallDoor,

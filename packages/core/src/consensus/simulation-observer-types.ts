@@ -2,7 +2,7 @@ import type { RecoveredRole } from '../actor/actor.js';
 import type { Address } from '../actor/address.js';
 import type { TraceEvent } from '../actor/effect.js';
 import type { Envelope } from '../actor/envelope.js';
-import type { GroupStatus } from '../wiring/protocol.js';
+import type { GroupStatus } from '../status/group-status.js';
 
 /**
  * The kind of crash, which determines the fate of unsynced writes: after a kill the kernel keeps them all; after a power cut any subset may

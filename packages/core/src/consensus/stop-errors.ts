@@ -1,7 +1,7 @@
 import { throwError } from 'rxjs';
 import { StoppedError } from '../errors.js';
 import { UnknownOutcomeError } from '../replication/client-types-and-errors.js';
-import { legacyText } from '../text/legacy-message-parsing.js';
+import { legacyText } from '../status/legacy-message-parsing.js';
 import type { ClientPort } from '../wiring/protocol.js';
 
 /** Builds the errors for calls that are still pending when their node stops or fails. After a failure, the errors include its cause. */

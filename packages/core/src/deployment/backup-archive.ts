@@ -3,9 +3,9 @@ import { BackupWriter } from '../encoding/backup-writer.js';
 import { concatBytes } from '../encoding/concat-bytes.js';
 import { surplusStates } from '../replication/divergence/saved-state-retention.js';
 import type { ReplacedState, StateArchive } from '../replication/divergence/state-archive.js';
+import { retryIfBlockedSync } from '../storage/retry-if-blocked.js';
 import { GROUP_NAME, NODE_IDENTITY, STORAGE } from '../wiring/injection-tokens.js';
 import { PROTOCOL } from '../wiring/protocol.js';
-import { retryIfBlockedSync } from '../wiring/retry-if-blocked.js';
 import { builtin, removeDirectory, syncDirectory, syncPath } from '../wiring/state-directories.js';
 
 /** The suffix of a group's directory, and the number of states that it keeps. Routine catch-ups must not displace a disputed state. */

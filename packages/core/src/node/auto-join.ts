@@ -19,8 +19,8 @@ import type { NodeStatus } from '../api/node-status.js';
 import type { StrandedGroups } from '../cluster/messages/catalog.js';
 import { errorFrom, RefusedError } from '../errors.js';
 import type { MemberChanges } from '../replication/client-types-and-errors.js';
+import type { GroupStatus } from '../status/group-status.js';
 import { AUTO_JOIN, REFUSE_AUTO_JOIN } from '../wiring/join-policy.js';
-import type { GroupStatus } from '../wiring/protocol.js';
 import type { NodeRuntime } from './node-runtime.js';
 import { isProgramUnproven$, type ProgramState } from './program-probation.js';
 

@@ -1,4 +1,4 @@
-import { UNDECODABLE_COMMAND } from '../text/legacy-message-parsing.js';
+import { UNDECODABLE_COMMAND } from '../status/legacy-message-parsing.js';
 import type { CommandFailure } from './apply-errors.js';
 import type { CapturedResults } from './captured-results.js';
 import { encodeCombinedResults, encodeSeparateResults, type Outcome } from './log/batch-encoding.js';

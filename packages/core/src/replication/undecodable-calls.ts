@@ -1,4 +1,4 @@
-import { legacyText } from '../text/legacy-message-parsing.js';
+import { legacyText } from '../status/legacy-message-parsing.js';
 import type { Outcome } from './log/batch-encoding.js';
 
 const utf8 = new TextDecoder();

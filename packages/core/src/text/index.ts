@@ -3,23 +3,23 @@
  * error messages. It is a separate entry point that loads quickly.
  */
 
+export type { ConnectionDiagnosis, Diagnosed, ErrorDiagnosis, NoVoteDiagnosis, ObstacleDiagnosis } from '../status/diagnosis-codes.js';
+export type { OutageCause, Verdict, VerdictCheck } from '../status/verdict.js';
 export { pemOfFile } from './decode-text-file.js';
-export type { ConnectionDiagnosis, Diagnosed, ErrorDiagnosis, NoVoteDiagnosis, ObstacleDiagnosis } from './diagnosis-codes.js';
-export type { OutageCause, Verdict, VerdictCheck } from './verdict.js';
 
 // ── Internal: only Synod's own packages and tests need these.
 
 /** @internal */
+export { legacyText } from '../status/legacy-message-parsing.js';
+/** @internal */
+export { groupVerdict, nodeVerdict, type VerdictEvidence } from '../status/verdict.js';
+/** @internal */
 export { textOfFile } from './decode-text-file.js';
 /** @internal */
 export { envFileMistakes } from './env-file-mistakes.js';
-/** @internal */
-export { legacyText } from './legacy-message-parsing.js';
 /** @internal */
 export { nearest, unknownOptions } from './option-names.js';
 /** @internal */
 export { oneLine } from './sanitize-line.js';
 /** @internal */
 export { TypoDetector } from './typo-detector.js';
-/** @internal */
-export { groupVerdict, nodeVerdict, type VerdictEvidence } from './verdict.js';

@@ -1,7 +1,8 @@
-import type { RecoveredRole, RoleGauges } from '../actor/actor.js';
+import type { RecoveredRole } from '../actor/actor.js';
 import type { Logger } from '../actor/logger.js';
 import type { Tracing } from '../actor/tracer.js';
 import type { ThreadUsage } from '../memory/memory-budget.js';
+import type { RoleGauges } from '../status/role-gauges.js';
 import type { TransportCapabilities } from '../transport/transport.js';
 import type { JoinPolicy } from '../wiring/join-policy.js';
 import type { PackedBuffers } from './packed-buffers.js';

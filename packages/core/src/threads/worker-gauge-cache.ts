@@ -1,5 +1,5 @@
-import type { RoleGauges } from '../actor/actor.js';
 import type { Address } from '../actor/address.js';
+import type { RoleGauges } from '../status/role-gauges.js';
 import type { ActorGauges, ComputedGauges } from './messages.js';
 
 /**

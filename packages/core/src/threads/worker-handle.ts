@@ -10,7 +10,6 @@ import {
   throwError,
   timer,
 } from 'rxjs';
-import type { RoleGauges } from '../actor/actor.js';
 import type { ActorSystem } from '../actor/actor-system.js';
 import { type Address, type AddressBook, EVERY_NODE } from '../actor/address.js';
 import type { Envelope } from '../actor/envelope.js';
@@ -24,6 +23,7 @@ import { errorFrom, SynodError } from '../errors.js';
 import { NO_USAGE, type ThreadUsage } from '../memory/memory-budget.js';
 import { formatGroupNames } from '../operations/admin/admin-context.js';
 import type { MetricsRegistry } from '../operations/monitoring/metrics-registry.js';
+import type { RoleGauges } from '../status/role-gauges.js';
 import type { SavedStatesLocation } from '../storage/storage.js';
 import type { FrameCodec } from '../transport/frame-codec.js';
 import type { Transport } from '../transport/transport.js';

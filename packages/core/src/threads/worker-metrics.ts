@@ -1,6 +1,6 @@
-import type { RoleGauges } from '../actor/actor.js';
 import type { Address } from '../actor/address.js';
 import type { Meter } from '../actor/meter.js';
+import type { RoleGauges } from '../status/role-gauges.js';
 import type { ActorGauges, ComputedGauges, MetricSamples } from './messages.js';
 import { plainAddress } from './serialize.js';
 

@@ -13,7 +13,7 @@ import {
   throwError,
   timer,
 } from 'rxjs';
-import type { RecoveredRole, RoleGauges } from '../actor/actor.js';
+import type { RecoveredRole } from '../actor/actor.js';
 import type { Address, AddressBook } from '../actor/address.js';
 import type { Envelope } from '../actor/envelope.js';
 import type { Outbox } from '../actor/system-dependencies.js';
@@ -23,6 +23,7 @@ import type { ModuleExports, Threads } from '../api/thread-port.js';
 import { HEARTBEAT_GROUP } from '../cluster/messages/heartbeat.js';
 import { NO_USAGE, type ThreadUsage } from '../memory/memory-budget.js';
 import { formatGroupNames } from '../operations/admin/admin-context.js';
+import type { RoleGauges } from '../status/role-gauges.js';
 import type { Recovered, Storage } from '../storage/storage.js';
 import type { ForwardToThread } from '../transport/frame-codec.js';
 import { closeAll$ } from '../wiring/close-all.js';

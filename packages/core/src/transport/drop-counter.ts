@@ -1,5 +1,5 @@
 import { asyncScheduler, type SchedulerLike, type Subscription } from 'rxjs';
-import type { ConnectionDiagnosis } from '../text/diagnosis-codes.js';
+import type { ConnectionDiagnosis } from '../status/diagnosis-codes.js';
 import { type DropReason, droppedStatus, dropText } from './drop-reasons.js';
 import type { TransportStatus } from './transport.js';
 

@@ -1,4 +1,4 @@
-import type { ConnectionDiagnosis, Diagnosed } from '../text/diagnosis-codes.js';
+import type { ConnectionDiagnosis, Diagnosed } from '../status/diagnosis-codes.js';
 import type { TransportStatus } from './transport.js';
 
 /** Why a transport dropped a frame: a text with a code, such as one of `DROP_REASONS`, or only a text. */

@@ -1,5 +1,5 @@
 import { ConfigurationError, errorFrom, StorageError } from '../errors.js';
-import { retryIfBlockedSync } from './retry-if-blocked.js';
+import { retryIfBlockedSync } from '../storage/retry-if-blocked.js';
 
 const OWNER_WRITE_MODE = 0o200;
 

@@ -3,11 +3,11 @@ import {
   type Evidence,
   HEALTHY,
   type Health,
-  type HealthCause,
   isTrusted,
   isVerified,
   transition,
 } from '../../../../packages/core/src/replication/health/health-transition.js';
+import type { HealthCause } from '../../../../packages/core/src/status/replica-health.js';
 
 const finding = (cause: HealthCause) => ({ cause, slot: 5, reason: cause });
 const suspected = (cause: HealthCause): Evidence => ({ kind: 'suspected', ...finding(cause) });

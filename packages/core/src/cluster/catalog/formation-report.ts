@@ -1,4 +1,4 @@
-import type { Gauges } from '../../wiring/protocol.js';
+import type { Gauges } from '../../status/role-gauges.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import type { FormationReport, UnformedGroup } from '../messages/catalog.js';

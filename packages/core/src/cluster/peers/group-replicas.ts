@@ -1,6 +1,6 @@
-import type { RoleGauges } from '../../actor/actor.js';
 import { hasRole } from '../../consensus/membership/configuration-helpers.js';
 import type { Member } from '../../replication/log/membership.js';
+import type { RoleGauges } from '../../status/role-gauges.js';
 import type { RemoteReplicas } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import type { MemoryReports } from './memory-reports.js';

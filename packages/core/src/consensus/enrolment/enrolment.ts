@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import { StorageError } from '../../errors.js';
-import type { Diagnosed, ObstacleDiagnosis } from '../../text/diagnosis-codes.js';
+import type { Diagnosed, ObstacleDiagnosis } from '../../status/diagnosis-codes.js';
 import { lagAllowanceMs } from '../lag-timeout-extension.js';
 import { type DataEpoch, type DataEpochs, includesEpoch, lastEpochOf, NO_EPOCHS } from './data-epochs.js';
 import type { DataDirectoryRecorded, RecordDataDirectory, RecordDataDirectoryRetryTimer } from './messages.js';

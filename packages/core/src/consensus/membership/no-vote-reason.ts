@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../actor/actor.js';
 import { hasGeneration, type Membership } from '../../replication/log/membership.js';
-import type { Diagnosed, NoVoteDiagnosis } from '../../text/diagnosis-codes.js';
+import type { Diagnosed, NoVoteDiagnosis } from '../../status/diagnosis-codes.js';
 
 /**
  * Returns why an acceptor that is not a voter in the newest configuration cannot vote, for its status. `hasPromised` is true if it has made

@@ -1,5 +1,5 @@
 import { ConfigurationError } from '../../errors.js';
-import type { ErrorDiagnosis } from '../../text/diagnosis-codes.js';
+import type { ErrorDiagnosis } from '../../status/diagnosis-codes.js';
 import type { DisjointQuorums } from './intersection.js';
 
 const formatNodes = (nodes: readonly string[]): string => (nodes.length === 0 ? '(empty)' : nodes.join(', '));

@@ -1,8 +1,9 @@
 import { ConfigurationError } from '../../errors.js';
 import { type Codec, msgpack } from '../../replication/codec.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
+import type { Gauges } from '../../status/role-gauges.js';
 import type { ProtocolPart } from '../../wiring/group.js';
-import type { ClientPort, Gauges } from '../../wiring/protocol.js';
+import type { ClientPort } from '../../wiring/protocol.js';
 import { admitted } from '../enrolment/voter-admission.js';
 import { acceptorChangeRefusal } from '../membership/dependent-groups.js';
 import { needRoles, protocolPart } from '../protocol-part-builder.js';

@@ -1,5 +1,5 @@
+import type { Gauges } from '../../status/role-gauges.js';
 import type { ProtocolPart } from '../../wiring/group.js';
-import type { Gauges } from '../../wiring/protocol.js';
 import type { Topology } from '../../wiring/topology.js';
 import { admitted } from '../enrolment/voter-admission.js';
 import { acceptorChangeRefusal } from '../membership/dependent-groups.js';

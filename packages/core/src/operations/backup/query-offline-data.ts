@@ -2,12 +2,12 @@ import { ConfigurationError } from '../../errors.js';
 import { namedCall } from '../../replicated/value-client.js';
 import type { CallsIn, FollowedValue, NamedQueryOf } from '../../replicated/value-client-types.js';
 import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
+import type { SalvageReport } from '../../storage/salvage-interfaces.js';
 import { ContainerScope } from '../../wiring/container-scope.js';
 import type { Group } from '../../wiring/group.js';
 import { type GroupLike, groupOf } from '../../wiring/group-like.js';
 import type { Part } from '../../wiring/node-module.js';
 import { parentAmong } from '../../wiring/parent-container.js';
-import type { SalvageReport } from '../../wiring/salvage-interfaces.js';
 import { colocated } from '../../wiring/topology.js';
 import { recoverFromCopies, type SourceCluster } from './recover-from-copies.js';
 

@@ -6,6 +6,7 @@ import { withStoredTopology } from '../../cluster/directory/initial-topology.js'
 import { DIRECTORY, NODES } from '../../cluster/messages/directory.js';
 import { ConfigurationError, StorageError } from '../../errors.js';
 import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
+import type { SalvageReport } from '../../storage/salvage-interfaces.js';
 import type { Storage } from '../../storage/storage.js';
 import { ContainerScope } from '../../wiring/container-scope.js';
 import { STORAGE } from '../../wiring/injection-tokens.js';
@@ -13,7 +14,6 @@ import { loadParts } from '../../wiring/load-parts.js';
 import type { Part } from '../../wiring/node-module.js';
 import { parentAmong } from '../../wiring/parent-container.js';
 import { resolve } from '../../wiring/resolve-dependencies.js';
-import type { SalvageReport } from '../../wiring/salvage-interfaces.js';
 import { runAsync } from '../../wiring/setup-steps.js';
 import type { Topology } from '../../wiring/topology.js';
 import { streamOf } from './backup-source.js';

@@ -1,6 +1,6 @@
 import { MemoryStorage } from '../../storage/memory-storage.js';
+import { retryIfBlockedSync } from '../../storage/retry-if-blocked.js';
 import type { Storage } from '../../storage/storage.js';
-import { retryIfBlockedSync } from '../../wiring/retry-if-blocked.js';
 import { builtin, createDurableDirectory, groupDirectories, removeDirectory } from '../../wiring/state-directories.js';
 
 /** No group name contains `@` at its start. */

@@ -2,8 +2,8 @@ import { GroupRefusedError } from '../../cluster/catalog/change-status.js';
 import { type BootstrapSet, bootstrapSetField, encodeField } from '../../cluster/identity/founding-nodes.js';
 import { type BackupMetadata, BackupWriter } from '../../encoding/backup-writer.js';
 import { ConfigurationError, RefusedError } from '../../errors.js';
+import type { GivesState } from '../../storage/snapshot-stream-interface.js';
 import type { Protocol } from '../../wiring/protocol.js';
-import type { GivesState } from '../../wiring/snapshot-stream-interface.js';
 
 /** Max time in ms to wait for the cluster to report a group's current log position. */
 const LOG_POSITION_TIMEOUT_MS = 10_000;

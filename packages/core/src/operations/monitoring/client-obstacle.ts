@@ -1,5 +1,5 @@
 import { isCurrent } from '../../cluster/carriers/service-probe.js';
-import type { BriefStatus } from '../../wiring/protocol.js';
+import type { BriefStatus } from '../../status/group-status.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import type { GroupStatusInputs } from './group-status-inputs.js';
 import { hasRole } from './group-verdict.js';

@@ -1,7 +1,7 @@
 import { type Observable, Subject } from 'rxjs';
 import type { Logger } from '../../actor/logger.js';
 import type { NodeEvent, NodeEventSink } from '../../api/node-event.js';
-import type { Verdict } from '../../text/verdict.js';
+import type { Verdict } from '../../status/verdict.js';
 
 /**
  * Max number of distinct reasons that a node reports among its once-only warnings. Further ones are not reported, but metrics still count

@@ -1,5 +1,6 @@
-import type { Verdict } from '../../text/verdict.js';
-import type { BriefStatus, Gauges, GroupStatus } from '../../wiring/protocol.js';
+import type { BriefStatus, GroupStatus } from '../../status/group-status.js';
+import type { Gauges } from '../../status/role-gauges.js';
+import type { Verdict } from '../../status/verdict.js';
 import { isMemberOrJoining, type ResolvedGroup, rolesOn } from '../../wiring/resolved-group.js';
 import { clientObstacle } from './client-obstacle.js';
 import type { GroupStatusInputs } from './group-status-inputs.js';

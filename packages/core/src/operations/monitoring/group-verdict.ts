@@ -1,5 +1,5 @@
-import { nodeVerdict, type Verdict } from '../../text/verdict.js';
-import type { BriefStatus } from '../../wiring/protocol.js';
+import type { BriefStatus } from '../../status/group-status.js';
+import { nodeVerdict, type Verdict } from '../../status/verdict.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import { ALL_ROLES } from '../../wiring/topology.js';
 import type { GroupStatusInputs } from './group-status-inputs.js';

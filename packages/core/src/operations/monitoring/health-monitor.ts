@@ -1,6 +1,6 @@
 import { type SchedulerLike, type Subscription, timer } from 'rxjs';
-import type { Verdict } from '../../text/verdict.js';
-import type { BriefStatus } from '../../wiring/protocol.js';
+import type { BriefStatus } from '../../status/group-status.js';
+import type { Verdict } from '../../status/verdict.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import type { EventReporter } from './event-reporter.js';
 import type { MetricsRegistry } from './metrics-registry.js';

@@ -1,6 +1,6 @@
 import type { Logger } from '../../actor/logger.js';
 import type { MemoryBudget } from '../../memory/memory-budget.js';
-import type { GroupStatus } from '../../wiring/protocol.js';
+import type { GroupStatus } from '../../status/group-status.js';
 
 const NEARLY_FULL_FRACTION = 0.8;
 const REPEAT_INTERVAL_MS = 600_000;

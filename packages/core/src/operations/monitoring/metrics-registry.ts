@@ -1,7 +1,7 @@
 import type { Meter } from '../../actor/meter.js';
 import type { Durations, Measures, NodeDurations } from '../../api/measures.js';
+import type { BriefStatus } from '../../status/group-status.js';
 import type { Metrics } from '../../wiring/injection-tokens.js';
-import type { BriefStatus } from '../../wiring/protocol.js';
 import { DurationHistogram } from './duration-histogram.js';
 
 /** The counters and histograms of one group, of one of its plug-ins, or of the node. They are allocated on first use, so idle groups have none. */

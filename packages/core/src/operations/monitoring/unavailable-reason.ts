@@ -1,6 +1,6 @@
 import type { NodeStatus } from '../../api/node-status.js';
+import type { BriefStatus } from '../../status/group-status.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
-import type { BriefStatus } from '../../wiring/protocol.js';
 
 type Connections = Pick<NodeStatus, 'peers' | 'whyDisconnected' | 'disconnectDiagnoses'>;
 

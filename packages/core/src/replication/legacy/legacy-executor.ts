@@ -1,4 +1,4 @@
-import { UNDECODABLE_QUERY } from '../../text/legacy-message-parsing.js';
+import { UNDECODABLE_QUERY } from '../../status/legacy-message-parsing.js';
 import { type CommandFailure, describeCommandPosition, noEffectMessage, rollBackAfterThrow, stateNotKeptError } from '../apply-errors.js';
 import { encodeResults, type Refusals, refusePromise, UNDECODABLE_RESULTS } from '../batch-results.js';
 import { CapturedResults } from '../captured-results.js';

@@ -1,5 +1,5 @@
 import type { NodeStatus } from '../../api/node-status.js';
-import type { GroupStatus } from '../../wiring/protocol.js';
+import type { GroupStatus } from '../../status/group-status.js';
 
 /** The subset of a host that is needed to diagnose a lack of progress. */
 export interface ObservedHost {

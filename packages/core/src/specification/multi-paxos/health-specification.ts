@@ -1,12 +1,5 @@
-import {
-  type Evidence,
-  HEALTHY,
-  type HealthCause,
-  type HealthState,
-  isTrusted,
-  isVerified,
-  transition,
-} from '../../replication/health/health-transition.js';
+import { type Evidence, HEALTHY, isTrusted, isVerified, transition } from '../../replication/health/health-transition.js';
+import type { HealthCause, HealthState } from '../../status/replica-health.js';
 import type { BoundedModel } from '../model-checker.js';
 import type { Specification } from '../specification.js';
 import { subsetsOf } from '../subsets.js';

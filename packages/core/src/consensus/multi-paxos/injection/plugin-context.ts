@@ -2,8 +2,8 @@ import type { ActorContext } from '../../../actor/actor.js';
 import { ConfigurationError } from '../../../errors.js';
 import { NodeInfoPoller } from '../leader/peers/node-info-poller.js';
 import { MembershipView } from '../shared/membership-view.js';
-import { gaugesOfPlugin } from '../shared/plugin-gauges.js';
 import type { Placement } from '../shared/role-placement.js';
+import { gaugesOfPlugin } from '../status/plugin-gauges.js';
 import { ROLE_TOKENS, type RoleName } from './role-tokens.js';
 
 /** The key of `PluginPeers` in a plug-in's context. A plug-in's package may load its own copy of Synod. */

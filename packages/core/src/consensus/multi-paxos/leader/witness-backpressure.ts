@@ -1,4 +1,4 @@
-import type { WitnessShortage } from '../../../text/diagnosis-codes.js';
+import type { WitnessShortage } from '../../../status/diagnosis-codes.js';
 import { Kind } from '../messages/kinds.js';
 import type { Request } from '../messages.js';
 import { isNodeAlive, lastHeartbeatOf } from '../shared/peer-liveness.js';

@@ -5,7 +5,7 @@ import { randomBelow } from '../../../actor/random.js';
 import type { Role } from '../../../actor/role-to-actor.js';
 import type { Codec } from '../../../replication/codec.js';
 import { msgpack } from '../../../replication/codec.js';
-import { legacyText } from '../../../text/legacy-message-parsing.js';
+import { legacyText } from '../../../status/legacy-message-parsing.js';
 import { isFresh, type RemoteClock, remoteDeadline } from '../../calls/remote-deadline.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
 import { type ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';

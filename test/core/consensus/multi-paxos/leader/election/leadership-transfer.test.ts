@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { ActiveLeader } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/active-leader.js';
 import { LeaderPreference } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/leader-preference.js';
 import { LeadershipTransfer } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/leadership-transfer.js';
-import type { PeerTracker } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/peers/peer-tracker.js';
+import type { PeerTracker } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/peer-tracker.js';
 import type { TransferLeadership } from '../../../../../../packages/core/src/wiring/protocol.js';
 import { ballotOf, membershipViewOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';

@@ -19,8 +19,8 @@ import { decodeBatches, isMigrationMarker } from '../../../../replication/log/ex
 import type { Replica } from '../../../../replication/replica.js';
 import type { StateMachineCodecs } from '../../../../replication/state-machine.js';
 import { hasResult, outcomeFor, resultIn } from '../../../../replication/values/lossless-results.js';
+import type { GivesState } from '../../../../storage/snapshot-stream-interface.js';
 import type { ClientPort } from '../../../../wiring/protocol.js';
-import type { GivesState } from '../../../../wiring/snapshot-stream-interface.js';
 import { ChunkAssembler } from '../../../state-transfer/chunk-assembler.js';
 import { ChangeFeedCursor } from '../../messages/cursors.js';
 import { Kind } from '../../messages/kinds.js';

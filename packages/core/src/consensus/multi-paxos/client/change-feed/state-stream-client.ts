@@ -1,6 +1,6 @@
 import { OverloadedError, RefusedError, StoppedError } from '../../../../errors.js';
 import { snapshotPositionOf } from '../../../../replication/log/snapshot-header.js';
-import type { StateFragment } from '../../../../wiring/snapshot-stream-interface.js';
+import type { StateFragment } from '../../../../storage/snapshot-stream-interface.js';
 import type { Settle } from '../../../calls/call-completion.js';
 import { StateCursor } from '../../messages/cursors.js';
 import { Kind } from '../../messages/kinds.js';

@@ -5,9 +5,9 @@ import type { CopyRequest, CopyResponse } from '../../messages.js';
 import type { CatchUpClient } from '../../replica/catch-up/catch-up-client.js';
 import type { HealthContext } from '../../replica/health/health-context.js';
 import type { HealthRecord } from '../../replica/health/health-record.js';
-import type { ReplicaRecovery } from '../../replica/health/replica-recovery.js';
 import type { ReplicaRepair } from '../../replica/health/replica-repair.js';
 import type { StateSaver } from '../../replica/health/state-saver.js';
+import type { ReplicaRecovery } from '../../replica/replica-recovery.js';
 import type { DivergenceHandler } from './divergence-handler.js';
 import type { StateAuditor } from './state-auditor.js';
 

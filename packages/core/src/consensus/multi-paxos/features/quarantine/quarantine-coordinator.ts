@@ -1,7 +1,8 @@
 import type { Address } from '../../../../actor/address.js';
 import { formatThrown } from '../../../../replication/apply-errors.js';
 import type { Entry } from '../../../../replication/log/entry.js';
-import type { QuarantinedBatch, SkipBatch, SkipOutcome } from '../../../../wiring/quarantined-batch.js';
+import type { QuarantinedBatch } from '../../../../status/replica-health.js';
+import type { SkipBatch, SkipOutcome } from '../../../../wiring/quarantined-batch.js';
 import { Kind } from '../../messages/kinds.js';
 import type { BatchStatus, BatchStatusRequest, BatchStatusResponse } from '../../messages.js';
 import type { CrashGuard } from '../../replica/health/crash-guard.js';

@@ -3,7 +3,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import { isNodeAlive } from '../../shared/peer-liveness.js';
-import type { PeerTracker } from '../peers/peer-tracker.js';
+import type { PeerTracker } from '../peer-tracker.js';
 import { CUT_PROBATION_MS, type LeaderPreference } from './leader-preference.js';
 
 const REQUEST_INTERVAL_MS = 500;

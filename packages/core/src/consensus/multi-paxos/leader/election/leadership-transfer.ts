@@ -7,7 +7,7 @@ import type { MultiPaxosMessage } from '../../messages.js';
 import { isNodeAlive } from '../../shared/peer-liveness.js';
 import { isSwitched } from '../../shared/protocol-switch.js';
 import type { ActiveLeader } from '../active-leader.js';
-import type { PeerTracker } from '../peers/peer-tracker.js';
+import type { PeerTracker } from '../peer-tracker.js';
 import type { LeaderPreference } from './leader-preference.js';
 import { PendingTransfer } from './pending-transfer.js';
 

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import { hash32 } from '../../../../encoding/hash32.js';
 import type { QuorumRule } from '../../../../replication/log/membership.js';
-import type { Rollback } from '../../../../wiring/protocol.js';
+import type { Rollback } from '../../../../status/group-status.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { isSwitched, type ProgramQuorums, ruleKey } from '../../shared/protocol-switch.js';
 import type { LeaderPreference } from '../election/leader-preference.js';

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { ExecutionReport, LearnerState, NextDeadlineReport, ProgressReport } from '../../messages.js';
 import type { Leader } from '../leader.js';
-import type { PeerTracker } from './peer-tracker.js';
+import type { PeerTracker } from '../peer-tracker.js';
 
 /** Handles the learners' reports of how far they have executed. Truncation, the log's format, ticks and campaigns depend on them. */
 export class LearnerReportHandler {

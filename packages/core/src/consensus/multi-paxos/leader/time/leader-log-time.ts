@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
-import { legacyText } from '../../../../text/legacy-message-parsing.js';
+import { legacyText } from '../../../../status/legacy-message-parsing.js';
 import { LogClock } from '../../../log-clock.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { ClusterClock } from './cluster-clock.js';

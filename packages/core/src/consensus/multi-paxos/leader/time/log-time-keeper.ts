@@ -1,5 +1,5 @@
 import { type Entry, EntryType, emptyEntry } from '../../../../replication/log/entry.js';
-import type { PeerTracker } from '../peers/peer-tracker.js';
+import type { PeerTracker } from '../peer-tracker.js';
 import type { Phase1Result } from '../phase-1/phase-1.js';
 import type { BarrierEntryProposer } from '../phase-2/barrier-entry-proposer.js';
 import type { Phase2Context } from '../phase-2/phase-2-context.js';

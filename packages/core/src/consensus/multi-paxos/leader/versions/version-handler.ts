@@ -5,7 +5,7 @@ import { Kind } from '../../messages/kinds.js';
 import type { InitialStateRequest, MultiPaxosMessage, NodeInfoResponse, SwitchFormat, VersionSupported } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import type { Leader, LeaderHooks } from '../leader.js';
-import type { PeerTracker } from '../peers/peer-tracker.js';
+import type { PeerTracker } from '../peer-tracker.js';
 
 /** Handles the leader role's messages about the log's format, and about the state machine's version and initial state. */
 export class VersionHandler {

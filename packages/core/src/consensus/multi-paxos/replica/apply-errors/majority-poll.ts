@@ -1,5 +1,5 @@
 import { type CommandFailure, replayFailedError, threwEverywhereError } from '../../../../replication/apply-errors.js';
-import type { Finding } from '../../../../replication/health/health-transition.js';
+import type { Finding } from '../../../../status/replica-health.js';
 import { Kind } from '../../messages/kinds.js';
 import type { ThrowReport } from '../../messages.js';
 import { availableMajority, vote } from '../../shared/majority.js';

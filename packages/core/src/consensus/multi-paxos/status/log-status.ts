@@ -1,7 +1,8 @@
 import type { Member } from '../../../replication/log/membership.js';
-import type { ObstacleDiagnosis } from '../../../text/diagnosis-codes.js';
-import type { BriefStatus, Gauges, GroupStatus } from '../../../wiring/protocol.js';
-import { withPluginGauges } from '../shared/plugin-gauges.js';
+import type { ObstacleDiagnosis } from '../../../status/diagnosis-codes.js';
+import type { BriefStatus, GroupStatus } from '../../../status/group-status.js';
+import type { Gauges } from '../../../status/role-gauges.js';
+import { withPluginGauges } from './plugin-gauges.js';
 
 const NO_LEADER_TEXT = 'no node leads: a quorum of the voting nodes must be up and connected';
 

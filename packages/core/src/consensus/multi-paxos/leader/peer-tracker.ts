@@ -1,19 +1,19 @@
-import type { ActorContext } from '../../../../actor/actor.js';
-import type { Effects } from '../../../../actor/effect.js';
-import { membersWithRole } from '../../../membership/configuration-helpers.js';
-import type { MultiPaxosMessage } from '../../messages.js';
-import { logShareBytes } from '../../shared/log-memory.js';
-import type { MembershipView } from '../../shared/membership-view.js';
-import type { MultiPaxosOptions } from '../../shared/options.js';
-import { ExecutionPacer } from '../admission/execution-pacer.js';
-import { LogTruncationPolicy } from '../log-truncation-policy.js';
-import { JoiningNodes } from '../members/joining-nodes.js';
-import { ReconfigurationCoordinator } from '../members/reconfiguration-coordinator.js';
-import { ClusterClock } from '../time/cluster-clock.js';
-import { VersionTracker } from '../versions/version-tracker.js';
-import { LearnerTracker } from './learner-tracker.js';
-import { NodeInfoPoller } from './node-info-poller.js';
-import { PeerTable } from './peer-table.js';
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Effects } from '../../../actor/effect.js';
+import { membersWithRole } from '../../membership/configuration-helpers.js';
+import type { MultiPaxosMessage } from '../messages.js';
+import { logShareBytes } from '../shared/log-memory.js';
+import type { MembershipView } from '../shared/membership-view.js';
+import type { MultiPaxosOptions } from '../shared/options.js';
+import { ExecutionPacer } from './admission/execution-pacer.js';
+import { LogTruncationPolicy } from './log-truncation-policy.js';
+import { JoiningNodes } from './members/joining-nodes.js';
+import { ReconfigurationCoordinator } from './members/reconfiguration-coordinator.js';
+import { LearnerTracker } from './peers/learner-tracker.js';
+import { NodeInfoPoller } from './peers/node-info-poller.js';
+import { PeerTable } from './peers/peer-table.js';
+import { ClusterClock } from './time/cluster-clock.js';
+import { VersionTracker } from './versions/version-tracker.js';
 
 /**
  * The leader role's trackers of other nodes: learner progress, snapshots, log formats, clocks, state machine versions and membership

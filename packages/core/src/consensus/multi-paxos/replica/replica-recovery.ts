@@ -1,16 +1,16 @@
-import type { LogRecovered } from '../../messages.js';
-import type { ApplyLoop } from '../apply-loop.js';
-import type { CatchUpClient } from '../catch-up/catch-up-client.js';
-import type { CatchUpServer } from '../catch-up/catch-up-server.js';
-import type { ProgressReporter } from '../progress-reporter.js';
-import type { CheckpointScheduler } from '../snapshots/checkpoint-scheduler.js';
-import type { VersionAnnouncer } from '../versions/version-announcer.js';
-import type { CrashGuard } from './crash-guard.js';
-import type { HealthContext } from './health-context.js';
-import type { HealthRecord } from './health-record.js';
-import type { HealthSupervisor } from './health-supervisor.js';
-import type { ReplicaRepair } from './replica-repair.js';
-import type { StateSaver } from './state-saver.js';
+import type { LogRecovered } from '../messages.js';
+import type { ApplyLoop } from './apply-loop.js';
+import type { CatchUpClient } from './catch-up/catch-up-client.js';
+import type { CatchUpServer } from './catch-up/catch-up-server.js';
+import type { CrashGuard } from './health/crash-guard.js';
+import type { HealthContext } from './health/health-context.js';
+import type { HealthRecord } from './health/health-record.js';
+import type { HealthSupervisor } from './health/health-supervisor.js';
+import type { ReplicaRepair } from './health/replica-repair.js';
+import type { StateSaver } from './health/state-saver.js';
+import type { ProgressReporter } from './progress-reporter.js';
+import type { CheckpointScheduler } from './snapshots/checkpoint-scheduler.js';
+import type { VersionAnnouncer } from './versions/version-announcer.js';
 
 /** The learner's components that recovery uses. */
 interface RecoveryDependencies {

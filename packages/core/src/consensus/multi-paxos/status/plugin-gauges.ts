@@ -2,9 +2,10 @@
  * Gives each plug-in its own gauge names. Its gauges are stored among those of its role under reserved keys, so they reach the main thread
  * like any other gauge.
  */
-import type { RoleGauges } from '../../../actor/actor.js';
+
 import { exposeGauges } from '../../../actor/expose-computed-gauges.js';
-import type { Gauges, GroupStatus } from '../../../wiring/protocol.js';
+import type { GroupStatus } from '../../../status/group-status.js';
+import type { Gauges, RoleGauges } from '../../../status/role-gauges.js';
 
 /** A reserved key has this character before the plug-in's name, and before the gauge's name. */
 const SEPARATOR = '\0';

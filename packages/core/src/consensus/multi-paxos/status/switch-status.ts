@@ -1,6 +1,6 @@
-import type { GroupStatus } from '../../../wiring/protocol.js';
-import type { MembershipView } from './membership-view.js';
-import { isSwitched, ruleKey, startedFast } from './protocol-switch.js';
+import type { GroupStatus } from '../../../status/group-status.js';
+import type { MembershipView } from '../shared/membership-view.js';
+import { isSwitched, ruleKey, startedFast } from '../shared/protocol-switch.js';
 
 /** Returns the fields of the status that show a protocol switch. Undefined in a group that cannot switch, and has not. */
 export const switchStatus = ({ membership, program, initialFingerprint }: MembershipView): Partial<GroupStatus> | undefined => {
