@@ -11,6 +11,8 @@ const STATUSES_PER_RETRY = 3;
 /** Time in ms after its last request for which a proposer gets statuses. */
 const PROPOSER_TTL_MS = 10_000;
 const MAX_PROPOSERS = 16_384;
+/** Records expire at heartbeats, so those of an idle group stay for minutes. A node may lead thousands of such groups. */
+const MAX_IDLE_PROPOSERS = 256;
 /** Max number of sequence numbers in each list of a status, so that it fits in any frame. */
 const MAX_LISTED = 8192;
 const MAX_WAIT_MS = 2 ** 31;
@@ -64,6 +66,11 @@ export class QueueStatusSender {
       if (!hasBatches && now > proposer.seenAt + PROPOSER_TTL_MS) this.#proposers.delete(node);
       else if (hasBatches || hasBacklogNews || proposer.hasSplit || this.#hasOutdatedLimit(proposer)) this.#send(node, proposer);
     }
+  }
+
+  /** Called when the leader stops its heartbeats. A forgotten proposer is treated as a new leader would treat it. */
+  onQuiesced(): void {
+    if (this.#proposers.size > MAX_IDLE_PROPOSERS) this.#proposers.clear();
   }
 
   get #batchBytes(): number {
