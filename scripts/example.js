@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from './packages.js';
+import { root } from './workspace/packages.js';
 
 const programOf = (name) => join(root, 'examples', name, 'dist', 'main.js');
 const [name, ...args] = process.argv.slice(2);

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { npm } from './distribution/npm.js';
 import { buildPackages } from './distribution/packages.js';
-import { npm } from './npm.js';
-import { readSynod, root } from './packages.js';
-import { stage, stageSynod } from './stage.js';
+import { stage, stageSynod } from './distribution/stage.js';
+import { readSynod, root } from './workspace/packages.js';
 
 const { values } = parseArgs({ options: { to: { type: 'string' }, help: { type: 'boolean', short: 'h' } } });
 if (values.help) {

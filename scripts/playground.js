@@ -4,11 +4,11 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { frameTimes } from './frames.js';
-import { root } from './packages.js';
-import { makeSite } from './site.js';
-import { repositoryUrl } from './stage.js';
+import { repositoryUrl } from './distribution/stage.js';
+import { frameTimes } from './playground/frame-times.js';
+import { makeSite } from './playground/static-site.js';
 import { makeWebsite } from './website/build.js';
+import { root } from './workspace/packages.js';
 
 const HELP = `npm run playground [-- OPTION]
 
@@ -73,7 +73,7 @@ const serve = (open) =>
     preview: { host: '127.0.0.1', open, ...(port > 0 && { port, strictPort: true }) },
   });
 
-/** Opens a page in Chromium, for `work`, which is given the address of the playground too. */
+/** Opens a page in Chromium, and calls `work` with it and the playground's URL. */
 const inBrowser = async (work) => {
   const server = await serve(false);
   const { chromium } = (await from('test', 'playwright-core')).default;
@@ -89,7 +89,7 @@ const inBrowser = async (work) => {
   }
 };
 
-/** What is chosen is proposed again: the moment that the lesson on safety is about. And two values that are chosen where a rule is missing. */
+/** Takes screenshots of two moments: a chosen value is proposed again, and two values are chosen because a rule is disabled. */
 const takePicture = async (page, url) => {
   await page.goto(`${url}#promise`);
   while ((await page.getByText('3/4').count()) === 0) await page.getByRole('button', { name: 'one step' }).click();
@@ -97,7 +97,7 @@ const takePicture = async (page, url) => {
   await page.goto(`${url}#break-value`);
   await page.getByRole('button', { name: 'find a way to break it' }).click();
   while ((await page.getByText('Two values are chosen').count()) === 0) await page.getByRole('button', { name: 'one step' }).click();
-  // In the form in which other sites show pictures of links.
+  // The format of link previews.
   await page.setViewportSize({ width: 1200, height: 630 });
   await page.screenshot({ path: join(root, 'docs/broken.png') });
 };

@@ -7,8 +7,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { buildVersion } from './build-version.js';
-import { isNewerThan, packageNames, readSynod, root } from './packages.js';
+import { buildVersion } from './workspace/build-version.js';
+import { isNewerThan, packageNames, readSynod, root } from './workspace/packages.js';
 
 const modules = join(root, 'node_modules');
 
@@ -29,7 +29,7 @@ if (!existsSync(join(modules, '.modules.yaml'))) {
 
 // npm packs a git dependency from a temporary clone in its cache. Any other checkout is the user's, and must not change.
 if (root.split(sep).includes('_cacache')) {
-  const { rewriteLinks, shippedFiles } = await import('./manual.js');
+  const { rewriteLinks, shippedFiles } = await import('./distribution/shipped-manual.js');
   rewriteLinks({ folder: '.', to: root, files: shippedFiles('.', readSynod().files) });
 }
 

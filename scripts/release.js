@@ -4,12 +4,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { apiNow, apiReleased, compareApis, keepApi, nextVersion } from './api.js';
 import { buildPackages } from './distribution/packages.js';
+import { apiNow, apiReleased, compareApis, keepApi, nextVersion } from './distribution/public-api.js';
 import { publishFolders } from './distribution/publish.js';
-import { packageNames, root } from './packages.js';
-import { releaseNotes, withRelease } from './release-notes.js';
-import { repositoryUrl, stage, stageSynod } from './stage.js';
+import { releaseNotes, withRelease } from './distribution/release-notes.js';
+import { repositoryUrl, stage, stageSynod } from './distribution/stage.js';
+import { packageNames, root } from './workspace/packages.js';
 
 const HELP = `npm run release [-- OPTIONS]
 
@@ -66,7 +66,7 @@ const prepare = (next, notes, api) => {
   git add --all && git commit --message "Release ${next}" && git tag v${next} && git push origin HEAD v${next}`);
 };
 
-/** Writes what later versions are tested against. `test/released/README.md` describes the files. */
+/** Writes the files that later versions are tested against. `test/released/README.md` describes them. */
 const record = async () => {
   keepApi(version, await apiNow());
   const vitest = [
@@ -81,14 +81,14 @@ const record = async () => {
   execFileSync(process.execPath, vitest, { cwd: root, env, stdio: 'inherit' });
 };
 
-/** Workflows that may have an identity attested say so in these. */
+/** CI sets one of these variables if the job can attest provenance. */
 const attests = () => repository !== undefined && ('ACTIONS_ID_TOKEN_REQUEST_URL' in process.env || 'SIGSTORE_ID_TOKEN' in process.env);
 
 const publish = async () => {
   const provenance = values.provenance || attests();
   if (!values.publish) console.log('npm would receive these, with the next version once it is prepared:');
   console.log(`repository: ${repository ?? 'none; name it by --repository URL'}${provenance ? ', attested' : ''}`);
-  // Without the list of thousands of files.
+  // Omits the list of thousands of files.
   const options = [
     '--loglevel',
     'error',

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { createVitest } from 'vitest/node';
-import { root } from './packages.js';
+import { root } from './workspace/packages.js';
 
 const HELP = `npm run test:deep -- [options] [FILTER...]
 

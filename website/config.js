@@ -67,7 +67,7 @@ export const configOf = ({ base, repository, sources, sidebar }) => ({
   vite: { build: { chunkSizeWarningLimit: 4000, reportCompressedSize: false } },
   themeConfig: {
     logo: '/logo.svg',
-    // scripts/site.js gives the playground the same links.
+    // scripts/playground/static-site.js gives the playground the same links.
     nav: [
       { text: 'Manual', link: '/docs/', activeMatch: '^/(docs|packages|examples|overview)' },
       { text: 'API', link: '/api/', activeMatch: '^/api/' },

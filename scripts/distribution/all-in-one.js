@@ -1,7 +1,7 @@
 /** Builds the `dist` of the package `synod`: the files of every `@synod/NAME` in `dist/NAME`, with relative imports between them. */
 import { cpSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { readPackage, readSynod, root, specifierOf, writeFiles } from '../packages.js';
+import { readPackage, readSynod, root, specifierOf, writeFiles } from '../workspace/packages.js';
 
 /** The file below `dist` that an import such as `@synod/core/testing` leads to. */
 const fileOf = (specifier) => {

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
-import { pathsIn, readPackage, root } from '../packages.js';
+import { pathsIn, readPackage, root } from '../workspace/packages.js';
 import { thinSourceMap } from './thin-source-map.js';
 
 /** The operator's generated page, which ships beside `dist`. */

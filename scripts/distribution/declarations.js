@@ -1,7 +1,7 @@
 /** The type declarations of a package, as they are published. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { readPackage, root, specifierOf } from '../packages.js';
+import { readPackage, root, specifierOf } from '../workspace/packages.js';
 
 /** Core's `Part`, an interface that extends Inversify's `ContainerModule` and adds nothing. */
 const PART = 'wiring/node-module.d.ts';

@@ -1,9 +1,9 @@
 /** Builds the published contents of every `@synod/NAME`: bundles, source maps and declarations. */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { compile } from '../compile.js';
-import { makeLivePage } from '../live-page.js';
-import { packageNames, root } from '../packages.js';
+import { makeLivePage } from '../playground/dashboard-page.js';
+import { compile } from '../workspace/compile.js';
+import { packageNames, root } from '../workspace/packages.js';
 import { bundle } from './bundle.js';
 import { declarations } from './declarations.js';
 import { evaluateOnce } from './evaluate-once.js';

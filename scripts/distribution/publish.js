@@ -1,7 +1,7 @@
 /** Publishes staged packages, so that a run after a partial failure completes the release. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { npm } from '../npm.js';
+import { npm } from './npm.js';
 
 /** Sorts packages so that each follows those that it depends on. Every published package can then be installed. */
 const dependenciesFirst = (packages) => {

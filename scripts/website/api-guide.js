@@ -1,7 +1,7 @@
 /** Parses `website/api.md`, which adds parameters, errors and an example to the functions that applications use. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../packages.js';
+import { root } from '../workspace/packages.js';
 
 const parseFunction = (section) => {
   const [heading, name, entry] = /^(\w+) from (\S+)\n/.exec(section);

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { readSynod, root, writeFiles } from '../packages.js';
+import { readSynod, root, writeFiles } from '../workspace/packages.js';
 import { apiPages } from './api-pages.js';
 import { GUIDE, imagesOf, manualPages, navigation, sitePathOf, titleOf } from './pages.js';
 

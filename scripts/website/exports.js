@@ -1,7 +1,7 @@
 /** Reads the exports of every entry point from the built declarations, for the API reference. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { entryPoints, root } from '../packages.js';
+import { entryPoints, root } from '../workspace/packages.js';
 
 // TypeScript 7 has no JavaScript API. The playground's package has TypeScript 6.
 const ts = createRequire(join(root, 'packages/playground/package.json'))('typescript');

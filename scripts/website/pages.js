@@ -1,7 +1,7 @@
 /** The pages of the manual: their files in the repository, their addresses on the website, and their order in the navigation. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../packages.js';
+import { root } from '../workspace/packages.js';
 
 const markdownIn = (folder) =>
   readdirSync(join(root, folder))

@@ -6,7 +6,9 @@ interface BuildVersion {
   withVersion(module: string, version: string): string;
 }
 
-const { buildVersion, withVersion } = (await import(new URL('../../scripts/build-version.js', import.meta.url).href)) as BuildVersion;
+const { buildVersion, withVersion } = (await import(
+  new URL('../../scripts/workspace/build-version.js', import.meta.url).href
+)) as BuildVersion;
 
 test('a build reports its version, its commit if available, and the same digest for the same sources', () => {
   const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as { version: string };

@@ -19,7 +19,7 @@ const FILES = {
   'packages/operator/monitoring/alerts.yml': '',
   'packages/playground/package.json': '{ "private": true }',
   'packages/playground/src/page.tsx': '',
-  'scripts/committed.txt': '',
+  'scripts/workspace/committed.txt': '',
   'scripts/distribution/packages.js': "export const buildPackages = () => console.log('built');",
   'scripts/distribution/all-in-one.js': "import { mkdirSync } from 'node:fs'; export const writeAllInOne = (_, dist) => mkdirSync(dist);",
 };
@@ -36,7 +36,7 @@ beforeEach(async () => {
     mkdirSync(dirname(at(path)), { recursive: true });
     writeFileSync(at(path), text);
   }
-  for (const name of ['prepare.js', 'packages.js', 'build-version.js'])
+  for (const name of ['prepare.js', 'workspace/packages.js', 'workspace/build-version.js'])
     cpSync(new URL(`../../scripts/${name}`, import.meta.url), at(`scripts/${name}`));
   for (const path of readdirSync(repository, { recursive: true, encoding: 'utf8' })) setModified(path, 1000);
   expect(runsBuild()).toBe(true);

@@ -10,8 +10,10 @@ interface Api {
   withoutNewInternals(lines: readonly string[], released: readonly string[], visible: ReadonlySet<string>): readonly string[];
 }
 
-const { compareApis, nextVersion, withoutNewInternals } = (await import(new URL('../../scripts/api.js', import.meta.url).href)) as Api;
-const { withRelease } = (await import(new URL('../../scripts/release-notes.js', import.meta.url).href)) as {
+const { compareApis, nextVersion, withoutNewInternals } = (await import(
+  new URL('../../scripts/distribution/public-api.js', import.meta.url).href
+)) as Api;
+const { withRelease } = (await import(new URL('../../scripts/distribution/release-notes.js', import.meta.url).href)) as {
   withRelease(changelog: string, version: string, notes: string): string;
 };
 

@@ -7,7 +7,7 @@ interface Site {
   readonly texts: { readonly load: { readonly filter: { readonly id: RegExp }; handler(id: string): string } };
 }
 
-const { texts } = (await import(new URL('../../scripts/site.js', import.meta.url).href)) as Site;
+const { texts } = (await import(new URL('../../scripts/playground/static-site.js', import.meta.url).href)) as Site;
 
 test('a `?raw` import returns the text of its file, even in a folder whose name contains "#"', async () => {
   const folder = join(await directory(), 'project #1');

@@ -30,7 +30,7 @@ interface Manifest {
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const script = (name: string): Promise<unknown> => import(pathToFileURL(join(ROOT, 'scripts', name)).href);
-const { repositoryUrl, stage, stageSynod } = (await script('stage.js')) as Staging;
+const { repositoryUrl, stage, stageSynod } = (await script('distribution/stage.js')) as Staging;
 const { bundlePackages } = (await script('distribution/packages.js')) as { bundlePackages(): Promise<Packages> };
 const { evaluateOnce } = (await script('distribution/evaluate-once.js')) as { evaluateOnce(code: string, key: string): string };
 

@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { declarations } from '../../scripts/distribution/declarations.js';
-import { entryPoints, packageNames, root } from '../../scripts/packages.js';
+import { entryPoints, packageNames, root } from '../../scripts/workspace/packages.js';
 
 // TypeScript 7 has no JavaScript API. The playground's package has TypeScript 6.
 const ts = createRequire(join(root, 'packages/playground/package.json'))('typescript');

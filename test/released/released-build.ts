@@ -12,15 +12,15 @@ const PROJECTS = ['examples/kv', 'examples/lock-service', 'examples/orders'];
 /** Parallel type checkers repeat each other's work, and no test reads the maps. */
 const LOW_CPU_FLAGS = ['--singleThreaded', '--sourceMap', 'false', '--declarationMap', 'false'];
 
-/** Since 0.9, the examples import `synod`, which this script links to the packages. */
-const LINKER = './scripts/link-examples.js';
+/** Since 0.9, the examples import `synod`, which a script links to the packages. Up to 0.11, it has the first of these paths. */
+const LINKERS = ['./scripts/link-examples.js', './scripts/workspace/link-examples.js'];
 
 const install = (cwd: string, filters: readonly string[]): void => {
-  const hasLinker = existsSync(join(cwd, LINKER));
+  const linker = LINKERS.find((path) => existsSync(join(cwd, path)));
   withRegistryAccess(() =>
-    execFileSync('npm', ['run', '--silent', 'setup', '--', '--ignore-scripts', ...(hasLinker ? [] : filters)], { cwd, stdio: 'pipe' }),
+    execFileSync('npm', ['run', '--silent', 'setup', '--', '--ignore-scripts', ...(linker ? [] : filters)], { cwd, stdio: 'pipe' }),
   );
-  if (hasLinker) execFileSync(process.execPath, ['--eval', `import('${LINKER}').then((m) => m.linkExamples())`], { cwd });
+  if (linker) execFileSync(process.execPath, ['--eval', `import('${linker}').then((m) => m.linkExamples())`], { cwd });
 };
 
 const compile = (cwd: string, args: readonly string[]): unknown =>

@@ -17,7 +17,7 @@ export const countImportedFiles = async (directory: string): Promise<number> => 
   const synod = join(directory, 'node_modules', 'synod');
   await evaluate(
     `import { bundlePackages } from '${new URL('scripts/distribution/packages.js', ROOT)}';
-    import { stageSynod } from '${new URL('scripts/stage.js', ROOT)}';
+    import { stageSynod } from '${new URL('scripts/distribution/stage.js', ROOT)}';
     stageSynod({ packages: await bundlePackages(), to: ${JSON.stringify(synod)} });`,
     fileURLToPath(ROOT),
   );

@@ -10,7 +10,7 @@ import { packageNames, readPackage, root } from './packages.js';
 
 /** Returns the commit time in seconds since 1970: from the file that `git archive` fills in, as in an install from GitHub, or else from git. */
 const committed = () => {
-  const [, archived] = /^(\d+)\s*$/.exec(readFileSync(join(root, 'scripts/committed.txt'), 'utf8')) ?? [];
+  const [, archived] = /^(\d+)\s*$/.exec(readFileSync(join(root, 'scripts/workspace/committed.txt'), 'utf8')) ?? [];
   if (archived !== undefined) return Number(archived);
   // Inside another repository, git would report that repository's commit.
   if (!existsSync(join(root, '.git'))) return undefined;
@@ -27,7 +27,7 @@ const digest = () => {
   for (const name of packageNames()) {
     const folder = join(root, 'packages', name, 'src');
     const files = readdirSync(folder, { recursive: true }).map((path) => path.replaceAll('\\', '/'));
-    // Git may have changed the ends of lines.
+    // Git may have changed the line endings.
     for (const file of files.filter((path) => path.endsWith('.ts')).sort())
       hash.update(`${name}/${file}\0${readFileSync(join(folder, file), 'utf8').replaceAll('\r\n', '\n')}\0`);
   }
@@ -40,5 +40,5 @@ export const buildVersion = () => {
   return `${readPackage('core').version}+${when}${digest()}`;
 };
 
-/** The module of `@synod/core` that has the version, as source or compiled, with this one. */
+/** Replaces the version in the text of core's version module, which may be source or compiled. */
 export const withVersion = (module, version) => module.replace(/(VERSION(?:: string)? = )'[^']*'/, `$1'${version}'`);

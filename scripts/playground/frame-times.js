@@ -1,9 +1,9 @@
-/** How long frames of the playground take, with seven nodes that play at the speed at which it begins. */
+/** Measures the playground's frame times, with seven nodes at the default playback speed. */
 
-/** ms of real time that are measured, after as many that are not: the page is warm then. */
+/** Duration in ms of the measurement, and of the warm-up before it. */
 const WARMS = 3000;
 const LASTS = 10_000;
-/** ms of a frame at 60 frames a second. */
+/** Duration in ms of a frame at 60 frames a second. */
 const FRAME = 1000 / 60;
 
 /** A client proposes every two seconds of real time, so that messages are always in flight. */
@@ -26,13 +26,13 @@ const measure = (lasts) =>
     requestAnimationFrame(show);
   });
 
-/** `page`: one of playwright. Returns what to print. */
+/** Measures in a Playwright `page`, and returns the report. */
 export const frameTimes = async (page, url) => {
   await page.goto(`${url}#${Buffer.from(JSON.stringify(scene)).toString('base64url')}`);
   await page.getByRole('button', { name: /^node a/ }).waitFor();
   const devtools = await page.context().newCDPSession(page);
   await devtools.send('Performance.enable', { timeDomain: 'threadTicks' });
-  /** s that the page's own thread has worked, whatever else the machine does. */
+  /** Returns the CPU time of the page's main thread, in seconds. */
   const worked = async () => (await devtools.send('Performance.getMetrics')).metrics.find(({ name }) => name === 'TaskDuration').value;
   await page.getByRole('button', { name: 'play', exact: true }).click();
   await page.waitForTimeout(WARMS);

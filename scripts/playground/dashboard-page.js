@@ -1,12 +1,12 @@
-/** Makes the page that nodes serve to operators: one file, with its script and style within it. */
+/** Builds the live dashboard that nodes serve: one file, with its script and styles inlined. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isNewerThan, root } from './packages.js';
+import { isNewerThan, root } from '../workspace/packages.js';
 
-/** What it is made of. */
-const SOURCES = ['packages/playground/src', 'packages/operator/src', 'packages/core/src/text', 'scripts/live-page.js'];
+/** The page is rebuilt if one of these paths changes. */
+const SOURCES = ['packages/playground/src', 'packages/operator/src', 'packages/core/src/text', 'scripts/playground/dashboard-page.js'];
 
-/** What the page takes from the command `synod` must not need Node. */
+/** The code that the page shares with the `synod` command must not import Node's modules. */
 const forBrowsers = {
   name: 'for-browsers',
   enforce: 'pre',

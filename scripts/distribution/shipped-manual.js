@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { root } from './packages.js';
+import { root } from '../workspace/packages.js';
 
 const LINK = /(!?)\[([^[\]]*)\]\((?!\w+:)([^)#]+)(#[^)]*)?\)/g;
 const FOOTNOTE = "\n---\n\nSome paths on this page name files of Synod's repository that are not in this package.\n";

@@ -1,10 +1,10 @@
-/** What users read of a release. */
+/** Generates the release notes. */
 import { execFileSync } from 'node:child_process';
-import { root } from './packages.js';
+import { root } from '../workspace/packages.js';
 
 const git = (...args) => execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim();
 
-/** Subjects of the commits since the release `last` that changed what is installed, the newest first. */
+/** Subjects of the commits since the release `last` that changed the published files, newest first. */
 const subjects = (last) => {
   const commit = git('log', '-1', '--format=%H', `-S${last}`, '--', 'test/released/api.txt');
   const range = commit === '' ? 'HEAD' : `${commit}..HEAD`;
@@ -22,7 +22,7 @@ const subjects = (last) => {
 
 const section = (title, lines) => (lines.length === 0 ? '' : `### ${title}\n\n${lines.map((line) => `- ${line}`).join('\n')}\n\n`);
 
-/** Parts of the API as people write them: `Node.stop` of `synod`. What several entries export is named once, with the shortest of them. */
+/** Formats API items, such as `Node.stop` of `synod`. An item of several entry points is listed once, under the shortest. */
 const named = (parts) => {
   const entries = new Map();
   for (const part of parts) {
@@ -32,7 +32,7 @@ const named = (parts) => {
   return [...entries].map(([name, entry]) => `\`${name}\` of \`${entry}\``);
 };
 
-/** `last`: the version before. */
+/** `last` is the previous version. */
 export const releaseNotes = (version, { gone, added }, last) =>
   `## ${version}\n\n${[
     section('Programs that use these must change', named(gone)),

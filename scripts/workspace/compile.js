@@ -19,7 +19,7 @@ const filesIn = (folder) =>
 
 const modified = (file) => statSync(file).mtimeMs;
 
-/** Whether what is built of a project is what its last build left: the compiler writes its notes last. */
+/** Returns true if a project's output is unchanged since its last build. The compiler writes the build info last. */
 const isWhole = (project) => {
   const notes = join(project, 'tsconfig.tsbuildinfo');
   const [sources, dist] = [join(project, 'src'), join(project, 'dist')];

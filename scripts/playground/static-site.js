@@ -1,16 +1,16 @@
 /**
- * Makes the playground as a folder for any server of files. Its scripts are no modules, since browsers load none from a file: so the page also works
- * when it is opened as one.
+ * Builds the playground as a static site. It uses classic scripts, so that it also works from a `file:` URL, where browsers refuse to load
+ * ES modules.
  */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, parse } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { root } from './packages.js';
+import { root } from '../workspace/packages.js';
 
 const folder = join(root, 'packages/playground');
 
-/** What pages run. `NAME.css` is its style. */
+/** The entry points of the pages. Each has its styles in `NAME.css`. */
 const PAGES = { page: 'src/page/main.tsx', regions: 'src/regions/main.tsx' };
 
 /** The entry points of the workers by name, besides one worker for each protocol. Pages load them on demand. */
@@ -20,7 +20,7 @@ const WORKERS = {
   comparison: 'src/regions/worker.ts',
 };
 
-/** What pages import as a text, `?raw`. Vite does that too, but not in a folder whose name has a `#`. */
+/** Loads `?raw` imports as text. Vite does that too, but not in a folder whose name has a `#`. */
 export const texts = {
   name: 'texts',
   enforce: 'pre',
@@ -61,7 +61,7 @@ const withoutUnusedInLessons = {
   },
 };
 
-/** Puts one protocol in the place of all. `i`: which of `STAGES`. */
+/** Replaces the list of protocols with the one at index `i` of `STAGES`. */
 const onlyStage = (i) => {
   const all = join(folder, 'stages.js');
   const line = readFileSync(all, 'utf8').match(/^import .*$/gm)[i];
@@ -78,7 +78,7 @@ const bundle = async (input, ...plugins) => {
     root: folder,
     logLevel: 'error',
     plugins: [texts, withoutDeprecatedMembers, ...plugins],
-    // rxjs has a smaller form under the first of them.
+    // The first condition selects a smaller build of RxJS.
     resolve: { conditions: ['es2015', 'module', 'browser', 'production'] },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact', development: false } },
     define: { 'process.env.NODE_ENV': '"production"' },
@@ -117,7 +117,7 @@ const siteHeader = (inWebsite, repository) => {
 const embeddedPage = (page) =>
   page.replace('<html', '<html class="embed"').replace('<head>', '<head>\n    <base href="index.html" target="_top" />');
 
-/** The same page under another address, since servers never see what comes after `#`: other sites show with it how two values are chosen. */
+/** A copy of the page, whose link preview shows two chosen values. It needs its own path, because servers never see a URL's fragment. */
 const brokenPage = (page) =>
   page
     .replace(/(<title>|og:title" content=")[^"<]*/g, '$1I broke Paxos: two values are chosen')
@@ -140,7 +140,7 @@ const bundleScripts = async (to) => {
   // The page loads this script on demand, and has its styles.
   writeFileSync(join(to, 'viewer.js'), (await bundle('src/saved/viewer-script.tsx')).script);
   const writeWorker = (name, { script }) =>
-    // A function, so that the page can have its text: a page that was opened as a file may start no worker from another.
+    // Wrapped in a function, so that the page can read its source: a page at a `file:` URL cannot start a worker from a file.
     writeFileSync(
       join(to, `${name}.js`),
       `globalThis.synodWorkers = { ...globalThis.synodWorkers, '${name}': function () {${script}\n} };\n`,

@@ -1,12 +1,12 @@
 /**
- * The public API as a list: a line for every export, with the members of classes and interfaces. `test/released/api.txt` has that of the last release,
- * after its version. What is gone since then makes the next release one that may break programs.
+ * The public API as a list: a line for every export, with the members of classes and interfaces. `test/released/api.txt` has the last
+ * release's version and list. Removing an item from that list is a breaking change.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { entryPoints, root } from './packages.js';
+import { entryPoints, root } from '../workspace/packages.js';
 
 const file = join(root, 'test/released/api.txt');
 
@@ -63,7 +63,7 @@ export const apiNow = async () => {
   const { project, kinds } = await reference();
   const lines = project.children.flatMap((module) =>
     (module.children ?? []).map((one) => {
-      // Another entry may export the same.
+      // Another entry point may export the same declaration.
       const target = one.isReference?.() ? one.getTargetReflectionDeep() : one;
       const members = (target.children ?? [])
         .filter(({ name }) => !name.startsWith('['))
@@ -71,7 +71,7 @@ export const apiNow = async () => {
       return lineOf(module.name, isValue(kinds, target.kind) ? 'value' : 'type', one.name, [...new Set(members)].sort());
     }),
   );
-  const { readExports } = await import('./website/exports.js');
+  const { readExports } = await import('../website/exports.js');
   const visible = new Set(readExports().flatMap((entry) => entry.exports.map(({ name }) => `${entry.name} ${name}`)));
   return withoutNewInternals([...new Set(lines)].sort(), apiReleased().lines, visible);
 };
@@ -84,7 +84,7 @@ export const apiReleased = () => {
 
 export const keepApi = (version, lines) => writeFileSync(file, `${[version, ...lines].join('\n')}\n`);
 
-/** Members by what has them. */
+/** Maps each export to its members. */
 const byExport = (lines) =>
   new Map(
     lines.map((line) => {
@@ -93,7 +93,7 @@ const byExport = (lines) =>
     }),
   );
 
-/** What `lines` have and `others` have not: exports, and members of those that both have, for instance `synod type Address.node`. */
+/** Returns the exports, and the members of shared exports, that are in `lines` but not in `others`, such as `synod type Address.node`. */
 const without = (lines, others) => {
   const theirs = byExport(others);
   return [...byExport(lines)].flatMap(([of, members]) => {
@@ -102,10 +102,10 @@ const without = (lines, others) => {
   });
 };
 
-/** What must be changed in programs, and what they may use that is new. */
+/** Returns the removed and the added parts of the API. */
 export const compareApis = (before, now) => ({ gone: without(before, now), added: without(now, before) });
 
-/** By semantic versioning. Below 1.0 the second number says that programs may break. */
+/** Follows semantic versioning. Below 1.0, a breaking change increments the minor version. */
 export const nextVersion = (last, { gone, added }) => {
   const [major, minor, patch] = last.split('.').map(Number);
   if (gone.length > 0) return major === 0 ? `0.${minor + 1}.0` : `${major + 1}.0.0`;

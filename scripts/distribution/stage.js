@@ -2,12 +2,12 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeAllInOne } from './distribution/all-in-one.js';
-import { rewriteLinks, shippedFiles } from './manual.js';
-import { readPackage, readSynod, root, writeFiles } from './packages.js';
+import { readPackage, readSynod, root, writeFiles } from '../workspace/packages.js';
+import { writeAllInOne } from './all-in-one.js';
+import { rewriteLinks, shippedFiles } from './shipped-manual.js';
 
 /**
- * The address of this repository on the web, or undefined: from what was given, else from git's remote. A remote that is a folder has none.
+ * Returns the repository's web URL, from the argument or else from git's remote. Returns undefined if the remote is a local folder.
  */
 export const repositoryUrl = (given) => {
   const url = given ?? remote();

@@ -1,22 +1,22 @@
-/** What the scripts know of the packages of this repository. */
+/** The workspace's packages and entry points, and file helpers for the scripts. */
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const root = fileURLToPath(new URL('..', import.meta.url));
+export const root = fileURLToPath(new URL('../..', import.meta.url));
 
 export const readSynod = () => JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 export const readPackage = (name) => JSON.parse(readFileSync(join(root, 'packages', name, 'package.json'), 'utf8'));
 
-/** The folders under `packages/` that are published, which are called as the packages are: `core` is `@synod/core`. */
+/** Returns the published folders under `packages/`. Each has its package's name: `core` is `@synod/core`. */
 export const packageNames = () =>
   readdirSync(join(root, 'packages'), { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && !readPackage(entry.name).private)
     .map(({ name }) => name)
     .sort();
 
-/** Returns what can be imported (`synod`, `synod/storage-file` and so on), each with the path of its declarations. */
+/** Returns the import paths (`synod`, `synod/storage-file` and so on), each with the path of its declarations. */
 export const entryPoints = () =>
   packageNames().flatMap((name) =>
     Object.entries(readPackage(name).exports).map(([path, { types }]) => ({
