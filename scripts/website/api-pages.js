@@ -24,7 +24,7 @@ const functionPath = (name) => `api/${name}.md`;
 const prose = (comment) =>
   comment
     .replace(/^ {4}.*|`[^`]*`|[<{]/gm, (found) => (found.length === 1 ? `\\${found}` : found))
-    .replace(/`(docs\/[\w-]+\.md)`/g, '[$1](/$1)');
+    .replace(/`(docs\/[\w/-]+\.md)`/g, '[$1](/$1)');
 
 const listItem = ({ text, comment }, indent = '') =>
   `${indent}- ${inline(text)}${comment && `\\\n${prose(comment)}`.replace(/\n(?=.)/g, `\n${indent}  `)}`;

@@ -18,6 +18,7 @@ const markdownBelow = (folder) =>
 export const manualPages = () => [
   'README.md',
   ...markdownIn('docs'),
+  ...markdownBelow('docs'),
   ...markdownBelow('packages'),
   ...markdownIn('examples'),
   ...markdownBelow('examples'),

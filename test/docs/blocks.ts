@@ -23,7 +23,7 @@ const pagesIn = (folder: string): readonly string[] =>
     .filter((name) => name.endsWith('.md'))
     .map((name) => posix.join(folder, name));
 
-const readmesBelow = (folder: string): readonly string[] =>
+const pagesBelow = (folder: string): readonly string[] =>
   readdirSync(join(ROOT, folder), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .flatMap(({ name }) => pagesIn(posix.join(folder, name)));
@@ -32,9 +32,10 @@ const readmesBelow = (folder: string): readonly string[] =>
 export const PAGES: readonly string[] = [
   ...pagesIn('.'),
   ...pagesIn('docs'),
-  ...readmesBelow('packages'),
+  ...pagesBelow('docs'),
+  ...pagesBelow('packages'),
   ...pagesIn('examples'),
-  ...readmesBelow('examples'),
+  ...pagesBelow('examples'),
 ];
 
 /** Pages outside the navigation: the files that belong to the repository. */
