@@ -1,4 +1,4 @@
-# docs/host-the-playground.md describes the setup.
+# packages/playground/README.md describes the setup.
 name: Website
 
 on:

@@ -63,7 +63,7 @@ const functionPage = (entries, files, guide) => {
     typeLinks(entries, entry, name, [text]),
     parameters.length > 0 && ['## Parameters', parameters.join('\n')].join('\n\n'),
     '## Errors',
-    `${errors.join(' ')} See [error codes](/docs/errors.md).`,
+    `${errors.join(' ')} See [error codes](/docs/reference/errors.md).`,
     '## Example',
     [...files]
       .filter(([file]) => example.includes(`./${file.replace(/ts$/, 'js')}`))
@@ -115,7 +115,7 @@ const indexPage = (entries, topics) => {
   return page(
     '# API reference',
     'These are the names that you need to run, compose and extend a deployment. To choose among the kinds of replicated state, see ' +
-      `[Which API do I need?](/docs/which-api.md) Everything else is listed [by entry point](/${ENTRY_POINTS_PATH}).`,
+      `[Which API do I need?](/docs/guide/which-api.md) Everything else is listed [by entry point](/${ENTRY_POINTS_PATH}).`,
     topics.flatMap(({ title, functions }) => [
       `## ${title}`,
       [...functions.map(({ name, summary }) => item(name, functionPath(name), summary)), ...(OTHER_NAMES[title] ?? []).map(otherItem)].join(

@@ -17,6 +17,7 @@ const markdownBelow = (folder) =>
 /** Returns the repository path of every page. */
 export const manualPages = () => [
   'README.md',
+  'CONTRIBUTING.md',
   ...markdownIn('docs'),
   ...markdownBelow('docs'),
   ...markdownBelow('packages'),
@@ -24,87 +25,74 @@ export const manualPages = () => [
   ...markdownBelow('examples'),
 ];
 
-const docs = (...names) => names.map((name) => `docs/${name}.md`);
-const durableActors = (...names) => names.map((name) => `packages/durable-actors/${name}.md`);
+const pagesOf = (folder, ...names) => names.map((name) => `${folder}/${name}.md`);
+const docs = (...names) => pagesOf('docs', ...names);
 const packages = (...names) => names.map((name) => `packages/${name}/`);
+const product = (name, ...pages) => [...pagesOf(`packages/${name}`, 'README', 'tutorial', ...pages), ...packages(name)];
 
 /** The pages of the guide, in reading order. */
 export const GUIDE = [
-  ...docs('getting-started', 'replicated-values', 'calls', 'actors', 'compose', 'tutorial-deployment'),
-  ...docs('write-a-transport', 'write-a-storage', 'write-a-fast-paxos-plugin', 'roll-out-a-plugin'),
+  ...pagesOf('docs/guide', 'getting-started', 'which-api', 'replicated-values', 'calls', 'actors', 'compose'),
+  ...pagesOf('docs/guide', 'swap-the-transport', 'write-a-fast-paxos-plugin', 'roll-out-a-plugin', 'production'),
 ];
 
-/** The sidebar: the five parts of the manual, and their sections. An entry that ends with a slash stands for all pages below that folder. */
+/** The sidebar: the parts of the manual, and their sections. An entry that ends with a slash stands for all pages below that folder. */
 const NAVIGATION = {
   Guide: {
-    pages: ['README.md', ...docs('README'), ...GUIDE],
-    sections: {
-      'How to': [
-        ...docs('install', 'which-api', 'choose-a-protocol', 'changes', 'sharding', 'web-tier', 'frameworks', 'dependency-injection'),
-        ...docs('state-machines-on-disk', 'upgrade-your-application', 'write-an-actor', 'decorate', 'plugins', 'write-a-protocol'),
-        ...docs('simulation'),
-      ],
-      Background: docs('concepts', 'guarantees', 'overload', 'time', 'protocols', 'architecture', 'correctness', 'comparison'),
-      Examples: ['examples/'],
-    },
+    pages: ['README.md', ...docs('README', 'install'), ...GUIDE],
+    sections: { Examples: ['examples/'] },
   },
+  Applications: {
+    pages: pagesOf('docs/apps', 'dependency-injection', 'changes', 'web-tier', 'frameworks', 'sharding', 'simulation', 'choose-a-protocol'),
+  },
+  Extending: { pages: pagesOf('docs/extend', 'transport', 'storage', 'actors', 'plugins', 'protocol') },
   Operating: {
     pages: [
       ...docs('operate'),
       'examples/deploy/README.md',
-      ...docs('security', 'monitoring', 'backup', 'membership', 'change-a-deployment', 'upgrade', 'performance', 'troubleshooting'),
-      ...docs('production-checklist'),
+      ...docs('security', 'monitoring', 'backup', 'membership', 'change-a-deployment', 'upgrade', 'upgrade-your-application'),
+      ...docs('performance', 'troubleshooting'),
     ],
   },
   Reference: {
-    pages: [...docs('options', 'errors', 'glossary', 'benchmarks', 'licences', 'contributing'), ...packages('core')],
+    pages: pagesOf('docs/reference', 'options', 'errors', 'cli', 'metrics', 'values', 'calls', 'membership', 'recovery', 'time'),
     sections: {
-      Applications: [
-        ...docs('value-reference', 'call-reference', 'group-reference', 'integration-reference', 'install-workarounds'),
-        ...packages('threads'),
-      ],
-      Extensions: docs(
-        'actor-reference',
-        'replace-a-role',
-        'plugin-reference',
-        'protocol-reference',
-        'transport-contract',
-        'storage-contract',
-      ),
-      Operation: [
-        ...docs('cli', 'metrics', 'membership-reference', 'recovery-reference', 'operations-reference'),
-        ...packages('run', 'operator'),
-      ],
+      Nodes: packages('core', 'run', 'operator', 'threads'),
       Transports: packages('transport-nats', 'transport-zmq', 'transport-tcp'),
       Storages: packages('storage-file', 'storage-level', 'encryption'),
       Protocols: packages('fast-paxos', 'epaxos', 'speculative-paxos'),
     },
   },
+  Design: {
+    pages: [
+      ...pagesOf('docs/design', 'concepts', 'guarantees', 'overload', 'protocols', 'architecture', 'comparison', 'benchmarks'),
+      'CONTRIBUTING.md',
+    ],
+  },
   Products: {
     sections: {
-      'Durable actors': [
-        ...durableActors('README'),
-        ...docs('tutorial-durable-actors'),
-        ...durableActors('calls', 'state', 'messages-and-timers', 'histories-and-tasks', 'outside-effects', 'testing', 'operations'),
-        ...docs('tutorial-production'),
-      ],
-      SQLite: ['packages/sqlite/README.md', ...docs('tutorial-sqlite'), ...packages('sqlite')],
-      'Redis-compatible store': [
-        'packages/redis-store/README.md',
-        ...docs('tutorial-bullmq'),
-        ...packages('redis-store'),
-        ...docs('redis-compatibility'),
-      ],
+      'Durable actors': product(
+        'durable-actors',
+        'calls',
+        'state',
+        'messages-and-timers',
+        'histories-and-tasks',
+        'outside-effects',
+        'testing',
+      ),
+      SQLite: product('sqlite'),
+      'Redis-compatible store': product('redis-store'),
       'Locks and scheduled jobs': packages('coordination'),
-      Playground: [...packages('playground'), ...docs('host-the-playground')],
+      Playground: packages('playground'),
     },
   },
   Releases: {
-    pages: [
-      ...docs('stability', 'releases'),
-      ...['0.11', '0.10', '0.9', '0.8', '0.7', '0.6', '0.5', '0.4'].map((release) => `docs/upgrade-from-${release}.md`),
-      ...docs('deprecated'),
-    ],
+    pages: pagesOf(
+      'docs/releases',
+      'README',
+      ...['0.11', '0.10', '0.9', '0.8', '0.7'].map((release) => `upgrade-from-${release}`),
+      'deprecated',
+    ),
   },
 };
 

@@ -64,7 +64,7 @@ test('npm run bench -- --publish writes the measured sections into the page', as
   const root = mkdtempSync(join(tmpdir(), 'synod-publish-'));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   mkdirSync(join(root, 'docs'));
-  const page = join(root, 'docs/benchmarks.md');
+  const page = join(root, 'docs/design/benchmarks.md');
   const sections = byTier<readonly string[]>(['failover', 'pauses'], SECTION_NAMES);
   writeFileSync(page, sections.map((name) => `<!-- ${name} -->\n<!-- end -->\n`).join(''));
   writeFileSync(join(root, 'README.md'), '');

@@ -38,8 +38,11 @@ export const PAGES: readonly string[] = [
   ...pagesBelow('examples'),
 ];
 
-/** Pages outside the navigation: the files that belong to the repository. */
-export const UNLISTED_PAGES: readonly string[] = ['CHANGELOG.md', 'SECURITY.md'];
+/** Pages that only link to their successors, because released programs print their paths. */
+export const FORWARDING_PAGES: readonly string[] = ['docs/calls.md', 'docs/choose-a-protocol.md', 'docs/deprecated.md'];
+
+/** Pages outside the navigation. */
+export const UNLISTED_PAGES: readonly string[] = ['CHANGELOG.md', 'SECURITY.md', ...FORWARDING_PAGES];
 
 /** The notes for maintainers that are kept beside the code. */
 export const NOTES: readonly string[] = [

@@ -11,9 +11,9 @@ test('the documented figures for three nodes match the measurements', () => {
     const figures = [best, others, contended, frames, syncs].map(rounded).join(' | ');
     return `| \`${protocol}\` | ${figures} | ${outage.toFixed(0)} ms |`;
   });
-  expect(textOf('docs/choose-a-protocol.md')).toContain(rows.join('\n'));
+  expect(textOf('docs/apps/choose-a-protocol.md')).toContain(rows.join('\n'));
 });
 
 test('the documented traffic of Fast Paxos matches the measurements', () => {
-  expect(textOf('docs/choose-a-protocol.md')).toContain([...trafficTable()].join('\n'));
+  expect(textOf('docs/apps/choose-a-protocol.md')).toContain([...trafficTable()].join('\n'));
 });

@@ -52,7 +52,7 @@ const startNodes = async (page: string, server: string) => {
 };
 
 test("the tutorial's order is placed, declined and cancelled through different nodes", async () => {
-  const page = 'docs/tutorial-durable-actors.md';
+  const page = 'packages/durable-actors/tutorial.md';
   const server = await compile({ 'order.ts': codeOf(page, 'class Order'), 'server.ts': codeOf(page, 'runNode(') });
   const { request } = await startNodes(page, server);
   // A read succeeds once the cluster has formed.

@@ -5,7 +5,7 @@ import { listed, namesInSources } from './names.js';
 
 /** The codes in the first column of every table. */
 const onThePage = listed(
-  ...[...textOf('docs/errors.md').matchAll(/^\| (`[^|]+) \|/gm)].flatMap(([, cell = '']) =>
+  ...[...textOf('docs/reference/errors.md').matchAll(/^\| (`[^|]+) \|/gm)].flatMap(([, cell = '']) =>
     [...cell.matchAll(/`(\w+)`/g)].map(([, code]) => code as string),
   ),
 );

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } fro
 import { directory, freePorts } from '../support/machine.js';
 import { WAIT_TIMEOUT_MS } from '../support/probe.js';
 
-// Runs the programs of docs/frameworks.md that host a node in a process manager or a framework.
+// Runs the programs of docs/apps/frameworks.md that host a node in a process manager or a framework.
 
 const started = (program: string, env: Readonly<Record<string, string>>): ChildProcess => {
   const file = new URL(`hosts/${program}`, import.meta.url);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { textOf } from './blocks.js';
 import { listed, namesInSources, namesInTable } from './names.js';
 
-const PAGE = 'docs/metrics.md';
+const PAGE = 'docs/reference/metrics.md';
 const NODE_FOLDERS = ['cluster', 'operations', 'threads', 'node'];
 
 test('the page names every metric that a node counts, and no other', () => {

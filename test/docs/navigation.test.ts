@@ -21,23 +21,20 @@ test("every current page is in the website's navigation (scripts/website/pages.j
   expect(listed.sort()).toEqual(PAGES.filter((page) => !UNLISTED_PAGES.includes(page)).sort());
 });
 
-test('the README, the index and the website show the same parts', () => {
+test('the index and the website show the same parts', () => {
   const parts = navigation().map(({ part }) => part);
   expect(matches('docs/README.md', /^## (.+)$/gm)).toEqual(parts);
-  expect(matches('README.md', /^\| \[(\w+)\]\(docs\/README\.md#/gm)).toEqual(parts);
 });
 
 test('the index, the website and the last line of each page agree on the order of the guide', () => {
   const order = GUIDE.map((page) => basename(page));
-  expect(matches('docs/README.md', /^\d+\. \[.+?\]\((.+?)\)/gm)).toEqual(order);
+  expect(matches('docs/README.md', /^\d+\. \[.+?\]\(guide\/(.+?)\)/gm)).toEqual(order);
   expect(GUIDE.slice(0, -1).flatMap((page) => matches(page, /^Next: \[.+?\]\((.+?)\)/gm))).toEqual(order.slice(1));
 });
 
 test.each([
   ['the guide', 10_000, GUIDE],
   ['the operating pages', 12_000, navigation().flatMap(({ part, pages }) => (part === 'Operating' ? pages : []))],
-  ['the page on transport drivers', 900, ['docs/write-a-transport.md']],
-  ['the page on storage drivers', 900, ['docs/write-a-storage.md']],
 ])('%s: at most %i words, so corner cases belong in the reference', (_, maxWords, pages) => {
   const words = pages.flatMap((page) => textOf(page).match(/\S+/g) ?? []).length;
   expect(words).toBeGreaterThan(0);

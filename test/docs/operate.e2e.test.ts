@@ -8,7 +8,7 @@ import { ProcessCluster } from '../support/process-cluster.js';
 import type { Program } from '../support/program.js';
 import { blocksOf } from './blocks.js';
 
-const PAGES = ['docs/operate.md', 'docs/membership.md', 'docs/troubleshooting.md', 'docs/monitoring.md', 'docs/time.md'];
+const PAGES = ['docs/operate.md', 'docs/membership.md', 'docs/troubleshooting.md', 'docs/monitoring.md', 'docs/reference/time.md'];
 const path = (relative: string): string => fileURLToPath(new URL(`../../${relative}`, import.meta.url));
 
 /** The commands that take a backup. Those of a restore need a stopped cluster. */

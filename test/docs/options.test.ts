@@ -14,7 +14,7 @@ const valueIn = (cell: string): unknown => {
 };
 
 const defaultsIn = (section: string): Readonly<Record<string, unknown>> => {
-  const [, text = ''] = textOf('docs/options.md').split(`\n${section}\n`);
+  const [, text = ''] = textOf('docs/reference/options.md').split(`\n${section}\n`);
   const rows = (text.split('\n## ')[0] as string).matchAll(/^\| `([\w.]+)` \| ([^|]*) \|/gm);
   return Object.fromEntries([...rows].map(([, name = '', cell = '']) => [name, valueIn(cell)]));
 };

@@ -8,7 +8,7 @@ const PRINTED: Readonly<Record<string, readonly string[]>> = {
   'docs/calls.md': ['lease'],
   'docs/change-a-deployment.md': ['change its protocol', '# Change the storage', 'quorums'],
   'docs/choose-a-protocol.md': ['Fast Paxos'],
-  'docs/deprecated.md': ['# Logs of earlier releases\n', '# Protocols without log formats\n'],
+  'docs/deprecated.md': ['deprecated.md#logs-of-earlier-releases)', 'deprecated.md#protocols-without-log-formats)'],
   'docs/install.md': ['bundle'],
   'docs/membership.md': ['# Replace a failed node'],
   'docs/performance.md': ['memory budget', '# When a node runs out of memory'],

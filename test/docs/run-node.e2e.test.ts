@@ -99,7 +99,7 @@ test('a program with worker threads executes a command, and stops cleanly', asyn
 });
 
 test("the tutorial's variables describe a production node", () => {
-  const { code } = blocksOf('docs/tutorial-production.md').find(({ code }) => code.startsWith('NODE_ENV='))!;
+  const { code } = blocksOf('docs/guide/production.md').find(({ code }) => code.startsWith('NODE_ENV='))!;
   const variables = Object.fromEntries([...code.matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]));
   expect(deploymentIn(variables).settings).toMatchObject({ cluster: 'chat', directory: '/var/lib/chat/a', listen: 'tcp://*:7101' });
 });

@@ -5,7 +5,7 @@ import { ABOUT } from '../simulator/src/protocol-descriptions.js';
 import { PROTOCOLS } from '../simulator/src/protocols.js';
 import { textOf } from './blocks.js';
 
-const page = textOf('docs/simulation.md');
+const page = textOf('docs/apps/simulation.md');
 const rules = textOf('test/simulator/README.md');
 
 test('the manual names every fault, and the simulator’s README names every invariant', () => {

@@ -22,7 +22,7 @@ const matching = (isMatch: (line: string) => boolean): readonly string[] =>
   sources.flatMap(({ path, text }) => text.split('\n').flatMap((line, i) => (isMatch(line) ? [`${path}:${i + 1}`] : [])));
 
 /** The first column of the table in the contributing guide. */
-const retired = (textOf('docs/contributing.md').split('\n| retired |')[1] ?? '')
+const retired = (textOf('CONTRIBUTING.md').split('\n| retired |')[1] ?? '')
   .split('\n\n')[0]
   ?.split('\n')
   .slice(2)

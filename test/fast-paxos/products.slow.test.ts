@@ -105,7 +105,7 @@ describe.each(Object.entries(PRODUCTS))('%s', (name, create) => {
       cluster.stop(...cluster.running);
     }
     const measured = [...lone, ...concurrent];
-    const row = textOf('docs/choose-a-protocol.md').split(`\n| ${name} | `)[1]?.split(' |\n')[0] ?? '';
+    const row = textOf('docs/apps/choose-a-protocol.md').split(`\n| ${name} | `)[1]?.split(' |\n')[0] ?? '';
     // The means shift slightly with the timing of heartbeats, so they must match to half a delay.
     expect(row.split(' | ').map(Number)).toEqual(measured.map((delays) => expect.closeTo(delays, 0)));
   });

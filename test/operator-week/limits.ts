@@ -32,13 +32,13 @@ export interface NodeStart {
 /** The situations in which a write may fail although a quorum works. */
 export const AVAILABILITY_LIMITS: readonly Limit<WriteAttempt>[] = [
   {
-    page: 'guarantees.md',
+    page: 'design/guarantees.md',
     quotation: 'Nothing is served until every voting node has been up once',
     applies: ({ model, spec, works }) =>
       !model.isFormed(spec.name) && !withRole(model.newest(spec), 'acceptor').every((member) => works(member, model.newest(spec))),
   },
   {
-    page: 'membership-reference.md',
+    page: 'reference/membership.md',
     quotation: 'With `foundWith`, a node waits to found or join without a time limit',
     applies: ({ cluster, model, spec }) =>
       !model.isFormed(spec.name) &&
@@ -46,17 +46,17 @@ export const AVAILABILITY_LIMITS: readonly Limit<WriteAttempt>[] = [
       cluster.servers.some(({ id, isUp }) => isUp && cluster.node(id).status().foundingWait !== undefined),
   },
   {
-    page: 'guarantees.md',
+    page: 'design/guarantees.md',
     quotation: 'No running node has the `leader` or the `learner` role',
     applies: ({ model, spec, works }) => !model.hasRole(spec, 'leader', works) || !model.hasRole(spec, 'learner', works),
   },
   {
-    page: 'membership-reference.md',
+    page: 'reference/membership.md',
     quotation: 'Under any rule, a voter can restart only while more than half of the voters are up',
     applies: ({ model, spec, works }) => !model.isMajority(spec, works),
   },
   {
-    page: 'compose.md',
+    page: 'guide/compose.md',
     quotation: 'so the group is unavailable while all of them are down',
     applies: ({ cluster, model, spec, caller, works }) =>
       model.configurations(spec).some((configuration) => {
@@ -69,12 +69,12 @@ export const AVAILABILITY_LIMITS: readonly Limit<WriteAttempt>[] = [
       }),
   },
   {
-    page: 'guarantees.md',
+    page: 'design/guarantees.md',
     quotation: "A node's queue is full, or its memory is low",
     applies: ({ cluster, caller }) => cluster.machine(caller).shortOf === 'memory',
   },
   {
-    page: 'operations-reference.md',
+    page: 'performance.md',
     quotation: 'It refuses writes while a voting replica is full, and those with room are no majority',
     applies: ({ cluster, model, spec, caller, works }) => {
       const newest = model.newest(spec);

@@ -35,25 +35,25 @@ export const CHANGE_REFUSALS: readonly Refusal<ExpectedChange & { readonly clust
   },
   {
     code: 'CHANGE_REFUSED',
-    page: 'membership-reference.md',
+    page: 'reference/membership.md',
     quotation: 'If the current rule does not fit a new set of voters, change both at once',
     applies: ({ rule, voters }) => quorumSystemOf(rule, voters) === undefined,
   },
   {
     code: 'CHANGE_REFUSED',
-    page: 'membership-reference.md',
+    page: 'reference/membership.md',
     quotation: 'A change is refused if it leaves a group without an acceptor, a leader or a learner',
     applies: ({ members }) => ['acceptor', 'leader', 'learner'].some((role) => !members.some((member) => hasRole(member, role))),
   },
   {
     code: 'CHANGE_REFUSED',
-    page: 'membership-reference.md',
+    page: 'reference/membership.md',
     quotation: 'or gives roles to a node that is not a member',
     applies: ({ hasUnknownNode }) => hasUnknownNode,
   },
   {
     code: 'CHANGE_REFUSED',
-    page: 'membership-reference.md',
+    page: 'reference/membership.md',
     quotation: 'An initial node can never gain a role that `cluster` or `SYNOD_ROLES` denies it',
     applies: ({ cluster: { initial }, members }) =>
       members.some(
@@ -62,7 +62,7 @@ export const CHANGE_REFUSALS: readonly Refusal<ExpectedChange & { readonly clust
   },
   {
     code: 'CHANGE_REFUSED',
-    page: 'membership-reference.md',
+    page: 'reference/membership.md',
     quotation: 'the program sets the quorums instead',
     applies: ({ cluster, spec, setsRule }) => setsRule && cluster.lines.get(spec.name) !== undefined,
   },
@@ -80,19 +80,19 @@ export interface RestoreAttempt {
 export const RESTORE_REFUSALS: readonly Refusal<RestoreAttempt>[] = [
   {
     code: 'MISSING_PART',
-    page: 'errors.md',
+    page: 'reference/errors.md',
     quotation: 'A required part is missing',
     applies: ({ volumes, backup }) => volumes.length === 0 && backup === undefined,
   },
   {
     code: 'FOREIGN_STORAGE',
-    page: 'errors.md',
+    page: 'reference/errors.md',
     quotation: 'The data belongs to another node, cluster or',
     applies: ({ clusterIds }) => clusterIds.size > 1,
   },
   {
     code: 'NO_DATA',
-    page: 'recovery-reference.md',
+    page: 'reference/recovery.md',
     quotation: 'or no directory has a replica of it',
     applies: ({ cluster, volumes, backup }) =>
       volumes.length > 0 && cluster.groups.some(({ name }) => !backup?.has(name) && !volumes.some(({ replicas }) => replicas.has(name))),

@@ -64,7 +64,7 @@ describe('synod, the all-in-one package,', () => {
 
   test('has an approval line in the manual for every install script', () => {
     const scripts = Object.keys(needed(synod)).filter((name) => hasInstallScript(join(ROOT, 'node_modules', name)));
-    const manual = readFileSync(join(ROOT, 'docs/install-workarounds.md'), 'utf8');
+    const manual = readFileSync(join(ROOT, 'docs/install.md'), 'utf8');
     expect(manual).toContain(`npm install-scripts approve ${scripts.sort().join(' ')}`);
     expect(manual).toContain(`pnpm add ${scripts.map((name) => `--allow-build=${name}`).join(' ')}`);
   });

@@ -165,7 +165,7 @@ describe('a monorepo whose packages have declarations', () => {
       ...more,
     });
 
-  // The oldest compilers that docs/install-workarounds.md names, with and without `skipLibCheck`.
+  // The oldest compilers that docs/install.md names, with and without `skipLibCheck`.
   const OLDEST = [
     { typescript: '5.2', skipLibCheck: true, mixed: false },
     { typescript: '5.8', skipLibCheck: false, mixed: false },

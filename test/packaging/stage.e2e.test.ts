@@ -209,7 +209,7 @@ describe('the distribution', () => {
       console.log(await node.of(counters).Counter('c', { deadline: 60_000 }).add(), page.includes('<div id="page">'));
       await node.stop();`,
     );
-    const [, options] = /^npx esbuild (.+?)^```/ms.exec(await readFile(join(ROOT, 'docs/install-workarounds.md'), 'utf8')) ?? [];
+    const [, options] = /^npx esbuild (.+?)^```/ms.exec(await readFile(join(ROOT, 'docs/install.md'), 'utf8')) ?? [];
     const esbuild = join(downloadedPackage(`@esbuild/${process.platform}-${process.arch}@0.28.2`, 'bin/esbuild'), 'bin/esbuild');
     await project.execute('sh', '-c', `"$0" ${options}`, esbuild);
 
@@ -226,7 +226,7 @@ describe('the distribution', () => {
       await expect(read(name, 'LICENSE')).resolves.toContain('MIT');
       expect(deadLinksIn(folderOf(name))).toEqual([]);
     }
-    await expect(read('core', 'README.md')).resolves.toContain(`(${REPOSITORY}/blob/HEAD/docs/simulation.md)`);
+    await expect(read('core', 'README.md')).resolves.toContain(`(${REPOSITORY}/blob/HEAD/docs/apps/simulation.md)`);
     await expect(read('transport-zmq', 'README.md')).resolves.toContain('](CURVE.md');
   });
 
@@ -236,6 +236,6 @@ describe('the distribution', () => {
     expect(deadLinksIn(synod)).toEqual([]);
     expect(PAGES.filter((page) => !existsSync(join(synod, page)))).toEqual([]);
     expect(pageOf('README.md')).toContain('](docs/install.md)');
-    expect(pageOf('docs/contributing.md')).toContain('planted bug (`test/simulator/README.md#planted-bugs`)');
+    expect(pageOf('CONTRIBUTING.md')).toContain('planted bug (`test/simulator/README.md#planted-bugs`)');
   });
 });

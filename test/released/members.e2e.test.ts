@@ -25,7 +25,7 @@ const REMOVED: Readonly<Record<string, readonly string[]>> = {
 const current = new Set(publicMembersOf(fileURLToPath(new URL('../../', import.meta.url))));
 
 /** Returns true for the constant of a message kind that the manual does not list, which may be renamed. */
-const isInternalKind = (name = ''): boolean => /^(Fast)?Kind\./.test(name) && !textOf('docs/replace-a-role.md').includes(`| \`${name}\` |`);
+const isInternalKind = (name = ''): boolean => /^(Fast)?Kind\./.test(name) && !textOf('docs/extend/plugins.md').includes(`| \`${name}\` |`);
 
 test.each(byTier(FIRST_AND_LAST_RELEASE, RELEASES))('every export of %s still has its members', (commit) => {
   const released = publicMembersOf(fileURLToPath(ReleasedBuild.of(commit).url('.')));

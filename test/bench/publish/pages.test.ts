@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { writePages } from '../src/publish/pages.js';
 import { ACTORS, CALLERS, FAILURES, mediansOf, PLAIN_SQLITE, type Point, REPLICATED, type Results, STORE } from '../src/publish/results.js';
 
-const PAGE = 'docs/benchmarks.md';
+const PAGE = 'docs/design/benchmarks.md';
 
 const pointsOf = (system: string, perCaller: number, more: Partial<Point> = {}): Point[] =>
   CALLERS.map((callers) => ({ system, callers, perSecond: perCaller * callers, p50ms: 1.234, p99ms: 5.678, ...more }));

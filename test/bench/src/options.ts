@@ -16,7 +16,7 @@ Without a mode, a client process calls three store processes. The results are co
 each batch to two other processes over ZeroMQ, syncs it in all three, and replies. CPU times exclude NATS servers.
 
 Modes:
-  --publish                measure everything in docs/benchmarks.md, and rewrite its tables, its charts and the README's figures.
+  --publish                measure everything in docs/design/benchmarks.md, and rewrite its tables, its charts and the README's figures.
                            Takes about 40 minutes, downloads miniflare and Restate once, and exits with 1 if a measurement fails
   --overview               one line each for a cold and a warm client, 1 MB values, and 100 groups
   --counts                 count work and compare it with budgets; exits with 1 if one is exceeded. Needs Linux, but no idle machine

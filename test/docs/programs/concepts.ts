@@ -2,14 +2,14 @@ import { blocksOf } from '../blocks.js';
 import type { Program } from '../program.js';
 
 export const CONCEPTS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/actors.md': [
+  'docs/guide/actors.md': [
     {
       before: 'export const observed: unknown[] = [];',
       replace: { 'console.log(': 'observed.push(' },
-      expected: blocksOf('docs/actors.md')[1]?.code.trim().split('\n'),
+      expected: blocksOf('docs/guide/actors.md')[1]?.code.trim().split('\n'),
     },
   ],
-  'docs/architecture.md': [
+  'docs/design/architecture.md': [
     {
       before: `import type { Address, Envelope, Message, Notice, TraceEvent } from '@synod/core';
 import type * as core from '@synod/core';

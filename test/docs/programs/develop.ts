@@ -46,7 +46,7 @@ const START = `const options = { self: 'a', cluster: colocated(['a']) };
 const transport = memoryTransport(new MemoryNetwork());`;
 
 export const DEVELOP_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/calls.md': [
+  'docs/guide/calls.md': [
     printing('', [2, 2]),
     {
       before: `${RUNNING}\nconst counter = node.of(counters);`,
@@ -69,7 +69,7 @@ const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);`,
       expected: [true, 1],
     },
   ],
-  'docs/changes.md': [
+  'docs/apps/changes.md': [
     {
       before: `${RUNNING}
 for (const by of [2, 3]) await node.of(counters).add(by);
@@ -122,7 +122,7 @@ await node.stop();`,
       expected: [2, 5],
     },
   ],
-  'docs/compose.md': [
+  'docs/guide/compose.md': [
     printing('', [2]),
     {
       before: `${imports('colocated, replicated, startNode')}
@@ -151,7 +151,7 @@ await place.remove();`,
     },
     { before: `${imports(IN_MEMORY)}\nconst cluster = colocated(['a', 'b', 'c', 'd', 'e']);`, ...ADDS_IN_CLUSTER },
   ],
-  'docs/replicated-values.md': [
+  'docs/guide/replicated-values.md': [
     printing('', ['ada', 'ada', 'ada']),
     {
       before: imports(`${IN_MEMORY}, replicated`),
@@ -169,7 +169,7 @@ await node.stop();`,
       expected: [2, 2],
     },
   ],
-  'docs/sharding.md': [
+  'docs/apps/sharding.md': [
     printing('', [2, 2]),
     {
       before: imports(`${IN_MEMORY}, initialMembers, replicated`),
@@ -182,7 +182,7 @@ await Promise.all(nodes.map((node) => node.stop()));`,
       expected: [1, undefined],
     },
   ],
-  'docs/frameworks.md': [
+  'docs/apps/frameworks.md': [
     {
       before: APPLICATION,
       after: `const node = app.get<RunningNode>(NODE);
@@ -247,12 +247,12 @@ export const observed = removed[0];`,
     },
     { excerptOf: 'test/docs/run/threads.mjs' },
   ],
-  'docs/dependency-injection.md': [
+  'docs/apps/dependency-injection.md': [
     { file: 'examples/dependency-injection/src/services.ts' },
     { file: 'examples/dependency-injection/src/ledger.ts' },
     { file: 'examples/dependency-injection/src/main.ts' },
   ],
-  'docs/state-machines-on-disk.md': [
+  'docs/reference/values.md': [
     {
       before: `import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, stateMachine } from '@synod/core';
 import { FileCounter } from '../../support/file-counter.js';`,

@@ -16,7 +16,7 @@ const [BANK] = firstBlockOf('packages/durable-actors/README.md').split('console.
 const ROOM = firstBlockOf('packages/durable-actors/histories-and-tasks.md');
 const USER = blocksOf('packages/durable-actors/state.md').find(({ code }) => code.startsWith('class User'))?.code;
 const TRIAL = firstBlockOf('packages/durable-actors/testing.md');
-const ORDER = firstBlockOf('docs/tutorial-durable-actors.md');
+const ORDER = firstBlockOf('packages/durable-actors/tutorial.md');
 
 export const DURABLE_ACTORS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'packages/durable-actors/README.md': [{ before: OBSERVED, replace: PRINTS, expected: [100] }],
@@ -149,7 +149,7 @@ export const observed = [await actors.Order.state('o-1'), await actors.Order.sta
       expected: true,
     },
   ],
-  'docs/tutorial-durable-actors.md': [
+  'packages/durable-actors/tutorial.md': [
     {
       before: "import { durableActors } from '@synod/durable-actors';\nimport { testActors } from '@synod/durable-actors/testing';",
       replace: { 'sleep(20_000': 'sleep(1', 'console.log(': 'void (' },

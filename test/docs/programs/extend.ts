@@ -16,7 +16,7 @@ import {
 } from '../snippets.js';
 
 export const EXTEND_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/write-an-actor.md': [
+  'docs/extend/actors.md': [
     { file: 'examples/custom-actor/src/tickets.ts' },
     { file: 'examples/custom-actor/src/main.ts' },
     {
@@ -26,8 +26,6 @@ export const observed = await node.of(echo).ask({ kind: 'ping' });
 await node.stop();`,
       expected: { kind: 'pong', node: 'a' },
     },
-  ],
-  'docs/decorate.md': [
     {
       before: [DECORATING, "import { delay } from 'rxjs';", COUNTERS, ALONE].join('\n'),
       after: `const begin = performance.now();\n${commandWith('farAway')}\nexport const observed = performance.now() - begin > 20;`,
@@ -39,20 +37,20 @@ await node.stop();`,
       expected: 2,
     },
   ],
-  'docs/plugins.md': [
+  'docs/extend/plugins.md': [
     { file: 'examples/dependency-injection/src/audited-acceptor.ts' },
     { file: 'test/core/consensus/multi-paxos/injection/compression.ts' },
+    { file: 'examples/dependency-injection/src/own-acceptor.ts' },
   ],
-  'docs/replace-a-role.md': [{ file: 'examples/dependency-injection/src/own-acceptor.ts' }],
-  'docs/simulation.md': Array.from({ length: 4 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
-  'docs/write-a-protocol.md': [
+  'docs/apps/simulation.md': Array.from({ length: 4 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
+  'docs/extend/protocol.md': [
     { excerptOf: 'test/simulator/src/subjects/replaced-parts.ts' },
     { excerptOf: 'examples/ring-paxos/src/ring-paxos.ts' },
     {
       before: [
         ...[CORE, FILE, ZMQ, REGISTER, TEST_PLACES, COUNTERS],
-        namesIn('docs/protocol-reference.md', 'Consensus building blocks', '@synod/core/consensus'),
-        namesIn('docs/protocol-reference.md', 'Building blocks of a variant', '@synod/core/multi-paxos'),
+        namesIn('docs/extend/protocol.md', 'Consensus building blocks', '@synod/core/consensus'),
+        namesIn('docs/extend/protocol.md', 'Building blocks of a variant', '@synod/core/multi-paxos'),
         OTHERS.replace(' counters)', " counters, group('config', atomicRegister<{ motd: string }>()))"),
       ].join('\n'),
       after: `const node = await startNode(

@@ -6,7 +6,7 @@ const PAUSE = 'await new Promise((resolve) => setTimeout(resolve, 5));';
 
 export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/operate.md': [{ file: 'test/docs/run/counter.mjs' }],
-  'docs/recovery-reference.md': [
+  'docs/reference/recovery.md': [
     {
       before: [
         "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
@@ -40,7 +40,7 @@ export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
       expected: 2,
     },
   ],
-  'docs/membership-reference.md': [
+  'docs/reference/membership.md': [
     {
       before: [
         "import { colocated, group, memoryStorage, multiPaxos, startNode, state } from '@synod/core';",

@@ -1,7 +1,7 @@
 import type { Program } from '../program.js';
 
 export const REFERENCE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/options.md': [
+  'docs/reference/options.md': [
     {
       before: "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
       after: [

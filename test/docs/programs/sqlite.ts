@@ -61,7 +61,7 @@ const sendRefund = async (who: string) => observed.push(who);`,
     { before: SHOP_WITH_BOOKING, after: 'await node.stop();\nexport const observed = pairs.values;', expected: [[1]] },
   ],
   'packages/sqlite/orms.md': [ORM_PROGRAM, ORM_PROGRAM],
-  'docs/tutorial-sqlite.md': [
+  'packages/sqlite/tutorial.md': [
     schemaWith(['seat', 'who']),
     {
       before: [

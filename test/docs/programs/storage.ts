@@ -2,7 +2,7 @@ import type { Program } from '../program.js';
 import { COUNTERS } from '../snippets.js';
 
 export const STORAGE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/write-a-storage.md': [
+  'docs/extend/storage.md': [
     { file: 'examples/custom-storage/src/postgres-storage.ts' },
     {
       before: `import { colocated, group, MemoryNetwork, memoryTransport, multiPaxos, startNode, state } from '@synod/core';

@@ -5,7 +5,7 @@ const EXAMPLE = 'examples/custom-transport';
 
 /** The programs of the pages about custom transports. */
 export const TRANSPORT_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/write-a-transport.md': [
+  'docs/extend/transport.md': [
     { file: `${EXAMPLE}/src/redis-transport.ts` },
     {
       before: `${CORE}

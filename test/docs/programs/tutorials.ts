@@ -33,7 +33,7 @@ await place.remove();`,
   expected: ['total: 2, leader: any', 'total: 2, leader: any'],
 };
 
-const [DEPLOYMENT = '', NATS_TRANSPORT = ''] = filesOf('docs/tutorial-deployment.md');
+const [DEPLOYMENT = '', NATS_TRANSPORT = ''] = filesOf('docs/guide/swap-the-transport.md');
 const DEPLOYMENT_IMPORTS = {
   "import { cluster, counters } from './deployment.mjs';": '',
   "import { transportFor } from './transport.mjs';": '',
@@ -107,7 +107,7 @@ await place.remove();`,
   },
 ];
 
-const [CONNECTION = '', , PRODUCER = ''] = filesOf('docs/tutorial-bullmq.md');
+const [CONNECTION = '', , PRODUCER = ''] = filesOf('packages/redis-store/tutorial.md');
 const CONNECTION_IMPORT = "import { connection } from './connection.mjs';";
 
 /** The worker's program runs all three files against a store of one node. Failover is tested with `examples/job-queue`. */
@@ -130,7 +130,7 @@ export const observed = [...lines, await store.call('a', 'ZCARD', 'bull:invoices
 ];
 
 export const TUTORIALS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/tutorial-production.md': [{ file: 'test/docs/run/room.mjs' }, { file: 'test/docs/run/server.mjs' }],
+  'docs/guide/production.md': [{ file: 'test/docs/run/room.mjs' }, { file: 'test/docs/run/server.mjs' }],
   'README.md': [
     {
       before: [
@@ -160,16 +160,16 @@ export const observed = [count, await actors.Cart.state('ada')];`,
       expected: [1, { items: [] }],
     },
   ],
-  'docs/getting-started.md': [GETTING_STARTED],
-  'docs/tutorial-deployment.md': DEPLOYMENT_TUTORIAL,
-  'docs/tutorial-bullmq.md': BULLMQ_TUTORIAL,
-  'docs/write-a-fast-paxos-plugin.md': [
+  'docs/guide/getting-started.md': [GETTING_STARTED],
+  'docs/guide/swap-the-transport.md': DEPLOYMENT_TUTORIAL,
+  'packages/redis-store/tutorial.md': BULLMQ_TUTORIAL,
+  'docs/guide/write-a-fast-paxos-plugin.md': [
     { file: 'examples/fast-paxos-plugin/src/index.ts' },
     { file: 'examples/fast-paxos-plugin/src/lag-reports.ts' },
     { file: 'examples/fast-paxos-plugin/src/simulate.ts' },
   ],
   // `examples/protocol-switch.e2e.test.ts` runs these files as processes.
-  'docs/roll-out-a-plugin.md': ['deployment', 'transport', 'node', 'client'].map((name) => ({
+  'docs/guide/roll-out-a-plugin.md': ['deployment', 'transport', 'node', 'client'].map((name) => ({
     file: `examples/fast-paxos-plugin/src/trial/${name}.ts`,
   })),
 };

@@ -17,7 +17,7 @@ const WITH_VARIABLES = { ']);': '], { env });' };
 const TOP_UP = "await node.of(remote).Account('ada').topUp(1)";
 const observe = (value: string): string => `export const observed = ${value};\nawait node.stop();\nawait server.stop();`;
 
-/** The client that `docs/frameworks.md` shows for Next.js. */
+/** The client that `docs/apps/frameworks.md` shows for Next.js. */
 export const CLIENT_ON_FIRST_USE: Program = {
   before: `${SERVER}\nconst clients: Awaited<ReturnType<typeof connect>>[] = [];`,
   replace: { ']);': '], { env });\nclients.push(node);', './actors.js': '../../run/shop.js' },
@@ -29,7 +29,7 @@ ${observe("[clientsAtImport, clients.length, await server.of(served).Account('ad
 };
 
 export const WEB_TIER_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/web-tier.md': [
+  'docs/apps/web-tier.md': [
     {
       before: `${SERVER}\nconst request = new Map([['Idempotency-Key', 'order-7']]);`,
       replace: { ...WITH_VARIABLES, './actors.js': '../../run/shop.js' },

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { COMMANDS } from '../../../packages/redis-store/src/server/commands.js';
 import { COMMAND_OF_OP, STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
 
-const PAGE = readFileSync(new URL('../../../docs/redis-compatibility.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../../packages/redis-store/compatibility.md', import.meta.url), 'utf8');
 
 test('the compatibility page lists exactly the supported commands', () => {
   const rows = PAGE.slice(PAGE.indexOf('## Supported commands')).match(/^\|.*`.*\|$/gm) ?? [];

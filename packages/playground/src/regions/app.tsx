@@ -68,7 +68,7 @@ export const Regions = () => {
         {isNear(situation)
           ? 'Speculative Paxos runs over a broker that delivers all writes to all regions in the same order. '
           : 'Speculative Paxos is omitted, because it needs a broker that delivers writes to all regions in the same order, which requires nearby regions. '}
-        Latency is only one criterion. See <code>docs/choose-a-protocol.md</code> for the others.
+        Latency is only one criterion. See <code>docs/apps/choose-a-protocol.md</code> for the others.
       </p>
     </>
   );

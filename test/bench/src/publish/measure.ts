@@ -29,7 +29,8 @@ const methodOf = ({ bytes, seconds, warmup, pairs }: BenchOptions): string =>
 
 /** Measures sections of the benchmarks page, and rewrites the pages after each. Returns false if a measurement failed. */
 export const publish = async (sections: readonly SectionName[], options: BenchOptions): Promise<boolean> => {
-  if (!existsSync('docs/benchmarks.md')) throw new UsageError('--publish: docs/benchmarks.md is missing. Run it in the root of a checkout');
+  if (!existsSync('docs/design/benchmarks.md'))
+    throw new UsageError('--publish: docs/design/benchmarks.md is missing. Run it in the root of a checkout');
   for (const folder of [options.directory, dirname(SAVED_RESULTS)]) mkdirSync(folder, { recursive: true });
   const data = mkdtempSync(join(resolve(options.directory), 'bench-'));
   process.once('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 5 }));

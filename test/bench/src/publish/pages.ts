@@ -176,7 +176,7 @@ export const writePages = (root: string, results: Results): void => {
       ...writes.filter(({ system }) => system === STORE),
     ];
   const plain = find(products ?? [], { system: PLAIN_SQLITE });
-  fill(join(root, 'docs/benchmarks.md'), {
+  fill(join(root, 'docs/design/benchmarks.md'), {
     method,
     products: libraries && loadTableOf(libraries, 'Writes', CALLERS),
     'plain sqlite':

@@ -18,7 +18,7 @@ import {
 import type { ListClient, Subject } from '@synod/core/simulation';
 import { leasedListOn } from './leased-lists.js';
 
-// The replacements that docs/write-a-protocol.md shows.
+// The replacements that docs/extend/protocol.md shows.
 
 /** The node that has executed the most slots campaigns first, since it has the least to catch up on. */
 export const furthestFirst: Election = ({ nodes, executed }) => [...nodes].sort((one, other) => executed(other) - executed(one));

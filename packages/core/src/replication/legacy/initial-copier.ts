@@ -12,10 +12,10 @@ import { EntriesState } from './entries-state.js';
 import { losesMethods, msgpackCopy } from './msgpack-copy.js';
 
 const AMBIGUOUS_INITIAL =
-  'release 0.3 and earlier ones copied this "initial" differently (a Map became an object, a Set an array, a hole undefined, bytes a Buffer). If such a release wrote this log, its commands may now give different results: see "Protocols without log formats" in docs/deprecated.md. Otherwise, replace "queries" or "query" with "reads" or "read" to end this warning';
+  'release 0.3 and earlier ones copied this "initial" differently (a Map became an object, a Set an array, a hole undefined, bytes a Buffer). If such a release wrote this log, its commands may now give different results: see "Protocols without log formats" in docs/releases/deprecated.md. Otherwise, replace "queries" or "query" with "reads" or "read" to end this warning';
 
 const OLDER_INITIAL =
-  'this log has a format below 7, so commands see "initial" as release 0.3 and earlier ones copied it (a Map as an object, a Set as an array, a hole as undefined, bytes as a Buffer). If a later release created this log, its commands may now give different results: see "Logs of earlier releases" in docs/deprecated.md';
+  'this log has a format below 7, so commands see "initial" as release 0.3 and earlier ones copied it (a Map as an object, a Set as an array, a hole as undefined, bytes as a Buffer). If a later release created this log, its commands may now give different results: see "Logs of earlier releases" in docs/releases/deprecated.md';
 
 /** Copies an initial or migrated value into an untracked state, as the releases that wrote log formats 1 to 7 did. */
 export class InitialCopier<State> {

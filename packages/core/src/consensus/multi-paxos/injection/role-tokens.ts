@@ -23,7 +23,7 @@ export type RoleActor = (mailbox$: Observable<Envelope>, context: NodeActorConte
 
 /**
  * An implementation of a role that a group binds to `PROPOSER`, `LEADER`, `ACCEPTOR` or `LEARNER`. It is an actor, or an object with a method
- * `(message, from, role: RoleContext)` for each kind of message that it handles. (`docs/replace-a-role.md`)
+ * `(message, from, role: RoleContext)` for each kind of message that it handles. (`docs/extend/plugins.md`)
  */
 export type InjectedRole = RoleActor | object;
 
