@@ -1,7 +1,8 @@
 import { ConfigurationError, colocated } from '@synod/core';
 import { type NatsOptions, NatsTransport } from '@synod/transport-nats';
-import { nkeyAuthenticator, nkeys } from 'nats';
+import { credsAuthenticator, nkeyAuthenticator, nkeys } from 'nats';
 import { describe, expect, test } from 'vitest';
+import { checkOptions } from '../../packages/transport-nats/src/options.js';
 import { authority } from '../support/certificates.js';
 import { operator } from './server-configuration.js';
 
@@ -118,4 +119,16 @@ test('certificates() lists the client certificate and the authority, and skips u
       .map(({ name }) => name),
   ).toEqual(['tls.ca']);
   expect(make({ servers }).certificates).toBeUndefined();
+});
+
+test.each<[string, (text: string) => string]>([
+  ['CRLF', (text) => text.replaceAll('\n', '\r\n')],
+  ['a byte order mark', (text) => `\ufeff${text}`],
+  ['spaces around each line', (text) => text.replaceAll('\n', ' \t\n  ')],
+  ['no final line break', (text) => text.replace(/(END USER NKEY SEED-+).*/s, '$1').trimEnd()],
+  ['UTF-16', (text) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le').toString()],
+])('credentials and seeds that were saved with %s give the same login', (_, save) => {
+  const login = (secret: { creds: string } | { nkey: string }) => checkOptions({ servers, ...secret }).access!.authenticator!('nonce');
+  expect(login({ creds: save(creds) })).toEqual(credsAuthenticator(Buffer.from(creds))('nonce'));
+  expect(login({ nkey: save(`${seed}\n`) })).toEqual(nkeyAuthenticator(Buffer.from(seed))('nonce'));
 });
