@@ -23,6 +23,11 @@ export class ConnectionMonitor {
     this.#pingIntervalSeconds = (heartbeat * PING_INTERVAL_HEARTBEATS) / 1_000;
   }
 
+  /** The number of ping intervals for which a new connection has had no reply; 0 once it has had one. */
+  get unconfirmedIntervals(): number {
+    return this.#hasReplied ? 0 : this.#unansweredPings;
+  }
+
   /**
    * Returns false if the remote end has stopped reading. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals, with the total bytes sent so
    * far.

@@ -18,6 +18,9 @@ const REDIAL_DELAY_MS = 1_000;
  */
 const UNREACHABLE_AFTER_MS = 2_000;
 
+/** Number of ping intervals without a first reply after which the other addresses of a host name are tried. */
+const MAX_UNCONFIRMED_INTERVALS = 2;
+
 /**
  * The empty frame that a client sends on connect, so that the node can route frames to it. Every node needs that, because the one that
  * replies may not be the one that the client asked.
@@ -75,11 +78,14 @@ export class Connection {
     this.outbox = deps.outbox;
     this.#endpointResolver = new EndpointResolver(deps.endpoint, {
       found: (at) => {
+        if (this.connected) this.#markDisconnected(`it has not replied at ${this.#resolvedEndpoint}, so ${at} is tried`);
         this.#disconnect();
         this.#resolvedEndpoint = at;
         this.#dial();
       },
-      lost: (why) => this.#reportUnreachable(why),
+      lost: (why) => {
+        if (!this.connected) this.#reportUnreachable(why);
+      },
     });
   }
 
@@ -114,8 +120,13 @@ export class Connection {
   /** Pings the node, or reconnects if it has stopped answering. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
   heartbeat(): void {
     if (this.#phase !== 'connected') return;
-    if (this.#deps.pulse.heartbeat(this.outbox.bytesSent)) this.#greet();
-    else this.#reconnect('it is connected, but has stopped responding');
+    const { pulse } = this.#deps;
+    if (!pulse.heartbeat(this.outbox.bytesSent)) return this.#reconnect('it is connected, but has stopped responding');
+    this.#greet();
+    // Without CURVE, any node completes the handshake, and only a reply identifies it. A reply also needs the peer's connection to this
+    // node, so the choice to move on is random: two nodes that changed addresses in step might never both have the right one.
+    if (pulse.unconfirmedIntervals > 0 && this.#deps.curve === undefined)
+      this.#endpointResolver.scheduleLookup(pulse.unconfirmedIntervals <= MAX_UNCONFIRMED_INTERVALS || Math.random() < 0.5);
   }
 
   /**
@@ -129,12 +140,12 @@ export class Connection {
   /** Records a ping reply, which shows that the node has read the frames sent to it. */
   onPong(): void {
     this.#deps.pulse.onPong(this.outbox.bytesSent);
+    if (this.connected) this.#endpointResolver.cancel();
   }
 
   /** Reports the node as unreachable, because its cluster is named `theirs`. It sends that name in place of each ping reply. */
   onOtherCluster(theirs: string, ours: string): void {
     if (this.#closed) return;
-    this.onPong();
     const reason = `it is a member of another cluster, named ${JSON.stringify(theirs)} instead of ${JSON.stringify(ours)}`;
     this.#reportUnreachable(reason, { code: 'OTHER_CLUSTER' });
   }
@@ -216,6 +227,7 @@ export class Connection {
       refused(this.#handshakeError, `${endpoint} closes the connection: is it ${guess}?`);
     }
     this.#mayBeExiting = was === 'connected';
+    this.#endpointResolver.scheduleLookup();
     // Schedule a reconnect, with the next key if this one may have been rejected. ZeroMQ retries a broken connection by itself, and emits
     // an event for that. But it does not retry after a protocol error, such as a rejected key, and it never tries another key.
     this.#keyFailed = was === 'reached' && keys.length > 1;
@@ -224,11 +236,15 @@ export class Connection {
 
   /** Forces a reconnect, for problems after which ZeroMQ would keep an unusable connection open. */
   #reconnect(reason: string): void {
+    this.#markDisconnected(reason);
+    this.#disconnect();
+    this.#dial();
+  }
+
+  #markDisconnected(reason: string): void {
     this.#phase = 'away';
     this.outbox.onDisconnected();
     this.#deps.report({ status: 'disconnected', node: this.#deps.node, reason });
-    this.#disconnect();
-    this.#dial();
   }
 
   #cancelRedial(): void {

@@ -7,7 +7,7 @@ import { hostAndPort } from './endpoint.js';
  * Host names are resolved here, because ZeroMQ would resolve them on the I/O thread, where an unresponsive name server would stall all
  * connections.
  */
-const hostNames = new DnsResolver(async (host) => (await lookup(host, { family: 4, all: true })).map(({ address }) => address));
+export const hostNames = new DnsResolver(async (host) => (await lookup(host, { family: 4, all: true })).map(({ address }) => address));
 
 /** Delay in ms between lookups of a host name. */
 const LOOKUP_INTERVAL_MS = 1_000;
@@ -20,7 +20,7 @@ export interface ResolverEvents {
 }
 
 /**
- * Resolves a node's endpoint. Its host name is looked up before the first connection, and again while attempts fail, because the node may
+ * Resolves a node's endpoint. Its host name is looked up before the first connection, and again until the node replies, because it may
  * have moved.
  */
 export class EndpointResolver {
@@ -45,12 +45,12 @@ export class EndpointResolver {
     else void this.#lookup(this.#name);
   }
 
-  /** Schedules another lookup after a failed connection attempt. */
-  scheduleLookup(): void {
+  /** Schedules another lookup. It selects the name's next address, unless `keepsAddress` is set and the name still has the current one. */
+  scheduleLookup(keepsAddress = false): void {
     const name = this.#name;
     if (name === undefined || this.#state !== 'known') return;
     this.#state = 'waiting';
-    this.#timer = setTimeout(() => void this.#lookup(name), LOOKUP_INTERVAL_MS).unref();
+    this.#timer = setTimeout(() => void this.#lookup(name, keepsAddress), LOOKUP_INTERVAL_MS).unref();
   }
 
   /** Cancels pending lookups, because the node is connected or the connection was closed. */
@@ -59,15 +59,16 @@ export class EndpointResolver {
     this.#state = 'known';
   }
 
-  async #lookup({ host, port }: { readonly host: string; readonly port: string }): Promise<void> {
+  async #lookup({ host, port }: { readonly host: string; readonly port: string }, keepsAddress = false): Promise<void> {
     this.#state = 'looking';
     const found = await hostNames.addresses(host).catch(errorOf);
     if (this.#state !== 'looking') return;
     this.#state = 'known';
     if (found instanceof Error) {
       this.#events.lost(`the host name ${JSON.stringify(host)} of ${this.#endpoint} ${describeDnsError(found)}`);
-      return this.scheduleLookup();
+      return this.scheduleLookup(keepsAddress);
     }
+    if (keepsAddress && found.includes(this.#address ?? '')) return;
     // If there are several addresses, try the one after the address that failed.
     const address = found[(found.indexOf(this.#address ?? '') + 1) % found.length]!;
     if (address === this.#address) return;
