@@ -5,7 +5,7 @@ import { DnsResolver } from '@synod/core/transport';
 import type { CertificateReloader } from './certificate-reloader.js';
 import type { Endpoint } from './endpoint.js';
 
-const hostNames = new DnsResolver(async (host) => (await lookUp(host, { all: true })).map(({ address }) => address));
+export const hostNames = new DnsResolver(async (host) => (await lookUp(host, { all: true })).map(({ address }) => address));
 
 /**
  * Connect timeout in ms for each of a host's addresses except the last. It allows for a distant host, and for retransmitting a lost first

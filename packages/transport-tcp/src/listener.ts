@@ -37,8 +37,8 @@ export class Listener {
     });
   }
 
-  get port(): number {
-    return (this.server.address() as AddressInfo).port;
+  get bound(): AddressInfo {
+    return this.server.address() as AddressInfo;
   }
 
   /** Starts listening. On failure, rejects with `SynodError` `BIND_FAILED` and leaves nothing open. */

@@ -1,9 +1,10 @@
 import { type Logger, silentLogger } from '@synod/core';
-import { ControlFrames, type DropCounter, type TransportStatus } from '@synod/core/transport';
+import { ControlFrames, type DropCounter, type LoopbackCheck, type TransportStatus } from '@synod/core/transport';
 import type { Dealer } from 'zeromq';
 import { Connection } from './connection.js';
 import { ConnectionMonitor } from './connection-monitor.js';
 import { ANNOUNCE_ENDPOINT, IDENTITY_REQUEST, PING } from './control-frames.js';
+import { hostAndPort } from './endpoint.js';
 import type { ProbeEvents, SendProbe } from './identity-probe.js';
 import type { OpenSockets } from './open-sockets.js';
 import { Outbox } from './outbox.js';
@@ -27,6 +28,7 @@ export interface DialerDependencies {
   readonly tally: DropCounter;
   readonly refusals: RefusalLog;
   readonly logger: Logger;
+  readonly loopbackCheck: LoopbackCheck;
   readonly report: (status: TransportStatus) => void;
   /** Starts receiving the frames that a node sends to this client over the `dealer` socket. */
   readonly read: (dealer: Dealer, source: ReplySource) => void;
@@ -99,7 +101,9 @@ export class Dialer {
       readonly logger: Logger;
     },
   ): Connection {
-    const { shared, isClient, sockets, tally, read } = this.#deps;
+    const { shared, isClient, sockets, tally, loopbackCheck, read } = this.#deps;
+    const host = hostAndPort(endpoint)?.host;
+    if (host !== undefined) void loopbackCheck.checkPeer(host);
     const { signals, name, ...connectionOptions } = dialOptions;
     const dealer = isClient ? dealerSocket(shared, endpoint, name) : undefined;
     const socket = dealer ?? pushSocket(shared, endpoint);
