@@ -41,3 +41,9 @@ test('a quoted data path is refused, and a quoted password is reported', async (
   await nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_REDIS_PASSWORD: '"secret"' }, warn);
   expect(warn.mock.calls).toEqual([[expect.stringContaining('SYNOD_REDIS_PASSWORD: the value has quotes')]]);
 });
+
+test('unknown variables cause one warning', async () => {
+  const warn = vi.fn();
+  await nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_TLS: 'true', SYNOD_PASSWORD: 'secret' }, warn);
+  expect(warn.mock.calls).toEqual([['warning: Synod ignores the unknown variables SYNOD_PASSWORD, SYNOD_TLS']]);
+});

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkTcpAddresses, deploymentIn } from '../../packages/run/src/node-settings.js';
 import { OperatorPort } from '../../packages/run/src/operator-port.js';
 import { restoreIfRequested } from '../../packages/run/src/restore.js';
-import { misspellingWarnings, NODE_VARIABLES, peerTlsIn } from '../../packages/run/src/settings/variables.js';
+import { NODE_VARIABLES, peerTlsIn } from '../../packages/run/src/settings/variables.js';
 import { removeTree } from '../support/remove-tree.js';
 
 const CLUSTER = { SYNOD_CLUSTER: 'shop', SYNOD_NODE: 'b', SYNOD_PEERS: 'a=shop-a:7101,b=shop-b:7101', SYNOD_DATA: '/data' };
@@ -122,10 +122,6 @@ test('SYNOD_SEEDS lists addresses, or names on a broker', () => {
   expect(seedsOf('d=shop-d:7101')).toEqual(['tcp://shop-d:7101']);
 });
 
-test('two typos in a long variable cause only a warning, and unrelated variables cause none', () => {
-  const env = { ...CLUSTER, SYNOD_FOUND_WHIT: 'none', SYNOD_AT: 'a:1', SYNOD_PORT: 'tcp://a:1' };
-  expect(() => deploymentIn(env)).not.toThrow();
-  expect(misspellingWarnings(env, NODE_VARIABLES)).toEqual([
-    'ignores the unknown variable SYNOD_FOUND_WHIT. Did you mean SYNOD_FOUND_WITH?',
-  ]);
+test('unknown variables with more than one typo are not refused', () => {
+  expect(() => deploymentIn({ ...CLUSTER, SYNOD_FOUND_WHIT: 'none', SYNOD_AT: 'a:1', SYNOD_TLS_KEY_FILE: 'key.pem' })).not.toThrow();
 });

@@ -1,4 +1,4 @@
-import { envFileMistakes } from '@synod/core/text';
+import { envFileMistakes, unknownVariablesWarning } from '@synod/core/text';
 import { NODE_VARIABLES } from '@synod/run/settings';
 import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, onlyOptions } from './cli-helpers.js';
 import { LocalClusterSupervisor } from './cluster/local-cluster-supervisor.js';
@@ -46,6 +46,9 @@ try {
       console.error(`ignoring ${ignored.join(', ')}: only "redis-store node" reads its deployment from the environment`);
     for (const { message } of envFileMistakes(process.env, [...NODE_VARIABLES, ...SECURITY_VARIABLES]))
       console.error(`warning: ${message}`);
+    const warning = unknownVariablesWarning(process.env);
+    // With --verbose, the nodes' own warnings are printed.
+    if (warning !== undefined && !verbose) console.error(`warning: ${warning}`);
     const file = await chosenDeployment(choice, '.synod');
     const described = file === undefined ? defaultConfig() : readConfig(file);
     // Apply the Redis password and TLS settings from the environment variables, so that this process sees the same configuration as the

@@ -23,3 +23,5 @@ export { nearest, unknownOptions } from './option-names.js';
 export { oneLine } from './sanitize-line.js';
 /** @internal */
 export { TypoDetector } from './typo-detector.js';
+/** @internal */
+export { unknownVariablesWarning } from './unknown-variables.js';

@@ -1,4 +1,4 @@
-import { envFileMistakes, nearest } from '@synod/core/text';
+import { envFileMistakes, nearest, unknownVariablesWarning } from '@synod/core/text';
 import { withCommands } from '../text/format.js';
 import { parseAddresses } from '../view/admin-address.js';
 import { CliError, EXIT, type Exit, usageError } from '../view/cli-error.js';
@@ -80,6 +80,8 @@ export const run = async (
     const [wrongAddress] = values.at === undefined && command.options.includes('at') ? envFileMistakes(env, ['SYNOD_AT']) : [];
     if (wrongAddress !== undefined) throw usageError(wrongAddress.message);
     for (const { message } of envFileMistakes(env, VARIABLES)) printError(`warning: ${message}`);
+    const warning = unknownVariablesWarning(env);
+    if (warning !== undefined) printError(`warning: ${warning}`);
     const addresses = parseAddresses(values.at, env, values.json);
     const token = command.options.includes('token') ? tokenFrom(values.token, env) : undefined;
     return await command.run({ values, words, places: addresses, token, env, input, print, printError, confirm: askConfirmation });

@@ -1,0 +1,33 @@
+import { nearest } from './option-names.js';
+
+const SECRETS = ['TOKEN', 'TOKEN_ALTERNATE', 'KEY', 'REDIS_PASSWORD', 'REDIS_PASSWORD_ALTERNATE'];
+
+/** The variables of all of Synod's programs. A node, its clients and the `synod` command often share one environment. */
+const KNOWN_VARIABLES = [
+  ...['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUSTER', 'DATA', 'OPERATOR', 'ROLES', 'MAXMEMORY', 'AT'],
+  ...['SEEDS', 'FOUND_WITH', 'AUTO_JOIN', 'REFUSE_AUTO_JOIN', 'RESTORE', 'RESTORE_CONFIRM', 'RESTORE_OWN_FILES'],
+  ...['TLS_KEY', 'TLS_CERT', 'TLS_CA', 'TLS_WILDCARD'],
+  ...['REDIS', 'ANNOUNCE', 'REDIS_MAXCLIENTS', 'REDIS_TLS_KEY', 'REDIS_TLS_CERT', 'REDIS_TLS_CA'],
+  ...SECRETS.flatMap((name) => [name, `${name}_FILE`]),
+].map((name) => `SYNOD_${name}`);
+
+const TEST_TOOL_VARIABLE = /^SYNOD_(TESTS|FUZZ|SIMULATION|MUTATION|BROWSER)(_|$)/;
+
+/** True for a variable that Kubernetes sets for a service named `synod` or `synod-…`. A user's `SYNOD_PORT=7101` is none. */
+const isServiceLink = (name: string, value: string): boolean =>
+  /_SERVICE_(HOST|PORT(_\w+)?)$|_PORT_\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?$/.test(name) ||
+  (name.endsWith('_PORT') && /^(tcp|udp|sctp):\/\//.test(value));
+
+/** Returns one warning that lists the `SYNOD_*` variables that no program of Synod reads, if any is set. It never contains a value. */
+export const unknownVariablesWarning = (env: Readonly<Record<string, string | undefined>>): string | undefined => {
+  const unset = KNOWN_VARIABLES.filter((name) => !env[name]);
+  const unknown = Object.entries(env).flatMap(([name, value]) => {
+    // A name with other characters comes from a malformed env file, and may contain a secret.
+    if (!value || !/^SYNOD_\w+$/.test(name)) return [];
+    if (KNOWN_VARIABLES.includes(name) || TEST_TOOL_VARIABLE.test(name) || isServiceLink(name, value)) return [];
+    const intended = nearest(name.replace(/_(FILE|PATH|DIR)$/, ''), unset, (known) => (known.length < 16 ? 1 : 2));
+    return intended === undefined ? name : `${name} (did you mean ${intended}?)`;
+  });
+  if (unknown.length === 0) return undefined;
+  return `Synod ignores the unknown ${unknown.length === 1 ? 'variable' : 'variables'} ${unknown.sort().join(', ')}`;
+};
