@@ -8,7 +8,7 @@ import type { Group } from '../wiring/group.js';
 export type NamedCall = readonly [name: string, argument?: unknown];
 
 /** The names of a replicated value's reads, which are recognized by the type of their options. */
-type ReadsOf<Calls> = {
+export type ReadsOf<Calls> = {
   [Name in keyof Calls]: Calls[Name] extends (argument: never, options?: infer Options) => unknown
     ? keyof QueryOptions extends keyof NonNullable<Options>
       ? Name
@@ -25,7 +25,7 @@ type CallTuple<Calls, Names extends keyof Calls> = {
     : never;
 }[Names & string];
 
-type AnswerOf<Calls, Names extends keyof Calls> = {
+export type AnswerOf<Calls, Names extends keyof Calls> = {
   [Name in Names]: Calls[Name] extends (...given: never) => Promise<infer Answer> ? Answer : never;
 }[Names];
 
@@ -64,10 +64,13 @@ type ReadOf<Calls, Name extends keyof Calls & string> =
   | (readonly [Name, unknown?] & CallTuple<Calls, Name>)
   | ([Name] extends [ReadWithoutArgument<Calls>] ? Name : never);
 
+/** The parameters that follow the name of a read. */
+export type ReadArguments<Call> = undefined extends ArgumentOf<Call> ? [ArgumentOf<Call>?] : [ArgumentOf<Call>];
+
 /** Queries a replicated value by the name of a read and its argument. */
 export type NamedQueryOf<Calls> = <Name extends ReadsOf<Calls> & string>(
   name: Name,
-  ...argument: undefined extends ArgumentOf<Calls[Name]> ? [ArgumentOf<Calls[Name]>?] : [ArgumentOf<Calls[Name]>]
+  ...argument: ReadArguments<Calls[Name]>
 ) => AnswerOf<Calls, Name>;
 
 type ValueChange<Calls> = Change<CallTuple<Calls, CommandsOf<Calls>>, AnswerOf<Calls, CommandsOf<Calls>>>;

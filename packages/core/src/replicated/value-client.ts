@@ -1,6 +1,7 @@
 import { map } from 'rxjs';
 import type { Change, ChangedState, Changes } from '../replication/change-feed-types.js';
 import type { LogClient } from '../replication/client-types-and-errors.js';
+import { WATCH, type Watchable, watchThrough$ } from '../replication/watchable.js';
 import type { NamedCall } from './value-client-types.js';
 
 type Log = LogClient<NamedCall, unknown, NamedCall, unknown>;
@@ -37,7 +38,7 @@ const namedChanges = (changes: ReturnType<Log['changes']>): Changes<NamedCall, u
  * command or read hides a log member of the same name, and only commands and reads are enumerable.
  */
 export const valueClient = (log: Log, calls: Readonly<Record<string, unknown>>): object => {
-  const members: Log = {
+  const members: Log & Watchable = {
     get position() {
       return log.position;
     },
@@ -45,6 +46,7 @@ export const valueClient = (log: Log, calls: Readonly<Record<string, unknown>>):
     submit$: (command, options) => log.submit$(namedCall(command), options),
     query: (query, options) => log.query(namedCall(query), options),
     query$: (query, options) => log.query$(namedCall(query), options),
+    [WATCH]: (read, argument) => watchThrough$(log, namedCall(read, argument)),
     changes: (options) => namedChanges(log.changes(options)),
     changes$: (options) => log.changes$(options).pipe(map(withNamedReads)),
     changeMembers: (changes, options) => log.changeMembers(changes, options),

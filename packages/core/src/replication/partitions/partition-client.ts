@@ -1,6 +1,7 @@
 import { filter, map, type Observable } from 'rxjs';
 import type { Change, ChangedState, Changes, ChangesOptions } from '../change-feed-types.js';
 import type { LogClient, MemberChanges, QueryOptions, SubmitOptions } from '../client-types-and-errors.js';
+import { WATCH, type Watchable, watchThrough$ } from '../watchable.js';
 import type { PartitionCall } from './codecs.js';
 
 export type SharedLogClient = LogClient<PartitionCall, unknown, PartitionCall>;
@@ -8,7 +9,7 @@ export type SharedLogClient = LogClient<PartitionCall, unknown, PartitionCall>;
 type LogChange = Change<PartitionCall> | ChangedState<PartitionCall>;
 
 /** The client of one partition of a shared log. Positions, membership changes and upgrades are those of the whole log. */
-export class PartitionClient implements LogClient {
+export class PartitionClient implements LogClient, Watchable {
   constructor(
     private readonly log: SharedLogClient,
     private readonly partition: number,
@@ -32,6 +33,10 @@ export class PartitionClient implements LogClient {
 
   query$(call: unknown, options?: QueryOptions): Observable<unknown> {
     return this.log.query$({ partition: this.partition, call }, options);
+  }
+
+  [WATCH](call: unknown): Observable<unknown> {
+    return watchThrough$(this.log, { partition: this.partition, call });
   }
 
   changeMembers(changes: MemberChanges, options?: SubmitOptions): Promise<void> {

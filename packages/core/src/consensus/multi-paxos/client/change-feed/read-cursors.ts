@@ -7,6 +7,15 @@ export interface ReadCursorPort<Asks> extends Pick<ClientPort, 'soon'> {
   send(message: Asks): void;
 }
 
+/** Sends the message that closes a reader. */
+export const sendClose = <Asks>(port: Pick<ReadCursorPort<Asks>, 'send'>, message: Asks): void => {
+  try {
+    port.send(message);
+  } catch {
+    // The node has stopped, or its queue is full. The learner later notices that the reader is gone.
+  }
+};
+
 /** A client's open readers of a state or a change feed. Each asks the proposer for more only after consuming the previous reply. */
 export class ReadCursors<Asks, Found> {
   readonly #open = new Set<ReadCursor<Found>>();
@@ -51,13 +60,7 @@ export class ReadCursors<Asks, Found> {
   closeCursor(readCursor: ReadCursor<Found>, message: Asks): void {
     readCursor.isOver = true;
     readCursor.settle?.resolve(undefined);
-    if (!this.#open.delete(readCursor)) return;
-    try {
-      this.port.send(message);
-    } catch {
-      // Ignore a failure to send the closing message (the node has stopped, or its queue is full). The learner later notices that the
-      // reader is gone.
-    }
+    if (this.#open.delete(readCursor)) sendClose(this.port, message);
   }
 
   /** Fails all readers because the node is stopping. */

@@ -15,10 +15,13 @@ const MAX_FRAGMENTS_PER_ITERATION = 4;
  * error that the query is not understood. Rejects only if the query was refused or the node has stopped.
  */
 export const awaitReadBarrier = (ask: (settle: Settle) => void): Promise<void> =>
-  new Promise((resolve, reject) => {
-    const failed = (error: Error): void => (error instanceof RefusedError || error instanceof StoppedError ? reject(error) : resolve());
-    ask({ resolve: () => resolve(), reject: failed });
-  });
+  new Promise((resolve, reject) => ask(barrierSettle({ resolve, reject })));
+
+/** Settles a read barrier, which succeeds even if the state machine rejects its empty query. */
+export const barrierSettle = ({ resolve, reject }: Settle<void>): Settle => ({
+  resolve: () => resolve(),
+  reject: (error) => (error instanceof RefusedError || error instanceof StoppedError ? reject(error) : resolve()),
+});
 
 /** Client side of reading a group's whole state. Each reader pulls one fragment at a time. */
 export class StateStreamClient {

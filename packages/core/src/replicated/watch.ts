@@ -1,0 +1,26 @@
+import type { Observable } from 'rxjs';
+import type { ReplicatedClient } from '../replication/client-types-and-errors.js';
+import { watchThrough$ } from '../replication/watchable.js';
+import type { AnswerOf, ReadArguments, ReadsOf } from './value-client-types.js';
+
+// This is a function, because a new method of the clients would be missing from the test doubles of released programs.
+/** Watches a query of a group or of a partition, as in `watch$(node.of(ledger), 'balance')`. It behaves like the watch of a read. */
+export function watch$<Query, Answer>(
+  client: Pick<ReplicatedClient<never, unknown, Query, Answer>, 'query$'> & { readonly '~calls'?: never },
+  query: Query,
+): Observable<Answer>;
+/**
+ * Emits the result of a read, now and after changes: `watch$(node.of(counters), 'total')`. It skips equal results and may skip states, but
+ * never goes back, and always reaches the latest state. It retries outages and overload, and completes when the node stops.
+ *
+ * Fails with `QueryError` if the read throws, with `StoppedError` if the node fails, and with `ConfigurationError` (`NO_CHANGE_FEED`) if the
+ * protocol has no change feed.
+ */
+export function watch$<Calls, Name extends ReadsOf<Calls> & string>(
+  client: { readonly '~calls'?: Calls },
+  read: Name,
+  ...argument: ReadArguments<Calls[Name]>
+): Observable<AnswerOf<Calls, Name>>;
+export function watch$(client: unknown, query: unknown, argument?: unknown): Observable<unknown> {
+  return watchThrough$(client, query, argument);
+}
