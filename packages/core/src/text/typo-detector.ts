@@ -11,8 +11,21 @@ const maxEdits = (word: string, option: string): number =>
 /** Warns once about each unknown option that resembles one that is not set. A program may pass a larger object, so other names are fine. */
 export class TypoDetector {
   readonly #seen = new Set<string>();
+  #hasReportedArgument = false;
 
   constructor(private readonly logger: { warn(message: string): void }) {}
+
+  /** Checks the options of a call, and warns once if a further argument takes their place. */
+  checkCall(options: unknown, known: readonly string[]): void {
+    if (options === undefined || options === null) return;
+    if (typeof options === 'object' && !(Symbol.iterator in options || options instanceof Date))
+      return this.check('a call', options, known);
+    if (this.#hasReportedArgument) return;
+    this.#hasReportedArgument = true;
+    this.logger.warn(
+      'a call ignores an extra argument. Commands and reads take one argument, followed by options such as { deadline }, so pass several values as one object. An index from concatMap or map is harmless',
+    );
+  }
 
   check(subject: string, options: object, known: readonly string[]): void {
     for (const name in options) {

@@ -40,7 +40,7 @@ export class UserActors {
     const scheduler: NodeScheduler = get(container, SCHEDULER);
     const typos = new TypoDetector(get(container, LOGGER));
     this.#askClient = new AskClient({
-      checkOptions: (options, known) => typos.check('a call', options, known),
+      checkOptions: (options, known) => typos.checkCall(options, known),
       self,
       incarnation: randomHex(get(container, RANDOM), 8),
       scheduler: scheduler.exact ?? scheduler,
