@@ -20,7 +20,7 @@ export const defaultCloseTimeoutMs = (): number => (process.env.WATCH_REPORT_DEP
  * alongside, because they may end a server's streams. Neither a failure nor a request that hangs keeps the node from stopping gracefully.
  */
 export const closeProgram = async (
-  node: Pick<Node, 'pendingCalls'>,
+  node: Pick<Node, 'pendingCalls' | 'hasRunningTurns'>,
   serving: Promise<readonly Work[]>,
   timeoutMs: number,
   logger: Logger,
@@ -38,6 +38,15 @@ export const closeProgram = async (
         .filter((work) => work.kind === kind && open.delete(work))
         .map((work) => track(work.close(), work.describe).catch((error) => logger.error('the program failed to close', { error }))),
     );
+  const closeResources = async (): Promise<void> => {
+    if (open.size === 0) return;
+    const warning = `calls ${namesOf([...open])} while turns of durable actors are running. If actors use it, close it in the stop of a service(…) part instead of returning it from serve`;
+    const hadTurns = node.hasRunningTurns?.();
+    if (hadTurns) logger.warn(warning);
+    await close('resource');
+    // The node still accepts calls, so a turn may have started meanwhile.
+    if (!hadTurns && node.hasRunningTurns?.()) logger.warn(warning);
+  };
 
   let isLate = false;
   const calledGroups = (): string[] => Object.entries(node.pendingCalls?.() ?? {}).flatMap(([group, calls]) => (calls > 0 ? group : []));
@@ -68,7 +77,7 @@ export const closeProgram = async (
     const hasClients = all.some((work) => work.mayHaveClients());
     const [servers, functions] = [close('server'), close('function')];
     await (hasClients ? finishCalls(servers) : servers);
-    await Promise.all([functions, close('resource')]);
+    await Promise.all([functions, closeResources()]);
   };
 
   isLate = await withProgress(outlasts(closeInOrder(), timeoutMs), PROGRESS_INTERVAL_MS, (seconds) =>
@@ -78,14 +87,15 @@ export const closeProgram = async (
   logger.warn(
     `stops although the program has not finished its requests in ${timeoutMs} ms (closeTimeout). It waited for ${awaitedText()}. ${remedyText([...open])}`,
   );
-  await outlasts(close('resource'), Math.min(timeoutMs, LATE_CLOSE_TIMEOUT_MS));
+  await outlasts(closeResources(), Math.min(timeoutMs, LATE_CLOSE_TIMEOUT_MS));
 };
+
+const namesOf = (resources: readonly Work[]): string => [...new Set(resources.map(({ describe }) => describe()))].join(', ');
 
 const remedyText = (resources: readonly Work[]): string => {
   const remedy = 'End such work when the stopping signal aborts, or raise closeTimeout';
   if (resources.length === 0) return remedy;
-  const names = [...new Set(resources.map(({ describe }) => describe()))].join(', ');
-  return `${remedy}. ${names} runs only after the requests: if it ends them, return () => object.close() from serve instead of the object`;
+  return `${remedy}. ${namesOf(resources)} runs only after the requests: if it ends them, return () => object.close() from serve instead of the object`;
 };
 
 const outlasts = (work: Promise<unknown>, timeoutMs: number): Promise<boolean> =>

@@ -60,6 +60,8 @@ export interface Node {
   adminAddresses?(): Promise<ReadonlyMap<string, string>>;
   /** @internal Returns the number of this node's calls that have no outcome yet, by group. */
   pendingCalls?(): Readonly<Record<string, number>>;
+  /** @internal Returns true if durable actors are running turns or tasks on this node. */
+  hasRunningTurns?(): boolean;
   /** @internal Describes the step that a graceful stop has reached. */
   stopWaitsFor?(): string;
   /** @internal Defined on a client that may be used before it has found its cluster. */

@@ -15,6 +15,8 @@ export interface Service {
   readonly leaveWaitsFor?: string;
   /** @internal Replaces the entries of `Node.pendingCalls` for the groups that the program calls through this service's part. */
   pendingCalls?(): Readonly<Record<string, number>>;
+  /** @internal Implements `Node.hasRunningTurns`. */
+  hasRunningTurns?(): boolean;
   /** Called when the node stops or fails, even if `start` failed or has not finished. Must close all of the service's resources. */
   stop(): ObservableInput<unknown>;
 }

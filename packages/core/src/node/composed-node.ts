@@ -119,6 +119,10 @@ export class ComposedNode implements Node {
     return { ...this.#runtime.clients?.pendingCalls(), ...this.#runtime.components.services.pendingCalls() };
   }
 
+  hasRunningTurns(): boolean {
+    return this.#runtime.components.services.hasRunningTurns();
+  }
+
   stopWaitsFor(): string {
     return this.#runtime.components.services.stillLeaving().join(' and ') || 'the transfer of leadership and the final snapshot';
   }

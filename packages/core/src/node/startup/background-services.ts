@@ -53,6 +53,10 @@ export class BackgroundServices {
     return Object.assign({}, ...this.#running.map((each) => each.pendingCalls?.()));
   }
 
+  hasRunningTurns(): boolean {
+    return this.#running.some((each) => each.hasRunningTurns?.());
+  }
+
   stop$(): Observable<never> {
     this.#isStopped = true;
     return closeAll$(...this.#running.map((each) => () => each.stop()));
