@@ -37,8 +37,8 @@ const withoutDeprecatedMembers = {
 };
 
 /**
- * A lesson has no worker threads, user actors, plug-ins or injected roles, and restores no data directory. Only a node with one of these
- * calls the listed exports of each module.
+ * A lesson has no worker threads, user actors, plug-ins, injected roles, automatic joining or write verification. Its state has no maps or
+ * sets, and it runs no backup, restore or manual repair. Only a node with one of these calls the listed exports of each module.
  */
 const UNUSED_IN_LESSONS = {
   'worker-pool': ['WorkerPool'],
@@ -47,6 +47,13 @@ const UNUSED_IN_LESSONS = {
   'plugin-stack': ['withPluginRoles', 'pluginTimerName'],
   'injected-actor': ['withInjectedActor'],
   'injected-handlers': ['withInjectedHandlers'],
+  'auto-join': ['AutoJoin', 'autoJoin', 'refuseAutoJoin'],
+  'write-verifier': ['WriteVerifier'],
+  'collection-view': ['CollectionView'],
+  'take-backup': ['takeBackup'],
+  'skip-batch': ['skipRequestOf', 'skipInThread$'],
+  'repair-others': ['repairRequestOf', 'repairInThread$'],
+  'resync-log-time': ['resyncLogTime$'],
 };
 
 const withoutUnusedInLessons = {
