@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { EVENT_POLICIES } from '../../packages/core/src/status/events.js';
 import { textOf } from './blocks.js';
 import { listed, namesInSources, namesInTable } from './names.js';
 
 const PAGE = 'docs/reference/metrics.md';
-const NODE_FOLDERS = ['cluster', 'operations', 'threads', 'node'];
 
 test('the page names every metric that a node counts, and no other', () => {
   const [refusals = ''] = namesInSources(/type FrameRefusal = (.*);/g);
@@ -17,13 +17,7 @@ test('the page names every gauge that a node reports, and no other', () => {
 });
 
 test('the page names every event that a node or a role emits, and no other', () => {
-  const ofRoles = namesInSources(/(?<!Atomics)\.notify\((?:\{ event: '([^']+)')?/g);
-  const ofNodes = [
-    ...NODE_FOLDERS.flatMap((folder) => namesInSources(/\bevent: '([^']+)'/g, `core/src/${folder}/`)),
-    ...namesInSources(/eventReporter\.warnOnce\(\s*'([^']+)'/g),
-  ];
-  expect(ofRoles).not.toContain('?');
-  expect(namesInTable(PAGE, 'Event')).toEqual(listed(...ofRoles, ...ofNodes));
+  expect(namesInTable(PAGE, 'Event')).toEqual(listed(...Object.keys(EVENT_POLICIES).filter((kind) => !kind.includes(':'))));
 });
 
 test('the page lists every Prometheus metric, and no other', () => {

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { silentLogger } from '@synod/core';
+import { type NodeEvent, silentLogger } from '@synod/core';
 import { generate } from 'selfsigned';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
@@ -44,9 +44,11 @@ const deployment = async (changes: object = {}): Promise<{ readonly place: strin
 
 const startNode = async (config: KvConfig, index: number, reasons: string[] = []): Promise<StoreNode> => {
   const self = config.nodes[index]!;
-  const started = await startStoreNode(config, self, silentLogger, ({ reason }) => void reasons.push(String(reason))).catch((error) => {
-    throw startFailure(error, config, self);
-  });
+  const started = await startStoreNode(config, self, silentLogger, ({ reason }: NodeEvent) => void reasons.push(String(reason))).catch(
+    (error) => {
+      throw startFailure(error, config, self);
+    },
+  );
   onTestFinished(() => started.node.stop());
   return started;
 };

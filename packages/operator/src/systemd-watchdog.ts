@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
-import { service } from '@synod/core';
+import { ofEvent, service } from '@synod/core';
 
 /** Number of keep-alive messages per watchdog timeout. */
 const PINGS_PER_TIMEOUT = 4;
@@ -33,7 +33,7 @@ export const systemdWatchdog = (): ReturnType<typeof service> =>
         // If the shell is killed, the messages cease, and systemd restarts the service.
         relay = shell.stdin.on('error', () => {});
         // A node that waits for others (`foundWith`) must not block the command that starts them one after another.
-        node.events$.subscribe(({ event }) => (event === 'started' || event === 'waiting') && onStarted());
+        node.events$.pipe(ofEvent('started', 'waiting')).subscribe(() => onStarted());
       },
       stop: async () => {
         clearInterval(timer);

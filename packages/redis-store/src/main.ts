@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Logger, type NodeEvent, StorageError, SynodError } from '@synod/core';
+import { type Logger, StorageError, SynodError } from '@synod/core';
 import { envFileMistakes } from '@synod/core/text';
 import { OperatorPort, onStopSignal, PROGRESS_INTERVAL_MS, restoreIfRequested, stopAndExit } from '@synod/run';
 import { withProgress } from '@synod/run/settings';
@@ -22,6 +22,7 @@ import { hasPersistedData } from './has-persisted-data.js';
 import { eventText } from './operator/event-text.js';
 import { operatorAddresses } from './operator/operator-addresses.js';
 import { listenFailure, startFailure, storageFailure, textOf } from './operator/start-failure.js';
+import type { ListeningAddresses, StoreEvent } from './operator/store-event.js';
 import { throttleEvents } from './operator/throttle-events.js';
 import { onlyPeersRequirePassword } from './peer-password-check.js';
 import { PROTOCOLS } from './protocol-name.js';
@@ -101,7 +102,7 @@ const PASSWORD_CHECK_TIMEOUT_MS = 5_000;
 const CLIENTS_REFUSED_REASON =
   'the other members require a password from Redis clients, but this node has none. Restart it with SYNOD_REDIS_PASSWORD or SYNOD_REDIS_PASSWORD_FILE';
 
-type EventReporter = (event: NodeEvent) => void;
+type EventReporter = (event: StoreEvent) => void;
 
 const eventLogger = ({ id: self, operator }: NodeConfig, json: boolean): EventReporter =>
   json
@@ -125,7 +126,7 @@ const listen = async (server: RedisServer, config: KvConfig, self: NodeConfig): 
   });
 };
 
-const listeningAddresses = ({ servers }: KvConfig, { redis, address, client }: NodeConfig, operators?: string): object => ({
+const listeningAddresses = ({ servers }: KvConfig, { redis, address, client }: NodeConfig, operators?: string): ListeningAddresses => ({
   ...(redis !== undefined && { redis: `${redis.host}:${redis.port}` }),
   peers: address ?? servers?.join(', '),
   ...(client !== undefined && { clients: client }),
@@ -152,7 +153,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   if (whyFewer !== undefined && self.redis !== undefined) logEvent({ event: 'lets in fewer clients', reason: whyFewer });
   const port = new OperatorPort(self, process.env, operatorAddresses(config, self), 'Redis clients are not accepted yet');
   writeTransportMarkerIfNew(config, self);
-  let waitReason: unknown;
+  let waitReason: string | undefined;
   const onStartupEvent: EventReporter = (event) => {
     if (event.event === 'waiting') waitReason = event.reason;
     logEvent(event);
@@ -180,7 +181,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
     exitWithError(error instanceof StorageError ? storageFailure(error, config, self) : new Error(`node ${id} failed: ${textOf(error)}`)),
   );
   node.events$.subscribe(sendToParent);
-  node.events$.pipe(throttleEvents()).subscribe(logEvent);
+  node.events$.pipe(throttleEvents()).subscribe((event) => logEvent(event as StoreEvent));
 
   const server = new RedisServer(backend, settings);
   setStopHandler(() => {

@@ -7,8 +7,8 @@ import {
   type Logger,
   logger as logTo,
   MEMORY,
-  type NodeEvent,
   type NodeOptions,
+  ofEvent,
   type RunningNode,
   refuseAutoJoin,
   silentLogger,
@@ -31,6 +31,7 @@ import {
   storageIn,
   transportOf,
 } from './node-components.js';
+import type { StoreEvent } from './operator/store-event.js';
 import { remarkOf } from './peer-password-check.js';
 import type { Backend, StoreClient } from './server/backend-interface.js';
 import { MemoryLimitRecorder } from './server/memory-limit-recorder.js';
@@ -104,7 +105,7 @@ export const startStoreNode = async (
   config: KvConfig,
   self: NodeConfig,
   logger: Logger = silentLogger,
-  report: (event: NodeEvent) => void = () => {},
+  report: (event: StoreEvent) => void = () => {},
   extraParts: readonly ContainerModule[] = [],
 ): Promise<StoreNode> => {
   const maxmemory = maxmemoryOf(config.redis?.maxmemory, process.env);
@@ -191,8 +192,8 @@ const startUnordered = async (options: NodeOptions | JoinOptions, parts: readonl
 
 const storeNode = (node: RunningNode): Omit<StoreNode, 'client'> => {
   let refusal: string | undefined;
-  node.events$.subscribe(({ event, reason }) => {
-    if (event === 'generation refused') refusal ??= String(reason);
+  node.events$.pipe(ofEvent('generation refused')).subscribe(({ reason }) => {
+    refusal ??= reason;
   });
   return { node, members: node.members, group: STORE, status: () => withoutDigest(() => node.status()), refusal: () => refusal };
 };

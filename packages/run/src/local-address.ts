@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { errorFrom, LOGGER, type Logger, type Node, SERVICE, type Service, SynodError } from '@synod/core';
+import { errorFrom, LOGGER, type Logger, type Node, ofEvent, SERVICE, type Service, SynodError } from '@synod/core';
 import { TRANSPORT, type Transport } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
 import { catchError, defer, EMPTY, exhaustMap, filter, interval, type Subscription, tap } from 'rxjs';
@@ -44,7 +44,7 @@ export const writeAddressFile = (file: string): ContainerModule =>
       }
     };
     return {
-      start: async () => node.events$.subscribe(({ event }) => event === 'started' && transport.reachedAt && write(transport.reachedAt)),
+      start: async () => node.events$.pipe(ofEvent('started')).subscribe(() => transport.reachedAt && write(transport.reachedAt)),
       // The file may belong to another process, which has prevented this one's start or has already succeeded it.
       stop: async () => written !== undefined && addressIn(file) === written && rmSync(file, { force: true }),
     };

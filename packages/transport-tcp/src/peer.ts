@@ -1,3 +1,4 @@
+import { logEvent } from '@synod/core/text';
 import { DROP_REASONS, type TransportStatus } from '@synod/core/transport';
 import { type ConnectFailure, explainConnectFailure } from './connect-failure.js';
 import { Connection } from './connection.js';
@@ -159,7 +160,12 @@ export class Peer {
     else if (now - this.#failingSince < UNREACHABLE_AFTER_MS || now - this.#definiteFailureAt < DEFINITE_FAILURE_TTL_MS) return;
     if (reason === this.#reportedReason) return;
     this.#reportedReason = reason;
-    if (certain) this.tcpTransportContext.options.logger.warn(`transport-tcp: cannot connect to ${this.node}: ${reason}`);
+    if (certain)
+      logEvent(
+        this.tcpTransportContext.options.logger,
+        'transport:disconnected',
+        `transport-tcp: cannot connect to ${this.node}: ${reason}`,
+      );
     this.events.status({ status: 'disconnected', node: this.node, reason, ...(diagnosis && { diagnosis }) });
   }
 }

@@ -1,5 +1,5 @@
 import type { Logger } from '@synod/core';
-import type { ConnectionDiagnosis } from '@synod/core/text';
+import { type ConnectionDiagnosis, logEvent } from '@synod/core/text';
 import type { TransportStatus } from '@synod/core/transport';
 import type { Event } from 'zeromq';
 import type { ConnectionMonitor } from './connection-monitor.js';
@@ -282,6 +282,6 @@ export class Connection {
     this.#reportedReason = why;
     const { node, report, logger } = this.#deps;
     report({ status: 'disconnected', node, reason: why, ...(diagnosis && { diagnosis }) });
-    logger.warn(`transport-zmq: cannot connect to ${node}: ${why}`);
+    logEvent(logger, 'transport:disconnected', `transport-zmq: cannot connect to ${node}: ${why}`);
   }
 }

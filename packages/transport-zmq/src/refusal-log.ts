@@ -1,4 +1,5 @@
 import type { Logger } from '@synod/core';
+import { logEvent } from '@synod/core/text';
 import type { DropCounter } from '@synod/core/transport';
 import { PROBE_TIMEOUT_MS } from './identity-probe.js';
 
@@ -29,9 +30,13 @@ export class RefusalLog {
     const line = `${reason} ${peer}`;
     if (this.#logged.has(line) || this.#logged.size >= MAX_LOGGED_REFUSALS) return;
     this.#logged.add(line);
-    this.#logger.warn(`transport-zmq: refused ${reason}`, details);
+    logEvent(this.#logger, 'transport:refused', `transport-zmq: refused ${reason}`, details);
     if (this.#logged.size === MAX_LOGGED_REFUSALS)
-      this.#logger.warn(`transport-zmq: ${MAX_LOGGED_REFUSALS} refusals were logged; further ones are only counted, on status$`);
+      logEvent(
+        this.#logger,
+        'transport:refused',
+        `transport-zmq: ${MAX_LOGGED_REFUSALS} refusals were logged; further ones are only counted, on status$`,
+      );
   }
 
   /**

@@ -2,6 +2,7 @@ import type { ActorContext } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
 import { ByteReader } from '../encoding/byte-reader-writer.js';
 import { index, list, structure, u32 } from '../encoding/field-codecs.js';
+import { emitEvent, logEvent } from '../status/events.js';
 import { type BatchDigest, ExecutionError } from './command-executor.js';
 import { recordOf } from './storage-records.js';
 
@@ -127,8 +128,8 @@ export class ExecutionDigests {
       );
     this.#unverified.clear();
     const reason = `${mismatch}. The option changedReplay is 'accept', so the new outcome stands, here and in later commands`;
-    this.effects.notify({ event: 'replay differs', reason });
-    this.context.logger.warn(reason);
+    emitEvent(this.effects, { event: 'replay differs', reason });
+    logEvent(this.context.logger, 'replay differs', reason);
   }
 }
 

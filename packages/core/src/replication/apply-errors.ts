@@ -1,6 +1,7 @@
 import type { ActorContext } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
 import { SynodError } from '../errors.js';
+import { emitEvent, logEvent } from '../status/events.js';
 import { oneLine } from '../text/sanitize-line.js';
 
 import type { SkippedCommands } from './log/skipped-commands.js';
@@ -132,8 +133,8 @@ export const reportCommandFailures = (
   for (const [why, { first, times }] of byReason) {
     const where = `${describeCommandPosition(slot, first.command, first.what)}${times === 1 ? '' : `, and at ${times - 1} more of that batch`}`;
     const reason = `the state machine threw at ${where}: ${why}`;
-    effects.notify({ event: 'command threw', reason });
-    logger.warn(`${reason} The command has no effect, and its caller gets an error. ${advice}`);
+    emitEvent(effects, { event: 'command threw', reason });
+    logEvent(logger, 'command threw', `${reason} The command has no effect, and its caller gets an error. ${advice}`);
   }
 };
 

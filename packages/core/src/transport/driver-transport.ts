@@ -1,6 +1,7 @@
 import { defer, firstValueFrom, type Observable, race, Subject, throwError, timeout } from 'rxjs';
 import type { Logger } from '../actor/logger.js';
 import { ConfigurationError, messageOf, StoppedError, SynodError } from '../errors.js';
+import { logEvent } from '../status/events.js';
 import { badAddress, noResponseError } from './address-errors.js';
 import { DROP_REASONS, type DropReason } from './drop-reasons.js';
 import { senderOf } from './frame-codec.js';
@@ -193,7 +194,8 @@ export class DriverTransport implements Transport {
     if (status.status === 'listening') this.#outageReasons.clear();
     if (status.status === 'unreachable') {
       if (this.#outageReasons.has(status.reason)) return;
-      if (this.#outageReasons.size === 0) this.logger.warn(`the ${this.kind} transport cannot reach ${status.at}: ${status.reason}`);
+      if (this.#outageReasons.size === 0)
+        logEvent(this.logger, 'transport:unreachable', `the ${this.kind} transport cannot reach ${status.at}: ${status.reason}`);
       this.#outageReasons.add(status.reason);
     }
     this.#streams.reportStatus(status);

@@ -1,7 +1,6 @@
 import type { ServiceIdentifier } from 'inversify';
 import type { Observable } from 'rxjs';
 import type { Actor } from '../actor/actor.js';
-import type { Notice } from '../actor/effect.js';
 import type { Message } from '../actor/envelope.js';
 import type { Meter } from '../actor/meter.js';
 import type { MessageCodec } from '../encoding/message-codec.js';
@@ -113,16 +112,10 @@ export type TransferBlockedReason = (request: TransferLeadership) => string | un
 
 /**
  * Local message stating that the wall clocks are correct. If the role is the leader and its timestamps for log entries (log time) lag the
- * clocks, it steps them forward immediately. It then emits `LogTimeResynced`.
+ * clocks, it steps them forward immediately. It then emits the event `clocks believed`.
  */
 export interface ResyncLogTime {
   readonly kind: 'believeClocks';
-}
-
-/** Event: the timestamps of log entries (log time) were resynchronized with the wall clocks. `by` is the step forward in ms. */
-export interface LogTimeResynced extends Notice {
-  readonly event: 'clocks believed';
-  readonly by: number;
 }
 
 /**

@@ -1,8 +1,6 @@
-import type { Notice } from '../actor/effect.js';
-
 /**
  * Local message that asks to skip a quarantined batch, one at which execution has stopped: the role records in the log that the batch in
- * `slot` has no effect. It responds with the event `SkipOutcome`.
+ * `slot` has no effect. It responds with the event `skip ended`.
  */
 export interface SkipBatch {
   readonly kind: 'skipBatch';
@@ -12,12 +10,4 @@ export interface SkipBatch {
    * The positions, within the batch to skip, of the commands to cancel. Default: the commands that throw, or the whole batch if none does.
    */
   readonly commands?: readonly number[] | undefined;
-}
-
-export interface SkipOutcome extends Notice {
-  readonly event: 'skip ended';
-  readonly slot: number;
-  readonly outcome: 'skipped' | 'executed' | 'not quarantined' | 'unreachable' | 'bad commands';
-  /** The reason why the skip was refused. */
-  readonly reason?: string;
 }

@@ -1,4 +1,5 @@
-import type { ConnectionDiagnosis } from '@synod/core/text';
+import { type ConnectionDiagnosis, eventPolicyOf } from '@synod/core/text';
+import type { WarningView } from '../status/active-warnings.js';
 import { bytesText, formatList, groupsText, sentence, withCommands } from '../text/format.js';
 import { diagnosisOf, type GroupView, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
@@ -14,24 +15,7 @@ const MAX_REFUSAL_AGE_MS = 15_000;
 /** Size in bytes from which a log that is retained for a lagging node is reported. */
 const LONG_LOG_BYTES = 256_000_000;
 
-/** Warning events that stay in effect until the node reports that they have ended. */
-const PERSISTENT_EVENTS = ['clock off', 'log time ahead', 'log time behind', 'served through another'];
-
-/** Warning events of a node that adds or replaces itself. They are obsolete once it votes. */
-const JOIN_EVENTS = ['joins', 'cannot join yet'];
-
-/** Warning events that the `warnings` check does not report, because other fields of a node's status carry the same information. */
-const SKIPPED_EVENTS = [
-  'disks full',
-  'command quarantined',
-  'replica health',
-  'generation refused',
-  'change waits',
-  'waiting',
-  'stepped down',
-  'failed',
-  'certificate runs out',
-];
+type WarningKind = NonNullable<WarningView['status' | 'event']>;
 
 /** Reports the warnings that nodes have raised and not cleared. */
 export const warnings: Check = ({ nodes }) => {
@@ -39,7 +23,7 @@ export const warnings: Check = ({ nodes }) => {
   const unreachable = nodes.filter((node) => !isUp(node)).map(({ name }) => name);
   const warmedUp = nodes.filter((node) => !isWarmingUp(node)).map(({ name }) => name);
   const reported = nodes.flatMap(({ name, status }) =>
-    (status?.warnings ?? [])
+    ((status?.warnings ?? []) as readonly WarningView[])
       .filter(({ node }) => !unreachable.includes(String(node)))
       // A transport mismatch is reported once, by its own check.
       .filter(({ status: kind }) => !hasTransportMismatch || (kind !== 'refused' && kind !== 'dropped'))
@@ -51,7 +35,11 @@ export const warnings: Check = ({ nodes }) => {
       .filter(({ event }) => event !== 'message too large' || status?.oversizedMessage === undefined)
       // Skip clock-skew warnings if at least two clocks are known, because the `skewedClocks` check then compares their current values.
       .filter(({ event }) => event !== 'clock off' || nodes.filter(({ clock }) => clock !== undefined).length < 2)
-      .filter(({ event }) => !JOIN_EVENTS.includes(event) || Object.values(status?.groups ?? {}).some(({ noVote }) => noVote !== undefined))
+      .filter(
+        (warning) =>
+          eventPolicyOf(warning).why !== 'while recent and not voting' ||
+          Object.values(status?.groups ?? {}).some(({ noVote }) => noVote !== undefined),
+      )
       // Frames in flight are expected to be lost when a peer restarts, stalls or leaves the cluster.
       .filter(
         (warning) =>
@@ -60,11 +48,11 @@ export const warnings: Check = ({ nodes }) => {
           warning.node === undefined ||
           (warmedUp.includes(String(warning.node)) && status?.peers[String(warning.node)] !== 'connected'),
       )
-      .filter(
-        ({ event, status: kind, at }) =>
-          !SKIPPED_EVENTS.includes(event) &&
-          (PERSISTENT_EVENTS.includes(event) || at > (status?.time ?? 0) - (kind === 'refused' ? MAX_REFUSAL_AGE_MS : MAX_WARNING_AGE_MS)),
-      )
+      .filter((warning) => {
+        const { why } = eventPolicyOf(warning);
+        const maxAgeMs = warning.status === 'refused' ? MAX_REFUSAL_AGE_MS : MAX_WARNING_AGE_MS;
+        return why === 'until cleared' || (why !== 'never' && warning.at > (status?.time ?? 0) - maxAgeMs);
+      })
       .map((warning): [string, string] => [
         name,
         JSON.stringify([warning.status ?? warning.event, warning.reason, diagnosisOf(warning)?.code]),
@@ -72,7 +60,7 @@ export const warnings: Check = ({ nodes }) => {
   );
   return [...groupByValue(reported)].map(([key, reporters]): Finding => {
     const names = [...new Set(reporters)];
-    const [kind, reason, code] = JSON.parse(key) as [string, string, ConnectionDiagnosis['code'] | null];
+    const [kind, reason, code] = JSON.parse(key) as [WarningKind, string, ConnectionDiagnosis['code'] | null];
     const isBroker = kind === 'unreachable';
     return {
       code: kind.toUpperCase().replaceAll(' ', '_'),
@@ -93,7 +81,7 @@ export const warnings: Check = ({ nodes }) => {
 export const CERTIFICATE_ADVICE = 'Check the certificates of both ends: their expiry, their names and their issuer.';
 
 /** Advice by diagnosis code, or else by kind of warning. */
-const ADVICE: Readonly<Record<string, string>> = {
+const ADVICE: Readonly<Partial<Record<ConnectionDiagnosis['code'] | WarningKind, string>>> = {
   TOO_MANY_CLIENTS: 'Check that each process calls connect() only once, or raise maxConnections on every member.',
   refused: 'Another program connects to that port, or a node of another cluster: check addresses, keys and cluster names.',
   'frame refused': "Check the addresses and cluster names: nodes of another cluster may be configured with this node's address.",

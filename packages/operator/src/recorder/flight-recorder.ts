@@ -1,8 +1,8 @@
 import { ConfigurationError, type Logger, type Node, type NodeEvent, service, tracing } from '@synod/core';
+import { type EventView, eventPolicyOf } from '@synod/core/text';
 import type { TracedEvent } from '@synod/core/tracing';
 import { ContainerModule } from 'inversify';
 import type { Subscription } from 'rxjs';
-import { isRepeatingStatus } from '../status/recent-events.js';
 import { eventText } from '../text/event-text.js';
 import type { NodeTextEvent } from './format.js';
 import { IncidentDetector } from './incident-detector.js';
@@ -55,7 +55,7 @@ export const recorder = ({ directory, memory = DEFAULT_MEMORY_BYTES, payloads = 
 };
 
 const toTextEvent = (self: string, nodeEvent: NodeEvent): TracedEvent & NodeTextEvent => {
-  const { event: of, group, status, node: other } = nodeEvent;
+  const { event: of, group, status, node: other } = nodeEvent as EventView;
   return {
     ...{ at: performance.now(), node: self, event: 'says', of, text: eventText(nodeEvent, self) },
     ...(group !== undefined && { group }),
@@ -93,9 +93,9 @@ export class FlightRecorder {
     this.#subscriptions = [
       node.trace$.subscribe((event) => buffer.add(event)),
       node.events$.subscribe((event) => {
-        if (isRepeatingStatus(event)) return;
+        if (eventPolicyOf(event).isRepeating) return;
         buffer.add(toTextEvent(node.id, event));
-        this.#incidentDetector.onEvent(event);
+        this.#incidentDetector.onEvent(event as EventView);
       }),
       // Write synchronously, because programs exit immediately when their node has failed.
       node.failure$.subscribe(({ message }) => this.#writeSync(`node ${node.id} failed: ${message}`)),

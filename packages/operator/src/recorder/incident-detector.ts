@@ -1,4 +1,4 @@
-import type { NodeEvent } from '@synod/core';
+import type { EventView } from '@synod/core/text';
 
 /** Time in ms for which a peer may be disconnected before an alarm is raised. A restart takes less. */
 const MAX_DISCONNECTED_MS = 15_000;
@@ -11,7 +11,7 @@ export class IncidentDetector {
 
   constructor(private readonly raise: (why: string) => void) {}
 
-  onEvent({ event, group, status, node, reason, seconds }: NodeEvent): void {
+  onEvent({ event, group, status, node, reason, seconds }: EventView): void {
     if (event === 'unavailable' && !this.#unavailableGroups.has(group)) {
       this.#unavailableGroups.add(group);
       this.raise(`group ${group} has been unavailable for ${seconds} s: ${reason}`);

@@ -1,5 +1,5 @@
 import type { Node, NodeEvent } from '@synod/core';
-import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
+import { type ConnectionDiagnosis, type EventView, eventKindOf, eventPolicyOf, legacyText } from '@synod/core/text';
 import type { Subscription } from 'rxjs';
 import { eventText } from '../text/event-text.js';
 
@@ -15,39 +15,28 @@ export interface Warning extends NodeEvent {
   readonly at: number;
 }
 
-/** Maps each recovery event to the warning events that it clears. */
-const WARNINGS_CLEARED_BY: Readonly<Record<string, readonly string[]>> = {
-  'clock right again': ['clock off'],
-  'disks have room': ['disks full'],
-  'leader answers': ['served through another'],
-  'log time right again': ['log time ahead', 'log time behind'],
-  started: ['waiting'],
-};
+/** A warning with the field types of the built-in events. */
+export type WarningView = Omit<EventView, 'at'> & Pick<Warning, 'reason' | 'at'>;
 
 /**
  * Tracks a node's active warnings (events that have a `reason`), for operators who connect later. The same warning from many groups counts
  * as one.
  */
 export class ActiveWarnings {
-  readonly #active = new Map<string, Warning>();
+  readonly #active = new Map<string, WarningView>();
 
   watch(node: Pick<Node, 'events$'>): Subscription {
-    return node.events$.subscribe((event) => this.#record(event));
+    return node.events$.subscribe((event) => this.#record(event as EventView));
   }
 
   get all(): readonly Warning[] {
     return [...this.#active.values()];
   }
 
-  #record(event: NodeEvent): void {
-    const { status } = event;
+  #record(event: EventView): void {
     const reason = reasonOf(event);
     for (const [key, warning] of this.#active) if (isClearedBy(warning, event)) this.#active.delete(key);
-    // A `listening` status means that the message broker is reachable again, so clear the warnings that it was unreachable or slow.
-    if (status === 'listening') for (const before of ['unreachable', 'slow']) this.#active.delete(keyOf({ ...event, status: before }));
-    // Store only events that give a reason. Skip a disconnected peer or a group's outage, because `GET /status` already reports both in
-    // other fields.
-    if (typeof reason !== 'string' || status === 'disconnected' || event.event === 'unavailable' || event.event === 'read-only') return;
+    if (typeof reason !== 'string' || eventPolicyOf(event).isWarning === false) return;
     const key = keyOf(event);
     this.#active.delete(key);
     const diagnosis = dropDiagnosisOf(event);
@@ -56,25 +45,22 @@ export class ActiveWarnings {
   }
 }
 
-/** True if the event clears the warning. A recovery event that names no node clears the warning for any node. */
-const isClearedBy = (warning: Warning, { event, node, group, leader }: NodeEvent): boolean => {
-  if (WARNINGS_CLEARED_BY[event]?.includes(warning.event)) return node === undefined || warning.node === node;
-  // When this node stops leading a group, clear its warnings about the group's replicated clock (log time). The next leader raises its own.
-  if (event === 'stepped down' && warning.event.startsWith('log time')) return warning.group === group;
-  // A node warns when it relays requests through a peer because the leader does not respond. Clear that warning once there is a new leader,
-  // since on a node without callers no other event would clear it.
-  const leads = event === 'leading' || (event === 'following' && leader !== warning.leader);
-  return leads && warning.event === 'served through another' && warning.group === group;
+const isClearedBy = (warning: WarningView, event: EventView): boolean => {
+  const { clearedBy, clearedInGroupBy = [] } = eventPolicyOf(warning);
+  const { node, group, leader } = event;
+  const kind = eventKindOf(event);
+  if (clearedBy?.includes(kind)) return node === undefined || warning.node === node;
+  return clearedInGroupBy.includes(kind) && warning.group === group && (leader === undefined || leader !== warning.leader);
 };
 
 /**
  * Returns the text to store as a warning's reason. For dropped messages it is the event's full description, which names the destination.
  * The reason for `NOT_CONNECTED` is kept as it is, because command lines up to 0.8 recognize it by its text.
  */
-const reasonOf = (event: NodeEvent): unknown =>
+const reasonOf = (event: EventView): unknown =>
   event.status === 'dropped' && dropDiagnosisOf(event)?.code !== 'NOT_CONNECTED' ? eventText(event) : event.reason;
 
-const dropDiagnosisOf = (event: NodeEvent): ConnectionDiagnosis | undefined =>
-  event.status === 'dropped' ? legacyText.drop(event as Partial<Warning>) : undefined;
+const dropDiagnosisOf = (event: EventView): ConnectionDiagnosis | undefined =>
+  event.status === 'dropped' ? legacyText.drop(event) : undefined;
 
-const keyOf = ({ event, status, node }: NodeEvent): string => JSON.stringify([event, status, node]);
+const keyOf = ({ event, status, node }: EventView): string => JSON.stringify([event, status, node]);

@@ -1,18 +1,12 @@
 import type { Node, NodeEvent } from '@synod/core';
+import { type EventView, eventPolicyOf } from '@synod/core/text';
 import type { Subscription } from 'rxjs';
 
 /** Max number of events retained. The oldest are evicted first. */
 const MAX_EVENTS = 40;
 /** Equal events of different groups within this many ms are assumed to have one cause, and are merged. */
 const MERGE_WINDOW_MS = 2_000;
-/**
- * Statuses of transport events that repeat for as long as a problem lasts, and would flood the list of recent events. `GET /status` reports
- * these problems in the node's warnings and in the field `lately` instead.
- */
-const REPEATING_STATUSES: readonly unknown[] = ['dropped', 'refused', 'slow'];
-
-/** True if the event is a transport status that is reported repeatedly while it lasts. */
-export const isRepeatingStatus = ({ event, status }: NodeEvent): boolean => event === 'transport' && REPEATING_STATUSES.includes(status);
+const COMPARED_FIELDS: readonly (keyof EventView)[] = ['event', 'leader', 'node', 'from'];
 
 /** A recorded node event. */
 export interface PastEvent extends NodeEvent {
@@ -35,7 +29,7 @@ export class RecentEvents {
   }
 
   #record(event: NodeEvent): void {
-    if (isRepeatingStatus(event)) return;
+    if (eventPolicyOf(event).isRepeating) return;
     const time = Date.now();
     const index = this.#events.findLastIndex((other) => time - other.time < MERGE_WINDOW_MS && isSameInOtherGroup(other, event));
     const first = this.#events[index];
@@ -46,4 +40,4 @@ export class RecentEvents {
 
 /** True if two events are equal except that they belong to different groups. */
 const isSameInOtherGroup = (a: NodeEvent, b: NodeEvent): boolean =>
-  b.group !== undefined && a.group !== b.group && ['event', 'leader', 'node', 'from'].every((field) => a[field] === b[field]);
+  b.group !== undefined && a.group !== b.group && COMPARED_FIELDS.every((field) => a[field] === b[field]);

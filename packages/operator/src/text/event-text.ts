@@ -1,4 +1,4 @@
-import type { NodeEvent } from '@synod/core';
+import type { BuiltInEvent, NodeEvent } from '@synod/core';
 import { legacyText, oneLine } from '@synod/core/text';
 import { spanText, withCommands } from './format.js';
 
@@ -6,9 +6,9 @@ import { spanText, withCommands } from './format.js';
  * Formats an event of node `self` as the rest of a sentence that starts with its name: `node a follows b`. Events that do not come from
  * Synod are printed as they are. The result is always one line, even if callers put line breaks into a reason.
  */
-export const eventText = (event: NodeEvent, self?: string): string => oneLine(textOfEvent(event, self));
+export const eventText = (event: NodeEvent, self?: string): string => oneLine(textOfEvent(event as BuiltInEvent, self));
 
-const textOfEvent = (event: NodeEvent, self?: string): string => {
+const textOfEvent = (event: BuiltInEvent, self?: string): string => {
   switch (event.event) {
     case 'started':
     case 'stopped':
@@ -62,7 +62,6 @@ const textOfEvent = (event: NodeEvent, self?: string): string => {
     case 'snapshot installed':
       return `installed a snapshot from ${event.from}`;
     case 'waiting':
-    case 'certificates refused':
     case 'certificate runs out':
       return String(event.reason).replace(`node ${self} `, '');
     case 'transport':
@@ -72,22 +71,22 @@ const textOfEvent = (event: NodeEvent, self?: string): string => {
   }
 };
 
-const clockText = ({ node, by, reason }: NodeEvent): string =>
+const clockText = ({ node, by, reason }: BuiltInEvent<'clock off'>): string =>
   typeof by === 'number'
     ? `warns: the clock of ${node} is ${spanText(Math.abs(by))} ${by > 0 ? 'ahead of' : 'behind'} the other clocks; correct it`
     : `warns: ${reason}`;
 
-const stepDownReason = ({ reason, preemptedBy }: NodeEvent): string => {
+const stepDownReason = ({ reason, preemptedBy }: BuiltInEvent<'stepped down'>): string => {
   const other = preemptedBy ?? legacyText.preemptedBy(String(reason));
   return other === undefined ? String(reason) : `${other} took over`;
 };
 
-const isNonMember = (members: unknown, self: string | undefined): boolean =>
-  self !== undefined && !(members as readonly string[]).includes(self);
+const isNonMember = (members: readonly string[], self: string | undefined): boolean => self !== undefined && !members.includes(self);
 
-const formatNodes = (nodes: unknown): string => (nodes as readonly string[]).join(', ');
+const formatNodes = (nodes: readonly string[]): string => nodes.join(', ');
 
-const transportText = (event: NodeEvent): string => {
+/** `count` and `seconds` are both set in a summary of recurring events. */
+const transportText = (event: BuiltInEvent<'transport'> & { readonly count?: number; readonly seconds?: number }): string => {
   switch (event.status) {
     case 'listening':
       return `listens for peers at ${event.at}`;
@@ -112,7 +111,7 @@ const transportText = (event: NodeEvent): string => {
   }
 };
 
-const detailsOf = ({ event: _, group: __, role: ___, ...details }: NodeEvent): string =>
+const detailsOf = ({ event: _, group: __, role: ___, ...details }: BuiltInEvent): string =>
   Object.entries(details)
     .map(([key, value]) => `${key === 'reason' ? '' : `${key} `}${typeof value === 'string' ? value : JSON.stringify(value)}`)
     .map((detail, i) => `${i === 0 ? ': ' : ', '}${detail}`)

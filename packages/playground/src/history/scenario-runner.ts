@@ -1,4 +1,4 @@
-import { createNode, type Node } from '@synod/core';
+import { type BuiltInEvent, createNode, type Node } from '@synod/core';
 import {
   between,
   calm,
@@ -147,8 +147,8 @@ export class ScenarioRunner {
   }
 
   #watchStepDown(node: Node): Node {
-    node.events$.subscribe(({ event }) => {
-      if (event === 'stepped down') this.#reader.updateView({ at: this.now, node: node.id, event: 'steps down' });
+    node.events$.subscribe((event) => {
+      if ((event as BuiltInEvent).event === 'stepped down') this.#reader.updateView({ at: this.now, node: node.id, event: 'steps down' });
     });
     return node;
   }

@@ -1,3 +1,5 @@
+import type { EventView } from '@synod/core/text';
+import type { PastEvent } from '@synod/operator/browser';
 import type { LiveView } from './live-view-builder.js';
 
 /** An election that a node won. */
@@ -19,7 +21,8 @@ export const electionsOf = ({ events, view }: Pick<LiveView, 'events' | 'view'>,
   const reports = view.groups.find(({ name }) => name === group)?.told.values() ?? [];
   const activeBallots = new Set([...reports].map(({ ballot }) => ballot));
   for (const [node, all] of events)
-    for (const { event, group: eventGroup, groups = 1, ballot, leader, time: at } of all) {
+    for (const { event, group: eventGroup, groups = 1, ballot, leader, time: at } of all as readonly (EventView &
+      Pick<PastEvent, 'time' | 'groups'>)[]) {
       if ((event !== 'leading' && event !== 'following') || (eventGroup !== group && (groups === 1 || !activeBallots.has(String(ballot)))))
         continue;
       const before = byBallot.get(String(ballot));

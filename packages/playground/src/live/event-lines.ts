@@ -1,3 +1,4 @@
+import type { BuiltInEventName } from '@synod/core';
 import { eventText } from '@synod/operator/browser';
 import type { Lines } from '../viewer/prepared-recording.js';
 import { electionsOf } from './elections.js';
@@ -7,7 +8,7 @@ import type { LiveView } from './live-view-builder.js';
  * The node events that announce a new leader. The transcript shows one line per election instead of them, since the leader and all its
  * followers report the same election.
  */
-const ELECTIONS: readonly string[] = ['leading', 'following'];
+const ELECTIONS: readonly string[] = ['leading', 'following'] satisfies BuiltInEventName[];
 
 /**
  * Returns the nodes' recent events and a group's elections as transcript lines, oldest first. `startedAt` is the wall-clock time at time 0,

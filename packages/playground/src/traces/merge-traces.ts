@@ -1,3 +1,4 @@
+import type { EventView } from '@synod/core/text';
 import type { TracedEvent } from '@synod/core/tracing';
 import type { NodeTextEvent } from '@synod/operator/browser';
 import { clockOffsetsOf } from './clock-skew-correction.js';
@@ -12,7 +13,9 @@ export interface MergedTraces {
 }
 
 /** True if the trace event is a human-readable node event. */
-export const isTextEvent = (event: TracedEvent): event is TracedEvent & NodeTextEvent => event.event === 'says';
+export const isTextEvent = (
+  event: TracedEvent,
+): event is TracedEvent & NodeTextEvent & { readonly of: EventView['event'] } & Pick<EventView, 'status'> => event.event === 'says';
 
 /** Merges traces onto one timeline. Events that a node saved more than once are deduplicated. */
 export const mergeTraces = (given: readonly Trace[]): MergedTraces => {

@@ -1,3 +1,4 @@
+import type { BuiltInEventName } from '@synod/core';
 import type { Flight } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import type { SavedRecording } from '../saved/format.js';
@@ -64,7 +65,7 @@ const saveReasons = ({ traces }: MergedTraces): readonly string[] => [
 ];
 
 /** Names of node events (from `node.events$`) that get no transcript line, because a protocol trace event already reports the same fact. */
-const DUPLICATE_EVENTS: readonly string[] = ['leading'];
+const DUPLICATE_EVENTS: readonly BuiltInEventName[] = ['leading'];
 
 /**
  * Time in ms within which repeats of an `ignore` event (a node ignored the same kind of message for the same reason) are omitted from the

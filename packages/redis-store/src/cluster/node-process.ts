@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import type { NodeEvent } from '@synod/core';
+import type { BuiltInEvent, NodeEvent } from '@synod/core';
 import type { Environment } from '@synod/run/settings';
 import { DEPLOYMENT_VARIABLES } from '../environment-config.js';
 import { heapFlags } from '../memory/heap-size.js';
@@ -26,7 +26,7 @@ export interface NodeProcessOptions {
   /** Called with each line that the node prints. */
   readonly onLine: (line: string) => void;
   /** Called with each event of the node. */
-  readonly tells?: (event: NodeEvent) => void;
+  readonly tells?: (event: BuiltInEvent) => void;
   /** Environment variables to override in the node's process. A value of undefined removes the variable. */
   readonly environment?: Environment;
 }
@@ -73,7 +73,7 @@ export class NodeProcess {
         if (message === 'listening') {
           this.hasListened = true;
           resolve();
-        } else if (message.event !== undefined) options.tells?.(message);
+        } else if (message.event !== undefined) options.tells?.(message as BuiltInEvent);
         // Under `node --watch`, the process also reports its imports, in messages that have neither field.
         else errorCode ??= message.errorCode;
       });

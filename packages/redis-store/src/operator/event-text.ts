@@ -2,17 +2,21 @@ import type { NodeEvent } from '@synod/core';
 import { oneLine } from '@synod/core/text';
 import { eventText as nodeEventText } from '@synod/operator';
 import { withCliCommands } from './rewrite-api-hints.js';
+import type { StoreEvent } from './store-event.js';
 
 /**
  * Formats an event of the store's node `self` as the rest of a sentence that starts with its name: `node a follows b`. `hasOperators` is
  * true if the node has an admin port.
  */
-export const eventText = (event: NodeEvent, self?: string, hasOperators = false): string => oneLine(textOfEvent(event, self, hasOperators));
+export const eventText = (event: NodeEvent, self?: string, hasOperators = false): string =>
+  oneLine(textOfEvent(event as StoreEvent, self, hasOperators));
 
-const textOfEvent = (event: NodeEvent, self: string | undefined, hasOperators: boolean): string => {
+const textOfEvent = (event: StoreEvent, self: string | undefined, hasOperators: boolean): string => {
   switch (event.event) {
     case 'generation refused':
       return `may not vote: ${withCliCommands(String(event.reason), hasOperators)}`;
+    case 'certificates refused':
+      return event.reason.replace(`node ${self} `, '');
     case 'listening':
       return `serves: ${event.redis === undefined ? '' : `Redis on ${event.redis}, `}peers on ${event.peers}${event.clients === undefined ? '' : `, client nodes on ${event.clients}`}${event.operators === undefined ? '' : `, operators on ${event.operators}`}, data in ${event.data}`;
     case 'still recovering':

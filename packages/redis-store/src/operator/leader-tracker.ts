@@ -1,4 +1,5 @@
 import type { NodeEvent } from '@synod/core';
+import type { EventView } from '@synod/core/text';
 import { compareParsedBallots, type ParsedBallot, parseBallotText } from './parse-ballot.js';
 
 /** Tracks the current leader from the events of all nodes. The highest ballot wins, no matter which node reports it. */
@@ -13,7 +14,8 @@ export class LeaderTracker {
     return this.#highest.node;
   }
 
-  onEvent({ event, ballot }: NodeEvent): void {
+  onEvent(nodeEvent: NodeEvent): void {
+    const { event, ballot } = nodeEvent as EventView;
     if (event !== 'leading' && event !== 'following') return;
     const reported = parseBallotText(String(ballot));
     if (reported === undefined || compareParsedBallots(reported, this.#highest) < 0) return;

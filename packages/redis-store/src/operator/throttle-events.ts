@@ -1,5 +1,5 @@
 import type { NodeEvent } from '@synod/core';
-import type { TransportStatus } from '@synod/core/transport';
+import { type EventView, eventPolicyOf } from '@synod/core/text';
 import { asyncScheduler, Observable, type SchedulerLike, type Subscription } from 'rxjs';
 
 /** Interval in ms between the summaries that are emitted in place of a recurring node event, such as dropped frames. */
@@ -14,7 +14,7 @@ const RECONNECT_GRACE_MS = 1_500;
  * The throttling state of an event that keeps recurring. Its first occurrence was emitted, and later ones are only counted for a summary.
  */
 interface RecurringEvent {
-  readonly event: NodeEvent;
+  readonly event: EventView;
   /** When the recurring event, or a summary of its repeats, was last emitted, in ms on the RxJS scheduler's clock. */
   told: number;
   /** Number of occurrences since the event or its summary was last emitted. */
@@ -34,7 +34,7 @@ export const throttleEvents =
   (events$: Observable<NodeEvent>): Observable<NodeEvent> =>
     new Observable((subscriber) => {
       const ongoing = new Map<string, RecurringEvent>();
-      let refused = false;
+      const emittedOnce = new Set<string>();
 
       const emitSummary = (each: RecurringEvent): void => {
         const { event, count, told: emittedAt } = each;
@@ -64,11 +64,11 @@ export const throttleEvents =
         }
       };
 
-      const subscription = events$.subscribe({
+      const subscription = (events$ as Observable<EventView>).subscribe({
         next: (event) => {
-          if (event.event === 'generation refused') {
-            if (refused) return;
-            refused = true;
+          if (eventPolicyOf(event).throttle === 'once') {
+            if (emittedOnce.has(event.event)) return;
+            emittedOnce.add(event.event);
           }
           const { plain, times } = countedOf(event);
           const key = keyOf(plain);
@@ -99,17 +99,15 @@ export const throttleEvents =
     });
 
 /** Returns the key by which a recurring event is counted, or undefined for an event that is not throttled. */
-const keyOf = ({ event, status, node, reason }: NodeEvent): string | undefined =>
-  event === 'session evicted' || (event === 'transport' && (status === 'dropped' || status === 'refused'))
-    ? JSON.stringify([event, status, node, reason])
-    : undefined;
+const keyOf = ({ event, status, node, reason }: EventView): string | undefined =>
+  eventPolicyOf({ event, status }).throttle === 'summarize' ? JSON.stringify([event, status, node, reason]) : undefined;
 
 /**
  * Returns a node event and the number of occurrences that it stands for. The transport merges each second's occurrences into one event,
  * with their number in `count` or `repeated`.
  */
-const countedOf = (event: NodeEvent): { readonly plain: NodeEvent; readonly times: number } => {
+const countedOf = (event: EventView): { readonly plain: EventView; readonly times: number } => {
   if (typeof event.count === 'number') return { plain: event, times: event.count };
-  const { repeated, ...plain } = event as NodeEvent & Pick<Extract<TransportStatus, { status: 'refused' }>, 'repeated'>;
+  const { repeated, ...plain } = event;
   return repeated === undefined ? { plain: event, times: 1 } : { plain: { ...plain, reason: repeated.reason }, times: repeated.count };
 };

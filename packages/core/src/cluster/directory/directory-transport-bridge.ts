@@ -7,6 +7,7 @@ import type { Logger } from '../../actor/logger.js';
 import { react } from '../../actor/role-to-actor.js';
 import { errorFrom } from '../../errors.js';
 import type { Membership } from '../../replication/log/membership.js';
+import type { BuiltInEvent } from '../../status/events.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { Transport, TransportStatus } from '../../transport/transport.js';
 import { DIRECTORY, type DirectoryMessage, type DirectoryOutput, NODES } from '../messages/directory.js';
@@ -14,9 +15,6 @@ import type { PeerTable } from '../peers/peer-table.js';
 import { AddressSelector } from './address-selector.js';
 import { Directory, type DirectoryContext } from './directory.js';
 import type { InitialTopology } from './initial-topology.js';
-
-/** The name of the event (`Notice`) that a group's learner role emits when the group's membership has changed. */
-export const MEMBERS_CHANGED = 'members changed';
 
 /**
  * Connects peer discovery (the `Directory` role) to the rest of its node: passes discovered addresses to the transport, and relays
@@ -67,8 +65,9 @@ export class DirectoryTransportBridge {
 
   /** Handles a role's operator notice, and forwards it to the directory if it reports a membership change. */
   onNotice(group: string, notice: Notice): void {
-    if (notice.event === MEMBERS_CHANGED)
-      this.#sendToDirectory({ kind: 'membershipUpdate', group, membership: notice.membership as Membership });
+    const event = notice as BuiltInEvent;
+    if (event.event === 'members changed')
+      this.#sendToDirectory({ kind: 'membershipUpdate', group, membership: event.membership as Membership });
   }
 
   #sendToDirectory(message: DirectoryMessage & Message): void {

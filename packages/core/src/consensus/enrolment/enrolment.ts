@@ -2,6 +2,7 @@ import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import { StorageError } from '../../errors.js';
 import type { Diagnosed, ObstacleDiagnosis } from '../../status/diagnosis-codes.js';
+import { emitEvent } from '../../status/events.js';
 import { lagAllowanceMs } from '../lag-timeout-extension.js';
 import { type DataEpoch, type DataEpochs, includesEpoch, lastEpochOf, NO_EPOCHS } from './data-epochs.js';
 import type { DataDirectoryRecorded, RecordDataDirectory, RecordDataDirectoryRetryTimer } from './messages.js';
@@ -267,7 +268,7 @@ export class Enrolment {
     this.#updateGauges();
     const { self } = this.context;
     const reason = `the data of node ${self.node} was lost or replaced, so it must not vote under this name (its data has generation ${this.context.generation}, but ${node} has ${generation} on record). It only learns, and the other nodes serve without it. With automatic joining, a node that has a replica replaces itself. Otherwise restore its data; or, if all groups support membership changes, admit it with its new data: "synod members replace ${self.node}", or node.members.change({ replace: ['${self.node}'] }), see docs/membership.md. A replacement needs a majority of the voting nodes, running with their data; without one, run "synod why". (memoryStorage() loses its data at every restart: voting nodes need a storage on disk.)`;
-    this.effects.notify({ event: 'generation refused', by: node, reason });
+    emitEvent(this.effects, { event: 'generation refused', by: node, reason });
   }
 }
 

@@ -8,6 +8,7 @@ import { type Role, react } from '../../actor/role-to-actor.js';
 import { Timers } from '../../actor/timers.js';
 import { BackOff } from '../../consensus/back-off.js';
 import { ConfigurationError } from '../../errors.js';
+import { emitEvent, logEvent } from '../../status/events.js';
 import type { ActorDefinition } from '../../wiring/actor-definition.js';
 import { ACTORS } from '../../wiring/actor-definition.js';
 import { ActorJournal, type Compact, type Compacted } from './actor-journal.js';
@@ -127,8 +128,8 @@ class Supervisor implements Role<SupervisorMessage> {
     if (this.#handling !== undefined) this.#rejectDelivery(this.#handling, 'failed', error.message);
     if (context.now() - this.#startedAt >= definition.backOff.max) this.#backOff.reset();
     const delay = this.#backOff.next();
-    context.logger.warn(`${error.message}; the actor restarts in ${Math.round(delay)} ms`);
-    effects.notify({ event: 'actor failed', reason: error.message, restarts: ++this.#restarts, delay });
+    logEvent(context.logger, 'actor failed', `${error.message}; the actor restarts in ${Math.round(delay)} ms`);
+    emitEvent(effects, { event: 'actor failed', reason: error.message, restarts: ++this.#restarts, delay });
     effects.startTimer('restart', delay, { kind: 'restart' } satisfies Restart);
   }
 

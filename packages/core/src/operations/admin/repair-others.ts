@@ -1,8 +1,8 @@
 import { defer, first, map, Observable } from 'rxjs';
-import type { Notice } from '../../actor/effect.js';
 import type { RepairOptions } from '../../api/admin-options.js';
 import { ConfigurationError, RefusedError, SynodError } from '../../errors.js';
-import type { RepairOthers, RepairOutcome } from '../../wiring/repair-others.js';
+import type { BuiltInEvent } from '../../status/events.js';
+import type { RepairOthers } from '../../wiring/repair-others.js';
 import { type AdminContext, checkOptions, groupsNamed, matchingRoles } from './admin-context.js';
 
 /** Validates the options of `node.repairOthers`, and returns the request for `repairInThread$`. */
@@ -23,8 +23,13 @@ export const repairInThread$ = (node: AdminContext, request: object): Observable
         'REPAIR_REFUSED',
         `node ${node.identity.self} has no replica of that group, or its protocol repairs no replicas. Choose a learner of Multi-Paxos or Fast Paxos`,
       );
-    return new Observable<RepairOutcome>((subscriber) => {
-      subscriber.add(node.system.notices$.subscribe(({ from, notice }) => from === role && isOutcome(notice) && subscriber.next(notice)));
+    return new Observable<BuiltInEvent<'repair ended'>>((subscriber) => {
+      subscriber.add(
+        node.system.notices$.subscribe(({ from, notice }) => {
+          const event = notice as BuiltInEvent;
+          if (from === role && event.event === 'repair ended') subscriber.next(event);
+        }),
+      );
       const message: RepairOthers = { kind: 'repairOthers' };
       node.system.deliverLocal({ from: role, to: role, message });
     }).pipe(
@@ -36,5 +41,3 @@ export const repairInThread$ = (node: AdminContext, request: object): Observable
       }),
     );
   });
-
-const isOutcome = (notice: Notice): notice is RepairOutcome => notice.event === ('repair ended' satisfies RepairOutcome['event']);

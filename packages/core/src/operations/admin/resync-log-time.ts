@@ -1,9 +1,9 @@
 import { defer, first, forkJoin, map, merge, Observable, of, timer } from 'rxjs';
-import type { Notice } from '../../actor/effect.js';
 import type { ResyncLogTimeOptions } from '../../api/admin-options.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { RefusedError } from '../../errors.js';
-import type { LogTimeResynced, ResyncLogTime } from '../../wiring/protocol.js';
+import type { BuiltInEvent } from '../../status/events.js';
+import type { ResyncLogTime } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
 
@@ -43,15 +43,13 @@ const stepForward$ = (node: AdminContext, group: ResolvedGroup): Observable<numb
     const roles = matchingRoles(node, group, ({ keepsLogTime }) => keepsLogTime);
     subscriber.add(
       system.notices$.subscribe(({ from, notice }) => {
-        if (roles.includes(from) && isResyncedNotice(notice)) subscriber.next(notice.by);
+        const event = notice as BuiltInEvent;
+        if (roles.includes(from) && event.event === 'clocks believed') subscriber.next(event.by);
       }),
     );
     const message: ResyncLogTime = { kind: 'believeClocks' };
     for (const role of roles) system.deliver({ from: role, to: role, message });
   });
-
-const isResyncedNotice = (notice: Notice): notice is LogTimeResynced =>
-  notice.event === ('clocks believed' satisfies LogTimeResynced['event']);
 
 const leads = (node: AdminContext, group: ResolvedGroup): boolean => node.leaderOf(group) === node.identity.self;
 

@@ -1,10 +1,10 @@
 import { defer, first, map, Observable, throwError, timeout } from 'rxjs';
 import type { Address } from '../../actor/address.js';
-import type { Notice } from '../../actor/effect.js';
 import type { SkipOptions } from '../../api/admin-options.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { ConfigurationError, RefusedError, SynodError } from '../../errors.js';
-import type { SkipBatch, SkipOutcome } from '../../wiring/quarantined-batch.js';
+import type { BuiltInEvent } from '../../status/events.js';
+import type { SkipBatch } from '../../wiring/quarantined-batch.js';
 import { type AdminContext, checkOptions, groupsNamed, matchingRoles } from './admin-context.js';
 
 /** `SkipOptions` in the form that is sent to worker threads. */
@@ -59,14 +59,13 @@ export const skipInThread$ = (node: AdminContext, request: object): Observable<R
     );
   });
 
-const outcomeOf$ = ({ system }: AdminContext, role: Address, message: SkipBatch): Observable<SkipOutcome> =>
+const outcomeOf$ = ({ system }: AdminContext, role: Address, message: SkipBatch): Observable<BuiltInEvent<'skip ended'>> =>
   new Observable((subscriber) => {
     subscriber.add(
       system.notices$.subscribe(({ from, notice }) => {
-        if (from === role && isOutcome(notice) && notice.slot === message.slot) subscriber.next(notice);
+        const event = notice as BuiltInEvent;
+        if (from === role && event.event === 'skip ended' && event.slot === message.slot) subscriber.next(event);
       }),
     );
     system.deliverLocal({ from: role, to: role, message });
   });
-
-const isOutcome = (notice: Notice): notice is SkipOutcome => notice.event === ('skip ended' satisfies SkipOutcome['event']);

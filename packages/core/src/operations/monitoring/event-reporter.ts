@@ -1,6 +1,14 @@
 import { type Observable, Subject } from 'rxjs';
 import type { Logger } from '../../actor/logger.js';
-import type { NodeEvent, NodeEventSink } from '../../api/node-event.js';
+import type { NodeEvent, NodeEventSink, PlainWarningName } from '../../api/node-event.js';
+import {
+  type BuiltInEvent,
+  type BuiltInEventName,
+  type EventView,
+  eventPolicyOf,
+  type LoggedEventKind,
+  logEvent,
+} from '../../status/events.js';
 import type { Verdict } from '../../status/verdict.js';
 
 /**
@@ -35,7 +43,7 @@ export class EventReporter implements NodeEventSink {
   readonly #reportedRefusals = new Set<string>();
   #refusalWindow = { end: Number.NEGATIVE_INFINITY, count: 0 };
   readonly #outages = new Map<string, Outage>();
-  readonly #lines: string[] = [];
+  readonly #lines: [LoggedEventKind, string][] = [];
   /** Earliest time for the next log line about an unresponsive leader. */
   #nextWarningAt = Number.NEGATIVE_INFINITY;
 
@@ -43,20 +51,20 @@ export class EventReporter implements NodeEventSink {
 
   constructor(private readonly logger: Logger) {}
 
-  emit(event: NodeEvent): void {
+  emit(event: BuiltInEvent): void {
     this.#events$.next(event);
   }
 
   /** Emits an event that needs an operator's attention, and logs it as a warning. */
-  warn(event: NodeEvent & { readonly reason: string }): void {
+  warn(event: BuiltInEvent<BuiltInEventName & LoggedEventKind> & { readonly reason: string }): void {
     this.#events$.next(event);
-    this.logger.warn(event.reason);
+    logEvent(this.logger, event.event, event.reason);
   }
 
-  warnOnce(event: string, reason: string): void {
+  warnOnce(event: PlainWarningName, reason: string): void {
     if (!this.#isNew(reason)) return;
-    this.#events$.next({ event, reason });
-    this.logger.warn(`${event}: ${reason}`);
+    this.emit({ event, reason });
+    logEvent(this.logger, event, `${event}: ${reason}`);
   }
 
   warnOfRefusal(reason: string, now: number): void {
@@ -65,20 +73,19 @@ export class EventReporter implements NodeEventSink {
     if (++this.#refusalWindow.count > MAX_REFUSALS_PER_WINDOW) return;
     if (this.#reportedRefusals.size >= MAX_REPORTED_REASONS) this.#reportedRefusals.clear();
     this.#reportedRefusals.add(reason);
-    this.#events$.next({ event: 'frame refused', reason });
-    this.logger.warn(`frame refused: ${reason}`);
+    this.emit({ event: 'frame refused', reason });
+    logEvent(this.logger, 'frame refused', `frame refused: ${reason}`);
   }
 
   /** Emits a role's event. If many roles and groups report the same problem at once, it is logged only once. */
   emitRoleNotice(event: NodeEvent, now: number): void {
     this.#events$.next(event);
-    const { reason } = event;
-    if (typeof reason !== 'string') return;
-    if (event.event === 'generation refused' && this.#isNew(reason)) this.logger.error(reason);
-    if (event.event === 'unexpected join' && this.#isNew(reason)) this.logger.warn(reason);
-    if (event.event !== 'served through another' || now < this.#nextWarningAt) return;
-    this.#nextWarningAt = now + INITIAL_REPORT_INTERVAL_MS;
-    this.logger.warn(reason);
+    const { reason } = event as EventView;
+    const { logLimit } = eventPolicyOf(event);
+    if (logLimit === undefined || typeof reason !== 'string') return;
+    if (logLimit === 'once per reason' ? !this.#isNew(reason) : now < this.#nextWarningAt) return;
+    if (logLimit === 'at intervals') this.#nextWarningAt = now + INITIAL_REPORT_INTERVAL_MS;
+    logEvent(this.logger, event.event as LoggedEventKind, reason);
   }
 
   #isNew(reason: string): boolean {
@@ -119,22 +126,24 @@ export class EventReporter implements NodeEventSink {
   /** Flushes the log lines after a round of `trackVerdict` calls. Of many simultaneous outages, it logs a few and the number of the rest. */
   flushLog(): void {
     const lines = this.#lines.splice(0);
-    for (const line of lines.slice(0, MAX_LINES_PER_CHECK)) this.logger.warn(line);
-    if (lines.length > MAX_LINES_PER_CHECK) this.logger.warn(`the same applies to ${lines.length - MAX_LINES_PER_CHECK} other groups`);
+    for (const line of lines.slice(0, MAX_LINES_PER_CHECK)) logEvent(this.logger, ...line);
+    if (lines.length > MAX_LINES_PER_CHECK)
+      logEvent(this.logger, 'unavailable', `the same applies to ${lines.length - MAX_LINES_PER_CHECK} other groups`);
   }
 
   end(): void {
     this.#events$.complete();
   }
 
-  #reportOutage(event: NodeEvent & { readonly seconds: number }): void {
-    const { group, seconds, reason } = event;
+  #reportOutage(event: BuiltInEvent<'available' | 'read-only' | 'unavailable'>): void {
+    const { group, seconds } = event;
     this.#events$.next(event);
-    this.#lines.push(
-      reason === undefined
+    this.#lines.push([
+      event.event,
+      event.event === 'available'
         ? `group ${group} is available again after ${seconds} s`
-        : `group ${group} has been ${event.event} for ${seconds} s: ${reason}`,
-    );
+        : `group ${group} has been ${event.event} for ${seconds} s: ${event.reason}`,
+    ]);
   }
 }
 

@@ -4,6 +4,7 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Membership } from '../../../replication/log/membership.js';
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
+import { emitEvent } from '../../../status/events.js';
 import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import { changeOf } from '../shared/change-description.js';
@@ -57,7 +58,7 @@ export class ProgressReporter {
   reportChanges(): void {
     const { membership, deadline, format } = this.replica;
     if (membership !== undefined && membership !== this.#membership) {
-      this.effects.notify({ event: 'members changed', ...changeOf(membership, this.#membership, this.context.self.node) });
+      emitEvent(this.effects, { event: 'members changed', ...changeOf(membership, this.#membership, this.context.self.node) });
       this.#broadcastMembership();
     }
     if (deadline !== this.#deadline || format !== this.#format || this.catchUpClient.behind !== this.#behind) this.reportState();

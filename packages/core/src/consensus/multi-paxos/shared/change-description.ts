@@ -1,17 +1,8 @@
 import type { Configuration, Membership } from '../../../replication/log/membership.js';
+import type { BuiltInEvent } from '../../../status/events.js';
 
 /** A membership change as it is reported to operators and to the node. */
-interface MemberChange {
-  readonly version: number;
-  readonly members: readonly string[];
-  readonly left: readonly string[];
-  /** True if the membership change is complete, so that the removed members are no longer needed and may be shut down. */
-  readonly settled: boolean;
-  /** True if this node is being removed and must keep running until the change completes. */
-  readonly leaves: boolean;
-  /** The full membership, to be passed on to other nodes. */
-  readonly membership: Membership;
-}
+type MemberChange = Omit<BuiltInEvent<'members changed'>, 'event'>;
 
 /**
  * Describes a membership change from the viewpoint of node `self`, including which members have `left`. `self` is never listed there,

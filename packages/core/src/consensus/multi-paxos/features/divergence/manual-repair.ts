@@ -1,5 +1,5 @@
 import type { Address } from '../../../../actor/address.js';
-import type { RepairOutcome } from '../../../../wiring/repair-others.js';
+import { type BuiltInEvent, emitEvent } from '../../../../status/events.js';
 import { Kind } from '../../messages/kinds.js';
 import type { CopyRequest, CopyResponse } from '../../messages.js';
 import type { CatchUpClient } from '../../replica/catch-up/catch-up-client.js';
@@ -126,12 +126,12 @@ export class ManualRepair {
     else this.#end('incomplete', `not every replica has copied the state of ${self}. ${obstacles.join('. ')}. Then repeat the repair`);
   }
 
-  #end(outcome: RepairOutcome['outcome'], reason?: string): void {
+  #end(outcome: BuiltInEvent<'repair ended'>['outcome'], reason?: string): void {
     const { shared, auditor } = this.learner;
     const copied = [...(this.#command?.responses ?? [])].flatMap(([node, response]) => (response?.stage === 'copied' ? [node] : []));
     const hasRun = this.isChosen;
     this.#command = undefined;
-    shared.effects.notify({ event: 'repair ended', outcome, copied, ...(reason && { reason }) } satisfies RepairOutcome);
+    emitEvent(shared.effects, { event: 'repair ended', outcome, copied, ...(reason && { reason }) });
     if (hasRun) auditor.compareAgain();
   }
 

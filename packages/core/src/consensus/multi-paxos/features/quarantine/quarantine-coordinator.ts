@@ -1,8 +1,9 @@
 import type { Address } from '../../../../actor/address.js';
 import { formatThrown } from '../../../../replication/apply-errors.js';
 import type { Entry } from '../../../../replication/log/entry.js';
+import { type BuiltInEvent, emitEvent, logEvent } from '../../../../status/events.js';
 import type { QuarantinedBatch } from '../../../../status/replica-health.js';
-import type { SkipBatch, SkipOutcome } from '../../../../wiring/quarantined-batch.js';
+import type { SkipBatch } from '../../../../wiring/quarantined-batch.js';
 import { Kind } from '../../messages/kinds.js';
 import type { BatchStatus, BatchStatusRequest, BatchStatusResponse } from '../../messages.js';
 import type { CrashGuard } from '../../replica/health/crash-guard.js';
@@ -73,8 +74,8 @@ export class QuarantineCoordinator {
     const reason = `${cause}, so the node executes nothing from there on. It still votes. Run "synod why"`;
     const batch = { slot, commands, ...(each.length > 1 && { batch: each.slice(0, MAX_LISTED_COMMANDS) }), ...(threw && { threw }) };
     this.#quarantine = { batch, size: each.length, reason };
-    effects.notify({ event: 'command quarantined', slot, reason });
-    context.logger.error(reason);
+    emitEvent(effects, { event: 'command quarantined', slot, reason });
+    logEvent(context.logger, 'command quarantined', reason);
     this.#sendRequests();
   }
 
@@ -145,7 +146,7 @@ export class QuarantineCoordinator {
   #advanceSkip(): boolean {
     const skip = this.#skip;
     if (skip === undefined || skip.phase === 'marking') return false;
-    const refuse = (outcome: SkipOutcome['outcome'], reason: string): false => {
+    const refuse = (outcome: BuiltInEvent<'skip ended'>['outcome'], reason: string): false => {
       this.#skip = undefined;
       this.#reportOutcome(skip.slot, outcome, reason);
       return false;
@@ -209,7 +210,7 @@ export class QuarantineCoordinator {
     this.shared.effects.stopTimer('quarantine');
   }
 
-  #reportOutcome(slot: number, outcome: SkipOutcome['outcome'], reason: string): void {
-    this.shared.effects.notify({ event: 'skip ended', slot, outcome, ...(outcome !== 'skipped' && { reason }) } satisfies SkipOutcome);
+  #reportOutcome(slot: number, outcome: BuiltInEvent<'skip ended'>['outcome'], reason: string): void {
+    emitEvent(this.shared.effects, { event: 'skip ended', slot, outcome, ...(outcome !== 'skipped' && { reason }) });
   }
 }

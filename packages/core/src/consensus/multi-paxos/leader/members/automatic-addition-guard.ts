@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Configuration } from '../../../../replication/log/membership.js';
+import { emitEvent } from '../../../../status/events.js';
 import { membersWithRole } from '../../../membership/configuration-helpers.js';
 import { voterKey } from '../../../membership/joint-quorum.js';
 import type { ChangeMembers } from '../../messages.js';
@@ -58,7 +59,7 @@ export class AutomaticAdditionGuard {
     const node = this.membershipView.joinPolicy === 'warn' ? this.#unapprovedNodeIn(request) : undefined;
     if (node === undefined) return;
     const reason = `node ${node} is adding itself as a voter, although this node does not use automatic joining. If ${node} does not belong to this cluster, run "synod members remove ${node}" before you stop it. SYNOD_REFUSE_AUTO_JOIN=true or refuseAutoJoin() on all members refuses such additions`;
-    this.effects.notify({ event: 'unexpected join', reason });
+    emitEvent(this.effects, { event: 'unexpected join', reason });
   }
 
   #unapprovedNodeIn(request: ChangeMembers): string | undefined {

@@ -1,5 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
+import { emitEvent } from '../../../../status/events.js';
 
 /** Time in ms that a reconfiguration must wait for the same condition before an event is emitted. Most steps take less. */
 const SLOW_RECONFIGURATION_MS = 1000;
@@ -22,8 +23,8 @@ export class ReconfigurationReporter {
     const what = waitsFor?.replace(/\d+/g, '');
     const now = this.context.now();
     if (this.#waits?.what !== what) this.#waits = what === undefined ? undefined : { what, since: now, told: false };
-    if (this.#waits === undefined || this.#waits.told || now - this.#waits.since < SLOW_RECONFIGURATION_MS) return;
+    if (waitsFor === undefined || this.#waits?.told !== false || now - this.#waits.since < SLOW_RECONFIGURATION_MS) return;
     this.#waits.told = true;
-    this.effects.notify({ event: 'change waits', reason: waitsFor });
+    emitEvent(this.effects, { event: 'change waits', reason: waitsFor });
   }
 }

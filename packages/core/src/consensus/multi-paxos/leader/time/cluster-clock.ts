@@ -1,5 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
+import { emitEvent, logEvent } from '../../../../status/events.js';
 import { lowerMedian } from '../../../log-clock.js';
 import type { Placement } from '../../shared/role-placement.js';
 import type { Peer, PeerTable } from '../peers/peer-table.js';
@@ -76,10 +77,10 @@ export class ClusterClock {
     const isOff = Math.abs(by) >= SKEW_WARNING_MS;
     if (isOff === (peer.isClockSkewed ?? false)) return;
     peer.isClockSkewed = isOff;
-    if (!isOff) return this.effects.notify({ event: 'clock right again', node });
+    if (!isOff) return emitEvent(this.effects, { event: 'clock right again', node });
     const seconds = Math.round(Math.abs(by) / 1000);
     const reason = `the clock of node ${node} is ${seconds} s ${by > 0 ? 'ahead of' : 'behind'} the clocks of the other nodes. Correct it`;
-    this.effects.notify({ event: 'clock off', node, by: Math.round(by), reason });
-    this.context.logger.warn(reason);
+    emitEvent(this.effects, { event: 'clock off', node, by: Math.round(by), reason });
+    logEvent(this.context.logger, 'clock off', reason);
   }
 }

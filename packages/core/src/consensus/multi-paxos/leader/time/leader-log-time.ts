@@ -1,5 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
+import { emitEvent, logEvent } from '../../../../status/events.js';
 import { legacyText } from '../../../../status/legacy-message-parsing.js';
 import { LogClock } from '../../../log-clock.js';
 import type { MultiPaxosMessage } from '../../messages.js';
@@ -59,16 +60,16 @@ export class LeaderLogTime {
     const direction = ahead > MAX_LOG_TIME_SKEW_MS ? 'ahead' : ahead < -MAX_LOG_TIME_SKEW_MS ? 'behind' : undefined;
     if (direction === this.#skewDirection) return;
     this.#skewDirection = direction;
-    if (direction === undefined) return this.effects.notify({ event: 'log time right again' });
+    if (direction === undefined) return emitEvent(this.effects, { event: 'log time right again' });
     const by = Math.round(Math.abs(ahead));
     const seconds = Math.round(by / 1000);
     const reason =
       direction === 'ahead'
         ? `log time is ${seconds} s ahead of the clocks, or appears so because messages are delayed: if a clock was wrong earlier, absolute deadlines expire early until the clocks catch up, in about ${8 * seconds} s`
         : `log time is ${seconds} s behind the clocks, because the clocks were set forward, all machines were suspended, or messages of the previous leader were delayed: deadlines expire late until it has caught up, in about ${8 * seconds} s; if the clocks are correct and you cannot wait, ${legacyText.BELIEVE_CLOCKS_ADVICE}`;
-    if (direction === 'ahead') this.effects.notify({ event: 'log time ahead', by, reason });
-    else this.effects.notify({ event: 'log time behind', by, reason });
+    if (direction === 'ahead') emitEvent(this.effects, { event: 'log time ahead', by, reason });
+    else emitEvent(this.effects, { event: 'log time behind', by, reason });
     // The event keeps the method's former name, which released command lines replace with their own command.
-    this.context.logger.warn(legacyText.withCurrentClockAdvice(reason));
+    logEvent(this.context.logger, `log time ${direction}`, legacyText.withCurrentClockAdvice(reason));
   }
 }

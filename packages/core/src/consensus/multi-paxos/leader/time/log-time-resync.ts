@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { LogTimeResynced } from '../../../../wiring/protocol.js';
+import { emitEvent } from '../../../../status/events.js';
 import type { NodeInfoPoller } from '../peers/node-info-poller.js';
 import type { Phase2 } from '../phase-2/proposals.js';
 import type { ClusterClock } from './cluster-clock.js';
@@ -43,7 +43,7 @@ export class LogTimeResync {
     if (this.#pendingStep === undefined || this.phase2.commit < this.#pendingStep.end) return;
     const { by } = this.#pendingStep;
     this.#pendingStep = undefined;
-    this.effects.notify({ event: 'clocks believed', by } satisfies LogTimeResynced);
+    emitEvent(this.effects, { event: 'clocks believed', by });
   }
 
   #stepForward(wall: number | undefined): void {

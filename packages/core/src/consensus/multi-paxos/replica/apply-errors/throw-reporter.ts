@@ -1,4 +1,5 @@
 import { type CommandFailure, describeCommandPosition, formatThrown } from '../../../../replication/apply-errors.js';
+import { emitEvent, logEvent } from '../../../../status/events.js';
 import type { HealthContext } from '../health/health-context.js';
 
 /** Intervals in ms within which an error is not reported again. */
@@ -55,8 +56,13 @@ export class ThrowReporter {
       const isLogged = isBug && this.#bugWarnings.admits(error, now);
       if (!isEmitted && !isLogged) continue;
       const reason = `the state machine threw at ${describeCommandPosition(slot, command, describe(command))}: ${thrown}`;
-      if (isEmitted) effects.notify({ event: 'command threw', reason });
-      if (isLogged) context.logger.warn(`${reason} The command has no effect, and its caller gets the error. Check the command for a bug`);
+      if (isEmitted) emitEvent(effects, { event: 'command threw', reason });
+      if (isLogged)
+        logEvent(
+          context.logger,
+          'command threw',
+          `${reason} The command has no effect, and its caller gets the error. Check the command for a bug`,
+        );
     }
   }
 }

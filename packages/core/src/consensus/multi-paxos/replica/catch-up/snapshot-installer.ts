@@ -3,6 +3,7 @@ import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { Restoring } from '../../../../replication/state-machine.js';
+import { emitEvent } from '../../../../status/events.js';
 import type { ConsensusEvent } from '../../../trace-events.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, SnapshotFragment, SnapshotOffer } from '../../messages.js';
@@ -101,7 +102,7 @@ export class SnapshotInstaller {
     // Such a copy would otherwise never regain its vote.
     if (!replica.digestLog.canCompareCopies) health.report({ kind: 'agreed', isUnanimous: true });
     this.learner.admission.installed();
-    effects.notify({ event: 'snapshot installed', from: donor.node, next });
+    emitEvent(effects, { event: 'snapshot installed', from: donor.node, next });
     if (context.tracing) effects.trace({ event: 'install', next, state: replica.metadata } satisfies ConsensusEvent);
     // Opening an on-disk state is slow, so in that case yield to the event loop before executing further entries.
     if (replica.bytesOnDisk === undefined) this.host.proceed();

@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { emitEvent, logEvent } from '../../../../status/events.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
@@ -13,8 +14,8 @@ export const differenceReporter = (context: ActorContext, effects: Effects<Multi
   return (reason, topic) => {
     if (topic !== undefined && reported.has(topic)) return;
     reported.add(topic);
-    effects.notify({ event: 'replicas differ', reason });
-    context.logger.error(reason);
+    emitEvent(effects, { event: 'replicas differ', reason });
+    logEvent(context.logger, 'replicas differ', reason);
   };
 };
 
