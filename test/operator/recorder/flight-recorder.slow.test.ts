@@ -1,5 +1,6 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import fs, { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { syncBuiltinESMExports } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +9,7 @@ import { type Logger, type Node, type NodeEvent, silentLogger } from '@synod/cor
 import type { TracedEvent } from '@synod/core/tracing';
 import { recorder } from '@synod/operator';
 import { Subject } from 'rxjs';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { FlightRecorder } from '../../../packages/operator/src/recorder/flight-recorder.js';
 import { TraceBuffer } from '../../../packages/operator/src/recorder/trace-buffer.js';
 import { TraceFiles } from '../../../packages/operator/src/recorder/trace-files.js';
@@ -104,7 +105,7 @@ const recorded = () => {
     readdirSync(directory)
       .filter((name) => name.endsWith('.gz'))
       .map((name) => unpacked(join(directory, name)));
-  return { trace$, events$, failure$, files, nextLine: () => new Promise<string>((resolve) => waiters.push(resolve)) };
+  return { directory, trace$, events$, failure$, files, nextLine: () => new Promise<string>((resolve) => waiters.push(resolve)) };
 };
 
 test('a node writes one trace file when a group is unavailable', async () => {
@@ -118,6 +119,23 @@ test('a node writes one trace file when a group is unavailable', async () => {
   const [trace] = tracesIn(text);
   expect(trace).toMatchObject({ node: 'a', why: 'group shop has been unavailable for 3 s: no node leads' });
   expect(trace?.events.map(({ event }) => event)).toEqual(['vote', 'says', 'says']);
+});
+
+test('a running recorder makes no synchronous call that a hung disk would block', async () => {
+  const { directory, events$, nextLine } = recorded();
+  const calls = ['appendFileSync', 'writeFileSync', 'mkdirSync', 'readdirSync', 'renameSync', 'rmSync', 'statfsSync'] as const;
+  const spies = calls.map((name) => vi.spyOn(fs, name));
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    for (const spy of spies) spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+  const line = nextLine();
+  events$.next({ event: 'unavailable', group: 'shop', seconds: 3, reason: 'no node leads' });
+  await line;
+  await expect.poll(() => readFileSync(join(directory, 'a-running.trace'), 'utf8'), { timeout: 60_000 }).toContain('no node leads');
+  const paths = spies.flatMap((spy) => spy.mock.calls.map(([path]) => String(path)));
+  expect(paths.filter((path) => path.startsWith(directory))).toEqual([]);
 });
 
 test('a failing node writes its trace synchronously, and keeps the newest files', () => {
@@ -137,7 +155,8 @@ test('a killed process leaves a trace of its node events and elections; a clean 
   trace$.next({ at: 5, node: 'a', event: 'lead', ballot: { round: 1, node: 'a' } } as TracedEvent);
   for (let first = 0; first < 50; first++) trace$.next(vote(first));
   events$.next({ event: 'transport', status: 'connected', node: 'b' });
-  await expect.poll(() => readdirSync(directory)).toEqual(['a-running.trace']);
+  await expect.poll(() => readFileSync(join(directory, 'a-running.trace'), 'utf8')).toContain('connected');
+  expect(readdirSync(directory)).toEqual(['a-running.trace']);
   // The first recorder is not stopped, as if its process had been killed.
   const next = newRecorder(directory);
   next.start();

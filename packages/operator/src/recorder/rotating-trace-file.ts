@@ -1,4 +1,5 @@
-import { appendFileSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
+import { appendFile, mkdir, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { TraceHeader } from './format.js';
 
@@ -15,6 +16,7 @@ const ROTATED_SUFFIX = '.before';
 export class RotatingTraceFile {
   #lines = '';
   #size = Number.POSITIVE_INFINITY;
+  /** Set until its flush has completed, so that at most one write waits for a hung disk. */
   #timer: NodeJS.Timeout | undefined;
   #hasEnded = false;
 
@@ -23,11 +25,11 @@ export class RotatingTraceFile {
     private readonly header: () => TraceHeader,
   ) {}
 
-  /** Appends an event, given as one line of JSON. */
+  /** Appends an event, given as one line of JSON. Drops it if the disk is a whole file behind. */
   add(line: string): void {
-    if (this.#hasEnded) return;
+    if (this.#hasEnded || this.#lines.length > MAX_FILE_CHARS) return;
     this.#lines += `${line}\n`;
-    this.#timer ??= setTimeout(() => this.#flush(), FLUSH_DELAY_MS).unref();
+    this.#scheduleFlush();
   }
 
   /** Stops writing and deletes the file. Called after a clean shutdown, or once the full trace has been saved. */
@@ -61,27 +63,34 @@ export class RotatingTraceFile {
     }
   }
 
-  /**
-   * Writes the buffered lines synchronously. There are at most a few per second, and they go to the page cache, which is cheaper than an
-   * asynchronous write.
-   */
-  #flush(): void {
-    this.#timer = undefined;
+  #scheduleFlush(): void {
+    if (this.#lines !== '' && !this.#hasEnded) this.#timer ??= setTimeout(() => void this.#flush(), FLUSH_DELAY_MS).unref();
+  }
+
+  /** Writes the buffered lines. On a hung disk, a synchronous write would block the event loop, and with it the node's probes. */
+  async #flush(): Promise<void> {
+    let text = this.#lines;
+    this.#lines = '';
     try {
-      if (this.#size > MAX_FILE_CHARS) this.#rotate();
-      appendFileSync(this.path, this.#lines, { mode: 0o600 });
-      this.#size += this.#lines.length;
+      if (this.#size > MAX_FILE_CHARS) {
+        text = `${JSON.stringify(this.header())}\n${text}`;
+        await this.#rotate();
+      }
+      if (!this.#hasEnded) await appendFile(this.path, text, { mode: 0o600 });
+      this.#size += text.length;
+      // The write may have created the file again after `end` removed it.
+      if (this.#hasEnded) this.#remove();
     } catch {
       // Drop the lines if the disk is full or missing. The node reports disk problems itself.
     }
-    this.#lines = '';
+    this.#timer = undefined;
+    this.#scheduleFlush();
   }
 
-  #rotate(): void {
-    mkdirSync(dirname(this.path), { recursive: true });
-    if (Number.isFinite(this.#size)) renameSync(this.path, this.path + ROTATED_SUFFIX);
+  async #rotate(): Promise<void> {
+    await mkdir(dirname(this.path), { recursive: true });
+    if (Number.isFinite(this.#size)) await rename(this.path, this.path + ROTATED_SUFFIX);
     this.#size = 0;
-    this.#lines = `${JSON.stringify(this.header())}\n${this.#lines}`;
   }
 
   #remove(): void {

@@ -1,4 +1,15 @@
-import { createReadStream, createWriteStream, mkdirSync, readdirSync, renameSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import {
+  createReadStream,
+  createWriteStream,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  type StatsFs,
+  statfsSync,
+  writeFileSync,
+} from 'node:fs';
+import { mkdir, readdir, rename, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -32,29 +43,37 @@ export class TraceFiles {
 
   /** The names of the saved trace files, oldest first. */
   get names(): readonly string[] {
-    return this.#namesWith(TRACE_EXTENSION);
+    try {
+      return this.#namesWith(TRACE_EXTENSION, readdirSync(this.directory));
+    } catch {
+      return [];
+    }
   }
 
   read(name: string): Readable {
     return createReadStream(join(this.directory, name));
   }
 
-  /** Writes a trace file, and resolves with its path. Rejects if disk space is low. */
+  /** Writes a trace file, and resolves with its path. Rejects if disk space is low. Never blocks, since the incident may be a hung disk. */
   async write(text: AsyncIterable<string>, signal: AbortSignal): Promise<string> {
-    const path = this.#prepareNextPath();
+    await mkdir(this.directory, { recursive: true });
+    for (const old of this.#obsoletePaths(await readdir(this.directory))) await rm(old, { force: true });
+    const path = this.#nextPath(await statfs(this.directory));
     try {
       await pipeline(Readable.from(text), createGzip(GZIP_OPTIONS), createWriteStream(path + TEMP_SUFFIX, { mode: 0o600 }), { signal });
-      renameSync(path + TEMP_SUFFIX, path);
+      await rename(path + TEMP_SUFFIX, path);
       return path;
     } catch (error) {
-      rmSync(path + TEMP_SUFFIX, { force: true });
+      await rm(path + TEMP_SUFFIX, { force: true });
       throw error;
     }
   }
 
   /** Writes a trace file synchronously, for a process that is about to exit. Returns its path. */
   writeSync(text: Iterable<string>): string {
-    const path = this.#prepareNextPath();
+    mkdirSync(this.directory, { recursive: true });
+    for (const old of this.#obsoletePaths(readdirSync(this.directory))) rmSync(old, { force: true });
+    const path = this.#nextPath(statfsSync(this.directory));
     try {
       writeFileSync(path + TEMP_SUFFIX, gzipSync([...text].join(''), GZIP_OPTIONS), { mode: 0o600 });
       renameSync(path + TEMP_SUFFIX, path);
@@ -65,24 +84,20 @@ export class TraceFiles {
     }
   }
 
-  /** Deletes old and unfinished files, and returns the path for a new one. Throws if disk space is low. */
-  #prepareNextPath(): string {
-    mkdirSync(this.directory, { recursive: true });
-    for (const name of [...this.names.slice(0, 1 - MAX_TRACE_FILES), ...this.#namesWith(TEMP_SUFFIX)])
-      rmSync(join(this.directory, name), { force: true });
-    const stats = statfsSync(this.directory);
+  /** Returns the old and unfinished files among the directory's entries, which are deleted before a new one is written. */
+  #obsoletePaths(entries: readonly string[]): readonly string[] {
+    const old = this.#namesWith(TRACE_EXTENSION, entries).slice(0, 1 - MAX_TRACE_FILES);
+    return [...old, ...this.#namesWith(TEMP_SUFFIX, entries)].map((name) => join(this.directory, name));
+  }
+
+  /** Returns the path for a new file. Throws if disk space is low. */
+  #nextPath(stats: StatsFs): string {
     if (stats.bavail * blockBytes(stats) < MIN_FREE_DISK_BYTES)
       throw new Error(`the disk of ${this.directory} has less than ${MIN_FREE_DISK_BYTES >> 20} MB left`);
     return join(this.directory, `${this.#prefix}${new Date().toISOString().slice(0, 23).replaceAll(/[:.]/g, '-')}Z${TRACE_EXTENSION}`);
   }
 
-  #namesWith(suffix: string): readonly string[] {
-    try {
-      return readdirSync(this.directory)
-        .filter((name) => name.startsWith(this.#prefix) && name.endsWith(suffix))
-        .sort();
-    } catch {
-      return [];
-    }
+  #namesWith(suffix: string, entries: readonly string[]): readonly string[] {
+    return entries.filter((name) => name.startsWith(this.#prefix) && name.endsWith(suffix)).sort();
   }
 }
