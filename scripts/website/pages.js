@@ -43,15 +43,17 @@ const NAVIGATION = {
     sections: { Examples: ['examples/'] },
   },
   Applications: {
-    pages: pagesOf('docs/apps', 'dependency-injection', 'changes', 'web-tier', 'frameworks', 'sharding', 'simulation', 'choose-a-protocol'),
+    pages: [
+      ...pagesOf('docs/apps', 'dependency-injection', 'changes', 'web-tier', 'frameworks', 'sharding', 'simulation', 'choose-a-protocol'),
+      ...docs('upgrade-your-application'),
+    ],
   },
   Extending: { pages: pagesOf('docs/extend', 'transport', 'storage', 'actors', 'plugins', 'protocol') },
   Operating: {
     pages: [
       ...docs('operate'),
       'examples/deploy/README.md',
-      ...docs('security', 'monitoring', 'backup', 'membership', 'change-a-deployment', 'upgrade', 'upgrade-your-application'),
-      ...docs('performance', 'troubleshooting'),
+      ...docs('security', 'monitoring', 'backup', 'membership', 'change-a-deployment', 'upgrade', 'performance', 'troubleshooting'),
     ],
   },
   Reference: {

@@ -63,7 +63,7 @@ test('npm run bench exits with 2 for an invalid option', async () => {
 test('npm run bench -- --publish writes the measured sections into the page', async () => {
   const root = mkdtempSync(join(tmpdir(), 'synod-publish-'));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
-  mkdirSync(join(root, 'docs'));
+  mkdirSync(join(root, 'docs/design'), { recursive: true });
   const page = join(root, 'docs/design/benchmarks.md');
   const sections = byTier<readonly string[]>(['failover', 'pauses'], SECTION_NAMES);
   writeFileSync(page, sections.map((name) => `<!-- ${name} -->\n<!-- end -->\n`).join(''));

@@ -70,7 +70,7 @@ await node.stop();`;
 export const namesIn = (page: string, section: string, module: string): string => {
   const [, text] = textOf(page).split(`## ${section}\n`);
   if (text === undefined) throw new Error(`${page} has no section "${section}"`);
-  const rows = (text.split('\n## ')[0] as string).split('\n').filter((line) => line.startsWith('|'));
+  const rows = (text.split('\n##')[0] as string).split('\n').filter((line) => line.startsWith('|'));
   const names = new Set(rows.flatMap((row) => [...row.matchAll(/`(\w+)`/g)].map(([, name]) => name as string)));
   return `import type { ${[...names].map((name) => `${name} as Named${name}`).join(', ')} } from '${module}';`;
 };

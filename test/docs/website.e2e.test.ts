@@ -35,7 +35,7 @@ const QUERIES: readonly (readonly [query: string, page: string])[] = [
   ['logging', 'docs/monitoring.html'],
   ['dependency injection', 'docs/apps/dependency-injection.html'],
   ['error codes', 'docs/reference/errors.html'],
-  ['github pages', 'packages/playground/index.html'],
+  ['github pages', 'packages/playground/'],
   ['startNode', 'api/startNode.html'],
   ['fileStorage', 'api/fileStorage.html'],
 ];

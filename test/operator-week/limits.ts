@@ -74,7 +74,7 @@ export const AVAILABILITY_LIMITS: readonly Limit<WriteAttempt>[] = [
     applies: ({ cluster, caller }) => cluster.machine(caller).shortOf === 'memory',
   },
   {
-    page: 'performance.md',
+    page: 'reference/options.md',
     quotation: 'It refuses writes while a voting replica is full, and those with room are no majority',
     applies: ({ cluster, model, spec, caller, works }) => {
       const newest = model.newest(spec);

@@ -102,6 +102,19 @@ ${STOP}`,
       after: 'export const observed = counters.name;',
       expected: 'counters',
     },
+    {
+      before: `import { colocated, group, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';
+import { fastPaxos } from '@synod/fast-paxos';
+${COUNTER}`,
+      after: `const storage = new MemoryStorage();
+export const observed: number[] = [];
+for (const definition of [group('counters', multiPaxos(), counter), counters]) {
+  const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(storage), definition);
+  observed.push(await node.of(definition).submit({ add: 2 }, { deadline: 60_000 }));
+  await node.stop();
+}`,
+      expected: [2, 4],
+    },
     { excerptOf: 'test/simulator/src/subjects/replaced-fast-parts.ts' },
     {
       // `fast-paxos/log/plug-ins.test.ts` runs such a rule in a collision.

@@ -187,7 +187,7 @@ export const writePages = (root: string, results: Results): void => {
     restate: restate && loadTableOf(restate, 'Writes over HTTP/2', CALLERS),
     transports: transports && transportTableOf(transports),
     networks: networks && networkTableOf(networks),
-    overload: overload && `${overloadTableOf(overload)}\n\n![Successful calls against offered load](overload.svg)\n\n${overloadMethod}`,
+    overload: overload && `${overloadTableOf(overload)}\n\n![Successful calls against offered load](../overload.svg)\n\n${overloadMethod}`,
     pauses: pauses && `${pauseTableOf(pauses)}\n\n${pausesMethod}`,
     failover:
       failover &&
