@@ -14,12 +14,17 @@ import { type Served, workOf } from '../../packages/run/src/served.js';
 const LONG_TIMEOUT_MS = 600_000;
 
 /** Returns the function that stops the program, and resolves with its warnings. */
-const serve = async (served: Served, pendingCalls = () => ({})) => {
+const serve = async (served: Served, pendingCalls = () => ({}), hasRunningTurns = () => false) => {
   const work = workOf(served);
   await Promise.all(work.map(({ ready }) => ready()));
   return async (timeoutMs = LONG_TIMEOUT_MS): Promise<string> => {
     const warn = vi.fn();
-    await closeProgram({ pendingCalls }, Promise.resolve(work), timeoutMs, { debug: () => {}, info: () => {}, warn, error: warn });
+    await closeProgram({ pendingCalls, hasRunningTurns }, Promise.resolve(work), timeoutMs, {
+      debug: () => {},
+      info: () => {},
+      warn,
+      error: warn,
+    });
     return warn.mock.calls.join();
   };
 };
@@ -80,6 +85,33 @@ test('a pool closes after the last request, and functions and wrapped servers cl
   expect(await text((await once(request, 'response'))[0])).toBe('ws,function');
   await stopped;
   expect(closed).toEqual(['ws', 'function', 'pool']);
+});
+
+test.each(['ends', 'starts', 'continues'])('a resource causes one warning if a turn %s while it closes', async (change) => {
+  let isRunning = change !== 'starts';
+  class Pool {
+    close() {
+      isRunning = change !== 'ends';
+    }
+  }
+  const stop = await serve(new Pool(), undefined, () => isRunning);
+  expect((await stop()).match(/Pool\.close\(\) while turns.*?If actors use it/g)).toHaveLength(1);
+});
+
+test('servers and functions close without a warning while turns are running', async () => {
+  const stop = await serve([createServer().listen(0, '127.0.0.1'), () => {}], undefined, () => true);
+  expect(await stop()).toBe('');
+});
+
+test('a resource closes without a warning if the turns end with their requests', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  const stop = await serve([server, { close: () => {} }], undefined, () => !response.writableEnded);
+  send(server).on('response', (received) => received.resume());
+  const [, response] = await once(server, 'request');
+  const stopped = stop();
+  await expect.poll(() => server.listening).toBe(false);
+  response.end();
+  expect(await stopped).toBe('');
 });
 
 test('a request that hangs is named without its query, and the pool is still closed', async () => {

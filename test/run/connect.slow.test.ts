@@ -9,6 +9,7 @@ import {
   SCHEDULER,
   silentLogger,
   topology,
+  watch$,
 } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
 import { remoteActors } from '@synod/durable-actors';
@@ -19,6 +20,7 @@ import { firstValueFrom, lastValueFrom, toArray } from 'rxjs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { ignoredRejections } from '../support/ignored-rejections.js';
 import { part } from '../support/part.js';
+import { record } from '../support/record.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../support/virtual-cluster.js';
 import { counters, locks, shop } from './shop.js';
 
@@ -81,6 +83,32 @@ describe('while the cluster is down', () => {
     expect(await coordinator.lock('import', () => ada.topUp(1))).toBe(8);
     expect(total.position).toBeGreaterThan(0);
     expect(whyNotReady(node.status())).toBeUndefined();
+  });
+
+  test('a watch waits for the cluster without a deadline', async () => {
+    const { cluster, node, startServers } = await connectEarly([counters], { parts: [counters] });
+    const client = node.of(counters);
+    const early = record(watch$(client, 'total'));
+    await cluster.sleep(10_000);
+    startServers();
+    await client.add(5, { deadline: 60_000 });
+    await cluster.until(() => early.values.includes(5));
+    expect(await firstValueFrom(watch$(client, 'total'))).toBe(5);
+  });
+
+  test('a watch completes at a stop', async () => {
+    const { node } = await connectEarly([counters]);
+    const totals$ = watch$(node.of(counters), 'total').pipe(toArray());
+    const early = lastValueFrom(totals$);
+    await node.stop();
+    expect([await early, await lastValueFrom(totals$)]).toEqual([[], []]);
+  });
+
+  test('a watch fails with its node', async () => {
+    const { node, startServers } = await connectEarly([counters], { parts: [counters], topology: topology({ a: ['*'], client: ['*'] }) });
+    const total = firstValueFrom(watch$(node.of(counters), 'total'));
+    startServers();
+    await expect(total).rejects.toMatchObject({ cause: { code: 'CANNOT_JOIN' } });
   });
 
   test('the wait counts towards the deadline of a call', async () => {

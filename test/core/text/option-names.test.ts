@@ -60,6 +60,28 @@ test('replicated warns about a misspelled option, also of an earlier version', (
     ]);
 });
 
+describe.each([
+  ['Multi-Paxos', multiPaxos()],
+  ['EPaxos', epaxos()],
+])('under %s', (_, protocol) => {
+  const value = replicated({ ...TOTAL, protocol, reads: { total: ({ total }) => total } });
+
+  test.each<['add' | 'total', unknown]>([
+    ['add', 5],
+    ['add', 0],
+    ['add', [5]],
+    ['total', 'pens'],
+    ['total', new Date(5)],
+  ])('%s warns once about the extra argument %j, and succeeds', async (name, extra) => {
+    const { cluster, node } = start([value]);
+    const call = (second: unknown) => cluster.settle(node.of(value)[name](undefined, second as never));
+    for (const options of [undefined, null, { deadline: 7000 }]) await call(options);
+    expect(cluster.log).toEqual([]);
+    expect([await call(extra), await call(extra)]).toEqual(name === 'add' ? [4, 5] : [0, 0]);
+    expect(cluster.log).toEqual([expect.stringMatching(/take one argument.*concatMap.*harmless/)]);
+  });
+});
+
 describe('a call warns once about a misspelled option, and succeeds:', () => {
   class Tally extends DurableActor {
     state = { total: 40 };

@@ -71,6 +71,18 @@ const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);`,
   ],
   'docs/apps/changes.md': [
     {
+      before: `import { vi } from 'vitest';
+${RUNNING}
+await node.of(counters).add(2);
+export const observed: number[] = [];`,
+      replace: { 'console.log': '(total) => observed.push(total)' },
+      after: `await vi.waitUntil(() => observed.includes(2), 60_000);
+for (const by of [0, 3]) await node.of(counters).add(by);
+await vi.waitUntil(() => observed.includes(5), 60_000);
+await node.stop();`,
+      expected: [2, 5],
+    },
+    {
       before: `${RUNNING}
 for (const by of [2, 3]) await node.of(counters).add(by);
 export const observed: unknown[] = [];`,
@@ -106,20 +118,17 @@ await place.remove();`,
       expected: ['1ada', '2bob', 'last'],
     },
     {
-      before: `import { lastValueFrom, take, tap } from 'rxjs';
+      before: `import { vi } from 'vitest';
 ${RUNNING}
-await node.of(counters).add(2);`,
-      after: `const seen: unknown[] = [];
-await lastValueFrom(totals$.pipe(
-  tap((total) => {
-    seen.push(total);
-    if (total === 2) for (const by of [0, 3]) void node.of(counters).add(by);
-  }),
-  take(2),
-));
-export const observed = seen;
+const controller = new AbortController();
+const stopping = controller.signal;
+export const observed: unknown[] = [];`,
+      replace: { 'console.log': 'observed.push' },
+      after: `await node.of(counters).add(2);
+await vi.waitUntil(() => observed.length > 0, 60_000);
+controller.abort();
 await node.stop();`,
-      expected: [2, 5],
+      expected: [['add', 2]],
     },
   ],
   'docs/guide/compose.md': [
@@ -250,7 +259,18 @@ export const observed = removed[0];`,
   'docs/apps/dependency-injection.md': [
     { file: 'examples/dependency-injection/src/services.ts' },
     { file: 'examples/dependency-injection/src/ledger.ts' },
-    { file: 'examples/dependency-injection/src/main.ts' },
+    { file: 'examples/dependency-injection/src/teller.ts' },
+    { file: 'examples/dependency-injection/src/app.ts' },
+    { file: 'examples/dependency-injection/src/server.ts' },
+    {
+      before: "const test = (_title: string, body: () => Promise<void>) => body().then(() => 'passed');",
+      replace: {
+        'onTestFinished, test }': 'onTestFinished }',
+        '../src/': '../../../examples/dependency-injection/dist/',
+        "test('a deposit": "export const observed = await test('a deposit",
+      },
+      expected: 'passed',
+    },
   ],
   'docs/reference/values.md': [
     {

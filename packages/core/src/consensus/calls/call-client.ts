@@ -114,11 +114,11 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
   #startCall(
     callContent: CallContent<Details>,
     waiting: Settle,
-    { deadline }: SubmitOptions = {},
+    options: SubmitOptions | undefined,
     message: (call: Call<Details>) => Message<Details>,
   ): () => void {
     const settle = withCallMetrics(waiting, this.port, callContent.type === 'query' ? 'read' : 'command');
-    return this.#send(callContent, settle, callDeadline(this.port.now(), deadline), message);
+    return this.#send(callContent, settle, callDeadline(this.port.now(), options?.deadline), message);
   }
 
   #send(

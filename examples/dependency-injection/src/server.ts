@@ -1,0 +1,19 @@
+import { createServer } from 'node:http';
+import { runNode } from 'synod/run';
+import { createApp } from './app.js';
+import { Teller } from './teller.js';
+
+const { container, parts } = createApp();
+
+await runNode(parts, () => {
+  const teller = container.get(Teller);
+  teller.balance$().subscribe((balance) => console.log('balance:', balance));
+
+  return createServer((request, response) => {
+    if (request.method !== 'POST') return void response.writeHead(405).end();
+    teller.deposit(10).then(
+      (balance) => response.end(`${balance}\n`),
+      () => response.writeHead(503).end(),
+    );
+  }).listen(Number(process.env.PORT ?? 8080), '127.0.0.1');
+});
