@@ -90,6 +90,8 @@ test('SYNOD_RESTORE names an outdated copy, and needs the confirmation', async (
     return restoreProgramIfRequested(deploymentIn(env), env, [counters]);
   };
   await expect(restore()).rejects.toThrow('SYNOD_RESTORE_CONFIRM is not set');
-  expect(log.mock.calls.join()).toMatch(/early-c is an outdated copy of node c.*POSSIBLY MISSING/);
+  expect(log.mock.calls.join()).toMatch(
+    /needs a confirmation\. It would contain:.*early-c is an outdated copy of node c.*POSSIBLY MISSING/,
+  );
   expect(await restore({ SYNOD_RESTORE_CONFIRM: 'shop-2' })).toBe(true);
 });

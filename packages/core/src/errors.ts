@@ -65,7 +65,7 @@ export class MemoryFullError extends OverloadedError {
       replicas.length === 0 ? 'this node is' : replicas.length === 1 ? `node ${replicas[0]} is` : `nodes ${replicas.join(', ')} are`;
     super(
       shortage !== undefined
-        ? `${describeShortage(shortage)}. Start, replace or remove that replica`
+        ? `${describeShortage(shortage)}. Start that replica. If it is permanently lost, replace or remove it`
         : `${subject} almost out of memory. Delete data with a command that the option "removes" declares, or raise the memory budget (docs/performance.md)`,
     );
   }

@@ -144,7 +144,8 @@ export class Cipher {
   }
 }
 
-const ENABLE_ENCRYPTION_ADVICE = 'To encrypt the data of a running cluster, replace its nodes one by one (docs/membership.md)';
+const ENABLE_ENCRYPTION_ADVICE =
+  'To encrypt the data of a running cluster, replace its nodes one by one (docs/membership.md). With fewer than three voters, back up and restore instead';
 
 const headerLength = (bytes: Uint8Array): number => 2 + (bytes[1] ?? 0) + SALT_BYTES + COUNTER_BYTES;
 

@@ -19,7 +19,7 @@ export interface EPaxosOptions {
    * Also the number of bytes that its acceptor writes between two checkpoints.
    */
   readonly logBytes: number;
-  /** Whether a node refuses or accepts a log replay that gives different results from the first execution. */
+  /** Whether a node refuses or accepts a log replay that gives different results. With several nodes, `accept` can make them diverge. */
   readonly changedReplay: 'refuse' | 'accept';
   /**
    * Whether a state machine defined with `replicated` or `state` is upgraded to data format 8 automatically. `never` keeps it in format 7,

@@ -183,8 +183,8 @@ groups:
         annotations:
           summary: "{{ $value | humanize1024 }}B of the log of group {{ $labels.group }} cannot be truncated"
           description: >-
-            An unreachable or slow node has not executed it, and too few other nodes have it in a snapshot. Bring that node back, or remove
-            it from the members, before the disks fill up.
+            An unreachable or slow node has not executed it, and too few other nodes have it in a snapshot. Bring that node back before
+            the disks fill up. If it is permanently lost, remove it from the members.
 
       - alert: SynodSlowDisk
         expr: >-

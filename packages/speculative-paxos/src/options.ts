@@ -31,7 +31,7 @@ export interface SpeculativePaxosOptions {
   readonly logBytes: number;
   /**
    * Whether a restarting node refuses or accepts a replay of its log that gives different results from the first execution, as after a
-   * change to the program.
+   * change to the program. With several nodes, `accept` can make them diverge.
    */
   readonly changedReplay: 'refuse' | 'accept';
   /**

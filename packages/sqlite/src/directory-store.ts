@@ -172,7 +172,7 @@ export class DirectoryStore implements DatabaseStore {
       if (isCorruption(cause)) throw lostError(`is damaged (${message})`, cause);
       throw new StorageError(
         'STATE_NOT_KEPT',
-        `this node cannot open ${path}: ${message}. Fix the cause and restart the node: nothing is lost. If the file is moved aside, the node fetches the database from another node`,
+        `this node cannot open ${path}: ${message}. Fix the cause and restart the node: nothing is lost. If the file is moved aside, the node fetches the database from another node, so do that only if another replica is intact`,
         { cause },
       );
     }

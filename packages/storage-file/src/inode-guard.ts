@@ -87,7 +87,7 @@ export class InodeGuard {
       `${this.path} was moved, replaced or removed while the node used it: ${found} now. The node is stopping, because its writes would be ` +
         'lost. Put the original directory back, then start the node again; never start it on a copy. If that ' +
         "directory is gone, so are the node's promises: the other nodes serve without it until you start it with an empty one and " +
-        'replace it (docs/membership.md)',
+        'replace it (docs/membership.md). Do that only if they are a working majority; otherwise see docs/backup.md',
     );
   }
 }

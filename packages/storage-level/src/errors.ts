@@ -31,7 +31,7 @@ export const otherStorageError = (directory: string, name: string): StorageError
   new StorageError(
     'FOREIGN_STORAGE',
     `${directory} holds ${name}, which @synod/storage-file wrote: a different storage would ignore that data. Keep using ` +
-      'that storage. To switch, start this node with an empty directory and replace it, one node at a time: members.change({ replace: [its name] }) (docs/change-a-deployment.md)',
+      'that storage. To switch, start this node with an empty directory and replace it, one node at a time: members.change({ replace: [its name] }) (docs/change-a-deployment.md). Do that only if the other nodes are a working majority; otherwise back up and restore',
   );
 
 export const lockedError = (directory: string): StorageError =>

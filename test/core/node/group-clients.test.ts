@@ -234,7 +234,7 @@ describe('two groups on one node', () => {
     expect(here.error).toMatchObject({ code: 'UNAVAILABLE' });
     expect(there.value).toBe(1);
     expect(refused).toEqual([
-      'group: a message from a for a group that this node does not have, or has with another protocol or other shared options, such as the limits that follow maxFrameBytes',
+      'group: a message from a for a group that this node does not have, or has with other initial nodes (SYNOD_PEERS), another protocol or other shared options, such as the limits that follow maxFrameBytes',
     ]);
     expect(cluster.node('b').status().counters['frames.refused.group']).toBeGreaterThan(1);
   });

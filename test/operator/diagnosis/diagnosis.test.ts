@@ -89,7 +89,7 @@ test('the delays of an overloaded cluster are not attributed to the network or t
       .join();
   };
   expect(foundIn(loaded({}, ['calls'], { warnings })).map(({ code }) => code)).toEqual(['OVERLOADED_ACTORS', 'LOG_TIME_BEHIND']);
-  expect(adviceWith({})).toMatch(/Repair the network.*clocks/);
+  expect(adviceWith({})).toMatch(/check the network.*clocks/);
   expect(adviceWith({ readQueueMs: 3000 })).not.toMatch(/network|clocks/);
   expect(adviceWith({ readQueueMs: 3000 }, { peers: { a: 'disconnected', c: 'connected' } })).toMatch(/Repair the network/);
 });
@@ -291,13 +291,29 @@ test('for a node that was started twice, the advice is to stop the second proces
 });
 
 test.each([
-  [{}, /^Repair the network between c /],
+  [{}, /^All nodes are connected.*SYNOD_PEERS/],
+  [{ peers: { a: 'disconnected', b: 'connected' } } as const, /^Repair the network between c /],
   [{ refusal: 'a message from a for a group with other shared options' }, /^Give c the same .* maxFrameBytes/],
-])('the advice for a node without a quorum depends on whether it refuses messages: %o', (changed, advice) => {
+])('the advice for a node without a quorum depends on its connections, and on whether it refuses messages: %o', (changed, advice) => {
   const groups = { counters: { roles: [], obstacle: 'waiting for a and b' } };
   const findings = foundIn(answer('a'), answer('b'), answer('c', { ...changed, groups }));
   expect(findings.find(({ code }) => code === 'SERVES_NOBODY')?.advice).toMatch(advice);
 });
+
+test.each([
+  ['d', 0, true],
+  ['d', 1, false],
+  ['c', 0, false],
+])(
+  'node %s waits to found a group that serves after %i membership changes, so its initial nodes differ: %s',
+  (node, membersVersion, differ) => {
+    const waiting: GroupStatus = { roles: [], obstacle: 'waiting for a', obstacleDiagnosis: { code: 'AWAITING_BOOTSTRAP', nodes: ['a'] } };
+    const findings = foundIn(loaded({ membersVersion }), answer('b'), answer(node, { groups: { counters: waiting } }));
+    expect(findings.find(({ code }) => code === 'SERVES_NOBODY')?.advice).toMatch(
+      differ ? /SYNOD_ADDRESS.*synod members add/ : /^All nodes are connected/,
+    );
+  },
+);
 
 test('refused messages are reported once', () => {
   const refusal = 'a frame of another cluster';

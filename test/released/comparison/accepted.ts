@@ -4,4 +4,11 @@ import type { AcceptedDifference } from './differences.js';
 export const PREVIOUS_RELEASE = '43ee0f5f';
 
 /** The results of that release that have been corrected since. */
-export const ACCEPTED: readonly AcceptedDifference[] = [];
+export const ACCEPTED: readonly AcceptedDifference[] = [
+  {
+    file: 'test/core/node/group-clients.test.ts',
+    name: 'two groups on one node > are independent if peers lack one of them: it is unavailable, and the peers report its frames',
+    now: 'expected [ Array(1) ] to deeply equal [ Array(1) ]',
+    reason: 'The warning about a refused frame omitted its likeliest cause, a different list of initial nodes.',
+  },
+];

@@ -4,6 +4,7 @@ import { ChecksumFormat } from './checksum-format.js';
 import { IS_NEW } from './is-new-key.js';
 import type { PersistedData } from './offline-reader-interface.js';
 import { type RecoveredStore, recoverStoredData } from './recover-stored-data.js';
+import { REPLACEMENT_ADVICE } from './replacement-advice.js';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from './storage.js';
 import {
   MAX_APPEND_RECORDS,
@@ -66,7 +67,7 @@ export class DriverStorage implements Storage {
       if (owner === undefined && roles.size > 0)
         throw new StorageError(
           'DAMAGED_LOG',
-          "the storage has data, but the driver's lock returned no owner. Correct it, or move the data aside and replace the node",
+          `the storage has data, but the driver's lock returned no owner. Correct it. ${REPLACEMENT_ADVICE}`,
         );
       this.#ended.signal.throwIfAborted();
       this.#format = format ?? (identity[SKIPS_CHECKSUMS]?.() ? PLAIN_FORMAT : new ChecksumFormat());

@@ -1,4 +1,5 @@
 import { StorageError } from '../errors.js';
+import { REPLACEMENT_ADVICE } from './replacement-advice.js';
 import type { LogRecord } from './storage.js';
 import type { StoredRecord } from './storage-driver.js';
 
@@ -47,7 +48,4 @@ export const badLoadResult = (problem: string): StorageError =>
   new StorageError('STORAGE_FAILED', `the storage driver's load returned ${problem}`);
 
 export const damagedStore = (label: string, problem: string): StorageError =>
-  new StorageError(
-    'DAMAGED_LOG',
-    `${label} has ${problem}. Restore it to exactly its last state, or move the data aside, start with an empty store, and replace the node`,
-  );
+  new StorageError('DAMAGED_LOG', `${label} has ${problem}. Restore it to exactly its last state. ${REPLACEMENT_ADVICE}`);

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { NEW_NODE_ADVICE } from '../diagnosis/initial-nodes.js';
 import { withoutVote } from '../diagnosis/reachability.js';
 import { withoutStrandedGroups } from '../diagnosis/stranded-groups.js';
 import { changeDone, type MemberChange, mayLose, noMembers } from '../membership-change-text.js';
@@ -63,6 +64,9 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
   const cluster = withoutStrandedGroups(viewOf(answers));
   for (const { name: group } of cluster.groups.filter(isBlocked))
     print(values.json ? JSON.stringify({ group, waitsFor: NO_MAJORITY }) : `group ${group}: ${NO_MAJORITY}`);
+  // The leader cannot distinguish a node whose messages are refused from one that is down.
+  if (change === 'add' && !values.json && cluster.nodes.some(({ status }) => status?.refusal !== undefined))
+    print(`warning: a node has recently refused messages. If the change waits, run "synod why". ${NEW_NODE_ADVICE}`);
   const plan = await confirmPlan(invocation, requestedChange, planOf(views, invocation, requestedChange));
   const roles = values.roles?.split(',');
   const body = {

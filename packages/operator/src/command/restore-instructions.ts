@@ -25,7 +25,7 @@ With runNode, give all nodes a new SYNOD_CLUSTER and an empty SYNOD_DATA. Run th
 
   SYNOD_RESTORE=shop.backup,old/c
 
-The backup is optional. If writes may be missing, also set SYNOD_RESTORE_CONFIRM to the new name. Then start all nodes without SYNOD_RESTORE.
+The backup is optional. If writes may be missing and no other directory is left, set SYNOD_RESTORE_CONFIRM to the new name. Then start all nodes without SYNOD_RESTORE.
 SYNOD_PEERS must list the initialMembers of every group. If it lacks one, the restore prints a value that works.
 With startNode, or with a storage other than unencrypted files, run this once:
 

@@ -17,6 +17,7 @@ export const skip: Command = {
   help: `A node that repeatedly dies or hangs at one slot of the log starts without executing it, and "synod why" names the slot. This records in the log
 that the commands of that slot have no effect; their callers get a refusal. It is refused if any node has executed them, or may still do so.
 If a node does not answer, it needs --force: any results that this node returned for the slot are then void.
+If the command fails only since the program changed, roll the program back instead: the command may have been acknowledged.
 
 With --command, the other commands of the slot take effect. The node first tries them on a copy of the state. If it hangs or dies then, one of
 them is at fault: nothing was skipped, so restart it and name that command too.
@@ -42,7 +43,8 @@ them is at fault: nothing was skipped, so restart it and name that command too.
     const { group, commands, batch, threw, nodes } = quarantine;
     const all = threw === undefined || batch === undefined ? commands : `those of ${commands} that throw`;
     const cancelled = chosen?.map((position) => batch?.[position] ?? `number ${position}`).join(', ') ?? all;
-    if (!values.yes) await confirm(`These commands in slot ${slot} of group ${group} will have no effect: ${cancelled}.`);
+    const risk = values.force ? ' With --force: if an unreachable node has executed them, the results that it returned are void.' : '';
+    if (!values.yes) await confirm(`These commands in slot ${slot} of group ${group} will have no effect: ${cancelled}.${risk}`);
     // The cast is safe: this node reported the quarantined slot in its status, so its admin address is known.
     const address = view.nodes.find(({ name }) => name === nodes[0])?.place as AdminAddress;
     const body = { group, slot, commands: chosen, force: values.force === true };

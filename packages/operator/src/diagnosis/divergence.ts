@@ -22,7 +22,7 @@ const unsavedStates: Check = ({ groups }) =>
         code: 'STATE_NOT_SAVED',
         weight: 'may soon',
         text: `Node ${node} must replace its state of group ${group.name}, and keeps it because it cannot save it first: ${reason}.`,
-        advice: `Make room in its data directory, and it continues by itself. Otherwise run "synod repair --group ${group.name} --from NODE" with a node that has the correct state. Unless that is ${node}, the repair discards its unsaved state for good.`,
+        advice: `Make room in its data directory, and it continues by itself. Only if that is not possible, run "synod repair --group ${group.name} --from NODE" with a node that has the correct state. Unless that is ${node}, the repair discards its unsaved state for good.`,
         short: 'cannot save its state',
         nodes: [node],
         groups: [group.name],
@@ -68,7 +68,7 @@ const differingDigests: Check = ({ nodes, groups }) => {
     return {
       code: 'REPLICAS_DIFFER',
       weight: 'may soon',
-      text: `The state of ${formatList(minority)} differs from that of ${formatList(largest)} in ${groupsText(names)}, although all have executed the same part of the log, so callers get different results from different nodes. Possible causes: a disk lost acknowledged writes, as after a power failure with an unprotected cache; a query modifies the state; the state machine uses a clock or randomness; or the nodes run programs with different rules.`,
+      text: `The state of ${formatList(minority)} differs from that of ${formatList(largest)} in ${groupsText(names)}, although all have executed the same part of the log, so callers get different results from different nodes. Possible causes: the nodes run programs with different rules; the state machine uses a clock or randomness; a query modifies the state; or a disk lost acknowledged writes, as after a power failure with an unprotected cache.`,
       advice: `Take a backup now, before any node is stopped or restarted, because acknowledged writes may exist only in one node's memory: run ${backups.join(' and ')}. ${hasMajority ? `Then stop ${formatList(minority)}, start ${minority.length === 1 ? 'it' : 'them'} with an empty directory, and run "synod members replace ${minority.join(' ')}" to copy the majority's state.` : noMajorityAdvice(largest.length + minority.length < nodes.length)} Check the disks of all nodes.`,
       short: 'diverged',
       nodes: hasMajority ? minority : [...minority, ...largest],

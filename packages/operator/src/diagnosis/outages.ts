@@ -8,6 +8,7 @@ import { groupByValue } from '../view/group-by-value.js';
 import { findDuplicates } from './duplicate-nodes.js';
 import { emptiedNodesIn, refusalsWithoutId } from './emptied-nodes.js';
 import type { Check, Finding } from './finding.js';
+import { hasOtherInitialNodes, NEW_NODE_ADVICE } from './initial-nodes.js';
 import { awaitsBootstrap, downListedLeadersOf, type LostQuorum, lostQuorumOf } from './lost-quorum.js';
 import { DO_NOT_DELETE_ADVICE, disksText } from './low-disk-space.js';
 import { quarantineFindings } from './quarantined.js';
@@ -145,7 +146,7 @@ const quorumAdvice = (
     return {
       step: 'START_NODES',
       advice: awaitsBootstrap(view)
-        ? `${restartAdvice(view, unreachable)}. No data is lost: nothing has been written yet.`
+        ? `${restartAdvice(view, unreachable)}. No data is lost: the responding nodes have none yet. If another node has served before, keep its data, and give all nodes the SYNOD_PEERS that it first started with.`
         : `${restartAdvice(view, unreachable)}: ${RESUMES}. If their disks are permanently lost, ${RECOVERY_STEPS}`,
     };
   const starting = view.nodes.filter(isWarmingUp).map(({ name }) => name);
@@ -191,12 +192,30 @@ const cutOffNodes: Explainer = (outages, { nodes }) => {
     const cutOff = outage.nodes.filter((node) => !isExplained(node) && !lacksRule(node));
     if (cutOff.length === 0) return [];
     const names = formatList(cutOff);
-    // The refused frames may come from another cluster, so the network remains a possible cause.
-    const advice = nodes.some(({ name, status }) => cutOff.includes(name) && status?.refusal !== undefined)
-      ? `Give ${names} the same cluster name, groups, protocol options, initialMembers and maxFrameBytes as the other nodes; until then, send requests to them. If the settings already match, check the network.`
-      : `Repair the network between ${names} and the other nodes; until then, send requests to them.`;
-    return [{ ...findingOf({ ...outage, nodes: cutOff }, advice), code: 'SERVES_NOBODY', short: 'unavailable' }];
+    const finding = {
+      ...findingOf({ ...outage, nodes: cutOff }, cutOffAdvice(cutOff, nodes)),
+      code: 'SERVES_NOBODY',
+      short: 'unavailable',
+    };
+    if (!cutOff.every((node) => outage.groups.every((group) => hasOtherInitialNodes(node, group)))) return [finding];
+    return [
+      {
+        ...finding,
+        text: `The settings of ${names} list other initial nodes than ${groupsText(outage.groups.map(({ name }) => name))} started with. A longer SYNOD_PEERS or initialMembers adds no member.`,
+        advice: `${NEW_NODE_ADVICE} Correct and restart ${names}, and then run "synod members add NODE" for each new node.`,
+      },
+    ];
   });
+};
+
+const cutOffAdvice = (cutOff: readonly string[], nodes: ClusterView['nodes']): string => {
+  const names = formatList(cutOff);
+  // The refused frames may come from another cluster, so the network remains a possible cause.
+  if (nodes.some(({ name, status }) => cutOff.includes(name) && status?.refusal !== undefined))
+    return `Give ${names} the same initial nodes (SYNOD_PEERS), cluster name, groups, protocol options, initialMembers and maxFrameBytes as the other nodes; until then, send requests to them. If the settings already match, check the network.`;
+  return nodes.every(({ missedBy }) => missedBy.length === 0)
+    ? `All nodes are connected. If this lasts, compare the initial nodes (SYNOD_PEERS) of ${names} with those of the other nodes, and check the network for lost or delayed messages. Until then, send requests to the other nodes.`
+    : `Repair the network between ${names} and the other nodes; until then, send requests to them.`;
 };
 
 const fullDisks: Explainer = (outages, view) =>
@@ -306,7 +325,9 @@ const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
   REPLICA_FAILED: unhealthyReplicas('The node stops. Its log shows the error and the remedy.'),
   REPLICA_STALLED: stalledReplicas,
   DISKS_FULL: fullDisks,
-  LOG_FULL: advise('Start the replicas that are down, or remove them from the members. If all are up, check why their snapshots fail.'),
+  LOG_FULL: advise(
+    'Start the replicas that are down, or remove them from the members if they are permanently lost. If all are up, check why their snapshots fail.',
+  ),
   WITNESS_FULL: fullWitnesses,
   MEMORY_FULL: fullMemory,
 };

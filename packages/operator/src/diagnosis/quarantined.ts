@@ -19,6 +19,7 @@ const adviceFor = ({ group, slot, batch, threw, retryInMs, executedBy }: Quarant
   if (threw !== undefined)
     return `A log format below 10 does not show whether the command was acknowledged before the crash. If the program has not changed since, ${skip} cancels only the commands that throw, and loses nothing. Otherwise start the previous program. Afterwards, switch to log format 10 (docs/upgrade.md), in which a throw needs no operator.`;
   return [
+    'If the program has just changed, roll it back instead of skipping: the command may have been acknowledged.',
     'Kill and restart every other node that hangs, until it has quarantined the slot too.',
     batch === undefined
       ? `Then ${skip} cancels the command.`

@@ -107,12 +107,12 @@ export class KeyCopier {
     if (unsupported > 0 && !options.skipUnsupported)
       throw new CopyError(
         'UNSUPPORTED_DATA',
-        `${pluralize(unsupported, 'item')} cannot be copied, and nothing was written: change the source, or add --skip-unsupported`,
+        `${pluralize(unsupported, 'item')} cannot be copied, and nothing was written: change the source, or add --skip-unsupported if the listed items are not needed`,
       );
     if (existing > 0)
       throw new CopyError(
         'KEYS_EXIST',
-        `the target already has ${existing} of the keys, and nothing was written: empty it, or add --replace`,
+        `the target already has ${existing} of the keys, and nothing was written: check that it is the right target. If its values are not needed, empty it, or add --replace`,
       );
     for (const [database, keys] of this.#skipped) for (const key of keys) this.#keys.get(database)!.delete(key);
   }
@@ -176,7 +176,7 @@ export class KeyCopier {
     if (different > 0)
       throw new CopyError(
         'DIFFERENT',
-        `the comparison failed for ${pluralize(different, 'key')}: stop all clients that write to either side, empty the target, and copy again`,
+        `the comparison failed for ${pluralize(different, 'key')}: stop all clients that write to either side, empty the target unless it has other data, and copy again with --replace`,
       );
   }
 

@@ -26,7 +26,8 @@ const ADVICE: Readonly<Record<string, string>> = {
  */
 export const STAYS_OUT =
   'until then the other nodes serve without this one. If that is not possible, move the data aside without deleting it, start ' +
-  'the node with an empty directory, and replace it (docs/membership.md)';
+  'the node with an empty directory, and replace it (docs/membership.md). Do that only if the other nodes are a working majority; ' +
+  'otherwise see docs/backup.md';
 
 /** Returns operator advice for a disk error code, in full sentences. */
 export const adviceOn = (code: unknown): string => `${ADVICE[String(code)] ?? 'Fix the cause'}. Then start the node again`;

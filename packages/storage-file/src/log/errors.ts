@@ -41,7 +41,7 @@ export const otherStorageError = (label: string, name: string, writer: string): 
   new StorageError(
     'FOREIGN_STORAGE',
     `${label} holds ${name}, which ${writer} wrote: a different storage would ignore that data. Keep using that ` +
-      'storage. To switch, start this node with an empty directory and replace it, one node at a time: members.change({ replace: [its name] }) (docs/change-a-deployment.md)',
+      'storage. To switch, start this node with an empty directory and replace it, one node at a time: members.change({ replace: [its name] }) (docs/change-a-deployment.md). Do that only if the other nodes are a working majority; otherwise back up and restore',
   );
 
 /** Wraps a disk error in a `StorageError` that explains its consequence and the remedy. */

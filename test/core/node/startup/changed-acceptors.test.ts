@@ -9,7 +9,10 @@ test('a node that has voted refuses a topology with other acceptors, whose quoru
   const first = await start(['a']);
   await first.of(counters).submit({});
   await first.stop();
-  await expect(start(['a', 'b', 'c'])).rejects.toMatchObject({ code: 'CHANGED_ACCEPTORS' });
+  await expect(start(['a', 'b', 'c'])).rejects.toMatchObject({
+    code: 'CHANGED_ACCEPTORS',
+    message: expect.stringMatching(/^(?!.*startedAs).*Restore the initial list.*"synod members add NODE"/),
+  });
   const again = await start(['a']);
   expect(await again.of(counters).query({})).toBe(1);
   await again.stop();

@@ -9,6 +9,7 @@ import {
   type Part,
   synod,
 } from '@synod/core';
+import { toArray } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { counterAt, counters } from '../../../support/counters.js';
 import { follow } from '../../../support/follow.js';
@@ -200,6 +201,24 @@ describe('the operator view of a change of members', () => {
     );
     cluster.run(5000);
     expect(ofCounters(cluster, leader)?.change).toMatch(new RegExp(`^${isDown} must answer first`));
+  });
+
+  test('has no advice while a running node is about to answer', () => {
+    const cluster = new TwoGroups();
+    const reasonsOf = (changes: MemberChanges): readonly string[] => {
+      cluster.run(3000);
+      const changing = follow(cluster.node(cluster.leader()).of(counters).changeMembers$(changes).pipe(toArray()));
+      cluster.run(5000);
+      expect(changing.completed).toBe(true);
+      return (changing.value ?? []).filter((reason) => /to answer|empty/.test(reason));
+    };
+    cluster.startOutside('d', { joins: true });
+    expect(reasonsOf({ add: ['d'] })).toEqual(['waiting for d to answer']);
+    const lost = cluster.follower();
+    cluster.stop(lost);
+    cluster.storages.delete(lost);
+    cluster.start(lost);
+    expect(reasonsOf({ replace: [lost] })).toEqual([`waiting for ${lost} to answer`]);
   });
 
   test('explains how to replace a lost member, and that another name needs another change', () => {

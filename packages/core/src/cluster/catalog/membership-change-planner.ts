@@ -211,7 +211,7 @@ export class MembershipChangePlanner {
     if (group === undefined) return undefined;
     return {
       group: group.name,
-      reason: `it runs only on ${group.members.join(', ')}, and no such node answers. Start one, or abandon the group with "force"`,
+      reason: `it runs only on ${group.members.join(', ')}, and no such node answers. Start one, or abandon the group with "force" if they are all permanently lost`,
     };
   }
 

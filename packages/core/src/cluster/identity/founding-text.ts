@@ -14,7 +14,7 @@ export const stopError = (self: string, data: LocalData, report: ClusterReport):
   return new StorageError(
     'OTHER_CLUSTER',
     data === 'nothing'
-      ? `node ${self} has no data, but it is the only voter of the cluster that node ${by} runs, so it cannot be replaced. Start it with its previous data, or restore the cluster from the data of node ${by} (docs/backup.md). To begin with an empty cluster, stop the other nodes first, and start them empty`
+      ? `node ${self} has no data, but it is the only voter of the cluster that node ${by} runs, so it cannot be replaced. Start it with its previous data, or restore the cluster from the data of node ${by} (docs/backup.md). Only if that data is not needed, stop the other nodes first, and start them empty`
       : `node ${self} has the data of a cluster of its own, but node ${by} runs another cluster of the same name that counts it as a member. Node ${self} does not serve beside that cluster, and its data is unchanged. If it lost its original data, move its directory aside, start it empty, and run "synod members replace ${self}"; the other cluster lacks whatever was written to that directory. If the other cluster is obsolete, stop ${others.join(', ')}, and start node ${self} again`,
   );
 };
@@ -40,7 +40,8 @@ export const waitOf = (
   if (kind === 'emptyButForbidden')
     return {
       reason: `the initial nodes have no data, and ${OPTION} is "none"`,
-      advice: 'Start the nodes that have data, or restore a backup. To found an empty cluster, list all nodes in that setting instead',
+      advice:
+        'Start the nodes that have data, or restore a backup. To found an empty cluster, list all nodes in that setting instead, but only if no earlier data is needed',
     };
   if (missing.length === 0) return undefined;
   // The initial voters must answer whatever the option lists.

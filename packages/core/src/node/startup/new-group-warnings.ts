@@ -113,7 +113,7 @@ export const refuseUnusedRestoredData = (self: string, groups: readonly Resolved
       if (recovered.roles.has(`${group.name}/${role}`) && topology.nodes.includes(self) && !topology.plays(self, role))
         throw new ConfigurationError(
           'MISSING_ROLE',
-          `node ${self} was restored with the role ${role}, but starts without it, so group ${group.name} would lack its data. Stop all nodes, empty their directories, and restore again with the SYNOD_ROLES or "cluster" that they start with`,
+          `node ${self} was restored with the role ${role}, but starts without it, so group ${group.name} would lack its data. Stop all nodes, move their data aside, and restore again with the SYNOD_ROLES or "cluster" that they start with`,
         );
 };
 

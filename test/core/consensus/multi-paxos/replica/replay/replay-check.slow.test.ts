@@ -123,7 +123,7 @@ describe('a replay under a changed program', () => {
       expect(await deployment.failureOf(changed)).toMatchObject({
         code: 'REPLAY_DIFFERS',
         message: expect.stringMatching(
-          /slot \d+ \(.*pay.*11.*\) returns different results.*previous program once.*changedReplay: 'accept'/,
+          /slot \d+ \(.*pay.*11.*\) returns different results.*previous program once.*Only if the cluster is a single node.*changedReplay: 'accept'/,
         ),
       });
     const { nodes, stop } = await deployment.start(previous);

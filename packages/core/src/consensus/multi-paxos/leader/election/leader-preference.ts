@@ -73,7 +73,7 @@ export class LeaderPreference {
     const listed = this.listed();
     if (listed === undefined || this.#isUsable(listed) || listed.includes(this.context.self.node)) return;
     const warning = listed.some((node) => this.hasLostData(node))
-      ? 'the nodes that election(…) lists have lost their data, so another member leads. Restore that data, or replace them'
+      ? 'the nodes that election(…) lists have lost their data, so another member leads. Restore that data, or replace them if it is permanently lost'
       : 'election(…) lists no member with the role leader, so any such member leads. Update its list';
     this.context.logger.warn(warning, {
       group: this.context.self.group,

@@ -4,6 +4,7 @@ import type { SlotDigest } from '../../../../replication/divergence/digest-log.j
 import { DigestSeries } from '../../../../replication/divergence/digest-series.js';
 import { type Entry, EntryType } from '../../../../replication/log/entry.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { REPLAY_ADVICE } from '../../../replay-advice.js';
 import { recordOf, recordsIn } from '../../../storage-records.js';
 
 /** The first byte of a digest record, which distinguishes it from the learner's other auxiliary (`setAside`) storage records. */
@@ -64,16 +65,13 @@ export const describeMismatch = (replica: Replica, entry: Entry, mismatch: 'resu
 
 /** Creates the error for a replay that diverges: in a starting `node`, or on a `copy` of its data in `readData` and `restoreNode`. */
 export const replayDivergedError = (mismatch: string, where: 'node' | 'copy'): ApplyError => {
-  const [outcome, remedy] =
+  const advice =
     where === 'node'
-      ? [
-          'This node is stopping, and its log is unchanged',
-          'run the previous program once, wait until it serves calls, and stop it with node.stop(), which writes a snapshot',
-        ]
-      : ['Nothing was written', 'read or restore this data with the previous program'];
+      ? REPLAY_ADVICE
+      : "Nothing was written. To keep the results that callers received, read or restore this data with the previous program. Only if those results may change, set the protocol option changedReplay: 'accept', and remove it before you start the nodes (docs/upgrade-your-application.md)";
   return new ApplyError(
     'REPLAY_DIFFERS',
-    `${mismatch}. Either a command was changed without a new version, or it depends on a clock, on randomness or on something else outside the state. ${outcome}. To keep the results that callers received, ${remedy}; to accept the difference, set the protocol option changedReplay: 'accept'${where === 'node' ? ' for one start' : ''} (docs/upgrade-your-application.md)`,
+    `${mismatch}. Either a command was changed without a new version, or it depends on a clock, on randomness or on something else outside the state. ${advice}`,
   );
 };
 

@@ -1,0 +1,3 @@
+/** Advice for a node that stops with `REPLAY_DIFFERS`. Replicas take snapshots at different points, so each would replay other commands. */
+export const REPLAY_ADVICE =
+  "This node is stopping, and its log is unchanged. To keep the results that callers received, run the previous program once on all nodes, wait until it serves calls, and stop it with node.stop(), which writes a snapshot. In development, you can instead delete the data of all nodes. Only if the cluster is a single node, the protocol option changedReplay: 'accept' accepts the difference: several replicas would diverge (docs/upgrade-your-application.md)";
