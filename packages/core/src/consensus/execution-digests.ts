@@ -4,6 +4,7 @@ import { ByteReader } from '../encoding/byte-reader-writer.js';
 import { index, list, structure, u32 } from '../encoding/field-codecs.js';
 import { emitEvent, logEvent } from '../status/events.js';
 import { type BatchDigest, ExecutionError } from './command-executor.js';
+import { REPLAY_ADVICE } from './replay-advice.js';
 import { recordOf } from './storage-records.js';
 
 /**
@@ -124,7 +125,7 @@ export class ExecutionDigests {
     if (this.rules.changedReplay !== 'accept')
       throw new ExecutionError(
         'REPLAY_DIFFERS',
-        `${mismatch}. Either a command was changed, or it depends on a clock, on randomness or on something else outside the state. This node is stopping, and its log is unchanged. To keep the results that callers received, run the previous program once, wait until it serves calls, and stop it with node.stop(), which writes a snapshot; to accept the difference, set the protocol option changedReplay: 'accept' for one start (docs/upgrade-your-application.md)`,
+        `${mismatch}. Either a command was changed, or it depends on a clock, on randomness or on something else outside the state. ${REPLAY_ADVICE}`,
       );
     this.#unverified.clear();
     const reason = `${mismatch}. The option changedReplay is 'accept', so the new outcome stands, here and in later commands`;

@@ -4,6 +4,7 @@ import { bytesText, formatList, groupsText, sentence, withCommands } from '../te
 import { diagnosisOf, type GroupView, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
 import type { Check, Finding } from './finding.js';
+import { NEW_NODE_ADVICE } from './initial-nodes.js';
 import { haveSeveralTransports } from './transport-mismatch.js';
 
 /** Max age in ms of a one-off warning that is still reported. The node repeats the warning if the problem recurs. */
@@ -84,7 +85,8 @@ export const CERTIFICATE_ADVICE = 'Check the certificates of both ends: their ex
 const ADVICE: Readonly<Partial<Record<ConnectionDiagnosis['code'] | WarningKind, string>>> = {
   TOO_MANY_CLIENTS: 'Check that each process calls connect() only once, or raise maxConnections on every member.',
   refused: 'Another program connects to that port, or a node of another cluster: check addresses, keys and cluster names.',
-  'frame refused': "Check the addresses and cluster names: nodes of another cluster may be configured with this node's address.",
+  'frame refused':
+    "If this recurs, check SYNOD_PEERS, the addresses and cluster names: nodes of another cluster may be configured with this node's address.",
   'log time behind':
     'Check that the clocks are correct ("synod clocks" shows them). Then run "synod clocks resync": it shows what will expire immediately, and resynchronizes log time.',
   dropped: 'Check whether the network is too slow for the write load, or a node is overloaded.',
@@ -102,8 +104,7 @@ export const refusals: Check = ({ nodes }) =>
             code: 'FRAMES_REFUSED',
             weight: 'may soon',
             text: `Node ${name} refuses messages from other nodes: ${status.refusal}.`,
-            advice:
-              'Nodes of one cluster need the same cluster name, groups, protocols and maxFrameBytes; other nodes need different addresses. A rollout that adds initialMembers to a group also causes this: finish it.',
+            advice: `Nodes of one cluster need the same initial nodes, cluster name, groups, protocols and maxFrameBytes; other nodes need different addresses. ${NEW_NODE_ADVICE} A rollout that adds initialMembers to a group also causes this: finish it.`,
             short: 'refuses messages',
             nodes: [name],
           },
@@ -167,7 +168,7 @@ const changesAwaitingLeaders = (groups: readonly GroupView[]): readonly Finding[
       code: 'CHANGE_AWAITS_LISTED_LEADER',
       weight: 'work fails',
       text: `A membership change waits in ${groupsText(names)}: afterwards, election(…) would let only nodes lead that do not respond.`,
-      advice: `Start ${formatList(nodes)}. Otherwise interrupt the change, run "synod members remove ${nodes.join(' ')}", and then repeat it.`,
+      advice: `Start ${formatList(nodes)}. If that is not possible, interrupt the change, run "synod members remove ${nodes.join(' ')}", and then repeat it.`,
       short: '',
       nodes,
       groups: names,
