@@ -6,6 +6,8 @@ import { isOnlyBehind, reportedVerdict } from './reported-verdict.js';
 
 /** Max lag in log entries at which a node still serves callers as they expect, and counts as ready. */
 const MAX_READY_LAG_ENTRIES = 10_000;
+/** Time in ms without a completed write after which a node is not ready. The alert `SynodDiskStalled` has the same limit. */
+const MAX_DISK_STALL_MS = 30_000;
 /** Max number of groups whose problems are listed in one response. */
 const MAX_LISTED_GROUPS = 5;
 
@@ -23,7 +25,9 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
   const { state, groups, addition, joinWaitReason } = node as NodeStatus;
   if (state === 'starting' && joinWaitReason !== undefined) return oneLine(`the node is starting: ${joinWaitReason}`);
   if (state !== 'running') return `the node is ${state}`;
-  const { transportSwap, lacksJoin } = node as NodeStatus;
+  const { transportSwap, lacksJoin, diskStalledMs = 0 } = node as NodeStatus;
+  if (diskStalledMs >= MAX_DISK_STALL_MS)
+    return `no write to disk has completed for ${Math.floor(diskStalledMs / 1000)} s: the disk hangs or is full, or Node's thread pool is occupied`;
   if (lacksJoin) return `this node runs as a client, although it is a member or has begun to join. ${MISSING_JOIN_ADVICE}`;
   if (transportSwap?.waiting !== undefined) return transportSwap.waiting;
   // A known cluster id proves nothing: a node that has lost its data learns it while all its groups still look new.

@@ -43,6 +43,7 @@ const CASES: readonly (readonly [alert: string, series: readonly Series[]])[] = 
   ['SynodLearnerBehind', series('synod_learner_lag_entries', '0x240', '20000x240', ',group="kv",node="b"')],
   ['SynodLogGrows', series('synod_group_unforgettable_log_bytes', '0x240', '2000000000x240')],
   ['SynodSlowDisk', slow('synod_sync_duration_seconds')],
+  ['SynodDiskStalled', series('synod_disk_stalled_seconds', '0x240', '0x69 30+30x170', '')],
   ['SynodDiskNearlyFull', series('synod_disk_free_bytes', '50000000000x240', '500000000x240', '')],
   [
     'SynodMemoryNearlyFull',
@@ -83,6 +84,8 @@ const HEALTHY = [
   ...['stored_limit_bytes', 'idempotency_limit_bytes', 'inbox_limit_messages'].flatMap((name) =>
     series(`synod_actors_${name}`, '1000x240'),
   ),
+  // Writes that are late, but complete.
+  ...series('synod_disk_stalled_seconds', '0x240', '29x240', ''),
   // One short surge.
   ...series('synod_shed_total', '7x66 900x170', '7x240', ',group="kv",kind="batches"'),
   // One slow turn, and one burst of messages that drains.

@@ -76,6 +76,8 @@ export interface NodeStatus {
   readonly queue: number;
   /** Number of records that are not durable yet. */
   readonly unsynced: number;
+  /** The time in ms for which a write to the log has been pending; absent below 5 s. */
+  readonly diskStalledMs?: number;
   readonly peers: Readonly<Record<string, 'connected' | 'disconnected'>>;
   /** A human-readable reason for each peer that is disconnected, if the transport knows it. */
   readonly whyDisconnected?: Readonly<Record<string, string>>;

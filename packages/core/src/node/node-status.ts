@@ -23,6 +23,7 @@ export const nodeStatus = (
   const { refusal, oversizedMessage } = traffic;
   const freeBytes = state === 'running' ? storage.freeBytes?.() : undefined;
   const stateBytes = state === 'running' ? storage.stateBytes?.() : undefined;
+  const diskStalledMs = state === 'running' ? components.diskMonitor.stalledMs : undefined;
   const memory = state === 'running' ? components.memory.status() : undefined;
   return {
     node,
@@ -38,6 +39,7 @@ export const nodeStatus = (
     handled: groupStatusInputs.system?.handledCount ?? 0,
     queue: groupStatusInputs.system?.queuedCount ?? 0,
     unsynced: groupStatusInputs.system?.unsyncedCount ?? 0,
+    ...(diskStalledMs !== undefined && { diskStalledMs }),
     peers: { ...traffic.peers },
     whyDisconnected: { ...traffic.whyDisconnected },
     disconnectDiagnoses: { ...traffic.disconnectDiagnoses },

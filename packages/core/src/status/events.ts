@@ -64,6 +64,8 @@ interface EventFields {
 
   'disks full': { nodes: readonly string[]; reason: string };
   'disks have room': NoFields;
+  'disk stalled': Reason;
+  'disk recovered': NoFields;
 
   'clock off': { node: string; by: number; reason: string };
   'clock right again': { node: string };
@@ -181,6 +183,8 @@ export const EVENT_POLICIES = {
 
   'disks full': { clearedBy: ['disks have room'], why: 'never' },
   'disks have room': {},
+  'disk stalled': { level: 'warn', clearedBy: ['disk recovered'], why: 'never' },
+  'disk recovered': { isLoggedByRunNode: true },
 
   'clock off': { level: 'warn', clearedBy: ['clock right again'], why: 'until cleared' },
   'clock right again': {},

@@ -24,6 +24,7 @@ import {
   unresponsiveAddresses,
   withoutVote,
 } from './reachability.js';
+import { stalledDisks, withoutStalledDiskSymptoms } from './stalled-disks.js';
 import { strandedGroups, withoutStrandedGroups } from './stranded-groups.js';
 import { transportMismatches } from './transport-mismatch.js';
 import { transportSwaps } from './transport-swap.js';
@@ -46,6 +47,7 @@ const CHECKS: readonly Check[] = [
   refusedClients,
   lostElectionQuorums,
   lowDiskSpace,
+  stalledDisks,
   nearlyFullMemory,
   divergedReplicas,
   hungNodes,
@@ -87,7 +89,8 @@ export const findingsOf = (clusterView: ClusterView): readonly Finding[] => {
   const unstranded = withoutStrandedGroups(clusterView);
   const rest = withoutLostGroups(unstranded);
   const findings = [...strandedGroups(clusterView), ...lostGroups(unstranded), ...CHECKS.flatMap((check) => check(rest))];
-  return withoutOverloadSymptoms(findings, rest).toSorted((a, b) => SEVERITIES.indexOf(a.weight) - SEVERITIES.indexOf(b.weight));
+  const causes = withoutOverloadSymptoms(withoutStalledDiskSymptoms(findings, rest), rest);
+  return causes.toSorted((a, b) => SEVERITIES.indexOf(a.weight) - SEVERITIES.indexOf(b.weight));
 };
 
 /** True if any finding is more severe than a note. */

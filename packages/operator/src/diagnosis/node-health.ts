@@ -3,6 +3,7 @@ import { formatList, msText } from '../text/format.js';
 import { actorStatusOf } from '../view/actor-status.js';
 import type { GroupView, NodeView } from '../view/cluster-view.js';
 import type { Check, Finding } from './finding.js';
+import { THREAD_POOL_ADVICE } from './stalled-disks.js';
 
 /** A disk is slow if its mean sync time is at least this many ms and at least `SLOW_SYNC_FACTOR` times the median of the other nodes. */
 const SLOW_SYNC_MS = 5;
@@ -56,7 +57,7 @@ export const slowDisks: Check = ({ nodes, groups }) => {
         code: 'SLOW_DISK',
         weight: 'slow',
         text: `The disk of ${name} takes ${msText(mean)} to make a record durable (${compared}). Commands wait for it whenever its vote is needed${leads ? ', and it leads' : ''}.`,
-        advice: `Check for other writers on that disk, and whether it is failing.${leads && faster !== undefined ? ` Until then, move leadership with "synod transfer --to ${faster}".` : ''}`,
+        advice: `Check for other writers on that disk, and whether it is failing. ${THREAD_POOL_ADVICE}${leads && faster !== undefined ? ` Until then, move leadership with "synod transfer --to ${faster}".` : ''}`,
         short: 'slow disk',
         nodes: [name],
       },

@@ -157,6 +157,9 @@ export const METRICS: readonly Metric[] = [
   gauge('synod_unsynced_records', 'Records passed to the storage that are not durable yet', [], ({ status }) => [
     { labels: {}, value: status.unsynced },
   ]),
+  gauge('synod_disk_stalled_seconds', 'Time for which a write to the log has been pending; 0 below 5 s', [], ({ status }) => [
+    { labels: {}, value: (status.diskStalledMs ?? 0) / 1000 },
+  ]),
   gauge('synod_disk_free_bytes', 'Approximate free disk space of this node, if its storage reports it', [], ({ status: { freeBytes } }) =>
     freeBytes === undefined ? [] : [{ labels: {}, value: freeBytes }],
   ),

@@ -40,6 +40,7 @@ const textOfEvent = (event: BuiltInEvent, self?: string): string => {
       return clockText(event);
     case 'unexpected join':
     case 'disks full':
+    case 'disk stalled':
     case 'log time ahead':
     case 'log time behind':
       return `warns: ${withCommands(String(event.reason))}`;
@@ -49,6 +50,8 @@ const textOfEvent = (event: BuiltInEvent, self?: string): string => {
       return `has a new certificate ${event.certificate}`;
     case 'disks have room':
       return 'accepts new commands again: the disks have free space';
+    case 'disk recovered':
+      return 'completes writes to disk again';
     case 'clocks believed':
       return `resynchronized log time with the clocks: it advanced by ${spanText(Number(event.by))}`;
     case 'log time right again':

@@ -11,6 +11,7 @@ import { type Deployment, tracingOf } from '../../deployment/load-deployment.js'
 import { ConfigurationError } from '../../errors.js';
 import { NodeMemory } from '../../memory/node-memory.js';
 import { CertificateMonitor } from '../../operations/monitoring/certificate-monitor.js';
+import { DiskMonitor } from '../../operations/monitoring/disk-monitor.js';
 import { EventReporter } from '../../operations/monitoring/event-reporter.js';
 import { MetricsRegistry } from '../../operations/monitoring/metrics-registry.js';
 import type { Storage } from '../../storage/storage.js';
@@ -44,6 +45,7 @@ export class NodeComponents {
   readonly addresses: AddressBook;
   readonly counters: MetricsRegistry;
   readonly eventReporter: EventReporter;
+  readonly diskMonitor: DiskMonitor;
   readonly tracer: Tracer;
   readonly traffic: FrameRouter;
   readonly services: BackgroundServices;
@@ -64,6 +66,7 @@ export class NodeComponents {
     this.wallClock = get(container, WALL_CLOCK);
     this.logger = get(container, LOGGER);
     this.eventReporter = new EventReporter(this.logger);
+    this.diskMonitor = new DiskMonitor(this.eventReporter);
     this.tracer = new Tracer(self, tracingOf(container), () => scheduler.now());
     this.counters = new MetricsRegistry(optional(container, METRICS));
     this.addresses = new AddressBook([...topology.nodes, self]);

@@ -1,4 +1,3 @@
-import type { Journal } from '../../actor/durability-gate.js';
 import type { Durations } from '../../api/measures.js';
 
 /** Upper bounds in ms of the buckets of duration histograms. One final bucket is unbounded. */
@@ -29,14 +28,3 @@ export class DurationHistogram implements Durations {
     return { count, sum, longest, ranges: [...ranges] };
   }
 }
-
-/** Adds `timeAppend` to a journal, which calls `onDuration` with the duration of each append, in ms. */
-export const timedJournal = (journal: Journal, now: () => number, onDuration: (ms: number) => void): Journal => ({
-  append: (records) => journal.append(records),
-  timeAppend: () => {
-    const startedAt = now();
-    return () => onDuration(now() - startedAt);
-  },
-  checkpoint: (role, covers, state) => journal.checkpoint(role, covers, state),
-  ...(journal.freeBytes !== undefined && { freeBytes: () => journal.freeBytes!() }),
-});

@@ -21,7 +21,7 @@ const CHECKS_UNTIL_STALLED = 5;
 
 /**
  * The health monitor of a running node. Measures event-loop lag, and polls for each group's verdict, stalled replicas, membership
- * changes, expiring certificates and nearly full memory.
+ * changes, expiring certificates, a stalled disk and nearly full memory.
  */
 export class HealthMonitor {
   #lag = 0;
