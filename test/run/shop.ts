@@ -17,5 +17,9 @@ class Account extends DurableActor {
 }
 
 export const shop = durableActors({ actors: { Account } });
-export const counters = replicated({ initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });
+export const counters = replicated({
+  initial: { total: 0 },
+  commands: { add: (value, by: number) => (value.total += by) },
+  reads: { total: (value) => value.total },
+});
 export const locks = coordination();
