@@ -197,6 +197,16 @@ groups:
           description: >-
             Every command waits for the disks of a majority. Check whether other programs use that disk, or whether it is failing.
 
+      - alert: SynodDiskStalled
+        expr: synod_disk_stalled_seconds >= 30
+        labels:
+          severity: warning
+        annotations:
+          summary: No write to disk has completed on {{ $labels.instance }} for {{ $value | humanizeDuration }}
+          description: >-
+            The node counts toward no quorum, so stop no other node. Check whether its disk is detached, failing or full, and whether other
+            work, such as password hashing, occupies Node's thread pool.
+
       - alert: SynodDiskNearlyFull
         expr: synod_disk_free_bytes < 1e9
         for: 2m

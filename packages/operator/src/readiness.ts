@@ -44,7 +44,7 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
     const isDisproved = status.admitted === false && (status.leader !== undefined || (status.chosen ?? 0) > 0);
     const isUnformed = (status.isNew && !isDisproved) || status.obstacleDiagnosis?.code === 'AWAITING_REMOVED_NODES';
     if ((isUnformed && hasOldGroup) || status.lackedBy?.some((other) => status.members?.includes(other) ?? true)) return [];
-    const problem = problemOf(status, needsNoVote(status), toleratesBacklog, joinWaitReason);
+    const problem = problemOf(status, needsNoVote(status), toleratesBacklog, awaitsDisks(node as NodeStatus, status), joinWaitReason);
     return problem === undefined ? [] : [oneLine(`group ${group}: ${problem}`)];
   });
   if (problems.length === 0) return undefined;
@@ -55,15 +55,26 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
 /** True if the node is a member whose roles exclude voting, such as a read replica. */
 const isNonVoter = ({ noVoteDiagnosis }: GroupStatus): boolean => noVoteDiagnosis?.code === 'NOT_A_VOTER';
 
+/**
+ * True if late writes explain why a group has lost its leader, as when a burst of work fills the thread pool of every node. Calls then
+ * only wait, and no other node serves better.
+ */
+const awaitsDisks = ({ isInterruptedByDisk, peers }: NodeStatus, { verdict, obstacleDiagnosis, members = [] }: GroupStatus): boolean =>
+  isInterruptedByDisk === true &&
+  verdict?.cause === 'NO_QUORUM' &&
+  obstacleDiagnosis?.code === 'NO_LEADER' &&
+  members.every((member) => peers[member] !== 'disconnected');
+
 const problemOf = (
   status: GroupStatus,
   needsNoVote: boolean,
   toleratesBacklog: boolean,
+  toleratesNoLeader: boolean,
   joinWaitReason: string | undefined,
 ): string | undefined => {
   const { noVote, admitted, onRecord, isBecomingVoter, catchingUp, chosen, applied } = status;
   const { reads, reason } = reportedVerdict(status, 'running');
-  if (!reads && !isOnlyBehind(status)) return reason;
+  if (!reads && !isOnlyBehind(status) && !toleratesNoLeader) return reason;
   if (noVote !== undefined && !needsNoVote)
     return `this node has no vote: ${joinWaitReason === undefined ? noVote : `it is joining: ${joinWaitReason}`}`;
   // A node can serve calls through the leader before it learns that its data was lost. A non-member awaits no record.

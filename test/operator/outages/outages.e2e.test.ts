@@ -65,7 +65,10 @@ const untilReported = (nodes: Deployment, { cause, reads, state, finding }: Outa
     expect(await nodes.perform('a', 'read', reads ? LONG_DEADLINE_MS : SHORT_DEADLINE_MS)).toMatch(reads ? /^ok/ : /^refused/);
     const { shown, exits, metrics } = await outputsOf(nodes);
     const outage = [expect.objectContaining({ writes: false, reads: reads === true, cause }), expect.stringMatching(finding)];
-    expect(shown).toEqual({ status: state, why: outage, page: outage, causes: [cause], ready: reads ? 200 : 503 });
+    // An outage that a pending write explains leaves a node ready for 30 s.
+    const stalledSeconds = Number(metrics.get('synod_disk_stalled_seconds{job="synod",instance="a"}'));
+    const isReady = reads || (stalledSeconds > 0 && stalledSeconds < 30);
+    expect(shown).toEqual({ status: state, why: outage, page: outage, causes: [cause], ready: isReady ? 200 : 503 });
     expect(exits).toEqual([1, 1]);
     return metrics;
   });

@@ -19,11 +19,11 @@ export const nodeStatus = (
   groupStatusInputs: GroupStatusInputs,
   { node, state, lag, identity, foundingWait, groups }: NodeStatusInputs,
 ): NodeStatus => {
-  const { transport, storage, traffic, counters, certificates } = components;
+  const { transport, storage, traffic, counters, certificates, diskMonitor, scheduler } = components;
   const { refusal, oversizedMessage } = traffic;
   const freeBytes = state === 'running' ? storage.freeBytes?.() : undefined;
   const stateBytes = state === 'running' ? storage.stateBytes?.() : undefined;
-  const diskStalledMs = state === 'running' ? components.diskMonitor.stalledMs : undefined;
+  const diskStalledMs = state === 'running' ? diskMonitor.stalledMs : undefined;
   const memory = state === 'running' ? components.memory.status() : undefined;
   return {
     node,
@@ -40,6 +40,7 @@ export const nodeStatus = (
     queue: groupStatusInputs.system?.queuedCount ?? 0,
     unsynced: groupStatusInputs.system?.unsyncedCount ?? 0,
     ...(diskStalledMs !== undefined && { diskStalledMs }),
+    ...(diskMonitor.isInterrupting(scheduler.now()) && { isInterruptedByDisk: true }),
     peers: { ...traffic.peers },
     whyDisconnected: { ...traffic.whyDisconnected },
     disconnectDiagnoses: { ...traffic.disconnectDiagnoses },

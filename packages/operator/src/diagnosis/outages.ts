@@ -13,6 +13,7 @@ import { awaitsBootstrap, downListedLeadersOf, type LostQuorum, lostQuorumOf } f
 import { DO_NOT_DELETE_ADVICE, disksText } from './low-disk-space.js';
 import { quarantineFindings } from './quarantined.js';
 import { acceptsConnections, peersUnableToReach } from './reachability.js';
+import { nodesWithStalledDisks } from './stalled-disks.js';
 import { haveSeveralTransports } from './transport-mismatch.js';
 import { lacksQuorumRule, rolledBackRemedy } from './unknown-quorum-rules.js';
 
@@ -109,13 +110,15 @@ const listedLeadersDown = (groups: readonly GroupView[], view: ClusterView): Fin
 const lostQuorums = (blocked: readonly GroupView[], view: ClusterView): readonly Finding[] => {
   const reasons = blocked.map((group) => [group.name, JSON.stringify(lostQuorumOf(group))] as const);
   const unreachable = view.nodes.filter((node) => !isUp(node)).map(({ name }) => name);
+  const stalled = nodesWithStalledDisks(view);
+  const stalledText = stalled.length === 0 ? '' : ` Writes to disk have stalled on ${formatList(stalled)}.`;
   return [...groupByValue(reasons)].map(([key, groups]) => {
     const { text, code } = JSON.parse(key) as LostQuorum;
     const affected = blocked.filter(({ name }) => groups.includes(name));
     return {
       code: 'NO_LEADER',
       weight: 'nothing commits',
-      text: `Nothing can be decided in ${groupsText(groups)}. ${sentence(withCommands(text))}`,
+      text: `Nothing can be decided in ${groupsText(groups)}. ${sentence(withCommands(text))}${stalledText}`,
       ...((code !== 'VOTERS_LOST_DATA' && rolledBackRemedy(affected)) ||
         quorumAdvice(view, code, unreachable, emptiedNodesIn(affected, view))),
       short: '',

@@ -51,6 +51,8 @@ const start = async ({ written = counters, others = () => [], roles }: Setup = {
   return { cluster, disks, write, hang, reportsOn, warnings: () => cluster.log.filter((line) => line.includes('has been pending')) };
 };
 
+const FAST_PAXOS: Setup = { written: group('counters', fastPaxos(), counter) };
+const EPAXOS: Setup = { written: group('counters', epaxos(counter)) };
 const HEALTHY = { notReady: undefined, findings: [], sample: { labels: {}, value: 0 } };
 const follower = (cluster: VirtualCluster): string => cluster.follower('counters');
 
@@ -60,8 +62,8 @@ test.each<[string, Setup, (cluster: VirtualCluster) => string]>([
   ['a witness', { roles: topology({ a: ['*'], b: ['*'], c: ['acceptor'] }) }, () => 'c'],
   ['a node with two groups', { others: () => [group('idle', multiPaxos(), counter)] }, follower],
   ['a node with threads', { others: () => [new FakeWorker({ counters }).part] }, follower],
-  ['a node of Fast Paxos', { written: group('counters', fastPaxos(), counter) }, follower],
-  ['a node of EPaxos', { written: group('counters', epaxos(counter)) }, () => 'b'],
+  ['a node of Fast Paxos', FAST_PAXOS, follower],
+  ['a node of EPaxos', EPAXOS, () => 'b'],
 ])('the first write after idleness reveals the hung disk of %s', async (_, setup, pick) => {
   const { cluster, write, hang, reportsOn, warnings } = await start(setup);
   const id = pick(cluster);
@@ -71,11 +73,12 @@ test.each<[string, Setup, (cluster: VirtualCluster) => string]>([
   const release = hang(id);
   const written = write(id === 'a' ? 'b' : 'a');
   cluster.run(4000);
-  expect(reportsOn(id)).toEqual(HEALTHY);
+  expect(warnings()).toEqual([]);
   cluster.run(3000);
   expect(reportsOn(id).findings).toEqual([`DISK_STALLED ${id}`]);
   cluster.run(22_000);
-  expect(reportsOn(id).notReady).toBeUndefined();
+  // Under Fast Paxos, the node's replica also falls behind.
+  expect(reportsOn(id).notReady).toEqual(setup === FAST_PAXOS ? expect.stringContaining('catching up') : undefined);
   cluster.run(3000);
   expect(reportsOn(id)).toMatchObject({
     notReady: expect.stringMatching(/^no write to disk has completed for 3\d s/),
@@ -126,16 +129,41 @@ test.each(['pause', 'spend'] as const)('time in which the process does not run i
   expect(warnings()).toHaveLength(1);
 });
 
-test.each([2000, 4000, 8000])('a burst of %i ms on all nodes leaves them ready', async (ms) => {
-  const { cluster, write, hang } = await start();
+test.each<[string, Setup]>([
+  ['Multi-Paxos', {}],
+  ['Fast Paxos', FAST_PAXOS],
+  ['EPaxos', EPAXOS],
+])('a short burst on all nodes leaves them ready under %s', async (_, setup) => {
+  const { cluster, write, hang } = await start(setup);
   const releases = cluster.running.map(hang);
   const written = write('a');
   const problems = () => cluster.running.flatMap((id) => whyNotReady(cluster.node(id).status()) ?? []);
-  for (let elapsed = 0; elapsed < ms; elapsed += 500) {
-    cluster.run(500);
-    expect(problems(), `at ${elapsed}`).toEqual([]);
+  for (let ms = 250; ms <= 8000; ms += 250) {
+    cluster.run(250);
+    expect(problems(), `after ${ms} ms`).toEqual([]);
   }
   for (const release of releases) release();
   expect(await cluster.settle(written)).toBe(2);
+  cluster.run(1000);
   expect(problems()).toEqual([]);
+});
+
+test('a late write excuses a missing leader only while the members are connected, and only for 30 s', async () => {
+  const { cluster, write, hang, reportsOn } = await start();
+  for (const id of cluster.running) hang(id);
+  write('a').catch(() => {});
+  const cutOff = { ...cluster.run(3000).node('a').status(), peers: { b: 'disconnected' } };
+  expect(whyNotReady(cutOff)).toContain('no node leads');
+  cluster.run(29_000);
+  expect(reportsOn('a').notReady).toContain('no write to disk has completed');
+});
+
+test('a late write does not excuse an outage that began before it', async () => {
+  const { cluster, hang, reportsOn } = await start();
+  const heals = cluster.running.map((id) => cluster.isolate(id));
+  cluster.run(3000);
+  for (const id of cluster.running) hang(id);
+  for (const heal of heals) heal();
+  cluster.runUntil(() => cluster.node('a').status().diskStalledMs !== undefined, 20_000);
+  expect(reportsOn('a').notReady).toContain('no node leads');
 });

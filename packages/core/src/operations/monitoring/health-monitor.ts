@@ -2,6 +2,7 @@ import { type SchedulerLike, type Subscription, timer } from 'rxjs';
 import type { BriefStatus } from '../../status/group-status.js';
 import type { Verdict } from '../../status/verdict.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
+import type { DiskMonitor } from './disk-monitor.js';
 import type { EventReporter } from './event-reporter.js';
 import type { MetricsRegistry } from './metrics-registry.js';
 
@@ -35,6 +36,7 @@ export class HealthMonitor {
     private readonly scheduler: SchedulerLike,
     private readonly eventReporter: EventReporter,
     private readonly metricsRegistry: MetricsRegistry,
+    private readonly diskMonitor: DiskMonitor,
     private readonly monitors: readonly { check(now: number): void }[],
     private readonly statusOf: (group: ResolvedGroup) => BriefStatus & { readonly verdict: Verdict },
     /** Called periodically while any group is unavailable, and once more when all are available again. */
@@ -63,6 +65,7 @@ export class HealthMonitor {
       if (count % SAMPLES_PER_CHECK !== 0) return;
       for (const monitor of this.monitors) monitor.check(now);
       this.#checkGroups(groups, now);
+      this.diskMonitor.check(now, this.#unavailable.size === 0);
     });
   }
 
