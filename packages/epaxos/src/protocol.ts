@@ -13,6 +13,7 @@ import {
 } from '@synod/core/consensus';
 import { Acceptor } from './acceptor/acceptor.js';
 import { checkKeys, classesOf, KEYS, type Keys, touchedBy, touchedByPayload } from './conflict-keys.js';
+import { statusOf } from './gauges.js';
 import { Leader } from './leader/leader.js';
 import { Learner } from './learner/learner.js';
 import type { AcceptorMessage, Settled } from './messages.js';
@@ -110,12 +111,7 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
             'an EPaxos group cannot be restored from copies of data. Read them one at a time with readData',
           );
         },
-        status: ({ leader, acceptor: { silence, ...acceptor } = {}, learner: { saving: _, saveProgress: __, ...learner } = {} }) => ({
-          ...leader,
-          ...acceptor,
-          obstacle: acceptor.obstacle ?? silence,
-          ...learner,
-        }),
+        status: statusOf,
       };
     },
   });

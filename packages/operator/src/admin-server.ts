@@ -19,7 +19,7 @@ import type { StatusFeed } from './live/status-feed.js';
 import { whyNotReady } from './readiness.js';
 import type { MetricsHistory } from './status/metrics-history.js';
 import { peerPortsOf } from './status/peer-ports.js';
-import type { OperatorStatus } from './status/status.js';
+import type { ClosedOperatorStatus } from './status/status.js';
 
 /** Options of the admin HTTP server. */
 export interface AdminServerOptions {
@@ -67,7 +67,7 @@ export class AdminServer {
 
   constructor(
     private readonly node: Node,
-    status: () => OperatorStatus,
+    status: () => ClosedOperatorStatus,
     history: MetricsHistory,
     metrics: Registry,
     live: StatusFeed,

@@ -1,4 +1,4 @@
-import type { GroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core';
 
 /** Time in ms that the oldest request of a queue must have waited for the queue to count as overloaded. */
 const OVERLOADED_QUEUE_MS = 1_000;
@@ -7,10 +7,10 @@ const OVERLOADED_QUEUE_MS = 1_000;
 export type Bottleneck = 'execution' | 'replication' | 'commands' | 'reads';
 
 /** True if the node's replica has fallen behind only because commands execute slowly, and the callers of all nodes may wait for it. */
-export const hasGroupBacklog = (status: GroupStatus): boolean => status.hasGroupBacklog === true;
+export const hasGroupBacklog = (status: ClosedGroupStatus): boolean => status.hasGroupBacklog === true;
 
 /** Returns the bottlenecks that a node's status of a group shows. Requests also queue during an outage, which is no overload. */
-export const bottlenecksOf = (status: GroupStatus): readonly Bottleneck[] => {
+export const bottlenecksOf = (status: ClosedGroupStatus): readonly Bottleneck[] => {
   const { verdict, overloaded, queueMs, readQueueMs } = status;
   const bottlenecks: Bottleneck[] = [];
   if (verdict?.writes) {

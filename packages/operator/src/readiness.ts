@@ -1,4 +1,4 @@
-import type { GroupStatus, NodeStatus } from '@synod/core';
+import type { ClosedGroupStatus, ClosedNodeStatus, NodeStatus } from '@synod/core';
 import { oneLine } from '@synod/core/text';
 import { hasGroupBacklog } from './bottlenecks.js';
 import { isNonMember, isPlacedElsewhere } from './group-placement.js';
@@ -22,10 +22,10 @@ export const MISSING_JOIN_ADVICE =
  * and a rolling deployment waits for each node to become ready.
  */
 export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identity'>): string | undefined => {
-  const { state, groups, addition, joinWaitReason } = node as NodeStatus;
+  const { state, groups, addition, joinWaitReason } = node as ClosedNodeStatus;
   if (state === 'starting' && joinWaitReason !== undefined) return oneLine(`the node is starting: ${joinWaitReason}`);
   if (state !== 'running') return `the node is ${state}`;
-  const { transportSwap, lacksJoin, diskStalledMs = 0 } = node as NodeStatus;
+  const { transportSwap, lacksJoin, diskStalledMs = 0 } = node as ClosedNodeStatus;
   if (diskStalledMs >= MAX_DISK_STALL_MS)
     return `no write to disk has completed for ${Math.floor(diskStalledMs / 1000)} s: the disk hangs or is full, or Node's thread pool is occupied`;
   if (lacksJoin) return `this node runs as a client, although it is a member or has begun to join. ${MISSING_JOIN_ADVICE}`;
@@ -34,7 +34,7 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
   const hasOldGroup = Object.values(groups).some(
     (status) => !status.isNew && (status.admitted !== false || isNonVoter(status) || addition === 'awaits rollout'),
   );
-  const needsNoVote = (status: GroupStatus): boolean =>
+  const needsNoVote = (status: ClosedGroupStatus): boolean =>
     isNonVoter(status) ||
     (addition === 'awaits rollout' ? isNonMember(status) : addition === undefined && isPlacedElsewhere(status, groups));
   // Every caller waits for the backlog of a group, so no other node serves better. That backlog also delays the node's other groups.
@@ -44,7 +44,7 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
     const isDisproved = status.admitted === false && (status.leader !== undefined || (status.chosen ?? 0) > 0);
     const isUnformed = (status.isNew && !isDisproved) || status.obstacleDiagnosis?.code === 'AWAITING_REMOVED_NODES';
     if ((isUnformed && hasOldGroup) || status.lackedBy?.some((other) => status.members?.includes(other) ?? true)) return [];
-    const problem = problemOf(status, needsNoVote(status), toleratesBacklog, awaitsDisks(node as NodeStatus, status), joinWaitReason);
+    const problem = problemOf(status, needsNoVote(status), toleratesBacklog, awaitsDisks(node as ClosedNodeStatus, status), joinWaitReason);
     return problem === undefined ? [] : [oneLine(`group ${group}: ${problem}`)];
   });
   if (problems.length === 0) return undefined;
@@ -53,20 +53,23 @@ export const whyNotReady = (node: Pick<NodeStatus, 'state' | 'groups' | 'identit
 };
 
 /** True if the node is a member whose roles exclude voting, such as a read replica. */
-const isNonVoter = ({ noVoteDiagnosis }: GroupStatus): boolean => noVoteDiagnosis?.code === 'NOT_A_VOTER';
+const isNonVoter = ({ noVoteDiagnosis }: ClosedGroupStatus): boolean => noVoteDiagnosis?.code === 'NOT_A_VOTER';
 
 /**
  * True if late writes explain why a group has lost its leader, as when a burst of work fills the thread pool of every node. Calls then
  * only wait, and no other node serves better.
  */
-const awaitsDisks = ({ isInterruptedByDisk, peers }: NodeStatus, { verdict, obstacleDiagnosis, members = [] }: GroupStatus): boolean =>
+const awaitsDisks = (
+  { isInterruptedByDisk, peers }: NodeStatus,
+  { verdict, obstacleDiagnosis, members = [] }: ClosedGroupStatus,
+): boolean =>
   isInterruptedByDisk === true &&
   verdict?.cause === 'NO_QUORUM' &&
   obstacleDiagnosis?.code === 'NO_LEADER' &&
   members.every((member) => peers[member] !== 'disconnected');
 
 const problemOf = (
-  status: GroupStatus,
+  status: ClosedGroupStatus,
   needsNoVote: boolean,
   toleratesBacklog: boolean,
   toleratesNoLeader: boolean,

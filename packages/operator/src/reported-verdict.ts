@@ -1,11 +1,11 @@
-import type { GroupStatus, NodeStatus } from '@synod/core';
+import type { ClosedGroupStatus, NodeStatus } from '@synod/core';
 import { nodeVerdict, type Verdict } from '@synod/core/text';
 
 /** Returns a node's verdict on a group. Older releases report none, so theirs is derived from the fields that they have. */
-export const reportedVerdict = (report: GroupStatus, state: NodeStatus['state']): Verdict => {
+export const reportedVerdict = (report: ClosedGroupStatus, state: NodeStatus['state']): Verdict => {
   if (report.verdict !== undefined) return report.verdict;
   const { roles, obstacle, obstacleDiagnosis, mayLead, format, applied, quarantined, phase } = report;
-  const fullDisks = report.fullDisks as readonly string[] | undefined;
+  const fullDisks = report.fullDisks;
   return nodeVerdict({
     state,
     blockedThread: obstacleDiagnosis?.code === 'THREAD_BLOCKED' ? obstacle : undefined,
@@ -19,5 +19,5 @@ export const reportedVerdict = (report: GroupStatus, state: NodeStatus['state'])
 };
 
 /** True if a replica has stalled with no other known reason than catching up. `catchingUp` then has the details, such as its progress. */
-export const isOnlyBehind = ({ verdict, stallReason, catchingUp }: GroupStatus): boolean =>
+export const isOnlyBehind = ({ verdict, stallReason, catchingUp }: ClosedGroupStatus): boolean =>
   verdict?.cause === 'REPLICA_STALLED' && stallReason === undefined && catchingUp !== undefined;

@@ -10,6 +10,7 @@ import {
   refuseDeadlines,
 } from '@synod/core/consensus';
 import { Acceptor } from './acceptor/acceptor.js';
+import { statusOf } from './gauges.js';
 import type { AcceptorMessage } from './messages.js';
 import { fitToFrameSize, type SpeculativePaxosSettings, withDefaults } from './options.js';
 import { Proposer } from './proposer/proposer.js';
@@ -88,12 +89,7 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
           });
           return client;
         },
-        status: ({ proposer, acceptor: { silence, saving: _, saveProgress: __, ...acceptor } = {} }) => {
-          // Omit the leader from the node's status while the group is unavailable. Every view names a leader, even a view that cannot
-          // choose any command.
-          const obstacle = acceptor.obstacle ?? silence;
-          return { ...proposer, ...acceptor, ...(obstacle !== undefined && { obstacle, leader: undefined }) };
-        },
+        status: statusOf,
       };
     },
   });

@@ -1,3 +1,4 @@
+import type { ClosedGroups } from '../status/closed-status.js';
 import type { ConnectionDiagnosis } from '../status/diagnosis-codes.js';
 import type { GroupStatus } from '../status/group-status.js';
 import type { Certificate } from '../transport/transport.js';
@@ -104,6 +105,9 @@ export interface NodeStatus {
   /** The node's latency histograms. Always set by a real node; optional so that tests can build a partial status. */
   readonly durations?: NodeDurations;
 }
+
+/** A node's status as Synod's own code reads it. See `ClosedGroupStatus`. */
+export type ClosedNodeStatus<Status = NodeStatus> = Omit<Status, 'groups'> & { readonly groups: ClosedGroups };
 
 /** A certificate as reported in the node's status. */
 export interface KnownCertificate extends Certificate {

@@ -15,11 +15,12 @@ import {
   tap,
   timer,
 } from 'rxjs';
-import type { NodeStatus } from '../api/node-status.js';
+import type { ClosedNodeStatus } from '../api/node-status.js';
 import type { StrandedGroups } from '../cluster/messages/catalog.js';
 import { errorFrom, RefusedError } from '../errors.js';
 import type { MemberChanges } from '../replication/client-types-and-errors.js';
-import type { GroupStatus } from '../status/group-status.js';
+import type { ClosedGroupStatus, ClosedGroups } from '../status/closed-status.js';
+import { definedFields } from '../status/defined-fields.js';
 import { AUTO_JOIN, REFUSE_AUTO_JOIN } from '../wiring/join-policy.js';
 import type { NodeRuntime } from './node-runtime.js';
 import { isProgramUnproven$, type ProgramState } from './program-probation.js';
@@ -49,7 +50,7 @@ type Change = 'add' | 'resume' | 'replace';
 /** A group with a log, in which this node runs an acceptor. Only groups with a log have members of their own. */
 interface Log {
   readonly name: string;
-  readonly status: GroupStatus;
+  readonly status: ClosedGroupStatus;
   readonly code: string | undefined;
   readonly isOnAllFounders: boolean;
 }
@@ -88,16 +89,18 @@ export class AutoJoin {
   }
 
   /** Returns the fields of the node's status. They follow from the memberships, and so are right immediately after a restart. */
-  statusFor(groups: NodeStatus['groups']): Pick<NodeStatus, 'addition' | 'isAddingItself' | 'joinWaitReason' | 'isProgramUnproven'> {
-    const program = this.#isProgramUnproven ? { isProgramUnproven: true } : {};
+  statusFor(groups: ClosedGroups): Pick<ClosedNodeStatus, 'addition' | 'isAddingItself' | 'joinWaitReason' | 'isProgramUnproven'> {
+    const program: Partial<ClosedNodeStatus> = this.#isProgramUnproven ? { isProgramUnproven: true } : {};
     if (this.#step === 'done') return program;
     const isUnfinished = this.#step === 'add' || this.#step === 'resume' || this.#isInterrupted(this.#logsIn(groups));
-    return {
+    const progress = this.#blockedBy === 'rollout' ? 'awaits rollout' : 'unfinished';
+    const addition = isUnfinished && this.#blockedBy !== 'refusal' ? progress : undefined;
+    return definedFields<Partial<ClosedNodeStatus>>({
       ...program,
-      ...(isUnfinished && this.#blockedBy !== 'refusal' && { addition: this.#blockedBy === 'rollout' ? 'awaits rollout' : 'unfinished' }),
-      ...(isUnfinished && this.#blockedBy !== 'refusal' && this.#blockedBy !== 'rollout' && { isAddingItself: true }),
-      ...(this.#waitReason !== undefined && { joinWaitReason: this.#waitReason }),
-    };
+      addition,
+      isAddingItself: addition === 'unfinished' || undefined,
+      joinWaitReason: this.#waitReason,
+    });
   }
 
   #change$(step: Change, logs: readonly Log[]): Observable<never> {
@@ -148,10 +151,10 @@ export class AutoJoin {
     return this.runtime.clients?.members.strandedGroups ?? new Map();
   }
 
-  #logsIn(statuses: NodeStatus['groups']): readonly Log[] {
+  #logsIn(statuses: ClosedGroups): readonly Log[] {
     const { identity, groups = [] } = this.runtime;
     return groups.flatMap(({ group: { name }, topology }) => {
-      const status = statuses[name] as GroupStatus;
+      const status = statuses[name] as ClosedGroupStatus;
       if (status.membersVersion === undefined || !status.roles.includes('acceptor') || this.#strandedGroups.has(name)) return [];
       return [
         { name, status, code: status.noVoteDiagnosis?.code, isOnAllFounders: topology.nodes.length === identity.topology.nodes.length },

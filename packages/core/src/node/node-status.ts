@@ -1,6 +1,7 @@
 import type { FoundingWait, NodeStatus } from '../api/node-status.js';
 import { statusOf } from '../operations/monitoring/group-status.js';
 import type { GroupStatusInputs } from '../operations/monitoring/group-status-inputs.js';
+import { definedFields } from '../status/defined-fields.js';
 import { SWAP } from '../transport/transport-swap-interface.js';
 import { VERSION } from '../version.js';
 import type { ResolvedGroup } from '../wiring/resolved-group.js';
@@ -25,32 +26,32 @@ export const nodeStatus = (
   const stateBytes = state === 'running' ? storage.stateBytes?.() : undefined;
   const diskStalledMs = state === 'running' ? diskMonitor.stalledMs : undefined;
   const memory = state === 'running' ? components.memory.status() : undefined;
-  return {
+  return definedFields<NodeStatus>({
     node,
     version: VERSION,
     cluster: groupStatusInputs.identity.cluster,
-    ...(identity !== undefined && { identity }),
+    identity,
     state,
-    ...(foundingWait !== undefined && state === 'starting' && { foundingWait }),
-    ...(transport.kind !== undefined && { transport: transport.kind }),
-    ...(transport[SWAP] !== undefined && { transportSwap: transport[SWAP].status() }),
-    ...(oversizedMessage !== undefined && { oversizedMessage }),
+    foundingWait: state === 'starting' ? foundingWait : undefined,
+    transport: transport.kind,
+    transportSwap: transport[SWAP]?.status(),
+    oversizedMessage,
     groups: Object.fromEntries(groups.map((each) => [each.group.name, statusOf(each, groupStatusInputs)])),
     handled: groupStatusInputs.system?.handledCount ?? 0,
     queue: groupStatusInputs.system?.queuedCount ?? 0,
     unsynced: groupStatusInputs.system?.unsyncedCount ?? 0,
-    ...(diskStalledMs !== undefined && { diskStalledMs }),
-    ...(diskMonitor.isInterrupting(scheduler.now()) && { isInterruptedByDisk: true }),
+    diskStalledMs,
+    isInterruptedByDisk: diskMonitor.isInterrupting(scheduler.now()) || undefined,
     peers: { ...traffic.peers },
     whyDisconnected: { ...traffic.whyDisconnected },
     disconnectDiagnoses: { ...traffic.disconnectDiagnoses },
-    ...(refusal !== undefined && { refusal }),
-    ...(freeBytes !== undefined && Number.isFinite(freeBytes) && { freeBytes }),
-    ...(stateBytes !== undefined && { stateBytes }),
-    ...(memory !== undefined && { memory }),
-    ...(certificates.all.length > 0 && { certificates: certificates.all }),
+    refusal,
+    freeBytes: Number.isFinite(freeBytes) ? freeBytes : undefined,
+    stateBytes,
+    memory,
+    certificates: certificates.all.length > 0 ? certificates.all : undefined,
     lag,
     counters: counters.all,
     durations: counters.durations,
-  };
+  });
 };

@@ -1,10 +1,11 @@
 import type { ObservableInput } from 'rxjs';
 import { StorageError } from '../errors.js';
+import type { WriteTurnStatus } from '../status/replica-health.js';
 import { ApplyError, formatThrown } from './apply-errors.js';
 import type { StateArchive } from './divergence/state-archive.js';
 import type { StateRepair } from './divergence/state-repair.js';
 import { LogState } from './log/log-state.js';
-import type { At, ScratchSpace, StateMachine, WriteTurnStatus } from './state-machine.js';
+import type { At, ScratchSpace, StateMachine } from './state-machine.js';
 import { checkKnown, unwrapManagedState } from './versioned-machine.js';
 
 /** Delay in ms of log time before the state machine's `advance` is called again, if it left some of its due timed work unfinished. */

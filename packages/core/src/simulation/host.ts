@@ -10,6 +10,7 @@ import { errorFrom } from '../errors.js';
 import { ApplyError } from '../replication/apply-errors.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import { unwrapManagedState } from '../replication/versioned-machine.js';
+import type { ClosedGroupStatus } from '../status/closed-status.js';
 import type { Disk } from '../storage/disk.js';
 import type { Transport } from '../transport/transport.js';
 import type { WallClock } from '../wiring/injection-tokens.js';
@@ -144,7 +145,7 @@ export class Host {
 
   /** How far the node has executed its group's log. Undefined if it has no role that executes the log. */
   get applied(): number | undefined {
-    const [group] = Object.values(this.node?.status().groups ?? {});
+    const [group] = Object.values<ClosedGroupStatus>(this.node?.status().groups ?? {});
     return group?.applied;
   }
 

@@ -46,3 +46,32 @@ export interface QuarantinedBatch {
   /** The other nodes that are known to have executed the batch. */
   readonly executedBy: readonly string[];
 }
+
+/** The last comparison of a split group, as its status shows it. */
+export interface SplitStatus {
+  /** The states were compared after all slots below this one. */
+  readonly at: number;
+  /** The nodes that have reported, grouped by state. */
+  readonly states: readonly (readonly string[])[];
+  /** The nodes that have no vote, because their state is a copy. */
+  readonly copies: readonly string[];
+  /** The replicas that have not reported. */
+  readonly missing: readonly string[];
+  /** A sentence, without its full stop, about the first difference. */
+  readonly difference: string;
+}
+
+/** The status of the write lock (write turn) of a state machine that lets one node write at a time: its holder and the waiting nodes. */
+export interface WriteTurnStatus {
+  readonly holder: string;
+  /** Time in ms for which the holder has held the write lock without writing. */
+  readonly heldMs: number;
+  /** The nodes that are waiting for the write lock, in queue order. */
+  readonly waiting: readonly string[];
+}
+
+/** A digest of the state after all slots below `at`. */
+export interface Digest {
+  readonly at: number;
+  readonly digest: string;
+}

@@ -10,6 +10,8 @@ export { pemOfFile } from './decode-text-file.js';
 // ── Internal: only Synod's own packages and tests need these.
 
 /** @internal */
+export { definedFields } from '../status/defined-fields.js';
+/** @internal */
 export { type EventView, eventKindOf, eventPolicyOf, logEvent } from '../status/events.js';
 /** @internal */
 export { legacyText } from '../status/legacy-message-parsing.js';

@@ -10,6 +10,7 @@ import { FrameOutbox, oversizedMessageText } from '../cluster/network/frame-outb
 import { codecOf } from '../cluster/network/frame-router.js';
 import { decorated } from '../deployment/load-deployment.js';
 import type { AdminContext } from '../operations/admin/admin-context.js';
+import type { BriefStatus } from '../status/group-status.js';
 import { NO_HANDSHAKE } from '../transport/cluster-handshake-interface.js';
 import type { FrameCodec } from '../transport/frame-codec.js';
 import type { NodeIdentity } from '../wiring/injection-tokens.js';
@@ -91,7 +92,8 @@ export class ThreadActors {
       const gauges = Object.fromEntries(
         rolesOn(identity, resolved).map(({ name }) => [name, system.gauges(addresses.of(self, group.name, name))]),
       );
-      return (protocol.brief?.(gauges) ?? protocol.status(gauges)).leader as string | undefined;
+      const status: BriefStatus = protocol.brief?.(gauges) ?? protocol.status(gauges);
+      return status.leader;
     };
     this.adminContext = { identity, groups: withoutContainers(wired), addresses, system, scheduler: systemParts.scheduler, leaderOf };
     for (const { container, ...resolved } of wired)

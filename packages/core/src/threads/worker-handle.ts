@@ -23,7 +23,7 @@ import { errorFrom, SynodError } from '../errors.js';
 import { NO_USAGE, type ThreadUsage } from '../memory/memory-budget.js';
 import { formatGroupNames } from '../operations/admin/admin-context.js';
 import type { MetricsRegistry } from '../operations/monitoring/metrics-registry.js';
-import type { RoleGauges } from '../status/role-gauges.js';
+import type { ObservedGauges } from '../status/log-gauges.js';
 import type { SavedStatesLocation } from '../storage/storage.js';
 import type { FrameCodec } from '../transport/frame-codec.js';
 import type { Transport } from '../transport/transport.js';
@@ -180,7 +180,7 @@ export class WorkerHandle {
     return this.#watchdog?.isStalled ?? false;
   }
 
-  gauges(actor: Address): Readonly<RoleGauges> {
+  gauges(actor: Address): ObservedGauges {
     const gauges = this.#gauges.of(actor);
     return this.isStalled ? { ...gauges, stalled: `${this.#name} is blocked` } : gauges;
   }

@@ -10,6 +10,7 @@ import {
 } from '@synod/core/consensus';
 import { ballotOwnerOf, NO_BALLOT, OWNERS_BALLOT, ownBallotAbove } from '../ballots.js';
 import { type Command, sameCommand, UPGRADE, withCopiedPayloads } from '../command.js';
+import type { AcceptorGauges } from '../gauges.js';
 import { covers, isWithin, ownerOf, type Prefixes, union } from '../instance-numbering.js';
 import type {
   Accept,
@@ -365,9 +366,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   #updateGauges(): void {
     const { decided, known, size } = this.#table;
     const sum = (prefixes: Prefixes): number => prefixes.reduce((all, count) => all + count, 0);
-    this.context.gauges.chosen = sum(decided);
-    this.context.gauges.undecided = sum(known) - sum(decided);
-    this.context.gauges.kept = size;
+    const gauges: AcceptorGauges = this.context.gauges;
+    gauges.chosen = sum(decided);
+    gauges.undecided = sum(known) - sum(decided);
+    gauges.kept = size;
   }
 }
 

@@ -1,5 +1,6 @@
 import type { ActorContext, Address, Effects } from '@synod/core/consensus';
 import { sizeOfPayloads } from '../command.js';
+import type { AcceptorGauges } from '../gauges.js';
 import { covers, emptyPrefixes, type Prefixes } from '../instance-numbering.js';
 import type { EPaxosMessage, MoreDecisions, ProgressGossip, SnapshotSaved } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
@@ -63,7 +64,7 @@ export class Gossip {
     if (next !== undefined) this.#sendProgress(next);
     // Publish in the node's status whether too many peers are silent. This needs a field of its own, because the general `obstacle` field
     // is reset whenever this node retries its registration as a voter.
-    this.context.gauges.silence = this.#unavailableReason();
+    this.#gauges.silence = this.#unavailableReason();
     const hasUndecided = !covers(this.table.decided, this.table.known);
     this.effects.startTimer('tell', hasUndecided ? this.options.retry : IDLE_INTERVAL_FACTOR * this.options.retry, { kind: 'tell' });
   }
@@ -76,7 +77,7 @@ export class Gossip {
     const timeoutMs = 2 * IDLE_INTERVAL_FACTOR * this.options.retry * this.#peers.length;
     const isSilent = ([, lastSeenAt]: readonly [string, number]): boolean => this.context.now() - lastSeenAt > timeoutMs;
     // A peer that has lost its data still gossips, but does not vote.
-    const withoutVote = Object.keys((this.context.gauges.refuses as Readonly<Record<string, string>> | undefined) ?? {});
+    const withoutVote = Object.keys(this.#gauges.refuses ?? {});
     const silent = [...this.#lastSeenAt].filter((each) => isSilent(each) || withoutVote.includes(each[0])).map(([node]) => node);
     const { members } = this.placement;
     if (members.length - silent.length >= majorityOf(members.length)) return undefined;
@@ -163,5 +164,9 @@ export class Gossip {
     if (covers(this.table.compacted, compactable)) return false;
     this.table.compact(compactable);
     return true;
+  }
+
+  get #gauges(): AcceptorGauges {
+    return this.context.gauges;
   }
 }

@@ -1,6 +1,7 @@
 import type { ActorContext, Address, CallOutcome, CallTooLate, Effects, Role } from '@synod/core/consensus';
 import type { Command } from '../command.js';
 import { union } from '../conflict-keys.js';
+import type { LeaderGauges } from '../gauges.js';
 import { isWithin } from '../instance-numbering.js';
 import type {
   Accepted,
@@ -217,8 +218,9 @@ export class Leader implements Role<LeaderMessage> {
     if (this.#isMember) for (const command of this.#commandForwarder.takeWaiting()) this.#proposeOrForward(command);
     this.#commandForwarder.resend();
     this.#calls.flush();
-    this.context.gauges.open = this.#attempts.size;
-    this.context.gauges.waiting = this.#calls.waiting.size;
+    const gauges: LeaderGauges = this.context.gauges;
+    gauges.open = this.#attempts.size;
+    gauges.waiting = this.#calls.waiting.size;
     this.effects.startTimer('resend', this.options.retry, { kind: 'resend' });
   }
 

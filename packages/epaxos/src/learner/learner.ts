@@ -13,6 +13,7 @@ import {
   tracesAt,
 } from '@synod/core/consensus';
 import { sizeOfPayloads } from '../command.js';
+import type { LearnerGauges } from '../gauges.js';
 import { covers, isWithin, ownerOf } from '../instance-numbering.js';
 import type {
   DecisionsAfterSnapshotResponse,
@@ -77,7 +78,7 @@ export class Learner implements Role<LearnerMessage> {
   }
 
   start(): void {
-    this.context.gauges.saving = true;
+    this.#gauges.saving = true;
     this.#reportSnapshotSaved(this.#graph.executed.slice());
     this.#reportFormat();
     this.#updateGauges();
@@ -150,7 +151,7 @@ export class Learner implements Role<LearnerMessage> {
     this.#digests.compact((instance) => isWithin(instance, saved));
     this.#saving = undefined;
     if (this.#saveAgain) this.#saveSnapshot();
-    else if (this.#isFrozen) this.context.gauges.saving = false;
+    else if (this.#isFrozen) this.#gauges.saving = false;
   }
 
   /**
@@ -160,7 +161,7 @@ export class Learner implements Role<LearnerMessage> {
   saveState(): void {
     this.#isFrozen = true;
     if (this.#instancesSinceSnapshot > 0) this.#saveSnapshot();
-    this.context.gauges.saving = this.#saving !== undefined;
+    this.#gauges.saving = this.#saving !== undefined;
   }
 
   digestTimer(): void {
@@ -208,7 +209,7 @@ export class Learner implements Role<LearnerMessage> {
   }
 
   *#trackSaveProgress(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
-    const { gauges } = this.context;
+    const gauges = this.#gauges;
     for (const chunk of chunks) {
       gauges.saveProgress = Number(gauges.saveProgress ?? 0) + chunk.length;
       yield chunk;
@@ -221,12 +222,16 @@ export class Learner implements Role<LearnerMessage> {
 
   #reportFormat(): void {
     if (!this.#isValue) return;
-    this.context.gauges.valueFormat = this.#executor.isUpgraded ? 8 : 7;
+    this.#gauges.valueFormat = this.#executor.isUpgraded ? 8 : 7;
     if (this.#executor.isUpgraded) this.effects.send(this.context.address('acceptor'), { kind: 'upgraded' });
   }
 
   #updateGauges(): void {
-    this.context.gauges.applied = this.#graph.count;
-    this.context.gauges.blocked = this.#graph.waiting;
+    this.#gauges.applied = this.#graph.count;
+    this.#gauges.blocked = this.#graph.waiting;
+  }
+
+  get #gauges(): LearnerGauges {
+    return this.context.gauges;
   }
 }

@@ -1,3 +1,4 @@
+import type { SynodProposerGauges } from '@synod/core/consensus';
 import {
   type ActorContext,
   type Address,
@@ -194,7 +195,7 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
   }
 
   #updateGauges(): void {
-    const { gauges } = this.context;
+    const gauges: SynodProposerGauges = this.context.gauges;
     const attempt = this.#attempt;
     gauges.ballot = formatBallot(attempt?.ballot ?? this.ballots.highest);
     gauges.phase =

@@ -1,5 +1,6 @@
 import type { ProtocolPart, SynodClient } from '@synod/core';
-import { admitted, type Gauges, protocolPart } from '@synod/core/consensus';
+import type { ProtocolStatus } from '@synod/core/consensus';
+import { admitted, protocolPart } from '@synod/core/consensus';
 import { checkedCodec, decreeClient, fitted, owningBallots } from '@synod/core/synod';
 import { crashesTolerated } from '../quorums.js';
 import { Acceptor } from './acceptor.js';
@@ -45,7 +46,7 @@ export const fastSynod = <Value>(settings: FastSynodSettings<Value> = {}): Proto
         validate: checkRoles,
         fingerprint: () => `${quorum.fingerprint} uncoordinated(${options.uncoordinated})`,
         client: (port) => decreeClient(port, options, codec),
-        status: ({ acceptor, coordinator, learner, proposer }: Gauges) => ({
+        status: ({ acceptor, coordinator, learner, proposer }): ProtocolStatus => ({
           ...acceptor,
           ...coordinator,
           ...learner,

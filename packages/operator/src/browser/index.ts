@@ -18,7 +18,7 @@ export type { HistoryResponse, HistorySample } from '../status/metrics-history.j
 /** @internal */
 export type { PastEvent } from '../status/recent-events.js';
 /** @internal */
-export type { OperatorStatus } from '../status/status.js';
+export type { ClosedOperatorStatus, OperatorStatus } from '../status/status.js';
 /** @internal */
 export { actorTables, messageTable, STALE_REPLICA_WARNING, type TextTable } from '../text/actor-tables.js';
 /** @internal */

@@ -1,4 +1,4 @@
-import type { OperatorStatus } from '../status/status.js';
+import type { ClosedOperatorStatus } from '../status/status.js';
 import { bytesText } from '../text/format.js';
 import type { AdminAddress } from '../view/admin-address.js';
 import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
@@ -97,7 +97,7 @@ const pickBackupSource = async (addresses: readonly AdminAddress[], failedNodes:
   const running = (await fetchStatuses(addresses)).flatMap((answer) =>
     'status' in answer && answer.status.state === 'running' && !failedNodes.includes(answer.status.node) ? [answer] : [],
   );
-  const leads = ({ node, groups }: OperatorStatus): boolean => Object.values(groups).some(({ leader }) => leader === node);
+  const leads = ({ node, groups }: ClosedOperatorStatus): boolean => Object.values(groups).some(({ leader }) => leader === node);
   const found = running.find(({ status }) => !leads(status)) ?? running[0];
   if (found === undefined)
     throw new CliError(EXIT.failure, 'none of the responding nodes is running yet; see "synod status"', 'NOT_RUNNING');

@@ -1,4 +1,4 @@
-import type { OperatorStatus } from '../status/status.js';
+import type { ClosedOperatorStatus } from '../status/status.js';
 import { bytesText, formatList, table } from '../text/format.js';
 import type { AdminAddress } from '../view/admin-address.js';
 import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
@@ -58,7 +58,7 @@ interface FailedDownload {
 
 const downloadTraces = async (
   address: AdminAddress,
-  { node }: OperatorStatus,
+  { node }: ClosedOperatorStatus,
   token: string | undefined,
   sink: TraceSink,
 ): Promise<void> => {

@@ -1,5 +1,5 @@
 import type { Member } from '@synod/core';
-import type { OperatorStatus } from '../status/status.js';
+import type { ClosedOperatorStatus } from '../status/status.js';
 import type { AdminAddress } from '../view/admin-address.js';
 import { CliError, EXIT } from '../view/cli-error.js';
 import type { StatusResult } from '../view/status-result.js';
@@ -23,7 +23,7 @@ export const membershipViews = (answers: readonly StatusResult[]): readonly [Mem
   return [first, ...others];
 };
 
-const membershipViewOf = (address: AdminAddress, { node, state, members, groups }: OperatorStatus): readonly MembershipView[] =>
+const membershipViewOf = (address: AdminAddress, { node, state, members, groups }: ClosedOperatorStatus): readonly MembershipView[] =>
   members === undefined
     ? []
     : [{ place: address, node, ...members, leads: Object.values(groups).some(({ leader }) => leader === node), runs: state === 'running' }];

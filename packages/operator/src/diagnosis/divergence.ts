@@ -4,11 +4,6 @@ import { groupByValue } from '../view/group-by-value.js';
 import { formatSplit, isSplit, saveFailuresOf, splitOf } from '../view/splits.js';
 import type { Check, Finding } from './finding.js';
 
-interface Digest {
-  readonly at: number;
-  readonly digest: string;
-}
-
 /**
  * Reports replica divergence: nodes that executed the same slots as the majority but have a different state, or returned different results.
  */
@@ -98,7 +93,7 @@ const partitionByDigest = ({ told: reports }: GroupView, nodes: ClusterView['nod
     // State digests (hashes of a replica's state) are comparable only between nodes of one Synod version. Drop the `+build` suffix, since
     // all builds of a version compute the same digests.
     const version = nodes.find(({ name }) => name === node)?.status?.version?.replace(/\+.*/, '');
-    return (digests as readonly Digest[]).map(({ at, digest }) => ({ node, digest, when: `${version} ${at}` }));
+    return digests.map(({ at, digest }) => ({ node, digest, when: `${version} ${at}` }));
   });
   const positions = new Set(samples.map(({ when }) => when));
   const parts = [...positions].map((when) => {

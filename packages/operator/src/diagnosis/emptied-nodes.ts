@@ -1,10 +1,10 @@
-import type { GroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core';
 import { type ClusterView, type GroupView, isBlocked, type NodeView } from '../view/cluster-view.js';
 
 const hasClusterId = ({ status }: NodeView): boolean => status?.identity !== undefined;
 
 /** Returns true if a voter has data of its group. Only founders are `formed`, and a restarted voter needs a majority to be `admitted`. */
-export const hasGroupData = ({ lostData, formed, admitted, chosen = 0 }: Partial<GroupStatus> = {}): boolean =>
+export const hasGroupData = ({ lostData, formed, admitted, chosen = 0 }: Partial<ClosedGroupStatus> = {}): boolean =>
   lostData === undefined && (formed === true || admitted === true || chosen > 0);
 
 /**
@@ -37,7 +37,7 @@ export const emptiedNodesIn = (groups: readonly GroupView[], { nodes }: ClusterV
 /** Returns the emptied voters without which a group that still has a leader can neither elect another nor change its voters. */
 export const irreplaceableVotersOf = (group: GroupView): readonly string[] => {
   const { leader = '', told } = group;
-  const voters = (told.get(leader)?.irreplaceableVoters ?? []) as readonly string[];
+  const voters = told.get(leader)?.irreplaceableVoters ?? [];
   // The leader's report lags behind a node that has returned with its data.
   const hasReturned = (node: string): boolean => told.has(node) && told.get(node)?.noVoteDiagnosis?.code !== 'DATA_REPLACED';
   return isBlocked(group) || voters.some(hasReturned) ? [] : voters;

@@ -12,7 +12,7 @@ const LONG_TURN_MS = 1000;
  */
 export const writeTurnOf = ({ told: reports }: GroupView): WriteTurnStatus | undefined => {
   const [newest] = [...reports.values()].sort((a, b) => (b.applied ?? -1) - (a.applied ?? -1));
-  return newest?.writeTurn as WriteTurnStatus | undefined;
+  return newest?.writeTurn;
 };
 
 /** Reports open transactions that block the other writers of a database. */

@@ -238,7 +238,7 @@ const fullDisks: Explainer = (outages, view) =>
 const fullWitnesses: Explainer = (outages) =>
   outages.map((outage) => {
     const shortage = outage.groups[0]?.told.get(outage.nodes[0] as string)?.witnessShortage;
-    const nodes = (shortage as { readonly replicas: readonly string[] } | undefined)?.replicas ?? [];
+    const nodes = shortage?.replicas ?? [];
     const advice = `Start ${formatList(nodes)}. If a machine is permanently lost, replace or remove its node. Keep the witness running: the quorum needs it, and a restart frees no memory.`;
     const groups = groupsText(outage.groups.map(({ name }) => name));
     return {

@@ -1,5 +1,5 @@
 import { type Bottleneck, bottlenecksOf, hasGroupBacklog } from '../bottlenecks.js';
-import type { OperatorStatus } from '../status/status.js';
+import type { ClosedOperatorStatus } from '../status/status.js';
 import { formatList } from '../text/format.js';
 import type { ClusterView } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
@@ -44,11 +44,11 @@ const EXPLANATIONS: Readonly<Record<Bottleneck | 'actors', Explanation>> = {
   },
 };
 
-const hasShed = ({ lately }: OperatorStatus, group: string, kind: Explanation['sheds']): boolean =>
+const hasShed = ({ lately }: ClosedOperatorStatus, group: string, kind: Explanation['sheds']): boolean =>
   lately?.shedding?.[kind]?.includes(group) === true;
 
 /** A queue may be short just after work was shed from it, so recent shedding counts too. */
-const explanationsOf = (status: OperatorStatus, group: string): readonly Explanation[] => {
+const explanationsOf = (status: ClosedOperatorStatus, group: string): readonly Explanation[] => {
   const report = status.groups[group];
   if (!report?.verdict?.reads) return [];
   const current = bottlenecksOf(report).map((bottleneck) => EXPLANATIONS[bottleneck]);

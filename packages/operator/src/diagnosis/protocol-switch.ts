@@ -1,4 +1,4 @@
-import type { GroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core';
 import { formatList, groupsText, sentence } from '../text/format.js';
 import type { GroupView } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
@@ -6,7 +6,7 @@ import type { Check, Finding } from './finding.js';
 
 const PROTOCOL_NAMES = { multiPaxos: 'Multi-Paxos', fastPaxos: 'Fast Paxos' } as const;
 
-const leaderReportOf = ({ leader = '', told }: GroupView): GroupStatus | undefined => told.get(leader);
+const leaderReportOf = ({ leader = '', told }: GroupView): ClosedGroupStatus | undefined => told.get(leader);
 
 /** Returns the members that a switch waits for. A leader with the previous program reports none, so the others' reports decide. */
 const awaitedMembers = (group: GroupView): readonly string[] => {
@@ -31,16 +31,17 @@ const activeProtocolText = (group: GroupView): string | undefined => {
   return [text, ...votes].join('; ');
 };
 
-const twoRollsText = ({ activeProtocol, rollback }: GroupStatus): string => {
+const twoRollsText = ({ activeProtocol, rollback }: ClosedGroupStatus): string => {
   const first = activeProtocol === 'fastPaxos' ? 'majority' : 'fastMajority';
   const restored = rollback?.quorums === first ? '' : ` (or the earlier rule, ${rollback?.quorums})`;
   return `first quorums(${first})${restored} with startedAs, and then the previous program`;
 };
 
 /** Returns the members that make a rollback take two rolls even if all members are up. */
-const neededWithAllUp = (report: GroupStatus | undefined): readonly string[] => (report?.rollback?.outage ?? report?.rollback)?.needs ?? [];
+const neededWithAllUp = (report: ClosedGroupStatus | undefined): readonly string[] =>
+  (report?.rollback?.outage ?? report?.rollback)?.needs ?? [];
 
-const rollbackText = (report: GroupStatus): string => {
+const rollbackText = (report: ClosedGroupStatus): string => {
   const missing = report.rollback?.outage?.missing;
   if (missing !== undefined) return `for a rollback, start ${formatList(missing)} first`;
   return neededWithAllUp(report).length === 0 ? 'the rollback takes one roll' : `the rollback takes two rolls: ${twoRollsText(report)}`;

@@ -61,7 +61,7 @@ export const unreachableMembers: Check = (view) => {
 const divergenceOf = ({ groups }: ClusterView, name: string): string | null => {
   for (const group of groups)
     for (const { alone } of group.told.values()) {
-      const slots = (alone as Readonly<Record<string, string>> | undefined)?.[name];
+      const slots = alone?.[name];
       if (slots !== undefined) return `${slots} of group ${group.name}`;
     }
   return null;
@@ -147,9 +147,7 @@ const unreachableFinding = (
  * such as `old data`.
  */
 const isRefusedFor = ({ groups }: ClusterView, name: string, why: string): boolean =>
-  groups.some(({ told: reports }) =>
-    [...reports.values()].some(({ refuses }) => (refuses as Readonly<Record<string, string>> | undefined)?.[name] === why),
-  );
+  groups.some(({ told: reports }) => [...reports.values()].some(({ refuses }) => refuses?.[name] === why));
 
 /** Returns the peers that cannot reach a running node, although both sides have had time to connect. */
 export const peersUnableToReach = (node: NodeView, nodes: readonly NodeView[]): NodeView['missedBy'] => {

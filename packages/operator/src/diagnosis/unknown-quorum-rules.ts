@@ -1,11 +1,11 @@
-import type { GroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core';
 import { formatList, groupsText, sentence } from '../text/format.js';
 import { type GroupView, isBlocked } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
 import type { Check, Finding } from './finding.js';
 
 /** Returns true if a node's program does not define the group's quorum rule. */
-export const lacksQuorumRule = (report: GroupStatus | undefined): boolean =>
+export const lacksQuorumRule = (report: ClosedGroupStatus | undefined): boolean =>
   report?.noVoteDiagnosis?.code === 'UNKNOWN_QUORUMS' || report?.obstacleDiagnosis?.code === 'UNKNOWN_QUORUMS';
 
 const hasSwitched = ({ told }: GroupView): boolean => [...told.values()].some(({ activeProtocol }) => activeProtocol !== undefined);

@@ -158,7 +158,7 @@ export const pendingMemberChanges: Check = ({ groups }) => [
 ];
 
 const leadersAwaitedIn = ({ leader = '', told: reports }: GroupView): readonly string[] | undefined =>
-  reports.get(leader)?.changeAwaitsLeaders as readonly string[] | undefined;
+  reports.get(leader)?.changeAwaitsLeaders;
 
 const changesAwaitingLeaders = (groups: readonly GroupView[]): readonly Finding[] =>
   [...groupByValue(groups.map((group) => [group.name, JSON.stringify(leadersAwaitedIn(group) ?? [])] as const))].flatMap(([key, names]) => {

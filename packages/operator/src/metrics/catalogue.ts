@@ -1,4 +1,4 @@
-import type { Durations, GroupStatus, Measures, NodeStatus } from '@synod/core';
+import type { ClosedGroupStatus, Durations, Measures, NodeStatus } from '@synod/core';
 import type { DurableActorsStatus } from '@synod/durable-actors';
 import { bottlenecksOf } from '../bottlenecks.js';
 import { isPlacedElsewhere } from '../group-placement.js';
@@ -44,9 +44,9 @@ export interface HistogramMetric extends MetricDescriptor {
 export type Metric = ScalarMetric | HistogramMetric;
 
 const perGroup =
-  (value: (group: GroupStatus, node: NodeStatus) => number | undefined) =>
+  (value: (group: ClosedGroupStatus, node: NodeStatus) => number | undefined) =>
   ({ status }: MetricsSnapshot): readonly Value[] =>
-    Object.entries(status.groups).flatMap(([group, each]) => {
+    Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, each]) => {
       const found = value(each, status);
       return found === undefined ? [] : [{ labels: { group }, value: found }];
     });
@@ -96,7 +96,7 @@ const pluginCounts: ScalarMetric['read'] = ({ measures }) =>
 
 /** Reads the gauges of plug-ins that are finite numbers or booleans. */
 const pluginValues: ScalarMetric['read'] = ({ status }) =>
-  Object.entries(status.groups).flatMap(([group, { pluginGauges = {} }]) =>
+  Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, { pluginGauges = {} }]) =>
     Object.entries(pluginGauges).flatMap(([plugin, byRole]) =>
       Object.entries(byRole).flatMap(([role, gauges]) =>
         Object.entries(gauges)
@@ -187,12 +187,12 @@ export const METRICS: readonly Metric[] = [
     '1 if a condition for serving the group holds on this node, 0 if it fails; absent if this node cannot check it',
     ['group', 'check'],
     ({ status }) =>
-      Object.entries(status.groups).flatMap(([group, { verdict }]) =>
+      Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, { verdict }]) =>
         Object.entries(verdict?.checks ?? {}).map(([check, passed]) => ({ labels: { group, check }, value: passed ? 1 : 0 })),
       ),
   ),
   gauge('synod_group_outage', '1 while this node cannot serve writes to the group, with the cause', ['group', 'cause'], ({ status }) =>
-    Object.entries(status.groups).flatMap(([group, { verdict }]) =>
+    Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, { verdict }]) =>
       verdict?.cause === undefined ? [] : [{ labels: { group, cause: verdict.cause }, value: 1 }],
     ),
   ),
@@ -243,8 +243,8 @@ export const METRICS: readonly Metric[] = [
     'Chosen entries that a node has not executed, as reported to the leader',
     ['group', 'node'],
     ({ status }) =>
-      Object.entries(status.groups).flatMap(([group, { executed, chosen = 0 }]) =>
-        Object.entries((executed ?? {}) as Record<string, number>).map(([node, applied]) => ({
+      Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, { executed, chosen = 0 }]) =>
+        Object.entries(executed ?? {}).map(([node, applied]) => ({
           labels: { group, node },
           value: Math.max(0, chosen - applied),
         })),
@@ -269,7 +269,7 @@ export const METRICS: readonly Metric[] = [
     perGroup(({ waiting }) => number(waiting)),
   ),
   gauge('synod_group_overloaded', '1 while the group is overloaded on this node; otherwise absent', ['group', 'bottleneck'], ({ status }) =>
-    Object.entries(status.groups).flatMap(([group, each]) =>
+    Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, each]) =>
       bottlenecksOf(each).map((bottleneck) => ({ labels: { group, bottleneck }, value: 1 })),
     ),
   ),

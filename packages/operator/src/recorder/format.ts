@@ -1,4 +1,4 @@
-import type { GroupStatus, NodeStatus } from '@synod/core';
+import type { ClosedGroupStatus, NodeStatus } from '@synod/core';
 
 /** The marker that identifies a trace, in the `kind` field of its header. */
 export const KIND = 'synod trace';
@@ -25,7 +25,7 @@ export interface TraceHeader {
   readonly state: NodeStatus['state'];
   /** When the trace was written: `at` on the events' clock, in ms, and `time` on the wall clock, in ms since the epoch. */
   readonly clock: { readonly at: number; readonly time: number };
-  readonly groups: Readonly<Record<string, GroupStatus>>;
+  readonly groups: Readonly<Record<string, ClosedGroupStatus>>;
 }
 
 /** A node event in human-readable form, stored among the events of a trace. */

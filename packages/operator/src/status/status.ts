@@ -1,4 +1,5 @@
-import type { Member, Node, NodeStatus } from '@synod/core';
+import type { ClosedNodeStatus, Member, Node, NodeStatus } from '@synod/core';
+import { definedFields } from '@synod/core/text';
 import { whyNotReady } from '../readiness.js';
 import type { ActiveWarnings, Warning } from './active-warnings.js';
 import type { PastEvent, RecentEvents } from './recent-events.js';
@@ -18,6 +19,9 @@ export interface OperatorStatus extends NodeStatus {
   readonly events?: readonly PastEvent[];
 }
 
+/** The response as the tools read it: a misspelled field of a group is a compile error. */
+export type ClosedOperatorStatus = ClosedNodeStatus<OperatorStatus>;
+
 /** What the admin server tracks about its node over time, for `GET /status`: recent statistics, active warnings and the latest events. */
 export interface NodeHistory {
   readonly recent: StatsWindow;
@@ -31,13 +35,13 @@ export const statusOf = (node: Node, { recent, warnings, newest }: NodeHistory, 
   // Until the node has read its data, it knows only the configured members, which may be out of date.
   const members = status.state === 'running' ? { list: node.members.list(), leaving: node.members.leaving() } : undefined;
   const reason = notReady ?? whyNotReady(status);
-  return {
+  return definedFields<OperatorStatus>({
     ...status,
     time: Date.now(),
-    ...(members && { members }),
-    ...(reason !== undefined && { notReady: reason }),
+    members,
+    notReady: reason,
     lately: recent.stats,
     warnings: warnings.all,
     events: newest.all,
-  };
+  });
 };

@@ -1,4 +1,4 @@
-import type { GroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core';
 import type { DurableActorsStatus, StoreStats } from '@synod/durable-actors';
 import type { GroupView } from './cluster-view.js';
 
@@ -6,7 +6,7 @@ import type { GroupView } from './cluster-view.js';
 export type ActorStatus = StoreStats & Partial<DurableActorsStatus>;
 
 /** Returns undefined unless the node has a replica of a group of durable actors. */
-export const actorStatusOf = ({ durableActors }: GroupStatus): ActorStatus | undefined => durableActors as ActorStatus | undefined;
+export const actorStatusOf = ({ durableActors }: ClosedGroupStatus): ActorStatus | undefined => durableActors as ActorStatus | undefined;
 
 export type NodeActors = ActorStatus & { readonly node: string };
 

@@ -1,8 +1,8 @@
-import type { GroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core';
 import { type ConnectionDiagnosis, groupVerdict, legacyText, type Verdict } from '@synod/core/text';
 import { reportedVerdict } from '../reported-verdict.js';
 import type { Warning } from '../status/active-warnings.js';
-import type { OperatorStatus } from '../status/status.js';
+import type { ClosedOperatorStatus } from '../status/status.js';
 import type { AdminAddress } from './admin-address.js';
 import type { CliError } from './cli-error.js';
 import type { StatusResult } from './status-result.js';
@@ -11,7 +11,7 @@ import type { StatusResult } from './status-result.js';
 export interface NodeView {
   readonly name: string;
   /** The node's own status. Absent if the node was not queried or did not respond. */
-  readonly status?: OperatorStatus;
+  readonly status?: ClosedOperatorStatus;
   readonly place?: AdminAddress;
   readonly clock?: { readonly least: number; readonly most: number };
   /** True if the node's operator port accepts connections but does not respond, because its process is suspended or overloaded. */
@@ -34,7 +34,7 @@ export interface GroupView {
   /** Number of chosen entries that each node has not executed yet. */
   readonly behind: ReadonlyMap<string, number>;
   /** The group's status as reported by each responding node. */
-  readonly told: ReadonlyMap<string, GroupStatus & { readonly verdict: Verdict }>;
+  readonly told: ReadonlyMap<string, ClosedGroupStatus & { readonly verdict: Verdict }>;
 }
 
 /** A view of the whole cluster, merged from the status responses of its nodes. */
@@ -82,11 +82,11 @@ export const isHanging = ({ problem }: ClusterView['silent'][number]): boolean =
  */
 const reachabilityOf = (
   name: string,
-  statuses: readonly OperatorStatus[],
+  statuses: readonly ClosedOperatorStatus[],
   isPresumedUp: (name: string) => boolean,
 ): Pick<NodeView, 'heardBy' | 'missedBy'> => {
   const others = statuses.filter(({ node, state }) => node !== name && state === 'running');
-  const canReach = ({ peers, members }: OperatorStatus): boolean => {
+  const canReach = ({ peers, members }: ClosedOperatorStatus): boolean => {
     if (peers[name] === 'connected') return true;
     if (peers[name] === 'disconnected' || members?.list.find(({ node }) => node === name)?.answers === false) return false;
     return isPresumedUp(name);
@@ -102,7 +102,7 @@ const reachabilityOf = (
   };
 };
 
-const groupOf = (name: string, statuses: readonly OperatorStatus[]): GroupView => {
+const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): GroupView => {
   const reports: GroupView['told'] = new Map(
     statuses.flatMap(({ node, state, groups: { [name]: report } }) =>
       report === undefined ? [] : [[node, { ...report, verdict: reportedVerdict(report, state) }] as const],
@@ -114,9 +114,9 @@ const groupOf = (name: string, statuses: readonly OperatorStatus[]): GroupView =
     .sort(([, a], [, b]) => (b.chosen ?? 0) - (a.chosen ?? 0));
   const [, best] = withLeader.find(([node, { leader }]) => node === leader) ?? withLeader[0] ?? [];
   const chosen = [...reports.values()].reduce<number | undefined>((max, each) => highest(max, each.chosen), undefined);
-  const executed = new Map(Object.entries((best?.executed ?? {}) as Readonly<Record<string, number>>));
+  const executed = new Map(Object.entries(best?.executed ?? {}));
   for (const [node, { applied }] of reports) if (applied !== undefined) executed.set(node, applied);
-  const newest = [...reports.values()].reduce<GroupStatus | undefined>(
+  const newest = [...reports.values()].reduce<ClosedGroupStatus | undefined>(
     (max, each) => ((each.membersVersion ?? 0) > (max?.membersVersion ?? -1) ? each : max),
     undefined,
   );

@@ -1,4 +1,4 @@
-import type { OperatorStatus } from '../status/status.js';
+import type { ClosedOperatorStatus } from '../status/status.js';
 import { HUNG_PROCESS_ADVICE } from '../text/format.js';
 import type { AdminAddress } from './admin-address.js';
 import { jsonFrom, sendRequest } from './admin-http-client.js';
@@ -27,7 +27,7 @@ export const fetchStatuses = async (addresses: readonly AdminAddress[], signal?:
 export const fetchStatus = async (address: AdminAddress, signal?: AbortSignal): Promise<StatusResult> => {
   const startedAt = Date.now();
   try {
-    const status = await jsonFrom<OperatorStatus>(address, await sendRequest(address, '/status', signal && { signal }));
+    const status = await jsonFrom<ClosedOperatorStatus>(address, await sendRequest(address, '/status', signal && { signal }));
     const { time = startedAt } = status;
     return { place: address, status, clock: { least: time - Date.now(), most: time - startedAt } };
   } catch (error) {

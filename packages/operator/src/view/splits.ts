@@ -11,9 +11,7 @@ export const saveFailuresOf = ({ told }: GroupView): ReadonlyMap<string, string>
 
 /** Returns the latest comparison without a majority that a node reports. Nodes of Synod 0.7 and earlier report none. */
 export const splitOf = ({ told }: GroupView): SplitStatus | undefined =>
-  [...told.values()]
-    .flatMap(({ split }) => (split as SplitStatus | undefined) ?? [])
-    .sort((a, b) => b.at - a.at || a.missing.length - b.missing.length)[0];
+  [...told.values()].flatMap(({ split }) => split ?? []).sort((a, b) => b.at - a.at || a.missing.length - b.missing.length)[0];
 
 /** Describes in full sentences which nodes agree, and the first difference. */
 export const formatSplit = ({ at, states, copies, missing, difference }: SplitStatus): string =>

@@ -1,4 +1,4 @@
-import type { GroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core';
 
 /** The figures of a group of durable actors. */
 export interface ActorTotals {
@@ -10,7 +10,7 @@ export interface ActorTotals {
 }
 
 /** Combines the nodes' reports of one group. Each node counts its own turns, and the most advanced replica provides the rest. */
-export const actorTotalsOf = (reports: readonly GroupStatus[]): ActorTotals | undefined => {
+export const actorTotalsOf = (reports: readonly ClosedGroupStatus[]): ActorTotals | undefined => {
   const totals = reports
     .toSorted((a, b) => (b.applied ?? 0) - (a.applied ?? 0))
     .flatMap(({ durableActors }) => (durableActors as ActorTotals | undefined) ?? []);

@@ -1,4 +1,4 @@
-import type { CliError, HistoryResponse, OperatorStatus } from '@synod/operator/browser';
+import type { CliError, ClosedOperatorStatus, HistoryResponse } from '@synod/operator/browser';
 
 /** The first message of the feed: the node that serves it, and the admin addresses of the others. */
 export interface NodesMessage {
@@ -11,7 +11,7 @@ export interface StatusMessage {
   readonly node: string;
   readonly asked: number;
   readonly answered: number;
-  readonly status: OperatorStatus;
+  readonly status: ClosedOperatorStatus;
 }
 
 /** A feed message with a node's metrics history of the last hour. */

@@ -1,10 +1,10 @@
 import {
   CliError,
+  type ClosedOperatorStatus,
   type ClusterView,
   EXIT,
   type Finding,
   findingsOf,
-  type OperatorStatus,
   type PastEvent,
   type StatusResult,
   viewOf,
@@ -86,7 +86,7 @@ export class LiveViewBuilder {
     };
   }
 
-  get #own(): OperatorStatus | undefined {
+  get #own(): ClosedOperatorStatus | undefined {
     const answer = this.#nodes && this.#answers.get(this.#nodes.self);
     return answer && 'status' in answer ? answer.status : undefined;
   }

@@ -1,4 +1,4 @@
-import type { GroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core';
 import type { ClusterView } from '@synod/operator/browser';
 
 /**
@@ -15,13 +15,13 @@ export const withNewestLeaders = (clusterView: ClusterView): ClusterView => ({
   }),
 });
 
-const compareBallots = (a: GroupStatus, b: GroupStatus): number => {
+const compareBallots = (a: ClosedGroupStatus, b: ClosedGroupStatus): number => {
   const [[eraA, roundA], [eraB, roundB]] = [parseBallot(a), parseBallot(b)];
   return eraA - eraB || roundA - roundB;
 };
 
 /** Parses a ballot into its era (membership configuration number) and round. It is formatted as `3.a`, or as `2:3.a` in era 2. */
-const parseBallot = ({ ballot }: GroupStatus): readonly [number, number] => {
+const parseBallot = ({ ballot }: ClosedGroupStatus): readonly [number, number] => {
   const [, era = 0, round = 0] = /^(?:(\d+):)?(\d+)\./.exec(String(ballot)) ?? [];
   return [Number(era), Number(round)];
 };

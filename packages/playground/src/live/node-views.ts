@@ -1,4 +1,4 @@
-import type { GroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core';
 import { countText, isUp, msText, type NodeView as SeenNode } from '@synod/operator/browser';
 import { UNSEEN } from '../history/initial-node-view.js';
 import type { NodeView, StatusLine } from '../history/node-view-builder.js';
@@ -29,7 +29,7 @@ const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | unde
     return { idle: problems.has(name) ? 'up, no status' : 'up' };
   }
   if (status.state !== 'running') return { state: 'down', down: status.state };
-  const { leader, ballot, phase, noVote }: Partial<GroupStatus> = (group !== undefined && status.groups[group]) || {};
+  const { leader, ballot, phase, noVote }: Partial<ClosedGroupStatus> = (group !== undefined && status.groups[group]) || {};
   if (leader === name) return groupView?.leader === name ? { leading: 'leads', ballot: String(ballot) } : { idle: 'stale leader' };
   if (CAMPAIGN_PHASES.includes(phase)) return { leading: 'stands', ballot: 'votes' };
   if (noVote !== undefined) return { idle: 'cannot vote' };

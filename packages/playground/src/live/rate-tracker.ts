@@ -1,4 +1,4 @@
-import { isSyncInflatedByLag, type OperatorStatus } from '@synod/operator/browser';
+import { type ClosedOperatorStatus, isSyncInflatedByLag } from '@synod/operator/browser';
 
 /** Window in ms over which rates are computed. A shorter one makes the numbers jump, and a longer one makes them lag. */
 const RATE_WINDOW_MS = 3_000;
@@ -33,7 +33,7 @@ const NONE: Sum = { count: 0, sum: 0 };
 export class RateTracker {
   readonly #sums = new Map<string, readonly Sums[]>();
 
-  onStatus(node: string, { time, lately, durations }: OperatorStatus): void {
+  onStatus(node: string, { time, lately, durations }: ClosedOperatorStatus): void {
     const now = { time, commands: lately.commands ?? {}, syncs: durations?.sync ?? NONE, lags: durations?.lag ?? NONE };
     const before = (this.#sums.get(node) ?? []).filter((sums) => sums.time > time - RATE_WINDOW_MS && sums.syncs.count <= now.syncs.count);
     this.#sums.set(node, [...before, now]);

@@ -1,4 +1,4 @@
-import type { GroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core';
 import type { Backend } from './backend-interface.js';
 
 /**
@@ -17,13 +17,13 @@ const FAST_PROBE_MS = 1_000;
  */
 const MAX_PROBES_NEEDED = 8;
 
-const isCutOff = ({ leader, obstacle }: GroupStatus): boolean => leader === undefined && obstacle !== undefined;
+const isCutOff = ({ leader, obstacle }: ClosedGroupStatus): boolean => leader === undefined && obstacle !== undefined;
 
 /** The backlog of the whole group is no reason to use another node, whose clients would wait for it too. */
-const isCatchingUp = (group: GroupStatus): boolean => group.catchingUp !== undefined && !group.hasGroupBacklog;
+const isCatchingUp = (group: ClosedGroupStatus): boolean => group.catchingUp !== undefined && !group.hasGroupBacklog;
 
 /** True if the node's own queues explain a late probe. Disconnecting its clients would only move the load to the next node. */
-const isOverloaded = (group: GroupStatus): boolean => Number(group.readQueueMs) >= FAST_PROBE_MS || group.hasGroupBacklog === true;
+const isOverloaded = (group: ClosedGroupStatus): boolean => Number(group.readQueueMs) >= FAST_PROBE_MS || group.hasGroupBacklog === true;
 
 /**
  * Health check that decides whether this node serves Redis clients. The node's status is not enough: a node that has just started or
@@ -113,7 +113,7 @@ export class AvailabilityCheck {
     this.#probesNeeded = Math.min(this.#probesNeeded + 1, MAX_PROBES_NEEDED);
   }
 
-  get #group(): GroupStatus {
+  get #group(): ClosedGroupStatus {
     return this.backend.status().groups[this.backend.group] ?? { roles: [] };
   }
 }

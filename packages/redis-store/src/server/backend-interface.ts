@@ -1,4 +1,4 @@
-import type { LogClient, Members, NodeStatus } from '@synod/core';
+import type { ClosedNodeStatus, LogClient, Members } from '@synod/core';
 import type { StoreMemory } from '../memory/store-memory.js';
 import type { ProtocolName } from '../protocol-name.js';
 import type { LocalListeners } from '../store/local-listeners.js';
@@ -26,7 +26,7 @@ export interface Backend {
   /** The node's memory budget; absent if the store does not manage it. */
   readonly memory?: Pick<StoreMemory, 'budgetBytes' | 'heapLimitBytes' | 'isFull' | 'replica'>;
   /** Returns the node's status, which may lack the state's current digest. */
-  status(): NodeStatus;
+  status(): ClosedNodeStatus;
   /** Returns the reason why the other nodes do not let this node vote, if they have reported one. */
   refusal(): string | undefined;
 }

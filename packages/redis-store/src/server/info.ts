@@ -1,4 +1,4 @@
-import type { GroupStatus, NodeDurations, NodeStatus } from '@synod/core';
+import type { ClosedGroupStatus, ClosedNodeStatus, NodeDurations } from '@synod/core';
 import { oneLine } from '@synod/core/text';
 import { withCliCommands } from '../operator/rewrite-api-hints.js';
 import type { ProtocolName } from '../protocol-name.js';
@@ -11,7 +11,7 @@ import { KEEP_ALIVE_SECONDS, type ServerSettings } from './settings.js';
 
 /** The data from which the reply to INFO is built. */
 export interface InfoSource {
-  readonly status: NodeStatus;
+  readonly status: ClosedNodeStatus;
   /** The replication protocol. Default: Multi-Paxos. */
   readonly protocol?: ProtocolName | undefined;
   readonly group: string;
@@ -57,7 +57,7 @@ const memoryFields = ({ status, memory }: InfoSource): Record<string, unknown> =
 /** Formats the requested sections of INFO as Redis tools expect them. Every serving node accepts writes, so it reports `role:master`. */
 export const infoText = (source: InfoSource, sectionNames: readonly string[]): string => {
   const { status, protocol = 'multi-paxos', group, keyspaces } = source;
-  const groupStatus: GroupStatus = status.groups[group] ?? { roles: [] };
+  const groupStatus: ClosedGroupStatus = status.groups[group] ?? { roles: [] };
   const { leader, ballot, fast, lease, chosen, applied, roles, activeProtocol, switchWaitsFor, holdsFastVotes } = groupStatus;
   const obstacle = obstacleToVoting(groupStatus, source.refusal);
   const uptime = Math.floor((source.now - source.startedAt) / 1000);
@@ -135,7 +135,7 @@ const roleOf = (node: string, leader: string | undefined, protocol: ProtocolName
 };
 
 /** Returns the reason why the node cannot vote, or undefined if it can. */
-const obstacleToVoting = ({ roles, formed, admitted, noVote }: GroupStatus, refusal: string | undefined): string | undefined => {
+const obstacleToVoting = ({ roles, formed, admitted, noVote }: ClosedGroupStatus, refusal: string | undefined): string | undefined => {
   if (!roles.includes('acceptor')) return 'it has no acceptor';
   if (noVote !== undefined) return noVote;
   if (admitted === true) return undefined;

@@ -13,6 +13,7 @@ import {
   UpgradingAdmission,
 } from '@synod/core/consensus';
 import { type Command, sizeOf, upgradeFrom } from '../command.js';
+import type { AcceptorGauges } from '../gauges.js';
 import type {
   AcceptorMessage,
   BroadcastProbeRequest,
@@ -374,7 +375,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   #updateGauges(): void {
     updateGauges(this.context.gauges, this.placement, this.#log);
-    if (this.#isValue) this.context.gauges.valueFormat = this.#log.isUpgraded ? 8 : 7;
+    const gauges: AcceptorGauges = this.context.gauges;
+    if (this.#isValue) gauges.valueFormat = this.#log.isUpgraded ? 8 : 7;
     if (!this.context.tracing) return;
     const same = this.#leadership?.matchesBeyondChosen ?? [];
     if (same.length > 0) this.effects.trace({ event: 'count', view: this.#log.viewState.view, same });

@@ -1,13 +1,12 @@
+import type { AcceptorGauges } from '../gauges.js';
 import { leaderOf, type Placement } from '../view-quorums.js';
 import type { SpeculativeLog } from './speculative-log.js';
-
-type Gauges = Record<string, unknown>;
 
 /**
  * Updates the acceptor's status values (gauges): its view and leader, and how many commands are chosen, executed, retained and rolled back.
  */
 export const updateGauges = (
-  gauges: Gauges,
+  gauges: AcceptorGauges,
   placement: Placement,
   { history, viewState, chosen, rolledBackCount: takenBack }: SpeculativeLog,
 ): void => {
@@ -22,7 +21,7 @@ export const updateGauges = (
 };
 
 /** Sets the `silence` gauge if too many members are silent: without a majority, nothing can be chosen in any view. */
-export const updateSilenceGauge = (gauges: Gauges, { members, majority }: Placement, silent: readonly string[]): void => {
+export const updateSilenceGauge = (gauges: AcceptorGauges, { members, majority }: Placement, silent: readonly string[]): void => {
   const isMajority = members.length - silent.length >= majority;
   gauges.silence = isMajority
     ? undefined

@@ -10,6 +10,7 @@ import {
 } from '@synod/core/consensus';
 import { type Command, sizeOf, withCopiedPayloads } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
+import type { AcceptorGauges } from '../gauges.js';
 import type { SpeculativeMessage, StartView } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
 import {
@@ -110,7 +111,7 @@ export class SpeculativeLog {
   }
 
   start(): void {
-    this.context.gauges.saving = true;
+    this.#gauges.saving = true;
     this.#execution.executeRemaining(this.history);
   }
 
@@ -254,11 +255,11 @@ export class SpeculativeLog {
     // than `length` commands, which would otherwise trigger another write.
     this.#finalLength = 0;
     if (this.#savedLength < length) this.#save(this.freeze());
-    else this.context.gauges.saving = false;
+    else this.#gauges.saving = false;
   }
 
   *#trackSaveProgress(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
-    const { gauges } = this.context;
+    const gauges = this.#gauges;
     for (const piece of pieces) {
       gauges.saveProgress = Number(gauges.saveProgress ?? 0) + piece.length;
       yield piece;
@@ -280,5 +281,9 @@ export class SpeculativeLog {
 
   #trace(event: SpeculativeEvent): void {
     this.effects.trace(event);
+  }
+
+  get #gauges(): AcceptorGauges {
+    return this.context.gauges;
   }
 }

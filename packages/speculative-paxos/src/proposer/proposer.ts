@@ -11,6 +11,7 @@ import {
   tracesAt,
 } from '@synod/core/consensus';
 import type { Command } from '../command.js';
+import type { ProposerGauges } from '../gauges.js';
 import type { BroadcastProbeReply, ClockReading, Executed, HelloReply, ProposerMessage, SpeculativeMessage } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
 import { leaderOf, type Placement } from '../view-quorums.js';
@@ -58,7 +59,7 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   start(): void {
-    this.context.gauges.waiting = 0;
+    this.#gauges.waiting = 0;
   }
 
   submit(message: SubmitCall): void {
@@ -185,12 +186,16 @@ export class Proposer implements Role<ProposerMessage> {
 
   #scheduleRetryCheck(): void {
     const { size } = this.#calls;
-    this.context.gauges.waiting = size;
+    this.#gauges.waiting = size;
     if (size > 0) this.effects.startTimer('look', this.options.retry / 4, { kind: 'look' });
   }
 
   #observeView(view: number): void {
     this.#view = Math.max(this.#view, view);
+  }
+
+  get #gauges(): ProposerGauges {
+    return this.context.gauges;
   }
 }
 

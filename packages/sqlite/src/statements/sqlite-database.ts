@@ -1,3 +1,4 @@
+import type { ClosedGroups } from '@synod/core';
 import {
   ConfigurationError,
   type Group,
@@ -91,7 +92,7 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
   #clientOn(node: Node): StatementClient {
     let client = this.#clients.get(node);
     if (client !== undefined) return client;
-    const logFormat = (): number => Number(node.status().groups[this.group.name]?.format ?? 1);
+    const logFormat = (): number => Number((node.status().groups as ClosedGroups)[this.group.name]?.format ?? 1);
     client = new StatementClient(node.id, node.of(this.group) as StatementLog, this.#optionsOn(node), logFormat);
     this.#clients.set(node, client);
     // This completes when the node stops. An in-memory replica is not closed then, and would leave its child processes running.

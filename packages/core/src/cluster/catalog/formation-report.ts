@@ -1,4 +1,4 @@
-import type { Gauges } from '../../status/role-gauges.js';
+import type { ObservedRoles } from '../../status/log-gauges.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import type { FormationReport, UnformedGroup } from '../messages/catalog.js';
@@ -6,7 +6,7 @@ import type { GroupMembers } from '../messages/directory.js';
 
 /** The local state from which a `FormationReport` is built. */
 export interface FormationSource {
-  gaugesOf(group: ResolvedGroup): Gauges;
+  gaugesOf(group: ResolvedGroup): ObservedRoles;
   /** Returns the groups of which this node has data, although its program lacks them. */
   retiredGroups(): readonly string[];
 }
@@ -27,7 +27,7 @@ export const formationReportOf = (
     if (membership === undefined) {
       const gauges = source.gaugesOf(resolved);
       if (!protocol.roles.some(({ name }) => name === 'acceptor') || hasSeenFormed(gauges)) continue;
-      const registered = (gauges.acceptor?.registeredNodes ?? []) as readonly string[];
+      const registered = gauges.acceptor?.registeredNodes ?? [];
       unformedGroups.push({ name: group.name, voters: topology.playing('acceptor'), registered });
       continue;
     }
@@ -42,6 +42,6 @@ export const formationReportOf = (
 };
 
 /** An acceptor that does not report whether its group has formed, as in a custom protocol, counts as formed. */
-const hasSeenFormed = (gauges: Gauges): boolean =>
+const hasSeenFormed = (gauges: ObservedRoles): boolean =>
   (gauges.acceptor !== undefined && gauges.acceptor.isGroupFormed !== false) ||
   Object.values(gauges).some(({ chosen = 0, applied = 0 }) => chosen > 0 || applied > 0);

@@ -1,6 +1,6 @@
 import { hasRole } from '../../consensus/membership/configuration-helpers.js';
 import type { Member } from '../../replication/log/membership.js';
-import type { RoleGauges } from '../../status/role-gauges.js';
+import type { ObservedGauges } from '../../status/log-gauges.js';
 import type { RemoteReplicas } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import type { MemoryReports } from './memory-reports.js';
@@ -19,7 +19,7 @@ export class GroupReplicas implements RemoteReplicas {
     private readonly self: string,
     private readonly group: ResolvedGroup,
     private readonly reports: MemoryReports,
-    private readonly gaugesOf: (role: string) => Readonly<RoleGauges>,
+    private readonly gaugesOf: (role: string) => ObservedGauges,
   ) {
     this.#replicaRole = group.protocol.roles.find(({ savesState }) => savesState)?.name;
   }
@@ -32,7 +32,7 @@ export class GroupReplicas implements RemoteReplicas {
   members(): readonly MemberRoles[] {
     const { group, topology, protocol } = this.group;
     return (
-      (this.gaugesOf(protocol.entry).memberRoles as readonly MemberRoles[] | undefined) ??
+      this.gaugesOf(protocol.entry).memberRoles ??
       this.reports.peers.directory?.groups.find((each) => each.group === group.name)?.membership.newest.members ??
       topology.nodes.map((node) => ({ node, roles: topology.roles(node) }))
     );

@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import { StorageError } from '../../errors.js';
+import type { EnrolmentGauges } from '../../status/built-in-gauges.js';
 import type { Diagnosed, ObstacleDiagnosis } from '../../status/diagnosis-codes.js';
 import { emitEvent } from '../../status/events.js';
 import { lagAllowanceMs } from '../lag-timeout-extension.js';
@@ -201,7 +202,7 @@ export class Enrolment {
    * bootstrapped (`GroupStatus.isNew`).
    */
   #updateGauges(): void {
-    const { gauges } = this.context;
+    const gauges: EnrolmentGauges = this.context.gauges;
     gauges.unformed = !this.#granted && !this.#refused && this.#mayBeNew && this.#formed.size === 0;
     const obstacle = this.#blockedReason();
     gauges.obstacle = obstacle?.text;

@@ -1,7 +1,7 @@
 import { ConfigurationError } from '../../errors.js';
 import { type Codec, msgpack } from '../../replication/codec.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
-import type { Gauges } from '../../status/role-gauges.js';
+import type { ProtocolStatus } from '../../status/closed-status.js';
 import type { ProtocolPart } from '../../wiring/group.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { admitted } from '../enrolment/voter-admission.js';
@@ -83,7 +83,7 @@ export const register = <State>(parts: RegisterParts<State> = {}): ProtocolPart<
       validate: (topology) => needRoles(topology, ['proposer', 'acceptor'], 'a register'),
       fingerprint: () => `${quorum.fingerprint} proposers(${proposers.join(',')}) ${options.valueBytes}`,
       client: (port) => client<State>(port, options),
-      status: ({ caller, acceptor, proposer }: Gauges) => ({ ...caller, ...acceptor, ...proposer }),
+      status: ({ caller, acceptor, proposer }): ProtocolStatus => ({ ...caller, ...acceptor, ...proposer }),
     }),
   });
 };

@@ -2,6 +2,7 @@ import type { ActorContext } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import { exposeGauges } from '../../actor/expose-computed-gauges.js';
+import type { StateTransferGauges } from '../../status/built-in-gauges.js';
 import { ChunkAssembler, fragmentsOf } from './chunk-assembler.js';
 import type { NextStatePart, StatePart } from './messages.js';
 
@@ -149,7 +150,8 @@ export class StateTransfers {
     this.#sender = new StateSender(effects);
     this.#receiver = new StateReceiver(effects, context, PART_TIMEOUT_FACTOR * retry);
     const isCopyingState = (): true | undefined => this.#receiver.bytes !== undefined || undefined;
-    if (context.gauges !== undefined) exposeGauges(context.gauges, { catchingUp: () => this.#catchUpStatus, isCopyingState });
+    if (context.gauges !== undefined)
+      exposeGauges<StateTransferGauges>(context.gauges, { catchingUp: () => this.#catchUpStatus, isCopyingState });
   }
 
   get #catchUpStatus(): string | undefined {

@@ -1,4 +1,4 @@
-import type { Gauges } from '../../status/role-gauges.js';
+import type { ProtocolStatus } from '../../status/closed-status.js';
 import type { ProtocolPart } from '../../wiring/group.js';
 import type { Topology } from '../../wiring/topology.js';
 import { admitted } from '../enrolment/voter-admission.js';
@@ -78,7 +78,7 @@ export const synod = <Value>(parts: SynodParts<Value> = {}): ProtocolPart<SynodC
       fingerprint: () =>
         `${quorum.fingerprint} ${learning === 'all' ? learning : `distinguished(${[...learning.distinguished].sort().join(',')})`}`,
       client: (port) => decreeClient(port, options, codec),
-      status: ({ acceptor, proposer, learner }: Gauges) => ({ ...acceptor, ...proposer, ...learner }),
+      status: ({ acceptor, proposer, learner }): ProtocolStatus => ({ ...acceptor, ...proposer, ...learner }),
     }),
   });
 };

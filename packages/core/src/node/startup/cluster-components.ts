@@ -14,6 +14,7 @@ import { HEARTBEAT_WIRE } from '../../cluster/messages/heartbeat.js';
 import { MISSING_GROUPS } from '../../cluster/messages/missing-groups.js';
 import { NODE_METADATA, type ReportMemory } from '../../cluster/messages/node-metadata.js';
 import { codecOf } from '../../cluster/network/frame-router.js';
+import type { ObservedGauges } from '../../status/log-gauges.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { FrameCodec } from '../../transport/frame-codec.js';
 import { isMemberOrJoining } from '../../wiring/resolved-group.js';
@@ -39,7 +40,7 @@ export const createClusterIdentity = (
     new KnownVoters(
       identity.topology,
       () => peers.directory,
-      () => groups.map(({ group }) => system().gauges(addresses.of(identity.self, group.name, 'learner')).format),
+      () => groups.map(({ group }) => (system().gauges(addresses.of(identity.self, group.name, 'learner')) as ObservedGauges).format),
     ),
     storedBootstrapSet(recovered),
     peers,

@@ -1,4 +1,5 @@
 import { type SchedulerLike, timer, type Unsubscribable } from 'rxjs';
+import { definedFields } from '../../status/defined-fields.js';
 import { senderOf } from '../../transport/frame-codec.js';
 import type { TransportSwap, TransportSwapStatus } from '../../transport/transport-swap-interface.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
@@ -85,7 +86,7 @@ export class SwapMonitor implements TransportSwap {
     const { step, from, to } = this.plan;
     const members = this.#otherMembers();
     const waiting = this.#checkStep();
-    return {
+    return definedFields<TransportSwapStatus>({
       step,
       from: from.kind ?? 'the old transport',
       to: to.kind ?? 'the new transport',
@@ -93,8 +94,8 @@ export class SwapMonitor implements TransportSwap {
       clientsOnOld: [...this.#peers].flatMap(([node, { side, signalled }]) =>
         side === 'from' && signalled === undefined && !members.includes(node) ? [node] : [],
       ),
-      ...(waiting !== undefined && { waiting: `this node is at step ${step} of a transport swap, but ${waiting}` }),
-    };
+      waiting: waiting !== undefined ? `this node is at step ${step} of a transport swap, but ${waiting}` : undefined,
+    });
   }
 
   /** Returns why this node's step is not confirmed, or confirms it. */

@@ -1,6 +1,6 @@
 import { defer, EMPTY, ignoreElements, lastValueFrom, type Observable, type SchedulerLike } from 'rxjs';
 import type { ChangeProgress, Member, Members } from '../../api/members.js';
-import type { NodeStatus } from '../../api/node-status.js';
+import type { ClosedNodeStatus } from '../../api/node-status.js';
 import type { CatalogChannel } from '../../cluster/catalog/catalog-channel.js';
 import { fixedMembers, GroupRefusedError } from '../../cluster/catalog/change-status.js';
 import { type ChangeContext, ClusterMembershipChange } from '../../cluster/catalog/cluster-membership-change.js';
@@ -22,7 +22,7 @@ import { ALL_ROLES } from '../../wiring/topology.js';
 
 /** The view of the local node that `node.members` needs to answer membership queries. */
 export interface MembersContext extends FormationSource {
-  status(): Pick<NodeStatus, 'node' | 'groups' | 'peers' | 'transport'>;
+  status(): Pick<ClosedNodeStatus, 'node' | 'groups' | 'peers' | 'transport'>;
   /** Returns this node's name, its cluster's name, and the cluster's initial nodes and roles (topology). */
   identity(): NodeIdentity;
   readonly peers: PeerTable;

@@ -18,6 +18,7 @@ import type { Address } from '../../actor/address.js';
 import type { TransferLeadershipOptions } from '../../api/admin-options.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { RefusedError } from '../../errors.js';
+import type { ObservedGauges } from '../../status/log-gauges.js';
 import { oneLine } from '../../text/sanitize-line.js';
 import type { SaveState, TransferBlockedReason, TransferLeadership } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
@@ -125,7 +126,7 @@ const saveSnapshots$ = (node: AdminContext): Observable<never> =>
     let last = { progress: 0, poll: 0 };
     return timer(0, LEADER_POLL_INTERVAL_MS, scheduler).pipe(
       takeWhile((poll) => {
-        const gauges = saving.map((role) => system.gauges(role));
+        const gauges = saving.map((role): ObservedGauges => system.gauges(role));
         const progress = gauges.reduce((sum, { saving, saveProgress = 0 }) => sum + Number(saveProgress) + (saving ? 0 : 1), 0);
         if (progress !== last.progress) last = { progress, poll };
         // Measure the time without snapshot progress in polls, not on the clock, so that a pause of the whole process does not look like a
@@ -141,7 +142,8 @@ const ledBy = (node: AdminContext, groups: readonly ResolvedGroup[]): readonly R
 
 const blockedReasons = (node: AdminContext, group: ResolvedGroup, request: TransferLeadership): readonly (string | undefined)[] =>
   rolesThatLead(node, group).map((role) => {
-    const blockedReason = node.system.gauges(role).whyStays as TransferBlockedReason | undefined;
+    const gauges: ObservedGauges = node.system.gauges(role);
+    const blockedReason = gauges.whyStays as TransferBlockedReason | undefined;
     // Some protocols' leaders do not report why a transfer is blocked; they step down immediately or not at all. Use a default reason.
     return blockedReason === undefined ? 'no other eligible node responds' : blockedReason(request);
   });

@@ -1,5 +1,8 @@
-import type { BriefStatus, GroupStatus } from '../../status/group-status.js';
-import type { Gauges } from '../../status/role-gauges.js';
+import type { NodeInternalGauges, StatusGauges } from '../../status/built-in-gauges.js';
+import type { ClosedGroupStatus, ProtocolStatus } from '../../status/closed-status.js';
+import type { BriefStatus } from '../../status/group-status.js';
+import type { ObservedGauges, ObservedRoles } from '../../status/log-gauges.js';
+import { type GaugeNames, reportedGauges } from '../../status/reported-gauges.js';
 import type { Verdict } from '../../status/verdict.js';
 import { isMemberOrJoining, type ResolvedGroup, rolesOn } from '../../wiring/resolved-group.js';
 import { clientObstacle } from './client-obstacle.js';
@@ -7,18 +10,20 @@ import type { GroupStatusInputs } from './group-status-inputs.js';
 import { verdictOf } from './group-verdict.js';
 import { unavailableReason } from './unavailable-reason.js';
 
+/** The node derives its own obstacle from that of the protocol. */
+const INTERNAL_TO_NODE: GaugeNames<NodeInternalGauges & StatusGauges<'obstacle' | 'obstacleDiagnosis'>> = {
+  obstacle: true,
+  obstacleDiagnosis: true,
+  unformed: true,
+  stalled: true,
+  isGroupFormed: true,
+  registeredNodes: true,
+};
+
 /** Returns a group's status, built from the gauges of its roles on this node. */
-export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): GroupStatus => {
+export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): ClosedGroupStatus => {
   const gauges = gaugesOf(resolved, groupStatusInputs);
-  const {
-    obstacle: _,
-    obstacleDiagnosis: __,
-    unformed: ___,
-    stalled: ____,
-    isGroupFormed: _____,
-    registeredNodes: ______,
-    ...status
-  } = resolved.protocol.status(gauges);
+  const status = reportedGauges(resolved.protocol.status(gauges), INTERNAL_TO_NODE);
   const { obstacle, obstacleDiagnosis = { code: 'UNAVAILABLE' }, verdict } = briefStatusOf(resolved, groupStatusInputs, gauges);
   const lackedBy = obstacle === undefined ? [] : nodesLacking(resolved, groupStatusInputs);
   // A node that is cut off would take the other replicas for silent.
@@ -28,10 +33,11 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
     protocol: resolved.protocol.name,
     roles: Object.keys(gauges),
     verdict,
-    ...(obstacle !== undefined && { obstacle, obstacleDiagnosis }),
-    ...((obstacleDiagnosis.code === 'AWAITING_REMOVED_NODES' || isNew(gauges, groupStatusInputs)) && { isNew: true }),
-    ...(lackedBy.length > 0 && { lackedBy }),
-    ...(clientsRefusedBy.length > 0 && { clientsRefusedBy }),
+    ...(obstacle !== undefined && ({ obstacle, obstacleDiagnosis } satisfies ProtocolStatus)),
+    ...((obstacleDiagnosis.code === 'AWAITING_REMOVED_NODES' || isNew(gauges, groupStatusInputs)) &&
+      ({ isNew: true } satisfies ProtocolStatus)),
+    ...(lackedBy.length > 0 && ({ lackedBy } satisfies ProtocolStatus)),
+    ...(clientsRefusedBy.length > 0 && ({ clientsRefusedBy } satisfies ProtocolStatus)),
   };
 };
 
@@ -45,7 +51,10 @@ const nodesLacking = ({ group }: ResolvedGroup, { peers }: GroupStatusInputs): r
  * True if the group has never served, because its acceptors have not finished their initial bootstrap. A founding acceptor knows this
  * directly. Other roles know only that they have seen no bootstrapped acceptor, which counts on a client only while it is connected to one.
  */
-const isNew = ({ acceptor, ...others }: Gauges, { identity: { self, topology }, traffic: { peers } }: GroupStatusInputs): boolean => {
+const isNew = (
+  { acceptor, ...others }: ObservedRoles,
+  { identity: { self, topology }, traffic: { peers } }: GroupStatusInputs,
+): boolean => {
   if (acceptor?.isGroupFormed || (acceptor?.lostData !== undefined && acceptor.unformed === false)) return false;
   // A refusal by an unformed acceptor clears `unformed`, but does not show that the group has served.
   if (acceptor?.unformed !== undefined) return acceptor.unformed === true || acceptor.isGroupFormed === false;
@@ -72,14 +81,17 @@ export const briefStatusOf = (
       stranded?.reason ??
       unavailableReason(identity, reported, traffic, refusal, () => nodesLacking(resolved, inputs)) ??
       clientObstacle(resolved, reported, inputs),
-    ...(stranded && { obstacleDiagnosis: { code: 'AWAITING_REMOVED_NODES', nodes: stranded.removed, isUnformed: stranded.isUnformed } }),
-    ...(stall !== undefined && { obstacleDiagnosis: { code: 'THREAD_BLOCKED' } }),
+    ...(stranded &&
+      ({
+        obstacleDiagnosis: { code: 'AWAITING_REMOVED_NODES', nodes: stranded.removed, isUnformed: stranded.isUnformed },
+      } satisfies ProtocolStatus)),
+    ...(stall !== undefined && ({ obstacleDiagnosis: { code: 'THREAD_BLOCKED' } } satisfies ProtocolStatus)),
   };
   return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs) };
 };
 
-export const gaugesOf = (resolved: ResolvedGroup, { identity, addresses, system }: GroupStatusInputs): Gauges => {
-  const gauges: Record<string, Gauges[string]> = {};
+export const gaugesOf = (resolved: ResolvedGroup, { identity, addresses, system }: GroupStatusInputs): ObservedRoles => {
+  const gauges: Record<string, ObservedGauges> = {};
   for (const { name } of rolesOn(identity, resolved))
     gauges[name] = system?.gauges(addresses.of(identity.self, resolved.group.name, name)) ?? {};
   return gauges;
@@ -89,5 +101,4 @@ export const gaugesOf = (resolved: ResolvedGroup, { identity, addresses, system 
  * Returns the description of a blocked worker thread, if one runs any of the group's roles. The other status values of these roles are then
  * stale.
  */
-const stallIn = (gauges: Gauges): string | undefined =>
-  Object.values(gauges).find(({ stalled }) => stalled !== undefined)?.stalled as string | undefined;
+const stallIn = (gauges: ObservedRoles): string | undefined => Object.values(gauges).find(({ stalled }) => stalled !== undefined)?.stalled;

@@ -1,6 +1,6 @@
 import type { Logger } from '../../actor/logger.js';
 import type { MemoryBudget } from '../../memory/memory-budget.js';
-import type { GroupStatus } from '../../status/group-status.js';
+import type { ClosedGroupStatus } from '../../status/closed-status.js';
 
 const NEARLY_FULL_FRACTION = 0.8;
 const REPEAT_INTERVAL_MS = 600_000;
@@ -13,7 +13,7 @@ export class MemoryMonitor {
   constructor(
     private readonly budget: Pick<MemoryBudget, 'usedBytes' | 'limitBytes'> | undefined,
     private readonly logger: Pick<Logger, 'warn'>,
-    private readonly groups: () => readonly Partial<GroupStatus>[],
+    private readonly groups: () => readonly Partial<ClosedGroupStatus>[],
   ) {}
 
   check(now: number): void {

@@ -1,4 +1,5 @@
 import { extendDigest } from '../../encoding/digest.js';
+import type { Digest } from '../../status/replica-health.js';
 import type { StateMachine } from '../state-machine.js';
 import { digestOf, unwrapManagedState } from '../versioned-machine.js';
 import { DigestSeries } from './digest-series.js';
@@ -26,12 +27,6 @@ export interface ResultDigests {
   readonly writes?: readonly number[] | undefined;
   /** Digest of the state after the last of these slots, or '' if it is not cheap to compute. */
   readonly state: string;
-}
-
-/** A digest of the state after all slots below `at`. */
-export interface Digest {
-  readonly at: number;
-  readonly digest: string;
 }
 
 /** Max number of slots in a report. If there are more, only the newest are reported. */

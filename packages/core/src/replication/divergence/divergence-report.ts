@@ -10,20 +10,6 @@ export interface HashedState {
   readonly value?: readonly Uint8Array[] | undefined;
 }
 
-/** The last comparison of a split group, as its status shows it. */
-export interface SplitStatus {
-  /** The states were compared after all slots below this one. */
-  readonly at: number;
-  /** The nodes that have reported, grouped by state. */
-  readonly states: readonly (readonly string[])[];
-  /** The nodes that have no vote, because their state is a copy. */
-  readonly copies: readonly string[];
-  /** The replicas that have not reported. */
-  readonly missing: readonly string[];
-  /** A sentence, without its full stop, about the first difference. */
-  readonly difference: string;
-}
-
 /** Names the slots from `from` to `to`, and their `commands` if these are known. */
 export const formatSlots = (from: number, to: number, commands = ''): string =>
   `${from === to ? `slot ${to}` : `slots ${from} to ${to}`}${commands && ` (${commands})`}`;

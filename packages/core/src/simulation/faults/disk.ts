@@ -1,3 +1,4 @@
+import type { ClosedNodeStatus } from '../../api/node-status.js';
 import { between } from '../delay-distributions.js';
 import type { Damage } from '../disk-contents.js';
 import type { DiskFault, DiskOperation } from '../disk-operation-types.js';
@@ -96,7 +97,7 @@ export const misdirectedWrites: Fault = damage('misdirected write');
  * recorded for a node that is not a current member.
  */
 export const isOnRecord = (world: World, id: string): boolean => {
-  const status = world.host(id).node?.status();
+  const status: ClosedNodeStatus | undefined = world.host(id).node?.status();
   const groups = Object.values(status?.groups ?? {});
   return (
     status?.state === 'running' &&
@@ -110,7 +111,7 @@ export const isOnRecord = (world: World, id: string): boolean => {
  * lose its disk without harm, and join again.
  */
 export const isFormed = (world: World, id: string): boolean => {
-  const status = world.host(id).node?.status();
+  const status: ClosedNodeStatus | undefined = world.host(id).node?.status();
   return status?.state === 'running' && Object.values(status.groups).every(({ formed }) => formed !== false);
 };
 

@@ -1,3 +1,4 @@
+import type { ClosedGroupStatus } from '../../status/closed-status.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import type { Fault } from './fault.js';
@@ -7,7 +8,9 @@ type LinkPredicate = (i: number, j: number) => boolean;
 
 /** Returns a member that considers itself the leader, if any. */
 export const leaderOf = (world: World): string | undefined =>
-  world.members.find((id) => Object.values(world.host(id).node?.status().groups ?? {}).some(({ phase }) => phase === 'active'));
+  world.members.find((id) =>
+    Object.values<ClosedGroupStatus>(world.host(id).node?.status().groups ?? {}).some(({ phase }) => phase === 'active'),
+  );
 
 /** Builds a fault that cuts all links between members except the ones that `draw` selects. Non-members can still reach every node. */
 const topologyFault = (

@@ -1,11 +1,11 @@
-import type { NodeStatus } from '../../api/node-status.js';
-import type { GroupStatus } from '../../status/group-status.js';
+import type { ClosedNodeStatus } from '../../api/node-status.js';
+import type { ClosedGroupStatus } from '../../status/closed-status.js';
 
 /** The subset of a host that is needed to diagnose a lack of progress. */
 export interface ObservedHost {
   readonly id: string;
   readonly paused: boolean;
-  readonly node: { status(): NodeStatus } | undefined;
+  readonly node: { status(): ClosedNodeStatus } | undefined;
 }
 
 /**
@@ -29,14 +29,16 @@ export const describeProgress = (machines: Iterable<ObservedHost>): readonly str
   ];
 };
 
-const statusOf = ({ node }: ObservedHost): { readonly status: NodeStatus | undefined; readonly group: GroupStatus | undefined } => {
+const statusOf = ({
+  node,
+}: ObservedHost): { readonly status: ClosedNodeStatus | undefined; readonly group: ClosedGroupStatus | undefined } => {
   const status = node?.status();
   return { status, group: Object.values(status?.groups ?? {})[0] };
 };
 
 const stateOf = ({ node, paused }: ObservedHost): string => (node === undefined ? 'down' : paused ? 'paused' : node.status().state);
 
-const describeActivity = ({ phase, leader, ballot, formed, admitted, noVote }: GroupStatus): readonly string[] => [
+const describeActivity = ({ phase, leader, ballot, formed, admitted, noVote }: ClosedGroupStatus): readonly string[] => [
   ...(noVote !== undefined
     ? [`has no vote: ${noVote}`]
     : formed === false
@@ -48,12 +50,12 @@ const describeActivity = ({ phase, leader, ballot, formed, admitted, noVote }: G
   ...(phase === 'passive' ? [leader === undefined ? 'knows of no leader' : `follows ${leader} (ballot ${ballot})`] : []),
 ];
 
-const describeLag = ({ applied }: GroupStatus, chosen: number): readonly string[] => {
+const describeLag = ({ applied }: ClosedGroupStatus, chosen: number): readonly string[] => {
   if (applied === undefined) return [];
   return [applied < chosen ? `has executed ${applied} slots, ${chosen - applied} behind` : `has executed ${applied} slots`];
 };
 
-const describeBacklog = ({ queue, unsynced }: NodeStatus, { open, waiting }: GroupStatus): readonly string[] =>
+const describeBacklog = ({ queue, unsynced }: ClosedNodeStatus, { open, waiting }: ClosedGroupStatus): readonly string[] =>
   Object.entries({ 'slots open': open, 'requests waiting': waiting, 'messages queued': queue, 'records not durable': unsynced })
     .filter(([, count]) => typeof count === 'number' && count > 0)
     .map(([what, count]) => `${count} ${what}`);

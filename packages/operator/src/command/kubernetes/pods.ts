@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
-import type { OperatorStatus } from '../../status/status.js';
+import type { ClosedOperatorStatus } from '../../status/status.js';
 import type { AdminAddress } from '../../view/admin-address.js';
 import { CliError, EXIT } from '../../view/cli-error.js';
 import { fetchStatus } from '../../view/fetch-statuses.js';
@@ -17,7 +17,7 @@ export interface StatefulSet {
 /** A pod that has responded. */
 export interface Pod {
   readonly place: AdminAddress;
-  readonly status: OperatorStatus;
+  readonly status: ClosedOperatorStatus;
 }
 
 /** Returns the names of the desired pods, by ordinal. */

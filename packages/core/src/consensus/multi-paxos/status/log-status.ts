@@ -1,36 +1,46 @@
-import type { Member } from '../../../replication/log/membership.js';
+import type { ProtocolStatus } from '../../../status/closed-status.js';
 import type { ObstacleDiagnosis } from '../../../status/diagnosis-codes.js';
-import type { BriefStatus, GroupStatus } from '../../../status/group-status.js';
-import type { Gauges } from '../../../status/role-gauges.js';
+import type { BriefStatus } from '../../../status/group-status.js';
+import type {
+  InternalLeaderGauges,
+  InternalLearnerGauges,
+  InternalProposerGauges,
+  LeaderGauges,
+  LearnerGauges,
+  LogGauges,
+} from '../../../status/log-gauges.js';
+import { type GaugeNames, reportedGauges, SAVING_GAUGES } from '../../../status/reported-gauges.js';
 import { withPluginGauges } from './plugin-gauges.js';
 
 const NO_LEADER_TEXT = 'no node leads: a quorum of the voting nodes must be up and connected';
 
 /** The status of a node that can no longer lead, for one that has no acceptor to report the loss. */
-const LOST_DATA = {
+const LOST_DATA: ProtocolStatus = {
   noVote: 'it cannot lead: its data directory was lost or replaced, or too few founding voters remain to confirm it',
   noVoteDiagnosis: { code: 'DATA_REPLACED' },
-} as const;
+};
+
+const INTERNAL_TO_LEADER: GaugeNames<InternalLeaderGauges> = { whyStays: true, awaitedLeaders: true, hasLostData: true };
+const INTERNAL_TO_LEARNER: GaugeNames<InternalLearnerGauges> = { ...SAVING_GAUGES, isDormant: true };
+const INTERNAL_TO_PROPOSER: GaugeNames<InternalProposerGauges> = { underWay: true, memberRoles: true };
 
 /** Builds the full status of a log group from the current values (gauges) that its roles on this node expose. */
-export const logStatus = (gauges: Gauges): Readonly<Record<string, unknown>> => {
-  const { learner: { saving: __, saveProgress: ____, isDormant, ...replica } = {}, acceptor = {}, proposer = {} } = gauges;
+export const logStatus = (gauges: LogGauges): ProtocolStatus => {
+  const { acceptor = {}, leader = {}, learner: replica = {}, proposer = {} } = gauges;
   // A node that keeps no replica reports none, like a client.
-  const learner = isDormant ? {} : replica;
-  const { whyStays: ___, awaitedLeaders: _awaited, hasLostData, ...leader } = gauges.leader ?? {};
-  const { underWay: _, memberRoles: _roles, ...proposerGauges } = proposer;
-  const digests = (learner.digests as (() => unknown) | undefined)?.();
-  const status = {
+  const learner: LearnerGauges = replica.isDormant ? {} : replica;
+  const { executed } = leader;
+  const status: ProtocolStatus = {
     ...acceptor,
-    ...(hasLostData === true && acceptor.noVote === undefined && LOST_DATA),
-    ...learner,
-    ...proposerGauges,
-    ...leader,
-    ...(leader.executed !== undefined && { executed: executedBy(leader.executed as Progress) }),
+    ...(leader.hasLostData === true && acceptor.noVote === undefined && LOST_DATA),
+    ...reportedGauges(learner, INTERNAL_TO_LEARNER),
+    ...reportedGauges(proposer, INTERNAL_TO_PROPOSER),
+    ...reportedGauges<Omit<LeaderGauges, 'executed'>, keyof InternalLeaderGauges>(leader, INTERNAL_TO_LEADER),
+    ...(executed !== undefined && ({ executed: executedBy(executed) } satisfies ProtocolStatus)),
     ...switchStatusOf(gauges),
     ...leadershipStatus(gauges),
-    ...(replica.hasExecutionBacklog === true && mayReplyToCallers(gauges) && { hasGroupBacklog: true }),
-    digests,
+    ...(replica.hasExecutionBacklog === true && mayReplyToCallers(gauges) && ({ hasGroupBacklog: true } satisfies ProtocolStatus)),
+    digests: learner.digests?.(),
     format: highest(replica.format, proposer.format) ?? 1,
     chosen: highest(leader.chosen, learner.chosen, acceptor.chosen),
   };
@@ -38,36 +48,36 @@ export const logStatus = (gauges: Gauges): Readonly<Record<string, unknown>> => 
 };
 
 /** True if the callers of all nodes may be waiting for this node's replica: the node leads, or the leader may have no replica of its own. */
-const mayReplyToCallers = ({ leader = {}, proposer = {} }: Gauges): boolean =>
+const mayReplyToCallers = ({ leader = {}, proposer = {} }: LogGauges): boolean =>
   leader.phase === 'active' ||
-  ((proposer.memberRoles ?? []) as readonly Member[]).some(
+  (proposer.memberRoles ?? []).some(
     ({ node, roles }) => roles.includes('leader') && !roles.includes('learner') && (!canDetectLeader(leader) || node === leader.leader),
   );
 
 /** Returns the fields of a protocol switch. They come from one role, because each learns of a change separately, except the acceptor's votes. */
-const switchStatusOf = ({ leader, proposer, acceptor }: Gauges): object => {
-  const ofAcceptor = acceptor?.protocolSwitch as GroupStatus | undefined;
-  const status = (leader?.protocolSwitch ?? proposer?.protocolSwitch ?? ofAcceptor) as GroupStatus | undefined;
+const switchStatusOf = ({ leader, proposer, acceptor }: LogGauges): ProtocolStatus & Pick<LeaderGauges, 'protocolSwitch'> => {
+  const ofAcceptor = acceptor?.protocolSwitch;
+  const status = leader?.protocolSwitch ?? proposer?.protocolSwitch ?? ofAcceptor;
   // A node that cannot lead yet must be unready, although it serves calls. Otherwise a roll could remove the last node that can.
   const cannotLead = leader?.mayLead === true && leader.unknownQuorums !== undefined;
-  const hasLostData = (acceptor?.noVoteDiagnosis as GroupStatus['noVoteDiagnosis'])?.code === 'DATA_REPLACED';
+  const hasLostData = acceptor?.noVoteDiagnosis?.code === 'DATA_REPLACED';
   return {
     protocolSwitch: undefined,
     ...status,
-    ...(ofAcceptor && { holdsFastVotes: ofAcceptor.holdsFastVotes }),
-    ...(cannotLead && !hasLostData && { noVote: leader.unknownQuorums, noVoteDiagnosis: { code: 'UNKNOWN_QUORUMS' } }),
+    ...(ofAcceptor && ({ holdsFastVotes: ofAcceptor.holdsFastVotes } satisfies ProtocolStatus)),
+    ...(cannotLead &&
+      !hasLostData &&
+      ({ noVote: leader.unknownQuorums, noVoteDiagnosis: { code: 'UNKNOWN_QUORUMS' } } satisfies ProtocolStatus)),
   };
 };
 
-type Progress = ReadonlyMap<string, { readonly applied: number }>;
-
-const executedBy = (progress: Progress): Readonly<Record<string, number>> =>
+const executedBy = (progress: NonNullable<LeaderGauges['executed']>): Readonly<Record<string, number>> =>
   Object.fromEntries([...progress].map(([node, { applied }]) => [node, applied]));
 
 /** Builds the subset of the status that is polled frequently. */
-export const briefLogStatus = (gauges: Gauges, maxLogBytes: number): BriefStatus => {
+export const briefLogStatus = (gauges: LogGauges, maxLogBytes: number): BriefStatus => {
   const { leader = {}, learner = {} } = gauges;
-  const { chosen, applied, quarantined, health, isSplit, stallReason }: Gauges[string] = learner.isDormant ? {} : learner;
+  const { chosen, applied, quarantined, health, isSplit, stallReason }: LearnerGauges = learner.isDormant ? {} : learner;
   return {
     ...leadershipStatus(gauges),
     mayLead: canDetectLeader(leader),
@@ -79,13 +89,13 @@ export const briefLogStatus = (gauges: Gauges, maxLogBytes: number): BriefStatus
     health,
     isSplit,
     stallReason,
-  } as BriefStatus;
+  };
 };
 
-const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges): BriefStatus => {
+const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: LogGauges): ProtocolStatus => {
   const { members, membersVersion, unknownQuorums = leader.unknownQuorums, underWay, change = underWay } = proposer;
   const detectsLeader = canDetectLeader(leader);
-  const awaited = leader.awaitedLeaders as readonly string[] | undefined;
+  const awaited = leader.awaitedLeaders;
   const reason = awaited
     ? `${NO_LEADER_TEXT}, and election(…) must name one that is up, but it names only ${awaited.join(', ')}`
     : NO_LEADER_TEXT;
@@ -94,7 +104,7 @@ const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges)
   // Report why this node's acceptor cannot vote yet only if it is meant to be a voter. A non-voting node is served by the voters
   // regardless.
   const waiting = acceptor.noVote === undefined && acceptor.obstacle !== undefined ? acceptor : leader;
-  const [obstacle, obstacleDiagnosis]: readonly [unknown, ObstacleDiagnosis | undefined] =
+  const [obstacle, obstacleDiagnosis]: readonly [string | undefined, ObstacleDiagnosis | undefined] =
     unknownQuorums !== undefined
       ? [unknownQuorums, { code: 'UNKNOWN_QUORUMS' }]
       : waiting.obstacle !== undefined
@@ -106,15 +116,15 @@ const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges)
     obstacle,
     obstacleDiagnosis,
     change: leader.change ?? change,
-    ...(members !== undefined && { members, membersVersion }),
-  } as BriefStatus;
+    ...(members !== undefined && ({ members, membersVersion } satisfies ProtocolStatus)),
+  };
 };
 
 /**
  * True if this node can detect that there is no leader, which only members with the `leader` role can. Other nodes notice only when they
  * send requests.
  */
-const canDetectLeader = (leader: Readonly<Record<string, unknown>>): boolean => 'phase' in leader && leader.mayLead !== false;
+const canDetectLeader = (leader: LeaderGauges): boolean => ('phase' satisfies keyof LeaderGauges) in leader && leader.mayLead !== false;
 
 /**
  * Returns the highest of the given numbers. Each role learns the commit index separately and all values are valid, so the highest is the

@@ -4,7 +4,7 @@
  */
 
 import { exposeGauges } from '../../../actor/expose-computed-gauges.js';
-import type { GroupStatus } from '../../../status/group-status.js';
+import type { ProtocolStatus } from '../../../status/closed-status.js';
 import type { Gauges, RoleGauges } from '../../../status/role-gauges.js';
 
 /** A reserved key has this character before the plug-in's name, and before the gauge's name. */
@@ -16,7 +16,8 @@ export const gaugesOfPlugin = (ofRole: RoleGauges, plugin: string): RoleGauges =
   const keyOf = (name: string | symbol): string => SEPARATOR + plugin + SEPARATOR + String(name);
   const ownerOf = (name: string | symbol): RoleGauges => (Object.hasOwn(own, name) ? own : ofRole);
   const publish = (name: string | symbol): RoleGauges => {
-    if (typeof name === 'string' && !Object.hasOwn(own, name)) exposeGauges(ofRole, { [keyOf(name)]: () => own[name] });
+    if (typeof name === 'string' && !Object.hasOwn(own, name))
+      exposeGauges<Record<string, unknown>>(ofRole, { [keyOf(name)]: () => own[name] });
     return own;
   };
   return new Proxy(own, {
@@ -31,11 +32,24 @@ export const gaugesOfPlugin = (ofRole: RoleGauges, plugin: string): RoleGauges =
 };
 
 /** The fields of `GroupStatus` that a node may lack. Tools would misread a plug-in's gauge in their place. */
-const OPTIONAL_FIELDS = new Set(
-  'ballot applied quarantined health stallReason catchingUp members membersVersion noVote noVoteDiagnosis isBecomingVoter lostData isNew lackedBy clientsRefusedBy isCopyingState'.split(
-    ' ',
-  ),
-);
+const OPTIONAL_FIELDS: ReadonlySet<string> = new Set<keyof ProtocolStatus>([
+  'ballot',
+  'applied',
+  'quarantined',
+  'health',
+  'stallReason',
+  'catchingUp',
+  'members',
+  'membersVersion',
+  'noVote',
+  'noVoteDiagnosis',
+  'isBecomingVoter',
+  'lostData',
+  'isNew',
+  'lackedBy',
+  'clientsRefusedBy',
+  'isCopyingState',
+]);
 
 /**
  * Replaces the reserved keys in `status` with the field `pluginGauges`. A gauge also becomes a field of its own, unless a built-in field has
@@ -54,5 +68,5 @@ export const withPluginGauges = (status: Record<string, unknown>, gauges: Gauges
       (byRole[role] ??= {})[name] = value;
       if (!OPTIONAL_FIELDS.has(name)) fields[name] = value;
     }
-  return pluginGauges === undefined ? status : ({ ...fields, ...status, pluginGauges } satisfies Partial<GroupStatus>);
+  return pluginGauges === undefined ? status : ({ ...fields, ...status, pluginGauges } satisfies ProtocolStatus);
 };

@@ -3,6 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { assertionFailed } from '../../../assertion.js';
 import { sameBytes } from '../../../encoding/byte-reader-writer.js';
+import type { RegisterAcceptorGauges } from '../../../status/built-in-gauges.js';
 import { type Ballot, compareBallots, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
 import { type Admitting, VoterAdmission } from '../../enrolment/voter-admission.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
@@ -250,7 +251,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   #updateGauges(): void {
-    const { gauges } = this.context;
+    const gauges: RegisterAcceptorGauges = this.context.gauges;
     gauges.keys = this.#state.registers.size;
     gauges.retainedBytes = this.#bytes;
   }

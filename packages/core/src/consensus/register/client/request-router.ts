@@ -5,6 +5,7 @@ import { randomBelow } from '../../../actor/random.js';
 import type { Role } from '../../../actor/role-to-actor.js';
 import type { Codec } from '../../../replication/codec.js';
 import { msgpack } from '../../../replication/codec.js';
+import type { RegisterCallerGauges } from '../../../status/built-in-gauges.js';
 import { legacyText } from '../../../status/legacy-message-parsing.js';
 import { isFresh, type RemoteClock, remoteDeadline } from '../../calls/remote-deadline.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
@@ -256,7 +257,8 @@ export class RequestRouter implements Role<CallerMessage> {
   }
 
   #updateGauges(): void {
-    this.context.gauges.members = this.#members.canChange ? this.#members.members : undefined;
+    const gauges: RegisterCallerGauges = this.context.gauges;
+    gauges.members = this.#members.canChange ? this.#members.members : undefined;
   }
 
   #schedulePoll(): void {

@@ -4,6 +4,7 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Role } from '../../../actor/role-to-actor.js';
 import { errorFrom } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
+import type { RegisterProposerGauges } from '../../../status/built-in-gauges.js';
 import { ConfigPhaseTracker } from '../../membership/config-phase-tracker.js';
 import type { GroupMigrationRequest, MembershipUpdate } from '../../membership/dependent-groups.js';
 import { type ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
@@ -328,7 +329,7 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   #updateGauges(): void {
-    const { gauges } = this.context;
+    const gauges: RegisterProposerGauges = this.context.gauges;
     gauges.ready = this.#ready;
     gauges.waiting = this.#pendingCount;
     gauges.cachedKeys = this.#preparedBallotCache.size;

@@ -3,6 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { assertionFailed } from '../../../assertion.js';
 import { sameBytes } from '../../../encoding/byte-reader-writer.js';
+import type { SynodAcceptorGauges } from '../../../status/built-in-gauges.js';
 import { type Ballot, ballotOf, compareBallots, formatBallot, NO_BALLOT, type Step, sameBallot, sameStep } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type {
@@ -114,7 +115,7 @@ export class AcceptorRules {
 
   /** Publishes the acceptor's promised ballot and the ballot of its last vote in the node's status. */
   updateGauges(): void {
-    const { gauges } = this.context;
+    const gauges: SynodAcceptorGauges = this.context.gauges;
     gauges.promised = formatBallot(this.state.promised);
     gauges.voted = formatBallot(this.state.voted);
   }

@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
+import type { SynodLearnerGauges } from '../../../status/built-in-gauges.js';
 import type { BackOff } from '../../back-off.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { CallExpiryAndRetryTimer, CallsExpired, Decided, ProposerRedirect, Request } from '../messages.js';
@@ -91,7 +92,8 @@ export class PendingCalls {
 
   /** Publishes the number of pending calls in the node's status. */
   updateGauges(): void {
-    this.context.gauges.callers = this.#calls.size;
+    const gauges: SynodLearnerGauges = this.context.gauges;
+    gauges.callers = this.#calls.size;
   }
 
   get #hasProposed(): boolean {

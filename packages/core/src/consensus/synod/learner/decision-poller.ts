@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
+import type { SynodLearnerGauges } from '../../../status/built-in-gauges.js';
 import { BackOff } from '../../back-off.js';
 import type { Step } from '../../ballot.js';
 import type { InheritedMembership } from '../../membership/inherited-membership.js';
@@ -87,7 +88,7 @@ export class DecisionPoller {
 
   /** Publishes in the node's status whether the decision is known, as counts of chosen and applied slots that are 0 or 1. */
   updateGauges(): void {
-    const { gauges } = this.context;
+    const gauges: SynodLearnerGauges = this.context.gauges;
     const slots = this.#value === undefined ? 0 : 1;
     gauges.chosen = slots;
     gauges.applied = slots;

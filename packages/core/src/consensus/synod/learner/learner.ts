@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Role } from '../../../actor/role-to-actor.js';
+import type { SynodLearnerGauges } from '../../../status/built-in-gauges.js';
 import { BackOff } from '../../back-off.js';
 import { membersWithRole } from '../../membership/configuration-helpers.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
@@ -81,7 +82,8 @@ export class Learner implements Role<LearnerMessage> {
   }
 
   #updateGauges(): void {
-    this.context.gauges.members = this.#members.canChange ? this.#members.members : undefined;
+    const gauges: SynodLearnerGauges = this.context.gauges;
+    gauges.members = this.#members.canChange ? this.#members.members : undefined;
   }
 
   // ── from the client ────────────────────────────────────────────────────────────────────────────────────────────────

@@ -2,6 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Role } from '../../../actor/role-to-actor.js';
+import type { SynodProposerGauges } from '../../../status/built-in-gauges.js';
 import { BackOff } from '../../back-off.js';
 import { compareBallots, formatBallot, sameBallot } from '../../ballot.js';
 import type { GroupMigrationRequest, MembershipUpdate } from '../../membership/dependent-groups.js';
@@ -190,7 +191,7 @@ export class Proposer<Own extends BallotSource = BallotAllocator> implements Rol
   }
 
   #updateGauges(): void {
-    const { gauges } = this.context;
+    const gauges: SynodProposerGauges = this.context.gauges;
     const attempt = this.#attempt;
     gauges.ballot = formatBallot(attempt?.ballot ?? this.ballots.highest);
     gauges.phase = this.#phase;

@@ -4,6 +4,7 @@ import type { MultiPaxosOptions } from '../../../consensus/multi-paxos/shared/op
 import type { Invariant, Observer, Report, Sample } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent, ProposeEvent } from '../../../consensus/trace-events.js';
 import { EntryType, sizeOfEntry } from '../../../replication/log/entry.js';
+import type { ClosedGroupStatus } from '../../../status/closed-status.js';
 
 /** The entries that a leader must propose even when its limits are reached. Only these may exceed the limits. */
 interface ExemptEntries {
@@ -91,7 +92,7 @@ class BoundedLog implements Observer {
 
   sampled(node: string, { groups }: Sample): void {
     const { slots = 0, bytes = 0 } = this.#exempt.get(node) ?? {};
-    for (const { open, waiting, unforgettableBytes } of Object.values(groups)) {
+    for (const { open, waiting, unforgettableBytes } of Object.values<ClosedGroupStatus>(groups)) {
       this.#check(node, 'slots are proposed and not yet chosen', open, this.options.window.slots + slots);
       this.#check(node, 'requests wait', waiting, MAX_QUEUED_REQUESTS);
       this.#check(node, 'bytes of the log cannot be truncated', unforgettableBytes, this.#maxBytes + bytes);

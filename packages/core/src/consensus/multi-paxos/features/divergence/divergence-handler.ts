@@ -3,11 +3,10 @@ import {
   describeDifference,
   formatSlots,
   resultsDivergedMessage,
-  type SplitStatus,
 } from '../../../../replication/divergence/divergence-report.js';
 import type { Entry } from '../../../../replication/log/entry.js';
 import { skippedCommandsIn } from '../../../../replication/log/skipped-commands.js';
-import type { Finding } from '../../../../status/replica-health.js';
+import type { Finding, SplitStatus } from '../../../../status/replica-health.js';
 import { Kind } from '../../messages/kinds.js';
 import type { DigestMismatch, StateDigest } from '../../messages.js';
 import type { HealthContext } from '../../replica/health/health-context.js';

@@ -1,6 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import { formatThrown } from '../../../../replication/apply-errors.js';
 import type { Entry } from '../../../../replication/log/entry.js';
+import { definedFields } from '../../../../status/defined-fields.js';
 import { type BuiltInEvent, emitEvent, logEvent } from '../../../../status/events.js';
 import type { QuarantinedBatch } from '../../../../status/replica-health.js';
 import type { SkipBatch } from '../../../../wiring/quarantined-batch.js';
@@ -43,7 +44,7 @@ export class QuarantineCoordinator {
   /** The quarantined batch as shown in the node's status, if there is one. */
   get status(): QuarantinedBatch | undefined {
     const [retryInMs, executedBy] = [this.#retryInMs, this.#poll.peersWith('executed')];
-    return this.#quarantine && { ...this.#quarantine.batch, ...(retryInMs !== undefined && { retryInMs }), executedBy };
+    return this.#quarantine && definedFields<QuarantinedBatch>({ ...this.#quarantine.batch, retryInMs, executedBy });
   }
 
   /** Time in ms until the node automatically retries the quarantined batch; undefined if it will not. */

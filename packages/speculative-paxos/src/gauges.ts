@@ -1,0 +1,19 @@
+import { type GaugeSet, type ProtocolStatus, reportedGauges, SAVING_GAUGES, type SavingGauges } from '@synod/core/consensus';
+
+export type ProposerGauges = GaugeSet<{ waiting: number }>;
+/** `takenBack` counts the commands that were rolled back. `silence` is the reason why too few members respond. */
+export type AcceptorGauges = GaugeSet<
+  SavingGauges & { view: number; order: string; executed: number; kept: number; takenBack: number; valueFormat: number; silence: string }
+>;
+
+interface GaugesByRole {
+  readonly proposer?: ProposerGauges;
+  readonly acceptor?: AcceptorGauges;
+}
+
+export const statusOf = ({ proposer, acceptor = {} }: GaugesByRole): ProtocolStatus => {
+  const status = { ...proposer, ...reportedGauges(acceptor, { ...SAVING_GAUGES, silence: true }) };
+  const obstacle = acceptor.obstacle ?? acceptor.silence;
+  // Omit the leader while the group is unavailable. Every view names a leader, even a view that cannot choose any command.
+  return obstacle === undefined ? status : { ...status, obstacle, leader: undefined };
+};
