@@ -23,7 +23,6 @@ import { eventText } from './operator/event-text.js';
 import { operatorAddresses } from './operator/operator-addresses.js';
 import { listenFailure, startFailure, storageFailure, textOf } from './operator/start-failure.js';
 import type { ListeningAddresses, StoreEvent } from './operator/store-event.js';
-import { throttleEvents } from './operator/throttle-events.js';
 import { onlyPeersRequirePassword } from './peer-password-check.js';
 import { PROTOCOLS } from './protocol-name.js';
 import { read } from './recovery/print-backup.js';
@@ -154,13 +153,13 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   const port = new OperatorPort(self, process.env, operatorAddresses(config, self), 'Redis clients are not accepted yet');
   writeTransportMarkerIfNew(config, self);
   let waitReason: string | undefined;
-  const onStartupEvent: EventReporter = (event) => {
+  const onNodeEvent: EventReporter = (event) => {
     if (event.event === 'waiting') waitReason = event.reason;
     logEvent(event);
   };
   const isRecovering = hasPersistedData(config, self);
   const parts = wanted.tls === undefined ? port.parts : [...port.parts, wanted.tls.monitoringPart()];
-  const starting = startStoreNode(config, self, loggerOf(logEvent), onStartupEvent, parts).catch((error) => {
+  const starting = startStoreNode(config, self, loggerOf(logEvent), onNodeEvent, parts).catch((error) => {
     if (error instanceof SynodError) sendToParent({ errorCode: error.code });
     throw startFailure(error, config, self);
   });
@@ -181,7 +180,6 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
     exitWithError(error instanceof StorageError ? storageFailure(error, config, self) : new Error(`node ${id} failed: ${textOf(error)}`)),
   );
   node.events$.subscribe(sendToParent);
-  node.events$.pipe(throttleEvents()).subscribe((event) => logEvent(event as StoreEvent));
 
   const server = new RedisServer(backend, settings);
   setStopHandler(() => {

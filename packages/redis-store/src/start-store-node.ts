@@ -31,6 +31,7 @@ import {
   storageIn,
   transportOf,
 } from './node-components.js';
+import { NodeLog } from './operator/node-log.js';
 import type { StoreEvent } from './operator/store-event.js';
 import { remarkOf } from './peer-password-check.js';
 import type { Backend, StoreClient } from './server/backend-interface.js';
@@ -97,9 +98,8 @@ export const optionsOf = ({ cluster, nodes }: KvConfig, self: string): NodeOptio
 /**
  * Starts a node of the deployment. Rejects as `startNode` does.
  *
- * `logger` gets the storage's reports of data truncated during recovery. `report` gets the reasons why startup is waiting, a warning
- * about the memory settings, and reports of new certificates that cannot be used. Everything else is reported through the node's events.
- * `extraParts` are additional parts of the node.
+ * `logger` gets the storage's reports of data truncated during recovery. `report` gets the node's log and events, and a warning
+ * about the memory settings. `extraParts` are additional parts of the node.
  */
 export const startStoreNode = async (
   config: KvConfig,
@@ -123,20 +123,14 @@ export const startStoreNode = async (
       event: 'has no maxmemory',
       reason: `--max-old-space-size is set without maxmemory. Most strings are outside V8's heap, so the data may grow to ${Math.floor(memory.budgetBytes / 2 ** 20)} MiB. Set "maxmemory" or SYNOD_MAXMEMORY to limit it`,
     });
-  let starting = true;
-  const warn = (message: string, details: { readonly code?: unknown } = {}): void => {
-    if (message === memory.containerWarning) return;
-    const reason = message.replace(/^transport-\w+: /, '');
-    if (starting) report({ event: 'waiting', reason });
-    else if (details.code === 'CERTIFICATES_NOT_REPLACED') report({ event: 'certificates refused', reason });
-  };
+  const log = new NodeLog(report, memory.containerWarning);
   try {
     const store = await startStoreOn(
       config,
       startOptionsOf(config, self),
       transportOf(config, self),
       storage,
-      logTo({ ...silentLogger, warn }),
+      ...log.parts,
       recorderOf(config, self),
       systemdWatchdog(),
       ...(flagIn(process.env, 'SYNOD_AUTO_JOIN') ? [autoJoin()] : []),
@@ -146,7 +140,7 @@ export const startStoreNode = async (
     );
     return withMemory(store, memory);
   } finally {
-    starting = false;
+    log.endStartup();
   }
 };
 

@@ -211,7 +211,12 @@ export const emitEvent = <Event extends BuiltInEvent>(
 
 type LogLine = [message: string, details?: object];
 
-/** Logs a line that repeats an event, at the level of that event. */
-export const logEvent = (logger: Record<LogLevel, (...line: LogLine) => void>, kind: LoggedEventKind, ...line: LogLine): void => {
-  logger[EVENT_POLICIES[kind].level](...line);
+/** A logger has this property set to true while its program prints `node.events$` to the same log. */
+export const PRINTS_EVENTS = Symbol.for('synod.printsEvents');
+
+type EventLogger = Record<LogLevel, (...line: LogLine) => void> & { readonly [PRINTS_EVENTS]?: boolean };
+
+/** Logs a line that repeats an event, at the level of that event, unless the event itself is printed. */
+export const logEvent = (logger: EventLogger, kind: LoggedEventKind, ...line: LogLine): void => {
+  if (logger[PRINTS_EVENTS] !== true) logger[EVENT_POLICIES[kind].level](...line);
 };

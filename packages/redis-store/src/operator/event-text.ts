@@ -4,6 +4,8 @@ import { eventText as nodeEventText } from '@synod/operator';
 import { withCliCommands } from './rewrite-api-hints.js';
 import type { StoreEvent } from './store-event.js';
 
+const LOG_VERBS = { info: 'reports', warn: 'warns', error: 'reports an error' } as const;
+
 /**
  * Formats an event of the store's node `self` as the rest of a sentence that starts with its name: `node a follows b`. `hasOperators` is
  * true if the node has an admin port.
@@ -17,6 +19,8 @@ const textOfEvent = (event: StoreEvent, self: string | undefined, hasOperators: 
       return `may not vote: ${withCliCommands(String(event.reason), hasOperators)}`;
     case 'certificates refused':
       return event.reason.replace(`node ${self} `, '');
+    case 'log':
+      return `${LOG_VERBS[event.level]}: ${withCliCommands(event.reason, hasOperators)}${event.details ? ` ${JSON.stringify(event.details)}` : ''}`;
     case 'listening':
       return `serves: ${event.redis === undefined ? '' : `Redis on ${event.redis}, `}peers on ${event.peers}${event.clients === undefined ? '' : `, client nodes on ${event.clients}`}${event.operators === undefined ? '' : `, operators on ${event.operators}`}, data in ${event.data}`;
     case 'still recovering':
