@@ -16,6 +16,12 @@ test('a membership event states whether this node is a member', () => {
   expect(eventText(leaving, 'c')).toBe('is being removed, and must keep running until that completes; the members will be a, b');
 });
 
+test('a membership event names a protocol switch', () => {
+  const changed = { event: 'members changed', members: ['a'], left: [], protocol: 'fastPaxos', settled: false };
+  expect(eventText(changed, 'a')).toBe('now has these members: a; the group is switching to Fast Paxos');
+  expect(eventText({ ...changed, protocol: 'multiPaxos', settled: true }, 'a')).toMatch(/; the group has switched to Multi-Paxos$/);
+});
+
 test('a joining node logs its join address, and its name only once', () => {
   expect(eventText({ event: 'waiting', reason: 'node d asks where it may join' }, 'd')).toBe('asks where it may join');
   const recovering: NodeEvent = { event: 'still recovering', data: 'data/d', join: 'tcp://10.0.0.1:7101', seconds: 5 };

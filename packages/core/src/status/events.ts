@@ -58,6 +58,8 @@ interface EventFields {
     settled: boolean;
     /** True if this node is being removed and must keep running until the change completes. */
     leaves: boolean;
+    /** The new protocol, if the last change of the quorums was a protocol switch. It is active once the change is `settled`. */
+    protocol?: 'multiPaxos' | 'fastPaxos';
     /** The group's `Membership`, which the node passes on to other nodes. */
     membership: object;
   };

@@ -22,7 +22,7 @@ const textOfEvent = (event: BuiltInEvent, self?: string): string => {
     case 'members changed':
       if (event.leaves === true)
         return `is being removed, and must keep running until that completes; the members will be ${formatNodes(event.members)}`;
-      return `${isNonMember(event.members, self) ? 'is not a member; the members are' : 'now has these members:'} ${formatNodes(event.members)}${event.settled && formatNodes(event.left) !== '' ? `; ${formatNodes(event.left)} can be shut down` : ''}`;
+      return `${isNonMember(event.members, self) ? 'is not a member; the members are' : 'now has these members:'} ${formatNodes(event.members)}${event.settled && formatNodes(event.left) !== '' ? `; ${formatNodes(event.left)} can be shut down` : ''}${switchText(event)}`;
     case 'change waits':
       return `is waiting to change the members: ${event.reason}`;
     case 'generation refused':
@@ -73,6 +73,11 @@ const textOfEvent = (event: BuiltInEvent, self?: string): string => {
       return `${event.event}${detailsOf(event)}`;
   }
 };
+
+const switchText = ({ protocol, settled }: BuiltInEvent<'members changed'>): string =>
+  protocol === undefined
+    ? ''
+    : `; the group ${settled ? 'has switched' : 'is switching'} to ${protocol === 'fastPaxos' ? 'Fast Paxos' : 'Multi-Paxos'}`;
 
 const clockText = ({ node, by, reason }: BuiltInEvent<'clock off'>): string =>
   typeof by === 'number'

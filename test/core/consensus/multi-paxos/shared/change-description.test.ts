@@ -21,3 +21,20 @@ describe('the description of a membership change', () => {
     expect(changeOf(membership, undefined, self)).toMatchObject({ members: ['a', 'b', 'd'], ...expected });
   });
 });
+
+test.each([
+  ['majority(a)', false, true, 'fastPaxos'],
+  ['majority(a)', true, false, 'multiPaxos'],
+  ['fast-paxos/majority(a)', false, true, 'multiPaxos'],
+  ['majority(a)', true, true, undefined],
+])('a group that began with %s (switched before: %s, now: %s) reports the protocol %s', (began, wasSwitched, isSwitched, protocol) => {
+  const configuration = (era: number, replaces: boolean) => ({
+    version: era,
+    era,
+    members: [],
+    began,
+    quorums: { name: 'custom', ...(replaces && { replaces: null }) },
+  });
+  const change = { newest: configuration(3, isSwitched), before: configuration(2, wasSwitched), settled: { era: 2, floor: 9 } };
+  expect(changeOf(change, undefined, 'a').protocol).toBe(protocol);
+});

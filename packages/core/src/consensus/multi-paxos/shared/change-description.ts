@@ -1,5 +1,6 @@
 import type { Configuration, Membership } from '../../../replication/log/membership.js';
 import type { BuiltInEvent } from '../../../status/events.js';
+import { isSwitched, startedFast } from './protocol-switch.js';
 
 /** A membership change as it is reported to operators and to the node. */
 type MemberChange = Omit<BuiltInEvent<'members changed'>, 'event'>;
@@ -16,5 +17,7 @@ export const changeOf = (membership: Membership, previous: Membership | undefine
   const left = [...earlier].filter((node) => node !== self && !members.includes(node));
   const isSettled = settled.era === newest.era;
   const leaves = !isSettled && !members.includes(self) && names(before).includes(self);
-  return { version: newest.version, members, left, settled: isSettled, leaves, membership };
+  const change: MemberChange = { version: newest.version, members, left, settled: isSettled, leaves, membership };
+  if (newest.began === undefined || isSwitched(newest) === isSwitched(before ?? newest)) return change;
+  return { ...change, protocol: startedFast(newest.began) === isSwitched(newest) ? 'multiPaxos' : 'fastPaxos' };
 };
