@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path/posix';
+import { basename, dirname, join } from 'node:path/posix';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { FORWARDING_PAGES, NOTES, PAGES, textOf } from './blocks.js';
@@ -62,4 +62,8 @@ test('every package and example in the tables of docs/README.md has a page of it
   const folders = linksOf('docs/README.md').filter((target) => /^(packages|examples)\//.test(target));
   expect(folders.length).toBeGreaterThan(10);
   expect(folders.filter((folder) => !PAGES.includes(folder) && !PAGES.includes(join(folder, 'README.md')))).toEqual([]);
+});
+
+test('no page links to its own top', () => {
+  expect(PAGES.filter((page) => textOf(page).includes(`](${basename(page)})`))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
@@ -52,6 +52,11 @@ test('test titles use no retired word', () => {
 
 test('no comment starts with "Of" or "The same,"', () => {
   expect(matching((line) => /^\s*\/\*\* (Of |The same[,.])/.test(line))).toEqual([]);
+});
+
+test('messages and comments name only pages that exist', () => {
+  const pagesIn = (line: string): readonly string[] => line.match(/(?<![\w-])docs\/[\w./-]+\.md/g) ?? [];
+  expect(matching((line) => pagesIn(line).some((page) => !existsSync(join(ROOT, page))))).toEqual([]);
 });
 
 const EXPORT = /^export (?:abstract )?(class|interface|type|const|function) (\w+)(.*)/gm;

@@ -80,7 +80,7 @@ name in the TLS certificate. With --join, use --announce.
 Admin actions require the token in the node's SYNOD_TOKEN; without one, only programs on the same machine may perform them.
 
 "reads": "lease" lets the leader answer reads without contacting the other nodes. That relies on clocks: if a virtual machine is suspended,
-a read may miss writes made in the meantime (docs/guide/calls.md). The default is "index". It can be changed one node at a time.
+a read may miss writes made in the meantime (docs/reference/calls.md). The default is "index". It can be changed one node at a time.
 
 "redis" at the top level (optional) configures the Redis port of every node: an object with "requirepass", a password; "users", such as
 { "shop": "its password" }; "tls", with the paths "cert" and "key", and "ca" to require client certificates; "timeout", the seconds after

@@ -2,7 +2,7 @@ import type { Invariant, Operation } from '@synod/core/simulation';
 import { legacyText } from '@synod/core/text';
 
 /**
- * Models the one exception to "a read settles it" (docs/guide/calls.md): a node that works for a remote caller stops by its own clock, and so
+ * Models the one exception to "a read settles it" (docs/reference/calls.md): a node that works for a remote caller stops by its own clock, and so
  * continues for as long as that clock was stalled. This class reports nothing, but postpones the time at which such outcomes count as
  * settled. Each walk has its own instance.
  */
