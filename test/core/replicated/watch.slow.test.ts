@@ -28,7 +28,7 @@ import { CLASSIC, FAST, RollingCluster } from '../../fast-paxos/switch/rolling-c
 import { backupOf } from '../../support/backup.js';
 import { follow } from '../../support/follow.js';
 import { record } from '../../support/record.js';
-import { byTier } from '../../support/tier.js';
+import { seeds } from '../../support/tier.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../../support/virtual-cluster.js';
 
 const countersOn = (protocol = multiPaxos()) =>
@@ -141,30 +141,27 @@ describe.each([
     expect(values).toEqual([7, 9, 12]);
   });
 
-  test.each(byTier([1], [1, 2, 3, 4, 5, 6]))(
-    'under random faults, a watch never goes back and reaches the latest state (seed %i)',
-    (seed) => {
-      const random = new SeededRandom(seed);
-      const network = { ...calm, delay: between(1, 20), late: between(10, 300), loss: 20, duplication: 20, reordering: 50 };
-      const { cluster, at } = start(value, { seed, network });
-      const watches = ['a', 'web'].map((id) => record(watch$(at(id), 'total')));
-      const pick = (...ids: string[]) => ids[random.below(ids.length)] as string;
-      for (let step = 0; step < 150; step++) {
-        follow(at(pick('a', 'b', 'c', 'web')).submit$({ add: 2 }));
-        if (random.chance(60)) cluster.isolate(pick('a', 'b', 'c', 'web'));
-        if (random.chance(40)) cluster.restart(pick('b', 'c'));
-        if (random.chance(120)) cluster.network.heal();
-        cluster.run(random.below(400));
-      }
-      cluster.network.heal();
-      const latest = cluster.run(20_000).outcome(at('b').query$('total'));
-      for (const { values, end } of watches) {
-        expect(values.length).toBeGreaterThan(10);
-        expect(values).toEqual([...new Set(values)].sort((a, b) => a - b));
-        expect([values.at(-1), end]).toEqual([latest, undefined]);
-      }
-    },
-  );
+  test.each(seeds(1))('under random faults, a watch never goes back and reaches the latest state (seed %i)', (seed) => {
+    const random = new SeededRandom(seed);
+    const network = { ...calm, delay: between(1, 20), late: between(10, 300), loss: 20, duplication: 20, reordering: 50 };
+    const { cluster, at } = start(value, { seed, network });
+    const watches = ['a', 'web'].map((id) => record(watch$(at(id), 'total')));
+    const pick = (...ids: string[]) => ids[random.below(ids.length)] as string;
+    for (let step = 0; step < 150; step++) {
+      follow(at(pick('a', 'b', 'c', 'web')).submit$({ add: 2 }));
+      if (random.chance(60)) cluster.isolate(pick('a', 'b', 'c', 'web'));
+      if (random.chance(40)) cluster.restart(pick('b', 'c'));
+      if (random.chance(120)) cluster.network.heal();
+      cluster.run(random.below(400));
+    }
+    cluster.network.heal();
+    const latest = cluster.run(20_000).outcome(at('b').query$('total'));
+    for (const { values, end } of watches) {
+      expect(values.length).toBeGreaterThan(10);
+      expect(values).toEqual([...new Set(values)].sort((a, b) => a - b));
+      expect([values.at(-1), end]).toEqual([latest, undefined]);
+    }
+  });
 });
 
 describe('a watch follows', () => {

@@ -1,3 +1,4 @@
+import type { NotInferred } from '';
 import type { Observable } from 'rxjs';
 import type { ReplicatedClient } from '../replication/client-types-and-errors.js';
 import { watchThrough$ } from '../replication/watchable.js';
@@ -7,7 +8,7 @@ import type { AnswerOf, ReadArguments, ReadsOf } from './value-client-types.js';
 /** Watches a query of a group or of a partition, as in `watch$(node.of(ledger), 'balance')`. It behaves like the watch of a read. */
 export function watch$<Query, Answer>(
   client: Pick<ReplicatedClient<never, unknown, Query, Answer>, 'query$'> & { readonly '~calls'?: never },
-  query: Query,
+  query: NotInferred<Query>,
 ): Observable<Answer>;
 /**
  * Emits the result of a read, now and after changes: `watch$(node.of(counters), 'total')`. It skips equal results and may skip states, but
