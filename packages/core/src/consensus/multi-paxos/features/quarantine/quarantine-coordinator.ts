@@ -170,7 +170,7 @@ export class QuarantineCoordinator {
     if (silent.length > 0 && !skip.force)
       return refuse(
         'unreachable',
-        `${silent.join(', ')} did not answer, and may have executed slot ${skip.slot}. Start these nodes, or force the skip: then results that they returned for that slot are void`,
+        `${silent.join(', ')} did not answer, and may have executed slot ${skip.slot}. Start these nodes, or force the skip if they cannot return: then results that they returned for that slot are void`,
       );
     const cancelled = this.#commandsToCancel(skip);
     if (typeof cancelled === 'string')
