@@ -1,7 +1,7 @@
-import type { NotInferred } from '';
 import type { Observable } from 'rxjs';
 import type { ReplicatedClient } from '../replication/client-types-and-errors.js';
 import { watchThrough$ } from '../replication/watchable.js';
+import type { NotInferred } from './replicated.js';
 import type { AnswerOf, ReadArguments, ReadsOf } from './value-client-types.js';
 
 // This is a function, because a new method of the clients would be missing from the test doubles of released programs.
