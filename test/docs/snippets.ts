@@ -1,4 +1,5 @@
 import { textOf } from './blocks.js';
+import type { Composed } from './program.js';
 
 // Code that the programs of several pages share.
 
@@ -65,6 +66,16 @@ export const commandWith = (
 ): string => `const node = await startNode({ self: 'a', cluster }, memoryTransport(network), memoryStorage(), counters, ${parts});
 const total = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });
 await node.stop();`;
+
+/** Runs a block with `startNode` in place of `runNode`, which would take over the test's process. Observes the arguments of `console.log`. */
+export const withoutRunNode = (expected: unknown): Composed => ({
+  before: `import { colocated, MemoryNetwork, memoryTransport, type Part, startNode } from '@synod/core';
+const runNode = (parts: Part[]) => startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), ...parts);
+export const observed: unknown[] = [];`,
+  replace: { "import { runNode } from '@synod/run';": '', 'console.log(': 'observed.push(' },
+  after: 'await node.stop();',
+  expected,
+});
 
 /** Imports every name in a section's table, so that the type check fails unless `module` exports it. */
 export const namesIn = (page: string, section: string, module: string): string => {

@@ -1,14 +1,9 @@
 import { blocksOf } from '../blocks.js';
 import type { Program } from '../program.js';
+import { withoutRunNode } from '../snippets.js';
 
 export const CONCEPTS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/guide/actors.md': [
-    {
-      before: 'export const observed: unknown[] = [];',
-      replace: { 'console.log(': 'observed.push(' },
-      expected: blocksOf('docs/guide/actors.md')[1]?.code.trim().split('\n'),
-    },
-  ],
+  'docs/guide/actors.md': [withoutRunNode(blocksOf('docs/guide/actors.md')[1]?.code.trim().split('\n'))],
   'docs/design/architecture.md': [
     {
       before: `import type { Address, Envelope, Message, Notice, TraceEvent } from '@synod/core';

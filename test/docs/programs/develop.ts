@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import type { Program } from '../program.js';
+import { withoutRunNode } from '../snippets.js';
 import { CLIENT_ON_FIRST_USE } from './web-tier.js';
 
 const imports = (names: string): string => `import { ${names} } from '@synod/core';`;
@@ -7,7 +8,7 @@ const imports = (names: string): string => `import { ${names} } from '@synod/cor
 /** The exports that start a node in memory. */
 const IN_MEMORY = 'colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode';
 
-/** The value that calls.md defines in its first block. */
+/** The value that getting-started.md defines. */
 const COUNTERS = `const counters = replicated({
   initial: { total: 0 },
   commands: { add: (value, by: number) => (value.total += by) },
@@ -47,7 +48,7 @@ const transport = memoryTransport(new MemoryNetwork());`;
 
 export const DEVELOP_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/guide/calls.md': [
-    printing('', [2, 2]),
+    printing(RUNNING, [2, 2], 'await node.stop();'),
     {
       before: `${RUNNING}\nconst counter = node.of(counters);`,
       after: 'export const observed = [await add(2)];\nawait node.stop();\nobserved.push(await add(2));',
@@ -161,7 +162,7 @@ await place.remove();`,
     { before: `${imports(IN_MEMORY)}\nconst cluster = colocated(['a', 'b', 'c', 'd', 'e']);`, ...ADDS_IN_CLUSTER },
   ],
   'docs/guide/replicated-values.md': [
-    printing('', ['ada', 'ada', 'ada']),
+    withoutRunNode(['ada', 'ada', 'ada']),
     {
       before: imports(`${IN_MEMORY}, replicated`),
       after: `${nodeWith('raffle')}
@@ -169,6 +170,7 @@ export const observed = [await node.of(raffle).draw([]), await node.of(raffle).d
 await node.stop();`,
       expected: [{ error: 'no names' }, { winner: 'ada' }],
     },
+    withoutRunNode(['COMMAND_THREW', 'SOLD_OUT']),
     printing(`${imports('replicated')}\n${COUNTERS}`, [2, 2]),
     {
       before: imports(IN_MEMORY),

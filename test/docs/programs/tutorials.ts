@@ -1,6 +1,5 @@
 import { blocksOf, withPackagesOfClone } from '../blocks.js';
 import type { Program } from '../program.js';
-import { TEST_PLACES } from '../snippets.js';
 
 /** Returns the TypeScript files of a tutorial, so that the program of one file can include the files that it imports. */
 const filesOf = (page: string): readonly string[] =>
@@ -10,28 +9,11 @@ const filesOf = (page: string): readonly string[] =>
 
 const PLACE = "import { places } from '../../docs/addresses.js';\nconst place = await places();";
 
-const GETTING_STARTED: Program = {
-  before: `import { once } from 'node:events';\nimport type { AddressInfo } from 'node:net';\nimport { memoryStorage } from '@synod/core';\n${PLACE}`,
-  replace: {
-    "{ a: '127.0.0.1:7111', b: '127.0.0.1:7112', c: '127.0.0.1:7113' }": 'place.peers',
-    'a: 8001': 'a: 0',
-    'process.argv[2]': "'a'",
-    'directory: `./data/': 'directory: place.directory + `/',
-    'console.log(': 'String(',
-  },
-  after: `await once(server, 'listening');
-const start = (id: 'b' | 'c') =>
-  startNode({ self: id, cluster: colocated(['a', 'b', 'c']) }, tcpTransport({ listen: peers[id], peers }), memoryStorage(), counters);
-const [b, c] = await Promise.all([start('b'), start('c')]);
-const send = async (method: string) => (await fetch('http://127.0.0.1:' + (server.address() as AddressInfo).port, { method })).text();
-await b.of(counters).add(1, { deadline: 60_000 });
-await counter.total(undefined, { deadline: 60_000 });
-export const observed = [await send('POST'), await send('GET')].map((text) => text.replace(/leader: [abc]\\n$/, 'leader: any'));
-server.close();
-await Promise.all([node, b, c].map((one) => one.stop()));
-await place.remove();`,
-  expected: ['total: 2, leader: any', 'total: 2, leader: any'],
-};
+/** These are only type-checked here. `first-day.e2e.test.ts` runs them as processes. */
+const GETTING_STARTED: readonly Program[] = [
+  { replace: { 'await runNode(': 'export const run = () => runNode(' } },
+  { replace: { 'const book =': 'export const parts = async () => {\nconst book =', 'export const guestBook =': 'return' }, after: '};' },
+];
 
 const [DEPLOYMENT = '', NATS_TRANSPORT = ''] = filesOf('docs/guide/swap-the-transport.md');
 const DEPLOYMENT_IMPORTS = {
@@ -132,25 +114,8 @@ export const observed = [...lines, await store.call('a', 'ZCARD', 'bull:invoices
 export const TUTORIALS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/guide/production.md': [{ file: 'test/docs/run/room.mjs' }, { file: 'test/docs/run/server.mjs' }],
   'README.md': [
-    {
-      before: [
-        "import { memoryStorage } from '@synod/core';",
-        TEST_PLACES.replace('peers =', 'endpoints ='),
-        'const same = replicated({ protocol: fastPaxos(), initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });',
-        "const others = (['b', 'c'] as const).map((other) => startNode(",
-        "  { self: other, cluster: colocated(['a', 'b', 'c']) }, zmqTransport({ bind: endpoints[other], peers: endpoints }), memoryStorage(), same));",
-      ].join('\n'),
-      replace: {
-        "'tcp://127.0.0.1:7111'": 'endpoints.a',
-        "'tcp://127.0.0.1:7112'": 'endpoints.b',
-        "'tcp://127.0.0.1:7113'": 'endpoints.c',
-        'process.argv.slice(2)': "['a', 'zmq']",
-        'directory: `./data/': 'directory: place.directory + `/',
-        "console.log('total:', ": 'export const observed = (',
-      },
-      after: 'await Promise.all([node, ...(await Promise.all(others))].map((one) => one.stop()));\nawait place.remove();',
-      expected: 1,
-    },
+    // `first-day.e2e.test.ts` and `packaging/installing.e2e.test.ts` run it as processes.
+    { replace: { 'const node =': 'export const run = async () => {\nconst node =' }, after: '};' },
     {
       before: "import { testActors } from '@synod/durable-actors/testing';",
       after: `const { actors, advance } = await testActors(shop);
@@ -160,7 +125,7 @@ export const observed = [count, await actors.Cart.state('ada')];`,
       expected: [1, { items: [] }],
     },
   ],
-  'docs/guide/getting-started.md': [GETTING_STARTED],
+  'docs/guide/getting-started.md': GETTING_STARTED,
   'docs/guide/swap-the-transport.md': DEPLOYMENT_TUTORIAL,
   'packages/redis-store/tutorial.md': BULLMQ_TUTORIAL,
   'docs/guide/write-a-fast-paxos-plugin.md': [
