@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { directory } from '../../support/machine.js';
 import { combineCheckouts } from './combine-checkouts.js';
 import { judge } from './differences.js';
+import { forwardMovedModules } from './moved-modules.js';
 import { compareOutputs } from './run-programs.js';
 import { publicTestsOf } from './select-tests.js';
 
@@ -56,6 +57,12 @@ test.skipIf(process.platform === 'win32')(
     expect(versions).toEqual(['old', 'new', 'new', 'new', 'old', 'new']);
   },
 );
+
+test('a moved module can be imported from its former path', async () => {
+  const root = await checkoutWith({ 'packages/core/dist/encoding/sum.mjs': 'export const sum = 7;' });
+  forwardMovedModules(root, { 'files/dist/log/sum.mjs': 'core/dist/encoding/sum.mjs' });
+  expect((await import(join(root, 'packages/files/dist/log/sum.mjs'))).sum).toBe(7);
+});
 
 test('changed, reordered, missing and new results are differences', () => {
   const found = compareOutputs(

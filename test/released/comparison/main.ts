@@ -9,6 +9,7 @@ import { ReleasedBuild } from '../released-build.js';
 import { ACCEPTED, PREVIOUS_RELEASE } from './accepted.js';
 import { combineCheckouts } from './combine-checkouts.js';
 import { type Difference, judge, reportOf } from './differences.js';
+import { forwardMovedModules, MOVED_MODULES } from './moved-modules.js';
 import { compareOutputs, programsOf, runProgram } from './run-programs.js';
 import { runTests } from './run-tests.js';
 import { publicTestsOf } from './select-tests.js';
@@ -77,6 +78,7 @@ const findDifferences = async (release: string, programs: readonly string[], tes
   if (tests.length === 0) return differences;
   const combined = join(scratch, 'checkout');
   combineCheckouts(release, ROOT, combined);
+  forwardMovedModules(combined, MOVED_MODULES);
   // Some tests build earlier releases from the history.
   symlinkSync(join(ROOT, '.git'), join(combined, '.git'));
   return [...differences, ...(await runTests(combined, tests, printProgress))];
