@@ -4,7 +4,13 @@ import { join } from 'node:path';
 import { isNewerThan, root } from '../workspace/packages.js';
 
 /** The page is rebuilt if one of these paths changes. */
-const SOURCES = ['packages/playground/src', 'packages/operator/src', 'packages/core/src/text', 'scripts/playground/dashboard-page.js'];
+const SOURCES = [
+  'packages/playground/src',
+  'packages/operator/src',
+  'packages/core/src/status',
+  'packages/core/src/text',
+  'scripts/playground/dashboard-page.js',
+];
 
 /** The code that the page shares with the `synod` command must not import Node's modules. */
 const forBrowsers = {
