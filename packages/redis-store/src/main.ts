@@ -3,6 +3,7 @@ import { type Logger, StorageError, SynodError } from '@synod/core';
 import { envFileMistakes } from '@synod/core/text';
 import { OperatorPort, onStopSignal, PROGRESS_INTERVAL_MS, restoreIfRequested, stopAndExit } from '@synod/run';
 import { withProgress } from '@synod/run/settings';
+import { checkRedisHost } from './check-redis-host.js';
 import {
   choiceFrom,
   exitOnBrokenPipe,
@@ -202,6 +203,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   if (refusesClients) refuseClients();
   else {
     await listen(server, config, self);
+    void checkRedisHost(config, self, (reason) => logEvent({ event: 'log', level: 'warn', reason }));
     port.markReady(() => (self.redis === undefined ? undefined : server.whyNotReady));
     void peersRequirePassword.then((isRequired) =>
       isRequired && self.redis !== undefined ? server.close().then(refuseClients) : undefined,

@@ -29,7 +29,7 @@ export class LoopbackCheck {
       if (peerAddresses.includes(address)) continue;
       this.#unreported.delete(option);
       this.warn(
-        `${host} resolves to the loopback address ${address} here, so other machines cannot connect to this node. Unless ${peerHost} is this machine too, use this node's network address or 0.0.0.0 in ${option}, or correct /etc/hosts`,
+        `cannot accept connections from other machines, because ${host} resolves to the loopback address ${address} here. Unless ${peerHost} is this machine too, use this node's network address or 0.0.0.0 in ${option}, or correct /etc/hosts`,
       );
     }
   }
