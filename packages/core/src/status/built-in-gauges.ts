@@ -33,7 +33,7 @@ export interface VoterGauges extends StatusGauges<'isBecomingVoter' | 'lostData'
   formed: boolean;
   /** True if the acceptor may vote. Readiness and automatic joining depend on it. */
   admitted: boolean;
-  /** True once the acceptor's enrolment is complete. Readiness depends on it. */
+  /** True once every acceptor has recorded this node's data directory and epoch. Readiness depends on it. */
   onRecord: boolean;
   epoch: number;
   /** The nodes whose data this acceptor has rejected. */

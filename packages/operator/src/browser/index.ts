@@ -4,7 +4,7 @@
  */
 
 /** @internal */
-export type { ActorReport, DeadLetterReport, TurnReport } from '@synod/durable-actors';
+export type { ActorReport, DeadLetterReport, DurableActorsStatus, TurnReport } from '@synod/durable-actors';
 /** @internal */
 export { findingsOf, hasProblems } from '../diagnosis/diagnosis.js';
 /** @internal */

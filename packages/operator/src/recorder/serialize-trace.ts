@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Node } from '@synod/core';
+import type { ClosedNodeStatus, Node } from '@synod/core';
 import { KIND, type TraceHeader, VERSION } from './format.js';
 import type { TraceBuffer } from './trace-buffer.js';
 
@@ -13,7 +13,7 @@ const YIELD_AFTER_MS = 4;
  * trace is saved, if any.
  */
 export const traceHeaderOf = (node: Pick<Node, 'id' | 'status'>, life: number, why: string | undefined): TraceHeader => {
-  const { cluster, version, state, groups } = node.status();
+  const { cluster, version, state, groups }: ClosedNodeStatus = node.status();
   return {
     ...{ kind: KIND, version: VERSION, node: node.id },
     ...(cluster !== undefined && { cluster }),

@@ -132,10 +132,10 @@ export class StatsWindow {
       syncs: syncStats([...this.#samples, now]),
       lag: lagStats([...this.#samples, now]),
       leaderChanges: changes.reduce((max, count) => Math.max(max, count), 0),
-      ...(this.#runningForMs() < CONNECT_GRACE_MS && { justStarted: true }),
-      ...(sinceResumeMs < CONNECT_GRACE_MS && { stoodStill: Math.round(this.#lastStall.after) }),
+      ...(this.#runningForMs() < CONNECT_GRACE_MS && ({ justStarted: true } satisfies Partial<RecentStats>)),
+      ...(sinceResumeMs < CONNECT_GRACE_MS && ({ stoodStill: Math.round(this.#lastStall.after) } satisfies Partial<RecentStats>)),
       commands: Object.fromEntries(sumsOf(measures, 'commands.done')),
-      ...(now.shed.length > 0 && { shedding: sheddingBetween(this.#samples.at(-2) ?? before, now) }),
+      ...(now.shed.length > 0 && ({ shedding: sheddingBetween(this.#samples.at(-2) ?? before, now) } satisfies Partial<RecentStats>)),
     };
   }
 }

@@ -1,13 +1,8 @@
 import type { ClosedGroupStatus } from '@synod/core';
+import type { DurableActorsStatus } from '@synod/operator/browser';
 
 /** The figures of a group of durable actors. */
-export interface ActorTotals {
-  readonly actors: number;
-  readonly turns: number;
-  readonly messages: number;
-  readonly timers: number;
-  readonly deadLetters: number;
-}
+export type ActorTotals = Pick<DurableActorsStatus, 'actors' | 'turns' | 'messages' | 'timers' | 'deadLetters'>;
 
 /** Combines the nodes' reports of one group. Each node counts its own turns, and the most advanced replica provides the rest. */
 export const actorTotalsOf = (reports: readonly ClosedGroupStatus[]): ActorTotals | undefined => {

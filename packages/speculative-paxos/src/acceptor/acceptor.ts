@@ -374,8 +374,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   #updateGauges(): void {
-    updateGauges(this.context.gauges, this.placement, this.#log);
     const gauges: AcceptorGauges = this.context.gauges;
+    updateGauges(gauges, this.placement, this.#log);
     if (this.#isValue) gauges.valueFormat = this.#log.isUpgraded ? 8 : 7;
     if (!this.context.tracing) return;
     const same = this.#leadership?.matchesBeyondChosen ?? [];

@@ -34,7 +34,7 @@ export const findActorReplicas = async ({ places, values }: Invocation): Promise
     Object.entries(groups).flatMap(([group, report]): ActorReplica[] => {
       const actors = actorStatusOf(report);
       if (actors === undefined) return [];
-      const newestVersion = Math.max(Number(report.newestVersion ?? 1), 'storeVersion' in actors ? ROUTES_SINCE.inspection : 1);
+      const newestVersion = Math.max(Number(report.newestVersion ?? 1), actors.storeVersion !== undefined ? ROUTES_SINCE.inspection : 1);
       return [{ group, node, address, members: report.members ?? [], newestVersion }];
     }),
   );

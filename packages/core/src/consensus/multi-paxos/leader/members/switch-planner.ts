@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import { hash32 } from '../../../../encoding/hash32.js';
 import type { QuorumRule } from '../../../../replication/log/membership.js';
+import { definedFields } from '../../../../status/defined-fields.js';
 import type { Rollback } from '../../../../status/group-status.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { isSwitched, type ProgramQuorums, ruleKey } from '../../shared/protocol-switch.js';
@@ -76,8 +77,8 @@ export class SwitchPlanner {
     const needs = this.#neededMembers(rule, preference, isUp);
     if (needs.length === 0) return { rolls: 1, quorums: rule.name, needs };
     const missing = members.filter((node) => !isUp(node));
-    const outage = missing.length > 0 && { outage: { missing, needs: this.#neededMembers(rule, preference, () => true) } };
-    return { rolls: 2, quorums: rule.name, needs, ...outage };
+    const outage = missing.length > 0 ? { missing, needs: this.#neededMembers(rule, preference, () => true) } : undefined;
+    return definedFields<Rollback>({ rolls: 2, quorums: rule.name, needs, outage });
   }
 
   /** Returns each member without which the others that are up cannot vote or lead. Returns all if too few are up for a quorum of `rule`. */
