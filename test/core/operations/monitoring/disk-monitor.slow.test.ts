@@ -1,4 +1,14 @@
-import { group, MemoryStorage, memoryStorage, multiPaxos, type Part, type Topology, topology } from '@synod/core';
+import {
+  type Group,
+  group,
+  MemoryStorage,
+  memoryStorage,
+  multiPaxos,
+  type Part,
+  type ReplicatedClient,
+  type Topology,
+  topology,
+} from '@synod/core';
 import type { LogRecord } from '@synod/core/storage';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
@@ -23,7 +33,7 @@ class DelayedStorage extends MemoryStorage {
 }
 
 interface Setup {
-  readonly written?: typeof counters;
+  readonly written?: Group<ReplicatedClient<{ add: number }, number, 'total', number>>;
   readonly others?: () => readonly Part[];
   readonly roles?: Topology;
 }
