@@ -12,7 +12,7 @@ test('a misspelled event or field fails to compile where it is emitted', () => {
   // @ts-expect-error: missing field
   emitEvent(effects, { event: 'stepped down', ballot: '2.b' });
   // @ts-expect-error: misspelled optional field in a spread
-  emitEvent(effects, { ...event, ...(event.ballot.length > 0 && { premptedBy: 'c' }) });
+  emitEvent(effects, { event: 'stepped down', ballot: '2.b', reason: 'preempted', ...(event.ballot.length > 0 && { premptedBy: 'c' }) });
 });
 
 test('the types through which events are read are closed', () => {

@@ -205,10 +205,13 @@ export const eventKindOf = ({ event, status }: AnyEvent): EventKind => (event ==
 
 export const eventPolicyOf = (event: AnyEvent): EventPolicy => EVENT_POLICIES[eventKindOf(event)] ?? {};
 
-/** Emits a built-in event from a role. An undeclared field fails to compile, even in a spread. */
+type UndeclaredField<Event extends BuiltInEvent> = Exclude<FieldOf<Event>, FieldOf<BuiltInEvent<Event['event']>>>;
+
+/** Emits a built-in event from a role. An undeclared field, even in a spread, fails to compile with "Expected 3 arguments". */
 export const emitEvent = <Event extends BuiltInEvent>(
   effects: { notify(event: BuiltInEvent): void },
-  event: Event & NoInfer<{ [Field in Exclude<FieldOf<Event>, FieldOf<BuiltInEvent<Event['event']>>>]?: never }>,
+  event: Event,
+  ..._: [UndeclaredField<Event>] extends [never] ? [] : [undeclaredField: UndeclaredField<Event>]
 ): void => effects.notify(event);
 
 type LogLine = [message: string, details?: object];
