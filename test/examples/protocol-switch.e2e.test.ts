@@ -11,8 +11,6 @@ import { byTier } from '../support/tier.js';
 
 const EXAMPLES = fileURLToPath(new URL('../../examples/', import.meta.url));
 const ADDRESS = /127\.0\.0\.1:\d+/g;
-/** Without a pause between their rounds, the clients take the CPU time that restarting nodes need. */
-const ROUND_PAUSE_MS = byTier(400, 0);
 const POLL = { interval: 500 };
 
 /** Copies the compiled programs of the guide's last page, with free ports. Returns their folder, and the operator ports of a, b and c. */
@@ -30,8 +28,7 @@ const copyPrograms = async (directory: string) => {
   expect(free).toEqual([]);
   // With fewer counters, the client reports sooner.
   const client = join(folder, 'client.js');
-  const program = readFileSync(client, 'utf8').replace('length: 20', 'length: 4');
-  writeFileSync(client, program.replace('const start =', `await new Promise((resolve) => setTimeout(resolve, ${ROUND_PAUSE_MS}));\n$&`));
+  writeFileSync(client, readFileSync(client, 'utf8').replace('length: 20', 'length: 4'));
   return { folder, operators };
 };
 

@@ -26,9 +26,8 @@ const { TRANSPORT, TRANSPORT_OPTIONS, PORT } = process.env;
 const transport = async (addresses) =>
   (await import(`@synod/transport-${TRANSPORT}`))[`${TRANSPORT}Transport`]({ ...addresses, ...JSON.parse(TRANSPORT_OPTIONS) });
 
-// A server that closes idle connections would race the test's next request.
 const serve = (actors) =>
-  createServer({ keepAliveTimeout: 0 }, ({ url, headers }, response) => {
+  createServer(({ url, headers }, response) => {
     const [, key, method] = url.split('/');
     const counter = actors.Counter(key, { deadline: 120_000, idempotencyKey: headers['idempotency-key'] });
     counter[method]().then(

@@ -2,7 +2,6 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { thinkTimeMs } from '../support/think-time.js';
 import { byTier } from '../support/tier.js';
 import { SecuredDeployment } from './secured-deployment.js';
 import { CLIENT, NODES } from './secured-transports.js';
@@ -27,11 +26,7 @@ const callLargeActors = async (deployment: SecuredDeployment, id: string, method
 const whileWriting = async (deployment: SecuredDeployment, work: () => Promise<void>): Promise<number> => {
   let [count, isWorking] = [0, true];
   const write = async (): Promise<void> => {
-    while (isWorking) {
-      const startedAt = performance.now();
-      expect(await deployment.call(CLIENT, 'orders', 'add')).toBe(++count);
-      await sleep(thinkTimeMs(WRITE_INTERVAL_MS, startedAt));
-    }
+    for (; isWorking; await sleep(WRITE_INTERVAL_MS)) expect(await deployment.call(CLIENT, 'orders', 'add')).toBe(++count);
   };
   await Promise.all([write(), work().finally(() => (isWorking = false))]);
   return count;

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { freePorts } from '../support/machine.js';
-import { thinkTimeMs } from '../support/think-time.js';
 import type { SecuredDeployment } from './secured-deployment.js';
 import { CLIENT } from './secured-transports.js';
 
@@ -26,10 +25,9 @@ export const whileRetrying = async (shop: SecuredDeployment, work: () => Promise
   const sendRequests = async (account: number): Promise<void> => {
     let request = 2;
     for (; isWorking; request++) {
-      const startedAt = performance.now();
       // The retry either races the request, or follows it late enough for a server to have changed.
       const [first, retry] = [add(account, request, 0), () => add(account, request, 1)];
-      const pause = first.then(() => sleep(thinkTimeMs(REQUEST_INTERVAL_MS, startedAt)));
+      const pause = first.then(() => sleep(REQUEST_INTERVAL_MS));
       expect(await Promise.all([first, request % 2 === 0 ? retry() : pause.then(retry)])).toEqual([`${request}`, `${request}`]);
       await pause;
     }

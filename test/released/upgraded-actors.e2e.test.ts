@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { ForkedNode } from '../support/forked-node.js';
 import { directory } from '../support/machine.js';
-import { thinkTimeMs } from '../support/think-time.js';
 import { byTier } from '../support/tier.js';
 import { type Network, natsWithTlsAndNkeys, plainTcp, tcpWithTls, zmqWithCurve } from './networks.js';
 import { ReleasedBuild } from './released-build.js';
@@ -34,19 +33,12 @@ const startRelease = async (released: URL, version: number, network: Network, cl
 
   const payments = CLIENTS.map(() => 0);
   let isPaying = true;
-  let targets = CLIENTS.map(() => 0);
   const paying = CLIENTS.map(async (_, client) => {
-    for (let i = 0; isPaying; ) {
-      const startedAt = performance.now();
+    for (let i = 0; isPaying; payments[client] = ++i, await sleep(PAYMENT_INTERVAL_MS))
       await clients[client]!.ask('pay', KEYS[i % 6], KEYS[(i * 5) % 6]);
-      payments[client] = ++i;
-      // Backing off would only delay the payments that the test waits for.
-      await sleep(i < targets[client]! ? PAYMENT_INTERVAL_MS : thinkTimeMs(PAYMENT_INTERVAL_MS, startedAt));
-    }
   });
   const morePayments = (): Promise<unknown> => {
     const before = [...payments];
-    targets = before.map((count) => count + PAYMENTS_PER_STEP);
     const fewest = (): number => Math.min(...payments.map((count, client) => count - before[client]!));
     return Promise.race([expect.poll(fewest).toBeGreaterThanOrEqual(PAYMENTS_PER_STEP), ...paying]);
   };
