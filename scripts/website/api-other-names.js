@@ -4,8 +4,10 @@ export const OTHER_NAMES = {
     ['synod', 'RunningNode', 'a started node, with `of`, `status`, `members`, `backup` and `stop`.'],
     ['synod', 'NodeStatus', 'the state of a node and of its groups.'],
     ['synod', 'NodeEvent', 'an event of `node.events$`.'],
+    ['synod', 'ofEvent', 'selects events of `node.events$` by name, and types their fields.'],
   ],
   'Replicated state': [
+    ['synod', 'watch$', 'emits the result of a read, now and after changes.'],
     ['synod', 'CommandContext', 'the time and the randomness that a command may use.'],
     ['synod', 'StateMachine', 'the interface of a custom state machine.'],
     ['synod', 'RefusedError', 'the call had no effect.'],
