@@ -46,3 +46,13 @@ test.each([
     { reason, diagnosis: { code } },
   ]);
 });
+
+test.each(['transport', 'uplink'])('the status of the event %s decides whether it raises or clears a warning', (event) => {
+  const problems = ['unreachable', 'slow', 'disconnected'].map((status) => ({ event, status, reason: 'no route' }));
+  const unrelated = [
+    { event: 'mirror', status: 'listening' },
+    { event, status: 'listening', node: 'b' },
+  ];
+  expect(warningsAfter(...problems, ...unrelated)).toMatchObject([{ status: 'unreachable' }, { status: 'slow' }]);
+  expect(warningsAfter(...problems, { event, status: 'listening' })).toEqual([]);
+});

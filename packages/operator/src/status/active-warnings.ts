@@ -35,8 +35,9 @@ export class ActiveWarnings {
 
   #record(event: EventView): void {
     const reason = reasonOf(event);
-    for (const [key, warning] of this.#active) if (isClearedBy(warning, event)) this.#active.delete(key);
-    if (typeof reason !== 'string' || eventPolicyOf(event).isWarning === false) return;
+    for (const [key, warning] of this.#active)
+      if (isClearedBy(warning, event) || isClearedByStatus(warning, event)) this.#active.delete(key);
+    if (typeof reason !== 'string' || [event, asTransportEvent(event)].some((each) => eventPolicyOf(each).isWarning === false)) return;
     const key = keyOf(event);
     this.#active.delete(key);
     const diagnosis = dropDiagnosisOf(event);
@@ -52,6 +53,14 @@ const isClearedBy = (warning: WarningView, event: EventView): boolean => {
   if (clearedBy?.includes(kind)) return node === undefined || warning.node === node;
   return clearedInGroupBy.includes(kind) && warning.group === group && (leader === undefined || leader !== warning.leader);
 };
+
+/** A custom event with a transport's `status` is skipped and cleared by the rules of that status. */
+const asTransportEvent = ({ status }: Pick<EventView, 'status'>) => ({ event: 'transport' satisfies EventView['event'], status });
+
+const isClearedByStatus = (warning: WarningView, event: EventView): boolean =>
+  warning.event === event.event &&
+  warning.node === event.node &&
+  eventPolicyOf(asTransportEvent(warning)).clearedBy?.includes(eventKindOf(asTransportEvent(event))) === true;
 
 /**
  * Returns the text to store as a warning's reason. For dropped messages it is the event's full description, which names the destination.
