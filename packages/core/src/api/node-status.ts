@@ -79,7 +79,7 @@ export interface NodeStatus {
   readonly unsynced: number;
   /** The time in ms for which a write to the log has been pending; absent below 5 s. */
   readonly diskStalledMs?: number;
-  /** @internal True while a write to the log is late that began when all groups were available. */
+  /** @internal True if a group lacks its quorum during a series of late writes that began while all groups were available. */
   readonly isInterruptedByDisk?: boolean;
   readonly peers: Readonly<Record<string, 'connected' | 'disconnected'>>;
   /** A human-readable reason for each peer that is disconnected, if the transport knows it. */

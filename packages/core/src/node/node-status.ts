@@ -26,6 +26,8 @@ export const nodeStatus = (
   const stateBytes = state === 'running' ? storage.stateBytes?.() : undefined;
   const diskStalledMs = state === 'running' ? diskMonitor.stalledMs : undefined;
   const memory = state === 'running' ? components.memory.status() : undefined;
+  const statuses = groups.map((each) => [each.group.name, statusOf(each, groupStatusInputs)] as const);
+  const isInterrupted = diskMonitor.isInterrupting(scheduler.now()) && statuses.some(([, { verdict }]) => verdict?.cause === 'NO_QUORUM');
   return definedFields<NodeStatus>({
     node,
     version: VERSION,
@@ -36,12 +38,12 @@ export const nodeStatus = (
     transport: transport.kind,
     transportSwap: transport[SWAP]?.status(),
     oversizedMessage,
-    groups: Object.fromEntries(groups.map((each) => [each.group.name, statusOf(each, groupStatusInputs)])),
+    groups: Object.fromEntries(statuses),
     handled: groupStatusInputs.system?.handledCount ?? 0,
     queue: groupStatusInputs.system?.queuedCount ?? 0,
     unsynced: groupStatusInputs.system?.unsyncedCount ?? 0,
     diskStalledMs,
-    isInterruptedByDisk: diskMonitor.isInterrupting(scheduler.now()) || undefined,
+    isInterruptedByDisk: isInterrupted || undefined,
     peers: { ...traffic.peers },
     whyDisconnected: { ...traffic.whyDisconnected },
     disconnectDiagnoses: { ...traffic.disconnectDiagnoses },

@@ -158,6 +158,28 @@ test.each<[string, Setup]>([
   expect(problems()).toEqual([]);
 });
 
+test.each<[string, number, Setup]>([
+  ['Multi-Paxos', 2000, {}],
+  ['Fast Paxos', 700, FAST_PAXOS],
+])('nodes of %s stay ready through a burst that delays each write by %i ms, but not if it lasts', async (_, delayMs, setup) => {
+  const { cluster, disks, write } = await start(setup);
+  const problems = () => cluster.running.flatMap((id) => whyNotReady(cluster.node(id).status()) ?? []);
+  const expectReadyWith = (delay$: Observable<unknown>, durationMs: number): void => {
+    for (const disk of disks.values()) disk.delay$ = delay$;
+    write('a').catch(() => {});
+    for (let ms = 250; ms <= durationMs; ms += 250) {
+      cluster.run(250);
+      expect(problems(), `after ${ms} ms`).toEqual([]);
+    }
+  };
+  expectReadyWith(timer(delayMs, cluster.scheduler), 7000);
+  expectReadyWith(EMPTY, 4000);
+  expectReadyWith(timer(4000, cluster.scheduler), 1000);
+  // One write until every node has lost the leader, 30 s, and the write that is pending then.
+  for (let second = 0; second < 4 + 30 + 4 && problems().length < 3; second++) cluster.run(1000);
+  expect(problems()).toEqual(Array(3).fill(expect.stringContaining('no node leads')));
+});
+
 test('a late write excuses a missing leader only while the members are connected, and only for 30 s', async () => {
   const { cluster, write, hang, reportsOn } = await start();
   for (const id of cluster.running) hang(id);
