@@ -38,7 +38,7 @@ const withoutDeprecatedMembers = {
 
 /**
  * A lesson has no worker threads, user actors, plug-ins, injected roles, automatic joining or write verification. Its state has no maps or
- * sets, and it runs no backup, restore or manual repair. Only a node with one of these calls the listed exports of each module.
+ * sets, and it runs no backup, restore, repair or change feed. Only a node with one of these calls the listed exports of each module.
  */
 const UNUSED_IN_LESSONS = {
   'worker-pool': ['WorkerPool'],
@@ -54,13 +54,16 @@ const UNUSED_IN_LESSONS = {
   'skip-batch': ['skipRequestOf', 'skipInThread$'],
   'repair-others': ['repairRequestOf', 'repairInThread$'],
   'resync-log-time': ['resyncLogTime$'],
+  'migration-reporter': ['MigrationReporter'],
+  // Inversify's code for `to(Class)`. Synod's own parts bind only constants and factories.
+  InstanceBindingNodeImplementation: ['InstanceBindingNodeImplementation'],
 };
 
 const withoutUnusedInLessons = {
   name: 'without-unused-in-lessons',
   enforce: 'pre',
   load: {
-    filter: { id: new RegExp(`/packages/core/.*/(${Object.keys(UNUSED_IN_LESSONS).join('|')})\\.[jt]s$`) },
+    filter: { id: new RegExp(`/(packages|@inversifyjs)/core/.*/(${Object.keys(UNUSED_IN_LESSONS).join('|')})\\.[jt]s$`) },
     handler: (id) =>
       UNUSED_IN_LESSONS[parse(id).name]
         .map((name) => `export function ${name}() { throw new Error('${name} is not available in a lesson'); }`)
