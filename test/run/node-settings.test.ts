@@ -71,6 +71,10 @@ test.each(['no', 'OFF', '0', 'replicas'])('SYNOD_FOUND_WITH=%s is refused, unles
   expect(foundWith({ SYNOD_PEERS: 'a,b', SYNOD_FOUND_WITH: `a,b,${name}` })).toEqual(['a', 'b', name]);
 });
 
+test('a joining node without SYNOD_PEERS is asked for the founding nodes, not for a longer list', () => {
+  expect(() => deploymentIn({ SYNOD_NODE: 'b', SYNOD_ADDRESS: '127.0.0.1:7112' })).toThrow('the list of nodes that founded its cluster');
+});
+
 test('a node with data starts with SYNOD_FOUND_WITH=off, which it does not use', () => {
   const SYNOD_DATA = mkdtempSync(join(tmpdir(), 'synod-found-with-'));
   onTestFinished(() => removeTree(SYNOD_DATA));

@@ -12,7 +12,7 @@ export const checkRedisHost = async (
   warn: (message: string) => void,
 ): Promise<void> => {
   if (redis === undefined) return;
-  const check = new LoopbackCheck(hostNames, warn);
+  const check = new LoopbackCheck(hostNames, (message) => warn(`${message}. Set a password before you expose this port`));
   // A server binds the first address of its host name.
   const [bound = ''] = await hostNames.addresses(redis.host).catch(() => []);
   check.onBound('"redis" or SYNOD_REDIS', redis.host, bound);

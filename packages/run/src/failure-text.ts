@@ -38,7 +38,7 @@ export const startFailure = (thrown: unknown, settings: NodeSettings): Error => 
 
 const VARIABLES_BY_CODE: Readonly<Record<string, string>> = {
   BAD_ENDPOINT: 'SYNOD_PEERS',
-  CHANGED_ACCEPTORS: "SYNOD_PEERS, SYNOD_ROLES, or the program's protocol or quorums",
+  CHANGED_ACCEPTORS: "SYNOD_PEERS, SYNOD_ROLES, or the program's protocol or quorums changed",
   FOREIGN_STORAGE: 'SYNOD_CLUSTER, SYNOD_NODE or SYNOD_DATA',
   NOT_EMPTY: 'SYNOD_DATA',
   SAME_CLUSTER: 'SYNOD_CLUSTER',

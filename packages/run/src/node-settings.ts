@@ -90,6 +90,10 @@ export const deploymentIn = (given: Environment): Deployment => {
   const production = productionReasonIn(given);
   if (production !== undefined) requireVariables(given, REQUIRED_IN_PRODUCTION, production);
   const clusterVariable = CLUSTER_VARIABLES.find((name) => given[name] !== undefined);
+  if (nonEmpty(given.SYNOD_NODE) !== undefined && given.SYNOD_ADDRESS !== undefined && given.SYNOD_PEERS === undefined)
+    throw new ConfigError(
+      'SYNOD_PEERS: not set, but a joining node needs the list of nodes that founded its cluster. See docs/membership.md#add-a-node',
+    );
   if (clusterVariable !== undefined)
     requireVariables(given, ['SYNOD_NODE', 'SYNOD_PEERS'], `because the environment has ${clusterVariable}`);
   const env: Environment = clusterVariable === undefined ? { ...given, ...SINGLE_NODE } : given;

@@ -5,7 +5,7 @@ import { changedQuorums } from '../../enrolment/voter-admission.js';
 import { startedFast, switchOptionOf } from '../shared/protocol-switch.js';
 
 const CHANGED_VOTERS_ADVICE =
-  'Restore the initial list of nodes and their roles, on all nodes. To grow the cluster, start each new node with that list and SYNOD_ADDRESS, or with "join", and run "synod members add NODE" (docs/membership.md). In development, you can instead delete the data of all nodes';
+  'Restore the initial list of nodes and their roles, on all nodes. In development, you can instead delete the data of all nodes. To grow the cluster, start each new node with that list and SYNOD_ADDRESS, or with "join", and run "synod members add NODE". See docs/membership.md#add-a-node';
 
 /** Returns the voters in the fingerprint of a majority or of counts. With any other rule, the quorums themselves name the nodes. */
 const votersIn = (fingerprint: string): string | undefined => /(?:majority\(|counts\([\d,]+;)([^)]*)/i.exec(fingerprint)?.[1];
