@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type Ballot, compareBallots } from '../../../../../packages/core/src/consensus/ballot.js';
+import { type Ballot, compareBallots, readBallot, writeBallot } from '../../../../../packages/core/src/consensus/ballot.js';
 import { baseRoundOfPhase } from '../../../../../packages/core/src/consensus/membership/reconfiguration-phase-numbering.js';
 import {
   acceptorCheckpoint,
@@ -9,6 +9,8 @@ import {
   registerRecord,
   storeMembers,
 } from '../../../../../packages/core/src/consensus/register/acceptor/acceptor-log.js';
+import type { Nack } from '../../../../../packages/core/src/consensus/register/messages.js';
+import { ByteReader, ByteWriter } from '../../../../../packages/core/src/encoding/byte-reader-writer.js';
 import { ScriptedRegisters } from '../scripted-registers.js';
 
 const at = (round: number): Ballot => ({ round, node: 'P1' });
@@ -56,6 +58,16 @@ describe('a register acceptor', () => {
     const outdated = [{ kind: 'outdated', age: 3 }];
     expect([answer(script, prepare(10, { age: 2 })), answer(script, accept(10, bytes(1), { age: 2 }))]).toEqual([outdated, outdated]);
     expect(answer(script, accept(10, bytes(1), { age: 3 }))).toMatchObject([{ kind: 'accepted' }]);
+  });
+
+  test('rejects a ballot below an erased tombstone with a nack that its proposer can decode', () => {
+    const script = new ScriptedRegisters();
+    answer(script, accept(7, bytes()));
+    expect(answer(script, erase('k', 7, 1))).toMatchObject([{ gone: true }]);
+    const [nack] = answer(script, prepare(5, { age: 1 })) as Nack[];
+    const writer = new ByteWriter(32);
+    writeBallot(nack!.promised, writer);
+    expect(readBallot(new ByteReader(writer.bytes)).round).toBe(8);
   });
 
   test('reports the highest round promised for any key to a starting proposer', () => {

@@ -217,7 +217,9 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       return true;
     }
     if (compareBallots(ballot, promised) >= 0) return false;
-    this.effects.send(proposer, { kind: 'nack', key, ballot, nonce, promised });
+    // The promise for an erased key has no node, but a ballot on the wire needs one. The proposer uses only the round.
+    const node = promised.node || this.context.self.node;
+    this.effects.send(proposer, { kind: 'nack', key, ballot, nonce, promised: { round: promised.round, node } });
     return true;
   }
 
