@@ -63,7 +63,7 @@ export interface InternalLeaderGauges {
 export interface ReportedLearnerGauges extends StatusGauges<'catchingUp' | 'isCopyingState' | 'health' | 'stallReason' | 'quarantined'> {
   logTime: number;
   format: number;
-  /** The state machine's version in force. */
+  /** The state machine's active version. */
   version: number;
   newestVersion: number;
   canDeleteBefore: boolean;

@@ -15,6 +15,8 @@ import { fastPaxos } from '@synod/fast-paxos';
 import { METRICS, whyNotReady } from '@synod/operator';
 import { concat, defer, EMPTY, ignoreElements, type Observable, Subject, timer } from 'rxjs';
 import { expect, test } from 'vitest';
+import { PodMembership } from '../../../../packages/operator/src/command/kubernetes/pod-membership.js';
+import type { Pod } from '../../../../packages/operator/src/command/kubernetes/pods.js';
 import { counter, counters } from '../../../support/counters.js';
 import { findingsIn } from '../../../support/findings.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
@@ -116,6 +118,22 @@ test('the report on a later outage names the node whose disk hangs', async () =>
   expect(rest).toContainEqual(expect.objectContaining({ code: 'DISK_STALLED', advice: expect.stringContaining('UV_THREADPOOL_SIZE') }));
 });
 
+test('a rolling update does not count on a voter whose disk is stalled, although it is still ready', async () => {
+  const { cluster, write, hang, reportsOn } = await start();
+  const whyNoSpareVoter = () => {
+    const nodes = cluster.running.map((each) => cluster.node(each));
+    const pods = nodes.map((node) => ({ status: { ...node.status(), members: { list: node.members.list() } } }));
+    return PodMembership.of(pods as unknown as Pod[], { name: 'shop', replicas: 3 })!.whyNoSpareVoter();
+  };
+  expect(whyNoSpareVoter()).toBeUndefined();
+  const id = cluster.follower();
+  hang(id);
+  await cluster.settle(write(cluster.leader()));
+  cluster.run(7000);
+  expect(reportsOn(id).notReady).toBeUndefined();
+  expect(whyNoSpareVoter()).toContain(`${id} is waiting for its disk`);
+});
+
 test('a slow disk that always has a pending write is not stalled', async () => {
   const { cluster, disks, write, reportsOn, warnings } = await start();
   const id = cluster.follower();
@@ -175,8 +193,8 @@ test.each<[string, number, Setup]>([
   expectReadyWith(timer(delayMs, cluster.scheduler), 7000);
   expectReadyWith(EMPTY, 4000);
   expectReadyWith(timer(4000, cluster.scheduler), 1000);
-  // One write until every node has lost the leader, 30 s, and the write that is pending then.
-  for (let second = 0; second < 4 + 30 + 4 && problems().length < 3; second++) cluster.run(1000);
+  // One write until every node has lost the leader, and 30 s.
+  for (let second = 0; second < 4 + 30 && problems().length < 3; second++) cluster.run(1000);
   expect(problems()).toEqual(Array(3).fill(expect.stringContaining('no node leads')));
 });
 

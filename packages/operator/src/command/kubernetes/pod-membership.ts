@@ -69,7 +69,10 @@ export class PodMembership {
 
   #problemOf(node: string): string | undefined {
     const status = this.pods.find((pod) => pod.status.node === node)?.status;
-    if (status !== undefined) return status.notReady === undefined ? undefined : `${node} is not ready (${status.notReady})`;
+    if (status?.notReady !== undefined) return `${node} is not ready (${status.notReady})`;
+    // Such a node stays ready for a while, but cannot vote.
+    if (status?.diskStalledMs !== undefined || status?.isInterruptedByDisk) return `${node} is waiting for its disk`;
+    if (status !== undefined) return undefined;
     // The service does not list a member that runs outside the StatefulSet, so the report of its peer must do.
     const isPod = isSurplus(node, { ...this.set, replicas: 0 });
     return !isPod && this.#list.some((member) => member.node === node && member.answers) ? undefined : `${node} does not respond`;
