@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { SynodError } from '@synod/core';
-import { logEvent } from '@synod/core/text';
+import { logStatus } from '@synod/core/transport';
 import { Subscription } from 'rxjs';
 import { knowsOtherServers, type NatsConnection, reconnectsByItself, socketOf, tryCurrentServerLast } from './nats-client-api.js';
 import { type LinkStateChange, NodeConnection } from './node-connection.js';
@@ -121,7 +121,7 @@ export class ExternalUplink implements Uplink {
     this.#problem = reason;
     if (reason === undefined) return reportStatus(listeningStatus(this.link));
     reportStatus({ status: 'unreachable', at: this.link.connection.getServer(), reason });
-    logEvent(logger, 'transport:unreachable', `transport-nats: this node cannot receive: ${reason}`);
+    logStatus(logger, 'unreachable', `transport-nats: this node cannot receive: ${reason}`);
   }
 
   #currentProblem(): string | undefined {

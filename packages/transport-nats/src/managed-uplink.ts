@@ -1,5 +1,5 @@
 import { SynodError, silentLogger } from '@synod/core';
-import { logEvent } from '@synod/core/text';
+import { logStatus } from '@synod/core/transport';
 import { ConnectionLimitError, Dialer, type Failure, permanentErrorOf } from './dialer.js';
 import { abandon, type NatsConnection } from './nats-client-api.js';
 import { NodeConnection } from './node-connection.js';
@@ -157,7 +157,7 @@ export class ManagedUplink implements Uplink {
     this.#context.reportStatus({ status: 'unreachable', at, reason });
     const { logger } = this.#context;
     const sentence = `transport-nats: ${problem}`;
-    logEvent(logger, 'transport:unreachable', sentence);
+    logStatus(logger, 'unreachable', sentence);
     // If no logger is configured and the node is still starting, emit a process warning. The application cannot subscribe to node events
     // yet, so nothing else would explain the wait for a NATS server.
     if (logger === silentLogger && this.#reconnectLoop === undefined) process.emitWarning(sentence);

@@ -1,5 +1,4 @@
-import { logEvent } from '@synod/core/text';
-import { DROP_REASONS, type TransportStatus } from '@synod/core/transport';
+import { DROP_REASONS, logStatus, type TransportStatus } from '@synod/core/transport';
 import { type ConnectFailure, explainConnectFailure } from './connect-failure.js';
 import { Connection } from './connection.js';
 import { dial } from './dial.js';
@@ -161,11 +160,7 @@ export class Peer {
     if (reason === this.#reportedReason) return;
     this.#reportedReason = reason;
     if (certain)
-      logEvent(
-        this.tcpTransportContext.options.logger,
-        'transport:disconnected',
-        `transport-tcp: cannot connect to ${this.node}: ${reason}`,
-      );
+      logStatus(this.tcpTransportContext.options.logger, 'disconnected', `transport-tcp: cannot connect to ${this.node}: ${reason}`);
     this.events.status({ status: 'disconnected', node: this.node, reason, ...(diagnosis && { diagnosis }) });
   }
 }

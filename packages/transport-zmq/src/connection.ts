@@ -1,6 +1,6 @@
 import type { Logger } from '@synod/core';
-import { type ConnectionDiagnosis, logEvent } from '@synod/core/text';
-import type { TransportStatus } from '@synod/core/transport';
+import type { ConnectionDiagnosis } from '@synod/core/text';
+import { logStatus, type TransportStatus } from '@synod/core/transport';
 import type { Event } from 'zeromq';
 import type { ConnectionMonitor } from './connection-monitor.js';
 import type { CurveKeys } from './curve.js';
@@ -282,6 +282,6 @@ export class Connection {
     this.#reportedReason = why;
     const { node, report, logger } = this.#deps;
     report({ status: 'disconnected', node, reason: why, ...(diagnosis && { diagnosis }) });
-    logEvent(logger, 'transport:disconnected', `transport-zmq: cannot connect to ${node}: ${why}`);
+    logStatus(logger, 'disconnected', `transport-zmq: cannot connect to ${node}: ${why}`);
   }
 }

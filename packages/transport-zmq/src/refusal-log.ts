@@ -1,6 +1,5 @@
 import type { Logger } from '@synod/core';
-import { logEvent } from '@synod/core/text';
-import type { DropCounter } from '@synod/core/transport';
+import { type DropCounter, logStatus } from '@synod/core/transport';
 import { PROBE_TIMEOUT_MS } from './identity-probe.js';
 
 /** Max number of distinct refusals to log, since an unknown client may keep connecting with new keys. */
@@ -30,11 +29,11 @@ export class RefusalLog {
     const line = `${reason} ${peer}`;
     if (this.#logged.has(line) || this.#logged.size >= MAX_LOGGED_REFUSALS) return;
     this.#logged.add(line);
-    logEvent(this.#logger, 'transport:refused', `transport-zmq: refused ${reason}`, details);
+    logStatus(this.#logger, 'refused', `transport-zmq: refused ${reason}`, details);
     if (this.#logged.size === MAX_LOGGED_REFUSALS)
-      logEvent(
+      logStatus(
         this.#logger,
-        'transport:refused',
+        'refused',
         `transport-zmq: ${MAX_LOGGED_REFUSALS} refusals were logged; further ones are only counted, on status$`,
       );
   }

@@ -12,7 +12,7 @@ export { pemOfFile } from './decode-text-file.js';
 /** @internal */
 export { definedFields } from '../status/defined-fields.js';
 /** @internal */
-export { type EventView, eventKindOf, eventPolicyOf, logEvent, PRINTS_EVENTS } from '../status/events.js';
+export { type EventView, eventKindOf, eventPolicyOf, PRINTS_EVENTS } from '../status/events.js';
 /** @internal */
 export { legacyText } from '../status/legacy-message-parsing.js';
 /** @internal */
