@@ -19,7 +19,7 @@ export const fetchStatuses = async (addresses: readonly AdminAddress[], signal?:
   if (first.exit !== EXIT.noResponse) throw first;
   const advice = silent.some(({ problem }) => problem.portState === 'HUNG')
     ? HUNG_PROCESS_ADVICE
-    : 'Name the operator ports with --at HOST:PORT,HOST:PORT or SYNOD_AT. A node opens one with SYNOD_OPERATOR or the operator() part. If a node does not start, check its log';
+    : 'Start the nodes, or name their operator ports with --at HOST:PORT,HOST:PORT or SYNOD_AT. A node opens its port with SYNOD_OPERATOR or the operator() part. If a node does not start, check its log';
   throw new CliError(EXIT.noResponse, `${unresponsiveText(silent).join('; ')}. ${advice}`, first.code);
 };
 
