@@ -9,7 +9,7 @@ import { RegisteredClass } from '../../packages/durable-actors/src/api/registere
 import type { RuntimeContext } from '../../packages/durable-actors/src/context/runtime-context.js';
 import { decodeValue, encodeValue } from '../../packages/durable-actors/src/encoding/values.js';
 import { decodeState } from '../../packages/durable-actors/src/state/committed-state.js';
-import type { ActorRecord } from '../../packages/durable-actors/src/store/actor-table.js';
+import type { ActorRecord } from '../../packages/durable-actors/src/store/actor-record.js';
 import { runTurn } from './run-turn.js';
 
 type Fields = Record<string, unknown>;

@@ -69,6 +69,7 @@ const SITUATIONS_AT_LIMITS = [
 const SMALL_BATCHES = {
   residentMessageBytes: 1500,
   parkedCharacters: 20,
+  minActorBytesToPack: 300,
   staleHeapBytes: 600,
   entriesPerPage: 4,
   snapshotChunkCharacters: 120,

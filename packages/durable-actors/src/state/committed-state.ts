@@ -8,7 +8,7 @@ import { TurnScope } from '../context/turn-scope.js';
 import { warnOnce } from '../context/warn-once.js';
 import { type ActorId, keyOf } from '../encoding/actor-id.js';
 import { describeFailure, toMethodError } from '../encoding/outcome.js';
-import type { ActorRecord } from '../store/actor-table.js';
+import type { ActorRecord } from '../store/actor-record.js';
 import { LoadedState } from './loaded-state.js';
 
 export type StateRecord = Pick<ActorRecord, 'actor' | 'state'>;

@@ -22,6 +22,8 @@ export const STORE_LIMITS = {
   /** The size of all inboxes and dead letters, above which arguments of at least `parkedCharacters` move to the disk. */
   residentMessageBytes: 32 * MIB,
   parkedCharacters: KIB,
+  /** The size of the actors in memory from which their records are packed. Packing shortens garbage collections, but slows each commit. */
+  minActorBytesToPack: 8 * MIB,
   /** Min size of the stale entries at which a heap of messages is rebuilt without them. */
   staleHeapBytes: MIB,
   /** The number of a history's entries that share an array in memory. */

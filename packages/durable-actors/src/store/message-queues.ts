@@ -1,7 +1,7 @@
 import { type ActorId, EXPIRY_MARK, TASK_MARK, taskIdOf } from '../encoding/actor-id.js';
 import type { StoreVersion } from '../encoding/format.js';
 import type { EncodedOutcome } from '../encoding/outcome.js';
-import type { ActorRecord } from './actor-table.js';
+import type { ActorRecord } from './actor-record.js';
 import type { MessageId, OutgoingMessage, TaskFence } from './commands.js';
 import { DeadLetterTable } from './dead-letter-table.js';
 import type { ScratchSpace } from './file/key-value-file.js';
