@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { DEADLINE_MS, KEYS } from '../overload/measure.js';
 import { median } from '../report.js';
 import { chartOf, overloadChartOf } from './chart.js';
 import {
@@ -129,6 +130,15 @@ const compare = (points: readonly Point[], system: string, rivalPrefix: string) 
   return lone && busy ? { rival, lone, busy } : undefined;
 };
 
+/** Describes the store at the highest offered rate, and after it. */
+const overloadHeadlineOf = (points: readonly Point[]): string | undefined => {
+  const own = points.filter(({ system }) => system === STORE);
+  const [highest, after] = own.slice(-2);
+  if (!highest || !after?.isAfterOverload) return undefined;
+  const best = Math.max(...own.map(({ perSecond }) => perSecond));
+  return `- Under overload, the store still completes ${figure(highest.perSecond)} of ${figure(highest.offeredPerSecond!)} offered calls per second within ${DEADLINE_MS / 1000} s. Its best rate at any load is ${figure(best)}, with ${KEYS.length} keys per call. It recovers by itself: back at ${figure(after.offeredPerSecond!)} per second, the median call takes ${figure(after.p50ms)} ms.`;
+};
+
 const headlinesOf = ({
   products = [],
   etcd = [],
@@ -136,6 +146,7 @@ const headlinesOf = ({
   restate = [],
   transports = [],
   failover = [],
+  overload = [],
 }: Results): string | undefined => {
   const [lone, busy, loneActor, busyActor] = [REPLICATED, SYNCHRONOUS_ACTORS].flatMap((system) =>
     [1, MAX_CALLERS].map((callers) => find([...products, ...actors], { system, callers })),
@@ -143,12 +154,14 @@ const headlinesOf = ({
   const follower = find(transports, { system: TRANSPORT_LABELS.tcp, callers: 1 });
   const [store, overHttp] = [compare(sustained(etcd), STORE, 'etcd'), compare(restate, `${ACTORS}, async`, 'Restate')];
   const [crash, hang] = [failoverTimesOf(failover, FAILURES.crash), failoverTimesOf(failover, FAILURES.hang)];
-  if (!lone || !busy || !loneActor || !busyActor || !follower || !store || !overHttp || !crash || !hang) return undefined;
+  const overloaded = overloadHeadlineOf(overload);
+  if (!lone || !busy || !loneActor || !busyActor || !follower || !store || !overHttp || !crash || !hang || !overloaded) return undefined;
   return [
     `- The median write to a \`replicated\` value takes ${figure(lone.p50ms)} ms from the leader's process, and ${figure(follower.p50ms)} ms from a follower's. In the leader's process, ${MAX_CALLERS} concurrent callers reach ${figure(busy.perSecond)} writes per second.`,
     `- The median synchronous write to a durable actor takes ${figure(loneActor.p50ms)} ms, and ${MAX_CALLERS} callers reach ${figure(busyActor.perSecond)} per second. Over HTTP/2, async methods run at ${overHttp.busy} times the rate of ${overHttp.rival} with ${MAX_CALLERS} callers, and at ${overHttp.lone} times its rate with one. The shared cores handicap Restate, which is multithreaded.`,
     `- The Redis-compatible store writes at ${store.busy} times the rate of ${store.rival} with ${MAX_CALLERS} connections, and at ${store.lone} times its rate with one. Both have clients written in C.`,
     `- If the leader's process exits, failover takes ${crash}. If its machine stops responding, it takes ${hang}.`,
+    overloaded,
   ].join('\n');
 };
 
