@@ -1,9 +1,9 @@
 /** One node with durable actors, from the build at the URL `root`. It reports each async turn, and makes the calls that its parent requests. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const { root, self, members, transport, directory, onDisk, hasCallbacks } = JSON.parse(process.argv[2]);
+const { root, self, members, transport, directory, onDisk, hasCallbacks, hasFastGroup } = JSON.parse(process.argv[2]);
 const load = (name) => import(new URL(`packages/${name}/dist/index.js`, root));
-const { colocated, logger, silentLogger, startNode } = await load('core');
+const { colocated, logger, replicated, silentLogger, startNode } = await load('core');
 const { actorContext, DurableActor, durableActors } = await load('durable-actors');
 const { fileStorage } = await load('storage-file');
 const createTransport = (await load(`transport-${transport.kind}`))[`${transport.kind}Transport`];
@@ -38,6 +38,14 @@ class Account extends DurableActor {
 }
 
 const bank = durableActors({ actors: { Account }, ...(onDisk && { onDisk }) });
+const tickets =
+  hasFastGroup &&
+  replicated({
+    name: 'tickets',
+    protocol: (await load('fast-paxos')).fastPaxos(),
+    initial: { last: 0 },
+    commands: { draw: (value) => ++value.last },
+  });
 const isMember = members.includes(self);
 const node = await startNode(
   { self, cluster: colocated(members) },
@@ -45,6 +53,7 @@ const node = await startNode(
   ...(isMember ? [fileStorage({ directory })] : []),
   logger(silentLogger),
   bank,
+  ...(hasFastGroup ? [tickets] : []),
 );
 const actors = node.of(bank);
 
@@ -55,6 +64,8 @@ const requests = {
       .Account(key, { ...options, idempotencyKey: 'request-17' })
       .remind()
       .catch(({ code }) => code),
+  draw: () => node.of(tickets).draw(undefined, LONG),
+  isFastPathOpen: () => node.status().groups.tickets.fast === true,
   state: (key) => actors.Account.state(key, LONG),
   stats: () => actors.stats(LONG),
   version: () => node.status().groups.actors.version ?? 1,

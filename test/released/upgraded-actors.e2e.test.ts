@@ -19,13 +19,18 @@ const STORE_VERSION = 4;
 const PROGRAM = new URL('actors-node.js', import.meta.url);
 const CURRENT = new URL('../../', import.meta.url);
 
-/** Starts the members of a release whose store has `version`, and two clients that pay continuously. */
+/**
+ * Starts the members of a release whose store has `version`, and two clients that pay continuously. With the current version of the store,
+ * each payment also draws a ticket from a group under Fast Paxos.
+ */
 const startRelease = async (released: URL, version: number, network: Network, clientRoots: readonly [URL, URL]) => {
   const [data, transports] = [await directory(), await network(NODES, CLIENTS)];
   const turnIds: unknown[] = [];
+  const tickets: number[] = [];
+  const hasFastGroup = version === STORE_VERSION;
   const start = (self: string, root: URL): ForkedNode => {
     const onDisk = (root === CURRENT || version > 1) && self !== 'c';
-    const settings = { root, self, members: NODES, transport: transports[self], directory: `${data}/${self}` };
+    const settings = { root, self, members: NODES, transport: transports[self], directory: `${data}/${self}`, hasFastGroup };
     return new ForkedNode(PROGRAM, { ...settings, onDisk, hasCallbacks: version > 1 }, ({ turnId }) => turnIds.push(turnId));
   };
   const members = NODES.map((self) => start(self, released));
@@ -35,9 +40,15 @@ const startRelease = async (released: URL, version: number, network: Network, cl
   let isPaying = true;
   const paying = CLIENTS.map(async (_, client) => {
     for (let i = 0; isPaying; payments[client] = ++i, await sleep(PAYMENT_INTERVAL_MS))
-      await clients[client]!.ask('pay', KEYS[i % 6], KEYS[(i * 5) % 6]);
+      await Promise.all([
+        clients[client]!.ask('pay', KEYS[i % 6], KEYS[(i * 5) % 6]),
+        hasFastGroup && clients[client]!.ask<number>('draw').then((ticket) => tickets.push(ticket)),
+      ]);
   });
-  const morePayments = (): Promise<unknown> => {
+  const isFastPathOpen = async (): Promise<boolean> =>
+    (await Promise.all(members.map((member) => member.ask('isFastPathOpen')))).includes(true);
+  const morePayments = async (): Promise<unknown> => {
+    if (hasFastGroup) await expect.poll(isFastPathOpen).toBe(true);
     const before = [...payments];
     const fewest = (): number => Math.min(...payments.map((count, client) => count - before[client]!));
     return Promise.race([expect.poll(fewest).toBeGreaterThanOrEqual(PAYMENTS_PER_STEP), ...paying]);
@@ -56,10 +67,10 @@ const startRelease = async (released: URL, version: number, network: Network, cl
       await morePayments();
     },
     /** As in a rolling update of a web tier, the new process runs beside the old one, under the same name. */
-    upgradeClient: async (index: number): Promise<void> => {
-      const [old, upgraded] = [clients[index]!, start(CLIENTS[index]!, CURRENT)];
-      await upgraded.ask('stats');
-      clients[index] = upgraded;
+    replaceClient: async (index: number, root: URL): Promise<void> => {
+      const [old, next] = [clients[index]!, start(CLIENTS[index]!, root)];
+      await next.ask('stats');
+      clients[index] = next;
       await morePayments();
       await old.stop();
     },
@@ -77,6 +88,7 @@ const startRelease = async (released: URL, version: number, network: Network, cl
         expect(totals).toEqual([paid, paid, paid, version > 1 ? paid : 0]);
       }
       expect(new Set(turnIds).size).toBe(paid);
+      if (hasFastGroup) expect(tickets.sort((a, b) => a - b)).toEqual(Array.from({ length: paid }, (_, i) => i + 1));
     },
   };
 };
@@ -118,14 +130,16 @@ test.each([
   ['NATS with TLS and nkeys', natsWithTlsAndNkeys],
   ['ZeroMQ with CURVE', zmqWithCurve],
 ])(
-  'nodes and clients of the last release are upgraded one at a time over %s, and actors on disk lose and double nothing',
+  'nodes and clients of the last release are upgraded and rolled back one at a time over %s, and neither actors on disk nor Fast Paxos lose or double a write',
   async (_, network) => {
     const released = ReleasedBuild.of(LAST_RELEASE).url('/');
-    const { fileCounts, replace, upgradeClient, verify } = await startRelease(released, STORE_VERSION, network, [released, released]);
+    const { fileCounts, replace, replaceClient, verify } = await startRelease(released, STORE_VERSION, network, [released, released]);
     // A client of each version pays through every mix of members.
-    await upgradeClient(0);
+    await replaceClient(0, CURRENT);
     for (const index of NODES.keys()) await replace(index, CURRENT);
-    await upgradeClient(1);
+    await replaceClient(1, CURRENT);
+    await replaceClient(0, released);
+    for (const index of NODES.keys()) await replace(index, released);
     await verify();
     expect(fileCounts()).toEqual([1, 1, 0]);
   },
