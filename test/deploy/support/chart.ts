@@ -8,6 +8,7 @@ export const RELEASE_0_7 = 'b13e0776';
 export const RELEASE_0_8 = '935859d5';
 export const RELEASE_0_9 = '529466f9';
 export const RELEASE_0_10 = 'eec9f61d';
+export const RELEASE_0_11 = '43ee0f5f';
 
 type Labels = Readonly<Record<string, string>>;
 
