@@ -20,6 +20,8 @@ export {
   Lifecycle,
   Lifetime,
   type LimitBounds,
+  LoopbackCheck,
+  logStatus,
   nobodyAnswers,
   noResponseError,
   Outlets,
