@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import type { ActorRecord } from '../../../packages/durable-actors/src/store/actor-record.js';
 
-/** Includes control characters, characters beyond Latin-1, and unpaired surrogates. */
-const anyText = fc.string({
-  unit: fc.constantFrom('a', '/', ':', '\0', '\n', 'é', '\xff', '\u0100', '界', '\ud83d', '\ude00'),
-  maxLength: 4,
-});
+const LATIN_1 = ['a', '/', ':', '\0', '\n', 'é', '\xff'];
+const textOf = (characters: readonly string[]): fc.Arbitrary<string> => fc.string({ unit: fc.constantFrom(...characters), maxLength: 4 });
+
+/** Most texts can be packed. The others include characters beyond Latin-1, and unpaired surrogates. */
+const anyText = fc.oneof({ arbitrary: textOf(LATIN_1), weight: 4 }, textOf([...LATIN_1, '\u0100', '界', '\ud83d', '\ude00']));
 
 /** Returns texts that are short, or about as long as the longest that is packed. */
 const textAround = (limit: number): fc.Arbitrary<string> =>
@@ -17,7 +17,7 @@ const textAround = (limit: number): fc.Arbitrary<string> =>
 const count = fc.oneof(fc.nat(3), fc.maxSafeNat());
 
 /** Writes to a few actors, so that packed records, unpacked ones and tombstones replace each other. */
-export const recordWrites: fc.Arbitrary<ActorRecord[]> = fc.array(textAround(100), { minLength: 1, maxLength: 8 }).chain((keys) =>
+export const recordWrites: fc.Arbitrary<ActorRecord[]> = fc.array(textAround(64), { minLength: 1, maxLength: 8 }).chain((keys) =>
   fc.array(
     fc.record({
       actor: fc.constantFrom(...keys.map((key) => `Cart/${key}`)),

@@ -5,7 +5,7 @@ import { ActorTable, sizeOfActor } from '../../../packages/durable-actors/src/st
 import { recordWrites } from './actor-records.js';
 import { shrinkLimits } from './shrink-limits.js';
 
-const RECORD = { actor: 'Cart/zoë', writer: 2 ** 52, revision: 7, state: '0:{"city":"東京"}', incarnation: 3 };
+const RECORD = { actor: 'Cart/zoë', writer: 2 ** 52, revision: 7, state: '0:{"city":"Köln"}', incarnation: 3 };
 
 test.each([0, 1500])('a table that packs from %i bytes returns, lists, captures and counts its records, for any id and state', (bytes) => {
   shrinkLimits({ minActorBytesToPack: bytes });
@@ -34,13 +34,19 @@ test('a capture keeps the records of its moment', () => {
   expect([...captured]).toEqual([RECORD]);
 });
 
-test('a small record is packed into one string', () => {
-  expect(pack(RECORD)).toBeTypeOf('string');
+test('a table packs small records only once it is large', () => {
+  shrinkLimits({ minActorBytesToPack: 3 * sizeOfActor(RECORD.actor, RECORD.state) });
+  const table = new ActorTable({ file: undefined });
+  const ids = [...'12345'].map((digit) => `Cart/zo${digit}`);
+  for (const actor of ids) table.putRecord({ ...RECORD, actor });
+  // Each lookup of a packed record creates an object.
+  expect(ids.map((actor) => new Set([table.get(actor), table.get(actor)]).size)).toEqual([1, 1, 1, 2, 2]);
 });
 
 test.each([
-  ['a long id', { actor: `Cart/${'k'.repeat(200)}` }],
+  ['a long id', { actor: `Cart/${'k'.repeat(64)}` }],
   ['an id beyond Latin-1', { actor: 'Cart/東京' }],
+  ['a state beyond Latin-1', { state: '0:{"city":"東京"}' }],
   ['a large state', { state: 's'.repeat(2000) }],
 ])('a record with %s is not packed, because its copy would cost more than it saves', (_, fields) => {
   const record = { ...RECORD, ...fields };

@@ -19,17 +19,21 @@ export interface ActorRecord extends VersionToken {
 export type PackedRecord = string | ActorRecord;
 
 const MAX_PACKED_STATE_CHARACTERS = 1024;
-/** Other ids would waste memory: the string repeats the table's key, and one character beyond Latin-1 doubles its size. */
-const PACKABLE_ID = /^[ -\xff]{0,100}$/;
+/** The string repeats the table's key, which costs more memory than packing saves from about this length. */
+const MAX_PACKED_ID_CHARACTERS = 64;
+/** One such character would double the size of the whole string. */
+const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
 const NO_INCARNATION = -1;
 
 /** The writer, the revision, the incarnation, and the offset of the state. */
 const numbers = new Float64Array(4);
 const header = Buffer.from(numbers.buffer);
 
+const isPackable = (text: string, maxCharacters: number): boolean => text.length <= maxCharacters && !BEYOND_LATIN_1.test(text);
+
 export const pack = (record: ActorRecord): PackedRecord => {
   const { actor, writer, revision, state, incarnation = NO_INCARNATION } = record;
-  if (state === undefined || state.length > MAX_PACKED_STATE_CHARACTERS || !PACKABLE_ID.test(actor)) return record;
+  if (state === undefined || !isPackable(actor, MAX_PACKED_ID_CHARACTERS) || !isPackable(state, MAX_PACKED_STATE_CHARACTERS)) return record;
   numbers[0] = writer;
   numbers[1] = revision;
   numbers[2] = incarnation;
