@@ -44,6 +44,7 @@ const RESULTS: Results = {
   pausesMethod: 'Measured on another machine.',
   pauses: [
     { ...STEADY, system: REPLICATED, entries: 1_000_000, elections: 2, forcedCollections: 3 },
+    { ...STEADY, system: REPLICATED, entries: 1_000_000, p50ms: 4.41, p99ms: 120, elections: 0, forcedCollections: 3 },
     { ...STEADY, system: REPLICATED, entries: 1000, elections: 0, forcedCollections: 0 },
     { ...STEADY, system: 'etcd 9.9.9', entries: 1000, elections: 1 },
   ],
@@ -92,14 +93,14 @@ test('a run of one section keeps the other blocks', () => {
   expect(after('README.md')).toBe(before('README.md'));
 });
 
-test('the section on pauses has one row for each run, and its own method', () => {
+test('the section on pauses has one row for each system and size, and its own method', () => {
   const before = publish({ version: '' });
   const after = publish({ version: '', pauses: RESULTS.pauses ?? [], pausesMethod: 'Measured on another machine.' });
   const changed = blocksOf(after(PAGE)).filter((block) => !before(PAGE).includes(block));
   expect(changed.map((block) => block.split('\n').slice(4, -2))).toEqual([
     [
       '| `replicated` | 1,000 | 5,000 | 300 | 4.4 / 56 / 670 | 0 | 0 | 7 |',
-      '| `replicated` | 1,000,000 | 5,000 | 300 | 4.4 / 56 / 670 | 2 | 3 | 7 |',
+      '| `replicated`, 2 runs | 1,000,000 | 5,000 | 300 | 4.4 / 56–120 / 670 | 0–2 | 3 | 7 |',
       '| etcd 9.9.9 | 1,000 | 5,000 | 300 | 4.4 / 56 / 670 | 1 |  | 7 |',
       '',
       'Measured on another machine.',
@@ -111,6 +112,9 @@ test('the section on overload shows a rate without successes, and plots only the
   const after = publish(RESULTS);
   expect(after(PAGE)).toContain(
     '| 200 | 800 | 200 again |\n|---|---|---|---|\n| Synod store | **190** (4.4 / 56) | **0** | **170** (4.4 / 56) |',
+  );
+  expect(after('README.md')).toMatch(
+    /overload of 800 calls .* completes 0 per second .* load is 190\. .* 200 per second, it completes 170, .* 4\.4 ms/,
   );
   expect(after('docs/overload.svg')).toContain('<polyline points="175,56 520,350"');
 });

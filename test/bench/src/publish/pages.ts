@@ -81,20 +81,33 @@ const networkTableOf = (points: readonly Point[]): string => {
   );
 };
 
-/** Returns a table with one row for each run. The small state of a system comes first. */
+/** Returns the lowest and the highest of a figure, or one number if they are printed alike. */
+const rangeOf = (runs: readonly Point[], key: keyof Point, print: (value: number) => string): string => {
+  const values = runs.map((run) => run[key]).filter((value) => typeof value === 'number');
+  return values.length === 0 ? '' : [...new Set([Math.min(...values), Math.max(...values)].map(print))].join('–');
+};
+
+/** Returns a table with one row for each system and size. The small state of a system comes first. */
 const pauseTableOf = (points: readonly Point[]): string => {
-  const rankOf = ({ system }: Point): number => points.findIndex((point) => point.system === system);
-  const count = (value?: number): string => value?.toLocaleString('en') ?? '';
+  const count = (value: number): string => value.toLocaleString('en');
+  const rowOf = (system: string, runs: readonly Point[]): readonly string[] => [
+    runs.length > 1 ? `${system}, ${runs.length} runs` : system,
+    ...(['entries', 'perSecond', 'seconds'] as const).map((key) => rangeOf(runs, key, count)),
+    (['p50ms', 'p99ms', 'p999ms'] as const).map((key) => rangeOf(runs, key, figure)).join(' / '),
+    ...(['elections', 'forcedCollections', 'failed'] as const).map((key) => rangeOf(runs, key, count)),
+  ];
   return markdownTableOf(
     ['System', 'Entries', 'Writes per second', 'Seconds', 'p50 / p99 / p99.9, ms', 'Elections', 'Forced collections', 'Failed writes'],
-    points
-      .toSorted((a, b) => rankOf(a) - rankOf(b) || a.entries! - b.entries!)
-      .map((point) => [
-        point.system,
-        ...[point.entries, point.perSecond, point.seconds].map(count),
-        `${latencyOf(point)} / ${figure(point.p999ms!)}`,
-        ...[point.elections, point.forcedCollections, point.failed].map(count),
-      ]),
+    [...new Set(points.map(({ system }) => system))].flatMap((system) => {
+      const own = points.filter((point) => point.system === system);
+      const sizes = [...new Set(own.map(({ entries }) => entries!))].sort((a, b) => a - b);
+      return sizes.map((size) =>
+        rowOf(
+          system,
+          own.filter(({ entries }) => entries === size),
+        ),
+      );
+    }),
   );
 };
 
@@ -136,7 +149,7 @@ const overloadHeadlineOf = (points: readonly Point[]): string | undefined => {
   const [highest, after] = own.slice(-2);
   if (!highest || !after?.isAfterOverload) return undefined;
   const best = Math.max(...own.map(({ perSecond }) => perSecond));
-  return `- Under overload, the store still completes ${figure(highest.perSecond)} of ${figure(highest.offeredPerSecond!)} offered calls per second within ${DEADLINE_MS / 1000} s. Its best rate at any load is ${figure(best)}, with ${KEYS.length} keys per call. It recovers by itself: back at ${figure(after.offeredPerSecond!)} per second, the median call takes ${figure(after.p50ms)} ms.`;
+  return `- Under an overload of ${figure(highest.offeredPerSecond!)} calls per second, with ${KEYS.length} keys each, the store completes ${figure(highest.perSecond)} per second within ${DEADLINE_MS / 1000} s. Its best rate at any load is ${figure(best)}. Once the load is back at ${figure(after.offeredPerSecond!)} per second, it completes ${figure(after.perSecond)}${after.perSecond > 0 ? `, with a median of ${figure(after.p50ms)} ms` : ''}.`;
 };
 
 const headlinesOf = ({
