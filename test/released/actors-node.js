@@ -47,17 +47,22 @@ const tickets =
     commands: { draw: (value) => ++value.last },
   });
 const isMember = members.includes(self);
-const node = await startNode(
-  { self, cluster: colocated(members) },
-  createTransport(transport.options),
-  ...(isMember ? [fileStorage({ directory })] : []),
-  logger(silentLogger),
-  bank,
-  ...(hasFastGroup ? [tickets] : []),
-);
-const actors = node.of(bank);
+let node;
+let actors;
 
 const requests = {
+  load: () => {},
+  start: async () => {
+    node = await startNode(
+      { self, cluster: colocated(members) },
+      createTransport(transport.options),
+      ...(isMember ? [fileStorage({ directory })] : []),
+      logger(silentLogger),
+      bank,
+      ...(hasFastGroup ? [tickets] : []),
+    );
+    actors = node.of(bank);
+  },
   pay: (from, to) => actors.Account(from, LONG).pay(to),
   remindOnce: (key, options = LONG) =>
     actors

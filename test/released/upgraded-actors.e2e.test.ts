@@ -20,7 +20,7 @@ const PROGRAM = new URL('actors-node.js', import.meta.url);
 const CURRENT = new URL('../../', import.meta.url);
 
 /**
- * Starts the members of a release whose store has `version`, and two clients that pay continuously. With the current version of the store,
+ * Starts the members of a release whose store has `version`, and two clients that pay throughout each step. With the current version of the store,
  * each payment also draws a ticket from a group under Fast Paxos.
  */
 const startRelease = async (released: URL, version: number, network: Network, clientRoots: readonly [URL, URL]) => {
@@ -28,32 +28,48 @@ const startRelease = async (released: URL, version: number, network: Network, cl
   const turnIds: unknown[] = [];
   const tickets: number[] = [];
   const hasFastGroup = version === STORE_VERSION;
-  const start = (self: string, root: URL): ForkedNode => {
+  const load = async (self: string, root: URL): Promise<ForkedNode> => {
     const onDisk = (root === CURRENT || version > 1) && self !== 'c';
     const settings = { root, self, members: NODES, transport: transports[self], directory: `${data}/${self}`, hasFastGroup };
-    return new ForkedNode(PROGRAM, { ...settings, onDisk, hasCallbacks: version > 1 }, ({ turnId }) => turnIds.push(turnId));
+    const node = new ForkedNode(PROGRAM, { ...settings, onDisk, hasCallbacks: version > 1 }, ({ turnId }) => turnIds.push(turnId));
+    await node.ask('load');
+    return node;
   };
-  const members = NODES.map((self) => start(self, released));
-  const clients = CLIENTS.map((self, i) => start(self, clientRoots[i]!));
+  const start = async (node: ForkedNode): Promise<ForkedNode> => {
+    await node.ask('start');
+    await node.ask('stats');
+    return node;
+  };
+  const members = await Promise.all(NODES.map((self) => load(self, released)));
+  const clients = await Promise.all(CLIENTS.map((self, i) => load(self, clientRoots[i]!)));
+  await Promise.all([...members, ...clients].map(start));
 
   const payments = CLIENTS.map(() => 0);
-  let isPaying = true;
-  const paying = CLIENTS.map(async (_, client) => {
-    for (let i = 0; isPaying; payments[client] = ++i, await sleep(PAYMENT_INTERVAL_MS))
-      await Promise.all([
-        clients[client]!.ask('pay', KEYS[i % 6], KEYS[(i * 5) % 6]),
-        hasFastGroup && clients[client]!.ask<number>('draw').then((ticket) => tickets.push(ticket)),
-      ]);
-  });
-  const isFastPathOpen = async (): Promise<boolean> =>
-    (await Promise.all(members.map((member) => member.ask('isFastPathOpen')))).includes(true);
-  const morePayments = async (): Promise<unknown> => {
-    if (hasFastGroup) await expect.poll(isFastPathOpen).toBe(true);
-    const before = [...payments];
-    const fewest = (): number => Math.min(...payments.map((count, client) => count - before[client]!));
-    return Promise.race([expect.poll(fewest).toBeGreaterThanOrEqual(PAYMENTS_PER_STEP), ...paying]);
+  const pay = async (client: number): Promise<void> => {
+    const i = payments[client]!;
+    await Promise.all([
+      clients[client]!.ask('pay', KEYS[i % 6], KEYS[(i * 5) % 6]),
+      hasFastGroup && clients[client]!.ask<number>('draw').then((ticket) => tickets.push(ticket)),
+    ]);
+    payments[client] = i + 1;
   };
-  await morePayments();
+  /** No payments run between the steps, because they would take the CPU time of the process that is loading. */
+  const whilePaying = async (step: () => Promise<void>): Promise<void> => {
+    let isPaying = true;
+    const paying = CLIENTS.map(async (_, client) => {
+      for (; isPaying; await sleep(PAYMENT_INTERVAL_MS)) await pay(client);
+    });
+    await Promise.all([...paying, step().finally(() => (isPaying = false))]);
+  };
+  const morePayments = async (count = PAYMENTS_PER_STEP): Promise<void> => {
+    const before = [...payments];
+    await expect.poll(() => Math.min(...payments.map((paid, client) => paid - before[client]!))).toBeGreaterThanOrEqual(count);
+  };
+  const morePaymentsOnTheFastPath = async (): Promise<void> => {
+    if (hasFastGroup) await expect.poll(() => Promise.all(members.map((member) => member.ask('isFastPathOpen')))).toContain(true);
+    await morePayments();
+  };
+  await whilePaying(morePaymentsOnTheFastPath);
   for (const member of members) await expect.poll(() => member.ask('version')).toBe(version);
 
   return {
@@ -62,22 +78,25 @@ const startRelease = async (released: URL, version: number, network: Network, cl
     fileCounts: (): number[] =>
       NODES.map((self) => readdirSync(`${data}/${self}`, { recursive: true }).filter((name) => String(name).endsWith('.lmdb')).length),
     replace: async (index: number, root: URL): Promise<void> => {
-      await members[index]!.stop();
-      await (members[index] = start(NODES[index]!, root)).ask('stats');
-      await morePayments();
+      const next = await load(NODES[index]!, root);
+      await whilePaying(async () => {
+        await members[index]!.stop();
+        await morePayments(PAYMENTS_PER_STEP / 2);
+        members[index] = await start(next);
+        await morePaymentsOnTheFastPath();
+      });
     },
     /** As in a rolling update of a web tier, the new process runs beside the old one, under the same name. */
     replaceClient: async (index: number, root: URL): Promise<void> => {
-      const [old, next] = [clients[index]!, start(CLIENTS[index]!, root)];
-      await next.ask('stats');
-      clients[index] = next;
-      await morePayments();
-      await old.stop();
+      const [old, next] = [clients[index]!, await load(CLIENTS[index]!, root)];
+      await whilePaying(async () => {
+        clients[index] = await start(next);
+        await morePayments();
+        await old.stop();
+      });
     },
-    /** Stops the payments, and checks that each has had all its effects once. */
+    /** Checks that each payment has had all its effects once. */
     verify: async (): Promise<void> => {
-      isPaying = false;
-      await Promise.all(paying);
       const paid = payments.reduce((sum, count) => sum + count);
       for (const client of clients) {
         await expect.poll(() => client.ask('stats')).toMatchObject({ messages: 0, timers: 0, deadLetters: 0 });
