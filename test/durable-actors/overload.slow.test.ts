@@ -1,4 +1,5 @@
 import type { UnknownOutcomeError } from '@synod/core';
+import { always, calm } from '@synod/core/simulation';
 import { actorContext, DurableActor, type DurableActorsOptions, durableActors } from '@synod/durable-actors';
 import { describe, expect, test } from 'vitest';
 import { type Invoke, LoadedCluster, type Spend } from '../support/loaded-cluster.js';
@@ -8,10 +9,11 @@ interface Setup {
   readonly seed?: number;
   readonly clients?: number;
   readonly mbitPerSecond?: number;
+  readonly delayMs?: number;
   readonly options?: Omit<DurableActorsOptions, 'actors'>;
 }
 
-const start = async ({ options, ...setup }: Setup = {}) => {
+const start = async ({ options, delayMs = 1, ...setup }: Setup = {}) => {
   /** The index of each call whose method has started. */
   const runs: number[] = [];
   const sleep = (ms: number): Promise<void> => cluster.sleep(ms);
@@ -55,11 +57,14 @@ const start = async ({ options, ...setup }: Setup = {}) => {
     return durableActors({ actors: { Account }, ...options });
   };
   type Call = Invoke<ReturnType<typeof part>>;
-  const cluster = new LoadedCluster({ part, ...setup });
+  const cluster = new LoadedCluster({ part, network: { ...calm, delay: always(delayMs) }, ...setup });
   const turn =
-    (method: 'compute' | 'charge', ms: number, { deadline = 5000, keyOf = (_: number): string => 'hot' } = {}): Call =>
+    (method: 'compute' | 'charge', ms: number, { deadline = 5000, keyOf = (_: number): string => 'hot', isKeyed = false } = {}): Call =>
     (node, own, index) =>
-      node.of(own).Account(keyOf(index), { deadline })[method](index, ms);
+      node
+        .of(own)
+        .Account(keyOf(index), { deadline, ...(isKeyed && { idempotencyKey: `request-${index}` }) })
+        [method](index, ms);
   const save: Call = (node, own, index) => node.of(own).Account(`d${index}`).save('x'.repeat(100_000));
   const refusedRuns = (): number[] => runs.filter((index) => cluster.calls[index]?.error?.code === 'OVERLOADED');
   await cluster.warmUp(turn('compute', 0));
@@ -177,6 +182,38 @@ test('actors that wait for maxConcurrency keep serving', async () => {
   expect(cluster.successesPerSecond(cluster.now - 4000)).toBeGreaterThan(12);
   await cluster.drain();
   expect(refusedRuns()).toEqual([]);
+});
+
+describe('calls keep succeeding at the initial rate', () => {
+  const deadline = 1500;
+  // A claim takes several delays. With 45 ms, that is more than the tenth of the timeout that the shedder reserves.
+  const cases = [
+    ['if each needs a claim, because it has an idempotency key', { delayMs: 5, isKeyed: true }],
+    ['if each needs a slow claim', { delayMs: 45, isKeyed: true }],
+    ['if each needs a slow claim after it has waited for maxConcurrency', { delayMs: 45, keyOf: String }],
+    ['from distant clients, whose calls expire in log time first', { clientDelayMs: 100 }],
+    ['from distant clients, with idempotency keys and a synchronous method', { clientDelayMs: 200, isKeyed: true, method: 'compute' }],
+  ] as const;
+  type Case = {
+    delayMs?: number;
+    clientDelayMs?: number;
+    method?: 'compute' | 'charge';
+    isKeyed?: boolean;
+    keyOf?: (index: number) => string;
+  };
+
+  test.each(cases)('%s', async (_, { delayMs = 1, clientDelayMs = delayMs, method = 'charge', ...call }: Case) => {
+    const { cluster, turn, runs, refusedRuns } = await start({ delayMs, options: { maxConcurrency: 1 } });
+    const links = cluster.callers.flatMap((client) => cluster.topology.nodes.map((member) => [client, member] as const));
+    const replyLinks = links.map(([client, member]) => [member, client] as const);
+    cluster.network.degradeLinks([...links, ...replyLinks], (base) => ({ ...base, delay: always(clientDelayMs) }));
+    const startedAt = cluster.now;
+    await cluster.offer({ perSecond: 120, seconds: byTier(7, 30) }, turn(method, 20, { deadline, ...call }));
+    const initialRate = cluster.successesPerSecond(startedAt, startedAt + deadline);
+    expect(cluster.successesPerSecond(startedAt + 3 * deadline)).toBeGreaterThan(0.8 * initialRate);
+    await cluster.drain();
+    expect([refusedRuns(), new Set(runs).size]).toEqual([[], runs.length]);
+  });
 });
 
 describe('on links of 20 Mbit/s', () => {

@@ -16,11 +16,11 @@ const isSheddable = (call: QueuedCall): boolean => call.phase !== 'started' && !
 /**
  * Refuses the calls of an overloaded queue that can no longer finish. Without that, the next call would always be one that is about to expire.
  *
- * A queue is overloaded if calls expire in it both before and after a turn. One stall, or one short deadline, is therefore not enough. Only
- * real expiries prolong an overload, so refusals cannot sustain themselves.
+ * A queue is overloaded if calls expire in it both before and after a turn or a wasted claim. One stall, or one short deadline, is therefore
+ * not enough. Only real expiries prolong an overload, so refusals cannot sustain themselves.
  */
 export class CallShedder {
-  /** By method, the time from the start of its last measured call to the reply. */
+  /** By method, the time from the start of its last measured call to its reply or expiry. */
   readonly #durationsMs = new Map<string, number>();
   #measuresUntil = Number.NEGATIVE_INFINITY;
   #hasServedSinceExpiry = false;
@@ -33,6 +33,8 @@ export class CallShedder {
   /** Notes that a call has reached its deadline in the queue. */
   onExpiry(call: QueuedCall, now: number): void {
     if (call.isAnswered || call.request.fence !== undefined) return;
+    // If calls arrive faster than claims are granted, each one expires during its claim, and no turn ever ends.
+    call.onOutcome?.();
     const { timeoutMs } = call.request;
     const until = now + OVERLOAD_TIMEOUTS * timeoutMs;
     if (now >= this.#measuresUntil) this.#durationsMs.clear();
