@@ -51,7 +51,7 @@ let node;
 let actors;
 
 const requests = {
-  load: () => {},
+  ping: () => {},
   start: async () => {
     node = await startNode(
       { self, cluster: colocated(members) },

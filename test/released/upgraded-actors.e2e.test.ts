@@ -20,19 +20,19 @@ const PROGRAM = new URL('actors-node.js', import.meta.url);
 const CURRENT = new URL('../../', import.meta.url);
 
 /**
- * Starts the members of a release whose store has `version`, and two clients that pay throughout each step. With the current version of the store,
- * each payment also draws a ticket from a group under Fast Paxos.
+ * Starts the members of a release whose store has `version`, and two clients that pay throughout each step. With the current version of the
+ * store, each payment also draws a ticket from a group under Fast Paxos.
  */
 const startRelease = async (released: URL, version: number, network: Network, clientRoots: readonly [URL, URL]) => {
   const [data, transports] = [await directory(), await network(NODES, CLIENTS)];
   const turnIds: unknown[] = [];
   const tickets: number[] = [];
   const hasFastGroup = version === STORE_VERSION;
-  const load = async (self: string, root: URL): Promise<ForkedNode> => {
+  const fork = async (self: string, root: URL): Promise<ForkedNode> => {
     const onDisk = (root === CURRENT || version > 1) && self !== 'c';
     const settings = { root, self, members: NODES, transport: transports[self], directory: `${data}/${self}`, hasFastGroup };
     const node = new ForkedNode(PROGRAM, { ...settings, onDisk, hasCallbacks: version > 1 }, ({ turnId }) => turnIds.push(turnId));
-    await node.ask('load');
+    await node.ask('ping');
     return node;
   };
   const start = async (node: ForkedNode): Promise<ForkedNode> => {
@@ -40,8 +40,8 @@ const startRelease = async (released: URL, version: number, network: Network, cl
     await node.ask('stats');
     return node;
   };
-  const members = await Promise.all(NODES.map((self) => load(self, released)));
-  const clients = await Promise.all(CLIENTS.map((self, i) => load(self, clientRoots[i]!)));
+  const members = await Promise.all(NODES.map((self) => fork(self, released)));
+  const clients = await Promise.all(CLIENTS.map((self, i) => fork(self, clientRoots[i]!)));
   await Promise.all([...members, ...clients].map(start));
 
   const payments = CLIENTS.map(() => 0);
@@ -53,7 +53,7 @@ const startRelease = async (released: URL, version: number, network: Network, cl
     ]);
     payments[client] = i + 1;
   };
-  /** No payments run between the steps, because they would take the CPU time of the process that is loading. */
+  /** No payments run between the steps, because they would take the CPU time of the process that is loading its modules. */
   const whilePaying = async (step: () => Promise<void>): Promise<void> => {
     let isPaying = true;
     const paying = CLIENTS.map(async (_, client) => {
@@ -78,7 +78,7 @@ const startRelease = async (released: URL, version: number, network: Network, cl
     fileCounts: (): number[] =>
       NODES.map((self) => readdirSync(`${data}/${self}`, { recursive: true }).filter((name) => String(name).endsWith('.lmdb')).length),
     replace: async (index: number, root: URL): Promise<void> => {
-      const next = await load(NODES[index]!, root);
+      const next = await fork(NODES[index]!, root);
       await whilePaying(async () => {
         await members[index]!.stop();
         await morePayments(PAYMENTS_PER_STEP / 2);
@@ -88,7 +88,7 @@ const startRelease = async (released: URL, version: number, network: Network, cl
     },
     /** As in a rolling update of a web tier, the new process runs beside the old one, under the same name. */
     replaceClient: async (index: number, root: URL): Promise<void> => {
-      const [old, next] = [clients[index]!, await load(CLIENTS[index]!, root)];
+      const [old, next] = [clients[index]!, await fork(CLIENTS[index]!, root)];
       await whilePaying(async () => {
         clients[index] = await start(next);
         await morePayments();
