@@ -39,6 +39,8 @@ const MINUTE_MS = 60_000;
 const QUICK_TIMEOUT_MS = 4 * MINUTE_MS;
 const LONG_TIMEOUT_MS = byTier(10, 120) * MINUTE_MS;
 const LONG_RUN = { exclude: GENERATED, testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS };
+/** At their low priority, simulations may get almost no CPU time for minutes. */
+const SIMULATED_RUN = { ...LONG_RUN, testTimeout: Math.max(LONG_TIMEOUT_MS, 30 * MINUTE_MS) };
 const REPORTS_FAILURES_EARLY =
   isDeep || process.env.npm_lifecycle_event === 'test:long:built' || process.env.SYNOD_TESTS_EARLY_FAILURES === '1';
 const E2E_PRELOADS = ['load-bundled-modules.cjs', 'tune-v8.cjs'].map((name) => `--require "${source(`test/support/${name}`)}"`);
@@ -101,7 +103,7 @@ export default defineConfig(({ mode }) => ({
     // A project does not inherit `mode`.
     projects: [
       { extends: true, mode, test: { name: 'quick', include: ['test/**/*.test.ts'], exclude: [SLOW, E2E, ...GENERATED], isolate: false } },
-      { extends: true, mode, test: { ...LONG_RUN, name: 'simulated', include: SIMULATED, pool: SIMULATION_POOL, isolate: false } },
+      { extends: true, mode, test: { ...SIMULATED_RUN, name: 'simulated', include: SIMULATED, pool: SIMULATION_POOL, isolate: false } },
       { extends: true, mode, test: { ...LONG_RUN, name: 'slow', include: [SLOW], exclude: [...SIMULATED, ...GENERATED], isolate: false } },
       {
         extends: true,

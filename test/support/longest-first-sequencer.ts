@@ -3,6 +3,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** The files that run longest, as `.ci/run` and the journal of the deep tier list them. */
 const LONGEST_FILES = [
   'sqlite/changed-replay.slow',
+  'released/data.slow',
+  'fast-paxos/switch/products.slow',
   'simulation/campaign.slow',
   'operator-week/operator-week.slow',
   'core/specification/multi-paxos/specification.slow',
@@ -13,6 +15,8 @@ const LONGEST_FILES = [
   'simulation/elections.slow',
   'deploy/kubernetes/scenarios.e2e',
   'packaging/installing.e2e',
+  'released/upgraded-actors.e2e',
+  'matrix/secured-transports.e2e',
   'simulation/mutants.e2e',
   'durability/power-failure.e2e',
   'released/mixed-versions.e2e',
@@ -38,8 +42,6 @@ const LONGEST_FILES = [
   'packaging/node-versions.e2e',
   'conformance/storages.e2e',
   'conformance/transports.e2e',
-  'released/upgraded-actors.e2e',
-  'matrix/secured-transports.e2e',
   'operator/outages/outages.e2e',
   'bench/work-per-command.e2e',
   'simulation/explore-command.e2e',

@@ -29,7 +29,10 @@ export interface TurnResult {
 /** The max fraction by which jitter shortens a backoff. */
 const MAX_JITTER = 0.25;
 const EXPIRED = encodeFailure(
-  new RefusedError('UNAVAILABLE', 'the call expired in log time before it could commit; nothing happened. Check the load and the clocks of the nodes'),
+  new RefusedError(
+    'UNAVAILABLE',
+    'the call expired in log time before it could commit; nothing happened. Check the load and the clocks of the nodes',
+  ),
 );
 
 export const isTooLarge = (result: unknown): result is RefusedError => result instanceof RefusedError && result.code === 'TOO_LARGE';
