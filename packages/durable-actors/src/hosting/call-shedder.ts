@@ -9,6 +9,8 @@ const OVERLOAD_TIMEOUTS = 4;
 const RESERVE_FRACTION = 0.1;
 /** Max share of its timeout that a call is assumed to spend on the network. The measurement relies on the caller's clock. */
 const MAX_TRANSIT_FRACTION = 0.5;
+/** The first call that survives a stall has little time left, and may expire during its claim. */
+const MAX_WASTED_CLAIMS_PER_STALL = 1;
 
 /** A task's call has no deadline: it keeps its place until it runs. */
 const isSheddable = (call: QueuedCall): boolean => call.phase !== 'started' && !call.isAnswered && call.request.fence === undefined;
@@ -16,30 +18,37 @@ const isSheddable = (call: QueuedCall): boolean => call.phase !== 'started' && !
 /**
  * Refuses the calls of an overloaded queue that can no longer finish. Without that, the next call would always be one that is about to expire.
  *
- * A queue is overloaded if calls expire in it both before and after a turn or a wasted claim. One stall, or one short deadline, is therefore
- * not enough. Only real expiries prolong an overload, so refusals cannot sustain themselves.
+ * A queue is overloaded if calls expire in it both before and after a turn, or keep expiring during their claims. One stall, or one short
+ * deadline, is therefore not enough. Only real expiries prolong an overload, so refusals cannot sustain themselves.
  */
 export class CallShedder {
-  /** By method, the time from the start of its last measured call to its reply or expiry. */
+  /** By method, the time from the start of its last measured call to the reply. */
   readonly #durationsMs = new Map<string, number>();
   #measuresUntil = Number.NEGATIVE_INFINITY;
   #hasServedSinceExpiry = false;
+  /** The number of measured calls that have expired during their claims since the last reply. */
+  #wastedClaims = 0;
   #shedsUntil = Number.NEGATIVE_INFINITY;
   /** The longest timeout that was missed. Calls with a longer one may still fit. */
   #missedTimeoutMs = 0;
 
   constructor(private readonly context: RuntimeContext) {}
 
-  /** Notes that a call has reached its deadline in the queue. */
+  /** Notes that a call has expired before its turn, on this node's clock or in log time. */
   onExpiry(call: QueuedCall, now: number): void {
-    if (call.isAnswered || call.request.fence !== undefined) return;
-    // If calls arrive faster than claims are granted, each one expires during its claim, and no turn ever ends.
-    call.onOutcome?.();
-    const { timeoutMs } = call.request;
+    const { method, timeoutMs, fence } = call.request;
+    // A call with that much time left has not expired by waiting: it is a late retry, or a clock has jumped.
+    if (call.isAnswered || fence !== undefined || call.deadline - now > MAX_TRANSIT_FRACTION * timeoutMs) return;
     const until = now + OVERLOAD_TIMEOUTS * timeoutMs;
-    if (now >= this.#measuresUntil) this.#durationsMs.clear();
-    else if (this.#hasServedSinceExpiry && (now >= this.#shedsUntil || timeoutMs >= this.#missedTimeoutMs))
-      [this.#shedsUntil, this.#missedTimeoutMs] = [until, timeoutMs];
+    if (now >= this.#measuresUntil) {
+      this.#durationsMs.clear();
+      this.#wastedClaims = 0;
+    } else {
+      if (call.phase === 'claimed' && call.onOutcome !== undefined) this.#onWastedClaim(method, timeoutMs, now);
+      const isOverloaded = this.#hasServedSinceExpiry || this.#wastedClaims > MAX_WASTED_CLAIMS_PER_STALL;
+      if (isOverloaded && (now >= this.#shedsUntil || timeoutMs >= this.#missedTimeoutMs))
+        [this.#shedsUntil, this.#missedTimeoutMs] = [until, timeoutMs];
+    }
     this.#measuresUntil = Math.max(this.#measuresUntil, until);
     this.#hasServedSinceExpiry = false;
   }
@@ -51,6 +60,7 @@ export class CallShedder {
     call.onOutcome = () => {
       this.#durationsMs.set(call.request.method, scheduler.now() - startedAt);
       this.#hasServedSinceExpiry = true;
+      this.#wastedClaims = 0;
     };
   }
 
@@ -70,6 +80,12 @@ export class CallShedder {
     // Spec rule "reply: it is a first attempt"
     call.reply(isRetry(call) ? 'declined' : 'unlogged', encodeFailure(new OverloadedError(problem)));
     return true;
+  }
+
+  /** If a claim is wasted despite shedding, the estimate is too low. It rises only by a step, because the claim may have met a stall. */
+  #onWastedClaim(method: string, timeoutMs: number, now: number): void {
+    this.#wastedClaims++;
+    if (now < this.#shedsUntil) this.#durationsMs.set(method, (this.#durationsMs.get(method) ?? 0) + RESERVE_FRACTION * timeoutMs);
   }
 
   /** A call that has hardly waited is never late, which corrects an estimate that is too high. */
