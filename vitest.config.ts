@@ -40,7 +40,8 @@ const QUICK_TIMEOUT_MS = 4 * MINUTE_MS;
 const LONG_TIMEOUT_MS = byTier(10, 120) * MINUTE_MS;
 const LONG_RUN = { exclude: GENERATED, testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS };
 /** At their low priority, simulations may get almost no CPU time for minutes. */
-const SIMULATED_RUN = { ...LONG_RUN, testTimeout: Math.max(LONG_TIMEOUT_MS, 30 * MINUTE_MS) };
+const SIMULATED_TIMEOUT_MS = Math.max(LONG_TIMEOUT_MS, 30 * MINUTE_MS);
+const SIMULATED_RUN = { ...LONG_RUN, testTimeout: SIMULATED_TIMEOUT_MS, hookTimeout: SIMULATED_TIMEOUT_MS };
 const REPORTS_FAILURES_EARLY =
   isDeep || process.env.npm_lifecycle_event === 'test:long:built' || process.env.SYNOD_TESTS_EARLY_FAILURES === '1';
 const E2E_PRELOADS = ['load-bundled-modules.cjs', 'tune-v8.cjs'].map((name) => `--require "${source(`test/support/${name}`)}"`);
