@@ -56,6 +56,15 @@ describe('a scout', () => {
     expect(phase1.onPromise('b', promise({ chunk: 1, chunks: 3, votes: [vote(1, '1.a', 'y')] }))?.end).toBe(3);
   });
 
+  test('adopts no vote from a promise that is still incomplete when the quorum is reached', () => {
+    const phase1 = scout(3);
+    phase1.onPromise('b', promise({ chunk: 0, chunks: 2, votes: [vote(3, '1.b', 'only at b'), vote(4, '2.b', 'only at b')] }));
+    phase1.onPromise('a', promise({ chunk: 1, chunks: 2, votes: [vote(5, '1.b', 'y')] }));
+    phase1.onPromise('a', promise({ chunk: 0, chunks: 2, votes: [vote(4, '1.b', 'x')] }));
+    const again = entriesToRepropose(phase1.onPromise('c', promise({})) as Phase1Result, 7);
+    expect(again.map((entry) => (entry.type === EntryType.Noop ? 'no-op' : payloadOf(entry)))).toEqual(['no-op', 'x', 'y']);
+  });
+
   test.each<Partial<Promise1b>>([{ life: 2 }, { truncated: 2 }, { chunks: 2 }])(
     'does not combine the chunks of two replies that differ in %j, because their votes may be split differently',
     (difference) => {

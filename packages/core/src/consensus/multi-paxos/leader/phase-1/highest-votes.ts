@@ -15,7 +15,7 @@ export interface Picks {
 
 /**
  * Picks the vote with the highest ballot. If an entry was chosen, its quorum intersects the phase-1 quorum, and no higher ballot can have
- * proposed another. (Paxos Made Simple §2.2, P2c) Votes from incomplete replies may be included, and are harmless.
+ * proposed another. (Paxos Made Simple §2.2, P2c)
  */
 export class HighestVotes implements Picks {
   readonly #best = new Map<number, { at: Step; entry: Entry }>();
