@@ -10,6 +10,8 @@ const CHANGE_INTERVAL_MS = between(0, 800);
 const CHANGE_TIMEOUT_MS = 3000;
 /** The time in ms for which a wiped machine stays down. */
 const WIPED_DOWNTIME_MS = between(20, 600);
+/** The interval in ms at which the operator checks whether a node has its newest data back. */
+const OLD_COPY_POLL_MS = 10;
 
 /** The operator's interface to a log. */
 export type Changeable = Pick<LogClient, 'changeMembers$'>;
@@ -82,6 +84,19 @@ const canSpare = (members: RolesByMember, id: string, rule: Quorums): boolean =>
     learners.some((learner) => learner !== id) &&
     (needed > 1 || !counted.includes(id))
   );
+};
+
+/**
+ * Drops the frames from nodes that run on an old copy to new voters, until the copy is gone. A new voter cannot detect the copy, so it would
+ * record it, and then reject the newest data. The manual states that limit, in "A node was cloned".
+ */
+const hideOldCopiesFrom = (world: World, newVoters: readonly string[]): void => {
+  for (const { id, disk } of world.hosts.values()) {
+    if (!disk.isOldCopy) continue;
+    const restoreLinks = world.network.sever(newVoters.filter((voter) => voter !== id).map((voter) => [id, voter]));
+    const poll = (): void => (disk.isOldCopy ? void world.scheduler.schedule(poll, OLD_COPY_POLL_MS) : restoreLinks());
+    poll();
+  }
 };
 
 /**
@@ -182,6 +197,7 @@ export const changeMembers =
         world.wipe(id);
         world.scheduler.schedule(() => world.restart(id), WIPED_DOWNTIME_MS(random));
       }
+      hideOldCopiesFrom(world, [...replace, ...acceptors.filter((id) => !playing(members, 'acceptor').includes(id))]);
       // The node may be down already, which is why it is removed.
       for (const id of remove) if (random.chance(300) && canSpare(members, id, rule)) world.crash(id);
       const onDone = (): void => {
