@@ -88,7 +88,7 @@ const canSpare = (members: RolesByMember, id: string, rule: Quorums): boolean =>
 
 /**
  * Drops the frames from nodes that run on an old copy to new voters, until the copy is gone. A new voter cannot detect the copy, so it would
- * record it, and then reject the newest data. The manual states that limit, in "A node was cloned".
+ * help to admit it, and later reject the newest data. The manual states both limits, in "A node was cloned".
  */
 const hideOldCopiesFrom = (world: World, newVoters: readonly string[]): void => {
   for (const { id, disk } of world.hosts.values()) {
