@@ -52,8 +52,7 @@ export class FastValuePicker implements Picks {
   made(replied: ReadonlySet<string>): ReadonlyMap<number, Entry> {
     const picks = new Map<number, Entry>();
     for (const [slot, votes] of this.#slots) {
-      // Use only the votes of acceptors whose phase-1 reply has arrived in full. A partial reply does not show in which slots its sender
-      // voted.
+      // Use only the votes of the quorum, whose replies also show in which slots their senders did not vote.
       const answers = new Map([...votes].filter(([node]) => replied.has(node)));
       const value = this.#pick(answers, replied);
       if (value !== undefined) picks.set(slot, value);

@@ -8,6 +8,7 @@ import {
 import { VotedLog } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
 import type { Accept, AcceptorMessage, PreVote } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
+import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
 import { barrierEntry } from '../../../../../packages/core/src/replication/log/entry.js';
 import type { Membership } from '../../../../../packages/core/src/replication/log/membership.js';
 import { AcceptorBench, promised, votesOf } from '../../acceptor-bench.js';
@@ -330,6 +331,23 @@ describe('a promise', () => {
     acceptor.restart();
     expect(promised(acceptor.prepare('2.A'))[0]?.life).not.toBe(before?.life);
     expect(acceptor.receive(probeOf())).toMatchObject([{ silent: false }]);
+  });
+
+  test('cannot be combined with the same promise from before the fast votes were dropped, whose chunks held other votes', () => {
+    const acceptor = new AcceptorBench('a1');
+    acceptor.records.push(votesRecord({ ...ballotOf('1.A'), step: 1 }, 4, [entryOf('fast')], 0));
+    acceptor.restart();
+    acceptor.accept('2.A', 5, ['classic']);
+    const change = changingTo(['a1'], ['a1']);
+    const rollback = { ...change, newest: { ...change.newest, began: majority(['a1']).fingerprint } };
+    acceptor.admit(acceptor.receive({ kind: 'members', membership: rollback }));
+    const ballot = `${beginOf(1) + 1}.B`;
+    const before = acceptor.prepare(ballot);
+    acceptor.receive({ kind: 'members', membership: settledAt(0, rollback) });
+    const [after, again] = [acceptor.prepare(ballot), acceptor.prepare(ballot)];
+    expect([votesOf(before), votesOf(after)]).toEqual([['4:1.A=fast', '5:2.A=classic'], ['5:2.A=classic']]);
+    expect(promised(after)[0]?.life).not.toBe(promised(before)[0]?.life);
+    expect(again).toEqual(after);
   });
 
   test('is preceded by the log time, extrapolated from the last vote', () => {
