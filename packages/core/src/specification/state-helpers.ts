@@ -1,9 +1,11 @@
+// This module and `WorkingCopy` avoid `for…in`: with integer keys, Node 24 deoptimizes such a loop again and again.
+
 /** Deep-copies plain data. Frozen objects are shared instead of copied. */
 export const copyOf = <Data>(data: Data): Data => {
   if (typeof data !== 'object' || data === null || Object.isFrozen(data)) return data;
   if (Array.isArray(data)) return data.map(copyOf) as Data;
   const copy: Record<string, unknown> = {};
-  for (const name in data) copy[name] = copyOf(data[name] as unknown);
+  for (const name of Object.keys(data)) copy[name] = copyOf(data[name as keyof Data] as unknown);
   return copy as Data;
 };
 
@@ -90,7 +92,7 @@ const hashArray = (items: readonly unknown[], shouldCache: boolean): void => {
 const hashRecord = (record: Record<string, unknown>, shouldCache: boolean): void => {
   let highSum = 0;
   let lowSum = 0;
-  for (const name in record) {
+  for (const name of Object.keys(record)) {
     const value = record[name];
     if (value === undefined) continue;
     hash(value, shouldCache);

@@ -77,7 +77,7 @@ const containerOf = (original: object): Container => {
   else {
     let highSum = 0;
     let lowSum = 0;
-    for (const name in original) {
+    for (const name of Object.keys(original)) {
       const field = fieldOf(name, original[name as keyof object]);
       fields.push(field);
       if (field.value === undefined) continue;
@@ -135,7 +135,7 @@ const compareRecord = (container: Container): boolean => {
   let isChanged = false;
   let highSum = 0;
   let lowSum = 0;
-  for (const name in copy) {
+  for (const name of Object.keys(copy)) {
     const value = copy[name];
     const field = fields[matched];
     if (field?.name !== name) {
