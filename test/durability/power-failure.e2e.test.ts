@@ -4,9 +4,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
 import { buildDriver } from '../sqlite/driver.js';
-import { installServer } from '../support/apt-get.js';
 import { bundleProgram } from './bundle-program.js';
 import { checkTrace, DurabilityViolation } from './check-trace.js';
 import { GUARANTEES } from './file-system-model.js';
@@ -37,7 +35,6 @@ describe.runIf(process.platform === 'linux')('a power failure', () => {
   let program: string;
 
   beforeAll(async () => {
-    if (findProgram('strace') === undefined) installServer('strace');
     buildDriver();
     scratch = realpathSync(mkdtempSync(join(tmpdir(), 'synod-durability-')));
     program = await bundleProgram(scratch);

@@ -5,12 +5,16 @@ import { isDeep } from './tier.js';
 
 /** Global setup: installs the servers and tools that tests start. */
 export const setup = (): void => {
-  if (findNatsServer() === undefined) installServer('nats-server');
-  if (findProgram('redis-server') === undefined) installServer('redis-server');
-  if (findPostgresProgram('initdb') === undefined) installServer('postgresql');
-  if (findProgram('pgbouncer') === undefined) installServer('pgbouncer');
-  if (findProgram('ps') === undefined) installServer('procps');
-  // The benchmark runs without etcd, but its etcd client would then be untested.
-  if (findProgram('etcd') === undefined) installServer('etcd-server');
-  if (isDeep && findProgram('h2load') === undefined) installServer('nghttp2-client');
+  const isMissing = {
+    'nats-server': findNatsServer() === undefined,
+    'redis-server': findProgram('redis-server') === undefined,
+    postgresql: findPostgresProgram('initdb') === undefined,
+    pgbouncer: findProgram('pgbouncer') === undefined,
+    procps: findProgram('ps') === undefined,
+    strace: findProgram('strace') === undefined,
+    // The benchmark runs without etcd, but its etcd client would then be untested.
+    'etcd-server': findProgram('etcd') === undefined,
+    'nghttp2-client': isDeep && findProgram('h2load') === undefined,
+  };
+  installServer(...Object.entries(isMissing).flatMap(([name, missing]) => (missing ? name : [])));
 };
