@@ -1,13 +1,12 @@
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import { freePorts } from '../support/machine.js';
 import { ProcessCluster } from '../support/process-cluster.js';
-import type { Program } from '../support/program.js';
+import { bundleOf, type Program } from '../support/program.js';
 import { CLIENT, EVERY_ID, SECURED_TRANSPORTS, type SecuredTransport, type TransportName } from './secured-transports.js';
 
-const PROGRAM = fileURLToPath(new URL('./secured-program.mjs', import.meta.url));
-const SYNOD = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
+const PROGRAM = bundleOf('secured');
+const SYNOD = bundleOf('synod');
 const INITIAL_NODES = ['a', 'b', 'c'];
 const SYNOD_TOKEN = 'token-of-the-secured-deployment';
 

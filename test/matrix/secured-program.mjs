@@ -23,8 +23,9 @@ class Counter extends DurableActor {
 const shop = durableActors({ actors: { Counter }, log: { snapshot: { bytes: 2 * 1024 * 1024 }, tail: 1 } });
 const { TRANSPORT, TRANSPORT_OPTIONS, PORT } = process.env;
 
-const transport = async (addresses) =>
-  (await import(`@synod/transport-${TRANSPORT}`))[`${TRANSPORT}Transport`]({ ...addresses, ...JSON.parse(TRANSPORT_OPTIONS) });
+const loadTransport = async () =>
+  TRANSPORT === 'nats' ? (await import('@synod/transport-nats')).natsTransport : (await import('@synod/transport-zmq')).zmqTransport;
+const transport = async (addresses) => (await loadTransport())({ ...addresses, ...JSON.parse(TRANSPORT_OPTIONS) });
 
 const serve = (actors) =>
   createServer(({ url, headers }, response) => {

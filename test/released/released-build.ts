@@ -70,6 +70,14 @@ export class ReleasedBuild {
     return join(await buildOnce(basename(this.directory), (directory) => bundlePrograms({ main }, directory)), 'main.js');
   }
 
+  /** Bundles the main entry points of packages once per run. Resolves with a root below which the bundles have the same paths. */
+  async bundledPackages(names: readonly string[]): Promise<URL> {
+    const entries = names.map((name) => `packages/${name}/dist/index`);
+    const input = Object.fromEntries(entries.map((entry) => [entry, join(this.directory, `${entry}.js`)]));
+    const root = await buildOnce([basename(this.directory), ...names].join('+'), (directory) => bundlePrograms(input, directory));
+    return pathToFileURL(join(root, '/'));
+  }
+
   /** Resolves a path relative to the root of the build. */
   url(path: string): URL {
     return pathToFileURL(join(this.directory, path));

@@ -17,6 +17,7 @@ const PAYMENTS_PER_STEP = byTier(6, 60);
 const PAYMENT_INTERVAL_MS = byTier(200, 50);
 const STORE_VERSION = 4;
 const PROGRAM = new URL('actors-node.js', import.meta.url);
+const PACKAGES = ['core', 'durable-actors', 'storage-file', 'transport-tcp'];
 const CURRENT = new URL('../../', import.meta.url);
 
 /**
@@ -122,7 +123,7 @@ const EARLIER_STORES = [
 test.each(EARLIER_STORES.slice(byTier(-1, 0)))(
   'durable actors of %s lose and double nothing in a rolling upgrade, and its client nodes work afterwards',
   async (_, commit, version) => {
-    const released = ReleasedBuild.of(commit).url('/');
+    const released = await ReleasedBuild.of(commit).bundledPackages(PACKAGES);
     const { members, clients, fileCounts, replace, verify } = await startRelease(released, version, plainTcp, [released, CURRENT]);
     // A call whose host was suspected is in doubt, so it can no longer be refused, and waits for its deadline.
     const refusal = () => clients[1]?.ask('remindOnce', 'keyed', { deadline: 5_000 });
@@ -151,7 +152,7 @@ test.each([
 ])(
   'nodes and clients of the last release are upgraded and rolled back one at a time over %s, and neither actors on disk nor Fast Paxos lose or double a write',
   async (_, network) => {
-    const released = ReleasedBuild.of(LAST_RELEASE).url('/');
+    const released = await ReleasedBuild.of(LAST_RELEASE).bundledPackages([...PACKAGES, 'transport-nats', 'transport-zmq', 'fast-paxos']);
     const { fileCounts, replace, replaceClient, verify } = await startRelease(released, STORE_VERSION, network, [released, released]);
     // A client of each version pays through every mix of members.
     await replaceClient(0, CURRENT);

@@ -10,7 +10,7 @@ import { expect, test } from 'vitest';
 import { buildDriver } from '../sqlite/driver.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
-import { programCalled } from '../support/program.js';
+import { bundleOf, programCalled } from '../support/program.js';
 
 const PROGRAM = fileURLToPath(new URL('program.mjs', import.meta.url));
 const NO_DEPLOYMENT = { NODE_ENV: 'test', KUBERNETES_SERVICE_HOST: '', SYNOD_OPERATOR: '127.0.0.1:0' };
@@ -173,7 +173,7 @@ test.each(['zmq', 'nats'])('an initial read replica of the program %s is replace
   await lost.program.kill();
 
   const replica = await startNode('b', 'empty');
-  const cli = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
+  const cli = bundleOf('synod');
   const membersVersions = async () => {
     const { groups } = (await (await fetch(`${voter.operator}/status`)).json()) as NodeStatus;
     return new Set(Object.values(groups).map(({ membersVersion }) => membersVersion));
@@ -199,7 +199,7 @@ test.each(['http', 'nats'])('with SYNOD_FOUND_WITH, the program %s passes its pr
   await founder.prints('b has not answered');
   const operator = /answers operators at (\S+)/.exec(founder.output)![1]!;
   expect(await Promise.all(['startupz', 'livez', 'readyz'].map((probe) => statusOf(`${operator}/${probe}`)))).toEqual([200, 200, 503]);
-  const cli = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
+  const cli = bundleOf('synod');
   const why = cluster.spawn([process.execPath, cli, 'why', '--at', new URL(operator).host], {}, cluster.directory);
   expect(await why.ending()).toEqual([1, expect.stringContaining('1. Node a has no cluster yet: b has not answered')]);
   const joiner = await start(variant, { ...shared, SYNOD_NODE: 'b', SYNOD_ADDRESS: at('b') }, 'b');

@@ -1,14 +1,13 @@
-import { fileURLToPath } from 'node:url';
 import { newCurveKeys } from '@synod/transport-zmq';
 import { expect, test } from 'vitest';
 import { CLIENT, SECURED_TRANSPORTS } from '../matrix/secured-transports.js';
 import { freePorts } from '../support/machine.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
-import type { Program } from '../support/program.js';
+import { bundleOf, type Program } from '../support/program.js';
 
-const PROGRAM = fileURLToPath(new URL('swapping-program.mjs', import.meta.url));
-const CLI = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
+const PROGRAM = bundleOf('swapping');
+const CLI = bundleOf('synod');
 const IDS = ['a', 'b', 'c'];
 /** Node c joins later, so no configuration has its addresses. */
 const FOUNDERS = ['a', 'b'];

@@ -4,7 +4,6 @@
  * `load-bundled-modules.cjs` makes Node load the substitutes. Every import keeps its URL, so a process has one instance of each module.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'rolldown';
@@ -15,8 +14,12 @@ const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const PACKAGES = join(ROOT, 'packages');
 const FOLDER = join(ROOT, 'test/dist/modules');
 
-/** Tests replace functions of Node's own modules, which a cached script would not see. */
-const CODE_CACHE = codeCache({ directory: join(FOLDER, 'scripts'), excludes: ({ imports }) => imports.some(isBuiltin) });
+/** Tests replace functions of these modules, which a cached script would not see. */
+const MOCKED_MODULE = /^node:(child_process|dns|fs|net)\b/;
+const CODE_CACHE = codeCache({
+  directory: join(FOLDER, 'scripts'),
+  excludes: ({ imports }) => imports.some((id) => MOCKED_MODULE.test(id)),
+});
 
 interface Manifest {
   readonly private?: boolean;
@@ -25,6 +28,7 @@ interface Manifest {
 
 /** Dependencies that consist of many modules, each with the only one that the packages import. */
 const LIBRARIES = ['inversify/lib/index.js', 'zod/index.js'];
+const COMMON_JS_LIBRARIES = ['@opentelemetry/api/build/src/index.js', 'prom-client/index.js'];
 
 /** Imports and re-exports of a package's own modules, as the compiler writes them. A list of names may contain comments. */
 const STATIC_IMPORT = /^(?:(?:import|export) (?:[^'\n]*|\{(?:[^}/]|\/\*(?:[^*]|\*(?!\/))*\*\/)*\} )from |import )'(\.[^']+)'/gm;
@@ -93,13 +97,32 @@ const bundlePackages = async (): Promise<void> => {
   }
 };
 
+const libraryFile = (path: string): string => realpathSync(join(ROOT, 'node_modules', path));
+
 const bundleLibrary = (path: string): Promise<unknown> => {
-  const input = realpathSync(join(ROOT, 'node_modules', path));
+  const input = libraryFile(path);
   const output = { file: substituteOf(input), keepNames: true, comments: false };
   return build({ input, platform: 'node', logLevel: 'silent', plugins: [CODE_CACHE], output });
 };
 
+const writeScript = (path: string, code: string): void =>
+  write(`${substituteOf(libraryFile(path))}.script`, `(function (module, exports, require) {${code}\n})`);
+
+/** Bundles a CommonJS library without its dependencies, which other modules may share. */
+const bundleCommonJs = async (path: string): Promise<void> => {
+  const options = { input: libraryFile(path), platform: 'node', external: /^(?![./]|[A-Za-z]:\\)/, logLevel: 'silent' } as const;
+  const { output } = await build({ ...options, write: false, output: { format: 'cjs', keepNames: true, comments: false } });
+  writeScript(path, output[0].code);
+};
+
+/** RxJS ships a bundle of itself. */
+const copyRxjsBundle = (): void => {
+  writeScript('rxjs/dist/cjs/index.js', readFileSync(libraryFile('rxjs/dist/bundles/rxjs.umd.js'), 'utf8'));
+  writeScript('rxjs/dist/cjs/operators/index.js', "module.exports = require('../index.js').operators;");
+};
+
 export const bundleModules = async (): Promise<void> => {
   rmSync(FOLDER, { recursive: true, force: true });
-  await Promise.all([bundlePackages(), ...LIBRARIES.map(bundleLibrary)]);
+  copyRxjsBundle();
+  await Promise.all([bundlePackages(), ...LIBRARIES.map(bundleLibrary), ...COMMON_JS_LIBRARIES.map(bundleCommonJs)]);
 };

@@ -1,6 +1,6 @@
 /**
  * A process spends a third of a second on parsing its bundles, and Node 20 cannot cache the compiled code of ES modules. This plug-in moves the
- * body of each large chunk into a script, which `run-cached-script.js` compiles with V8's code cache. The chunk keeps its imports and exports.
+ * body of each large chunk into a script, which `run-cached-script.cjs` compiles with V8's code cache. The chunk keeps its imports and exports.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { OutputChunk, Plugin } from 'rolldown';
 import { parseSync } from 'rolldown/utils';
 
-const RUNNER = new URL('run-cached-script.js', import.meta.url).href;
+const RUNNER = new URL('run-cached-script.cjs', import.meta.url).href;
 /** A smaller chunk is parsed in less time than its cache is read. */
 const MIN_CHUNK_CHARS = 30_000;
 

@@ -5,8 +5,9 @@
  * wraps that function. Newer versions read them differently, and have hooks that run in the same thread.
  */
 const { existsSync, promises, readFileSync } = require('node:fs');
-const { registerHooks } = require('node:module');
+const { createRequire, registerHooks } = require('node:module');
 const { join } = require('node:path');
+const { pathToFileURL } = require('node:url');
 
 const SUBSTITUTES = join(__dirname, '../dist/modules/substitutes');
 
@@ -27,11 +28,10 @@ if (registerHooks === undefined) {
     },
   });
 
-// RxJS is CommonJS, and ships a bundle of itself.
+// The CommonJS libraries are bundled into scripts, which have a code cache.
 const loadScript = require.extensions['.js'];
 require.extensions['.js'] = (module, file) => {
-  const [, dist, operators] = /^(.*\/rxjs@7[^/]*\/node_modules\/rxjs\/dist)\/cjs\/(operators\/)?index\.js$/.exec(file) ?? [];
-  if (dist === undefined) return loadScript(module, file);
-  const rxjs = require(`${dist}/bundles/rxjs.umd.js`);
-  module.exports = operators ? rxjs.operators : rxjs;
+  const script = file.endsWith('index.js') && `${join(SUBSTITUTES, pathToFileURL(file).pathname)}.script`;
+  if (!script || !existsSync(script)) return loadScript(module, file);
+  require('./run-cached-script.cjs').runCachedScript(script, file, [module, module.exports, createRequire(file)]);
 };

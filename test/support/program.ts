@@ -14,6 +14,17 @@ export const builtBench = (name: string): string => join(folder('../bench/dist/'
 /** The folder into which `programs-setup.ts` bundles those programs. A bundle starts in less than half the time. */
 export const BUNDLED = folder('../dist/redis-store/');
 
+/** Other programs that tests start often, by the name of their bundle. A bundle cannot start the threads or child processes of Synod. */
+export const FREQUENT_PROGRAMS = {
+  synod: folder('../../packages/operator/dist/command/main.js'),
+  secured: folder('../matrix/secured-program.mjs'),
+  swapping: folder('../run/swapping-program.mjs'),
+};
+export const FREQUENT_BUNDLES = folder('../dist/programs/');
+
+/** Returns the path of the bundle that `programs-setup.ts` makes of a frequent program. */
+export const bundleOf = (name: keyof typeof FREQUENT_PROGRAMS): string => join(FREQUENT_BUNDLES, `${name}.js`);
+
 /** Returns the command line that runs `name`, which is a bundled program or an absolute path. */
 export const programCalled = (name: string, ...args: readonly string[]): readonly string[] => [
   process.execPath,

@@ -1,6 +1,6 @@
 import { bundlePrograms } from './bundle.js';
 import { bundleModules } from './bundled-modules.js';
-import { BUNDLED, built, builtBench } from './program.js';
+import { BUNDLED, built, builtBench, FREQUENT_BUNDLES, FREQUENT_PROGRAMS } from './program.js';
 
 const PROGRAMS = ['cli', 'command', 'demo', 'main', 'members', 'start'];
 const BENCH = { main: 'main.js', worker: 'worker.js', 'job-worker': 'queue/job-worker.js', 'large-node': 'sqlite/large-node.js' };
@@ -14,5 +14,5 @@ export const setup = async (): Promise<void> => {
     ...PROGRAMS.map((name) => [name, built(`${name}.js`)]),
     ...Object.entries(BENCH).map(([name, file]) => [`bench/${name}`, builtBench(file)]),
   ]);
-  await Promise.all([bundlePrograms(input, BUNDLED), bundleModules()]);
+  await Promise.all([bundlePrograms(input, BUNDLED), bundlePrograms(FREQUENT_PROGRAMS, FREQUENT_BUNDLES), bundleModules()]);
 };

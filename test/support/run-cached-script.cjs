@@ -1,8 +1,8 @@
-/** Runs the scripts that `code-cache.ts` writes. */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { cachedDataVersionTag, setFlagsFromString } from 'node:v8';
-import { Script } from 'node:vm';
-import { threadId } from 'node:worker_threads';
+/** Runs the scripts that `code-cache.ts` and `bundled-modules.ts` write. */
+const { existsSync, readFileSync, renameSync, writeFileSync } = require('node:fs');
+const { cachedDataVersionTag, setFlagsFromString } = require('node:v8');
+const { Script } = require('node:vm');
+const { threadId } = require('node:worker_threads');
 
 /** Compiles every function at once, so that the processes that use the cache compile none. */
 const compileAndSave = (source, filename, cacheFile) => {
@@ -17,7 +17,7 @@ const compileAndSave = (source, filename, cacheFile) => {
 };
 
 /** Calls the function in `file`. A cache is valid for one version and one set of flags of V8, and the first process to need it writes it. */
-export const runCachedScript = (file, filename, args) => {
+exports.runCachedScript = (file, filename, args) => {
   const source = readFileSync(file, 'utf8');
   const cacheFile = `${file}.${cachedDataVersionTag()}.cache`;
   const script = existsSync(cacheFile)
