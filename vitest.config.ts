@@ -37,6 +37,7 @@ const GENERATED = ['**/node_modules/**', '**/dist/**'];
 const MINUTE_MS = 60_000;
 /** Only a hung test reaches these timeouts: tests wait for events, however busy the machine is. */
 const QUICK_TIMEOUT_MS = 4 * MINUTE_MS;
+const POLL_TIMEOUT_MS = 3 * MINUTE_MS;
 const LONG_TIMEOUT_MS = byTier(10, 120) * MINUTE_MS;
 const LONG_RUN = { exclude: GENERATED, testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS };
 /** At their low priority, simulations may get almost no CPU time for minutes. */
@@ -84,7 +85,7 @@ export default defineConfig(({ mode }) => ({
     ...(mode === 'built' && { server: { deps: { external: [/\/(?:packages|examples)\/[\w-]+\/dist\//] } } }),
     testTimeout: byTier(QUICK_TIMEOUT_MS, LONG_TIMEOUT_MS),
     hookTimeout: QUICK_TIMEOUT_MS,
-    expect: { poll: { timeout: 3 * MINUTE_MS } },
+    expect: { poll: { timeout: POLL_TIMEOUT_MS } },
     pool: 'forks',
     // More than there are cores, since many tests wait most of the time.
     maxWorkers: 3,
@@ -114,6 +115,8 @@ export default defineConfig(({ mode }) => ({
           name: 'e2e',
           include: [E2E],
           env: E2E_ENVIRONMENT,
+          // Most polls send requests to nodes, and take CPU time from the steps that the test waits for.
+          expect: { poll: { timeout: POLL_TIMEOUT_MS, interval: 125 } },
           globalSetup: ['test/support/programs-setup.ts', 'test/support/servers-setup.ts', 'test/support/build-once-setup.ts'],
         },
       },

@@ -19,7 +19,7 @@ test.each([...DEMOS, ...byTier([], DEEP_DEMOS)])(
   'npm run demo passes its checks with %s over %s and %s storage',
   async (protocol, transport, storage) => {
     const parts = ['--protocol', protocol, '--transport', transport, '--storage', storage];
-    const demo = (await ProcessCluster.open()).program('demo.js', '--seconds', '2', ...parts);
+    const demo = (await ProcessCluster.open()).program('demo.js', '--seconds', byTier('1', '2'), ...parts);
     expect(await demo.ending()).toEqual([0, expect.stringMatching(/all replicas hold the same state +yes/)]);
     expect(demo.output).toMatch(/every acknowledged write is there +yes/);
   },

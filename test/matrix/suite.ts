@@ -6,7 +6,7 @@ import { CLOCK_OFFSET_MS, type Cluster, echo, GROUPS, KEYS, LONG_DEADLINE, type 
 
 type Step = (cluster: Cluster) => Promise<void>;
 
-const eventually = <T>(check: () => T | Promise<T>): Promise<T> => vi.waitFor(check, { timeout: LONG_DEADLINE.deadline, interval: 20 });
+const eventually = <T>(check: () => T | Promise<T>): Promise<T> => vi.waitFor(check, { timeout: LONG_DEADLINE.deadline, interval: 100 });
 
 /** EPaxos and Speculative Paxos have no leader, versions, change feed, backups or membership changes. The suite checks how they refuse. */
 const hasAllFeatures = ({ row }: Cluster): boolean => row.protocol === 'multiPaxos' || row.protocol === 'fastPaxos';

@@ -185,7 +185,7 @@ export class ProcessCluster {
       const infos = await Promise.all(among.map((id) => fetchInfo(this.clientAddress(id))));
       return among.find((id) => infos.every((info) => info?.leader === id));
     };
-    return vi.waitUntil(agreed, { timeout: TIMEOUT_MS, interval: 50 });
+    return vi.waitUntil(agreed, { timeout: TIMEOUT_MS, interval: 125 });
   }
 
   /** Runs the store's `cli.js`, and resolves with its output. `call` is much cheaper. */

@@ -120,6 +120,7 @@ export class Deployment {
       ),
     );
     this.world.runFor(8000);
-    return reads.flatMap(({ value }) => (value === undefined ? [] : [expected.filter((command) => !value.includes(command))]));
+    const lists = reads.flatMap(({ value }) => (value === undefined ? [] : [new Set(value)]));
+    return lists.map((list) => expected.filter((command) => !list.has(command)));
   }
 }
