@@ -18,8 +18,9 @@ const isSheddable = (call: QueuedCall): boolean => call.phase !== 'started' && !
 /**
  * Refuses the calls of an overloaded queue that can no longer finish. Without that, the next call would always be one that is about to expire.
  *
- * A queue is overloaded if calls expire in it both before and after a turn, or keep expiring during their claims. One stall, or one short
- * deadline, is therefore not enough. Only real expiries prolong an overload, so refusals cannot sustain themselves.
+ * A queue is overloaded if calls expire in it both before and after a turn, or keep expiring during their claims. One short deadline
+ * is therefore not enough, nor is one stall, unless several actors of a class claim during it. Only real expiries prolong an overload, so
+ * refusals cannot sustain themselves.
  */
 export class CallShedder {
   /** By method, the time from the start of its last measured call to the reply. */
