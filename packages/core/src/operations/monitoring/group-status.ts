@@ -28,8 +28,7 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
   const lackedBy = obstacle === undefined ? [] : nodesLacking(resolved, groupStatusInputs);
   // A node that is cut off would take the other replicas for silent.
   const clientsRefusedBy = obstacle === undefined ? groupStatusInputs.clientsRefusedBy(resolved.group.name) : [];
-  return {
-    ...status,
+  return Object.assign(status, {
     protocol: resolved.protocol.name,
     roles: Object.keys(gauges),
     verdict,
@@ -38,7 +37,7 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
       ({ isNew: true } satisfies ProtocolStatus)),
     ...(lackedBy.length > 0 && ({ lackedBy } satisfies ProtocolStatus)),
     ...(clientsRefusedBy.length > 0 && ({ clientsRefusedBy } satisfies ProtocolStatus)),
-  };
+  } satisfies ClosedGroupStatus);
 };
 
 const nodesLacking = ({ group }: ResolvedGroup, { peers }: GroupStatusInputs): readonly string[] =>

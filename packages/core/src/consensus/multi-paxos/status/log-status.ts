@@ -30,20 +30,18 @@ export const logStatus = (gauges: LogGauges): ProtocolStatus => {
   // A node that keeps no replica reports none, like a client.
   const learner: LearnerGauges = replica.isDormant ? {} : replica;
   const { executed } = leader;
-  const status: ProtocolStatus = {
-    ...acceptor,
-    ...(leader.hasLostData === true && acceptor.noVote === undefined && LOST_DATA),
-    ...reportedGauges(learner, INTERNAL_TO_LEARNER),
-    ...reportedGauges(proposer, INTERNAL_TO_PROPOSER),
-    ...reportedGauges<Omit<LeaderGauges, 'executed'>, keyof InternalLeaderGauges>(leader, INTERNAL_TO_LEADER),
-    ...(executed !== undefined && ({ executed: executedBy(executed) } satisfies ProtocolStatus)),
-    ...switchStatusOf(gauges),
-    ...leadershipStatus(gauges),
+  const status: ProtocolStatus = reportedGauges(acceptor, {});
+  if (leader.hasLostData === true && acceptor.noVote === undefined) Object.assign(status, LOST_DATA);
+  reportedGauges(learner, INTERNAL_TO_LEARNER, status);
+  reportedGauges(proposer, INTERNAL_TO_PROPOSER, status);
+  reportedGauges(leader, INTERNAL_TO_LEADER, status);
+  if (executed !== undefined) Object.assign(status, { executed: executedBy(executed) } satisfies ProtocolStatus);
+  Object.assign(status, switchStatusOf(gauges), leadershipStatus(gauges), {
     ...(replica.hasExecutionBacklog === true && mayReplyToCallers(gauges) && ({ hasGroupBacklog: true } satisfies ProtocolStatus)),
     digests: learner.digests?.(),
     format: highest(replica.format, proposer.format) ?? 1,
     chosen: highest(leader.chosen, learner.chosen, acceptor.chosen),
-  };
+  } satisfies ProtocolStatus);
   return withPluginGauges(status, gauges);
 };
 
