@@ -26,10 +26,13 @@ const SIMULATED = [
   '{coordination,epaxos,operator-week,playground,simulation,speculative-paxos}/**/*',
   'core/{consensus,simulation,specification,wiring}/**/*',
   'core/{cluster,memory,node,operations,replicated,threads}/**/*',
-  'core/replication/{replica,versioned-machine}',
+  'core/replication/{replica,versioned-machine,values/lossless-encoding,values/tracked-value}',
+  '{core/transport/frame-codec,docs/choose-a-protocol,released/values}',
   'durable-actors/**/!(blocking-turns|on-disk|lmdb-directory|row-files|scratch-files|scrubber)',
   'examples/{audited-acceptor,chat,custom-protocol,fast-paxos-plugin,ring-paxos}',
   'fast-paxos/**/!(products|sockets)',
+  'operator/{backlog-readiness,full-memory,joining-readiness}',
+  'packaging/{deprecated-names,struck-out-names}',
   '{redis-store/store,redis-store/unordered,storage-file/log}/**/*',
 ].map((pattern) => `test/${pattern}.slow.test.ts`);
 const E2E = 'test/**/*.e2e.test.ts';
