@@ -5,16 +5,22 @@ export type GaugeNames<T> = Readonly<Record<keyof T, true>>;
 
 export const SAVING_GAUGES: GaugeNames<SavingGauges> = { saving: true, saveProgress: true };
 
-/**
- * Selects the gauges that belong in the status, and adds them to `status`. The list names the `internal` ones, because custom gauges of any
- * name pass through. A status has dozens of fields, so adding to one object is much cheaper than spreading several.
- */
+/** Adds the gauges that belong in the status to it. The list names the `internal` ones, because custom gauges of any name pass through. */
+export const addReportedGauges = <All extends object, Internal extends keyof All>(
+  status: object,
+  gauges: All,
+  internal: Readonly<Record<Internal, true>>,
+): void => {
+  const reported: Partial<All> = status;
+  for (const name of Object.keys(gauges) as (keyof All)[]) if (!Object.hasOwn(internal, name)) reported[name] = gauges[name];
+};
+
+/** Selects the gauges that belong in the status. */
 export const reportedGauges = <All extends object, Internal extends keyof All>(
   gauges: All,
   internal: Readonly<Record<Internal, true>>,
-  status: object = {},
 ): Omit<All, Internal> => {
-  const reported: Partial<All> = status;
-  for (const name of Object.keys(gauges) as (keyof All)[]) if (!Object.hasOwn(internal, name)) reported[name] = gauges[name];
+  const reported = {};
+  addReportedGauges(reported, gauges, internal);
   return reported as All;
 };

@@ -9,7 +9,7 @@ import type {
   LearnerGauges,
   LogGauges,
 } from '../../../status/log-gauges.js';
-import { type GaugeNames, reportedGauges, SAVING_GAUGES } from '../../../status/reported-gauges.js';
+import { addReportedGauges, type GaugeNames, reportedGauges, SAVING_GAUGES } from '../../../status/reported-gauges.js';
 import { withPluginGauges } from './plugin-gauges.js';
 
 const NO_LEADER_TEXT = 'no node leads: a quorum of the voting nodes must be up and connected';
@@ -30,11 +30,12 @@ export const logStatus = (gauges: LogGauges): ProtocolStatus => {
   // A node that keeps no replica reports none, like a client.
   const learner: LearnerGauges = replica.isDormant ? {} : replica;
   const { executed } = leader;
+  // A status has dozens of fields, so adding to one object is much cheaper than spreading several.
   const status: ProtocolStatus = reportedGauges(acceptor, {});
   if (leader.hasLostData === true && acceptor.noVote === undefined) Object.assign(status, LOST_DATA);
-  reportedGauges(learner, INTERNAL_TO_LEARNER, status);
-  reportedGauges(proposer, INTERNAL_TO_PROPOSER, status);
-  reportedGauges(leader, INTERNAL_TO_LEADER, status);
+  addReportedGauges(status, learner, INTERNAL_TO_LEARNER);
+  addReportedGauges(status, proposer, INTERNAL_TO_PROPOSER);
+  addReportedGauges(status, leader, INTERNAL_TO_LEADER);
   if (executed !== undefined) Object.assign(status, { executed: executedBy(executed) } satisfies ProtocolStatus);
   Object.assign(status, switchStatusOf(gauges), leadershipStatus(gauges), {
     ...(replica.hasExecutionBacklog === true && mayReplyToCallers(gauges) && ({ hasGroupBacklog: true } satisfies ProtocolStatus)),
