@@ -3,12 +3,13 @@ import type { LogRecord, Recovered, StorageIdentity } from '@synod/core/storage'
 import { TRANSPORT, type TransportStatus } from '@synod/core/transport';
 import { operator } from '@synod/operator';
 import { ContainerModule } from 'inversify';
-import { concat, firstValueFrom, ignoreElements, type Observable, Subject, timer } from 'rxjs';
-import { expect, test } from 'vitest';
+import { concat, firstValueFrom, ignoreElements, type Observable, type SchedulerLike, Subject, timer } from 'rxjs';
+import { expect, onTestFinished, test } from 'vitest';
 import { MemoryTransport } from '../../../packages/core/src/transport/memory-transport.js';
 import { counters } from '../../support/counters.js';
 import { constantPart } from '../../support/part.js';
 import { RealTimeNodes } from '../../support/real-time-nodes.js';
+import { VirtualCluster } from '../../support/virtual-cluster.js';
 import { called } from '../command.js';
 import { threeNodes } from '../nodes.js';
 
@@ -91,23 +92,33 @@ test('full disks are reported with their free space', async () => {
 
 /** A disk that takes 40 ms. */
 class SlowDisk extends MemoryStorage {
+  constructor(private readonly scheduler: SchedulerLike) {
+    super();
+  }
+
   override append(records: readonly LogRecord[]): Observable<never> {
-    return concat(timer(40).pipe(ignoreElements()), super.append(records));
+    return concat(timer(40, this.scheduler).pipe(ignoreElements()), super.append(records));
   }
 }
 
+// The nodes run in virtual time, because they discard the sync times that they measure on a busy machine.
 test('one slow disk is found by comparing the nodes', async () => {
-  const { at, node, counters } = await threeNodes({}, { storage: (self) => (self === 'b' ? new SlowDisk() : new MemoryStorage()) });
-  // Nodes discard the sync times that they measure while the event loop lags.
+  const addresses: string[] = [];
+  const port = (): Part => operator({ listen: '127.0.0.1:0', listening: (url) => void addresses.push(new URL(url).host) });
+  const cluster = new VirtualCluster({ parts: () => [counters, port()] });
+  cluster.storages.set('b', new SlowDisk(cluster.scheduler));
+  onTestFinished(() => void cluster.stop(...cluster.running));
+  cluster.startAll();
+  await expect.poll(() => cluster.run(100).running.length === 3 && addresses.length === 3).toBe(true);
   const write = async (): Promise<void> => {
-    for (let i = 0; i < 25; i++) await node('a').of(counters).submit(1);
+    for (let i = 0; i < 25; i++) {
+      await cluster.settle(cluster.node('a').of(counters).submit({ add: 3 }));
+      cluster.run(100);
+    }
   };
-  let found: Awaited<ReturnType<typeof whyUntil>>;
-  // At first only the slow one may have written enough, and on a busy machine the others seem slow, too.
-  do found = await whyUntil(at(), 'SLOW_DISK', write);
-  while (found.nodes.join() !== 'b' || !found.text.includes(' and c '));
-  const { text } = found;
-  expect(text).toMatch(/^The disk of b takes \d+ ms to make a record durable \(a \S+ ms and c \S+ ms\)/);
+  const { nodes, text } = await whyUntil(addresses.join(), 'SLOW_DISK', write);
+  expect(nodes).toEqual(['b']);
+  expect(text).toMatch(/^The disk of b takes 40 ms to make a record durable \(a 0\.0 ms and c 0\.0 ms\)/);
 });
 
 test('a node that lost its data is reported as having no vote, with the command that replaces it', async () => {
