@@ -255,3 +255,45 @@ test('an old database file beside a newer WAL counts as lost, and the matching f
   onTestFinished(() => db.close());
   expect(db.progress.next).toBe(302);
 });
+
+const SECTOR_BYTES = 512;
+
+test.each([
+  ['first', 0],
+  ['last', 7],
+])('a database opens if a power failure during a WAL checkpoint loses the %s sector of the page with its position', async (_, sector) => {
+  const { path, file, checkpoint } = await stoppedNode();
+  const before = readFileSync(file);
+  const running = open(new DirectoryStore(path), [checkpoint]);
+  // The large slot lengthens the row, which therefore moves within its page.
+  write(running, 70_000);
+  const crashed = await directory();
+  cpSync(path, crashed, { recursive: true });
+  running.close();
+  const torn = readFileSync(file);
+  const cellPointer = running.pageBytes + 8;
+  expect(torn.readUInt16BE(cellPointer)).not.toBe(before.readUInt16BE(cellPointer));
+  const start = running.pageBytes + sector * SECTOR_BYTES;
+  before.copy(torn, start, start, start + SECTOR_BYTES);
+  writeFileSync(join(crashed, '1.sqlite'), torn);
+  const db = open(new DirectoryStore(crashed), [checkpoint]);
+  onTestFinished(() => db.close());
+  expect(db.progress.next).toBe(70_001);
+});
+
+test('a database opens if a power failure loses a WAL checkpoint that directly followed the first commit of that WAL', async () => {
+  const { path, file, checkpoint } = await stoppedNode();
+  const before = readFileSync(file);
+  const running = open(new DirectoryStore(path), [checkpoint]);
+  onTestFinished(() => running.close());
+  // The checkpointer's thread may copy a commit before the node has processed it.
+  running.connection.pragma('wal_autocheckpoint = 1');
+  write(running, 300);
+  expect(readFileSync(file).equals(before)).toBe(false);
+  const crashed = await directory();
+  cpSync(path, crashed, { recursive: true });
+  writeFileSync(join(crashed, '1.sqlite'), before);
+  const db = open(new DirectoryStore(crashed), [checkpoint]);
+  onTestFinished(() => db.close());
+  expect(db.progress.next).toBe(301);
+});

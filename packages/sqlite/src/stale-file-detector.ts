@@ -7,7 +7,8 @@ import { errorCodeOf } from './result-codes.js';
 // then silently lacks the pages in between. So `N.sqlite-base` records the current WAL's salt, and the slot that the main file had reached
 // when that WAL started. (https://www.sqlite.org/fileformat2.html)
 
-const TABLE_LEAF_PAGE_TYPE = 13;
+/** Max size of the row of `_synod`: 10 bytes of headers, and six integers. */
+const MAX_CELL_BYTES = 10 + 6 * 8;
 /** Size in bytes of an integer in a SQLite record, by serial type. */
 const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 3, 4: 4, 5: 6 };
 const SERIAL_TYPE_ONE = 9;
@@ -30,20 +31,31 @@ const withFile = <T>(path: string, read: (fd: number) => T): T => {
 const saltOf = (wal: number): string => readAt(wal, 16, 8).toString('hex');
 
 /**
- * Returns the next log slot to apply (`_synod.next`) as stored in the main database file. It parses the file itself, because SQLite would
- * also read the WAL. That table is on page 2 and has one short row.
+ * Returns `_synod.next` if `bytes` are exactly the B-tree cell of that table's row, and otherwise 0. The cell starts with one byte each for
+ * the payload length, the rowid (0), the record header's length, and the types of the columns `id` (NULL) and `next`.
+ */
+const nextSlotInCell = (bytes: Buffer): number => {
+  const [payloadBytes, rowid, headerBytes = 0, idType, nextType = 0] = bytes;
+  if (payloadBytes !== bytes.length - 2 || rowid !== 0 || idType !== 0) return 0;
+  const length = INTEGER_BYTES[nextType];
+  if (length === undefined) return Number(nextType === SERIAL_TYPE_ONE);
+  return headerBytes + length > payloadBytes ? 0 : bytes.readUIntBE(2 + headerBytes, length);
+};
+
+/**
+ * Returns an upper bound for the next log slot to apply as stored in the main database file. It parses the file itself, because SQLite
+ * would also read the WAL. The only row of `_synod` ends page 2.
+ *
+ * A power failure during a WAL checkpoint can tear that page, so that its header points to another version of the row. The row itself lies
+ * within one sector, so this tries each position at which it can start. Other bytes almost never look like the row.
  */
 const nextSlotIn = (file: number): number => {
-  const size = readAt(file, 16, 2).readUInt16BE();
-  const pageBytes = size === 1 ? 65_536 : size;
-  const header = readAt(file, pageBytes, 10);
-  if (header[0] !== TABLE_LEAF_PAGE_TYPE) return 0;
-  // Parse the row's B-tree cell. It starts with one byte each for the payload length, the rowid, the record header's length, and the types
-  // of the columns `id` and `next`.
-  const cell = readAt(file, pageBytes + header.readUInt16BE(8), 300);
-  const type = cell.readUInt8(4);
-  const bytes = INTEGER_BYTES[type];
-  return bytes === undefined ? Number(type === SERIAL_TYPE_ONE) : cell.readUIntBE(2 + cell.readUInt8(2), bytes);
+  const header = readAt(file, 16, 5);
+  const [size, reservedBytes] = [header.readUInt16BE(), header.readUInt8(4)];
+  const end = 2 * (size === 1 ? 65_536 : size) - reservedBytes;
+  if (end < MAX_CELL_BYTES) return 0;
+  const tail = readAt(file, end - MAX_CELL_BYTES, MAX_CELL_BYTES);
+  return Math.max(...Array.from(tail.keys(), (start) => nextSlotInCell(tail.subarray(start))));
 };
 
 /**
@@ -62,9 +74,15 @@ export const isOlderThanWal = (path: string): boolean => {
  */
 export class StaleFileDetector {
   #salt: string;
+  /** The next slot to apply as of the previous commit. */
+  #committedNext: number;
 
-  constructor(private readonly handles: DatabaseFileHandles) {
+  constructor(
+    private readonly handles: DatabaseFileHandles,
+    private readonly progress: { readonly next: number },
+  ) {
     this.#salt = saltOf(handles.wal);
+    this.#committedNext = progress.next;
   }
 
   /**
@@ -73,10 +91,13 @@ export class StaleFileDetector {
    */
   onCommit(): void {
     const { wal, file, path } = this.handles;
+    const previousNext = this.#committedNext;
+    this.#committedNext = this.progress.next;
     const salt = saltOf(wal);
     if (salt === this.#salt) return;
     this.#salt = salt;
-    const next = nextSlotIn(file);
+    // A checkpoint may already have copied this commit into the main file, without having synced it.
+    const next = Math.min(previousNext, nextSlotIn(file));
     try {
       if (next > 0) writeFileSync(`${path}-base`, `${salt} ${next}`);
     } catch (error) {
