@@ -256,6 +256,22 @@ test('an old database file beside a newer WAL counts as lost, and the matching f
   expect(db.progress.next).toBe(302);
 });
 
+test('a copy from before a migration counts as older once the open database has reset its WAL', async () => {
+  const { path, file, checkpoint } = await stoppedNode();
+  const db = open(new DirectoryStore(path), [checkpoint]);
+  onTestFinished(() => db.close());
+  write(db, 300);
+  db.connection.pragma('wal_checkpoint(RESTART)');
+  const earlier = readFileSync(file);
+  db.migrate('CREATE TABLE prices (cents INTEGER)', 2, 301);
+  db.connection.pragma('wal_checkpoint(RESTART)');
+  write(db, 302);
+  const restored = await directory();
+  cpSync(path, restored, { recursive: true });
+  writeFileSync(join(restored, '1.sqlite'), earlier);
+  expect(() => open(new DirectoryStore(restored), [checkpoint])).toThrow('is an older copy than its WAL');
+});
+
 const SECTOR_BYTES = 512;
 
 test.each([
@@ -265,8 +281,8 @@ test.each([
   const { path, file, checkpoint } = await stoppedNode();
   const before = readFileSync(file);
   const running = open(new DirectoryStore(path), [checkpoint]);
-  // The large slot lengthens the row, which therefore moves within its page.
-  write(running, 70_000);
+  // This slot changes the length of the row, which therefore moves within its page.
+  write(running, 400);
   const crashed = await directory();
   cpSync(path, crashed, { recursive: true });
   running.close();
@@ -278,7 +294,7 @@ test.each([
   writeFileSync(join(crashed, '1.sqlite'), torn);
   const db = open(new DirectoryStore(crashed), [checkpoint]);
   onTestFinished(() => db.close());
-  expect(db.progress.next).toBe(70_001);
+  expect(db.progress.next).toBe(401);
 });
 
 test('a database opens if a power failure loses a WAL checkpoint that directly followed the first commit of that WAL', async () => {

@@ -26,6 +26,8 @@ const directoriesOf = (path: string): readonly string[] => [dirname(path), join(
  */
 const FRAME_COUNT_OFFSET = 16;
 const CHECKPOINTED_COUNT_OFFSET = 96;
+/** Offset of the number of frames that checkpoints have attempted to copy. SQLite raises it before it writes to the database file. */
+const ATTEMPTED_COUNT_OFFSET = 128;
 /**
  * Size in bytes of a WAL index block. Each block holds the page number of each frame, and a lookup table.
  * (https://www.sqlite.org/walformat.html#the_wal_index_file_format)
@@ -103,6 +105,11 @@ export class DatabaseFileHandles {
       count: head.getUint32(FRAME_COUNT_OFFSET, isLittleEndian),
       checkpointed: head.getUint32(CHECKPOINTED_COUNT_OFFSET, isLittleEndian),
     };
+  }
+
+  /** True if a checkpoint may have copied frames of the current WAL into the database file. */
+  get hasCheckpointBegun(): boolean {
+    return this.#read(ATTEMPTED_COUNT_OFFSET, 4).getUint32(0) !== 0;
   }
 
   /** Yields the page number of each WAL frame from `first` (zero-based) up to, but excluding, `end`. */

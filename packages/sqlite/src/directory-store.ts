@@ -200,7 +200,7 @@ export class DirectoryStore implements DatabaseStore {
     const file = new DatabaseFileHandles(path, incoming);
     this.#files.set(db, file);
     const checkpointer = new WalCheckpointer(file, db);
-    const staleFileDetector = new StaleFileDetector(file, db.progress);
+    const staleFileDetector = new StaleFileDetector(file);
     db.onCommit = () => {
       file.checkLinked();
       staleFileDetector.onCommit();

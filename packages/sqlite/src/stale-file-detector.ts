@@ -7,6 +7,7 @@ import { errorCodeOf } from './result-codes.js';
 // then silently lacks the pages in between. So `N.sqlite-base` records the current WAL's salt, and the slot that the main file had reached
 // when that WAL started. (https://www.sqlite.org/fileformat2.html)
 
+const CELL_POINTER_OFFSET = 8;
 /** Max size of the row of `_synod`: 10 bytes of headers, and six integers. */
 const MAX_CELL_BYTES = 10 + 6 * 8;
 /** Size in bytes of an integer in a SQLite record, by serial type. */
@@ -42,19 +43,27 @@ const nextSlotInCell = (bytes: Buffer): number => {
   return headerBytes + length > payloadBytes ? 0 : bytes.readUIntBE(2 + headerBytes, length);
 };
 
-/**
- * Returns an upper bound for the next log slot to apply as stored in the main database file. It parses the file itself, because SQLite
- * would also read the WAL. The only row of `_synod` ends page 2.
- *
- * A power failure during a WAL checkpoint can tear that page, so that its header points to another version of the row. The row itself lies
- * within one sector, so this tries each position at which it can start. Other bytes almost never look like the row.
- */
-const nextSlotIn = (file: number): number => {
+/** Returns page 2 of the main database file, which ends with the only row of `_synod`. SQLite would also read the WAL. */
+const positionPageOf = (file: number): Buffer => {
   const header = readAt(file, 16, 5);
   const [size, reservedBytes] = [header.readUInt16BE(), header.readUInt8(4)];
-  const end = 2 * (size === 1 ? 65_536 : size) - reservedBytes;
-  if (end < MAX_CELL_BYTES) return 0;
-  const tail = readAt(file, end - MAX_CELL_BYTES, MAX_CELL_BYTES);
+  const pageBytes = size === 1 ? 65_536 : size;
+  return readAt(file, pageBytes, Math.max(pageBytes - reservedBytes, MAX_CELL_BYTES));
+};
+
+/** Returns the next log slot to apply, as stored in the main database file. */
+const nextSlotIn = (file: number): number => {
+  const page = positionPageOf(file);
+  return nextSlotInCell(page.subarray(page.readUInt16BE(CELL_POINTER_OFFSET)));
+};
+
+/**
+ * Returns an upper bound for `nextSlotIn` that also holds after a power failure. An interrupted WAL checkpoint can tear the page, so that
+ * its header points to another version of the row. The row itself lies within one sector, so this tries each position at which it can
+ * start. The bound is exact unless other bytes look like the row, as do the remains of a much longer version.
+ */
+const maxNextSlotIn = (file: number): number => {
+  const tail = positionPageOf(file).subarray(-MAX_CELL_BYTES);
   return Math.max(...Array.from(tail.keys(), (start) => nextSlotInCell(tail.subarray(start))));
 };
 
@@ -65,7 +74,7 @@ const nextSlotIn = (file: number): number => {
 export const isOlderThanWal = (path: string): boolean => {
   if (!existsSync(`${path}-base`) || !existsSync(`${path}-wal`)) return false;
   const [salt, next] = readFileSync(`${path}-base`, 'latin1').split(' ');
-  return withFile(`${path}-wal`, saltOf) === salt && withFile(path, nextSlotIn) < Number(next);
+  return withFile(`${path}-wal`, saltOf) === salt && withFile(path, maxNextSlotIn) < Number(next);
 };
 
 /**
@@ -74,15 +83,9 @@ export const isOlderThanWal = (path: string): boolean => {
  */
 export class StaleFileDetector {
   #salt: string;
-  /** The next slot to apply as of the previous commit. */
-  #committedNext: number;
 
-  constructor(
-    private readonly handles: DatabaseFileHandles,
-    private readonly progress: { readonly next: number },
-  ) {
+  constructor(private readonly handles: DatabaseFileHandles) {
     this.#salt = saltOf(handles.wal);
-    this.#committedNext = progress.next;
   }
 
   /**
@@ -91,13 +94,12 @@ export class StaleFileDetector {
    */
   onCommit(): void {
     const { wal, file, path } = this.handles;
-    const previousNext = this.#committedNext;
-    this.#committedNext = this.progress.next;
     const salt = saltOf(wal);
     if (salt === this.#salt) return;
     this.#salt = salt;
-    // A checkpoint may already have copied this commit into the main file, without having synced it.
-    const next = Math.min(previousNext, nextSlotIn(file));
+    const next = nextSlotIn(file);
+    // That slot may come from a checkpoint of the new WAL, which a power failure could undo. Do without the check until the next WAL.
+    if (this.handles.hasCheckpointBegun) return;
     try {
       if (next > 0) writeFileSync(`${path}-base`, `${salt} ${next}`);
     } catch (error) {
