@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -50,6 +50,7 @@ test('a worker thread checkpoints and resets the WAL, and commits do not', async
   expect(statSync(path).size).toBeGreaterThan(MEGABYTES * 1e6);
   write();
   expect(countIn(path)).toBe(MEGABYTES + 1);
+  expect(readFileSync(`${path}-base`, 'latin1').split(' ')[1], 'the slot at which the new WAL starts').toBe(String(MEGABYTES));
 });
 
 test('a reader keeps its older snapshot, and the WAL is reset after the reader closes', async () => {
