@@ -11,6 +11,7 @@ export const RELEASES = [
   '529466f9',
   'eec9f61d',
   '43ee0f5f',
+  'ad6dedc4',
 ] as const;
 
 export type Release = (typeof RELEASES)[number];

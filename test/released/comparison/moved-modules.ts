@@ -5,11 +5,7 @@ import { dirname, join, posix } from 'node:path';
 type Moves = Readonly<Record<string, string>>;
 
 /** The internal modules that the last release's fixtures import, and that have moved since. */
-export const MOVED_MODULES: Moves = {
-  'operator/dist/command/cluster/cluster-view.js': 'operator/dist/view/cluster-view.js',
-  'operator/dist/command/diagnosis/diagnosis.js': 'operator/dist/diagnosis/diagnosis.js',
-  'storage-file/dist/log/crc32.js': 'core/dist/encoding/crc32.js',
-};
+export const MOVED_MODULES: Moves = {};
 
 /** Writes a module at each former path in `checkout`, which re-exports the current one. */
 export const forwardMovedModules = (checkout: string, moves: Moves): void => {
