@@ -49,3 +49,20 @@ test.each(records)('a new message kind has a `since` above all in %s, so that th
   const released = Math.max(...Object.values(recorded).flatMap((kinds) => Object.values(kinds)));
   expect(inOrder(kindsUpTo(released))).toEqual(inOrder(recorded));
 });
+
+/**
+ * The kinds that were added after 0.12, as `PROTOCOL ROLE KIND`. Each names the test which shows that the kind goes only to a peer that
+ * has advertised it in an appended field.
+ */
+const ADVERTISED_KINDS: Readonly<Record<string, { readonly file: string; readonly title: string }>> = {};
+
+const namesOf = (versions: WireVersions): string[] =>
+  Object.entries(versions).flatMap(([role, kinds]) => Object.keys(kinds).map((kind) => `${role} ${kind}`));
+
+test('a kind that 0.12 does not know has a test which shows that it goes only to peers that have advertised it', () => {
+  const known = namesOf(JSON.parse(readFileSync(new URL('wire-0.12.0.json', import.meta.url), 'utf8')));
+  const added = namesOf(kindsUpTo(Number.POSITIVE_INFINITY)).filter((name) => !known.includes(name));
+  expect(added.sort()).toEqual(Object.keys(ADVERTISED_KINDS).sort());
+  for (const { file, title } of Object.values(ADVERTISED_KINDS))
+    expect(readFileSync(new URL(`../${file}`, import.meta.url), 'utf8')).toContain(title);
+});

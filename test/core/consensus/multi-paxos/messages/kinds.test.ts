@@ -7,7 +7,7 @@ import { LEARNER_ROUTES } from '../../../../../packages/core/src/consensus/multi
 const FOLDER = new URL('../../../../../packages/core/src/consensus/multi-paxos/', import.meta.url);
 const textOf = (path: string): string => readFileSync(new URL(path, FOLDER), 'utf8');
 
-const DECLARATION = /^export (?:interface|type) (\w+)(?:[^{;]*\{\s*readonly kind: | = KindOnly<)'(\w+)'/gm;
+const DECLARATION = /^export (?:interface|type) (\w+)(?:[^{;]*\{\s*readonly kind: | = KindOnly<)'([\w:]+)'/gm;
 
 /** The name of each kind's constant, with the capital letter that its type and its handler have. */
 const NAMES = new Map<string, string>(Object.entries(Kind).map(([name, kind]) => [kind, name.charAt(0).toUpperCase() + name.slice(1)]));
