@@ -13,6 +13,10 @@ const indexesOf = <Item>(items: readonly Item[], isWanted: (item: Item, index: n
 const callsWhere = ({ calls }: State, isWanted: (call: State['calls'][number], index: number) => boolean): { call: number }[] =>
   indexesOf(calls, isWanted).map((call) => ({ call }));
 
+const RETRY: Steps['retry'] = { call: 0, isInDoubt: true, keepsId: true, keepsExpiry: true };
+/** The permitted retry, and one that breaks each of its rules. */
+const RETRIES = [RETRY, { ...RETRY, isInDoubt: false }, { ...RETRY, keepsId: false }, { ...RETRY, keepsExpiry: false }];
+
 /** Bounded model for checking `commitSpecification`. The first call may write, be retried and expire. The others may also delete. */
 export const commitModel = (bounds: CommitBounds): BoundedModel<State, Steps> => ({
   tries: {
@@ -36,7 +40,7 @@ export const commitModel = (bounds: CommitBounds): BoundedModel<State, Steps> =>
     reply: ({ turns, calls }) =>
       indexesOf(turns, ({ effect, call }) => effect === 'none' && calls[call]?.answer === undefined).map((turn) => ({ turn })),
     report: (state) => callsWhere(state, ({ recorded, answer }) => recorded !== undefined && answer === undefined),
-    retry: (state) => callsWhere(state, ({ answer }, call) => call === 0 && answer === undefined),
+    retry: ({ calls }) => (calls[0]?.answer === undefined ? RETRIES : []),
     expire: (state) => callsWhere(state, ({ recorded }, call) => call === 0 && recorded !== undefined),
     forget: (state) => callsWhere(state, ({ recorded }, call) => call === 0 && recorded !== undefined),
     purge: ({ record }) => (record?.isTombstone ? [{}] : []),

@@ -60,7 +60,11 @@ export interface Steps {
   readonly reply: { readonly turn: number };
   /** The caller accepts the recorded outcome. */
   readonly report: { readonly call: number };
-  readonly retry: { readonly call: number };
+  /**
+   * The caller moves a call whose attempt has no definite result, as when its host is unreachable or has stopped serving. That host may
+   * still run and commit the attempt, so the failure detector may be wrong at any time.
+   */
+  readonly retry: { readonly call: number; readonly isInDoubt: boolean; readonly keepsId: boolean; readonly keepsExpiry: boolean };
   readonly expire: { readonly call: number };
   /** The store drops a recorded outcome. */
   readonly forget: { readonly call: number };
@@ -160,9 +164,17 @@ export const commitSpecification = (owners: number, calls: number): Specificatio
     },
 
     retry: {
-      when: {},
-      does: ({ calls }, { call }) => {
-        at(calls, call).hasRetried = true;
+      when: {
+        'the call is in doubt': (_, { isInDoubt }) => isInDoubt,
+        'the call keeps its id': (_, { keepsId }) => keepsId,
+        'the call keeps its expiry': (_, { keepsExpiry }) => keepsExpiry,
+      },
+      does: ({ calls }, { call, isInDoubt, keepsId, keepsExpiry }) => {
+        const moved = at(calls, call);
+        if (isInDoubt) moved.hasRetried = true;
+        else moved.hasRunFirstAttempt = false;
+        if (!keepsId) moved.recorded = undefined;
+        if (!keepsExpiry) moved.isExpired = false;
       },
     },
 
