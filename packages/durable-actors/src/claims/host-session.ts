@@ -10,15 +10,20 @@ import type { SessionRecord } from '../store/host-table.js';
 const RENEW_INTERVAL_MS = 3 * TICK_MS;
 /** The time for which a host may leave a message unclaimed, and write nothing, before it is bypassed. */
 const BYPASS_TICKS = 6;
-/** The time for which a host may write without seeing that in its replica, before it takes no more work. */
+/** The time for which a host may write without seeing that in its replica, or read without a result, before it takes no more work. */
 const STALL_TICKS = 10;
+/**
+ * The fraction of its lease for which a host keeps renewing without any result. If it can send but not receive, further renewals would only
+ * keep its actors from the other hosts.
+ */
+const UNCONFIRMED_LEASE_FRACTION = 1 / 4;
 /** Max time for which a stopping node waits for the log to record that. Otherwise its peers bypass it when they next have work. */
 const LEAVE_TIMEOUT_MS = 500;
 
 export interface SessionListener {
   /** The session has ended, so all turns must be abandoned. `blockedMs` is defined if a blocked event loop was the cause. */
   onEnd(blockedMs: number | undefined): void;
-  /** The host's commands do not reach its replica, so work without a claim must move elsewhere. */
+  /** The host's commands do not reach its replica, or its reads do not end, so work without a claim must move elsewhere. */
   onStall(): void;
 }
 
@@ -36,7 +41,10 @@ export class HostSession implements Session {
   /** A replica that has applied this many commands includes all confirmed ones. */
   #confirmedCommands = 0;
   #seenCommands = 0;
+  #seenBarriers = 0;
   #stalledTicks = 0;
+  /** The time of the first renewal since a command last had a result, or a renewal failed. */
+  #unconfirmedSince: number | undefined;
   #lastRenewalAt = Number.NEGATIVE_INFINITY;
   #lastTickAt = 0;
   /** The last time at which this process resumed after it was blocked while it had claims. */
@@ -95,6 +103,7 @@ export class HostSession implements Session {
 
   onCommandResult(sentAt: number, appliedCommands: number, hasSession: boolean): void {
     this.#confirmedCommands = Math.max(this.#confirmedCommands, appliedCommands);
+    this.#unconfirmedSince = undefined;
     // Spec rule "renew: the session is live"
     if (hasSession) this.lease.renew(sentAt);
     else this.end();
@@ -154,8 +163,14 @@ export class HostSession implements Session {
     const resumes = this.#record?.status === 'bypassed' && directory.isServing;
     const lastWriteAt = resumes ? this.#lastRenewalAt : Math.max(this.#lastRenewalAt, this.lease.renewedAt);
     if (!(resumes || hasUnclaimedWork || this.claims > 0) || scheduler.now() < lastWriteAt + RENEW_INTERVAL_MS - TICK_MS / 2) return;
-    this.#lastRenewalAt = scheduler.now();
-    this.#send({ kind: resumes ? 'resume' : 'renew' });
+    this.#renew(resumes ? 'resume' : 'renew');
+  }
+
+  #renew(kind: 'resume' | 'renew'): void {
+    const now = this.context.scheduler.now();
+    if (now - (this.#unconfirmedSince ??= now) > UNCONFIRMED_LEASE_FRACTION * this.lease.durationMs) return;
+    this.#lastRenewalAt = now;
+    this.context.store.queueOperation({ kind }, maxJsonBytes(0), () => (this.#unconfirmedSince = undefined));
   }
 
   /** The store ends a session only for the sake of another one, so the only member keeps its claims. */
@@ -176,8 +191,10 @@ export class HostSession implements Session {
     const { store, replica } = this.context;
     const commands = this.#record?.commands ?? 0;
     const isWriting = store.pendingOperations > 0 || replica.tables.appliedCommands < this.#confirmedCommands;
-    this.#stalledTicks = isWriting && commands === this.#seenCommands ? this.#stalledTicks + 1 : 0;
-    this.#seenCommands = commands;
+    const { started, ended } = store.barrierCounts;
+    const isStalled = isWriting ? commands === this.#seenCommands : started > ended && ended === this.#seenBarriers;
+    this.#stalledTicks = isStalled ? this.#stalledTicks + 1 : 0;
+    [this.#seenCommands, this.#seenBarriers] = [commands, ended];
     if (this.#stalledTicks % STALL_TICKS === STALL_TICKS - 1) this.listener.onStall();
   }
 

@@ -50,6 +50,8 @@ interface QueuedOperation {
 export class StoreClient {
   /** The number of operations that are queued or in flight. */
   pendingOperations = 0;
+  /** The number of read barriers that have been sent, and of those that have ended. */
+  readonly barrierCounts = { started: 0, ended: 0 };
   /** The log position that the outcomes of this node's calls reflect. Other nodes have committed them, so the log's client lacks it. */
   callPosition = 0;
   members: readonly string[] = [];
@@ -245,8 +247,10 @@ export class StoreClient {
   #startReadBarrier(callbacks: readonly ((isCurrent: boolean) => void)[]): void {
     const { replica, scheduler } = this.environment;
     const endRoundTrip = this.#startRoundTrip(callbacks.length);
+    this.barrierCounts.started++;
     const end = (isCurrent: boolean): void => {
       endRoundTrip();
+      this.barrierCounts.ended++;
       this.onHealth(isCurrent);
       for (const onEnd of callbacks) onEnd(isCurrent);
     };
