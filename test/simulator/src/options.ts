@@ -1,5 +1,5 @@
 import type { FaultKind } from '@synod/core/simulation';
-import { onlyOptions, UsageError, wholeNumberFrom } from '../../../packages/redis-store/dist/cli-helpers.js';
+import { numberFrom, onlyOptions, UsageError, wholeNumberFrom } from '../../../packages/redis-store/dist/cli-helpers.js';
 
 export const OPTIONS = {
   protocol: { type: 'string' },
@@ -10,6 +10,10 @@ export const OPTIONS = {
   clients: { type: 'string' },
   faults: { type: 'string' },
   mutant: { type: 'string' },
+  liveness: { type: 'boolean' },
+  set: { type: 'string' },
+  minutes: { type: 'string' },
+  trace: { type: 'boolean' },
   record: { type: 'boolean' },
   replay: { type: 'string' },
   out: { type: 'string' },
@@ -36,6 +40,13 @@ Runs whole clusters in virtual time, with faults, and checks all invariants. A s
   --out DIR         the directory for failing histories (default: .synod/simulate). With --replay, the directory for the recording
   --json            prints the result as a final line of JSON. With --replay, prints nothing else
   --list            prints the protocols, faults, invariants, counted situations and mutants
+
+With --liveness, a fault never ends, and callers must be served while it lasts. The seed also draws the protocol and the cluster.
+--seed, --runs, --mutant NAME and --json apply, and so do:
+
+  --minutes N       runs histories until this time has passed, or until --runs if that is given
+  --set JSON        replaces drawn values, as in '{"protocol":"fast","nodes":5,"condition":"chain"}'
+  --trace           prints the transcript of each history
 
 Exits with 0 if every history passed, with 1 if one failed or was undecided, and with 2 on a usage error.
 A caught mutant is a failure, and so exits with 1. --mutant all exits with 0 if every mutant is caught and every invariant catches one.`;
@@ -64,11 +75,23 @@ export interface SimulateOptions extends CampaignOptions {
   /** With `--mutant all`, updates the records of the scenarios that catch the mutants. */
   readonly record: boolean;
   readonly replay: string | undefined;
+  /** The options of a liveness campaign, if one is selected. */
+  readonly liveness: LivenessOptions | undefined;
   readonly list: boolean;
   readonly help: boolean;
 }
 
+interface LivenessOptions {
+  /** The values that replace drawn ones, as JSON. */
+  readonly set: string | undefined;
+  readonly minutes: number;
+  readonly trace: boolean;
+}
+
 export const MAX_NODES = 26;
+const MAX_RUNS = 1_000_000_000;
+const ONLY_WITH_LIVENESS = ['set', 'minutes', 'trace'] as const;
+const NOT_WITH_LIVENESS = ['protocol', 'nodes', 'duration', 'clients', 'faults', 'record', 'replay', 'out'] as const;
 const LARGEST_SEED = 2 ** 53 - 1;
 
 /** Throws `UsageError`. */
@@ -78,11 +101,15 @@ export const readOptionsOf = (args?: readonly string[]): SimulateOptions => {
     const text = given[name];
     return typeof text === 'string' ? wholeNumberFrom(name, text, least, most) : unless;
   };
+  for (const name of given.liveness ? NOT_WITH_LIVENESS : ONLY_WITH_LIVENESS)
+    if (given[name] !== undefined) throw new UsageError(`--${name}: ${given.liveness ? 'does not apply to' : 'needs'} --liveness`);
+  const minutes = given.minutes === undefined ? Number.POSITIVE_INFINITY : numberFrom('minutes', given.minutes, 0, 100_000);
   return {
+    liveness: given.liveness ? { set: given.set, minutes, trace: given.trace ?? false } : undefined,
     protocol: given.protocol ?? (given.mutant === undefined ? 'multi-paxos-values' : 'multi-paxos'),
     sizes: (given.nodes ?? '3').split(',').map((text) => wholeNumberFrom('nodes', text, 1, MAX_NODES)),
     seed: whole('seed', 1, 0, LARGEST_SEED),
-    runs: whole('runs', 100, 1, 1_000_000_000),
+    runs: whole('runs', given.minutes === undefined ? 100 : MAX_RUNS, 1, MAX_RUNS),
     duration: whole('duration', 10, 1, 86_400) * 1000,
     clients: whole('clients', 4, 1, 1000),
     kinds: kindsFrom(given.faults ?? 'all'),

@@ -4,6 +4,7 @@ import { replaySchedule } from './explore/replay-schedule.js';
 import { reportFailure } from './failure.js';
 import { INTERRUPTED } from './interrupted.js';
 import { listing } from './list.js';
+import { runLivenessCampaign } from './liveness/campaign.js';
 import { log } from './log.js';
 import { runAllMutants } from './mutation/report.js';
 import type { SimulateOptions } from './options.js';
@@ -23,6 +24,7 @@ export const run = async (options: SimulateOptions, saved: Saved | undefined): P
     console.log(listing());
     return 0;
   }
+  if (options.liveness !== undefined) return runLivenessCampaign({ ...options, ...options.liveness });
   if (saved !== undefined) return replay(saved, options);
   if (options.mutant === 'all') return runAllMutants(options);
   return simulateAll(options);

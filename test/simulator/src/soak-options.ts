@@ -9,6 +9,7 @@ Checks that every mutant is caught. Then simulates all protocols in rotation, at
   --seed N         the first seed (default: 1)
   --duration S     seconds of virtual time per history (default: 10)
   --mutants yes|no whether to check the mutants first (default: yes)
+  --liveness       runs liveness histories instead, in which a fault never ends. Ignores --duration, --mutants and --out
   --out DIR        the directory for failing histories (default: .synod/simulate)
   --json           prints the totals as a final line of JSON
 
@@ -20,6 +21,7 @@ const OPTIONS = {
   seed: { type: 'string' },
   duration: { type: 'string' },
   mutants: { type: 'string' },
+  liveness: { type: 'boolean' },
   out: { type: 'string' },
   json: { type: 'boolean' },
   help: { type: 'boolean', short: 'h' },
@@ -32,6 +34,7 @@ export interface SoakOptions {
   /** The length of each history, in seconds. */
   readonly duration: number;
   readonly mutants: boolean;
+  readonly liveness: boolean;
   readonly out: string;
   readonly json: boolean;
   readonly help: boolean;
@@ -46,6 +49,7 @@ export const readSoakOptions = (args?: readonly string[]): SoakOptions => {
     duration = '10',
     mutants = 'yes',
     out = '.synod/simulate',
+    liveness,
     json,
     help,
   } = onlyOptions(OPTIONS, args);
@@ -56,6 +60,7 @@ export const readSoakOptions = (args?: readonly string[]): SoakOptions => {
     seed: wholeNumberFrom('seed', seed, 0, 2 ** 52),
     duration: wholeNumberFrom('duration', duration, 1, 86_400),
     mutants: mutants === 'yes',
+    liveness: liveness ?? false,
     out,
     json: json ?? false,
     help: help ?? false,

@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { EXIT_FAILURE, exitOnBrokenPipe, exitWithError } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { INTERRUPTED } from './interrupted.js';
+import { soakLiveness } from './liveness/soak.js';
 import { log } from './log.js';
 import { PROTOCOLS } from './protocols.js';
 import { Simulations } from './simulations.js';
@@ -56,7 +57,7 @@ exitOnBrokenPipe();
 try {
   const options = readSoakOptions();
   if (options.help) console.log(SOAK_HELP);
-  else process.exitCode = await soak(options);
+  else process.exitCode = await (options.liveness ? soakLiveness(options) : soak(options));
 } catch (error) {
   exitWithError(error);
 }

@@ -83,6 +83,7 @@ export { type RegisterInvocation, type RegisterResult, register } from './linear
 export type { Blocked, LinearizabilityVerdict, Linearization } from './linearizability/verdict.js';
 export type { Bandwidth } from './link-queue.js';
 export { type ListClient, listWorkload } from './list-workload.js';
+export type { Liveness, LivenessReport, LivenessScenario } from './liveness/liveness-types.js';
 export type { PlannedFault } from './nemesis.js';
 export type { NetworkConditions } from './network-link-types.js';
 export { type Overload, type RandomOverloadOptions, randomOverload } from './overload.js';

@@ -39,6 +39,15 @@ export class RoleLayout {
     return roles.some(({ name, onClients }) => name === entry && onClients);
   }
 
+  /** Returns true if the acceptors among `nodes` are a quorum of both phases. */
+  isQuorum(nodes: ReadonlySet<string>): boolean {
+    const listed = this.topology.playing('acceptor');
+    const acceptors = listed.length > 0 ? listed : this.topology.nodes;
+    const present = new Set(acceptors.filter((node) => nodes.has(node)));
+    const system = this.#quorums?.(acceptors);
+    return system === undefined ? present.size > acceptors.length / 2 : system.isPhase1(present) && system.isPhase2(present);
+  }
+
   /**
    * Returns true if the group can continue after these nodes lose their disks. Each role must keep a node. The remaining acceptors must be
    * a quorum of both phases, and a majority, which an acceptor needs to restart.
@@ -48,8 +57,6 @@ export class RoleLayout {
     if (this.#protocol?.roles.some(({ name }) => isWipedOut(this.topology.playing(name)))) return false;
     const acceptors = this.topology.playing('acceptor');
     const remaining = new Set(acceptors.filter((node) => !lost.has(node)));
-    if (remaining.size <= acceptors.length / 2) return false;
-    const system = this.#quorums?.(acceptors);
-    return system === undefined || (system.isPhase1(remaining) && system.isPhase2(remaining));
+    return remaining.size > acceptors.length / 2 && this.isQuorum(remaining);
   }
 }

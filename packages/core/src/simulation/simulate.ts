@@ -1,6 +1,8 @@
 import type { TracedEvent } from '../actor/tracer.js';
+import { ConfigurationError } from '../errors.js';
 import { between } from './delay-distributions.js';
 import type { Fault } from './faults/fault.js';
+import { LivenessHistory } from './liveness/liveness-history.js';
 import { Nemesis, type PlannedFault, planFaults } from './nemesis.js';
 import { OpenLoopLoad } from './open-loop-load.js';
 import { checkOverload } from './overload.js';
@@ -11,6 +13,7 @@ import type { Flight } from './trace.js';
 
 /** Time in ms for which the load continues after the faults end, so that recovery must happen under load. */
 const LOAD_AFTER_FAULTS_MS = 2500;
+const MIN_LIVENESS_MEMBERS = 3;
 
 /**
  * Deterministic simulation: runs a cluster of real nodes through one history. `duration` ms of load and faults are followed by a fault-free
@@ -55,22 +58,42 @@ const prepare = <Client>(...[options, onEvent, onFrame]: Parameters<typeof simul
   const { seed, duration, recovery, faults = [], plan = drawnPlan(seed, duration, faults) } = { ...HISTORY_DEFAULTS, ...options };
   const overload = typeof options.overload === 'function' ? options.overload(new SeededRandom(seed).split('overload')) : options.overload;
   if (overload) checkOverload(overload);
+  if (options.liveness) checkLivenessSetting(options);
   const cluster = new SimulatedCluster(options, onEvent, onFrame, overload);
   const { world, clients } = cluster;
+  const liveness = options.liveness && new LivenessHistory(world, clients, cluster.layout, options.liveness);
   let nemesis: Nemesis | undefined;
   function* steps(): Generator<number> {
     const endOperation = options.operate?.(world, cluster.of);
     nemesis = new Nemesis(world, faults, plan);
     const load = overload && new OpenLoopLoad(world, clients, overload);
-    yield duration;
+    if (liveness) yield* liveness.steps();
+    else yield duration;
     nemesis.stop();
     endOperation?.();
     world.heal();
     if (load) yield* load.recoverySteps(recovery);
-    else yield LOAD_AFTER_FAULTS_MS;
+    else if (!liveness) yield LOAD_AFTER_FAULTS_MS;
     clients.stop();
   }
-  return { cluster, steps: steps(), runOf: (result: HistoryResult): Run => ({ ...result, plan, faults: nemesis?.counts ?? {} }) };
+  const runOf = (result: HistoryResult): Run => ({
+    ...result,
+    plan,
+    faults: nemesis?.counts ?? {},
+    ...(liveness && { liveness: liveness.report }),
+  });
+  return { cluster, steps: steps(), runOf };
+};
+
+/** Throws `ConfigurationError` (`BAD_OPTION`) for options with which the bounds of a liveness history would not apply. */
+const checkLivenessSetting = <Client>({ faults, plan, overload, network, topology }: PartSimulationOptions<Client>): void => {
+  for (const [name, isSet] of Object.entries({ faults: faults?.length, plan: plan?.length, overload, network }))
+    if (isSet) throw new ConfigurationError('BAD_OPTION', `liveness draws its own faults, network and load. Remove the option ${name}`);
+  if (topology.nodes.length < MIN_LIVENESS_MEMBERS)
+    throw new ConfigurationError(
+      'BAD_OPTION',
+      `liveness needs a cluster that tolerates a fault. Use ${MIN_LIVENESS_MEMBERS} or more members`,
+    );
 };
 
 const drawnPlan = (seed: number, duration: number, faults: readonly Fault[]): readonly PlannedFault[] =>

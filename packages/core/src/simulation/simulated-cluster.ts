@@ -46,7 +46,7 @@ export class SimulatedCluster<Client> {
   readonly clients: Clients<Client>;
   readonly #coverage: Record<string, number> = {};
   readonly #groups = new WeakMap<Node, Group<Client> | ActorWithClient<Client> | CompositePart<Client>>();
-  readonly #layout: RoleLayout;
+  readonly layout: RoleLayout;
   /** The machines that faults hit and clients use. The world and the clients share this list. */
   readonly #nodes: string[];
 
@@ -63,8 +63,8 @@ export class SimulatedCluster<Client> {
     const observing = [...options.invariants, ...this.#coverageCounters()];
     const nodes = [...topology.nodes, ...(newcomersCome ? [] : newcomers), ...clientNodes, ...(overload ? callerNodesOf(overload) : [])];
     this.#nodes = nodes;
-    this.#layout = new RoleLayout(topology, newcomers);
-    const { mayLose = (lost) => this.#layout.survivesLossOf(lost), mayFail, mostDrift, maxDrift = mostDrift, restart } = options;
+    this.layout = new RoleLayout(topology, newcomers);
+    const { mayLose = (lost) => this.layout.survivesLossOf(lost), mayFail, mostDrift, maxDrift = mostDrift, restart } = options;
     this.world = new World({
       ...{ seed, nodes, cluster: topology, network, disk, invariants: observing, broker, mayLose },
       create: (nodeParts) => this.#create(nodeParts, observing),
@@ -76,8 +76,8 @@ export class SimulatedCluster<Client> {
     this.world.network.bandwidthOf = overload?.bandwidthOf;
     this.world.trace.sink = onEvent;
     this.world.trace.flights = onFrame;
-    const acceptsRequests = (node: string): boolean => this.#layout.acceptsRequests(node);
-    const load = overload ? { clients: 0, deadline: CALL_TIMEOUT_MS } : { clients };
+    const acceptsRequests = (node: string): boolean => this.layout.acceptsRequests(node);
+    const load = overload || options.liveness ? { clients: 0, deadline: CALL_TIMEOUT_MS } : { clients };
     this.clients = new Clients(this.world, { ...load, workload, nodes, acceptsRequests, of: this.of, think });
   }
 
@@ -152,7 +152,7 @@ export class SimulatedCluster<Client> {
     const { world, clients } = this;
     const { topology, newcomers = [], recovery } = { ...HISTORY_DEFAULTS, ...this.options };
     const nodes = [...topology.nodes, ...newcomers.filter((id) => world.hosts.has(id))];
-    const accepting = (among: readonly string[]): readonly string[] => among.filter((node) => this.#layout.acceptsRequests(node));
+    const accepting = (among: readonly string[]): readonly string[] => among.filter((node) => this.layout.acceptsRequests(node));
     const probed = accepting(nodes).length > 0 ? accepting(nodes) : accepting(this.#nodes);
     const probes = new Map<string, string>();
     const answers = (): readonly Operation[] => clients.operations.filter(({ node, id }) => probes.get(node) === id);
@@ -179,8 +179,8 @@ export class SimulatedCluster<Client> {
 
   /** Adds client nodes if no node accepts requests, because the history would otherwise have no operations and prove nothing. */
   #ensureEntryNodes(): void {
-    if (this.#nodes.some((node) => this.#layout.acceptsRequests(node))) return;
-    if (!DEFAULT_CLIENT_NODES.every((node) => this.#layout.acceptsRequests(node)))
+    if (this.#nodes.some((node) => this.layout.acceptsRequests(node))) return;
+    if (!DEFAULT_CLIENT_NODES.every((node) => this.layout.acceptsRequests(node)))
       throw new ConfigurationError('BAD_TOPOLOGY', 'no simulated node can accept requests; give a node the entry role of the protocol');
     for (const node of DEFAULT_CLIENT_NODES) {
       this.#nodes.push(node);
@@ -201,7 +201,7 @@ export class SimulatedCluster<Client> {
   }
 
   #instrument(nodeParts: NodeParts, group: Group<Client>): Group<Client> {
-    const observed = withSimulatedOverload(nodeParts, withStateChecker(nodeParts, this.#layout.observeGroup(group)));
+    const observed = withSimulatedOverload(nodeParts, withStateChecker(nodeParts, this.layout.observeGroup(group)));
     return this.overload ? withCosts(nodeParts, observed, this.overload) : observed;
   }
 

@@ -102,9 +102,9 @@ export class SimulatedNetwork {
     return transport;
   }
 
-  /** Notifies all other nodes that their connections to `node` were lost. Frame delivery is unaffected. */
-  reportDisconnected(node: string): void {
-    for (const [other, transport] of this.#transports) if (other !== node) transport.lose(node);
+  /** Notifies `peer`, or by default all other nodes, that the connection to `node` was lost. Frame delivery is unaffected. */
+  reportDisconnected(node: string, peer?: string): void {
+    for (const [other, transport] of this.#transports) if (other !== node && other === (peer ?? other)) transport.lose(node);
   }
 
   /**

@@ -13,6 +13,7 @@ import type { Fault } from './faults/fault.js';
 import type { Host, NodeParts } from './host.js';
 import type { CheckOptions } from './linearizability/check.js';
 import type { Model } from './linearizability/model.js';
+import type { Liveness, LivenessReport } from './liveness/liveness-types.js';
 import type { PlannedFault } from './nemesis.js';
 import type { NetworkConditions } from './network-link-types.js';
 import type { Overload } from './overload.js';
@@ -43,6 +44,11 @@ export interface Subject<Client> {
    * within `recovery` ms while they continue. A function, such as `randomOverload()`, draws the numbers from the seed. Default: none.
    */
   readonly overload?: Overload | ((random: SeededRandom) => Overload);
+  /**
+   * Replaces the temporary faults with one that never ends, and the `clients` with calls at a low fixed rate. Each caller that can reach a
+   * quorum must be served while the fault lasts. `{}` suits a protocol with the default timeouts. Default: off.
+   */
+  readonly liveness?: Liveness;
   /** Human-readable descriptions of the protocol's messages, for transcripts. */
   readonly phrasebook?: Phrasebook;
   readonly invariants: readonly Invariant[];
@@ -160,4 +166,6 @@ export interface Run extends HistoryResult {
   readonly plan: readonly PlannedFault[];
   /** The number of times that each fault was started. */
   readonly faults: Readonly<Record<string, number>>;
+  /** The scenario and the outcome of a history with the option `liveness`. */
+  readonly liveness?: LivenessReport;
 }

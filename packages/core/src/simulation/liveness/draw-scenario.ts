@@ -1,0 +1,65 @@
+import { ConfigurationError } from '../../errors.js';
+import type { SeededRandom } from '../seeded-random.js';
+import { BACKGROUNDS, CONDITIONS } from './conditions.js';
+import { EVENTS } from './events.js';
+import type { BackgroundName, ConditionName, EventName, Liveness, LivenessScenario } from './liveness-types.js';
+
+const MB = 1_000_000;
+const LAGS = [
+  { bytes: 0, mbitPerSecond: 1000 },
+  { bytes: 1 * MB, mbitPerSecond: 5 },
+  { bytes: 3 * MB, mbitPerSecond: 5 },
+  { bytes: 3 * MB, mbitPerSecond: 20 },
+  { bytes: 8 * MB, mbitPerSecond: 100 },
+];
+/** More than the transport queues for one peer. It is drawn rarely, because it takes seconds to simulate. */
+const LARGE_LAG = { bytes: 80 * MB, mbitPerSecond: 1000 };
+
+/** The faults that are most common in production are listed again, and so are drawn more often. */
+const CONDITION_DRAWS = [...Object.keys(CONDITIONS), 'dead', 'dead', 'dead', 'chain', 'lagging candidate'] as ConditionName[];
+const BACKGROUND_DRAWS = [...Object.keys(BACKGROUNDS), 'member resets', ...Array(6).fill('none')] as BackgroundName[];
+const EVENT_DRAWS = [...Object.keys(EVENTS), 'crash leader'] as EventName[];
+
+/** Draws the values of a scenario that the options do not fix. Throws `ConfigurationError` (`BAD_OPTION`). */
+export const drawScenario = (random: SeededRandom, liveness: Liveness): LivenessScenario => {
+  const scenario: LivenessScenario = {
+    condition: random.pick(CONDITION_DRAWS),
+    victim: random.chance(400) ? 'leader' : 'follower',
+    hasSecondVictim: random.chance(400),
+    conditionMs: random.pick([200, 350, 700, 1500, 3000]),
+    background: random.pick(BACKGROUND_DRAWS),
+    event: random.pick(EVENT_DRAWS),
+    hasEarlierOutage: random.chance(150),
+    reportsDisconnects: random.chance(300),
+    roundTripMs: random.pick([1, 1, 5, 20, 60, 100, 150]),
+    hasUnevenLinks: random.chance(250),
+    syncMs: random.pick([1, 1, 1, 5, 20]),
+    slowSyncMs: random.pick([100, 250, 600, 1000]),
+    lossPerMille: random.pick([10, 20, 50]),
+    lag: random.chance(40) ? LARGE_LAG : random.pick(LAGS),
+    callsPerSecond: random.pick([0.5, 4, 4, 10, 10, 20]),
+    ...liveness.scenario,
+  };
+  checkOptions(liveness, scenario);
+  return scenario;
+};
+
+const checkOptions = ({ electionMs = 1, leaseMs = 0 }: Liveness, scenario: LivenessScenario): void => {
+  const reject = (name: string, value: unknown, remedy: string): never => {
+    throw new ConfigurationError('BAD_OPTION', `liveness: ${name} is ${String(value)}. ${remedy}`);
+  };
+  const { condition, background, event, victim, conditionMs, roundTripMs, syncMs, slowSyncMs, lossPerMille, callsPerSecond, lag } =
+    scenario;
+  for (const [name, value, allowed] of [
+    ['condition', condition, Object.keys(CONDITIONS)],
+    ['background', background, Object.keys(BACKGROUNDS)],
+    ['event', event, Object.keys(EVENTS)],
+    ['victim', victim, ['leader', 'follower']],
+  ] as [string, string, string[]][])
+    if (!allowed.includes(value)) reject(name, value, `Use one of: ${allowed.join(', ')}`);
+  const positive = { electionMs, conditionMs, roundTripMs, syncMs, slowSyncMs, callsPerSecond, 'lag.mbitPerSecond': lag.mbitPerSecond };
+  for (const [name, value] of Object.entries(positive))
+    if (!Number.isFinite(value) || value <= 0) reject(name, value, 'Use a finite number above 0');
+  for (const [name, value] of Object.entries({ leaseMs, lossPerMille, 'lag.bytes': lag.bytes }))
+    if (!Number.isFinite(value) || value < 0) reject(name, value, 'Use a finite number of 0 or more');
+};

@@ -1,0 +1,42 @@
+import { type LivenessScenario, SeededRandom } from '@synod/core/simulation';
+import { z } from 'zod';
+import { UsageError } from '../../../../packages/redis-store/dist/cli-helpers.js';
+
+const DEPLOYMENT = z.object({
+  /** Fast Paxos, or Multi-Paxos with that kind of reads. */
+  protocol: z.enum(['index', 'lease', 'quorum', 'fast']),
+  nodes: z.int().min(3).max(9),
+  /** The number of members that only vote. */
+  witnesses: z.int().min(0).max(4),
+  workload: z.enum(['list', 'actors', 'claimed actors', 'locks', 'shared locks']),
+});
+
+/** The cluster and the program of a liveness history. */
+export type Deployment = z.infer<typeof DEPLOYMENT>;
+
+/** The values that replace drawn ones. */
+export type Overrides = Partial<Deployment & LivenessScenario>;
+
+export const drawDeployment = (seed: number): Deployment => {
+  const random = new SeededRandom(seed).split('deployment');
+  const nodes = random.pick([3, 3, 5]);
+  return {
+    nodes,
+    witnesses: random.chance(300) ? random.between(1, (nodes - 1) / 2) : 0,
+    protocol: random.pick(['index', 'index', 'lease', 'quorum', 'fast', 'fast'] as const),
+    workload: random.pick(['list', 'list', 'list', 'list', 'list', 'list', 'actors', 'claimed actors', 'locks', 'shared locks'] as const),
+  };
+};
+
+/** Parses the value of `--set`. `simulate` checks the values of the scenario. Throws `UsageError`. */
+export const readOverrides = (json = '{}'): Overrides => {
+  let content: unknown;
+  try {
+    content = JSON.parse(json);
+  } catch (error) {
+    throw new UsageError(`--set: ${(error as Error).message}; allowed is a JSON object`);
+  }
+  const parsed = DEPLOYMENT.partial().loose().safeParse(content);
+  if (!parsed.success) throw new UsageError(`--set: ${z.prettifyError(parsed.error)}`);
+  return parsed.data as Overrides;
+};
