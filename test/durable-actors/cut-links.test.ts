@@ -1,0 +1,110 @@
+import { calm, type Direction } from '@synod/core/simulation';
+import { DurableActor, durableActors } from '@synod/durable-actors';
+import { expect, test } from 'vitest';
+import { ActorCluster } from './actor-cluster.js';
+
+const MEMBERS = ['a', 'b', 'c'];
+/** Five election timeouts, which is the bound for the onset of a fault. */
+const ONSET_MS = 2000;
+const LEASE_MS = 4000;
+
+/** Starts three members and the client web. `account` is an actor on the follower `host`, whose methods have all run once. */
+const start = async () => {
+  const runs: string[] = [];
+  const partOf = (node: string) => {
+    class Account extends DurableActor {
+      state = { total: 0 };
+
+      add() {
+        return ++this.state.total;
+      }
+      owner() {
+        return node;
+      }
+      async addSlowly(ms: number) {
+        runs.push(node);
+        await cluster.sleep(ms);
+        return ++this.state.total;
+      }
+    }
+    return durableActors({ actors: { Account } });
+  };
+  const cluster = new ActorCluster(partOf, { network: calm });
+  cluster.start('web');
+  const [leader, host] = [cluster.leader(), cluster.follower()];
+  const others = MEMBERS.filter((node) => node !== host);
+  let number = 0;
+  while ((await cluster.actors('web').Account(`k${number}`).owner()) !== host) number++;
+  const accountOn = (caller: string, deadline = 5000) => cluster.actors(caller).Account(`k${number}`, { deadline });
+  await accountOn('web').add();
+  const requests: { to: string; id: string; expiresAt: number; isRetry: boolean }[] = [];
+  cluster.intercept = ({ to, items }) => {
+    for (const item of items)
+      if (item.kind === 'request') requests.push({ to, id: item.id, expiresAt: item.expiresAt, isRetry: item.incarnation === undefined });
+    return true;
+  };
+  const cutTo = (...senders: string[]) => cluster.network.sever(senders.map((from): Direction => [from, host]));
+  return { cluster, leader, host, others, runs, requests, accountOn, cutTo };
+};
+
+test.each(['any node', 'its caller'])('a call leaves a host that keeps calling, but receives nothing from %s', async (sender) => {
+  const { cluster, host, leader, others, accountOn, cutTo } = await start();
+  const caller = others.find((node) => node !== leader) as string;
+  cutTo(...(sender === 'any node' ? others : [caller]));
+  const pendingOnHost = Array.from({ length: 10 }, (_, i) => cluster.sleep(200 * i).then(() => accountOn(host, 500).owner()));
+  const [result] = await Promise.allSettled([accountOn(caller, 1000).add(), ...pendingOnHost]);
+  expect(result).toEqual({ status: 'fulfilled', value: 2 });
+});
+
+test('a call that moves while its turn runs keeps its id and expiry, and commits once', async () => {
+  const { cluster, host, runs, requests, accountOn, cutTo } = await start();
+  const calling = accountOn('web').addSlowly(1500);
+  await cluster.until(() => runs.length > 0);
+  cutTo('web');
+  expect(await calling).toBe(2);
+  expect(await accountOn('web').add()).toBe(3);
+  const [first, moved] = requests;
+  expect([first?.isRetry, moved, runs]).toEqual([false, { ...first, to: expect.not.stringMatching(host), isRetry: true }, [host]]);
+});
+
+test('a call stays with a draining host that runs its turn', async () => {
+  const { cluster, host, runs, requests, accountOn } = await start();
+  const calling = accountOn('web').addSlowly(1500);
+  await cluster.until(() => runs.length > 0);
+  const [total] = await Promise.all([calling, cluster.stopGracefullyAsync(host)]);
+  expect([total, runs, requests.map(({ to }) => to)]).toEqual([2, [host], [host]]);
+});
+
+test('a call that a draining host has not received moves before that host stops', async () => {
+  const { cluster, host, runs, accountOn } = await start();
+  const running = accountOn('web').addSlowly(2000);
+  await cluster.until(() => runs.length > 0);
+  const retriedOn: string[] = [];
+  cluster.intercept = ({ to, items }) => {
+    if (!items.some(({ kind }) => kind === 'request')) return true;
+    if (to !== host) retriedOn.push(to);
+    return to !== host;
+  };
+  const lost = accountOn('web').add();
+  const stopping = cluster.stopGracefullyAsync(host);
+  await cluster.sleep(1000);
+  expect(retriedOn).toHaveLength(1);
+  expect(await Promise.all([running, lost, stopping])).toEqual([2, 3, undefined]);
+});
+
+test('a call without effects leaves a host that has lost the log', async () => {
+  const { cluster, host, others, accountOn } = await start();
+  cluster.network.partition([host], others);
+  expect(others).toContain(await accountOn('web', 1500).owner());
+});
+
+test('a host whose commands reach the log, but get no results, stops renewing its claim', async () => {
+  const { cluster, others, accountOn, cutTo, runs, host } = await start();
+  const calling = accountOn('web', ONSET_MS + LEASE_MS).addSlowly(300);
+  await cluster.until(() => runs.length > 0);
+  const waiting = accountOn('web', ONSET_MS + LEASE_MS).addSlowly(300);
+  await cluster.sleep(50);
+  cutTo(...others);
+  expect((await Promise.all([calling, waiting])).sort()).toEqual([2, 3]);
+  expect(runs[0]).toBe(host);
+});
