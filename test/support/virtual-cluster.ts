@@ -204,6 +204,13 @@ export class VirtualCluster {
     return node;
   }
 
+  /** Returns the disk of a node that was started with option `disk`. */
+  disk(id: string): SimulatedDisk {
+    const disk = this.#disks.get(id);
+    if (disk === undefined) throw new Error(`node ${id} has no simulated disk`);
+    return disk;
+  }
+
   /** The ids of the running nodes, in the order of their first start. */
   get running(): string[] {
     return [...this.#nodes].filter(([, node]) => node.status().state === 'running').map(([id]) => id);

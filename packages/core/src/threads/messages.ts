@@ -89,6 +89,8 @@ export interface LivenessView {
   readonly busySince: number | undefined;
   readonly lostAt: ReadonlyMap<string, number | undefined>;
   readonly lag: number;
+  /** `ActorContext.slowSyncMs` of this node and the watched ones. */
+  readonly slowSyncMs: ReadonlyMap<string, number>;
   readonly freeBytes: number;
 }
 

@@ -11,6 +11,7 @@ const EMPTY_LIVENESS_VIEW: LivenessView = {
   busySince: undefined,
   lostAt: new Map(),
   lag: 0,
+  slowSyncMs: new Map(),
   freeBytes: Number.POSITIVE_INFINITY,
 };
 
@@ -58,6 +59,10 @@ export class PeerLivenessView {
 
   get lag(): number {
     return this.#view.lag;
+  }
+
+  slowSyncMsOf(node: string): number {
+    return this.#view.slowSyncMs.get(node) ?? 0;
   }
 
   get freeBytes(): number {

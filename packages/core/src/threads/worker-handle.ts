@@ -192,7 +192,14 @@ export class WorkerHandle {
     const { lag, busySince } = pulses;
     const nodes = [...this.#watched];
     const lostAt = new Map(nodes.map((node) => [node, traffic.connectionLostAt(node)]));
-    const livenessView: LivenessView = { pulses: pulses.lastHeartbeats(nodes), busySince, lostAt, lag, freeBytes: journal.freeBytes };
+    const livenessView: LivenessView = {
+      pulses: pulses.lastHeartbeats(nodes),
+      busySince,
+      lostAt,
+      lag,
+      slowSyncMs: pulses.slowSyncs(nodes),
+      freeBytes: journal.freeBytes,
+    };
     this.#portBatcher.next.surroundings = livenessView;
   }
 

@@ -185,6 +185,7 @@ class WorkerRuntime {
       pulseOf: (node: string) => this.#liveness.pulseOf(node),
       watchNodes: () => this.#liveness.watch(),
       lostAt: (node: string) => this.#liveness.lostAt(node),
+      slowSyncMs: (node: string) => this.#liveness.slowSyncMsOf(node),
       lag: () => Math.max(this.#liveness.lag, this.#actors?.system.delay ?? 0),
     };
     const out = {

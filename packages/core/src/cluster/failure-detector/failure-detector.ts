@@ -29,6 +29,7 @@ interface PeerState {
   /** Extra time (ms) for which the last heartbeat stays valid, because the peer announced a longer interval. */
   extensionMs: number;
   busy: BusyState;
+  slowSyncMs: number;
   silent: boolean;
   /** Time when a local role last asked for the peer's liveness, or the peer last sent a heartbeat. A peer unused for long is forgotten. */
   lastUsedAt: number;
@@ -102,6 +103,11 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     return peer?.pulse && [peer.pulse.life, peer.pulse.at, peer.extensionMs];
   }
 
+  /** Returns the `slowSyncMs` of a peer's last heartbeat, or 0. */
+  slowSyncMsOf(node: string): number {
+    return this.#peers.get(node)?.slowSyncMs ?? 0;
+  }
+
   /**
    * Time since which some node of the cluster has had work, so that heartbeats are expected at the fast rate. Undefined if all are idle.
    */
@@ -133,7 +139,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     return Math.max(this.#timerLagMs, this.context.now() - this.#nextHeartbeatAt);
   }
 
-  nodeHeartbeat({ incarnation, pause, busy }: HeartbeatMessage, { node }: Address): void {
+  nodeHeartbeat({ incarnation, pause, busy, slowSyncMs = 0 }: HeartbeatMessage, { node }: Address): void {
     const peer = this.#peer(node);
     if (peer === undefined) return;
     const before = peer.pulse;
@@ -142,6 +148,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     peer.pulse = { life: incarnation, at };
     peer.extensionMs = Math.max(0, pause - HEARTBEAT_INTERVAL_MS);
     peer.busy = busy;
+    peer.slowSyncMs = slowSyncMs;
     const wasSilent = peer.silent;
     peer.silent = false;
     // The peer has just started or become reachable again, so reply at once to show that this node is alive.
@@ -202,6 +209,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
         pulse: undefined,
         extensionMs: 0,
         busy: 'nobody',
+        slowSyncMs: 0,
         silent: false,
         lastUsedAt: 0,
         due: Number.NEGATIVE_INFINITY,
@@ -224,6 +232,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
       incarnation: this.#incarnation,
       pause: this.#intervalMs,
       busy: this.#busyState,
+      slowSyncMs: this.context.slowSyncMs?.(this.context.self.node) || undefined,
     });
   }
 

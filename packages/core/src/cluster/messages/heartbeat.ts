@@ -1,4 +1,4 @@
-import { message, oneOf, u32 } from '../../encoding/field-codecs.js';
+import { index, message, oneOf, u32, withLater } from '../../encoding/field-codecs.js';
 import type { GroupWire } from '../../transport/frame-codec.js';
 
 /** Name of the built-in group of the nodes' failure detectors. No program's group can have this name. */
@@ -17,6 +17,8 @@ export interface HeartbeatMessage {
   /** Max time in ms until the sender's next heartbeat. */
   readonly pause: number;
   readonly busy: BusyState;
+  /** The time in ms that the sender's disk needs for a sync, counting a pending one. Absent if the disk is healthy, and before 0.13. */
+  readonly slowSyncMs?: number | undefined;
 }
 
 /** Local timer: send the next heartbeats, and check for silent peers. */
@@ -34,11 +36,14 @@ export const HEARTBEAT_WIRE: GroupWire = {
       kinds: [
         [
           'nodeHeartbeat',
-          message<HeartbeatMessage>('nodeHeartbeat', {
-            incarnation: u32,
-            pause: u32,
-            busy: oneOf<BusyState>('nobody', 'another node', 'this node'),
-          }),
+          withLater<Omit<HeartbeatMessage, 'slowSyncMs'>, Pick<HeartbeatMessage, 'slowSyncMs'>>(
+            message('nodeHeartbeat', {
+              incarnation: u32,
+              pause: u32,
+              busy: oneOf<BusyState>('nobody', 'another node', 'this node'),
+            }),
+            { slowSyncMs: index },
+          ),
         ],
       ],
     },

@@ -16,6 +16,10 @@ export class LastSeen {
     if (this.#lastSeenAt.has(node)) this.#lastSeenAt.set(node, now);
   }
 
+  hasRepliedSince(node: string, time: number): boolean {
+    return (this.#lastSeenAt.get(node) ?? Number.NEGATIVE_INFINITY) >= time;
+  }
+
   /** Returns the acceptors that replied at or after `time`. */
   since(time: number): ReadonlySet<string> {
     const nodes = new Set<string>();

@@ -58,6 +58,11 @@ export class LeaderRole implements Role<M.LeaderMessage> {
     return this[COMPONENTS].leader.activeLeader?.logTime.stamp();
   }
 
+  /** @internal The time in ms for which slow disks may hold back the votes of a phase-2 quorum. 0 unless this node leads. */
+  get syncAllowanceMs(): number {
+    return this[COMPONENTS].leader.activeLeader?.heartbeats.quorumAllowanceMs ?? 0;
+  }
+
   /** If this node leads, steps down and immediately campaigns with a higher ballot, by default in the same configuration (`era`). */
   standAgain(reason: string, era?: number): void {
     this[COMPONENTS].leader.campaignAgain(reason, era);

@@ -1,5 +1,7 @@
 import { LastSeen } from '../../../election/last-seen.js';
+import { isNodeAlive } from '../../shared/peer-liveness.js';
 import type { Placement } from '../../shared/role-placement.js';
+import { quorumAllowanceMs, type SyncContext, syncAllowanceMs } from '../../shared/sync-allowance.js';
 
 /**
  * A leader steps down if its own node's acceptor is silent for this multiple of the quorum's timeout. It is longer than that timeout,
@@ -13,14 +15,19 @@ export type UnresponsiveDependency = 'quorum' | 'disk';
 /** Check-quorum: a leader steps down if no phase-2 quorum responds any more, or if its own node's disk does not. (`RULES.md` §9) */
 export class CheckQuorum {
   readonly #lastSeen: LastSeen;
+  /** The allowance of the leader's disk at its election, until that disk has recovered. Another election would find nothing better. */
+  #electedAllowanceMs: number;
+  #quorumAllowanceMs = 0;
 
-  /** `own` is the leader's node. `now` is when it became leader, from which each acceptor's silence is first measured. */
+  /** Each acceptor's silence is first measured from `electedAt`. `maxAllowanceMs` bounds the extra time for an acceptor's slow disk. */
   constructor(
-    private readonly own: string,
-    private readonly placement: Pick<Placement, 'acceptors' | 'quorum'>,
-    now: number,
+    private readonly context: SyncContext,
+    private readonly placement: Pick<Placement, 'acceptors' | 'leaders' | 'quorum'>,
+    private readonly maxAllowanceMs: number,
+    electedAt: number,
   ) {
-    this.#lastSeen = new LastSeen(placement.acceptors, now);
+    this.#lastSeen = new LastSeen(placement.acceptors, electedAt);
+    this.#electedAllowanceMs = this.#diskAllowanceMs(context.self.node);
   }
 
   /** Records a reply from an acceptor. */
@@ -33,14 +40,45 @@ export class CheckQuorum {
     return this.#lastSeen.since(time);
   }
 
+  /** Returns the acceptors that have replied in time. A slow minority gets no more allowance than the quorum needs. */
+  responsive(now: number, timeoutMs: number): ReadonlySet<string> {
+    const { quorum } = this.placement;
+    const inTime = this.#inTime(now, timeoutMs);
+    this.#quorumAllowanceMs = quorumAllowanceMs(inTime, this.#allowanceMs, (nodes) => quorum.isPhase2(nodes));
+    return new Set(inTime.filter((node) => this.#lastSeen.hasRepliedSince(node, now - timeoutMs - this.#quorumAllowanceMs)));
+  }
+
+  /** The time in ms for which slow disks may hold back the replies of a phase-2 quorum, as of the last call to `responsive`. */
+  get quorumAllowanceMs(): number {
+    return this.#quorumAllowanceMs;
+  }
+
   /**
-   * Returns why the leader must step down, if it must: no quorum has replied for `timeoutMs` ms, or its own acceptor (and so its disk) has
-   * been silent for several times as long.
+   * Returns why the leader must step down, if it must: no quorum has replied for `timeoutMs` ms plus the allowance of each acceptor's disk,
+   * or its own acceptor (and so its disk) has been silent for several timeouts.
    */
   stepDownReason(now: number, timeoutMs: number): UnresponsiveDependency | undefined {
     const { quorum, acceptors } = this.placement;
-    if (!quorum.isPhase2(this.repliedSince(now - timeoutMs))) return 'quorum';
-    const diskResponds = !acceptors.includes(this.own) || this.repliedSince(now - LOCAL_DISK_TIMEOUT_FACTOR * timeoutMs).has(this.own);
-    return diskResponds ? undefined : 'disk';
+    const own = this.context.self.node;
+    if (this.#diskAllowanceMs(own) === 0) this.#electedAllowanceMs = 0;
+    if (!quorum.isPhase2(new Set(this.#inTime(now, timeoutMs)))) return 'quorum';
+    const diskTimeoutMs = Math.max(LOCAL_DISK_TIMEOUT_FACTOR * timeoutMs, this.#electedAllowanceMs);
+    return !acceptors.includes(own) || this.#lastSeen.hasRepliedSince(own, now - diskTimeoutMs) ? undefined : 'disk';
+  }
+
+  #inTime(now: number, timeoutMs: number): readonly string[] {
+    return this.placement.acceptors.filter((node) => this.#lastSeen.hasRepliedSince(node, now - timeoutMs - this.#allowanceMs(node)));
+  }
+
+  /** The leader's own disk gets no more time than that of a possible successor, which may reach a quorum without it. */
+  readonly #allowanceMs = (node: string): number => {
+    const allowanceMs = this.#diskAllowanceMs(node);
+    if (allowanceMs === 0 || node !== this.context.self.node) return allowanceMs;
+    const successors = this.placement.leaders.filter((other) => other !== node && isNodeAlive(this.context, other));
+    return Math.max(this.#electedAllowanceMs, Math.min(allowanceMs, ...successors.map((other) => this.#diskAllowanceMs(other))));
+  };
+
+  #diskAllowanceMs(node: string): number {
+    return syncAllowanceMs(this.context, node, this.maxAllowanceMs);
   }
 }

@@ -25,7 +25,7 @@ export class HeartbeatSender {
     electedAt: number,
   ) {
     const { context, placement, options } = leader;
-    this.#checkQuorum = new CheckQuorum(context.self.node, placement, electedAt);
+    this.#checkQuorum = new CheckQuorum(context, placement, options.election.most, electedAt);
     this.#quiescence = new Quiescence(context, placement, options);
   }
 
@@ -79,6 +79,15 @@ export class HeartbeatSender {
   /** Returns the acceptors that have replied at or after `time`. */
   repliedSince(time: number): ReadonlySet<string> {
     return this.#checkQuorum.repliedSince(time);
+  }
+
+  /** Returns the acceptors that have replied within `timeoutMs`, plus the time that the quorum's disks need. */
+  responsive(now: number, timeoutMs: number): ReadonlySet<string> {
+    return this.#checkQuorum.responsive(now, timeoutMs);
+  }
+
+  get quorumAllowanceMs(): number {
+    return this.#checkQuorum.quorumAllowanceMs;
   }
 
   /** Ends quiescence, and returns which of the quorum and the local disk has been silent for too long, if any. */
