@@ -14,3 +14,9 @@ test('npm run soak cycles through protocols and cluster sizes until it reaches i
   expect(new Set(shares.map(([, protocol]) => protocol)).size).toBe(6);
   expect(shares.map(([, , nodes]) => nodes).sort()).toEqual(['1', '2', '3', '4', '5', '7']);
 });
+
+test('npm run soak -- --liveness adds up the histories of its processes', async () => {
+  const program = fileURLToPath(new URL('../simulator/dist/soak.js', import.meta.url));
+  const { stdout } = await promisify(execFile)(simulationNode(), [program, '--liveness', '--seed', '3', '--seeds', '2']);
+  expect(stdout).toMatch(/^2 histories, \d+ calls checked, \d+ CPU seconds: 0 failed$/m);
+});

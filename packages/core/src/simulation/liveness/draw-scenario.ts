@@ -22,7 +22,7 @@ const EVENT_DRAWS = [...Object.keys(EVENTS), 'crash leader'] as EventName[];
 
 /** Draws the values of a scenario that the options do not fix. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const drawScenario = (random: SeededRandom, liveness: Liveness): LivenessScenario => {
-  const scenario: LivenessScenario = {
+  const drawn: LivenessScenario = {
     condition: random.pick(CONDITION_DRAWS),
     victim: random.chance(400) ? 'leader' : 'follower',
     hasSecondVictim: random.chance(400),
@@ -38,8 +38,11 @@ export const drawScenario = (random: SeededRandom, liveness: Liveness): Liveness
     lossPerMille: random.pick([10, 20, 50]),
     lag: random.chance(40) ? LARGE_LAG : random.pick(LAGS),
     callsPerSecond: random.pick([0.5, 4, 4, 10, 10, 20]),
-    ...liveness.scenario,
   };
+  for (const name of Object.keys(liveness.scenario ?? {}))
+    if (!(name in drawn))
+      throw new ConfigurationError('BAD_OPTION', `liveness: there is no field scenario.${name}. Use ${Object.keys(drawn).join(', ')}`);
+  const scenario = { ...drawn, ...liveness.scenario };
   checkOptions(liveness, scenario);
   return scenario;
 };

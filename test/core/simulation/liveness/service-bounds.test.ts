@@ -1,0 +1,83 @@
+import type { Operation } from '@synod/core/simulation';
+import { expect, test } from 'vitest';
+import {
+  boundsFor,
+  describeBreaches,
+  findBreaches,
+  type Period,
+  type ServiceRecord,
+} from '../../../../packages/core/src/simulation/liveness/service-bounds.js';
+
+const BOUNDS = { transitionMs: 2000, steadyMs: 500 };
+const period = (name: string, startMs: number, callers = ['a', 'b'], bounds = BOUNDS): Period => ({
+  ...{ name, startMs },
+  bounds: new Map(callers.map((caller) => [caller, bounds])),
+});
+const [ONSET, EVENT] = [period('onset', 1000), period('event', 20_000)];
+
+const call = (invokedAt: number, ms: number, more: Partial<Operation> = {}): Operation => ({
+  ...{ id: `call-${invokedAt}`, client: 'call', node: 'a', op: 'write', invokedAt, answeredAt: invokedAt + ms, outcome: 'done' },
+  ...more,
+});
+const FAILED = { outcome: 'unknown', code: 'UNKNOWN_OUTCOME', reason: 'late' } as const;
+
+const breachesOf = (calls: readonly Operation[], more: Partial<ServiceRecord> = {}) =>
+  findBreaches({ calls, periods: [ONSET, EVENT], losses: [], deadlineMs: 5000, lastStartMs: 40_000, endMs: 45_000, ...more }).breaches;
+
+/** Returns the gap, or `failed`, and the bound of each breach. */
+const check = (...args: Parameters<typeof breachesOf>) => breachesOf(...args).map(({ gapMs, boundMs }) => [gapMs ?? 'failed', boundMs]);
+
+test('the bounds are 5E + 12R + 8S plus data and lease across a change, and E + 4R + 4S otherwise', () => {
+  expect(boundsFor(400, 20, 3, 7000)).toEqual({ transitionMs: 9264, steadyMs: 492 });
+});
+
+test('a call has the wide bound until that has passed since the change, and the steady bound afterwards', () => {
+  expect(check([call(2999, 2000), call(6000, 500)])).toEqual([]);
+  expect(check([call(1500, 2001)])).toEqual([[2001, 2000]]);
+  expect(check([call(3000, 501)])).toEqual([[501, 500]]);
+});
+
+test('a change widens the bound of an earlier call only if that bound has not expired', () => {
+  expect(check([call(19_600, 1900)])).toEqual([]);
+  expect(check([call(19_400, 1900)])).toEqual([[1900, 500]]);
+});
+
+test('only a later success of the same caller and kind ends a gap', () => {
+  const slow = call(6000, 3000);
+  expect(check([slow, call(6200, 100)])).toEqual([]);
+  expect(check([call(5990, 100), slow, call(6200, 100, { node: 'b' }), call(6300, 100, { op: 'read' })])).toEqual([[3000, 500]]);
+  expect(check([slow, call(6200, 100, FAILED)])[0]).toEqual([3000, 500]);
+});
+
+test('a failed or unanswered call is a breach although a later one succeeds, unless its bound reaches its deadline', () => {
+  const calls = [call(1500, 5000, FAILED), call(1600, 100)];
+  expect(check(calls)).toEqual([['failed', 2000]]);
+  expect(check([call(21_000, 24_000, { outcome: 'pending' }), call(21_100, 100)])).toEqual([['failed', 2000]]);
+  expect(check(calls, { periods: [period('onset', 1000, ['a'], { transitionMs: 5000, steadyMs: 500 })] })).toEqual([]);
+});
+
+test('each loss that overlaps a call extends its bound, except a loss on the link of another client', () => {
+  const loss = (startMs: number) => ({ startMs, endMs: startMs + 100, allowanceMs: 400 });
+  const losses = [loss(5800), loss(5950), loss(6500), { ...loss(6600), caller: 'b' }, loss(7500)];
+  expect(check([call(6000, 1400)], { losses })).toEqual([[1400, 1300]]);
+});
+
+test('a call is not checked if its caller is cut off, or crashes, before its bound expires', () => {
+  const calls = [call(19_900, 100, FAILED), call(23_000, 900)];
+  expect(check(calls)).toHaveLength(2);
+  expect(check(calls, { periods: [ONSET, period('event', 20_000, ['b'])] })).toEqual([]);
+  expect(check(calls, { periods: [ONSET, { ...EVENT, crashed: 'a' }] })).toEqual([[900, 500]]);
+  expect(check([call(19_000, 5000, FAILED)], { periods: [ONSET, period('event', 20_000, ['b'])] })).toEqual([[26_000, 500]]);
+});
+
+test('a call after the last checked start only ends gaps', () => {
+  expect(check([call(39_900, 3000), call(40_100, 100), call(40_200, 4000)])).toEqual([]);
+});
+
+test('the description names the worst call of each caller, kind and bound', () => {
+  const calls = [call(1500, 5000, { ...FAILED, node: 'b' }), call(1600, 100, { node: 'b' }), call(6000, 600), call(8000, 900)];
+  expect(describeBreaches(breachesOf(calls))).toEqual([
+    'write on b, across onset: call-1500 at 1500 ms failed (UNKNOWN_OUTCOME: late); the bound is 2000 ms (calls in breach: 1, failed: 1)',
+    'write on a, steady after onset: call-8000 at 8000 ms had a gap of 900 ms; the bound is 500 ms (calls in breach: 2, failed: 0)',
+  ]);
+});
