@@ -91,7 +91,7 @@ interface LivenessOptions {
 export const MAX_NODES = 26;
 const MAX_RUNS = 1_000_000_000;
 const ONLY_WITH_LIVENESS = ['set', 'minutes', 'trace'] as const;
-const NOT_WITH_LIVENESS = ['protocol', 'nodes', 'duration', 'clients', 'faults', 'record', 'replay', 'out'] as const;
+const NOT_WITH_LIVENESS = ['protocol', 'nodes', 'duration', 'clients', 'faults', 'record', 'replay'] as const;
 const LARGEST_SEED = 2 ** 53 - 1;
 
 /** Throws `UsageError`. */
