@@ -56,6 +56,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['segment-dropped-with-its-last-record', 'storage-file/log/segment.test.ts', 'all but the last record of a segment'],
   ['fast-picked-by-the-newest-quorums', 'fast-paxos/log/fast-value-picker.test.ts', 'by the acceptors of its own era'],
   ['fast-reference-to-a-replaced-vote', LEARNED, 'keep their value if a later vote'],
+  ['fast-record-written-after-later-votes', LEARNED, 'although the votes with which they are written'],
   ['fast-learned-entry-promised', LEARNED, 'are not reported in phase 1'],
   ['fast-record-implies-a-promise', LEARNED, 'imply no promise'],
   ['fast-nothing-recorded', 'fast-paxos/recovery.slow.test.ts', 'Fast Paxos recovers like Multi-Paxos'],

@@ -250,6 +250,20 @@ export const fastPaxosMutants: readonly Mutant[] = [
     breaks: 'a record does not refer to a vote that has changed since the entry was learned (L3)',
   },
   {
+    name: 'fast-record-written-after-later-votes',
+    protocol,
+    file: `${acceptor}/vote-recorder.ts`,
+    find: 'this.#unsaved.length > 0 && this.context.now() - this.#learnedSavedAt >= LEARNED_INTERVAL_MS',
+    replace: 'false',
+    also: {
+      file: `${acceptor}/vote-recorder.ts`,
+      find: 'this.#votedAt = this.context.now();',
+      replace: `this.#votedAt = this.context.now();
+        if (this.#unsaved.length > 0 && this.context.now() - this.#learnedSavedAt >= LEARNED_INTERVAL_MS) this.persistLearned();`,
+    },
+    breaks: 'a record refers only to votes that are stored before it (L3)',
+  },
+  {
     name: 'fast-learned-entry-promised',
     protocol,
     file: `${acceptor}/voted-log.ts`,

@@ -63,6 +63,13 @@ describe('learned entries', () => {
     for (const learned of [learnedIn(records), learnedIn([], acceptorCheckpoint(state))]) expect(learned).toEqual({ ...[W, X, Y, Z, W] });
   });
 
+  test('are replayed as chosen, although the votes with which they are written are for other entries', () => {
+    const { records, vote, bench } = recorded();
+    bench.now += 1000;
+    vote('3.L', 0, LOSER, X, LOSER, Z);
+    expect(learnedIn(records)).toEqual({ ...[W, X, Y, Z] });
+  });
+
   test('imply no promise of the ballot that reported the commit index', () => {
     const { records, log, recorder } = recorded();
     log.learnCommit(ballotOf('7.M'), 4);
