@@ -105,7 +105,7 @@ export const learnerMutants: readonly Mutant[] = [
   {
     name: 'silent-donor-kept',
     file: fetching,
-    find: 'if (this.context.now() - lastResponseAt < timeoutMs)',
+    find: 'if (transfer.asked === 0 || this.context.now() - lastResponseAt < donorTimeoutMsOf(transfer))',
     replace: 'if (true)',
     breaks: 'a donor that fell silent is given up for another',
   },

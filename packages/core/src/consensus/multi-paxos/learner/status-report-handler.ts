@@ -94,7 +94,7 @@ export class StatusReportHandler {
     // so write them now.
     if (!this.learner.hasAcceptor) replay.sync();
     // A learner without a local acceptor is sent each decision only once, so it polls in case one was lost.
-    if (!this.#isFedByAcceptor) catchUp.requestFromNextPeer();
+    if (!this.#isFedByAcceptor) catchUp.poll();
     effects.startTimer('report', reports.intervalMs, { kind: Kind.progressReportTimer });
   }
 

@@ -44,7 +44,7 @@ export class ProgressReporter {
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly membershipView: MembershipView,
     private readonly replica: Replica,
-    private readonly catchUpClient: Pick<CatchUpClient, 'behind' | 'fetchedFragments'>,
+    private readonly catchUpClient: Pick<CatchUpClient, 'behind' | 'fetchedFragments' | 'isCopying'>,
   ) {}
 
   /** Sends the initial reports to the other roles of this node. */
@@ -175,7 +175,8 @@ export class ProgressReporter {
     const snapshot = this.#isAdmitted || !this.membershipView.acceptors.includes(this.context.self.node) ? snapshotEnd : 0;
     const by = impliesCapability(format, 'generationInProgress') ? this.context.generation : undefined;
     const untrusted = by !== undefined && snapshot < snapshotEnd && { untrustedSnapshot: snapshotEnd };
-    return { kind: Kind.progressReport, applied, snapshot, format: format > 1 ? format : undefined, by, ...untrusted } as const;
+    const copying = this.catchUpClient.isCopying && { isCopying: true };
+    return { kind: Kind.progressReport, applied, snapshot, format: format > 1 ? format : undefined, by, ...untrusted, ...copying } as const;
   }
 
   /** Time in ms until the next report to all leaders. The interval backs off while nothing changes. */

@@ -31,6 +31,45 @@ describe('a leader announces chosen entries', () => {
     ]);
   });
 
+  describe('except to a learner that copies a state', () => {
+    const REPORT = { kind: 'progress', applied: 1, snapshot: 1 } as const;
+    const pausing = (node = 'm') => {
+      const { leader, decisions } = decisionsOf('a', placementOf(topology({ a: ['*'], b: ['*'], l: ['learner'], m: ['learner'] })));
+      decisions.onProgressReport({ ...REPORT, isCopying: true }, node);
+      const answers = leader.messages.map(({ message }) => message);
+      const receivers = (): readonly string[] => {
+        decisions.chosen(5, [entryOf('x')]);
+        return leader.messages.flatMap(({ to, message }) => (message.kind === 'decided' && message.entries.length > 0 ? [to.node] : []));
+      };
+      return { leader, decisions, answers, receivers };
+    };
+
+    test('which gets only the commit index', () => {
+      const { answers, receivers } = pausing();
+      expect([answers, receivers()]).toEqual([[{ kind: 'decided', first: 5, entries: [], answer: false }], ['a', 'l']]);
+    });
+
+    test('until it reports no copy, as after an installation or a restart', () => {
+      const { decisions, receivers } = pausing();
+      decisions.onProgressReport(REPORT, 'm');
+      expect(receivers()).toEqual(['a', 'l', 'm']);
+    });
+
+    test('until it has been silent for 5 s, as after a crash', () => {
+      const { leader, receivers } = pausing();
+      leader.now = 4999;
+      expect(receivers()).toEqual(['a', 'l']);
+      leader.now = 5000;
+      expect(receivers()).toEqual(['a', 'l', 'm']);
+    });
+
+    test('but a voter still gets its heartbeats', () => {
+      const { leader, decisions, answers } = pausing('b');
+      decisions.heartbeat(1, 5);
+      expect([answers, leader.sent]).toEqual([[], ['heartbeat → a', 'heartbeat → b']]);
+    });
+  });
+
   test('to acceptors after a short delay, unless a heartbeat or a proposal has carried the commit index', () => {
     const heartbeats = (announced: number, carried: number): readonly number[] => {
       const { leader, phase2, decisions } = decisionsOf('a');

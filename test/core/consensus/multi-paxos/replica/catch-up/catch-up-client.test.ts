@@ -240,6 +240,66 @@ describe('a catch-up client', () => {
     expect([t.clear().fire('catchUp').take(), t.timers, clientOf(0).t.timers]).toEqual([[], {}, {}]);
   });
 
+  /** Starts to fetch a snapshot from b, and returns the id of the transfer. */
+  const fetchFromB = ({ t, client }: ReturnType<typeof clientOf>): number => {
+    client.fetchSnapshotFrom('b', 9);
+    return t.take('snapshotRequest')[0]?.transfer as number;
+  };
+
+  /** Returns a client that has just installed the slots below 9 from b, while those below 90 are chosen. */
+  const installedClient = () => {
+    const bench = clientOf(90);
+    bench.client.onFragment({ ...LAST_FRAGMENT, transfer: fetchFromB(bench), bytes: new Uint8Array(3) }, B);
+    bench.advance(0, 9);
+    bench.client.continueFromDonor(B);
+    return bench;
+  };
+
+  test("reports at once that it copies from its donor's first response until it gives up", () => {
+    const bench = clientOf(9);
+    const { t, client } = bench;
+    const transfer = fetchFromB(bench);
+    expect([client.isCopying, t.timers.report]).toEqual([false, undefined]);
+    client.onSnapshotSizeOrGone({ kind: 'snapshotSize', transfer, bytes: 5000 }, B);
+    expect([client.isCopying, t.timers.report]).toEqual([true, 0]);
+    t.effects.stopTimer('report');
+    t.fire('catchUp').now = 10 * RETRY_MS;
+    t.fire('catchUp');
+    expect([client.isCopying, t.timers.report]).toEqual([false, 0]);
+  });
+
+  test("counts as copying again from an overflow of its buffer until it has reached the leader's dropped entries", () => {
+    const { client, advance } = installedClient();
+    expect(client.isCopying).toBe(false);
+    client.onBufferFull(70);
+    advance(100, 69);
+    expect(client.isCopying).toBe(true);
+    advance(200, 70);
+    expect(client.isCopying).toBe(false);
+  });
+
+  test("returns to its donor instead of accepting another peer's snapshot, until the donor has timed out", () => {
+    const { t, client } = installedClient();
+    t.fire('catchUp').fire('catchUp');
+    client.onSnapshotOffer(90, C);
+    expect([client.isFetching, t.clear().fire('catchUp').receiversOf('catchUp')]).toEqual([false, ['learner@b']]);
+    t.now = 10 * RETRY_MS;
+    client.onSnapshotOffer(90, C);
+    expect(client.isFetching).toBe(true);
+  });
+
+  test("requests no slot that is queued on the leader's link, until that link falls silent", () => {
+    const { t, client, advance } = installedClient();
+    client.onResponse(9, [{ ...noop, payload: new Uint8Array(200_000) }]);
+    advance(10, 40);
+    client.onLeaderEntries(40);
+    t.clear();
+    client.continueFrom(B);
+    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual([]);
+    t.now = 2 * RETRY_MS;
+    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['learner@b']);
+  });
+
   test('asks its own acceptor if there is no other node', () => {
     expect(clientOf(9, ['a']).t.fire('catchUp').receiversOf('catchUp')).toEqual(['acceptor@a']);
   });

@@ -98,11 +98,24 @@ describe('the tail of the log', () => {
     expect(tail.first).toBeGreaterThan(5000);
   });
 
-  test('retains nothing extra for a node that has caught up, or that is too far behind', () => {
+  test('keeps retaining for a receiver that polls from its position before the snapshot', () => {
+    const tail = new LogTail(0, { slots: 3, bytes: 1 << 20, bytesForReceivers: 1 << 20 });
+    for (let i = 0; i < 10; i++) tail.push(entryOf('v'));
+    tail.retainFor('d', 10, 0);
+    for (let i = 0; i < 90; i++) tail.push(entryOf('v'));
+    tail.onCatchUpRequest('d', 4, 0, 100_000);
+    tail.push(entryOf('v'));
+    expect(tail.first).toBe(10);
+    // Such a poll does not renew the retention.
+    tail.releaseIdle(120_001);
+    tail.push(entryOf('v'));
+    expect(tail.first).toBe(99);
+  });
+
+  test('retains nothing extra for a node that has caught up', () => {
     for (const [next, count] of [
       [10, 90],
       [100, 0],
-      [9, 0],
     ] as const) {
       const tail = new LogTail(0, { slots: 3, bytes: 1 << 20, bytesForReceivers: 1 << 20 });
       for (let i = 0; i < 10; i++) tail.push(entryOf('v'));

@@ -146,9 +146,10 @@ describe('a snapshot transfer', () => {
 
   test('does not wait for a stalled disk', () => {
     const t = behind();
-    const { donor } = fetching(t, 10);
+    const { held, donor } = fetching(t, 10);
     t.disk('C').stuck = true;
-    t.heal().runFor(2000);
+    t.heal().release(held);
+    t.runFor(2000);
     expect(donors(t)).toEqual([donor]);
     t.disk('C').sync();
     expectAgreement(t);
@@ -217,6 +218,7 @@ describe('a snapshot transfer', () => {
     expect(lacks()).toMatch(/^\d MB behind.*; it is fetching the state of [AB]$/);
     t.runFor(3000, 'A', 'B').release(held.filter(({ message }) => (message as SnapshotFragment).fragment === 6));
     expect(lacks()).toMatch(/^\d MB behind, about \d+ s; it is fetching the state of [AB]$/);
+    t.heal().release(held);
     expectAgreement(t);
     expect(lacks()).toBeUndefined();
   });

@@ -21,6 +21,7 @@ export class LearnerReportHandler {
     const { commit, activeLeader } = this.leader;
     learners.onProgressReport(node, report, commit, truncation.isBelowTail(report.applied));
     if (activeLeader !== undefined && report.applied < commit) changes.notifyLaggingNode(node);
+    activeLeader?.decisions.onProgressReport(report, node);
     activeLeader?.switchFormatTo(learners.format);
     truncation.snapshotted(node, report.snapshot);
     this.leader.onLearnerProgress();

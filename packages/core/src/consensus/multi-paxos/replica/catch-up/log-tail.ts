@@ -118,6 +118,8 @@ export class LogTail {
   onCatchUpRequest(node: string, next: number, count: number, now: number): void {
     const receiver = this.#receivers.get(node);
     if (receiver === undefined && next >= this.#first) return;
+    // A learner that has not installed its snapshot yet may still poll from its old position.
+    if (receiver !== undefined && next < Math.min(receiver.next, this.firstRetained)) return;
     const isBehind = next >= this.firstRetained && next + count < this.#next;
     if (isBehind) return this.retainFor(node, next, now, next === receiver?.next ? receiver.advancedAt : now);
     // Stop retaining entries for this learner: it has either caught up, or fallen so far behind that it needs another snapshot.

@@ -5,16 +5,16 @@ import type { Restoring } from '../../../../replication/state-machine.js';
 import { Kind } from '../../messages/kinds.js';
 import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSizeOrGone } from '../../messages.js';
 import { transferAllowanceMs } from '../../shared/loss-detector.js';
+import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 import { EtaEstimator } from './eta-estimator.js';
 import { FragmentStore } from './fragment-store.js';
-import { SnapshotReceiver } from './snapshot-transfer.js';
+import { LINK_WINDOW_BYTES, MAX_SHARED_LINK_FACTOR, SnapshotReceiver } from './snapshot-transfer.js';
 
 /**
  * Flow-control windows in bytes: the max in flight on the link, and the max waiting for this node's disk. On a busy machine messages and
- * disks are slow, so fetching one fragment at a time would take minutes for a large state. Heartbeats queue after the fragments on the
- * link.
+ * disks are slow, so fetching one fragment at a time would take minutes for a large state.
  */
-const WINDOW_BYTES = { link: 2 * 1024 * 1024, disk: 16 * 1024 * 1024 };
+const WINDOW_BYTES = { link: LINK_WINDOW_BYTES, disk: 16 * 1024 * 1024 };
 /** Max number of fragments in a window, since fragments may be tiny. */
 const MAX_WINDOW_FRAGMENTS = 256;
 /**
@@ -27,6 +27,8 @@ const DONOR_TIMEOUT = { retries: 10, part: 1 / 2, most: 20_000 };
  * sender would send every fragment twice.
  */
 const MAX_RETRY_BACKOFF_FACTOR = 4;
+/** The factor by which each fragment shrinks the longest interval between fragments, so that a loss lengthens only the next few timeouts. */
+const INTERVAL_DECAY = 15 / 16;
 
 /** A completely received snapshot of all slots below `next`, sent by node `donor`, which has not replaced this replica's state yet. */
 export interface FetchedState {
@@ -53,7 +55,14 @@ interface Transfer {
   asked: number;
   /** The size of the largest fragment that has arrived, which is the estimate for the next. */
   fragmentBytes: number;
+  /** The longest recent time in ms between two fragments. It includes the other traffic on the link. */
+  intervalMs: number;
+  /** Fragments that arrived before an earlier one, by number. On TCP, the short end of a chunk overtakes its other fragments. */
+  readonly early: Map<number, SnapshotFragment>;
 }
+
+const donorTimeoutMsOf = ({ patience, startedAt, lastResponseAt }: Transfer): number =>
+  Math.max(patience, Math.min((lastResponseAt - startedAt) * DONOR_TIMEOUT.part, DONOR_TIMEOUT.most));
 
 /**
  * The receiving side of a snapshot transfer: fetches another learner's state fragment by fragment. A sliding window limits how far the
@@ -66,6 +75,8 @@ export class SnapshotFetcher {
   readonly #etaEstimator = new EtaEstimator();
   /** Total number of snapshot fragments received, across all transfers. */
   fetched = 0;
+  /** The time in ms for which the donor of the last completed transfer may be silent. */
+  donorTimeoutMs = 0;
 
   /**
    * `retryMs` is the time before a fragment is requested again, and `wait` schedules a call of `retryOrAbandon` after the given ms.
@@ -89,6 +100,11 @@ export class SnapshotFetcher {
 
   get isActive(): boolean {
     return this.#transfer !== undefined;
+  }
+
+  /** True from the donor's first response until the transfer ends. A donor of a release that reports no size does not count. */
+  get isReceiving(): boolean {
+    return (this.#transfer?.size ?? 0) > 0;
   }
 
   /** Human-readable description of how much of the transfer remains. */
@@ -134,24 +150,42 @@ export class SnapshotFetcher {
     const transfer = this.#transfer;
     if (transfer?.receiver.donor !== donor) return undefined;
     transfer.fragmentBytes = Math.max(transfer.fragmentBytes, fragment.bytes.length);
-    if (!transfer.receiver.acceptFragment(fragment)) {
-      if (fragment.transfer !== transfer.receiver.transfer) return undefined;
-      // The link is still delivering an earlier window, and another request would queue a copy of it.
-      if (fragment.fragment < transfer.receiver.expected) transfer.lastResponseAt = this.context.now();
-      this.#awaitFragment(transfer);
+    const { receiver, size, early } = transfer;
+    if (!receiver.acceptFragment(fragment)) {
+      if (fragment.transfer === receiver.transfer) this.#onUnexpectedFragment(transfer, fragment);
       return undefined;
     }
-    this.fetched++;
-    transfer.lastResponseAt = this.context.now();
+    this.#recordArrival(transfer);
     transfer.asked = 0;
-    const { receiver, size } = transfer;
-    if (this.#store.add(donor, fragment, Math.max(size, receiver.bytes))) transfer.ackedBelow = receiver.expected;
-    if (!fragment.last) {
-      this.#advanceWindow(transfer);
-      return undefined;
+    for (let accepted = fragment; ; ) {
+      this.fetched++;
+      if (this.#store.add(donor, accepted, Math.max(size, receiver.bytes))) transfer.ackedBelow = receiver.expected;
+      if (accepted.last) break;
+      const following = early.get(receiver.expected);
+      early.delete(receiver.expected);
+      if (following === undefined || !receiver.acceptFragment(following)) return void this.#advanceWindow(transfer);
+      accepted = following;
     }
+    this.donorTimeoutMs = donorTimeoutMsOf(transfer);
     this.#transfer = undefined;
     return receiver.into;
+  }
+
+  #recordArrival(transfer: Transfer): void {
+    const now = this.context.now();
+    transfer.intervalMs = Math.max(now - transfer.lastResponseAt, transfer.intervalMs * INTERVAL_DECAY);
+    transfer.lastResponseAt = now;
+  }
+
+  #onUnexpectedFragment(transfer: Transfer, fragment: SnapshotFragment): void {
+    const { receiver, early } = transfer;
+    // The link is still delivering an earlier window, and another request would queue a copy of it.
+    if (fragment.fragment < receiver.expected) this.#recordArrival(transfer);
+    else if (fragment.fragment > receiver.expected && fragment.fragment < receiver.expected + MAX_WINDOW_FRAGMENTS) {
+      const earlyBytes = [...early.values()].reduce((sum, { bytes }) => sum + bytes.length, 0);
+      if (earlyBytes < WINDOW_BYTES.link) early.set(fragment.fragment, fragment);
+    }
+    this.#awaitFragment(transfer);
   }
 
   /** Advances the window once a fragment and all earlier ones are durable on this node. */
@@ -178,7 +212,7 @@ export class SnapshotFetcher {
   /** Retries after a period without fragments. Returns false if the donor timed out and the transfer was abandoned. */
   retryOrAbandon(): boolean {
     const transfer = this.#transfer as Transfer;
-    const { receiver, startedAt, lastResponseAt, size } = transfer;
+    const { receiver, lastResponseAt, size } = transfer;
     if (transfer.ackedBelow < receiver.expected) {
       // Received fragments are still waiting for the local disk, so the sender is not at fault. If the disk lacks space, stop persisting
       // them.
@@ -189,8 +223,7 @@ export class SnapshotFetcher {
       this.#advanceWindow(transfer);
       return true;
     }
-    const timeoutMs = Math.max(transfer.patience, Math.min((lastResponseAt - startedAt) * DONOR_TIMEOUT.part, DONOR_TIMEOUT.most));
-    if (this.context.now() - lastResponseAt < timeoutMs) this.#requestMissing();
+    if (transfer.asked === 0 || this.context.now() - lastResponseAt < donorTimeoutMsOf(transfer)) this.#requestMissing();
     else this.discardTransfer();
     return this.isActive;
   }
@@ -236,24 +269,29 @@ export class SnapshotFetcher {
       lastResponseAt: now,
       asked: 0,
       fragmentBytes: 0,
+      intervalMs: 0,
+      early: new Map(),
     };
   }
 
-  /** Requests all fragments from the first missing one on, since later ones may have been lost too. */
+  /** Requests the first missing fragment. The donor decides whether to resend the later ones too. */
   #requestMissing(): void {
     const transfer = this.#transfer as Transfer;
     this.#sendWindow(transfer);
-    // Also request the first missing fragment explicitly, which all releases understand. Senders that support the sliding window continue
-    // from that fragment.
+    // Also request the first missing fragment explicitly, which all releases understand.
     this.#request(transfer);
     transfer.asked++;
     this.#awaitFragment(transfer);
   }
 
   /** Restarts the timeout, and allows for the transfer of a fragment. */
-  #awaitFragment({ fragmentBytes, asked }: Transfer): void {
+  #awaitFragment({ fragmentBytes, size, asked, intervalMs }: Transfer): void {
+    // A snapshot often starts with small chunks, which do not predict the next.
+    const bytes = Math.max(fragmentBytes, Math.min(size, MESSAGE_CHUNK_BYTES));
+    const allowanceMs = transferAllowanceMs(bytes, asked + 1);
+    const transferMs = Math.max(allowanceMs, Math.min(intervalMs, allowanceMs * MAX_SHARED_LINK_FACTOR));
     const backoff = Math.max(1, Math.min(asked, MAX_RETRY_BACKOFF_FACTOR));
-    this.wait(Math.max(backoff * this.retryMs, this.retryMs + transferAllowanceMs(fragmentBytes, asked + 1)));
+    this.wait(Math.max(backoff * this.retryMs, this.retryMs + transferMs));
   }
 
   #advanceWindow(transfer: Transfer): void {
@@ -272,6 +310,12 @@ export class SnapshotFetcher {
     // Convert a flow-control window from bytes to a number of fragments, assuming that the next fragments have the average size so far.
     const fitting = (window: number): number => Math.max(1, Math.min(MAX_WINDOW_FRAGMENTS, Math.floor((window * expected) / (bytes + 1))));
     const end = expected === 0 ? 1 : Math.min(expected + fitting(WINDOW_BYTES.link), ackedBelow + fitting(WINDOW_BYTES.disk));
-    this.effects.send(this.context.address('learner', donor), { kind: Kind.snapshotWindow, transfer, from: ackedBelow, end });
+    this.effects.send(this.context.address('learner', donor), {
+      kind: Kind.snapshotWindow,
+      transfer,
+      from: ackedBelow,
+      end,
+      received: expected,
+    });
   }
 }

@@ -108,6 +108,6 @@ export class SnapshotInstaller {
     if (replica.bytesOnDisk === undefined) this.host.proceed();
     else effects.startTimer('busy', 0, { kind: Kind.continueExecution });
     reports.resumeAcceptor();
-    catchUp.continueFrom(donor);
+    catchUp.continueFromDonor(donor);
   }
 }

@@ -6,6 +6,10 @@ import { Kind } from '../../messages/kinds.js';
 import type { SnapshotFragment, SnapshotWindow } from '../../messages.js';
 import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 
+/** Max bytes of a snapshot in flight. A voter's Accepts and heartbeats queue after them on the link. */
+export const LINK_WINDOW_BYTES = 2 * 1024 * 1024;
+/** Max factor by which other traffic is assumed to slow a transfer. It covers a link with 0.5 Mbit/s to spare. */
+export const MAX_SHARED_LINK_FACTOR = 8;
 /** Max number of concurrent outgoing transfers. */
 const MAX_TRANSFERS = 2;
 /** Default time in ms without a request from the receiver, after which an outgoing transfer and its view of the state are dropped. */
@@ -35,6 +39,10 @@ class FragmentCursor {
   /** The number of the next snapshot fragment to send unrequested, once the receiver's flow-control window includes it. */
   #nextToPush = 0;
   #end = 0;
+  /** The fragments below this number have arrived. Infinite for a receiver that does not report it, whose window is then the only limit. */
+  #received = Number.POSITIVE_INFINITY;
+  /** The number of the last fragment that was requested after it had been sent. */
+  #lastResent: number | undefined;
   requestedAt = 0;
   /** True if the state machine cannot produce the rest of the snapshot. */
   hasFailed = false;
@@ -66,13 +74,21 @@ class FragmentCursor {
   fragment(fragment: number): SnapshotFragment | undefined {
     this.#releaseBelow(fragment);
     const found = this.#fragmentAt(fragment);
-    if (found !== undefined) this.#nextToPush = fragment + 1;
+    if (found === undefined) return undefined;
+    const isResend = fragment < this.#nextToPush;
+    // A fragment may only be late, and a second copy of the window would delay the next ones further. If its successor is missing too, the
+    // window is lost. A receiver that does not report `received` discards the fragments after a missing one.
+    const keepsWindow = isResend && Number.isFinite(this.#received) && fragment - 1 !== this.#lastResent;
+    if (!keepsWindow) this.#nextToPush = fragment + 1;
+    if (isResend) this.#lastResent = fragment;
     return found;
   }
 
-  updateSendWindow({ from, end }: ReceiveWindow): void {
+  updateSendWindow({ from, end, received = Number.POSITIVE_INFINITY }: ReceiveWindow): void {
     this.#releaseBelow(from);
     this.#end = end;
+    this.#received = received;
+    this.#nextToPush = Math.max(this.#nextToPush, this.#first);
   }
 
   get isAllowed(): boolean {
@@ -84,9 +100,15 @@ class FragmentCursor {
    * left.
    */
   nextUnrequested(): SnapshotFragment | undefined {
-    const found = this.#nextToPush < this.#end ? this.#fragmentAt(this.#nextToPush) : undefined;
+    const found = this.#nextToPush < this.#end && this.#bytesInFlight < LINK_WINDOW_BYTES ? this.#fragmentAt(this.#nextToPush) : undefined;
     if (found !== undefined) this.#nextToPush++;
     return found;
+  }
+
+  get #bytesInFlight(): number {
+    let bytes = 0;
+    for (let at = this.#received; at < this.#nextToPush; at++) bytes += this.#buffered[at - this.#first]?.bytes.length ?? 0;
+    return bytes;
   }
 
   #fragmentAt(fragment: number): SnapshotFragment | undefined {
