@@ -11,12 +11,9 @@ import { ALL_ACCEPTORS, LeaderBench, learnerStateOf, requestOf } from './leader-
 const nack = (ballot: string, promised: string): Nack => ({ kind: 'nack', ballot: ballotOf(ballot), promised: ballotOf(promised) });
 
 describe('a follower', () => {
-  test('announces a new leader once, to its own proposer and learner', () => {
+  test('announces a new leader once, to its own proposer', () => {
     const t = new LeaderBench().follow('3.b', 15).follow('3.b', 16);
-    expect(t.take()).toEqual([
-      { kind: 'leaderChose', commit: 15, to: 'learner@a' },
-      { kind: 'leaderIs', node: 'b', to: 'proposer@a' },
-    ]);
+    expect(t.take()).toEqual([{ kind: 'leaderIs', node: 'b', to: 'proposer@a' }]);
     expect(t.notices).toEqual([{ event: 'following', leader: 'b', ballot: '3.b' }]);
     expect(t.gauges).toMatchObject({ phase: 'passive', leader: 'b', ballot: '3.b', chosen: 16 });
   });

@@ -20,7 +20,14 @@ export interface LearnerSetup {
   readonly learnerClass?: typeof Learner;
   /** The end of the log that the local acceptor has recovered. Default: 0. */
   readonly logEnd?: number;
+  /** Whether the peers answer the learner's request for their commit index, with 0. Default: true. */
+  readonly isProbeAnswered?: boolean;
 }
+
+const answerProbe = (t: RoleBench): void => {
+  for (const { next, nonce, to } of t.take('catchUp')) t.receive({ kind: 'caughtUp', first: next, entries: [], commit: 0, nonce }, to);
+  t.fire('commitIndexProbe').now = 0;
+};
 
 /** Starts the learner of node a. */
 export const startLearner = ({
@@ -30,12 +37,14 @@ export const startLearner = ({
   placed,
   replica = replicaOf(),
   logEnd = 0,
+  isProbeAnswered = true,
   learnerClass = Learner,
 }: LearnerSetup = {}): RoleBench => {
   const t = new RoleBench('learner', 'a', { records: [], aside: [...aside], ...(checkpoint && { checkpoint }) });
   const learner = new learnerClass(t.context, t.effects, membershipViewOf(placed), { ...DEFAULTS, ...options }, replica);
   t.role = learner;
   learner.start();
+  if (isProbeAnswered) answerProbe(t);
   return t.receive({ kind: 'found', end: logEnd, marked: new Map() }, 'acceptor@a');
 };
 

@@ -61,6 +61,10 @@ export const learning = ({
   const replica = new Replica(machine as StateMachine, CODECS, DEFAULTS.sessions, undefined, undefined, undefined, another);
   const learner = new learnerClass(context, new Effects(perform), placed, DEFAULTS, replica);
   learner.start();
+  // The peers answer the request for their commit index.
+  for (const node of placed.learners)
+    learner.caughtUp({ kind: 'caughtUp', first: 0, entries: [], commit: 0, nonce: 0 }, addressOf(node, 'learner'));
+  sent.splice(0, sent.length, ...sent.filter(({ kind }) => kind !== 'catchUp'));
   return { learner, sent, timers, traced, gauges, machine, snapshots };
 };
 

@@ -76,6 +76,11 @@ export class ReplicaRetentionPolicy {
     this.#decidedBelow = Math.max(this.#decidedBelow, end);
   }
 
+  /** True if the leader on this node has decided entries since the node started. */
+  get hasDecidedLocally(): boolean {
+    return this.#decidedBelow > 0;
+  }
+
   /** Returns true if the learner should take the entries that have just arrived. */
   acceptsEntries(): boolean {
     if (this.isDormant) {

@@ -34,15 +34,13 @@ test('phase 1 starts at the local learner, or else at the slowest learner, or du
   expect([10, 5].map((next) => executed(undefined, { next, isRepairing: true }))).toEqual([7, 5]);
 });
 
-test('a commit index is sent only to a local learner that lacks it', () => {
+test('only a local learner is asked for its state', () => {
   const sent = [undefined, WITHOUT_LEARNER].map((placed) => {
     const { t, tracker } = trackerOf(placed);
-    tracker.onLocalState(learnerStateOf({ next: 10 }));
-    for (const commit of [10, 11]) tracker.sendCommit(commit);
     return [tracker.requestLocalState(), t.take().map(({ kind }) => kind)];
   });
   expect(sent).toEqual([
-    [true, ['leaderChose', 'locate']],
+    [true, ['locate']],
     [false, []],
   ]);
 });

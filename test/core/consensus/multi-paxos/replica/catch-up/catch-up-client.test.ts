@@ -355,7 +355,8 @@ describe('a catch-up client', () => {
 
   test('reports its lag with an estimated time, then a probation, and then nothing', () => {
     const { client, advance } = clientOf(0);
-    client.learnLeaderCommit(100);
+    client.learnCommit(100);
+    client.onTimer();
     const statusAt = (now: number, next: number): string | undefined => {
       advance(now, next);
       return client.status;

@@ -15,17 +15,6 @@ describe('lag detection: a learner', () => {
     expect(after([0, 10, 10])).toBe(false);
   });
 
-  test('is behind as soon as a leader reports a much higher commit index, but not a slightly higher one', () => {
-    const isBehindAfter = (commit: number): boolean => {
-      const detector = new LagDetector();
-      detector.update(1, 1, 0);
-      detector.checkLeaderCommit(commit, 1, 0);
-      detector.update(commit, 1, 10);
-      return detector.isBehind(10);
-    };
-    expect([isBehindAfter(600), isBehindAfter(3)]).toEqual([true, false]);
-  });
-
   test('is not lagging while it trails slightly, but is once it needs over a second to reach a commit index', () => {
     const busy = [0, 100, 200, 300, 400].map((at) => [at, at + 10, at] as const);
     expect(after(...busy)).toBe(false);
@@ -42,10 +31,10 @@ describe('lag detection: a learner', () => {
     expect(after(...late, [5500, 210, 200])).toBe(false);
   });
 
-  test('does not count as caught up for reaching a commit index that predates its contact with the leader', () => {
+  test('does not count as caught up for reaching a commit index that predates the finding that it lags', () => {
     const detector = new LagDetector();
     detector.update(10, 5, 0);
-    detector.checkLeaderCommit(600, 5, 10);
+    detector.markLagging(600, 10);
     detector.update(600, 10, 20);
     expect(detector.isBehind(20)).toBe(true);
   });
@@ -86,7 +75,7 @@ describe('lag detection: a learner', () => {
     [30_000, 2000],
   ])('that was behind for %d ms must keep up for %d ms', (took, probation) => {
     const detector = new LagDetector();
-    detector.checkLeaderCommit(600, 0, 0);
+    detector.markLagging(600, 0);
     detector.update(600, 600, took);
     expect([detector.isBehind(took + probation - 1), detector.isBehind(took + probation)]).toEqual([true, false]);
   });

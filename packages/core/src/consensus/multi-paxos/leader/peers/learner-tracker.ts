@@ -62,16 +62,6 @@ export class LearnerTracker {
     return this.#hasOwn;
   }
 
-  /**
-   * Sends the leader's commit index to the local learner as soon as there is a leader. Otherwise the learner would get it only through the
-   * local acceptor, which must first complete its startup check for data loss (enrolment), and a node that has just started would appear to
-   * be up to date.
-   */
-  sendCommit(commit: number): void {
-    if (this.#hasOwn && commit > this.#own.next)
-      this.effects.send(this.context.address('learner'), { kind: Kind.newLeaderCommitIndex, commit });
-  }
-
   /** Records the state reported by the local learner. */
   onLocalState(state: LearnerState): void {
     this.#own = state;

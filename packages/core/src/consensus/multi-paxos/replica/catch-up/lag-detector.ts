@@ -1,8 +1,3 @@
-/**
- * Max number of slots by which a learner may trail a new leader's commit index without counting as lagging. A few slots may have been
- * chosen only just now.
- */
-const MAX_RECENT_SLOTS = 10;
 /** A learner keeps up if it executes a slot within this time of learning that it is chosen. */
 const MAX_LAG_MS = 1000;
 /** The longest time for which a learner must keep up before it counts as recovered. */
@@ -41,11 +36,6 @@ export class LagDetector {
     // Without a goal, a learner that has just started may only be unaware of the log that it must replay.
     if (goal !== undefined && !this.#isLagging && this.#recoveredAt === Number.POSITIVE_INFINITY)
       this.#recoveredAt = Math.max(now, this.#probationEnd);
-  }
-
-  /** Marks the learner as lagging if its `next` slot is more than a few slots behind `commit`, the commit index of a newly seen leader. */
-  checkLeaderCommit(commit: number, next: number, now: number): void {
-    if (commit - next > MAX_RECENT_SLOTS) this.markLagging(commit, now);
   }
 
   /** Marks the learner as lagging from time `since` on. It must execute all slots below `commit` before it can count as caught up. */

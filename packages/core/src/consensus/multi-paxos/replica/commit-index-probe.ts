@@ -1,0 +1,119 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Replica } from '../../../replication/replica.js';
+import { Kind } from '../messages/kinds.js';
+import type { CatchUpRequest, CatchUpResponse, MultiPaxosMessage, SnapshotOffer } from '../messages.js';
+import type { MembershipView } from '../shared/membership-view.js';
+import type { CatchUpClient } from './catch-up/catch-up-client.js';
+import type { ReplicaRetentionPolicy } from './replica-retention-policy.js';
+
+/** The learner's components that the probe uses. */
+interface ProbeDependencies {
+  readonly context: ActorContext;
+  readonly effects: Effects<MultiPaxosMessage>;
+  readonly membershipView: Pick<MembershipView, 'catchUpSources'>;
+  readonly replica: Pick<Replica, 'next'>;
+  readonly catchUp: Pick<CatchUpClient, 'commit' | 'learnCommit' | 'requestSoon'>;
+  readonly demand: Pick<ReplicaRetentionPolicy, 'isDormant' | 'hasDecidedLocally'>;
+  readonly batcher: { flush(): void };
+}
+
+/**
+ * Asks the peers for their commit index when a learner starts, and reports the learner as catching up until it has reached the answers.
+ * No other message proves that much, because a transport may have kept it since the outage. (`RULES.md` §4.2)
+ */
+export class CommitIndexProbe {
+  #nonce: number | undefined;
+  /** The highest commit index that a peer has answered with. */
+  #target: number | undefined;
+  /** By node, the slot in the request that it has not answered yet. */
+  readonly #pending = new Map<string, number>();
+  #isTimerRunning = false;
+
+  constructor(
+    private readonly learner: ProbeDependencies,
+    private readonly retryMs: number,
+  ) {}
+
+  /** Human-readable reason why the learner may still be behind; undefined once it is not. */
+  get status(): string | undefined {
+    const { replica, demand } = this.learner;
+    if (this.#isTimerRunning && this.#needsAnswer) return 'it has started, and no other node has reported the end of the log yet';
+    const behind = (this.#target ?? 0) - replica.next;
+    return behind > 0 && !demand.isDormant ? `it lacks ${behind} slots of the log` : undefined;
+  }
+
+  /** Called when the learner starts or stops being dormant. The timer runs even without peers, since the local log may still name some. */
+  start(): void {
+    this.#isTimerRunning = true;
+    this.learner.effects.startTimer('commitIndexProbe', this.retryMs, { kind: Kind.commitIndexProbeTimer });
+    if (this.#needsAnswer) for (const peer of this.#peers) this.#ask(peer);
+  }
+
+  onCommitIndexProbeTimer(): void {
+    this.#isTimerRunning = false;
+    if (this.#needsAnswer) this.start();
+    else this.#pending.clear();
+  }
+
+  /** Answers the request if it is a peer's probe, and returns true in that case. */
+  onCatchUpRequest({ next, nonce }: CatchUpRequest, peer: Address): boolean {
+    if (nonce === undefined) return false;
+    const { effects, replica, catchUp } = this.learner;
+    effects.send(peer, { kind: Kind.catchUpResponse, first: next, entries: [], commit: Math.max(catchUp.commit, replica.next), nonce });
+    // The peer has just started, so it has missed this learner's own probe.
+    if (this.#isTimerRunning && this.#needsAnswer) this.#ask(peer);
+    return true;
+  }
+
+  /** Returns true if the response answers a probe, even one of an earlier incarnation. Up to 0.12, peers send entries and no nonce. */
+  onCatchUpResponse({ first, commit, nonce }: CatchUpResponse, peer: Address): boolean {
+    const isAnswer = nonce === undefined ? first === this.#pending.get(peer.node) : nonce === this.#nonce;
+    if (isAnswer) this.#onAnswer(commit, peer);
+    return isAnswer || nonce !== undefined;
+  }
+
+  /** Returns true if the offer is the answer of a peer of 0.12 or earlier. It must start no copy, since the local log may suffice. */
+  onSnapshotOffer({ next }: SnapshotOffer, peer: Address): boolean {
+    if (!this.#pending.has(peer.node)) return false;
+    this.#onAnswer(next, peer);
+    return true;
+  }
+
+  #onAnswer(commit: number, { node, role }: Address): void {
+    this.#pending.delete(node);
+    this.#target = Math.max(this.#target ?? 0, commit);
+    // If only a witness is up, this node may have to lead. Its phase 1 then fetches the same entries.
+    if (role !== 'learner') return;
+    const { batcher, catchUp } = this.learner;
+    batcher.flush();
+    catchUp.learnCommit(commit);
+    catchUp.requestSoon();
+  }
+
+  #ask(peer: Address): void {
+    const { context, effects, replica, catchUp } = this.learner;
+    // Older peers ignore the nonce, and answer only a request for a slot that they have.
+    const next = Math.max(catchUp.commit, replica.next, 1) - 1;
+    this.#nonce ??= context.random.uint32();
+    this.#pending.set(peer.node, next);
+    effects.send(peer, { kind: Kind.catchUpRequest, next, nonce: this.#nonce });
+  }
+
+  /** The only replica of a group needs no answer, and neither does one whose own node has decided entries as leader. */
+  get #needsAnswer(): boolean {
+    const { demand } = this.learner;
+    return (
+      this.#target === undefined && !demand.hasDecidedLocally && !demand.isDormant && this.#peers.some(({ role }) => role === 'learner')
+    );
+  }
+
+  /** The other learners, and the acceptors of the nodes without one. */
+  get #peers(): readonly Address[] {
+    const { context, membershipView } = this.learner;
+    const { learners, acceptors } = membershipView.catchUpSources;
+    const others = [...new Set([...learners, ...acceptors])].filter((node) => node !== context.self.node);
+    return others.map((node) => context.address(learners.includes(node) ? 'learner' : 'acceptor', node));
+  }
+}
