@@ -20,7 +20,8 @@ export const readsOfB = (
   const effects = { send: ({ node }: { node: string }, message: Message) => sent.push([node, message]) };
   const membership = { newest: { era: 0 }, settled: { era: 0 } };
   const known = { acceptors: NODES, learners: ['B'], quorum: majority(NODES), membership, ...members };
-  const given = [context, effects, { leader: 'A', learner: 'B', ...belief }, known] as unknown as [Given[0], Given[1], Given[2], Given[3]];
+  const hint = { leader: 'A', learner: 'B', recordResponse() {}, recordRoundTrip() {}, wasSentToTarget: () => true, ...belief };
+  const given = [context, effects, hint, known] as unknown as [Given[0], Given[1], Given[2], Given[3]];
   const reads = new PendingReads(...given, withDefaults(options), (calls) => {
     for (const call of calls) if (call !== undefined) completed.push(call as QueryCall);
   });

@@ -81,9 +81,9 @@ export class FastProposer implements Role<FastProposerMessage | Reply | LeaderRe
     this.proposer.reply(reply, from);
   }
 
-  leaderIs(message: LeaderRedirect): void {
+  leaderIs(message: LeaderRedirect, from?: Address): void {
     if (message.node !== '' && message.node !== this.#announcedBallot?.ballot.node) this.#announcedBallot = undefined;
-    this.proposer.leaderIs(message);
+    this.proposer.leaderIs(message, from);
   }
 
   #route(request: Request, leader: string, attempt: number, byLogTime: () => Request): 'elsewhere' | undefined {

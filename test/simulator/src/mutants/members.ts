@@ -233,8 +233,8 @@ export const memberMutants: readonly Mutant[] = [
     name: 'operator-asks-a-dead-leader',
     protocol: 'multi-paxos-requests',
     file: 'packages/core/src/consensus/multi-paxos/proposer/request-retrier.ts',
-    find: 'if (this.kinds.some((requests) => requests.isOverdue(due)))',
-    replace: 'if (this.kinds.slice(0, 2).some((requests) => requests.isOverdue(due)))',
+    find: 'this.kinds.some((requests) => requests.isOverdue(due, sentSince))',
+    replace: 'this.kinds.slice(0, 2).some((requests) => requests.isOverdue(due, sentSince))',
     breaks: 'an unanswered operator request makes the proposer try another node',
   },
   {

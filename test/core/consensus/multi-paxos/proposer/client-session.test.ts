@@ -255,8 +255,18 @@ describe('a retry of a command with an unknown outcome', () => {
   });
 });
 
-test('a leader that replies after it was suspected is trusted again', () => {
-  const batch = ProposerBench.open().submit(command(1)).runUntil(300).reply(2, 'executed');
-  const opening = new ProposerBench().submit(command(1)).runUntil(300).opened(5);
-  expect([batch.gauges.leader, opening.gauges.leader]).toEqual(['a', 'a']);
+test('a suspected leader is trusted again when it answers its own probe, but not one that another node has forwarded', () => {
+  const t = ProposerBench.open().submit(command(1)).runUntil(300).reply(2, 'executed');
+  const [toA, toOther] = t.take('read').map(({ id }) => ({ kind: 'readIndex', id, index: 7 }) as const);
+  expect(t.receive(toOther!, 'leader@a').gauges.leader).toBeUndefined();
+  expect(t.receive(toA!, 'leader@a').gauges.leader).toBe('a');
+});
+
+test('replies to later batches do not postpone the resend of a lost one', () => {
+  const t = ProposerBench.open().runUntil(1000).reply(1, 'executed').submit(command(1));
+  for (const n of [2, 3, 4, 5, 6])
+    t.runUntil(950 + 50 * n)
+      .submit(command(n))
+      .reply(n + 1, 'executed');
+  expect(t.clear().runUntil(1350).receiversOf('request')).toEqual(['leader@a']);
 });

@@ -62,55 +62,103 @@ test('the recovery of the direct link is reported with the name of the leader', 
   expect(t.events.filter(({ event }) => event === 'leader answers')).toMatchObject([{ node: 'B', leader: 'A' }]);
 });
 
-test('an unresponsive leader is neither contacted nor used as a relay for 5 s', () => {
-  let now = 0;
-  const nodes = ['A', 'B', 'C'];
-  const belief = new LeaderHint('A', placementOf(colocated(nodes)), new SeededRandom(1), () => now);
-  const asked = () => {
-    const turns = Array.from({ length: 2 * nodes.length }, () => {
-      belief.suspectLeader();
-      return [belief.leader, belief.relay];
-    });
-    return new Set(turns.flat());
-  };
-  belief.onHint('C');
-  belief.suspectLeader();
-  expect(asked()).toEqual(new Set(['A', 'B', undefined]));
-  now = 5000;
-  expect(asked()).toContain('C');
+/** Returns the hint of `own`, for which C leads, and a clock to advance. */
+const hintOf = (own: string, nodes = ['A', 'B', 'C', 'D', 'E']) => {
+  const clock = { now: 1000 };
+  const hint = new LeaderHint(own, placementOf(colocated(nodes)), new SeededRandom(1), () => clock.now);
+  hint.onHint('C', 'B');
+  clock.now += 5000;
+  return { hint, clock };
+};
+const once = (sentAt: number) => ({ firstSentAt: sentAt, sentAt });
+
+test('a client does not try the unresponsive leader as a relay, however long that is silent', () => {
+  const { hint, clock } = hintOf('client');
+  const targets = Array.from({ length: 6 }, () => {
+    hint.suspectLeader();
+    clock.now += 4000;
+    return hint.leader;
+  });
+  expect(targets).toEqual(['D', 'E', 'A', 'B', 'D', 'E']);
 });
 
-describe('a leader that answered late once', () => {
-  /** Returns a hint whose leader replied `ms` after it had timed out. */
-  const late = (ms: number): LeaderHint => {
-    let now = 0;
-    const belief = new LeaderHint('A', placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => now);
-    belief.onHint('C');
-    belief.suspectLeader();
-    now = ms;
-    belief.recordResponse('C');
-    return belief;
-  };
+test('a member sends its requests to no other node until one reports contact with the leader', () => {
+  const { hint } = hintOf('A');
+  hint.suspectLeader();
+  hint.suspectLeader();
+  expect([hint.onHint('C', 'A'), hint.leader]).toEqual([false, 'A']);
+  expect([hint.onHint('C', 'E'), hint.onHint('C', 'D'), hint.confirmedRelay]).toEqual([true, false, 'E']);
+});
 
-  test('gets twice its latency as timeout, at most 3 s, and a shorter one once it replies faster', () => {
-    expect([100, 4000].map((ms) => late(ms).timeoutMs)).toEqual([2 * (DEFAULTS.retry + 100), 3000]);
-    // A reply to a resent request gives no latency sample.
-    const same = late(4000);
-    same.recordResponse('C');
-    expect(same.timeoutMs).toBe(3000);
-    const timeoutAfter = (took: number): number => {
-      const belief = late(4000);
-      for (let i = 0; i < 200; i++) belief.recordResponse('C', took);
-      return belief.timeoutMs;
-    };
-    expect([10, 600, 5000].map(timeoutAfter)).toEqual([DEFAULTS.retry, 1200, 3000]);
+test('a node that has recently redirected is the preferred relay', () => {
+  const { hint, clock } = hintOf('client');
+  hint.suspectLeader();
+  expect([hint.onHint('C', 'B'), hint.relay, hint.confirmedRelay]).toEqual([false, 'D', undefined]);
+  clock.now += 350;
+  hint.suspectLeader();
+  hint.onHint('C', 'B');
+  expect(hint.confirmedRelay).toBe('B');
+});
+
+describe('an overdue request', () => {
+  const overdue = (sentAt: number) => (sentSince: number) => sentAt >= sentSince;
+
+  test('does not make a leader suspect that answers other requests', () => {
+    const { hint, clock } = hintOf('client');
+    const lost = overdue(clock.now - 400);
+    hint.recordResponse('C', once(clock.now - 3));
+    clock.now += DEFAULTS.retry - 1;
+    expect([hint.onOverdue(clock.now, lost), hint.leader]).toEqual([false, 'C']);
+    clock.now += 1;
+    expect([hint.onOverdue(clock.now, lost), hint.leader]).toEqual([true, 'D']);
   });
 
-  test('gets the default timeout again if it times out once more, because its replies may be relayed over a broken link', () => {
-    const belief = late(4000);
-    belief.suspectLeader();
-    belief.recordResponse('C');
-    expect([belief.unresponsiveLeader, belief.timeoutMs]).toEqual(['C', DEFAULTS.retry]);
+  test('is not blamed on a node that it was not sent to', () => {
+    const { hint, clock } = hintOf('client');
+    const lost = overdue(clock.now - 20);
+    hint.suspectLeader();
+    clock.now += 2000;
+    expect([hint.onOverdue(clock.now, lost), hint.leader]).toEqual([false, 'D']);
+  });
+});
+
+describe('after the leader was suspected', () => {
+  const suspected = () => {
+    const { hint, clock } = hintOf('client');
+    const before = clock.now - 300;
+    hint.suspectLeader();
+    const sentAt = clock.now + 7;
+    clock.now += 20;
+    return { hint, before, sentAt };
+  };
+
+  test('its reply to a relayed request does not show that it is reachable, but its answer to a probe does', () => {
+    const { hint, sentAt } = suspected();
+    hint.onHint('C', 'D');
+    hint.recordResponse('C', once(sentAt));
+    expect(hint.leader).toBe('D');
+    expect([hint.onProbeAnswered('C'), hint.presumedLeader]).toEqual([false, 'C']);
+  });
+
+  test('requests that went to a silent relay are resent as soon as the leader answers a probe', () => {
+    expect(suspected().hint.onProbeAnswered('C')).toBe(true);
+  });
+
+  test('a node is named leader by its answer to a request that went only to it', () => {
+    const { hint, before, sentAt } = suspected();
+    hint.recordResponse('D', { firstSentAt: before, sentAt });
+    expect(hint.presumedLeader).toBeUndefined();
+    hint.recordResponse('D', once(sentAt));
+    expect(hint.presumedLeader).toBe('D');
+  });
+
+  test('a redirect wins over the answer of its sender, in either order', () => {
+    const { hint, sentAt } = suspected();
+    hint.recordResponse('D', once(sentAt));
+    hint.onHint('C', 'D');
+    expect([hint.presumedLeader, hint.relay]).toEqual([undefined, 'D']);
+    hint.recordResponse('D', once(sentAt));
+    expect([hint.presumedLeader, hint.relay]).toEqual([undefined, 'D']);
   });
 });
 
@@ -123,16 +171,6 @@ test('two nodes that name each other as the leader cannot redirect a proposer in
   expect(goes()).toBe(3);
 });
 
-test('a client outside the cluster does not use the unresponsive leader as a relay either', () => {
-  const belief = new LeaderHint('D', placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => 0);
-  belief.onHint('C');
-  const through = Array.from({ length: 6 }, () => {
-    belief.suspectLeader();
-    return belief.relay;
-  });
-  expect(new Set(through)).toEqual(new Set(['A', 'B', undefined]));
-});
-
 test('a proposer uses no relay once it knows a new leader, or if the unresponsive leader is its own node', () => {
   const beliefOf = (own: string, leader: string): LeaderHint => {
     const belief = new LeaderHint(own, placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => 0);
@@ -142,7 +180,7 @@ test('a proposer uses no relay once it knows a new leader, or if the unresponsiv
   };
   const belief = beliefOf('A', 'C');
   belief.onHint('B');
-  expect([belief.unresponsiveLeader, belief.relay]).toEqual(['C', undefined]);
+  expect([belief.unresponsiveLeader, belief.relay]).toEqual([undefined, undefined]);
   const own = beliefOf('A', 'A');
   expect([own.unresponsiveLeader, own.onHint('A'), own.leader]).toEqual([undefined, true, 'A']);
 });

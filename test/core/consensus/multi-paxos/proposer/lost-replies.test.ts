@@ -37,12 +37,10 @@ describe('S4.4: a duplicate of a command that is chosen, but known only from vot
   test('a retry that arrives during the election waits for it, and is not proposed in addition to the recovered entry', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = chosenUnannounced(t, 'C', 60_000);
-    silence(t);
-    // B retries at one node after another while there is no leader.
-    for (let asked = false; !asked; asked = t.onWire('B→C').includes('B→C request')) t.wait(50);
-    t.deliver('B→C', 'request');
-    expect(t.onWire('C→A')).not.toContain('C→A request');
-    silence(t).elect('C', 'B').lose('C→B', 'leading').deliverAll();
+    // B's own leader role holds the retries while there is no leader.
+    silence(t).wait(SILENCE_MS);
+    expect(t.onWire('B→*').filter((frame) => frame.endsWith(' request'))).toEqual([]);
+    t.lose('*→*').elect('B', 'C').deliverAll();
     expect([5, 6, 7].map((slot) => t.slot(slot))).toEqual(['x', 'barrier', undefined]);
     expect(t.outcome(x)).toBe(3);
   });

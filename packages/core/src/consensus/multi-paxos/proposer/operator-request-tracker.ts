@@ -13,6 +13,8 @@ type OperatorMessage = ChangeMembers | SwitchFormat;
  */
 export class OperatorRequestTracker<Message extends OperatorMessage> implements PendingRequests {
   #pending: { readonly message: Message; readonly deadline: number } | undefined;
+  /** When the first unanswered copy was sent. */
+  #firstSentAt = 0;
   #sentAt = 0;
   /** Number of copies sent since the last response. */
   #unanswered = 0;
@@ -44,7 +46,7 @@ export class OperatorRequestTracker<Message extends OperatorMessage> implements 
 
   /** Records a response from the leader on `node`. */
   onLeaderResponse(node: string): void {
-    this.leaderHint.recordResponse(node, this.#unanswered === 1 ? this.context.now() - this.#sentAt : undefined);
+    if (this.#unanswered > 0) this.leaderHint.recordResponse(node, { firstSentAt: this.#firstSentAt, sentAt: this.#sentAt });
     this.#unanswered = 0;
   }
 
@@ -59,8 +61,8 @@ export class OperatorRequestTracker<Message extends OperatorMessage> implements 
     this.onDeadline();
   }
 
-  isOverdue(now: number): boolean {
-    return this.#unanswered > 0 && this.#sentAt + this.leaderHint.timeoutMs <= now;
+  isOverdue(now: number, sentSince = Number.NEGATIVE_INFINITY): boolean {
+    return this.#unanswered > 0 && this.#sentAt >= sentSince && this.#sentAt + this.leaderHint.timeoutMs <= now;
   }
 
   resendOverdue(now: number): void {
@@ -74,7 +76,7 @@ export class OperatorRequestTracker<Message extends OperatorMessage> implements 
   #send(): void {
     if (this.#pending === undefined) return;
     this.#sentAt = this.context.now();
-    this.#unanswered++;
+    if (this.#unanswered++ === 0) this.#firstSentAt = this.#sentAt;
     this.effects.send(this.context.address('leader', this.leaderHint.leader), this.#pending.message);
   }
 }

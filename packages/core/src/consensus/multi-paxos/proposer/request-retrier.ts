@@ -4,9 +4,14 @@ import { lagAllowanceMs } from '../../lag-timeout-extension.js';
 import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { LeaderHint } from './leader-hint.js';
+import type { LeaderProbe } from './leader-probe.js';
 
 /** Interval in ms between checks for expired deadlines and unanswered requests. */
 const RETRY_CHECK_INTERVAL_MS = 50;
+/** Interval in ms between probes for a new leader, while a large request is unanswered but may still be in transit. */
+const SEARCH_INTERVAL_MS = 100;
+/** Interval in ms between probes of an unresponsive leader, which may have recovered, and of the relay, which may have replaced it. */
+const RECOVERY_PROBE_INTERVAL_MS = 1000;
 
 /** The pending requests of one kind that a proposer sends to the leader. */
 export interface PendingRequests {
@@ -14,16 +19,18 @@ export interface PendingRequests {
   readonly isBusy: boolean;
   /** Ends the requests whose deadline has passed. */
   giveUp(now: number): void;
-  /** True if the leader has not responded to some request in time. */
-  isOverdue(now: number): boolean;
+  /** True if the leader has not responded in time to some request that was last sent at `sentSince` or later. */
+  isOverdue(now: number, sentSince?: number): boolean;
+  /** True if some request would be overdue, were it not allowed more time for its transfer. */
+  isStalled?(now: number): boolean;
   resendOverdue(now: number): void;
   /** Resends the requests at once, because another node leads. */
   newLeader(): void;
 }
 
 /**
- * Retries, timeouts and leader discovery for all of a proposer's requests: commands, reads and operator requests. Any unanswered request
- * makes the proposer try another node, and a redirect resends them all.
+ * Retries, timeouts and leader discovery for all of a proposer's requests: commands, reads and operator requests. If a node answers none
+ * of them, the proposer tries another node and probes all. A redirect resends all requests.
  */
 export class RequestRetrier {
   #isTimerRunning = false;
@@ -34,12 +41,22 @@ export class RequestRetrier {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly leaderHint: LeaderHint,
+    private readonly probe: LeaderProbe,
     private readonly kinds: readonly PendingRequests[],
   ) {}
 
   /** Handles another node's report that `leader` leads. */
-  onLeaderRedirect(leader: string): void {
-    if (this.leaderHint.onHint(leader)) for (const requests of this.kinds) requests.newLeader();
+  onLeaderRedirect(leader: string, from?: string): void {
+    if (this.leaderHint.onHint(leader, from)) this.#resendAll();
+  }
+
+  /** Handles a read index from the leader on `node`, which may answer a probe. */
+  onReadIndex(id: number, node: string): void {
+    if (this.probe.wasSentTo(node, id) && this.leaderHint.onProbeAnswered(node)) this.#resendAll();
+  }
+
+  #resendAll(): void {
+    for (const requests of this.kinds) requests.newLeader();
   }
 
   /** Handles the retry timer. The caller must call `watchPendingRequests` afterwards. */
@@ -50,9 +67,14 @@ export class RequestRetrier {
     for (const requests of this.kinds) requests.giveUp(now);
     // Allow for event-loop lag: the responses may already be in this node's queue.
     const due = now - 2 * (this.context.lag?.() ?? 0);
-    // If any request is overdue, pick another node to send to once, before resending, so that all unanswered requests go to the same node.
-    if (this.kinds.some((requests) => requests.isOverdue(due))) this.leaderHint.suspectLeader();
+    const { leaderHint, probe } = this;
+    // Select the target before resending, so that all unanswered requests go to the same node.
+    const isSuspected = leaderHint.onOverdue(due, (sentSince) => this.kinds.some((requests) => requests.isOverdue(due, sentSince)));
     for (const requests of this.kinds) requests.resendOverdue(due);
+    if (isSuspected) probe.send(leaderHint.otherLeaders);
+    else if (this.kinds.some((requests) => requests.isStalled?.(due))) probe.send(leaderHint.otherLeaders, SEARCH_INTERVAL_MS);
+    else if (leaderHint.unresponsiveLeader !== undefined)
+      probe.send([...new Set([leaderHint.unresponsiveLeader, leaderHint.leader])], RECOVERY_PROBE_INTERVAL_MS);
   }
 
   /** Starts the retry timer if a request is pending, and requests frequent node heartbeats, so that a failed leader is replaced soon. */

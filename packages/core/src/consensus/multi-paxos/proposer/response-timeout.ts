@@ -1,0 +1,51 @@
+/** Upper bound in ms for the timeout. */
+const MAX_TIMEOUT_MS = 3000;
+/** The timeout is this multiple of the round trip. */
+const ROUND_TRIP_FACTOR = 2;
+
+/** When a request was first and last sent. The two are equal if it was sent once. */
+export interface SendTimes {
+  readonly firstSentAt: number;
+  readonly sentAt: number;
+}
+
+/**
+ * The time for which a proposer waits for a response, derived from measured round trips.
+ *
+ * Only a request that was the first to be answered since it was sent can raise the timeout. Any other may have waited in a queue, which
+ * `LossDetector` allows for. A response to a resent request measures nothing, because it may answer either copy. It doubles the timeout
+ * instead, until a request is answered in time (Karn's algorithm).
+ */
+export class ResponseTimeout {
+  #ms: number;
+  /** Requests that were sent before this time cannot raise the timeout. */
+  #measuredFrom = Number.NEGATIVE_INFINITY;
+
+  constructor(private readonly minMs: number) {
+    this.#ms = minMs;
+  }
+
+  get ms(): number {
+    return this.#ms;
+  }
+
+  onResponse({ firstSentAt, sentAt }: SendTimes, now: number): void {
+    const elapsedMs = now - firstSentAt;
+    const neededMs = ROUND_TRIP_FACTOR * elapsedMs;
+    if (neededMs < this.#ms) this.#set((this.#ms + neededMs) / 2);
+    else if (firstSentAt >= this.#measuredFrom) {
+      if (sentAt === firstSentAt) this.#set(neededMs);
+      else if (elapsedMs >= this.#ms) this.#set(2 * this.#ms);
+    }
+    this.#measuredFrom = now;
+  }
+
+  /** The pending requests have waited for an election, so their delay is no round trip. */
+  onNewLeader(now: number): void {
+    this.#measuredFrom = now;
+  }
+
+  #set(ms: number): void {
+    this.#ms = Math.max(this.minMs, Math.min(MAX_TIMEOUT_MS, ms));
+  }
+}
