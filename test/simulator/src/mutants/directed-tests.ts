@@ -42,6 +42,8 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['silent-voter-admits-a-joiner', AUTO_JOIN, 'failed since the request arrived'],
   ['why-asks-one-node', WHY, 'one port is enough'],
   ['unchecked-node-is-well', WHY, 'is never reported as well'],
+  ['later-promise-has-the-same-id', `${LOG}/acceptor/promise-snapshot.test.ts`, 'does not combine with the chunks of a later one'],
+  ['chunks-of-different-promises-combined', `${LOG}/leader/phase-1/phase-1.test.ts`, 'does not combine the chunks of two replies'],
   ['promise-by-a-commit-index', `${LOG}/acceptor/acceptor.test.ts`, 'does not persist it under a ballot that it has not promised'],
   ['slots-counted-again', `${LOG}/leader/log-truncation-policy.test.ts`, 'counts a slot once'],
   ['older-snapshot-installed', `${LOG}/replica/catch-up/catch-up-client.test.ts`, 'if a fetched snapshot is older than its state'],

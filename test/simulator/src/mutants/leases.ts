@@ -14,7 +14,7 @@ const lease = 'packages/core/src/consensus/multi-paxos/leader/reads/leader-lease
 /** Acceptors support a candidate only after a full lease period without a leader, so few nodes campaign earlier. */
 const NO_PRE_VOTE = {
   file: acceptor,
-  find: 'const silent = (isLost || this.context.now() - this.voting.lastContactAt >= timeoutMs) && !this.voting.lease.blocks(candidate.node);',
+  find: 'const silent = (isLost || this.context.now() - contactAt >= timeoutMs) && !this.voting.lease.blocks(candidate.node);',
   replace: 'const silent = true;',
 };
 const protocol = 'multi-paxos-leases';

@@ -30,8 +30,6 @@ export class LogCompactor {
   loggedBytes: number;
   /** The step of the last fast vote, while the disk may hold any. Truncation does not reset it, because the records stay. */
   lastFastVote: Step | undefined;
-  /** The number of times that this incarnation has dropped its fast votes. */
-  fastVoteDrops = 0;
   /** The value of `lastFastVote` when the pending checkpoint dropped the fast votes. */
   #droppedFastVote: Step | undefined;
   #checkpointing = false;
@@ -120,7 +118,6 @@ export class LogCompactor {
     // Spec rule "drop: a later era is settled"
     if (settled.era <= eraOf(this.lastFastVote)) return;
     this.voting.log.dropFastVotes();
-    this.fastVoteDrops++;
     this.#droppedFastVote = this.lastFastVote;
     this.#checkpointing = true;
     this.loggedBytes = 0;

@@ -9,9 +9,12 @@ const MAX_TRANSFER_MS = 3000;
 const RESOLUTION_MS = 16;
 const MAX_RECORDS = 256;
 
+/** Returns the time in ms that `bytes` take on the slowest link that timeouts allow for. */
+export const slowestTransferMs = (bytes: number): number => bytes / MIN_BYTES_PER_MS;
+
 /** Returns the time in ms to add to the timeout of a request that was sent `sends` times, if it or its response may have `bytes`. */
 export const transferAllowanceMs = (bytes: number, sends: number): number =>
-  Math.min(Math.max(0, bytes - COVERED_BYTES) / MIN_BYTES_PER_MS, FIRST_TRANSFER_MS * 2 ** (sends - 1), MAX_TRANSFER_MS);
+  Math.min(slowestTransferMs(Math.max(0, bytes - COVERED_BYTES)), FIRST_TRANSFER_MS * 2 ** (sends - 1), MAX_TRANSFER_MS);
 
 /**
  * Distinguishes lost requests from queued ones, because a copy of a queued request only lengthens the queue.

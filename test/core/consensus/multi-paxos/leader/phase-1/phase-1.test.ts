@@ -126,7 +126,7 @@ test('phase 1 resends Prepare to the acceptors that have not promised, with a bo
     context,
     leader.effects,
     MembershipView.of(ABC_PLACEMENT),
-    { retry: 200 },
+    { retry: 200, heartbeat: 30 },
     ballotOf('5.a'),
     0,
     () => new HighestVotes(),

@@ -19,6 +19,7 @@ export class PreVoteRound {
   #jointQuorum: JointQuorum;
   #replyTtlMs = 0;
   #silenceMs = 0;
+  #from: number | undefined;
 
   constructor(
     private readonly context: ActorContext,
@@ -34,16 +35,17 @@ export class PreVoteRound {
   /**
    * Asks the acceptors that do not support this node yet. A reply, to this call or an earlier one, counts for `replyTtlMs` ms from its
    * arrival, however long it was in transit: otherwise no leader could be elected on a slow network. `silence` is the time in ms without a
-   * leader that an acceptor requires before it supports this node.
+   * leader that an acceptor requires before it supports this node. `from` is the slot at which phase 1 would start.
    */
-  requestVotes(replyTtlMs: number, silence: number): void {
+  requestVotes(replyTtlMs: number, silence: number, from?: number): void {
     this.#replyTtlMs = replyTtlMs;
     this.#silenceMs = silence;
+    this.#from = from;
     this.#era = this.ballots.era;
     this.#jointQuorum = this.membershipView.electorate(this.#era);
     const supporters = this.#supporters();
     // Round up the time for which an acceptor must have had no leader contact, because the message encodes it as whole ms.
-    const probe = { kind: Kind.preVote, nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined } as const;
+    const probe = { kind: Kind.preVote, nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined, from } as const;
     for (const node of this.#jointQuorum.nodes)
       if (!this.#jointQuorum.hasAnswered(node, supporters)) this.membershipView.sendWithMembership(node, probe, this.context, this.effects);
   }
@@ -68,7 +70,7 @@ export class PreVoteRound {
     if (supports) this.#support.set(voter, this.context.now());
     else this.#support.delete(voter);
     // Repeat the pre-vote if this node now campaigns in another membership configuration (era), whose quorums have other acceptors.
-    if (this.ballots.era !== this.#era) this.requestVotes(this.#replyTtlMs, this.#silenceMs);
+    if (this.ballots.era !== this.#era) this.requestVotes(this.#replyTtlMs, this.#silenceMs, this.#from);
     const { reportedVoters, hasTaken } = this.ballots;
     return this.#jointQuorum.isPhase1(this.#supporters()) && (hasTaken || this.#jointQuorum.meetsEveryPhase1(reportedVoters));
   }
