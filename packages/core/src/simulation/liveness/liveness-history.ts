@@ -121,11 +121,14 @@ export class LivenessHistory<Client> {
     const random = this.world.random.split(`caller ${node}`);
     const host = this.world.host(node);
     const intervalMs = 1000 / this.#scenario.callsPerSecond;
-    this.#faults.repeat(between(0.2 * intervalMs, 1.8 * intervalMs), () => {
+    const call = (): void => {
       if (!host.running || host.paused || this.#stopping.has(node)) return;
       this.#calls.push(this.clients.operations.length);
       this.clients.invokeNext(random, { retries: 0 }, [node]);
-    });
+    };
+    // A client is introduced to the members with its first call, and `startNode` returns only after that contact.
+    call();
+    this.#faults.repeat(between(0.2 * intervalMs, 1.8 * intervalMs), call);
   }
 
   *#earlierOutage(follower: string): Generator<number> {
