@@ -208,7 +208,7 @@ export class LivenessHistory<Client> {
     const served = this.#callers.filter((caller) => connectivity.mustServe(caller, leader));
     const lostHolder = crashed !== undefined || [...(this.#periods.at(-1)?.bounds.keys() ?? [])].some((node) => !served.includes(node));
     // A slow link counts for the calls that have to cross it.
-    const needsSlowLink = this.options.hosted || leaders.some((node) => addedRoundTripMs.has(node)) || !this.#hasQuorumOnFastLinks();
+    const needsSlowLink = this.options.hosted || this.#isQuorumBehindSlowLink(leaders);
     const boundsOf = (caller: string): Bounds =>
       this.#bounds(
         needsSlowLink || addedRoundTripMs.has(caller) ? maxAddedMs : 0,
@@ -220,11 +220,11 @@ export class LivenessHistory<Client> {
     this.#periods.push({ name, startMs, bounds, exclusion, crashed });
   }
 
-  #hasQuorumOnFastLinks(): boolean {
+  #isQuorumBehindSlowLink(leaders: readonly string[]): boolean {
     const { connectivity, addedRoundTripMs } = this.#faults;
-    return this.layout.isQuorum(
-      new Set(this.world.members.filter((node) => !connectivity.faulty.has(node) && !addedRoundTripMs.has(node))),
-    );
+    if (addedRoundTripMs.size === 0) return false;
+    const near = this.world.members.filter((node) => !connectivity.faulty.has(node) && !addedRoundTripMs.has(node));
+    return leaders.some((node) => addedRoundTripMs.has(node)) || !this.layout.isQuorum(new Set(near));
   }
 
   #bounds(addedRoundTripMs: number, transferAndLeaseMs: number, hasFaults = false): Bounds {
@@ -237,6 +237,9 @@ export class LivenessHistory<Client> {
     const { scenario, connectivity, excludedLeaders } = this.#faults;
     if (scenario.background === 'frame loss' || scenario.background === 'slow disks') return scenario.background;
     if (this.options.hosted && connectivity.hasOneWayCut(served)) return 'one-way cut to a host';
+    const slowRoundTripMs = scenario.roundTripMs + Math.max(0, ...this.#faults.addedRoundTripMs.values());
+    // The manual requires that `retry`, which is shorter than the election timeout, exceeds the round trip.
+    if (slowRoundTripMs > this.#electionMs && this.#isQuorumBehindSlowLink(leaders)) return 'distant quorum';
     return leaders.map((node) => excludedLeaders.get(node)).find((exclusion) => exclusion !== undefined);
   }
 

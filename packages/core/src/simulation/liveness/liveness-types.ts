@@ -84,8 +84,8 @@ export type EventName =
   | 'restart follower'
   | 'transfer';
 
-/** A condition under which the bounds are not guaranteed. */
-export type Exclusion = 'frame loss' | 'slow disks' | 'unstable leader' | 'one-way cut to a host';
+/** A condition under which the bounds are not guaranteed. A `distant quorum` is further from the leader than the timeouts allow. */
+export type Exclusion = 'frame loss' | 'slow disks' | 'unstable leader' | 'one-way cut to a host' | 'distant quorum';
 
 /** The outcome of a liveness history. */
 export interface LivenessReport {
