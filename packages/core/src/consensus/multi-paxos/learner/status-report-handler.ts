@@ -4,7 +4,7 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
-import type { MultiPaxosMessage, ProgressReportRequest } from '../messages.js';
+import type { LearnerStateRequest, MultiPaxosMessage, ProgressReportRequest } from '../messages.js';
 import type { CatchUpClient } from '../replica/catch-up/catch-up-client.js';
 import type { CatchUpServer } from '../replica/catch-up/catch-up-server.js';
 import type { HealthContext } from '../replica/health/health-context.js';
@@ -64,8 +64,11 @@ export class StatusReportHandler {
     reports.broadcastProgress(snapshots.next);
   }
 
-  onLearnerStateRequest(): void {
-    this.learner.reports.reportState();
+  onLearnerStateRequest({ isCutOff }: LearnerStateRequest): void {
+    const { reports, catchUp } = this.learner;
+    reports.reportState();
+    // A learner that knows of missing entries is already requesting them.
+    if (isCutOff && catchUp.behind === 0 && !catchUp.isFetching) catchUp.requestFromNextPeer();
   }
 
   onProgressReportRequest(_: ProgressReportRequest, leader: Address): void {

@@ -43,6 +43,8 @@ export class LearnerTracker {
    * fragments at the last check, and when that count last grew.
    */
   #lastCatchUp = { next: 0, fetched: 0, since: Number.NEGATIVE_INFINITY };
+  /** True if a pre-vote was refused since the local learner's state was last requested. */
+  #isCutOff = false;
 
   constructor(
     private readonly context: ActorContext,
@@ -58,8 +60,15 @@ export class LearnerTracker {
 
   /** Asks the local learner for its state. Returns false if there is none. */
   requestLocalState(): boolean {
-    if (this.#hasOwn) this.effects.send(this.context.address('learner'), { kind: Kind.learnerStateRequest });
+    const request = { kind: Kind.learnerStateRequest, ...(this.#isCutOff && { isCutOff: true as const }) };
+    this.#isCutOff = false;
+    if (this.#hasOwn) this.effects.send(this.context.address('learner'), request);
     return this.#hasOwn;
+  }
+
+  /** Records that a voter still has contact with a leader. The local learner then polls a peer with the next pre-vote. (`RULES.md` §9) */
+  onPreVoteRefused(): void {
+    this.#isCutOff = true;
   }
 
   /** Records the state reported by the local learner. */
