@@ -108,3 +108,16 @@ test('a host whose commands reach the log, but get no results, stops renewing it
   expect((await Promise.all([calling, waiting])).sort()).toEqual([2, 3]);
   expect(runs[0]).toBe(host);
 });
+
+test('a host that is cut off from the leader leaves its actors to the others, until the link works again', async () => {
+  const { cluster, leader, host, others, accountOn } = await start();
+  const heal = cluster.network.partition([leader], [host]);
+  for (let i = 0; i < 8; i++) await Promise.all([accountOn('web').add(), cluster.sleep(250)]);
+  for (let i = 0; i < 8; i++) {
+    expect(others).toContain(await accountOn('web').owner());
+    await Promise.all([accountOn('web').add(), cluster.sleep(250)]);
+  }
+  heal();
+  await cluster.sleep(1500);
+  expect([await accountOn('web').owner(), await accountOn('web').add()]).toEqual([host, 18]);
+});

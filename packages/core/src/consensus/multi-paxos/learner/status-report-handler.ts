@@ -67,8 +67,7 @@ export class StatusReportHandler {
   onLearnerStateRequest({ isCutOff }: LearnerStateRequest): void {
     const { reports, catchUp } = this.learner;
     reports.reportState();
-    // A learner that knows of missing entries is already requesting them.
-    if (isCutOff && catchUp.behind === 0 && !catchUp.isFetching) catchUp.requestFromNextPeer();
+    if (isCutOff) catchUp.poll();
   }
 
   onProgressReportRequest(_: ProgressReportRequest, leader: Address): void {
