@@ -23,6 +23,7 @@ const SWITCH_SCHEDULES = 'fast-paxos/switch/schedules.slow.test.ts';
 const SWITCH_SLIPS = 'fast-paxos/switch/slips.slow.test.ts';
 
 const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] = [
+  ['any-reply-postpones-resend', `${LOG}/proposer/client-session.test.ts`, 'replies to later batches do not postpone'],
   ['founds-without-asking', FOUNDING, 'and serves no empty state meanwhile'],
   ['silence-taken-for-empty', FOUND_WITH, 'emptied nodes that start first wait'],
   ['stale-answer-counts', FOUND_WITH, 'an earlier answer does not count'],
