@@ -116,6 +116,8 @@ export class FastProposer implements Role<FastProposerMessage | Reply | LeaderRe
   get #usableBallot(): AnnouncedBallot | undefined {
     const open = this.#announcedBallot;
     if (open === undefined || this.context.now() - open.receivedAt > MAX_MISSED_HEARTBEATS * this.options.heartbeat) return undefined;
+    // A proposal that misses the coordinator's node may lack a fast quorum, and its slot would block the log until it times out.
+    if (open.ballot.node === this.proposer.unresponsiveLeader) return undefined;
     return this.#next < this.#chosen + this.options.window.slots ? open : undefined;
   }
 
