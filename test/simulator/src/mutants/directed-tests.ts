@@ -110,6 +110,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['switch-waits-for-no-member', SWITCH, 'waits for a member that asks for other quorums'],
   ['rollback-only-from-a-program', SWITCH, 'do not keep the rollback from starting'],
   ['rollback-to-the-initial-rule', SWITCH, 'are restored by a rollback, across several switches'],
+  ['dropped-batch-runs-after-later-ones', `${LOG}/leader/admission/admission-control.test.ts`, 'after a later batch of its session'],
 ];
 
 /** The tests for the mutants that no simulated scenario is known to catch. */

@@ -22,6 +22,14 @@ export const overloadMutants: readonly Mutant[] = [
     protocol: 'multi-paxos-overload-commands',
   },
   {
+    name: 'dropped-batch-runs-after-later-ones',
+    file: `${MULTI_PAXOS}/leader/admission/dropped-batches.ts`,
+    find: 'drops.proposed = Math.max(drops.proposed, seq);',
+    replace: '',
+    breaks: 'a dropped batch is not proposed after a later one of its session',
+    protocol: 'multi-paxos-overload-commands',
+  },
+  {
     name: 'late-reads-executed',
     file: `${MULTI_PAXOS}/replica/query-queue.ts`,
     find: 'const leftMs = receivedAt + timeoutMs - now;',
