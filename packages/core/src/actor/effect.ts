@@ -24,7 +24,13 @@ export interface Notice {
 /** An action that an actor requests from its node. `Out` is the type of the messages that the actor may send. */
 export type Effect<Out extends Message = Message> =
   /** Sends a message once everything that this actor persisted before it is durable. */
-  | { readonly effect: 'send'; readonly to: Address; readonly message: Out }
+  | {
+      readonly effect: 'send';
+      readonly to: Address;
+      readonly message: Out;
+      /** @internal Set if the message relies on none of the actor's writes. It then overtakes the messages that wait for them. */
+      readonly bypassesDisk?: true;
+    }
   /**
    * Appends a record to the node's log. At the next start the actor finds it in `recovered.records`. Once it is durable, the actor receives
    * `then`, if given.
@@ -71,6 +77,11 @@ export class Effects<Out extends Message = Message> {
 
   send(to: Address, message: Out): void {
     this.emit({ effect: 'send', to, message });
+  }
+
+  /** @internal Sends a message that relies on none of the role's writes, without waiting for them. */
+  sendBypassingDisk(to: Address, message: Out): void {
+    this.emit({ effect: 'send', to, message, bypassesDisk: true });
   }
 
   /**

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { Effects } from '../../../../../packages/core/src/actor/effect.js';
 import { LearnerFeed } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/learner-feed.js';
 import { VotedLog } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
+import type { MultiPaxosMessage } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { MESSAGE_CHUNK_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/shared/message-size-limits.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
 import { AcceptorBench } from '../../acceptor-bench.js';
@@ -83,5 +85,36 @@ test('the feed skips to the position that the learner has reached by other means
     [0, 0],
     [1, 1],
     [2, 1],
+  ]);
+});
+
+test('on a slow disk, the feed overtakes the pending writes, and repeats once the entries that these may hold back', () => {
+  const sent: [first: number, count: number, bypassesDisk: boolean][] = [];
+  const effects = new Effects<MultiPaxosMessage>((effect) => {
+    if (effect.effect !== 'send') return;
+    const message = effect.message as MultiPaxosMessage;
+    if (message.kind === 'chosen') sent.push([message.first, message.entries.length, effect.bypassesDisk === true]);
+  });
+  const log = new VotedLog();
+  const feed = new LearnerFeed(effects, addressOf('a1', 'learner'), log);
+  const choose = (slot: number): void => {
+    log.vote(ballotOf('1.A'), slot, entryOf('x'));
+    log.learnCommit(ballotOf('1.A'), slot + 1);
+    feed.feed();
+  };
+  feed.resume(0);
+  for (const slot of [0, 1]) choose(slot);
+  for (const slot of [2, 3]) {
+    feed.onSlowDisk(1);
+    choose(slot);
+  }
+  feed.onHealthyDisk();
+  choose(4);
+  expect(sent).toEqual([
+    [0, 1, false],
+    [1, 1, false],
+    [1, 2, true],
+    [3, 1, true],
+    [4, 1, false],
   ]);
 });

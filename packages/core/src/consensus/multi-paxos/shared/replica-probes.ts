@@ -9,4 +9,6 @@ export class ReplicaProbes {
   readonly isAwaited = new Map<Address, () => boolean>();
   /** Whether the replica has executed all slots known to be chosen, has this client session, and is far from evicting it. */
   readonly keepsSession = new Map<Address, (session: number) => boolean>();
+  /** The next slot that the replica will execute. */
+  readonly nextSlot = new Map<Address, () => number>();
 }
