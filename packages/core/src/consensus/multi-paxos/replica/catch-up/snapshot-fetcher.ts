@@ -75,8 +75,8 @@ export class SnapshotFetcher {
   readonly #etaEstimator = new EtaEstimator();
   /** Total number of snapshot fragments received, across all transfers. */
   fetched = 0;
-  /** The time in ms for which the donor of the last completed transfer may be silent. */
-  donorTimeoutMs = 0;
+  /** The size of the last completed transfer, and the time in ms for which its donor may be silent. */
+  completed = { bytes: 0, donorTimeoutMs: 0 };
 
   /**
    * `retryMs` is the time before a fragment is requested again, and `wait` schedules a call of `retryOrAbandon` after the given ms.
@@ -166,7 +166,7 @@ export class SnapshotFetcher {
       if (following === undefined || !receiver.acceptFragment(following)) return void this.#advanceWindow(transfer);
       accepted = following;
     }
-    this.donorTimeoutMs = donorTimeoutMsOf(transfer);
+    this.completed = { bytes: receiver.bytes, donorTimeoutMs: donorTimeoutMsOf(transfer) };
     this.#transfer = undefined;
     return receiver.into;
   }
