@@ -32,6 +32,8 @@ type Receiver = 'joining member' | 'restarted voter' | 'read replica';
 class CopyingCluster extends VirtualCluster {
   /** The events of `d` about snapshots. */
   readonly copies: string[] = [];
+  /** True once a joining `d` has been added. */
+  isMember = false;
   readonly #archive;
 
   constructor(receiver: Receiver, { chunkBytes = 256 * 1024, overtaking = false, isFast = false } = {}) {
@@ -62,7 +64,7 @@ class CopyingCluster extends VirtualCluster {
     if (receiver === 'joining member')
       this.node('a')
         .members.change$({ add: ['d'] })
-        .subscribe({ error: () => {} });
+        .subscribe({ complete: () => (this.isMember = true), error: () => {} });
   }
 
   /** The number of slots by which `d` trails `a`. */
@@ -89,6 +91,13 @@ test.each(['joining member', 'restarted voter', 'read replica'] as const)(
     expect(cluster.lag).toBeLessThanOrEqual(2);
   },
 );
+
+test('a node joins although the writes use 78% of its link', () => {
+  const perSecond = 13;
+  const cluster = new CopyingCluster('joining member');
+  cluster.write(1.3 * idealMs(perSecond), () => cluster.isMember, perSecond);
+  expect([cluster.copies, cluster.isMember]).toEqual([ONE_COPY, true]);
+});
 
 test('a read replica of Fast Paxos catches up with one copy, although each command crosses its link four times', () => {
   const perSecond = 3;

@@ -300,6 +300,17 @@ describe('a catch-up client', () => {
     expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['learner@b']);
   });
 
+  test("does not poll while the leader's entries keep arriving", () => {
+    const polledAt = (now: number): number => {
+      const { t, client } = clientOf(0);
+      client.onLeaderEntries(0, true);
+      t.now = now;
+      client.poll();
+      return t.take('catchUp').length;
+    };
+    expect([RETRY_MS, 3 * RETRY_MS].map(polledAt)).toEqual([0, 1]);
+  });
+
   test('asks its own acceptor if there is no other node', () => {
     expect(clientOf(9, ['a']).t.fire('catchUp').receiversOf('catchUp')).toEqual(['acceptor@a']);
   });
