@@ -111,6 +111,8 @@ describe('the entries after a snapshot', () => {
       request(0);
       t.now = 100_000;
       allow(1, 2);
+      t.now = 200_000;
+      allow(1, 2);
       Object.assign(t, { now }).fire('report');
       execute(NOOP, NOOP);
       return catchUp(4);
@@ -127,5 +129,17 @@ describe('the entries after a snapshot', () => {
     };
     const leaders = ['leader@a', 'leader@b', 'leader@c'];
     expect([throttledAt(0, MIB), throttledAt(0, MIB), throttledAt(249, 0), throttledAt(250, 0)]).toEqual([[], leaders, [], leaders]);
+  });
+
+  test('do not throttle the leaders for a receiver that only repeats its window, as when its disk hangs', () => {
+    const isThrottledAfter = (from: number): boolean => {
+      const { t, request, allow, execute } = donorOf();
+      request(0);
+      allow(0, 2);
+      t.now = 5000;
+      allow(from, from + 2);
+      return execute({ ...NOOP, payload: new Uint8Array(2 * MIB) }).receiversOf('slower').length > 0;
+    };
+    expect([0, 1].map(isThrottledAfter)).toEqual([false, true]);
   });
 });

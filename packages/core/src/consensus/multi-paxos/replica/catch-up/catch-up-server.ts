@@ -84,7 +84,7 @@ export class CatchUpServer {
     const now = this.context.now();
     if (!this.#sender.updateSendWindow(requester.node, ahead, now)) return this.#refuse(requester, ahead.transfer);
     const next = this.#sender.snapshotEndSlotFor(requester.node);
-    if (next !== undefined) this.tail.retainFor(requester.node, next, now);
+    if (next !== undefined && this.#sender.lastRequestOf(requester.node) === now) this.tail.retainFor(requester.node, next, now);
     this.#sendSoon();
   }
 

@@ -84,11 +84,14 @@ class FragmentCursor {
     return found;
   }
 
-  updateSendWindow({ from, end, received = Number.POSITIVE_INFINITY }: ReceiveWindow): void {
+  /** Returns false if the window is a repeat of the last one. */
+  updateSendWindow({ from, end, received = Number.POSITIVE_INFINITY }: ReceiveWindow): boolean {
+    const hasMoved = from > this.#first || end !== this.#end || received !== this.#received;
     this.#releaseBelow(from);
     this.#end = end;
     this.#received = received;
     this.#nextToPush = Math.max(this.#nextToPush, this.#first);
+    return hasMoved;
   }
 
   get isAllowed(): boolean {
@@ -206,9 +209,14 @@ export class SnapshotSender {
       this.#earlyWindows.set(node, receiveWindow);
       return true;
     }
-    cursor.requestedAt = now;
-    cursor.updateSendWindow(receiveWindow);
+    // A receiver whose disk hangs repeats its window for as long as that lasts.
+    if (cursor.updateSendWindow(receiveWindow)) cursor.requestedAt = now;
     return true;
+  }
+
+  /** @internal Returns the time at which `node` last requested a fragment or moved its window; undefined if it is sent no snapshot. */
+  lastRequestOf(node: string): number | undefined {
+    return this.#cursors.get(node)?.requestedAt;
   }
 
   /** Returns the first slot not included in the snapshot being sent to `node`; undefined if none is being sent. */
