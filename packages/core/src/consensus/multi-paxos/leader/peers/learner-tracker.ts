@@ -43,7 +43,7 @@ export class LearnerTracker {
    * fragments at the last check, and when that count last grew.
    */
   #lastCatchUp = { next: 0, fetched: 0, since: Number.NEGATIVE_INFINITY };
-  /** True if a pre-vote was refused since the local learner's state was last requested. */
+  /** True if `markCutOff` was called since the local learner's state was last requested. */
   #isCutOff = false;
 
   constructor(
@@ -66,8 +66,8 @@ export class LearnerTracker {
     return this.#hasOwn;
   }
 
-  /** Records that a voter still has contact with a leader. The local learner then polls a peer with the next pre-vote. (`RULES.md` §9) */
-  onPreVoteRefused(): void {
+  /** Records that others may have a leader that this node lacks. The next state request makes the learner poll a peer. (`RULES.md` §9) */
+  markCutOff(): void {
     this.#isCutOff = true;
   }
 
