@@ -23,7 +23,6 @@ const SWITCH_SCHEDULES = 'fast-paxos/switch/schedules.slow.test.ts';
 const SWITCH_SLIPS = 'fast-paxos/switch/slips.slow.test.ts';
 
 const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] = [
-  ['any-reply-postpones-resend', `${LOG}/proposer/client-session.test.ts`, 'replies to later batches do not postpone'],
   ['founds-without-asking', FOUNDING, 'and serves no empty state meanwhile'],
   ['silence-taken-for-empty', FOUND_WITH, 'emptied nodes that start first wait'],
   ['stale-answer-counts', FOUND_WITH, 'an earlier answer does not count'],
@@ -49,6 +48,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['slots-counted-again', `${LOG}/leader/log-truncation-policy.test.ts`, 'counts a slot once'],
   ['older-snapshot-installed', `${LOG}/replica/catch-up/catch-up-client.test.ts`, 'if a fetched snapshot is older than its state'],
   ['silent-donor-kept', 'simulation/snapshot-transfer.slow.test.ts', 'switches to another donor'],
+  ['any-reply-postpones-resend', `${LOG}/proposer/client-session.test.ts`, 'replies to later batches do not postpone'],
   ['snapshot-of-what-comes-later', 'core/replication/replica.test.ts', 'later slots do not change'],
   ['counted-by-name', `${LOG}/leader/members/members.slow.test.ts`, 'does not count as its predecessor'],
   ['new-log-taken-for-free', `${LOG}/acceptor/log-voting-eligibility.test.ts`, 'settled era as its truncation point'],
