@@ -7,13 +7,13 @@ import { feed, LOG, startLearner, upToDate } from '../learner/learner-bench.js';
 const ALL = ['proposer', 'leader', 'acceptor', 'learner'];
 const UNANSWERED = expect.stringContaining('no other node has reported');
 
-/** Starts a learner that has executed two slots, and has asked its peers again since. */
+/** Starts a learner that has executed two slots, and has repeated its first requests since. */
 const probing = (): { t: RoleBench; nonce: number } => {
   const t = feed(startLearner({ isProbeAnswered: false }), 0, 2).clear();
   const requests = t.fire('commitIndexProbe').take('catchUp');
   expect(requests).toMatchObject([
-    { next: 1, to: 'learner@b' },
-    { next: 1, to: 'learner@c' },
+    { next: 0, to: 'learner@b' },
+    { next: 0, to: 'learner@c' },
   ]);
   return { t, nonce: requests[0]?.nonce as number };
 };
@@ -32,9 +32,9 @@ describe('a learner that has started', () => {
 
   test('is catching up until it has reached the highest answer with its nonce, and then stops asking', () => {
     const { t, nonce } = probing();
-    const answer = { kind: 'caughtUp', first: 1, entries: [] } as const;
+    const answer = { kind: 'caughtUp', first: 0, entries: [] } as const;
     expect(t.receive({ ...answer, commit: 2, nonce: nonce + 1 }, 'learner@b').gauges.catchingUp).toEqual(UNANSWERED);
-    expect(t.receive({ kind: 'caughtUp', first: 0, entries: LOG.slice(0, 2), commit: 2 }, 'learner@b').gauges.catchingUp).toEqual(
+    expect(t.receive({ kind: 'caughtUp', first: 1, entries: LOG.slice(1, 2), commit: 2 }, 'learner@b').gauges.catchingUp).toEqual(
       UNANSWERED,
     );
     expect(t.timers.commitIndexProbe).toBe(DEFAULTS.retry);
@@ -45,13 +45,25 @@ describe('a learner that has started', () => {
   });
 
   test.each([
-    ['entries', { kind: 'caughtUp', first: 1, entries: LOG.slice(1), commit: 4 }],
+    ['entries', { kind: 'caughtUp', first: 0, entries: LOG, commit: 4 }],
     ['a snapshot offer', { kind: 'snapshotOffer', next: 4 }],
   ] as const)('takes only the commit index from %s with which a peer of 0.12 answers', (_, answer) => {
     const { t } = probing();
     t.receive(answer, 'learner@b');
     expect([t.gauges.catchingUp, t.take('snapshotRequest')]).toEqual(['it lacks 2 slots of the log', []]);
     expect(feed(t, 2, 4).gauges.catchingUp).toBeUndefined();
+  });
+
+  test('accepts the answer of a peer of 0.12 that takes longer than a retry, while the log grows', () => {
+    const t = startLearner({ isProbeAnswered: false });
+    const first = t.take('catchUp')[0]?.next as number;
+    feed(t, 0, 2).fire('commitIndexProbe');
+    expect(t.receive({ kind: 'caughtUp', first, entries: LOG.slice(0, 1), commit: 1 }, 'learner@b').gauges.catchingUp).toBeUndefined();
+  });
+
+  test('asks a witness for the newest slot, because one of 0.12 ignores a request for a truncated slot', () => {
+    const t = startLearner({ placed: topology({ a: ALL, b: ALL, c: ['acceptor'] }), isProbeAnswered: false });
+    expect(feed(t, 0, 2).clear().fire('commitIndexProbe').take('catchUp')).toMatchObject([{ next: 0 }, { next: 1, to: 'acceptor@c' }]);
   });
 
   test('asks a peer at once that has started later', () => {

@@ -94,8 +94,10 @@ export class CommitIndexProbe {
 
   #ask(peer: Address): void {
     const { context, effects, replica, catchUp } = this.learner;
-    // Older peers ignore the nonce, and answer only a request for a slot that they have.
-    const next = Math.max(catchUp.commit, replica.next, 1) - 1;
+    // Older peers ignore the nonce, and answer only a request for a slot that they have. That slot identifies their answer, so a retry
+    // repeats it, in case the answer takes longer. An acceptor is asked for the newest slot, because it ignores a truncated one.
+    const repeated = peer.role === 'learner' ? this.#pending.get(peer.node) : undefined;
+    const next = repeated ?? Math.max(catchUp.commit, replica.next, 1) - 1;
     this.#nonce ??= context.random.uint32();
     this.#pending.set(peer.node, next);
     effects.send(peer, { kind: Kind.catchUpRequest, next, nonce: this.#nonce });
