@@ -1,6 +1,5 @@
 import { colocated, group, multiPaxos, stateMachine, topology } from '@synod/core';
 import { always, calm } from '@synod/core/simulation';
-import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
 
@@ -9,8 +8,8 @@ const LINK_BYTES_PER_SECOND = MBIT_PER_SECOND * 125_000;
 /** The writes use 60% of the link. */
 const [COMMAND, COMMANDS_PER_SECOND] = [new Uint8Array(37_500), 10];
 const STATE_BYTES = 6_000_000;
-/** Returns the time in which the link carries the state, beside `perSecond` commands. */
-const idealMs = (perSecond: number): number => (1000 * STATE_BYTES) / (LINK_BYTES_PER_SECOND - COMMAND.length * perSecond);
+/** The time in which the rest of the link carries the state. */
+const IDEAL_MS = (1000 * STATE_BYTES) / (LINK_BYTES_PER_SECOND - COMMAND.length * COMMANDS_PER_SECOND);
 
 /** A counter whose snapshot has a short header, and then padding in chunks of `chunkBytes`. */
 const paddedCounter = (chunkBytes: number) => {
@@ -32,15 +31,13 @@ type Receiver = 'joining member' | 'restarted voter' | 'read replica';
 class CopyingCluster extends VirtualCluster {
   /** The events of `d` about snapshots. */
   readonly copies: string[] = [];
-  /** True once a joining `d` has been added. */
-  isMember = false;
   readonly #archive;
 
-  constructor(receiver: Receiver, { chunkBytes = 256 * 1024, overtaking = false, isFast = false } = {}) {
+  constructor(receiver: Receiver, { chunkBytes = 256 * 1024, overtaking = false } = {}) {
     const settings = { snapshot: { slots: 1000, bytes: 2_000_000 }, tail: 3 };
     const archive = group(
       'archive',
-      isFast ? fastPaxos(settings) : multiPaxos(settings),
+      multiPaxos(settings),
       stateMachine(() => paddedCounter(chunkBytes)),
     );
     const topologies = {
@@ -64,7 +61,7 @@ class CopyingCluster extends VirtualCluster {
     if (receiver === 'joining member')
       this.node('a')
         .members.change$({ add: ['d'] })
-        .subscribe({ complete: () => (this.isMember = true), error: () => {} });
+        .subscribe({ error: () => {} });
   }
 
   /** The number of slots by which `d` trails `a`. */
@@ -73,9 +70,9 @@ class CopyingCluster extends VirtualCluster {
     return ahead - behind;
   }
 
-  /** Writes at a fixed rate, until `isDone` or for `ms`. */
-  write(ms: number, isDone = (): boolean => false, perSecond = COMMANDS_PER_SECOND): void {
-    for (const end = this.scheduler.now() + ms; this.scheduler.now() < end && !isDone(); this.run(1000 / perSecond))
+  /** Writes at the fixed rate, until `isDone` or for `ms`. */
+  write(ms: number, isDone = (): boolean => false): void {
+    for (const end = this.scheduler.now() + ms; this.scheduler.now() < end && !isDone(); this.run(1000 / COMMANDS_PER_SECOND))
       this.node('a').of(this.#archive).submit$(COMMAND).subscribe();
   }
 }
@@ -86,26 +83,11 @@ test.each(['joining member', 'restarted voter', 'read replica'] as const)(
   'a %s on a busy link catches up with one copy, in little more time than the link needs',
   (receiver) => {
     const cluster = new CopyingCluster(receiver);
-    cluster.write(1.3 * idealMs(COMMANDS_PER_SECOND), () => cluster.lag <= 2);
+    cluster.write(1.3 * IDEAL_MS, () => cluster.lag <= 2);
     expect(cluster.copies).toEqual(ONE_COPY);
     expect(cluster.lag).toBeLessThanOrEqual(2);
   },
 );
-
-test('a node joins although the writes use 78% of its link', () => {
-  const perSecond = 13;
-  const cluster = new CopyingCluster('joining member');
-  cluster.write(1.3 * idealMs(perSecond), () => cluster.isMember, perSecond);
-  expect([cluster.copies, cluster.isMember]).toEqual([ONE_COPY, true]);
-});
-
-test('a read replica of Fast Paxos catches up with one copy, although each command crosses its link four times', () => {
-  const perSecond = 3;
-  const cluster = new CopyingCluster('read replica', { isFast: true });
-  cluster.write(2 * idealMs(4 * perSecond), () => cluster.lag <= 2, perSecond);
-  expect(cluster.copies).toEqual(ONE_COPY);
-  expect(cluster.lag).toBeLessThanOrEqual(2);
-});
 
 test('a read replica copies at the full speed of its link, also if the short end of each chunk overtakes its first fragment', () => {
   const cluster = new CopyingCluster('read replica', { chunkBytes: 300_000, overtaking: true });

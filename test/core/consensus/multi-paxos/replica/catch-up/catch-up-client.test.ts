@@ -247,9 +247,9 @@ describe('a catch-up client', () => {
   };
 
   /** Returns a client that has just installed the slots below 9 from b, while those below 90 are chosen. */
-  const installedClient = () => {
+  const installedClient = (stateBytes = 3) => {
     const bench = clientOf(90);
-    bench.client.onFragment({ ...LAST_FRAGMENT, transfer: fetchFromB(bench), bytes: new Uint8Array(3) }, B);
+    bench.client.onFragment({ ...LAST_FRAGMENT, transfer: fetchFromB(bench), bytes: new Uint8Array(stateBytes) }, B);
     bench.advance(0, 9);
     bench.client.continueFromDonor(B);
     return bench;
@@ -298,6 +298,26 @@ describe('a catch-up client', () => {
     expect(t.fire('catchUp').receiversOf('catchUp')).toEqual([]);
     t.now = 2 * RETRY_MS;
     expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['learner@b']);
+  });
+
+  test('allows for a large first response after a large snapshot', () => {
+    const resendsAfter = (stateBytes: number): string[] =>
+      Object.assign(installedClient(stateBytes).t.clear(), { now: RETRY_MS }).fire('catchUp').receiversOf('catchUp');
+    expect([3, 200_000].map(resendsAfter)).toEqual([['learner@b'], []]);
+  });
+
+  test("reports its snapshot and the leader's queued entries as in transit, so that a fast learner fetches no votes for them", () => {
+    const copying = clientOf(9);
+    const transfer = fetchFromB(copying);
+    expect(copying.client.isInTransit).toBe(false);
+    copying.client.onSnapshotSizeOrGone({ kind: 'snapshotSize', transfer, bytes: 5000 }, B);
+    expect(copying.client.isInTransit).toBe(true);
+
+    const { client, advance } = installedClient(200_000);
+    advance(10, 40);
+    expect(client.isInTransit).toBe(false);
+    client.onLeaderEntries(40);
+    expect(client.isInTransit).toBe(true);
   });
 
   test("does not poll while the leader's entries keep arriving", () => {
