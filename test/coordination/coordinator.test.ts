@@ -9,7 +9,7 @@ import {
   LockTable,
 } from '@synod/coordination';
 import { silentLogger, UnknownOutcomeError } from '@synod/core';
-import { throwError } from 'rxjs';
+import { concatMap, from, of, throwError } from 'rxjs';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 import { FakeGroup } from './fake-group.js';
@@ -339,5 +339,24 @@ describe('on a machine that may be suspended', () => {
     await advance(30_000);
     const result = await held;
     expect(result instanceof Error ? result.constructor : result).toBe(expected);
+  });
+
+  test('a lock is released in the background if its call has failed with an unknown outcome', async () => {
+    const group = new FakeGroup(new LockTableV2());
+    const client = group.client();
+    let hasFailed = false;
+    const submit: typeof client.submit = async (command) => {
+      const result = await client.submit(command);
+      if (command.do !== 'acquire') return result;
+      const unknown: Error = new UnknownOutcomeError('no answer', () =>
+        from(sleep(1000)).pipe(concatMap(() => (hasFailed ? of(result) : throwError(() => unknown)))),
+      );
+      throw unknown;
+    };
+    const call = outcome(coordinatorOn(group, 'a', { ...client, submit }).lock('x', () => {}, { lease: 60_000, timeout: 100 }));
+    void call.then(() => (hasFailed = true));
+    await advance(10_000);
+    expect(await call).toBeInstanceOf(UnknownOutcomeError);
+    expect([group.submitted.map((command) => command.do), group.holder('lock/x')]).toEqual([['acquire', 'release'], undefined]);
   });
 });

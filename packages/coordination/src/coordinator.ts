@@ -108,7 +108,7 @@ export class Coordinator {
       const heldBy = (holder: string): void => {
         by ??= nodeOf(holder);
       };
-      const request = { lease, ...(timeout !== undefined && { timeout }), signal: wait.signal, heldBy };
+      const request = { lease, ...(timeout !== undefined && { timeout }), signal: wait.signal, heldBy, releasesIfUnknown: true };
       const grant = await this.locks.acquire(`${LOCK_PREFIXES.lock}/${name}`, request).finally(wait.free);
       if (grant === undefined) throw new LockTakenError(name, timeout ?? 0, by);
       return this.#runWithLock(name, grant, lease, this.#shutdown.signal, work);
