@@ -11,6 +11,7 @@ const LEASE_MS = 4000;
 /** Starts three members and the client web. `account` is an actor on the follower `host`, whose methods have all run once. */
 const start = async () => {
   const runs: string[] = [];
+  const notes: string[] = [];
   const partOf = (node: string) => {
     class Account extends DurableActor {
       state = { total: 0 };
@@ -20,6 +21,12 @@ const start = async () => {
       }
       owner() {
         return node;
+      }
+      sendNote(key: string) {
+        this.send(Account, key).note();
+      }
+      note() {
+        notes.push(node);
       }
       async addSlowly(ms: number) {
         runs.push(node);
@@ -34,8 +41,12 @@ const start = async () => {
   const [leader, host] = [cluster.leader(), cluster.follower()];
   const others = MEMBERS.filter((node) => node !== host);
   let number = 0;
-  while ((await cluster.actors('web').Account(`k${number}`).owner()) !== host) number++;
-  const accountOn = (caller: string, deadline = 5000) => cluster.actors(caller).Account(`k${number}`, { deadline });
+  const nextKeyOnHost = async (): Promise<string> => {
+    while ((await cluster.actors('web').Account(`k${++number}`).owner()) !== host);
+    return `k${number}`;
+  };
+  const key = await nextKeyOnHost();
+  const accountOn = (caller: string, deadline = 5000) => cluster.actors(caller).Account(key, { deadline });
   await accountOn('web').add();
   const requests: { to: string; id: string; expiresAt: number; isRetry: boolean }[] = [];
   cluster.intercept = ({ to, items }) => {
@@ -44,7 +55,7 @@ const start = async () => {
     return true;
   };
   const cutTo = (...senders: string[]) => cluster.network.sever(senders.map((from): Direction => [from, host]));
-  return { cluster, leader, host, others, runs, requests, accountOn, cutTo };
+  return { cluster, leader, host, others, runs, notes, requests, accountOn, nextKeyOnHost, cutTo };
 };
 
 test.each(['any node', 'its caller'])('a call leaves a host that keeps calling, but receives nothing from %s', async (sender) => {
@@ -120,4 +131,18 @@ test('a host that is cut off from the leader leaves its actors to the others, un
   heal();
   await cluster.sleep(1500);
   expect([await accountOn('web').owner(), await accountOn('web').add()]).toEqual([host, 18]);
+});
+
+test('a host that is cut off from the leader delivers its messages while it renews the claim of a long turn', async () => {
+  const { cluster, leader, host, notes, accountOn, nextKeyOnHost } = await start();
+  const recipient = await nextKeyOnHost();
+  const sender = cluster.actors(leader).Account('sender');
+  const running = accountOn('web', 10_000).addSlowly(6000);
+  await cluster.sleep(100);
+  cluster.network.partition([leader], [host]);
+  await cluster.sleep(ONSET_MS);
+  await sender.sendNote(recipient);
+  await cluster.sleep(ONSET_MS);
+  expect(notes).toEqual([host]);
+  expect(await running).toBe(2);
 });

@@ -78,3 +78,22 @@ test('a node without ticks pings a host that is down when a packet of that host 
   receive([ANSWER], { incarnation: 'second' });
   expect([pingedAt.length, directory.hosts]).toEqual([1, ['a']]);
 });
+
+test('a host that resumes serving gets the whole timeout for its first answer', () => {
+  const { directory, receive } = start();
+  receive([ANSWER], { isServing: false });
+  for (let tick = 0; tick < 5; tick++) directory.tick();
+  receive([{ kind: 'pong', isAnswer: false }]);
+  directory.tick();
+  expect(directory.hosts).toEqual(['a']);
+});
+
+test('a node directs calls away from itself only while another host is up', () => {
+  const { directory, receive } = start();
+  directory.setServing(true);
+  directory.avoidSelf(true);
+  expect([directory.hosts, directory.invitesCalls]).toEqual([['a'], false]);
+  receive([ANSWER], { isServing: false });
+  directory.avoidSelf(true);
+  expect([directory.hosts, directory.invitesCalls]).toEqual([['web'], true]);
+});
