@@ -21,8 +21,13 @@ const call = (invokedAt: number, ms: number, more: Partial<Operation> = {}): Ope
 });
 const FAILED = { outcome: 'unknown', code: 'UNKNOWN_OUTCOME', reason: 'late' } as const;
 
-const breachesOf = (calls: readonly Operation[], more: Partial<ServiceRecord> = {}) =>
-  findBreaches({ calls, periods: [ONSET, EVENT], losses: [], deadlineMs: 5000, lastStartMs: 40_000, endMs: 45_000, ...more }).breaches;
+/** By default, a writes once right after each change. */
+const breachesOf = (given: readonly Operation[], more: Partial<ServiceRecord> = {}) => {
+  const calls = [call(1001, 5), ...(given.some(({ invokedAt }) => invokedAt > 20_001) ? [call(20_001, 5)] : []), ...given];
+  calls.sort((one, other) => Number(one.invokedAt > 20_000) - Number(other.invokedAt > 20_000));
+  return findBreaches({ calls, periods: [ONSET, EVENT], losses: [], deadlineMs: 5000, lastStartMs: 40_000, endMs: 45_000, ...more })
+    .breaches;
+};
 
 /** Returns the gap, or `failed`, and the bound of each breach. */
 const check = (...args: Parameters<typeof breachesOf>) => breachesOf(...args).map(({ gapMs, boundMs }) => [gapMs ?? 'failed', boundMs]);
@@ -35,6 +40,13 @@ test('a call has the wide bound until that has passed since the change, and the 
   expect(check([call(2999, 2000), call(6000, 500)])).toEqual([]);
   expect(check([call(1500, 2001)])).toEqual([[2001, 2000]]);
   expect(check([call(3000, 501)])).toEqual([[501, 500]]);
+});
+
+test('the first gap of a caller and kind after a change has the wide bound, however late it starts', () => {
+  const read = (invokedAt: number, ms: number) => call(invokedAt, ms, { op: 'read' });
+  expect(check([read(9000, 1900), read(9500, 1450)])).toEqual([]);
+  expect(check([read(9000, 2001)])).toEqual([[2001, 2000]]);
+  expect(check([read(9000, 700), read(9700, 700)])).toEqual([[700, 500]]);
 });
 
 test('a change widens the bound of an earlier call only if that bound has not expired', () => {

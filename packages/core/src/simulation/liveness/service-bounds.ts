@@ -62,34 +62,50 @@ export interface ServiceRecord {
  * not fail while its bound is below its deadline.
  */
 export const findBreaches = (record: ServiceRecord): { readonly checkedCalls: number; readonly breaches: readonly Breach[] } => {
-  const nextSuccessMs = new Map<string, number>();
   const breaches: Breach[] = [];
   let checkedCalls = 0;
-  for (const call of record.calls.toReversed()) {
+  /** The end of the first gap of each caller and kind after each change. */
+  const firstGapEndsMs = new Map<string, number>();
+  for (const { call, gapEndMs } of gapsOf(record)) {
     const { node, op, outcome, invokedAt, answeredAt = record.endMs } = call;
-    const stream = `${node} ${op}`;
-    const gapEndMs = Math.min(nextSuccessMs.get(stream) ?? record.endMs, outcome === 'done' ? answeredAt : record.endMs);
-    nextSuccessMs.set(stream, gapEndMs);
     if (invokedAt > record.lastStartMs) continue;
-    const gapBound = boundUntil(record, call, gapEndMs, true);
+    const key = `${node} ${op} ${record.periods.findLastIndex(({ startMs }) => startMs <= invokedAt)}`;
+    const firstGapEndMs = firstGapEndsMs.get(key) ?? gapEndMs;
+    firstGapEndsMs.set(key, firstGapEndMs);
+    const isInFirstGap = invokedAt < firstGapEndMs;
+    const gapBound = boundUntil(record, call, isInFirstGap, gapEndMs, true);
     if (gapBound === undefined) continue;
     checkedCalls++;
     if (gapEndMs - invokedAt > gapBound.boundMs) breaches.push({ ...gapBound, call, gapMs: gapEndMs - invokedAt });
     else if (outcome !== 'done') {
-      const callBound = boundUntil(record, call, answeredAt, false);
+      const callBound = boundUntil(record, call, isInFirstGap, answeredAt, false);
       if (callBound !== undefined && callBound.boundMs < record.deadlineMs) breaches.push({ ...callBound, call });
     }
   }
-  return { checkedCalls, breaches: breaches.reverse() };
+  return { checkedCalls, breaches };
+};
+
+const gapsOf = ({ calls, endMs }: ServiceRecord): readonly { readonly call: Operation; readonly gapEndMs: number }[] => {
+  const nextSuccessMs = new Map<string, number>();
+  const gaps = calls.toReversed().map((call) => {
+    const { node, op, outcome, answeredAt = endMs } = call;
+    const stream = `${node} ${op}`;
+    const gapEndMs = Math.min(nextSuccessMs.get(stream) ?? endMs, outcome === 'done' ? answeredAt : endMs);
+    nextSuccessMs.set(stream, gapEndMs);
+    return { call, gapEndMs };
+  });
+  return gaps.reverse();
 };
 
 /**
  * Returns the bound for the wait from a call's start until `endMs`, or undefined if its caller need not be served for all of that time.
- * With `stopsAtExpiry`, a change after the bound has expired does not count.
+ * A caller meets a change only with its next call, so its first gap is across that change, however late it starts. With `stopsAtExpiry`, a
+ * change after the bound has expired does not count.
  */
 const boundUntil = (
   { periods, losses }: ServiceRecord,
   { node, invokedAt }: Operation,
+  isInFirstGap: boolean,
   endMs: number,
   stopsAtExpiry: boolean,
 ): Pick<Breach, 'period' | 'isTransition' | 'boundMs'> | undefined => {
@@ -102,7 +118,7 @@ const boundUntil = (
     if (found !== undefined && (period.startMs > endMs || (stopsAtExpiry && period.startMs > invokedAt + found.boundMs))) break;
     const bounds = period.bounds.get(node);
     if (bounds === undefined || (found !== undefined && period.crashed === node)) return undefined;
-    const isTransition = invokedAt < period.startMs + bounds.transitionMs;
+    const isTransition = isInFirstGap || invokedAt < period.startMs + bounds.transitionMs;
     const boundMs = Math.max(found?.boundMs ?? 0, (isTransition ? bounds.transitionMs : bounds.steadyMs) + lossesMs);
     found = { period, isTransition, boundMs };
   }
