@@ -91,12 +91,12 @@ export class RequestForwarder implements RequestHandler {
   }
 
   /**
-   * Sends the leader's ballot and clock to the proposer of a request that names another ballot or has expired. The leader refuses such a
-   * request, and may be unable to reach the proposer.
+   * Sends the leader's ballot and clock to a proposer that the leader may be unable to reach. The proposer's estimate of that clock falls
+   * behind without reports, until the leader refuses its requests as expired.
    */
-  #sendLeaderClock({ origin, ballot, until = 0 }: Request): void {
+  #sendLeaderClock({ origin }: Request): void {
     const { leaderClock } = this.state;
-    if (leaderClock === undefined || (ballot === leaderClock.ballot && until >= leaderClock.time)) return;
-    this.effects.send(this.context.address('proposer', origin), { kind: Kind.leaderTimeInOffice, ...leaderClock });
+    if (leaderClock !== undefined)
+      this.effects.send(this.context.address('proposer', origin), { kind: Kind.leaderTimeInOffice, ...leaderClock });
   }
 }
