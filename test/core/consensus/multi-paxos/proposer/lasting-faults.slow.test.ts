@@ -55,6 +55,40 @@ describe.each([
     expect(slowestMs(steady)).toBeLessThan(USUAL_LATENCY_MS);
   });
 
+  test('a client that is cut off from the leader keeps its usual latency for minutes', async () => {
+    const { cluster, offer } = await start();
+    cluster.network.partition(['web0'], [cluster.leader()]);
+    await offer('web0', 2);
+    const steady = await offer('web0', 90, (node, part) => node.of(part).add({ costMs: 0 }, { deadline: 1000 }), 200);
+    await cluster.drain();
+    expect(cluster.failuresByCode()).toEqual({});
+    expect(slowestMs(steady)).toBeLessThan(USUAL_LATENCY_MS);
+  });
+
+  test('reads find a relay although the local replica keeps replying to commands', async () => {
+    const { cluster, offer } = await start(topology({ a: ['proposer', 'leader', 'acceptor'], b: ['*'], c: ['*'] }));
+    await cluster.settle(cluster.node(cluster.leader()).transferLeadership({ to: 'a' }));
+    await offer('b', 0.5);
+    cluster.network.sever([['a', 'b']]);
+    await cluster.runAsync(1000);
+    await offer('b', 1, (node, part) => node.of(part).add({ costMs: 0 }), 20);
+    await offer('b', 6, writeOrRead, 20);
+    await cluster.drain();
+    expect([cluster.failuresByCode(), cluster.leader()]).toEqual([{}, 'a']);
+  });
+
+  test('a client prefers a relay that can read on its behalf', async () => {
+    const { cluster, offer } = await start(topology({ a: ['*'], b: ['leader', 'acceptor', 'learner'], c: ['*'] }));
+    await cluster.settle(cluster.node(cluster.leader()).transferLeadership({ to: 'a' }));
+    await offer('web0', 0.5);
+    cluster.network.partition(['web0'], ['a']);
+    await offer('web0', 2);
+    const steady = await offer('web0', 4);
+    await cluster.drain();
+    expect(cluster.failuresByCode()).toEqual({});
+    expect(slowestMs(steady)).toBeLessThan(USUAL_LATENCY_MS);
+  });
+
   test('a client stays with the new leader when only a witness is left beside it', async () => {
     const { cluster, offer } = await start(WITNESS);
     cluster.crash(cluster.leader());

@@ -90,14 +90,25 @@ test('a member sends its requests to no other node until one reports contact wit
   expect([hint.onHint('C', 'E'), hint.onHint('C', 'D'), hint.confirmedRelay]).toEqual([true, false, 'E']);
 });
 
-test('a node that has recently redirected is the preferred relay', () => {
+test('the first node that answers a probe becomes the relay, and the next is the one that has recently redirected', () => {
   const { hint, clock } = hintOf('client');
   hint.suspectLeader();
-  expect([hint.onHint('C', 'B'), hint.relay, hint.confirmedRelay]).toEqual([false, 'D', undefined]);
+  expect([hint.relay, hint.confirmedRelay]).toEqual(['D', undefined]);
+  expect([hint.onHint('C', 'E'), hint.onHint('C', 'B'), hint.confirmedRelay]).toEqual([true, false, 'E']);
   clock.now += 350;
   hint.suspectLeader();
-  hint.onHint('C', 'B');
-  expect(hint.confirmedRelay).toBe('B');
+  expect(hint.relay).toBe('B');
+});
+
+test('a member tries the other nodes in turn if a plug-in passes on redirects without their sender', () => {
+  const { hint, clock } = hintOf('A');
+  const relays = Array.from({ length: 4 }, () => {
+    clock.now += 4000;
+    hint.suspectLeader();
+    hint.onHint('C');
+    return hint.relay;
+  });
+  expect(relays).toEqual(['B', 'D', 'E', 'B']);
 });
 
 describe('an overdue request', () => {

@@ -19,6 +19,10 @@ export class LeaderProbe {
     private readonly reserveReadId: () => number,
   ) {}
 
+  get sentAt(): number {
+    return this.#sentAt;
+  }
+
   /** Probes `nodes`, unless the last probes were sent less than `intervalMs` ago. */
   send(nodes: readonly string[], intervalMs = 0): void {
     const now = this.context.now();

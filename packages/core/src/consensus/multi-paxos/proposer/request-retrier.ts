@@ -23,6 +23,8 @@ export interface PendingRequests {
   isOverdue(now: number, sentSince?: number): boolean;
   /** True if some request would be overdue, were it not allowed more time for its transfer. */
   isStalled?(now: number): boolean;
+  /** True if neither a request nor its resend was answered, nor any other of this kind. */
+  isStarved?(now: number): boolean;
   resendOverdue(now: number): void;
   /** Resends the requests at once, because another node leads. */
   newLeader(): void;
@@ -69,12 +71,24 @@ export class RequestRetrier {
     const due = now - 2 * (this.context.lag?.() ?? 0);
     const { leaderHint, probe } = this;
     // Select the target before resending, so that all unanswered requests go to the same node.
-    const isSuspected = leaderHint.onOverdue(due, (sentSince) => this.kinds.some((requests) => requests.isOverdue(due, sentSince)));
+    const isSuspected = leaderHint.onOverdue(
+      due,
+      (sentSince) => this.kinds.some((requests) => requests.isOverdue(due, sentSince)),
+      this.kinds.some((requests) => requests.isStarved?.(due)),
+    );
     for (const requests of this.kinds) requests.resendOverdue(due);
     if (isSuspected) probe.send(leaderHint.otherLeaders);
     else if (this.kinds.some((requests) => requests.isStalled?.(due))) probe.send(leaderHint.otherLeaders, SEARCH_INTERVAL_MS);
-    else if (leaderHint.unresponsiveLeader !== undefined)
-      probe.send([...new Set([leaderHint.unresponsiveLeader, leaderHint.leader])], RECOVERY_PROBE_INTERVAL_MS);
+    else this.#probeForRecovery();
+  }
+
+  #probeForRecovery(): void {
+    const { leaderHint, probe } = this;
+    const { unresponsiveLeader, relay } = leaderHint;
+    if (unresponsiveLeader === undefined) return;
+    // The relay forwards its probe, which would keep an idle group awake for reads that need no leader.
+    const isRelayInUse = relay !== undefined && leaderHint.hasProgressedSince(probe.sentAt);
+    probe.send(isRelayInUse ? [unresponsiveLeader, relay] : [unresponsiveLeader], RECOVERY_PROBE_INTERVAL_MS);
   }
 
   /** Starts the retry timer if a request is pending, and requests frequent node heartbeats, so that a failed leader is replaced soon. */
