@@ -24,7 +24,7 @@ const probe = { kind: 'probe', nonce: 7, silence: 0 } as never;
 describe('a restarted node', () => {
   test('does not promise, vote, confirm reads or support candidates until a majority has recorded this incarnation', () => {
     const t = ScriptedCluster.withLeader('A').crash('C').start('C');
-    const replies = (): string[] => t.onWire('C→A').filter((line) => !line.endsWith('enrol'));
+    const replies = (): string[] => t.onWire('C→A').filter((line) => !/(enrol|catchUp)$/.test(line));
     for (const message of [prepare, accept, heartbeat, probe]) t.send('A→C', 'leader', 'acceptor', message);
     expect(replies()).toEqual([]);
     expect(t.gauges('C', 'acceptor')).toMatchObject({ formed: true, admitted: false, epoch: 2 });
@@ -77,8 +77,9 @@ describe('a restarted node', () => {
     const t = ScriptedCluster.withLeader('A').crash('C');
     t.disk('C').stuck = true;
     t.start('C');
-    expect(t.onWire('C→*')).toEqual([]);
-    t.disk('C').sync();
+    // Only the learner's request for the commit index does not wait for the disk.
+    expect(t.onWire('C→*')).toEqual(['C→A catchUp', 'C→B catchUp']);
+    t.lose('C→*').disk('C').sync();
     t.wait(0).disk('B').stuck = true;
     t.deliver('C→B', 'enrol');
     expect(t.onWire('B→C')).toEqual([]);

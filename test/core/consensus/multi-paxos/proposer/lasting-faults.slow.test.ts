@@ -22,6 +22,7 @@ describe.each([
 ])('%s', (_, protocol) => {
   const start = async (members: Topology = THREE) => {
     const cluster = new LoadedCluster({ part: (spend) => costlyCounter(spend, protocol()), topology: members, clients: 1 });
+    if (cluster.leader() !== 'a') await cluster.settle(cluster.node(cluster.leader()).transferLeadership({ to: 'a' }));
     /** Calls at a fixed rate, without waiting for results. */
     const offer = async (caller: string, seconds: number, invoke = writeOrRead, intervalMs = 50): Promise<RecordedCall[]> => {
       const calls: RecordedCall[] = [];
@@ -67,7 +68,6 @@ describe.each([
 
   test('reads find a relay although the local replica keeps replying to commands', async () => {
     const { cluster, offer } = await start(topology({ a: ['proposer', 'leader', 'acceptor'], b: ['*'], c: ['*'] }));
-    await cluster.settle(cluster.node(cluster.leader()).transferLeadership({ to: 'a' }));
     await offer('b', 0.5);
     cluster.network.sever([['a', 'b']]);
     await cluster.runAsync(1000);
@@ -79,7 +79,6 @@ describe.each([
 
   test('a client prefers a relay that can read on its behalf', async () => {
     const { cluster, offer } = await start(topology({ a: ['*'], b: ['leader', 'acceptor', 'learner'], c: ['*'] }));
-    await cluster.settle(cluster.node(cluster.leader()).transferLeadership({ to: 'a' }));
     await offer('web0', 0.5);
     cluster.network.partition(['web0'], ['a']);
     await offer('web0', 2);

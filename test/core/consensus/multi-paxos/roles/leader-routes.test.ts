@@ -72,11 +72,11 @@ test('a leader keeps polling the nodes for their formats and clocks', () => {
   expect([t.beat(49).receiversOf('askNode'), t.beat(1).receiversOf('askNode')]).toEqual([[], ALL_ACCEPTORS]);
 });
 
-test("a follower passes the leader's clock to proposers whose requests name another ballot or have expired", () => {
+test("a follower passes the leader's clock to proposers, also before their requests seem to have expired", () => {
   const t = new LeaderBench().follow('3.b').receive({ kind: 'reignIs', ballot: '3.b', time: 50, format: NEWEST_FORMAT });
   const isSent = (ballot: string, until: number) =>
     t.receive(requestOf(1, { ballot, until })).receiversOf('reignIs').includes('proposer@p');
-  expect([isSent('3.b', 50), isSent('3.b', 49), isSent('2.c', 50)]).toEqual([false, true, true]);
+  expect([isSent('3.b', 50), isSent('3.b', 49), isSent('2.c', 50)]).toEqual([true, true, true]);
 });
 
 test('a removed node forwards requests to a member, and sends the proposer the membership instead of a hint', () => {
