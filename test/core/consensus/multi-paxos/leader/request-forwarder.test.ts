@@ -96,3 +96,19 @@ test('a removed leader does not bounce requests between nodes during the next el
   t.heal().runFor(1000);
   expect(t.applied('B')).toEqual(['begun', 'x']);
 });
+
+test('of the held requests that the new leader will refuse, only one per proposer is forwarded', () => {
+  const { sent, watch, waits } = forwarding();
+  for (const [seq, origin, ballot] of [
+    [1, 'p', '2.c'],
+    [2, 'p', '2.c'],
+    [3, 'q', '2.c'],
+    [4, 'p', '3.b'],
+    [5, 'p', undefined],
+  ] as const)
+    waits.onRequest({ ...request(seq), origin, ballot });
+  watch.freshLeader = 'b';
+  waits.drainToLeader();
+  const forwarded = (sent as [string, Request][]).filter(([to]) => to === 'leader of b');
+  expect(forwarded.map(([, { seq }]) => seq)).toEqual([1, 3, 4, 5]);
+});

@@ -221,3 +221,17 @@ test('a relayed read is not relayed again, so that it cannot loop between two no
   expect(passedOn('start')).toEqual(['read to C', 'readFor to C']);
   expect(passedOn('startProxied')).toEqual(['read to C']);
 });
+
+test('after a failover, a proposer resends all its batches only once it knows the new ballot', () => {
+  const t = ScriptedCluster.withLeader('A', ['A', 'B']).crash('A');
+  const tickets = [1, 2, 3, 4, 5].map((i) => {
+    const ticket = t.submit('B', `x${i}`, 60_000);
+    t.wait(20);
+    return ticket;
+  });
+  t.wait(1000).lose('*→*').elect('C', 'B').deliver('C→B');
+  // With the old ballot, one copy comes from B's own leader role, which has held all five, and one from the proposer.
+  expect(t.onWire('B→C').filter((line) => line.endsWith('request'))).toHaveLength(2 + tickets.length);
+  t.deliverAll();
+  expect(tickets.map((ticket) => t.outcome(ticket))).toEqual([3, 4, 5, 6, 7]);
+});

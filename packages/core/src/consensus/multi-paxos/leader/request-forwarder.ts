@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { randomBelow } from '../../../actor/random.js';
+import { ballotNamed } from '../../ballot.js';
 import { Kind } from '../messages/kinds.js';
 import type { ChangeMembers, LeaderTimeInOffice, MultiPaxosMessage, ReadIndexRequest, Request, SwitchFormat } from '../messages.js';
 import type { MembershipView } from '../shared/membership-view.js';
@@ -60,8 +61,24 @@ export class RequestForwarder implements RequestHandler {
 
   /** Drains the queues once there is a leader. Passes the requests to `requestHandler`, this node's active leader, or else forwards them. */
   drainToLeader(requestHandler: RequestHandler = this): void {
-    for (const request of this.#requests.takeAll()) requestHandler.onRequest(request);
+    const held = this.#requests.takeAll();
+    for (const request of requestHandler === this ? this.#worthForwarding(held) : held) requestHandler.onRequest(request);
     for (const read of this.#reads.takeAll()) requestHandler.onReadIndexRequest(read);
+  }
+
+  /**
+   * The leader refuses a request that names another node's ballot, and its proposer then resends all such requests. One per proposer is
+   * enough for that. The others would only delay this node's votes on the link, possibly until the leader steps down.
+   */
+  #worthForwarding(requests: readonly Request[]): readonly Request[] {
+    const leader = this.state.freshLeader;
+    const refusedOrigins = new Set<string>();
+    return requests.filter(({ origin, ballot }) => {
+      if (leader === undefined || ballot === undefined || ballotNamed(ballot).node === leader) return true;
+      if (refusedOrigins.has(origin)) return false;
+      refusedOrigins.add(origin);
+      return true;
+    });
   }
 
   /** If this node may not lead, returns a random node that may, and sends the membership to the requesting proposer. */
