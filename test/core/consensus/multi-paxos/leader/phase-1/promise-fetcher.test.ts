@@ -41,9 +41,9 @@ describe('a promise fetcher', () => {
     expect([fetcher.hasFailed, fetcher.isInTransit(60_900)]).toEqual([true, false]);
   });
 
-  test('excuses silence only for the time that the next chunk needs', () => {
+  test('excuses silence only for a retry interval and the time that the next chunk needs', () => {
     const { fetcher } = started();
-    expect([1399, 1400].map((now) => fetcher.isInTransit(now))).toEqual([true, false]);
+    expect([1699, 1700].map((now) => fetcher.isInTransit(now))).toEqual([true, false]);
   });
 });
 

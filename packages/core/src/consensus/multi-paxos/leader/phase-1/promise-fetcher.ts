@@ -41,7 +41,7 @@ export class PromiseFetcher {
 
   /** Returns true if the next chunk may still be in transit, so that the acceptor's silence is no sign of a failure. */
   isInTransit(now: number): boolean {
-    return !this.hasFailed && now < this.#repliedAt + this.#transferMs;
+    return !this.hasFailed && now < this.#repliedAt + this.retryMs + this.#transferMs;
   }
 
   /** Records a chunk. Returns the first chunk of the window to request now, if any. */
