@@ -102,6 +102,21 @@ describe('a coordinator', () => {
     expect([t.outcome(x), t.outcome(y)]).toEqual([4, 5]);
   });
 
+  test('carries unconfirmed reads over to the next ballot when it closes the current one', () => {
+    const t = opened();
+    const read = t.query('A');
+    t.lose('*→*').trigger('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as never);
+    // No time passes, so no proposer retries.
+    t.deliverAll();
+    expect(t.outcome(read)).toHaveLength(3);
+  });
+
+  test('does not open its ballot before a fast quorum has answered it', () => {
+    const t = opened().crash('A').crash('E').runFor(3000);
+    expect(FIVE.filter((node) => node !== 'A' && node !== 'E' && t.leads(node))).toHaveLength(1);
+    expect(happened(t, 'open')).toBe(false);
+  });
+
   test('closes a ballot once despite many collisions, and opens the next after the usual pause', () => {
     const t = opened(undefined, { holdOff: 200 });
     const first = chosen(t);

@@ -47,6 +47,15 @@ describe('a learner', () => {
     expect(t.applied('P').slice(1)).toEqual(['x']);
   });
 
+  test('repeats its request for votes only after a retry interval', () => {
+    const t = opened();
+    const commit = Number(t.gauges('B', 'learner').applied) + 5;
+    t.lose('*→*').trigger('B', 'learner', { kind: 'decided', first: commit, entries: [], answer: false } as never);
+    t.wait(280);
+    // One request is for votes, and C's learner and acceptor may each have had their turn among the peers.
+    expect(t.onWire('B→C').filter((line) => line.includes('catchUp')).length).toBeLessThanOrEqual(3);
+  });
+
   test('that is far behind does not make an acceptor scan every slot up to the commit index', () => {
     const t = opened();
     const ballot = { round: 1, node: 'A' };

@@ -79,6 +79,10 @@ export class LinearizableReads {
     for (const read of reads) this.#serve(read, index);
   }
 
+  takeUnconfirmed(): readonly ReadIndexRequest[] {
+    return this.#rounds.takeUnconfirmed();
+  }
+
   get lease(): boolean | undefined {
     return this.#lease.status;
   }

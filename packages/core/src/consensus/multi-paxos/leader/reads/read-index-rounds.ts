@@ -44,6 +44,11 @@ export class ReadIndexRounds {
     return round;
   }
 
+  /** Removes and returns the reads that no quorum has confirmed yet. */
+  takeUnconfirmed(): readonly ReadIndexRequest[] {
+    return this.#waiting.splice(0).flatMap(({ reads }) => reads);
+  }
+
   /**
    * Records an acceptor's reply to heartbeat number `round`. Returns the reads that a quorum has now confirmed, or undefined if the reply
    * is stale or a duplicate.
