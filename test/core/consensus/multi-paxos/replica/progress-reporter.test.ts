@@ -17,7 +17,7 @@ const reportsOf = (placed?: Topology) => {
     health: { current: { isCopy: false } },
     digestLog: { takeReport: vi.fn(() => 'digests'), discard: vi.fn() },
   };
-  const catchUp = { behind: 0, fetchedFragments: 0, isCopying: false };
+  const catchUp = { behind: 0, transferProgress: 0, hasLargeResponses: false, isCopying: false };
   const reports = new ProgressReporter(t.context, t.effects, membershipViewOf(placed), replica as unknown as Replica, catchUp);
   const progress = (snapshot = 0) => {
     reports.broadcastProgress(snapshot);

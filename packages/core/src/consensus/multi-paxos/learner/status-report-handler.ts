@@ -64,10 +64,11 @@ export class StatusReportHandler {
     reports.broadcastProgress(snapshots.next);
   }
 
-  onLearnerStateRequest({ isCutOff }: LearnerStateRequest): void {
+  onLearnerStateRequest({ isCutOff, isInPhase1 }: LearnerStateRequest): void {
     const { reports, catchUp } = this.learner;
     reports.reportState();
     if (isCutOff) catchUp.poll();
+    if (isInPhase1) catchUp.onPhase1Progress();
   }
 
   onProgressReportRequest(_: ProgressReportRequest, leader: Address): void {

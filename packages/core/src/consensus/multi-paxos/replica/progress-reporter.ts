@@ -44,7 +44,7 @@ export class ProgressReporter {
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly membershipView: MembershipView,
     private readonly replica: Replica,
-    private readonly catchUpClient: Pick<CatchUpClient, 'behind' | 'fetchedFragments' | 'isCopying'>,
+    private readonly catchUpClient: Pick<CatchUpClient, 'behind' | 'transferProgress' | 'hasLargeResponses' | 'isCopying'>,
   ) {}
 
   /** Sends the initial reports to the other roles of this node. */
@@ -80,11 +80,12 @@ export class ProgressReporter {
   /** Sends this learner's state to the local leader role. */
   reportState(): void {
     const { next, time, deadline, format, barrier: ballot } = this.replica;
-    const { behind, fetchedFragments: fetched } = this.catchUpClient;
+    const { behind, transferProgress: fetched, hasLargeResponses } = this.catchUpClient;
     this.#deadline = deadline;
     this.#behind = behind;
     this.#format = format;
-    const state = { next, behind, fetched, time, format, deadline, ballot, ...(this.#isRepairing && { isRepairing: true as const }) };
+    const flags = { ...(this.#isRepairing && { isRepairing: true as const }), ...(hasLargeResponses && { hasLargeResponses }) };
+    const state = { next, behind, fetched, time, format, deadline, ballot, ...flags };
     if (this.membershipView.runsRole(this.context.self.node, 'leader'))
       this.effects.send(this.context.address('leader'), { kind: Kind.learnerState, ...state });
   }

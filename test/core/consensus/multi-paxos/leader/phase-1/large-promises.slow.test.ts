@@ -21,18 +21,22 @@ interface Scenario {
   readonly writes?: number;
   readonly writeBytes?: number;
   readonly overtaking?: boolean;
+  readonly mbitPerSecond?: number;
+  readonly roundTripMs?: number;
 }
 
 /** Returns a cluster whose lagging nodes have just restarted, on slow links. */
 const failOver = async (scenario: Scenario = {}) => {
   const { roles = TWO_REPLICAS, protocol = multiPaxos, lagging = ['b'], lost = ['a'], writes = 30, writeBytes = 100_000 } = scenario;
   const part = costlyCounter(() => {}, protocol());
-  const cluster = new LoadedCluster({ topology: topology(roles), part: () => part, clients: 0, network: { ...calm, delay: always(10) } });
+  const { mbitPerSecond = MBIT_PER_SECOND, roundTripMs = 20, overtaking = false } = scenario;
+  const network = { ...calm, delay: always(roundTripMs / 2) };
+  const cluster = new LoadedCluster({ topology: topology(roles), part: () => part, clients: 0, network });
   const add = (node: Node, payload = new Uint8Array(1)) => node.of(part).add({ costMs: 0, payload }, { deadline: 120_000 });
   cluster.crash(...lagging);
   for (let i = 0; i < writes; i++) await cluster.settle(add(cluster.node('a'), new Uint8Array(writeBytes)));
   cluster.run(1000).crash(...lost);
-  cluster.network.bandwidthOf = () => ({ mbitPerSecond: MBIT_PER_SECOND, overtaking: scenario.overtaking ?? false });
+  cluster.network.bandwidthOf = () => ({ mbitPerSecond, overtaking });
   for (const id of lagging) cluster.start(id);
   const [since, sentBefore] = [cluster.now, cluster.network.sentBytes];
   return {
@@ -83,6 +87,25 @@ describe('the only possible leader lags by megabytes', () => {
     cluster.run(2000).restart('c');
     expect(elect().ms).toBeLessThan(2000 + transferMs(bytes) + 3000);
     await expectService();
+  });
+});
+
+describe('a replica that lags by megabytes', () => {
+  test.each([
+    ['Multi-Paxos', multiPaxos],
+    ['Fast Paxos', fastPaxos],
+  ])('catches up on a slow link, and leaves the election to a replica that has the log: %s', async (_, protocol) => {
+    const roles = { a: REPLICA, b: REPLICA, c: REPLICA };
+    const { cluster, bytes, expectService } = await failOver({ roles, protocol, writes: 15, writeBytes: 200_000 });
+    const since = cluster.now;
+    await expectService();
+    expect(cluster.now - since).toBeLessThan(transferMs(bytes) + 2000);
+    expect(cluster.leader()).toBe('c');
+  });
+
+  test('does not catch up on the entries that its promise contains', async () => {
+    const { bytes, elect } = await failOver({ writes: 40, writeBytes: 200_000, mbitPerSecond: 10 });
+    expect(elect().sentBytes).toBeLessThan(1.1 * bytes);
   });
 });
 

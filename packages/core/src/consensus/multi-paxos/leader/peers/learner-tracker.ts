@@ -15,7 +15,7 @@ const LEARNER_STALL_TIMEOUT_MS = 4 * PROGRESS_REPORT_INTERVAL_MS;
 /** Time in ms for which a learner must be refused a snapshot at one position before it counts as stranded there. */
 const STRANDED_AFTER_MS = 2000;
 
-/** How long an election waits for the local learner's next snapshot fragment while it catches up, as a multiple of the election timeout. */
+/** How long an election waits for the next part of the local learner's slow transfer, as a multiple of the election timeout. */
 const FRAGMENT_TIMEOUT_FACTOR = 2;
 
 /** A learner's last progress report: it has executed all slots below `applied`. `at` is the arrival time in ms on this node's clock. */
@@ -39,8 +39,8 @@ export class LearnerTracker {
    */
   #stalled: { readonly applied: number; readonly since: number } | undefined;
   /**
-   * Shows whether the local learner is still catching up, which postpones an election: its next slot and its count of fetched snapshot
-   * fragments at the last check, and when that count last grew.
+   * Shows whether the local learner is still catching up, which postpones an election: its next slot and its count of fetched parts
+   * at the last check, and when that count last grew.
    */
   #lastCatchUp = { next: 0, fetched: 0, since: Number.NEGATIVE_INFINITY };
   /** True if `markCutOff` was called since the local learner's state was last requested. */
@@ -64,6 +64,11 @@ export class LearnerTracker {
     this.#isCutOff = false;
     if (this.#hasOwn) this.effects.send(this.context.address('learner'), request);
     return this.#hasOwn;
+  }
+
+  /** Notifies a lagging local learner that phase 1 has started or advanced, so that it does not fetch the same entries. (`RULES.md` §9) */
+  onPhase1Progress(): void {
+    if (this.#own.behind > 0) this.effects.send(this.context.address('learner'), { kind: Kind.learnerStateRequest, isInPhase1: true });
   }
 
   /** Records that others may have a leader that this node lacks. The next state request makes the learner poll a peer. (`RULES.md` §9) */
@@ -170,9 +175,10 @@ export class LearnerTracker {
    * election does not wait for it.
    */
   isCatchingUp(electionTimeoutMs: number): boolean {
-    const { next, behind, fetched } = this.#own;
+    const { next, behind, fetched, hasLargeResponses } = this.#own;
     const now = this.context.now();
-    const isProgressing = next > this.#lastCatchUp.next;
+    // Unless the bandwidth limits large responses, phase 1 is faster, because it fetches a whole window per round trip.
+    const isProgressing = next > this.#lastCatchUp.next && !hasLargeResponses;
     const since = fetched > this.#lastCatchUp.fetched ? now : this.#lastCatchUp.since;
     this.#lastCatchUp = { next, fetched, since };
     return behind > 0 && (isProgressing || now - since < FRAGMENT_TIMEOUT_FACTOR * electionTimeoutMs);
