@@ -23,6 +23,7 @@ const STEADY = { minMs: 4000, minCalls: 8 };
 const EARLIER_OUTAGE_MS = 6500;
 const LARGE_COMMAND_BYTES = 200_000;
 const LARGE_COMMANDS_AT_ONCE = 10;
+const PROMISE_WINDOW_BYTES = 2 * 1024 * 1024;
 const POLL_MS = 50;
 
 /**
@@ -73,12 +74,12 @@ export class LivenessHistory<Client> {
     yield* this.#period('the first calls', {}, this.#faults.random.between(1000, 1500));
     const follower = this.#faults.random.pick(this.#followers(connectivity.candidates));
     if (scenario.hasEarlierOutage) yield* this.#earlierOutage(follower);
-    const transferMs = LAGGING_CONDITIONS.includes(scenario.condition) ? yield* this.#lag(follower) : 0;
+    const lag = LAGGING_CONDITIONS.includes(scenario.condition) ? yield* this.#lag(follower) : undefined;
     const targets = this.#targets(follower);
     CONDITIONS[scenario.condition](this.#faults, targets);
     BACKGROUNDS[scenario.background](this.#faults);
     const onset = `${scenario.condition} (leader ${targets.leader}, follower ${targets.follower}, victims ${targets.victims.join(' ')})`;
-    yield* this.#period(onset, { hasFaults: true, transferMs });
+    yield* this.#period(onset, { hasFaults: true, lag });
     yield* this.#event();
     const lastStartMs = world.now();
     const isPending = ({ outcome, invokedAt }: Operation): boolean => outcome === 'pending' && invokedAt <= lastStartMs;
@@ -138,8 +139,8 @@ export class LivenessHistory<Client> {
     yield* this.#period(`the return of ${follower}`, {}, this.#bounds(0, this.#leaseMs).transitionMs);
   }
 
-  /** Lets `follower` miss commands, and restarts it behind slow links. Returns the time in ms that the missed data needs on these links. */
-  *#lag(follower: string): Generator<number, number> {
+  /** Lets `follower` miss commands, and restarts it behind slow links. */
+  *#lag(follower: string): Generator<number, Lag> {
     const { world, clients } = this;
     const { largeCommand } = this.options;
     const { bytes, mbitPerSecond } = this.#scenario.lag;
@@ -163,8 +164,15 @@ export class LivenessHistory<Client> {
     this.#faults.onEnd(() => (world.network.bandwidthOf = undefined));
     faulty.delete(follower);
     this.#faults.restart(follower);
+    const { roundTripMs } = this.#scenario;
     // The data reaches a new leader in phase 1, and returns to the acceptors in phase 2.
-    return (2 * writtenBytes) / (mbitPerSecond * BYTES_PER_MS_PER_MBIT);
+    const crossingsMs = (2 * writtenBytes) / (mbitPerSecond * BYTES_PER_MS_PER_MBIT);
+    return {
+      node: follower,
+      transferMs: crossingsMs + Math.floor(writtenBytes / PROMISE_WINDOW_BYTES) * roundTripMs,
+      // A catch-up response has room for only one large command.
+      catchUpMs: (writtenBytes / LARGE_COMMAND_BYTES) * roundTripMs,
+    };
   }
 
   #targets(preferredFollower: string): Targets {
@@ -195,14 +203,15 @@ export class LivenessHistory<Client> {
   /** Runs the period after a change, by default until the steady bound has been tested, and records its bounds. */
   *#period(name: string, change: Change, fixedMs?: number): Generator<number> {
     const { world, connectivity, addedRoundTripMs } = this.#faults;
-    const { hasFaults = false, transferMs = 0, crashed } = change;
+    const { hasFaults = false, lag, crashed } = change;
+    const { transferMs = 0, catchUpMs = 0 } = lag ?? {};
     const startMs = world.now();
     const oldLeader = this.#faults.elections.at(-1)?.node;
     const detail = { fault: name, number: this.#periods.length };
     world.trace.record('fault begun', '*', name, detail.number, detail);
     const maxAddedMs = Math.max(0, ...addedRoundTripMs.values());
     const steadyMs = Math.max(STEADY.minMs, (1000 * STEADY.minCalls) / this.#scenario.callsPerSecond);
-    yield fixedMs ?? this.#bounds(maxAddedMs, transferMs + this.#leaseMs, hasFaults).transitionMs + steadyMs;
+    yield fixedMs ?? this.#bounds(maxAddedMs, transferMs + catchUpMs + this.#leaseMs, hasFaults).transitionMs + steadyMs;
     const { leader, elections } = this.#faults;
     const leaders = [oldLeader ?? '', ...elections.filter(({ atMs }) => atMs >= startMs).map(({ node }) => node)];
     const served = this.#callers.filter((caller) => connectivity.mustServe(caller, leader));
@@ -212,7 +221,7 @@ export class LivenessHistory<Client> {
     const boundsOf = (caller: string): Bounds =>
       this.#bounds(
         needsSlowLink || addedRoundTripMs.has(caller) ? maxAddedMs : 0,
-        transferMs + (lostHolder ? this.#leaseMs : 0),
+        transferMs + (caller === lag?.node ? catchUpMs : 0) + (lostHolder ? this.#leaseMs : 0),
         hasFaults,
       );
     const bounds = new Map(served.map((caller) => [caller, boundsOf(caller)]));
@@ -275,12 +284,20 @@ export class LivenessHistory<Client> {
   }
 }
 
+/** The time that the data which `node` has missed needs on its link. */
+interface Lag {
+  readonly node: string;
+  /** For every caller: the transfers of a new leader. */
+  readonly transferMs: number;
+  /** In addition, for the callers on `node`: the round trips of its replica's catch-up. */
+  readonly catchUpMs: number;
+}
+
 /** The properties of a change that affect the bounds. */
 interface Change {
   /** True once the condition and its background have started. */
   readonly hasFaults?: boolean;
-  /** The time that missed data needs on its link. */
-  readonly transferMs?: number;
+  readonly lag?: Lag | undefined;
   /** The node whose process the change ended. */
   readonly crashed?: string | undefined;
 }
