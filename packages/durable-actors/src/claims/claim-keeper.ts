@@ -138,6 +138,7 @@ export class ClaimKeeper {
   tick(): void {
     const claim = this.current;
     if (claim === undefined) return;
+    claim.checkReplica();
     if (claim.turns.size + claim.reads === 0 && !claim.isInUse) this.close();
     claim.isInUse = false;
     this.parts.wake();

@@ -66,6 +66,7 @@ export class Claim {
     const turns = work.map(claimedTurnOf);
     const characters = turns.reduce((sum, { id, key = '' }) => sum + TURN_OVERHEAD_CHARACTERS + id.length + key.length, actor.length);
     store.queueOperation({ kind: 'claim', id: this.#id, actor, turns, crashes }, maxJsonBytes(characters), (result) => {
+      if (this.#phase !== 'requested' && this.#phase !== 'withdrawn') return;
       if (result === 'done') this.#onConfirm();
       else if (result instanceof RefusedError) this.#onRefusal(result);
       // The session has ended, or the claim may still arrive, and would then never be released.
@@ -95,6 +96,11 @@ export class Claim {
   /** True if the local replica shows that the claim holds the actor. */
   get isHolder(): boolean {
     return this.context.replica.tables.hosts.isHolder(this.actor, this.#session?.id, this.#id);
+  }
+
+  /** Stops waiting for the result of the request, which may be lost, if the local replica shows that the claim holds the actor. */
+  checkReplica(): void {
+    if (this.isRequested && this.isExclusive && this.isHolder) this.#onConfirm();
   }
 
   /** Returns true if the claim is granted now. The local replica then has the actor's current state. */
