@@ -89,8 +89,7 @@ test.each<[string, Setup, (cluster: VirtualCluster) => string]>([
   cluster.run(3000);
   expect(reportsOn(id).findings).toEqual([`DISK_STALLED ${id}`]);
   cluster.run(22_000);
-  // Under Fast Paxos, the node's replica also falls behind.
-  expect(reportsOn(id).notReady).toEqual(setup === FAST_PAXOS ? expect.stringContaining('catching up') : undefined);
+  expect(reportsOn(id).notReady).toBeUndefined();
   cluster.run(3000);
   expect(reportsOn(id)).toMatchObject({
     notReady: expect.stringMatching(/^no write to disk has completed for 3\d s/),
