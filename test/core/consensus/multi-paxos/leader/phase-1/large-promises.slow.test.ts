@@ -21,22 +21,18 @@ interface Scenario {
   readonly writes?: number;
   readonly writeBytes?: number;
   readonly overtaking?: boolean;
-  readonly mbitPerSecond?: number;
-  readonly roundTripMs?: number;
 }
 
 /** Returns a cluster whose lagging nodes have just restarted, on slow links. */
 const failOver = async (scenario: Scenario = {}) => {
   const { roles = TWO_REPLICAS, protocol = multiPaxos, lagging = ['b'], lost = ['a'], writes = 30, writeBytes = 100_000 } = scenario;
   const part = costlyCounter(() => {}, protocol());
-  const { mbitPerSecond = MBIT_PER_SECOND, roundTripMs = 20, overtaking = false } = scenario;
-  const network = { ...calm, delay: always(roundTripMs / 2) };
-  const cluster = new LoadedCluster({ topology: topology(roles), part: () => part, clients: 0, network });
+  const cluster = new LoadedCluster({ topology: topology(roles), part: () => part, clients: 0, network: { ...calm, delay: always(10) } });
   const add = (node: Node, payload = new Uint8Array(1)) => node.of(part).add({ costMs: 0, payload }, { deadline: 120_000 });
   cluster.crash(...lagging);
   for (let i = 0; i < writes; i++) await cluster.settle(add(cluster.node('a'), new Uint8Array(writeBytes)));
   cluster.run(1000).crash(...lost);
-  cluster.network.bandwidthOf = () => ({ mbitPerSecond, overtaking });
+  cluster.network.bandwidthOf = () => ({ mbitPerSecond: MBIT_PER_SECOND, overtaking: scenario.overtaking ?? false });
   for (const id of lagging) cluster.start(id);
   const [since, sentBefore] = [cluster.now, cluster.network.sentBytes];
   return {
@@ -101,11 +97,6 @@ describe('a replica that lags by megabytes', () => {
     await expectService();
     expect(cluster.now - since).toBeLessThan(transferMs(bytes) + 2000);
     expect(cluster.leader()).toBe('c');
-  });
-
-  test('does not catch up on the entries that its promise contains', async () => {
-    const { bytes, elect } = await failOver({ writes: 40, writeBytes: 200_000, mbitPerSecond: 10 });
-    expect(elect().sentBytes).toBeLessThan(1.1 * bytes);
   });
 });
 

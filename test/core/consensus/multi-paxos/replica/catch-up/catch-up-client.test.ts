@@ -300,6 +300,31 @@ describe('a catch-up client', () => {
     expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['learner@b']);
   });
 
+  test("requests no large response while its node's phase 1 advances", () => {
+    const { t, client, advance } = installedClient();
+    client.onResponse(9, [{ ...noop, payload: new Uint8Array(200_000) }]);
+    advance(10, 40);
+    client.onPhase1Progress();
+    t.clear();
+    client.continueFrom(B);
+    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual([]);
+    t.now = 2 * RETRY_MS;
+    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['learner@b']);
+  });
+
+  test('forgets its duplicates once a response is quick, and so repeats a lost request soon', () => {
+    const { t, client, advance } = installedClient();
+    const respond = (first: number): void => client.onResponse(first, [{ ...noop, payload: new Uint8Array(200_000) }]);
+    respond(9);
+    advance(10, 10);
+    client.continueFrom(B);
+    for (const first of [9, 9, 10]) respond(first);
+    advance(20, 11);
+    client.continueFrom(B);
+    t.clear().now = RETRY_MS + 400;
+    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['learner@b']);
+  });
+
   test('allows for a large first response after a large snapshot', () => {
     const resendsAfter = (stateBytes: number): string[] =>
       Object.assign(installedClient(stateBytes).t.clear(), { now: RETRY_MS }).fire('catchUp').receiversOf('catchUp');
