@@ -195,10 +195,10 @@ describe('a command with an unknown outcome and a settling time (`settledIn`)', 
 
   test('is refused if only the request to open a session was sent', () => {
     const t = new ScriptedCluster({ options }).form().elect('A').deliverAll();
-    const x = t.submit('B', 'x', 310);
+    const x = t.submit('B', 'x', 210);
     // The session opens after the deadline, but before the proposer checks for timeouts.
     const opening = t.hold('B→A', 'request');
-    t.wait(320).lose('*→*').release(opening).deliverAll();
+    t.wait(220).lose('*→*').release(opening).deliverAll();
     expect(t.outcome(x)).toBe('refused');
   });
 
