@@ -24,6 +24,7 @@ const EARLIER_OUTAGE_MS = 6500;
 const LARGE_COMMAND_BYTES = 200_000;
 const LARGE_COMMANDS_AT_ONCE = 10;
 const PROMISE_WINDOW_BYTES = 2 * 1024 * 1024;
+const WARM_UP_CALLS_PER_MEMBER = 16;
 const POLL_MS = 50;
 
 /**
@@ -70,6 +71,7 @@ export class LivenessHistory<Client> {
     this.#setLatencies();
     // The first start of a cluster needs several round trips before the election.
     yield this.#bounds(0, 0).transitionMs;
+    if (this.options.hosted) yield* this.#warmUpHosts();
     for (const node of this.#callers) this.#startCaller(node);
     yield* this.#period('the first calls', {}, this.#faults.random.between(1000, 1500));
     const follower = this.#faults.random.pick(this.#followers(connectivity.candidates));
@@ -116,6 +118,16 @@ export class LivenessHistory<Client> {
       world.network.degradeLinks(linksBetween(from, [to]), (base) => ({ ...base, delay }));
     }
     for (const { disk } of world.hosts.values()) disk.latency = { ...disk.latency, sync: between(0.8 * syncMs, syncMs) };
+  }
+
+  /** A host takes a lease for its first run of each actor method, also of a synchronous one. These unchecked calls precede the faults. */
+  *#warmUpHosts(): Generator<number> {
+    const random = this.world.random.split('warm-up');
+    for (let i = 0; i < WARM_UP_CALLS_PER_MEMBER * this.world.members.length; i++) {
+      this.clients.invokeNext(random, { retries: 0 }, this.#callers);
+      yield this.#scenario.roundTripMs / 4;
+    }
+    yield this.#bounds(0, 0).steadyMs;
   }
 
   #startCaller(node: string): void {
