@@ -70,7 +70,7 @@ describe('npm run simulate', () => {
     [['--mutant', 'none-such'], '--mutant: found "none-such"; --list shows the allowed names'],
     [['--minutes', '1'], '--minutes: needs --liveness'],
     [['--liveness', '--nodes', '5'], '--nodes: does not apply to --liveness'],
-    [['--liveness', '--set', '{"condition":"rain"}'], '--set: liveness: condition is rain. Use one of: none, dead'],
+    [['--liveness', '--set', '{"condition":"rain"}'], '--set: liveness: condition is "rain". Use one of: none, dead'],
     [['--speed', '9'], '--speed: no such option'],
     [['--replay', join(directory, 'nothing.json')], 'could not be read as JSON'],
   ])('with %j exits with 2, and names the allowed values', (args, message) => {

@@ -83,9 +83,12 @@ test.each<[Partial<SimulationOptions<ListClient>>, string]>([
   [{ overload: { callsPerSecond: 5 } }, 'Remove the option overload'],
   [{ topology: colocated(['a', 'b']) }, 'Use 3 or more members'],
   [{ liveness: { electionMs: 0 } }, 'electionMs is 0'],
+  [{ liveness: { electionMs: '400' as never } }, 'electionMs is "400"'],
+  [{ liveness: { election: 400 } as never }, 'there is no field election'],
+  [{ liveness: { largeCommand: 5 as never } }, 'largeCommand is 5'],
   [{ liveness: { leaseMs: -1 } }, 'leaseMs is -1'],
   [{ liveness: { scenario: { callsPerSecond: Number.POSITIVE_INFINITY } } }, 'callsPerSecond is Infinity'],
-  [{ liveness: { scenario: { condition: 'rain' as never } } }, 'condition is rain. Use one of: none, dead'],
+  [{ liveness: { scenario: { condition: 'rain' as never } } }, 'condition is "rain". Use one of: none, dead'],
   [{ liveness: { scenario: { rtt: 5 } as never } }, 'there is no field scenario.rtt'],
 ])('bad options are rejected (%#)', (options, message) => {
   expect(() => simulate({ ...optionsOf(), ...options })).toThrow(message);

@@ -86,6 +86,12 @@ test('a call after the last checked start only ends gaps', () => {
   expect(check([call(39_900, 3000), call(40_100, 100), call(40_200, 4000)])).toEqual([]);
 });
 
+test('the description of a gap gives the reason why its call failed', () => {
+  expect(describeBreaches(breachesOf([call(6000, 100, FAILED), call(6900, 100)]))).toEqual([
+    expect.stringContaining('at 6000 ms failed (UNKNOWN_OUTCOME: late) and had a gap of 1000 ms'),
+  ]);
+});
+
 test('the description names the worst call of each caller, kind and bound', () => {
   const calls = [call(1500, 5000, { ...FAILED, node: 'b' }), call(1600, 100, { node: 'b' }), call(6000, 600), call(8000, 900)];
   expect(describeBreaches(breachesOf(calls))).toEqual([

@@ -4,6 +4,7 @@ import { BACKGROUNDS, CONDITIONS } from './conditions.js';
 import { EVENTS } from './events.js';
 import type { BackgroundName, ConditionName, EventName, Liveness, LivenessScenario } from './liveness-types.js';
 
+const OPTION_NAMES: readonly (keyof Liveness)[] = ['electionMs', 'leaseMs', 'hosted', 'largeCommand', 'scenario'];
 const MB = 1_000_000;
 const LAGS = [
   { bytes: 0, mbitPerSecond: 1000 },
@@ -39,18 +40,28 @@ export const drawScenario = (random: SeededRandom, liveness: Liveness): Liveness
     lag: random.chance(40) ? LARGE_LAG : random.pick(LAGS),
     callsPerSecond: random.pick([0.5, 4, 4, 10, 10, 20]),
   };
-  for (const name of Object.keys(liveness.scenario ?? {}))
-    if (!(name in drawn))
-      throw new ConfigurationError('BAD_OPTION', `liveness: there is no field scenario.${name}. Use ${Object.keys(drawn).join(', ')}`);
-  const scenario = { ...drawn, ...liveness.scenario };
+  checkFields(liveness, OPTION_NAMES, '');
+  checkFields(liveness.scenario ?? {}, Object.keys(drawn), 'scenario.');
+  const given = Object.entries(liveness.scenario ?? {}).filter(([, value]) => value !== undefined);
+  const scenario: LivenessScenario = { ...drawn, ...Object.fromEntries(given) };
   checkOptions(liveness, scenario);
   return scenario;
 };
 
-const checkOptions = ({ electionMs = 1, leaseMs = 0 }: Liveness, scenario: LivenessScenario): void => {
+const checkFields = (given: object, allowed: readonly string[], prefix: string): void => {
+  for (const name of Object.keys(given))
+    if (!allowed.includes(name))
+      throw new ConfigurationError('BAD_OPTION', `liveness: there is no field ${prefix}${name}. Use ${allowed.join(', ')}`);
+};
+
+const checkOptions = ({ electionMs = 1, leaseMs = 0, largeCommand }: Liveness, scenario: LivenessScenario): void => {
   const reject = (name: string, value: unknown, remedy: string): never => {
-    throw new ConfigurationError('BAD_OPTION', `liveness: ${name} is ${String(value)}. ${remedy}`);
+    throw new ConfigurationError(
+      'BAD_OPTION',
+      `liveness: ${name} is ${typeof value === 'string' ? `"${value}"` : String(value)}. ${remedy}`,
+    );
   };
+  if (largeCommand !== undefined && typeof largeCommand !== 'function') reject('largeCommand', largeCommand, 'Use a function');
   const { condition, background, event, victim, conditionMs, roundTripMs, syncMs, slowSyncMs, lossPerMille, callsPerSecond, lag } =
     scenario;
   for (const [name, value, allowed] of [
@@ -60,9 +71,9 @@ const checkOptions = ({ electionMs = 1, leaseMs = 0 }: Liveness, scenario: Liven
     ['victim', victim, ['leader', 'follower']],
   ] as [string, string, string[]][])
     if (!allowed.includes(value)) reject(name, value, `Use one of: ${allowed.join(', ')}`);
-  const positive = { electionMs, conditionMs, roundTripMs, syncMs, slowSyncMs, callsPerSecond, 'lag.mbitPerSecond': lag.mbitPerSecond };
+  const positive = { electionMs, conditionMs, roundTripMs, syncMs, slowSyncMs, callsPerSecond, 'lag.mbitPerSecond': lag?.mbitPerSecond };
   for (const [name, value] of Object.entries(positive))
     if (!Number.isFinite(value) || value <= 0) reject(name, value, 'Use a finite number above 0');
-  for (const [name, value] of Object.entries({ leaseMs, lossPerMille, 'lag.bytes': lag.bytes }))
+  for (const [name, value] of Object.entries({ leaseMs, lossPerMille, 'lag.bytes': lag?.bytes }))
     if (!Number.isFinite(value) || value < 0) reject(name, value, 'Use a finite number of 0 or more');
 };

@@ -139,7 +139,11 @@ export const describeBreaches = (breaches: readonly Breach[]): readonly string[]
     const excessMs = ({ gapMs = 0, boundMs }: Breach): number => Math.max(0, gapMs - boundMs);
     const { call, gapMs, boundMs } = group.reduce((worst, breach) => (excessMs(breach) > excessMs(worst) ? breach : worst));
     const failed = group.filter((breach) => breach.call.outcome !== 'done').length;
-    const problem = gapMs === undefined ? `failed (${call.code ?? call.outcome}: ${call.reason})` : `had a gap of ${Math.round(gapMs)} ms`;
+    const problem =
+      [
+        ...(call.outcome === 'done' || call.reason === undefined ? [] : [`failed (${call.code ?? call.outcome}: ${call.reason})`]),
+        ...(gapMs === undefined ? [] : [`had a gap of ${Math.round(gapMs)} ms`]),
+      ].join(' and ') || 'got no answer';
     const example = `${call.id} at ${Math.round(call.invokedAt)} ms ${problem}`;
     return `${title}: ${example}; the bound is ${Math.round(boundMs)} ms (calls in breach: ${group.length}, failed: ${failed})`;
   });
