@@ -68,7 +68,7 @@ export interface NodeStatus {
   readonly transport?: string;
   /** @internal Present if the node has `swapTransport`. */
   readonly transportSwap?: TransportSwapStatus;
-  /** @internal Describes a message that exceeded the frame size within the last ten seconds. */
+  /** @internal Describes a message that exceeded the frame size within the last two minutes. */
   readonly oversizedMessage?: string;
   readonly groups: Readonly<Record<string, GroupStatus>>;
   /** Number of messages that this node's actors have handled since the start. */

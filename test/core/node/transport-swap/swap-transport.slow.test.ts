@@ -310,8 +310,11 @@ describe('frame sizes', () => {
     cluster.crash('c');
     write('a', 'x'.repeat(950_000));
     for (const id of FOUNDERS) start(id, 4);
-    cluster.run(60_000);
-    expect(FOUNDERS.map((id) => cluster.node(id).status().oversizedMessage).join()).toMatch(/maxFrameBytes.*max_payload/);
+    // The report must also last between the attempts to send the command.
+    for (let i = 0; i < 30; i++) {
+      cluster.run(5_000);
+      expect(FOUNDERS.map((id) => cluster.node(id).status().oversizedMessage).join()).toMatch(/maxFrameBytes.*max_payload/);
+    }
     expect(cluster.log.join()).toContain('maxFrameBytes');
     for (const id of FOUNDERS) start(id, 0);
     cluster.runUntil(() => reason('c') === undefined);

@@ -20,6 +20,8 @@ import { FrameOutbox, oversizedMessageText } from './frame-outbox.js';
 
 /** Time in ms for which a rejected frame is reported as a possible cause of unavailability. */
 const REFUSAL_TTL_MS = 10_000;
+/** Time in ms for which an oversized message is reported. A candidate may wait over a minute before it requests a large vote again. */
+const OVERSIZED_TTL_MS = 120_000;
 /** Min interval in ms between the replies that send this node's cluster id to one sender of rejected frames. */
 const MIN_REPLY_INTERVAL_MS = 100;
 /** Max number of senders that receive such a reply in one interval. */
@@ -82,11 +84,11 @@ export class FrameRouter {
 
   /** Describes a message that this node recently could not send because of its size. */
   get oversizedMessage(): string | undefined {
-    return this.#ifRecent(this.#lastOversized);
+    return this.#ifRecent(this.#lastOversized, OVERSIZED_TTL_MS);
   }
 
-  #ifRecent({ at, detail }: Refusal = { at: Number.NEGATIVE_INFINITY, detail: '' }): string | undefined {
-    return this.scheduler.now() - at < REFUSAL_TTL_MS ? detail : undefined;
+  #ifRecent({ at, detail }: Refusal = { at: Number.NEGATIVE_INFINITY, detail: '' }, ttlMs = REFUSAL_TTL_MS): string | undefined {
+    return this.scheduler.now() - at < ttlMs ? detail : undefined;
   }
 
   /** Starts tracking the transport's connection status. */
