@@ -92,7 +92,8 @@ test('the promises for a candidate can be delayed until another node leads', () 
   const steps: readonly Step[] = [
     { do: 'campaign', node: 'a', silence: 500, isolated: false, late: 'promises' },
     { do: 'connect', among: [['b', 'c']], but: [] },
-    { do: 'campaign', node: 'b', silence: 0, isolated: false },
+    // Without the silence, the stalled clock of c would need almost the whole step to time out on a.
+    { do: 'campaign', node: 'b', silence: 500, isolated: false },
     { do: 'release', from: '*', to: 'a', again: false },
   ];
   const events: TracedEvent[] = [];
