@@ -1,7 +1,8 @@
 import { colocated, topology, weighted } from '@synod/core';
 import { calm, SeededRandom } from '@synod/core/simulation';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { MAX_CHECKSUMS } from '../../../../packages/core/src/consensus/multi-paxos/features/verification/checksum-log.js';
+import { CatchUpClient } from '../../../../packages/core/src/consensus/multi-paxos/replica/catch-up/catch-up-client.js';
 import { follow } from '../../../support/follow.js';
 import { seeds } from '../../../support/tier.js';
 import { Deployment, IDS } from './verified-deployment.js';
@@ -69,9 +70,13 @@ describe('a program that skips writes is deployed without a new version', () => 
     world.network.cut(leader, middle);
     for (const id of [middle, leader]) deployment.stopGracefully(id);
     world.network.heal();
+    // The follower that is behind must execute the commands itself. A copy of the other's state would make them agree.
+    onTestFinished(() => void vi.restoreAllMocks());
+    const ignoredOffers = vi.spyOn(CatchUpClient.prototype, 'onSnapshotOffer').mockImplementation(() => {});
     deployment.deploy(SKIPPING, [behind, middle]);
     deployment.submit(behind);
     expect(deployment.missing()).toEqual([]);
+    ignoredOffers.mockRestore();
     expect(deployment.logged).toContainEqual(expect.stringMatching(/are withheld until a majority.*wrote other data/));
     return { deployment, leader, behind, middle };
   };
