@@ -50,6 +50,8 @@ const MESSAGES: readonly (readonly [protocol: string, kind: string, fields: Fiel
   ['multi-paxos', 'probe', { silence: 400 }, 'is the leader alive?', 'prepare'],
   ['multi-paxos', 'probed', { silent: true }, 'no leader', 'promise'],
   ['multi-paxos', 'probed', { silent: false }, 'leader is alive', 'promise'],
+  ['multi-paxos', 'read', { id: 7 }, 'who leads?'],
+  ['multi-paxos', 'readIndex', { id: 7, index: 3 }, 'I lead'],
   ['multi-paxos', 'newcomer', {}, 'request to join'],
   ['multi-paxos', 'membersAre', { status: 'waiting', reason: 'b is down' }, 'the change is pending'],
   ['fast-paxos', 'fastPropose', { ballot, first: 3, entries: [noop] }, 'propose no-op', 'accept'],

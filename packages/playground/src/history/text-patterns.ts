@@ -15,6 +15,9 @@ export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: 
   [/(?:probe|pre-vote): no leader for \d+ ms\?/, 'is the leader alive?'],
   [/(?:probed|pre-vote response): no leader/, 'no leader'],
   [/(?:probed|pre-vote response): (?:a leader lives|leader is alive)/, 'leader is alive'],
+  // The playground's clients only write, so every read is a proposer's search for the leader.
+  [/read \d+: from which index\?/, 'who leads?'],
+  [/read \d+: from index \d+/, 'I lead'],
   [/I am there, and no member|request to join/, 'request to join'],
   [/the change is not done: .*/, 'the change is pending'],
   [/ \((?:chosen below|commit) \d+\)/, ''],

@@ -31,7 +31,7 @@ export const fast: Lesson = {
       when: { a: { cells: [{ at: '5', chosen: 'tea' }] } },
     },
     {
-      text: 'Not always. Node a proposed sugar and node b proposed milk at the same time. Milk has three votes and sugar has two, so neither has four. This is a collision.',
+      text: 'Not always. Node a proposed sugar and node b proposed milk at the same time. Sugar has three votes and milk has two, so neither has four. This is a collision.',
       asks: 'Which value can the leader propose now?',
       answers: ['either', 'only milk', 'only sugar'],
       when: {
@@ -39,29 +39,29 @@ export const fast: Lesson = {
         b: { cells: [{ at: '6', vote: { text: 'milk' } }] },
         c: { cells: [{ at: '6', vote: { text: 'sugar' } }] },
         d: { cells: [{ at: '6', vote: { text: 'milk' } }] },
-        e: { cells: [{ at: '6', vote: { text: 'milk' } }] },
+        e: { cells: [{ at: '6', vote: { text: 'sugar' } }] },
       },
     },
     {
-      text: 'Either, because neither can reach four votes any more. The leader proposes milk at ballot 1.e, where three votes are enough, and moves sugar to the next slot.',
+      text: 'Either, because neither can reach four votes any more. The leader proposes sugar at ballot 1.e, where three votes are enough, and moves milk to the next slot.',
       when: {
         e: {
           cells: [
-            { at: '6', vote: { ballot: '1.e', text: 'milk' } },
-            { at: '7', vote: { text: 'sugar' } },
+            { at: '6', vote: { ballot: '1.e', text: 'sugar' } },
+            { at: '7', vote: { text: 'milk' } },
           ],
         },
       },
       asks: 'What did the collision cost?',
-      answers: ['one more round', 'sugar is lost'],
+      answers: ['one more round', 'milk is lost'],
     },
     {
       text: 'One more round of votes. Fast Paxos is therefore faster only when concurrent proposals are rare.',
       when: {
         e: {
           cells: [
-            { at: '6', chosen: 'milk' },
-            { at: '7', chosen: 'sugar' },
+            { at: '6', chosen: 'sugar' },
+            { at: '7', chosen: 'milk' },
           ],
         },
       },

@@ -12,10 +12,10 @@ export const oneHearsAll: Lesson = {
       { at: 800, do: 'propose', node: 'a', text: 'tea' },
       { at: 1000, do: 'cut', from: 'a', to: 'c' },
       { at: 1000, do: 'cut', from: 'c', to: 'a' },
-      { at: 1100, do: 'propose', node: 'a', text: 'milk' },
+      { at: 1400, do: 'propose', node: 'a', text: 'milk' },
     ],
   },
-  from: 1101,
+  from: 1401,
   captions: [
     {
       text: 'The link between node a and the leader, node c, is cut, but b can reach both. Node a forwarded a client’s request for milk to c, and the message was lost. To node a, the leader appears to have crashed.',
@@ -37,7 +37,7 @@ export const oneHearsAll: Lesson = {
       when: { c: { leading: 'leads', cells: [{ at: '3', vote: { text: 'milk' } }] } },
     },
     {
-      text: 'Through b again. The client has just received the reply. Node a itself receives slot 3 when the link is restored.',
+      text: 'Through b again. The client has just received the reply. Node a also fetches slot 3 from b, so its replica stays current.',
       when: { b: { cells: [{ at: '3', isExecuted: true }] } },
       replied: 'a',
     },
