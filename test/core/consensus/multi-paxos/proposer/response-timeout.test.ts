@@ -21,8 +21,9 @@ test('the timeout doubles until a round trip is measured, up to 3 s', () => {
   expect(timeoutsAfter([4000, 4000, 4000, 4000, 4000])).toEqual([600, 1200, 2400, 3000, 3000]);
 });
 
-test('a lost frame or an outage lengthens the timeout only until the next requests are answered', () => {
-  expect(timeoutsAfter([4, 330, 4, 4, 6500, 4, 4])).toEqual([300, 600, 304, 300, 600, 304, 300]);
+test('a lost frame or an outage does not lengthen the timeout, but a lasting delay does', () => {
+  expect(timeoutsAfter([4, 330, 4, 6500, 4])).toEqual([300, 300, 300, 300, 300]);
+  expect(timeoutsAfter([4, 500, 500, 500, 4, 4, 4])).toEqual([300, 300, 600, 1000, 504, 300, 300]);
 });
 
 test('requests that waited behind others, or for an election, do not lengthen the timeout', () => {

@@ -13,13 +13,15 @@ export interface SendTimes {
  * The time for which a proposer waits for a response, derived from measured round trips.
  *
  * Only a request that was the first to be answered since it was sent can raise the timeout. Any other may have waited in a queue, which
- * `LossDetector` allows for. A response to a resent request measures nothing, because it may answer either copy. It doubles the timeout
- * instead, until a request is answered in time (Karn's algorithm).
+ * `LossDetector` allows for. A response to a resent request measures nothing, because it may answer either copy. One such response after a
+ * measurement indicates a loss. Each further one doubles the timeout, until a round trip is measured (Karn's algorithm).
  */
 export class ResponseTimeout {
   #ms: number;
   /** Requests that were sent before this time cannot raise the timeout. */
   #measuredFrom = Number.NEGATIVE_INFINITY;
+  /** True if a round trip was measured since the last response to a resent request. */
+  #isMeasured = false;
 
   constructor(private readonly minMs: number) {
     this.#ms = minMs;
@@ -35,8 +37,9 @@ export class ResponseTimeout {
     if (neededMs < this.#ms) this.#set((this.#ms + neededMs) / 2);
     else if (firstSentAt >= this.#measuredFrom) {
       if (sentAt === firstSentAt) this.#set(neededMs);
-      else if (elapsedMs >= this.#ms) this.#set(2 * this.#ms);
+      else if (elapsedMs >= this.#ms && !this.#isMeasured) this.#set(2 * this.#ms);
     }
+    this.#isMeasured = sentAt === firstSentAt;
     this.#measuredFrom = now;
   }
 
