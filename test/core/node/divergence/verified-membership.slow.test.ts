@@ -1,4 +1,5 @@
 import { colocated, type Node } from '@synod/core';
+import { always, type NetworkConditions } from '@synod/core/simulation';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { DivergenceDetector } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-detector.js';
 import { DivergenceHandler } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-handler.js';
@@ -75,6 +76,10 @@ describe('two overruled nodes do not outvote the only one with the acknowledged 
     for (const id of ['d', 'e']) world.crash(id);
     // Stall snapshot transfers, so that both repairs overlap.
     const stalled = vi.spyOn(CatchUpServer.prototype, 'send').mockImplementation(() => {});
+    // A node is overruled only while the other agrees with it. A slow link lets both get there before either learns of the other's repair.
+    const slow = (link: NetworkConditions): NetworkConditions => ({ ...link, delay: always(200) });
+    world.network.degradeLinks([['b', 'c']], slow);
+    world.network.degradeLinks([['c', 'b']], slow);
     follow(deployment.node('a').members.change$({ remove: ['d', 'e'] }));
     deployment.deploy(SKIPPING, ['b', 'c']);
     world.runFor(8000);
