@@ -1,3 +1,4 @@
+import { multiPaxos, topology } from '@synod/core';
 import { calm, type Direction } from '@synod/core/simulation';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { expect, test } from 'vitest';
@@ -145,4 +146,45 @@ test('a host that is cut off from the leader delivers its messages while it rene
   await cluster.sleep(ONSET_MS);
   expect(notes).toEqual([host]);
   expect(await running).toBe(2);
+});
+
+class Counter extends DurableActor {
+  state = { total: 0 };
+
+  add() {
+    return ++this.state.total;
+  }
+}
+
+test('a host whose quorum reads succeed through a witness takes no calls while its writes cannot', async () => {
+  const cluster = new ActorCluster(() => durableActors({ actors: { Counter }, protocol: multiPaxos({ reads: 'quorum' }) }), {
+    network: calm,
+    topology: topology({ a: ['*'], b: ['*'], c: ['acceptor'] }),
+  });
+  cluster.start('web');
+  const addFor = async (calls: number, deadline: number): Promise<void> => {
+    for (let i = 0; i < calls; i++) await Promise.all([cluster.actors('web').Counter(`k${i}`, { deadline }).add(), cluster.sleep(150)]);
+  };
+  await addFor(8, 5000);
+  cluster.network.partition(['a'], ['b']);
+  await addFor(12, 5000);
+  await addFor(60, 400);
+  expect(await cluster.actors('web').Counter('k3').add()).toBe(4);
+});
+
+test('a caller that has lost all hosts finds them again within two ticks', async () => {
+  const cluster = new ActorCluster(() => durableActors({ actors: { Counter } }), { network: calm });
+  cluster.start('web');
+  await cluster.actors('web').Counter('k').add();
+  for (const outageMs of [1000, 1130, 1260, 1390]) {
+    const heal = cluster.isolate('web');
+    const calling = cluster
+      .actors('web')
+      .Counter('k', { deadline: outageMs + 200 })
+      .add();
+    await cluster.sleep(outageMs);
+    heal();
+    await calling;
+  }
+  expect(await cluster.actors('web').Counter('k').add()).toBe(6);
 });

@@ -187,6 +187,11 @@ export class HostSession implements Session {
     this.#lastTickAt = now;
   }
 
+  /** True from `onStall` until a write or read makes progress. */
+  get isStalled(): boolean {
+    return this.phase === 'joined' && this.#stalledTicks >= STALL_TICKS - 1;
+  }
+
   #detectStall(): void {
     const { store, replica } = this.context;
     const commands = this.#record?.commands ?? 0;
