@@ -18,6 +18,7 @@ const slowestMs = (calls: readonly RecordedCall[]): number =>
 
 describe.each([
   ['Multi-Paxos', multiPaxos],
+  ['Multi-Paxos with quorum reads', () => multiPaxos({ reads: 'quorum' })],
   ['Fast Paxos', fastPaxos],
 ])('%s', (_, protocol) => {
   const start = async (members: Topology = THREE) => {
