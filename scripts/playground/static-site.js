@@ -37,8 +37,9 @@ const withoutDeprecatedMembers = {
 };
 
 /**
- * A lesson has no worker threads, user actors, plug-ins, injected roles, automatic joining or write verification. Its state has no maps or
- * sets, and it runs no backup, restore, repair or change feed. Only a node with one of these calls the listed exports of each module.
+ * A lesson has no worker threads, user actors, plug-ins, injected roles, joining by address, sampled traces or write verification. Its state
+ * is in memory, and has no maps, sets, codec or migration. It runs no backup, restore, repair, change feed or comparison of states in an old
+ * log format. Only a node with one of these calls the listed exports of each module.
  */
 const UNUSED_IN_LESSONS = {
   'worker-pool': ['WorkerPool'],
@@ -48,6 +49,7 @@ const UNUSED_IN_LESSONS = {
   'injected-actor': ['withInjectedActor'],
   'injected-handlers': ['withInjectedHandlers'],
   'auto-join': ['AutoJoin', 'autoJoin', 'refuseAutoJoin'],
+  'fetch-initial-topology': ['fetchTopology$'],
   'write-verifier': ['WriteVerifier'],
   'collection-view': ['CollectionView'],
   'take-backup': ['takeBackup'],
@@ -55,6 +57,13 @@ const UNUSED_IN_LESSONS = {
   'repair-others': ['repairRequestOf', 'repairInThread$'],
   'resync-log-time': ['resyncLogTime$'],
   'migration-reporter': ['MigrationReporter'],
+  'migration-trial': ['checkDeterministic'],
+  'spilled-log': ['SpilledLog'],
+  'managed-state': ['CustomCodecState'],
+  'trace-sampler': ['TraceSampler'],
+  'entries-state': ['EntriesState'],
+  'state-comparator': ['StateComparator'],
+  'state-comparison': ['compareStates'],
   // Inversify's code for `to(Class)`. Synod's own parts bind only constants and factories.
   InstanceBindingNodeImplementation: ['InstanceBindingNodeImplementation'],
 };
