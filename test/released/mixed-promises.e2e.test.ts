@@ -8,17 +8,22 @@ import { ReleasedBuild } from './released-build.js';
 const CURRENT = { ...core, ...tcp };
 type Synod = typeof CURRENT;
 
-const build = ReleasedBuild.of('ad6dedc4');
-const packages = ['core', 'transport-tcp'].map((name) => build.url(`packages/${name}/dist/index.js`));
-const RELEASE_0_12: Synod = Object.assign({}, ...(await Promise.all(packages.map(({ href }) => import(href)))));
+const load = async (build: ReleasedBuild): Promise<Synod> => {
+  const packages = ['core', 'transport-tcp'].map((name) => build.url(`packages/${name}/dist/index.js`));
+  return Object.assign({}, ...(await Promise.all(packages.map(({ href }) => import(href)))));
+};
+const RELEASE_0_12 = await load(ReleasedBuild.of('ad6dedc4'));
+/** The last release that refuses a message with an appended field. */
+const RELEASE_0_3 = await load(ReleasedBuild.of('3ac3ade5'));
 
 const REPLICA = ['proposer', 'leader', 'acceptor', 'learner'] as const;
 const WRITES = 30;
 
 test.each([
-  { candidate: CURRENT, witness: RELEASE_0_12, old: 'witness' },
-  { candidate: RELEASE_0_12, witness: CURRENT, old: 'candidate' },
-])('a candidate recovers a promise of several windows from a witness, if the $old runs 0.12', async ({ candidate, witness }) => {
+  { candidate: CURRENT, witness: RELEASE_0_12, old: 'witness runs 0.12' },
+  { candidate: CURRENT, witness: RELEASE_0_3, old: 'witness runs 0.3' },
+  { candidate: RELEASE_0_12, witness: CURRENT, old: 'candidate runs 0.12' },
+])('a candidate recovers a promise of several windows from a witness, if the $old', async ({ candidate, witness }) => {
   const peers = await freePeers();
   const start = async (synod: Synod, self: 'a' | 'b' | 'c', storage = new synod.MemoryStorage()) => {
     const bytes = synod.replicated({

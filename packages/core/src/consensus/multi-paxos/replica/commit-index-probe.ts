@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
+import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import { Kind } from '../messages/kinds.js';
 import type { CatchUpRequest, CatchUpResponse, MultiPaxosMessage, SnapshotOffer } from '../messages.js';
@@ -13,7 +14,7 @@ interface ProbeDependencies {
   readonly context: ActorContext;
   readonly effects: Effects<MultiPaxosMessage>;
   readonly membershipView: Pick<MembershipView, 'catchUpSources'>;
-  readonly replica: Pick<Replica, 'next'>;
+  readonly replica: Pick<Replica, 'next' | 'format'>;
   readonly catchUp: Pick<CatchUpClient, 'commit' | 'learnCommit' | 'requestSoon'>;
   readonly demand: Pick<ReplicaRetentionPolicy, 'isDormant' | 'hasDecidedLocally'>;
   readonly batcher: { flush(): void };
@@ -100,7 +101,9 @@ export class CommitIndexProbe {
     const next = repeated ?? Math.max(catchUp.commit, replica.next, 1) - 1;
     this.#nonce ??= context.random.uint32();
     this.#pending.set(peer.node, next);
-    effects.send(peer, { kind: Kind.catchUpRequest, next, nonce: this.#nonce });
+    // In a log of an old format, a peer may refuse a request with a nonce.
+    const isOldLog = replica.next > 0 && !impliesCapability(replica.format, 'appendedFields');
+    effects.send(peer, { kind: Kind.catchUpRequest, next, nonce: isOldLog ? undefined : this.#nonce });
   }
 
   /** The only replica of a group needs no answer, and neither does one whose own node has decided entries as leader. */
