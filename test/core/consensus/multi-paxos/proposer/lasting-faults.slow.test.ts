@@ -1,4 +1,5 @@
 import { colocated, multiPaxos, type Topology, topology } from '@synod/core';
+import { always } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { costlyCounter, type Invoke, LoadedCluster, type RecordedCall } from '../../../../support/loaded-cluster.js';
@@ -73,6 +74,27 @@ describe.each([
     cluster.network.sever([['a', 'b']]);
     await cluster.runAsync(1000);
     await offer('b', 1, (node, part) => node.of(part).add({ costMs: 0 }), 20);
+    await offer('b', 6, writeOrRead, 20);
+    await cluster.drain();
+    expect([cluster.failuresByCode(), cluster.leader()]).toEqual([{}, 'a']);
+  });
+
+  test('commands leave a relay that cannot reach the leader either, although it serves reads', async () => {
+    const { cluster, offer } = await start(colocated(['a', 'b', 'c', 'd', 'e']));
+    await offer('b', 0.5);
+    cluster.network.sever([
+      ['b', 'a'],
+      ['c', 'a'],
+    ]);
+    // The first answer to b's probe comes from c.
+    cluster.network.degradeLinks(
+      [
+        ['d', 'b'],
+        ['e', 'b'],
+      ],
+      (link) => ({ ...link, delay: always(3) }),
+    );
+    await offer('c', 1);
     await offer('b', 6, writeOrRead, 20);
     await cluster.drain();
     expect([cluster.failuresByCode(), cluster.leader()]).toEqual([{}, 'a']);

@@ -97,7 +97,7 @@ test('the first node that answers a probe becomes the relay, and the next is the
   expect([hint.onHint('C', 'E'), hint.onHint('C', 'B'), hint.confirmedRelay]).toEqual([true, false, 'E']);
   clock.now += 350;
   hint.suspectLeader();
-  // E may hear the leader without reaching it, and so must not regain the turn by answering first.
+  // E may receive from the leader without reaching it, and so must not regain the turn by answering first.
   expect([hint.onHint('C', 'E'), hint.relay]).toEqual([false, 'B']);
 });
 

@@ -23,7 +23,7 @@ export interface PendingRequests {
   isOverdue(now: number, sentSince?: number): boolean;
   /** True if some request would be overdue, were it not allowed more time for its transfer. */
   isStalled?(now: number): boolean;
-  /** True if neither a request nor its resend was answered, nor any other of this kind. */
+  /** True if the target seems to answer no request of this kind, although it may answer others. */
   isStarved?(now: number): boolean;
   resendOverdue(now: number): void;
   /** Resends the requests at once, because another node leads. */
