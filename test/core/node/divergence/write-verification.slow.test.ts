@@ -290,45 +290,47 @@ const UNCONTRADICTED_DONOR_SEED = 620;
 /** A seed at which the last node with the old program wins two ties, because the others copy it at different slots. */
 const REPEATED_TIE_SEED = 580;
 
-const REGRESSION_SEEDS = [
-  ...DISPUTED_COPY_SEEDS,
-  DISPUTED_STOP_SEED,
-  ...STRANDED_MAJORITY_SEEDS,
-  UNCONTRADICTED_DONOR_SEED,
-  REPEATED_TIE_SEED,
-];
+const REGRESSION_SEEDS = [...DISPUTED_COPY_SEEDS, DISPUTED_STOP_SEED, ...STRANDED_MAJORITY_SEEDS, UNCONTRADICTED_DONOR_SEED];
+
+/** Runs the deployment that `seed` draws, and expects that it loses no write. Returns true if some node has lost more than one tie. */
+const deployWithOutages = (seed: number, networkSeed = seed): boolean => {
+  const random = new SeededRandom(seed);
+  const ids = seed % 2 === 0 ? [...IDS, 'd', 'e'] : IDS;
+  const deployment = new Deployment(networkSeed, colocated(ids));
+  const { world } = deployment;
+  const submitSome = (id: string, count: number): void => deployment.submit(id, () => count > 1 && submitSome(id, count - 1));
+  const runUnderLoad = (ms: number): void => {
+    for (const id of world.up) submitSome(id, 6);
+    world.runFor(ms);
+  };
+  const firstChangedStep = random.below(8);
+  for (let step = 0; step < 12; step++) {
+    runUnderLoad([1, 3, 8, 30, 400, 1500][random.below(6)] as number);
+    runUnderLoad(random.below(8));
+    const id = ids[random.below(ids.length)] as string;
+    if (world.up.includes(id)) deployment.stopGracefully(id);
+    else deployment.deploy(step < firstChangedStep ? ORIGINAL : CHANGED, [id]);
+  }
+  for (const id of world.up) deployment.stopGracefully(id);
+  // A node that stops with REPLAY_DIFFERS gets the other program.
+  for (const program of [CHANGED, ORIGINAL, CHANGED]) {
+    const stopped = ids.filter((id) => !world.up.includes(id));
+    deployment.deploy(program, stopped);
+    world.runFor(2000);
+  }
+  const missing = deployment.missing();
+  expect(missing.flat()).toEqual([]);
+  expect(missing.length).toBeGreaterThan(ids.length / 2);
+  return deployment.logged.filter((line) => line.includes('all diverged from each other')).length >= ids.length;
+};
 
 test.each([...new Set([...REGRESSION_SEEDS, ...seeds(10, 1000)])])(
   'a rolling deployment of a changed program, with outages, loses no acknowledged write: seed %i',
-  (seed) => {
-    const random = new SeededRandom(seed);
-    const ids = seed % 2 === 0 ? [...IDS, 'd', 'e'] : IDS;
-    const deployment = new Deployment(seed, colocated(ids));
-    const { world } = deployment;
-    const submitSome = (id: string, count: number): void => deployment.submit(id, () => count > 1 && submitSome(id, count - 1));
-    const runUnderLoad = (ms: number): void => {
-      for (const id of world.up) submitSome(id, 6);
-      world.runFor(ms);
-    };
-    const firstChangedStep = random.below(8);
-    for (let step = 0; step < 12; step++) {
-      runUnderLoad([1, 3, 8, 30, 400, 1500][random.below(6)] as number);
-      runUnderLoad(random.below(8));
-      const id = ids[random.below(ids.length)] as string;
-      if (world.up.includes(id)) deployment.stopGracefully(id);
-      else deployment.deploy(step < firstChangedStep ? ORIGINAL : CHANGED, [id]);
-    }
-    for (const id of world.up) deployment.stopGracefully(id);
-    // A node that stops with REPLAY_DIFFERS gets the other program.
-    for (const program of [CHANGED, ORIGINAL, CHANGED]) {
-      const stopped = ids.filter((id) => !world.up.includes(id));
-      deployment.deploy(program, stopped);
-      world.runFor(2000);
-    }
-    const missing = deployment.missing();
-    expect(missing.flat()).toEqual([]);
-    expect(missing.length).toBeGreaterThan(ids.length / 2);
-    const lostTies = deployment.logged.filter((line) => line.includes('all diverged from each other'));
-    if (seed === REPEATED_TIE_SEED) expect(lostTies.length).toBeGreaterThanOrEqual(ids.length);
-  },
+  (seed) => void deployWithOutages(seed),
 );
+
+test('a rolling deployment loses no acknowledged write if one node wins two ties', () => {
+  // The second tie depends on the delays, and occurs with about a quarter of their seeds.
+  const networkSeeds = Array.from({ length: 30 }, (_, i) => REPEATED_TIE_SEED + i);
+  expect(networkSeeds.some((networkSeed) => deployWithOutages(REPEATED_TIE_SEED, networkSeed))).toBe(true);
+});
