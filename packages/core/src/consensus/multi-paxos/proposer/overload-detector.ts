@@ -21,6 +21,9 @@ export class OverloadDetector {
   /** The longest timeout in ms that was not enough. No estimate applies to calls with a longer one. */
   #missedTimeoutMs = 0;
 
+  /** `repliedAt` returns the time of the group's last reply. */
+  constructor(private readonly repliedAt: () => number) {}
+
   onQueueStatus({ waitMs }: QueueStatus, now: number): void {
     this.#waitMs = waitMs;
     this.#statusAt = now;
@@ -36,8 +39,8 @@ export class OverloadDetector {
   }
 
   /** Records calls that have failed for lack of time. Returns false if the group has been silent, and so is unavailable instead. */
-  onMissed(calls: readonly CommandCall[], repliedAt: number, now: number): boolean {
-    if (now >= Math.max(repliedAt, this.#statusAt) + STATUS_TTL_MS) return false;
+  onMissed(calls: readonly CommandCall[], now: number): boolean {
+    if (now >= Math.max(this.repliedAt(), this.#statusAt) + STATUS_TTL_MS) return false;
     if (!this.isOverloaded(now)) this.#missedTimeoutMs = 0;
     for (const call of calls) {
       if (timeoutOf(call) < this.#missedTimeoutMs) continue;
