@@ -97,8 +97,10 @@ test("the guide's program keeps its data through edits, grows to three nodes, an
   await expectCleanStop(second, 'SIGINT');
   expect(readFileSync(pathOf('guests.txt'), 'utf8')).toBe('ada was here\n');
 
-  writeFileSync(pathOf('cluster.env'), onFreePorts(blockWith(GUIDE, 'SYNOD_PEERS=')));
-  const startMember = (id: string) => run(['--env-file=cluster.env', 'server.mjs'], { SYNOD_NODE: id, PORT: `${cluster.clientPort(id)}` });
+  const variables = onFreePorts(blockWith(GUIDE, 'SYNOD_PEERS='));
+  for (const id of NODES)
+    writeFileSync(pathOf(`${id}.env`), variables.replace('NODE=a', `NODE=${id}`).replace('PORT=8001', `PORT=${cluster.clientPort(id)}`));
+  const startMember = (id: string) => run([`--env-file=${id}.env`, 'server.mjs'], { PORT: undefined });
   expect(await startMember('a').ending()).toEqual([2, expect.stringContaining('CHANGED_ACCEPTORS')]);
   rmSync(pathOf('.synod'), { recursive: true });
   const nodes = NODES.map(startMember);
@@ -123,5 +125,10 @@ test("the guide's program keeps its data through edits, grows to three nodes, an
   await write();
   const survivors = nodes.filter((node) => node !== leader);
   await Promise.all(survivors.map((node) => node.prints(`the total is now ${total}\n`)));
+
+  await save('load', blockWith(GUIDE, 'await fetch(').replace(':8003', `:${cluster.clientPort(follower)}`));
+  const load = run(['load.mjs']);
+  await load.prints(/(total: \d+, leader: \w+\nvisits: \d+\n){2}/);
+  await load.kill('SIGINT');
   await Promise.all(survivors.map((node) => expectCleanStop(node, 'SIGINT')));
 });

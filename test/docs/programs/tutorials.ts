@@ -13,6 +13,7 @@ const PLACE = "import { places } from '../../docs/addresses.js';\nconst place = 
 const GETTING_STARTED: readonly Program[] = [
   { replace: { 'await runNode(': 'export const run = () => runNode(' } },
   { replace: { 'const book =': 'export const parts = async () => {\nconst book =', 'export const guestBook =': 'return' }, after: '};' },
+  { replace: { 'while (true)': 'export const run = async () => {\nwhile (true)' }, after: '};' },
 ];
 
 const [DEPLOYMENT = '', NATS_TRANSPORT = ''] = filesOf('docs/guide/swap-the-transport.md');
