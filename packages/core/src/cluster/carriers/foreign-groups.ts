@@ -26,6 +26,15 @@ const parse = (advertised: string): readonly GroupPlacement[] =>
     .filter((names) => names.every(isPlainName))
     .map(([name = '', ...members]) => ({ name, members }));
 
+/**
+ * Returns the groups that a client listed among its `addresses`, or undefined if it listed none, as clients before 0.13 do. Their servers
+ * ignore a client's list.
+ */
+export const groupsOfClient = (addresses: readonly PeerAddress[]): ReadonlySet<string> | undefined => {
+  const advertised = addresses.find((address) => address.node === GROUPS)?.at;
+  return advertised ? new Set(parse(advertised).map(({ name }) => name)) : undefined;
+};
+
 /** Returns the peers' groups in the form in which they are persisted, so that they stay known while these peers are down. */
 export const storedForeignGroups = (peers: PeerTable): readonly AdvertisedGroups[] =>
   peers.all('foreignGroups').flatMap(([node, groups]) => (groups.length > 0 ? { node, groups: encode(groups) } : []));

@@ -1,10 +1,11 @@
 import { isNewer, type Membership } from '../../replication/log/membership.js';
 import type { GroupPlacement } from '../messages/catalog.js';
-import type { GroupMembers } from '../messages/directory.js';
+import { activeMembersOf, type GroupMembers } from '../messages/directory.js';
 
 /** Tracks which nodes are members of each group, as far as this node knows. */
 export class GroupMemberIndex {
   readonly #changed = new Map<string, GroupMembers>();
+  #changedMemberships: readonly GroupMembers[] = [];
   #members: ReadonlySet<string>;
 
   /** `founders` are the cluster's initial nodes. `groups` are this node's groups, each with its initial members. */
@@ -15,9 +16,9 @@ export class GroupMemberIndex {
     this.#members = new Set(founders);
   }
 
-  /** The latest known membership of each group that has been reconfigured since the cluster was created. */
+  /** The latest known membership of each group that has been reconfigured since the cluster was created. Each change replaces the array. */
   get changedMemberships(): readonly GroupMembers[] {
-    return [...this.#changed.values()];
+    return this.#changedMemberships;
   }
 
   /** All nodes that are members of some group, including outgoing members while a membership change is in progress. */
@@ -54,6 +55,7 @@ export class GroupMemberIndex {
     const known = this.#changed.get(update.group);
     if (!this.groups.has(update.group) || (known !== undefined && !isNewer(update.membership, known.membership))) return false;
     this.#changed.set(update.group, update);
+    this.#changedMemberships = [...this.#changed.values()];
     this.#members = new Set([...this.groups].flatMap(([group, initialMembers]) => this.#neededNodes(group, initialMembers)));
     return true;
   }
@@ -64,14 +66,7 @@ export class GroupMemberIndex {
   }
 }
 
-/**
- * Returns the nodes that a group needs: the members of its newest configuration and, until that membership change is complete, those of the
- * previous one.
- */
-const neededBy = ({ newest, before, settled }: Membership): readonly string[] => {
-  const earlier = settled.era === newest.era ? [] : (before?.members ?? []);
-  return [...newest.members, ...earlier].map(({ node }) => node);
-};
+const neededBy = (membership: Membership): readonly string[] => activeMembersOf(membership).map(({ node }) => node);
 
 /** Returns the cluster's members, given its founders and the groups whose membership has changed. */
 export const membersOf = (founders: readonly string[], changed: readonly GroupMembers[]): readonly string[] =>

@@ -4,6 +4,7 @@ import type { Effects } from '../../actor/effect.js';
 import type { Role } from '../../actor/role-to-actor.js';
 import type { NodeHeartbeatTimeout } from '../../wiring/protocol.js';
 import { type BusyState, FAILURE_DETECTOR, type HeartbeatMessage, type HeartbeatTimer } from '../messages/heartbeat.js';
+import type { ReadReplicas } from '../peers/read-replicas.js';
 
 /**
  * Interval in ms between heartbeats while some node has work. Applies to peers that send heartbeats too; the others get them less often.
@@ -22,6 +23,8 @@ const MAX_HEARTBEAT_INTERVAL_MS = 5000;
  * presumably no longer a member.
  */
 const EVICT_AFTER_MS = 600_000;
+/** Max interval in ms between the heartbeats of two idle read replicas, which must not forget each other. */
+const MAX_IDLE_REPLICA_INTERVAL_MS = EVICT_AFTER_MS / 2;
 
 interface PeerState {
   /** The last heartbeat received from the peer. */
@@ -50,7 +53,8 @@ export const aliveUntil = (at: number, extensionMs: number, busySince: number): 
  * groups can thus know that their leader's node is alive, without messages of their own.
  *
  * Each heartbeat wakes a CPU, so they are infrequent while all nodes are idle. The first node that becomes busy notifies the others, and
- * from then on expects heartbeats at the normal rate, so a node that died unnoticed is soon detected.
+ * from then on expects heartbeats at the normal rate, so a node that died unnoticed is soon detected. Between two idle read replicas,
+ * heartbeats are rarer still (`ReadReplicas`).
  */
 export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> {
   readonly #peers = new Map<string, PeerState>();
@@ -76,6 +80,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     private readonly listeners: readonly Address[],
     /** The nodes that founded a group alone. After losing its data, such a node listens only briefly for calls (`FoundingGuard`). */
     private readonly loneFounders: ReadonlySet<string>,
+    private readonly readReplicas: ReadReplicas,
     /** Called whenever the peers' liveness may have changed, such as after a heartbeat arrived or the heartbeat timer fired. */
     private readonly onChange: () => void = () => {},
   ) {
@@ -227,13 +232,21 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     peer.pause = isResponsive ? this.#intervalMs : Math.min(2 * peer.pause, maxPause);
     // Make the next heartbeat due half an interval early, so that it is not missed if the heartbeat timer fires early.
     peer.due = now + peer.pause - this.#intervalMs / 2;
+    const pause = isResponsive ? this.#intervalFor(node) : this.#intervalMs;
+    // A longer pause spans several timers, so the last one may fire a whole interval after the heartbeat is due.
+    if (pause > this.#intervalMs) peer.due = now + pause - this.#intervalMs;
     this.effects.send(this.context.address(FAILURE_DETECTOR, node), {
       kind: 'nodeHeartbeat',
       incarnation: this.#incarnation,
-      pause: this.#intervalMs,
+      pause,
       busy: this.#busyState,
       slowSyncMs: this.context.slowSyncMs?.(this.context.self.node) || undefined,
     });
+  }
+
+  #intervalFor(node: string): number {
+    if (this.#intervalMs === HEARTBEAT_INTERVAL_MS) return this.#intervalMs;
+    return Math.min(this.#intervalMs * this.readReplicas.intervalFactorFor(node), MAX_IDLE_REPLICA_INTERVAL_MS);
   }
 
   #notifySilent(node: string, at: number): void {

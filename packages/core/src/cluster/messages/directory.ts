@@ -2,7 +2,7 @@ import type { CheckpointDurable } from '../../consensus/eager-checkpointer.js';
 import { ascii, flag, index, list, message, oneOf, structure, text, trailing } from '../../encoding/field-codecs.js';
 import { hash32 } from '../../encoding/hash32.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
-import { type Membership, membershipField } from '../../replication/log/membership.js';
+import { type Member, type Membership, membershipField } from '../../replication/log/membership.js';
 import { type GroupWire, kindsOf } from '../../transport/frame-codec.js';
 import { isPlainName } from '../../wiring/name-validation.js';
 import type { Topology } from '../../wiring/topology.js';
@@ -65,7 +65,7 @@ export interface Gossip extends GossipState {
   readonly kind: 'gossip';
   /**
    * Whether the recipient should reply with its own gossip. `again` requests a reply after the previous request went unanswered, possibly
-   * because the reply went to the sender's old address.
+   * because the reply went to the sender's old address. With `nothing`, `groups` may be any subset of the sender's memberships.
    */
   readonly ask: 'nothing' | 'answer' | 'again';
 }
@@ -116,6 +116,11 @@ export interface GossipTimer {
   readonly kind: 'gossipTimer';
 }
 
+/** Local: the changed memberships have been sent, and the gossip of all memberships is due. */
+export interface FullGossipTimer {
+  readonly kind: 'fullGossipTimer';
+}
+
 /** Local: reports whether the transport can reach a node at its current address. */
 export interface PeerReachabilityUpdate {
   readonly kind: 'reachabilityUpdate';
@@ -145,6 +150,7 @@ export type DirectoryMessage =
   | PeerReachabilityUpdate
   | AddressProbeResult
   | GossipTimer
+  | FullGossipTimer
   | CheckpointDurable;
 
 const news = {
@@ -184,6 +190,10 @@ export const NODES_WIRE: GroupWire = {
 
 export const foundersOf = (topology: Pick<Topology, 'nodes' | 'roles'>): readonly Founder[] =>
   topology.nodes.map((node) => ({ node, roles: topology.roles(node) }));
+
+/** Returns the members of a group's newest configuration and, until that membership change is complete, those of the previous one. */
+export const activeMembersOf = ({ newest, before, settled }: Membership): readonly Member[] =>
+  settled.era === newest.era ? newest.members : [...newest.members, ...(before?.members ?? [])];
 
 /** Validates an address received from another node: the node name must be valid, and the address not empty. */
 export const isPeerAddress = ({ node, at }: PeerAddress): boolean => isPlainName(node) && at !== '';

@@ -14,6 +14,7 @@ import { HEARTBEAT_WIRE } from '../../cluster/messages/heartbeat.js';
 import { MISSING_GROUPS } from '../../cluster/messages/missing-groups.js';
 import { NODE_METADATA, type ReportMemory } from '../../cluster/messages/node-metadata.js';
 import { codecOf } from '../../cluster/network/frame-router.js';
+import type { ReadReplicas } from '../../cluster/peers/read-replicas.js';
 import type { ObservedGauges } from '../../status/log-gauges.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { FrameCodec } from '../../transport/frame-codec.js';
@@ -74,11 +75,13 @@ export const directoryContextOf = (
   { configuredIdentity, identity, groups }: StartupContext,
   { toldBy }: InitialTopology,
   clusterIdentity: ClusterIdentity,
+  readReplicas: ReadReplicas,
 ): DirectoryContext => ({
   topology: identity.topology,
   given: configuredIdentity.topology.nodes,
   joinedThrough: toldBy,
   groups: new Map(groups.map(({ group, topology }) => [group.name, topology.nodes])),
+  readReplicas,
   takesPart: isMemberOrJoining(identity),
   joined: configuredIdentity.join !== undefined,
   dataReport: (requester, isAdvertised) => clusterIdentity.dataReportFor(requester, isAdvertised),
