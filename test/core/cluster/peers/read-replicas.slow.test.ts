@@ -4,7 +4,7 @@ import { FailureDetector } from '../../../../packages/core/src/cluster/failure-d
 import { counters } from '../../../support/counters.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
-const REPLICA = ['proposer', 'learner'];
+const REPLICA = ['proposer', 'learner'] as const;
 const REPLICAS = ['r0', 'r1', 'r2', 'r3', 'r4'];
 /** A heartbeat that is older than this marks its sender as down. */
 const MAX_AGE_MS = 350;
