@@ -1,7 +1,7 @@
 /** Upper bound in ms for the timeout. */
 const MAX_TIMEOUT_MS = 3000;
 /** The timeout is this multiple of the round trip. */
-const ROUND_TRIP_FACTOR = 2;
+const ROUND_TRIP_FACTOR = 1.5;
 
 /** When a request was first and last sent. The two are equal if it was sent once. */
 export interface SendTimes {
@@ -34,12 +34,14 @@ export class ResponseTimeout {
   onResponse({ firstSentAt, sentAt }: SendTimes, now: number): void {
     const elapsedMs = now - firstSentAt;
     const neededMs = ROUND_TRIP_FACTOR * elapsedMs;
+    // A request may also be resent early, to a new leader. A response within the timeout then bounds the round trip.
+    const isMeasured = sentAt === firstSentAt || elapsedMs < this.#ms;
     if (neededMs < this.#ms) this.#set((this.#ms + neededMs) / 2);
     else if (firstSentAt >= this.#measuredFrom) {
       if (sentAt === firstSentAt) this.#set(neededMs);
-      else if (elapsedMs >= this.#ms && !this.#isMeasured) this.#set(2 * this.#ms);
+      else if (!isMeasured && !this.#isMeasured) this.#set(2 * this.#ms);
     }
-    this.#isMeasured = sentAt === firstSentAt;
+    this.#isMeasured = isMeasured;
     this.#measuredFrom = now;
   }
 
