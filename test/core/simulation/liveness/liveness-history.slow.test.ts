@@ -11,6 +11,7 @@ import {
   simulate,
   simulateAsync,
 } from '@synod/core/simulation';
+import { fastPaxos } from '@synod/fast-paxos';
 import { logStorage } from '@synod/storage-file/log';
 import { expect, test } from 'vitest';
 
@@ -70,6 +71,24 @@ test.each([
 ] as const)('with a flapping %s, the exclusion is %s', (victim, exclusion) => {
   const scenario = { condition: 'flapping', conditionMs: 200, victim, event: 'restart follower' } as const;
   expect(simulate(optionsOf({ scenario })).liveness?.exclusion).toBe(exclusion);
+});
+
+test('under Fast Paxos, members that reach only the leader send it their commands, and cause no new ballots', () => {
+  const { verdict, operations, liveness } = simulate({
+    ...optionsOf({ scenario: { condition: 'quorum loss', victim: 'follower', event: 'restart follower', callsPerSecond: 4 } }),
+    topology: colocated(['a', 'b', 'c', 'd', 'e']),
+    group: ({ recorder }) =>
+      group(
+        'list',
+        fastPaxos(),
+        stateMachine(() => new RecordingMachine(recorder)),
+      ),
+  });
+  expect(verdict).toEqual({ verdict: 'passed' });
+  const onsetMs = Number.parseInt(liveness?.timeline.find((line) => line.includes('quorum loss')) ?? '', 10);
+  const steady = operations.filter(({ id, invokedAt }) => id.startsWith('call') && invokedAt > onsetMs + 2500);
+  expect(steady.length).toBeGreaterThan(100);
+  expect(steady.filter(({ invokedAt, answeredAt = Number.POSITIVE_INFINITY }) => answeredAt - invokedAt > 250)).toEqual([]);
 });
 
 test('the safety checks stay on', () => {

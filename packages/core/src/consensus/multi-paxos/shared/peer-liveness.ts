@@ -25,3 +25,13 @@ export const withoutDownNodes = (context: LivenessContext, nodes: readonly strin
   const remaining = nodes.filter((node) => !isKnownDown(context, node));
   return remaining.length > 0 ? remaining : nodes;
 };
+
+/**
+ * Like `withoutDownNodes`, but may return none. If this node is one of `nodes` and receives the heartbeats of another, it also leaves out
+ * the nodes that have sent none since it started.
+ */
+export const withoutUnreachableNodes = (context: LivenessContext, nodes: readonly string[]): readonly string[] => {
+  const { node: self } = context.self;
+  const expectsHeartbeats = nodes.includes(self) && nodes.some((node) => node !== self && isNodeAlive(context, node));
+  return nodes.filter((node) => (expectsHeartbeats ? isNodeAlive(context, node) : !isKnownDown(context, node)));
+};
