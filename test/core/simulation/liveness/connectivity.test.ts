@@ -21,6 +21,15 @@ test('a caller must be served through one member, but not through two, a witness
   expect(served('a')).toBe('ab');
 });
 
+test('a node needs a link if no quorum remains without it', () => {
+  const { connectivity } = cluster('ac ca');
+  expect([connectivity.needsLink('a', 'b'), connectivity.needsLink('b', 'a'), connectivity.needsLink('a', 'w')]).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
+
 test('a link counts only if both directions work', () => {
   const { connectivity, served, restore } = cluster('ba bc');
   expect(served('a')).toBe('acw');

@@ -68,6 +68,12 @@ test('a failed or unanswered call is a breach although a later one succeeds, unl
   expect(check(calls, { periods: [period('onset', 1000, ['a'], { transitionMs: 5000, steadyMs: 500 })] })).toEqual([]);
 });
 
+test('a pause of the caller between a failure and a success does not extend the gap', () => {
+  const periods = [period('onset', 1000, ['a'], { transitionMs: 8000, steadyMs: 500 })];
+  expect(check([call(1500, 5000, FAILED), call(15_000, 100)], { periods })).toEqual([]);
+  expect(check([call(1500, 5000, FAILED), call(7000, 5000, FAILED), call(15_000, 100)], { periods })).toEqual([[10_500, 8000]]);
+});
+
 test('each loss that overlaps a call extends its bound, except a loss on the link of another client', () => {
   const loss = (startMs: number) => ({ startMs, endMs: startMs + 100, allowanceMs: 400 });
   const losses = [loss(5800), loss(5950), loss(6500), { ...loss(6600), caller: 'b' }, loss(7500)];
@@ -87,7 +93,7 @@ test('a call after the last checked start only ends gaps', () => {
 });
 
 test('the description of a gap gives the reason why its call failed', () => {
-  expect(describeBreaches(breachesOf([call(6000, 100, FAILED), call(6900, 100)]))).toEqual([
+  expect(describeBreaches(breachesOf([call(6000, 950, FAILED), call(6900, 100)]))).toEqual([
     expect.stringContaining('at 6000 ms failed (UNKNOWN_OUTCOME: late) and had a gap of 1000 ms'),
   ]);
 });

@@ -34,6 +34,11 @@ export class Connectivity {
     return this.candidates.filter((node) => node !== lost && this.layout.isQuorum(peersOf(node)));
   }
 
+  /** Returns true if `node` exchanges frames with a quorum only through its link to `peer`. */
+  needsLink(node: string, peer: string): boolean {
+    return this.possibleLeaders().includes(node) && !this.possibleLeaders(peer).includes(node);
+  }
+
   /**
    * Returns true if `caller` reaches `leader` directly, or through one member that forwards calls. If that node cannot lead, any node that
    * can takes its place, so that a cluster without a leader excuses no caller.

@@ -18,6 +18,8 @@ export class FaultInjector {
   readonly losses: Loss[] = [];
   /** Each time that a node took office, in order. */
   readonly elections: { readonly node: string; readonly atMs: number }[] = [];
+  /** Each reported reset of a link that the leader needed for its quorum. Its peers cannot distinguish that from the leader's exit. */
+  readonly leaderDisconnections: { readonly node: string; readonly atMs: number }[] = [];
   /** The nodes under whose leadership the bounds are not guaranteed. */
   readonly excludedLeaders = new Map<string, Exclusion>();
   /** The round trip that is added to the links of some nodes. */
@@ -98,6 +100,9 @@ export class FaultInjector {
     const loss = { startMs: scheduler.now(), endMs: scheduler.now() + durationMs, allowanceMs: this.allowances.electionMs };
     this.losses.push(members.includes(peer) ? loss : { ...loss, caller: peer });
     if (!this.scenario.reportsDisconnects) return;
+    const { leader } = this;
+    if ((leader === member || leader === peer) && this.connectivity.needsLink(leader, leader === member ? peer : member))
+      this.leaderDisconnections.push({ node: leader, atMs: scheduler.now() });
     network.reportDisconnected(member, peer);
     network.reportDisconnected(peer, member);
   }

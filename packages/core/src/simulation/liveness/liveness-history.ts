@@ -264,10 +264,24 @@ export class LivenessHistory<Client> {
     return leaders.map((node) => excludedLeaders.get(node)).find((exclusion) => exclusion !== undefined);
   }
 
+  /** A reset that cut the leader from its quorum counts as an event, like a crash, if another node then took over. */
+  #failoversAfterResets(): readonly Period[] {
+    const { leaderDisconnections, elections } = this.#faults;
+    return leaderDisconnections.flatMap(({ node, atMs }) => {
+      const period = this.#periods.findLast(({ startMs }) => startMs <= atMs);
+      const next = elections.find((election) => election.atMs > atMs);
+      const isFailover = next !== undefined && next.node !== node && next.atMs < atMs + this.#bounds(0, 0).transitionMs;
+      return period !== undefined && isFailover
+        ? [{ ...period, name: `the disconnection of ${node}`, startMs: atMs, crashed: undefined }]
+        : [];
+    });
+  }
+
   #check(lastStartMs: number): void {
     const { world } = this;
     const calls = this.#calls.map((index) => this.clients.operations[index] as Operation);
-    const [periods, { losses }] = [this.#periods, this.#faults];
+    const periods = [...this.#periods, ...this.#failoversAfterResets()].sort((a, b) => a.startMs - b.startMs);
+    const { losses } = this.#faults;
     const { checkedCalls, breaches } = findBreaches({
       calls,
       periods,

@@ -86,13 +86,16 @@ export const findBreaches = (record: ServiceRecord): { readonly checkedCalls: nu
 };
 
 const gapsOf = ({ calls, endMs }: ServiceRecord): readonly { readonly call: Operation; readonly gapEndMs: number }[] => {
-  const nextSuccessMs = new Map<string, number>();
+  const next = new Map<string, { readonly call: Operation; readonly gapEndMs: number }>();
   const gaps = calls.toReversed().map((call) => {
     const { node, op, outcome, answeredAt = endMs } = call;
     const stream = `${node} ${op}`;
-    const gapEndMs = Math.min(nextSuccessMs.get(stream) ?? endMs, outcome === 'done' ? answeredAt : endMs);
-    nextSuccessMs.set(stream, gapEndMs);
-    return { call, gapEndMs };
+    const later = next.get(stream);
+    // If the caller pauses after a failure, and its next call succeeds, it could have been served at any time in between.
+    const endsWithAnswer = outcome === 'done' || (later?.call.outcome === 'done' && later.call.invokedAt > answeredAt);
+    const gap = { call, gapEndMs: Math.min(later?.gapEndMs ?? endMs, endsWithAnswer ? answeredAt : endMs) };
+    next.set(stream, gap);
+    return gap;
   });
   return gaps.reverse();
 };
