@@ -4,8 +4,9 @@ import { retryIfBlocked } from '@synod/core/storage';
 import { NodeDisk } from '@synod/storage-file';
 import { lastValueFrom } from 'rxjs';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { NodeFile } from '../../packages/storage-file/src/node-file.js';
 import { directory } from '../support/machine.js';
-import { simulatePlatform, simulateVirusScanner, systemError } from '../support/other-platforms.js';
+import { simulatePlatform, simulateStatWithoutDevice, simulateVirusScanner, systemError } from '../support/other-platforms.js';
 
 const diskWithDraft = async (): Promise<NodeDisk> => {
   const disk = new NodeDisk(await directory());
@@ -24,7 +25,15 @@ test('on Windows, a blocked rename and a blocked deletion are repeated', async (
   expect([...blocked]).toEqual(['rename', 'unlink']);
 });
 
-test('on Linux, the same error is final', async () => {
+test('a file does not count as moved if `stat` and `fstat` report different devices', async () => {
+  const path = join(await directory(), 'log');
+  simulateStatWithoutDevice();
+  const file = await NodeFile.open(path, 'create', () => {});
+  expect(await file.place.check()).toBeUndefined();
+  await lastValueFrom(file.close());
+});
+
+test('on Linux, a blocked rename is final', async () => {
   const disk = await diskWithDraft();
   simulatePlatform('linux');
   simulateVirusScanner(disk.directory);

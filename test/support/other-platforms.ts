@@ -25,6 +25,13 @@ export const simulatePlatform = (platform: NodeJS.Platform): void => {
   onTestFinished(() => void Object.defineProperty(process, 'platform', { value: actual }));
 };
 
+/** Makes `stat` report the device 0, unlike `fstat`, as on Windows 11 with Node.js 22.12 to 22.16, 24.0 and 24.1. */
+export const simulateStatWithoutDevice = (): void =>
+  intercept(fs.promises, 'stat', (original) => async (path, ...rest) => {
+    const stats = (await original(path, ...rest)) as fs.Stats | fs.BigIntStats;
+    return Object.assign(stats, { dev: typeof stats.dev === 'bigint' ? 0n : 0 });
+  });
+
 /** Fails every other attempt to rename or delete a path below `folder`, beginning with the first. Returns the functions that have failed. */
 export const simulateVirusScanner = (folder: string): ReadonlySet<string> => {
   const failed = new Set<string>();
