@@ -14,9 +14,6 @@ importers:
       better-sqlite3:
         specifier: '>=12 <14'
         version: 12.9.0
-      classic-level:
-        specifier: 3.0.0
-        version: 3.0.0
       croner:
         specifier: ^11.1.0
         version: 11.1.0
@@ -97,6 +94,9 @@ importers:
         specifier: ^4.0.0
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
     optionalDependencies:
+      classic-level:
+        specifier: 3.0.0
+        version: 3.0.0
       msgpackr-extract:
         specifier: 3.0.7
         version: 3.0.7
@@ -590,15 +590,16 @@ importers:
       '@synod/storage-file':
         specifier: workspace:^
         version: link:../storage-file
-      classic-level:
-        specifier: 3.0.0
-        version: 3.0.0
       inversify:
         specifier: ^8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
       rxjs:
         specifier: ^7.8.2
         version: 7.8.2
+    optionalDependencies:
+      classic-level:
+        specifier: 3.0.0
+        version: 3.0.0
 
   packages/threads:
     dependencies:

@@ -47,7 +47,7 @@ test('a storage reports that its native addon was bundled, and works once the ad
   );
   expect(await printedBy(inFiles, 'fs-native-extensions')).toMatch(/^opened/);
   expect(await printedBy(opening('@synod/storage-level', 'levelStorage'), 'fs-native-extensions')).toMatch(
-    /^NO_ADDON .*classic-level failed to load: .* --external:classic-level/,
+    /^NO_ADDON .*classic-level failed to load: .* optional dependency.* --external:classic-level/,
   );
 });
 

@@ -62,6 +62,12 @@ describe('synod, the all-in-one package,', () => {
     expect(new Set(Object.entries(declared(synod)).map(String))).toEqual(new Set(theirs.map(String)));
   });
 
+  test('installs without classic-level, which has no binary for Windows on Arm', () => {
+    const manifests = [synod, ...packages.map(({ manifest }) => manifest)];
+    expect(manifests.filter(({ dependencies }) => dependencies?.['classic-level'] !== undefined)).toEqual([]);
+    expect(synod.optionalDependencies).toHaveProperty('classic-level');
+  });
+
   test('has an approval line in the manual for every install script', () => {
     const scripts = Object.keys(needed(synod)).filter((name) => hasInstallScript(join(ROOT, 'node_modules', name)));
     const manual = readFileSync(join(ROOT, 'docs/install.md'), 'utf8');

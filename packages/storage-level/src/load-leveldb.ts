@@ -8,7 +8,7 @@ interface DatabaseOptions {
   readonly writeBufferSize?: number;
 }
 
-/** Loads LevelDB lazily, so that a missing binary produces an error with instructions. Throws `StorageError` (`NO_ADDON`). */
+/** Loads LevelDB lazily, so that a missing package or binary produces an error with instructions. Throws `StorageError` (`NO_ADDON`). */
 const library = (directory: string): typeof Level => {
   try {
     return requireFrom(import.meta.url)('classic-level') as typeof Level;
@@ -16,7 +16,9 @@ const library = (directory: string): typeof Level => {
     const cause = errorFrom(thrown);
     throw new StorageError(
       'NO_ADDON',
-      `the database in ${directory} cannot be opened, because classic-level failed to load: ${cause.message.split('\n')[0]}. If the program is bundled, exclude ` +
+      `the database in ${directory} cannot be opened, because classic-level failed to load: ${cause.message.split('\n')[0]}. ` +
+        'It is an optional dependency, which the installation omits if it has no binary for this system and cannot be compiled. Install a C++ ' +
+        'compiler and reinstall with optional dependencies, or use the file storage for new data. If the program is bundled, exclude ' +
         'classic-level from the bundle and install it alongside: with esbuild --external:classic-level, with other bundlers as "external" (docs/install.md)',
       { cause },
     );
