@@ -74,10 +74,13 @@ const loseDisk = async (store: ThrowawayStore, id: string): Promise<void> => {
  * lost its disk serves clients but never votes again.
  */
 const injectLeaderlessFaults = async (store: ThrowawayStore, [cutOff, lost]: readonly [string, string], seconds: number): Promise<void> => {
-  logStep(`${cutOff} suspended with SIGSTOP: the others cannot reach it`);
-  await store.suspend(cutOff, seconds * 1000);
-  logStep(`${cutOff} resumed`);
-  await sleep(seconds * 1000);
+  if (process.platform === 'win32') logStep(`${cutOff} is not suspended, because Windows has no SIGSTOP`);
+  else {
+    logStep(`${cutOff} suspended with SIGSTOP: the others cannot reach it`);
+    await store.suspend(cutOff, seconds * 1000);
+    logStep(`${cutOff} resumed`);
+    await sleep(seconds * 1000);
+  }
   await store.wipe(lost);
   await store.start(lost);
   logStep(`${lost} killed, and its disk lost; it runs again with an empty one, and serves through the others`);

@@ -1,6 +1,7 @@
 import { envFileMistakes, unknownVariablesWarning } from '@synod/core/text';
 import { NODE_VARIABLES } from '@synod/run/settings';
 import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, onlyOptions } from './cli-helpers.js';
+import { STOP_SIGNALS } from './cluster/graceful-stopper.js';
 import { LocalClusterSupervisor } from './cluster/local-cluster-supervisor.js';
 import { readConfig } from './config.js';
 import { defaultConfig } from './default-config.js';
@@ -57,7 +58,7 @@ try {
     console.log(`starting ${config.nodes.map(({ id }) => `node ${id}`).join(', ')}`);
     ignoreOutputErrors();
     const store = new LocalClusterSupervisor(config, file, verbose);
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => void store.stop(0));
+    for (const signal of [...STOP_SIGNALS, 'SIGHUP']) process.on(signal, () => void store.stop(0));
     await store.run((listening) => gettingStartedText(config, listening));
   }
 } catch (error) {

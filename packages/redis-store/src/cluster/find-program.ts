@@ -14,8 +14,11 @@ export const isExecutable = (path: string): boolean => {
 };
 
 /** Returns the path of a program on this machine, or undefined if it is not installed. */
-export const findProgram = (name: string): string | undefined =>
-  [...(process.env.PATH ?? '').split(delimiter), ...EXTRA_SEARCH_PATHS].map((directory) => join(directory, name)).find(isExecutable);
+export const findProgram = (name: string): string | undefined => {
+  // The other extensions in PATHEXT belong to scripts, which `spawn` refuses without a shell.
+  const file = process.platform === 'win32' ? `${name}.exe` : name;
+  return [...(process.env.PATH ?? '').split(delimiter), ...EXTRA_SEARCH_PATHS].map((directory) => join(directory, file)).find(isExecutable);
+};
 
 export const findNatsServer = (): string | undefined => findProgram('nats-server');
 

@@ -2,6 +2,7 @@ import { fork } from 'node:child_process';
 import { constants } from 'node:os';
 import { parseArgs } from 'node:util';
 import { heapFlags } from '../memory/heap-size.js';
+import { gracefulStopper, STOP_SIGNALS } from './graceful-stopper.js';
 import { NODE_FLAGS } from './node-flags.js';
 
 /**
@@ -14,11 +15,11 @@ export const launchNode = async (): Promise<void> => {
   const flags = heapFlags(typeof config === 'string' ? config : undefined, process.env);
   if (flags.length === 0) return void (await import('../main.js'));
   const child = fork(process.argv[1]!, ['node', ...args], { execArgv: [...NODE_FLAGS, ...process.execArgv, ...flags] });
-  // Ctrl-C reaches both processes, and a second SIGINT would abort the node's clean stop.
-  const stop = (): void => void child.kill('SIGTERM');
-  process.on('SIGINT', stop).on('SIGTERM', stop);
+  // The signal is not forwarded: Ctrl-C reaches both processes, and a second SIGINT would abort the node's clean stop.
+  const stop = gracefulStopper(child);
+  for (const name of STOP_SIGNALS) process.on(name, stop);
   child.on('exit', (code, signal) => {
-    process.off('SIGINT', stop).off('SIGTERM', stop);
+    for (const name of STOP_SIGNALS) process.off(name, stop);
     if (signal === null) process.exit(code);
     // As PID 1 of a container, this process cannot signal itself. It then exits with the status that a shell would report.
     process.exitCode = 128 + constants.signals[signal];

@@ -6,6 +6,7 @@ import type { BuiltInEvent, NodeEvent } from '@synod/core';
 import type { Environment } from '@synod/run/settings';
 import { DEPLOYMENT_VARIABLES } from '../environment-config.js';
 import { heapFlags } from '../memory/heap-size.js';
+import { gracefulStopper } from './graceful-stopper.js';
 import { NODE_FLAGS } from './node-flags.js';
 
 const MAIN = fileURLToPath(new URL('../main.js', import.meta.url));
@@ -46,6 +47,7 @@ export class NotStartedError extends Error {
 /** A node of the store, running as a child process. It ends when this process does. */
 export class NodeProcess {
   readonly #child: ChildProcess;
+  readonly #requestStop: () => void;
   /** Resolves when the process has exited. */
   readonly ended: Promise<ExitStatus>;
   /** Resolves when the node is listening. Rejects with `NotStartedError` if the process ends first. */
@@ -66,7 +68,11 @@ export class NodeProcess {
       // deployment.
       env: { ...process.env, ...Object.fromEntries(DEPLOYMENT_VARIABLES.map((name) => [name, undefined])), ...options.environment },
     });
-    this.ended = once(this.#child, 'close').then(([code, signal]) => ({ code, signal }));
+    this.#requestStop = gracefulStopper(this.#child);
+    // Node.js emits no `close` for a child that its parent has disconnected.
+    const outputEnded = [this.#child.stdout!, this.#child.stderr!].map((stream) => once(stream, 'close'));
+    const ends = Promise.all([once(this.#child, 'exit'), once(this.#child, 'disconnect'), ...outputEnded]);
+    this.ended = ends.then(([[code, signal]]) => ({ code, signal }));
     this.listening = new Promise((resolve, reject) => {
       let errorCode: string | undefined;
       this.#child.on('message', (message: NodeMessage) => {
@@ -105,7 +111,7 @@ export class NodeProcess {
     return this.ended;
   }
 
-  /** Freezes the process until `resume`. Its peers get no notice, as in a network partition. */
+  /** Freezes the process until `resume`. Its peers get no notice, as in a network partition. Windows cannot do this. */
   suspend(): void {
     this.#child.kill('SIGSTOP');
   }
@@ -114,11 +120,12 @@ export class NodeProcess {
     this.#child.kill('SIGCONT');
   }
 
-  /** Sends SIGTERM, and SIGKILL if the process prints nothing for `timeoutMs` ms. A node reports progress while it writes its final snapshot. */
+  /** Stops the node gracefully, or kills it if it prints nothing for `timeoutMs` ms. It reports progress while it writes its final snapshot. */
   async stop(timeoutMs = 15_000): Promise<void> {
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), timeoutMs);
     this.#child.stdout!.on('data', () => timer.refresh());
-    await this.kill('SIGTERM');
+    this.#requestStop();
+    await this.ended;
     clearTimeout(timer);
   }
 

@@ -40,8 +40,8 @@ export const listeningNodes = async (nodes: readonly NodeConfig[]): Promise<read
 export const namesOf = (nodes: readonly RunningNode[]): string =>
   nodes.map(({ id, pid }) => `node ${id}${pid === undefined ? '' : ` (PID ${pid})`}`).join(', ');
 
-/** Returns advice on how the user can stop these nodes: a `kill` command if all process ids are known, otherwise Ctrl-C. */
+/** Returns advice on how the user can stop these nodes: a `kill` command if all process ids are known, or Ctrl-C. Windows has no graceful `kill`. */
 export const howToStop = (nodes: readonly RunningNode[]): string => {
   const pids = nodes.flatMap(({ pid }) => pid ?? []);
-  return pids.length === nodes.length ? `kill ${pids.join(' ')}` : 'Ctrl-C where each was started';
+  return pids.length === nodes.length && process.platform !== 'win32' ? `kill ${pids.join(' ')}` : 'Ctrl-C where each was started';
 };

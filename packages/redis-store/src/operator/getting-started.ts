@@ -37,6 +37,7 @@ export const gettingStartedText = (config: KvConfig, listening: readonly NodeCon
   const operators = listening.flatMap(({ operator }) => operator ?? []);
   const acceptors = acceptorsOf(config);
   const quorumSize = majorityOf(acceptors);
+  const killCommand = process.platform === 'win32' ? 'taskkill /F /PID' : 'kill -9';
   return `
 ${exampleCommands(config, [first, second!])}${
   operators.length === 0
@@ -45,6 +46,6 @@ ${exampleCommands(config, [first, second!])}${
 To diagnose problems:
   ${synodText()} why --at ${operators.map(({ host, port }) => `${host}:${port}`).join(',')}
 `
-}Any node accepts any command.${quorumSize < acceptors.length ? ` Kill one (kill -9 PID) and continue: ${quorumSize} of ${acceptors.length} are enough.` : ''}
+}Any node accepts any command.${quorumSize < acceptors.length ? ` Kill one (${killCommand} PID) and continue: ${quorumSize} of ${acceptors.length} are enough.` : ''}
 ${stop}`;
 };

@@ -34,7 +34,7 @@ const childSource = (): string => `
   if (!parentPort) {
     process.title = 'synod: sqlite';
     // Ctrl-C reaches the whole process group, and the parent may still want to finish its reads.
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK']) process.on(signal, () => {});
     new Worker(${JSON.stringify(WATCHDOG_SOURCE)}, { eval: true, execArgv: [] }).on('error', () => {});
   }
   const refuse = (code, message) => {
