@@ -105,7 +105,7 @@ const recorded = () => {
     readdirSync(directory)
       .filter((name) => name.endsWith('.gz'))
       .map((name) => unpacked(join(directory, name)));
-  return { directory, trace$, events$, failure$, files, nextLine: () => new Promise<string>((resolve) => waiters.push(resolve)) };
+  return { made, directory, trace$, events$, failure$, files, nextLine: () => new Promise<string>((resolve) => waiters.push(resolve)) };
 };
 
 test('a node writes one trace file when a group is unavailable', async () => {
@@ -121,8 +121,8 @@ test('a node writes one trace file when a group is unavailable', async () => {
   expect(trace?.events.map(({ event }) => event)).toEqual(['vote', 'says', 'says']);
 });
 
-test('a running recorder makes no synchronous call that a hung disk would block', async () => {
-  const { directory, events$, nextLine } = recorded();
+test('a recorder that runs or stops makes no synchronous call that a hung disk would block', async () => {
+  const { made, directory, events$, nextLine } = recorded();
   const calls = ['appendFileSync', 'writeFileSync', 'mkdirSync', 'readdirSync', 'renameSync', 'rmSync', 'statfsSync'] as const;
   const spies = calls.map((name) => vi.spyOn(fs, name));
   syncBuiltinESMExports();
@@ -134,8 +134,24 @@ test('a running recorder makes no synchronous call that a hung disk would block'
   events$.next({ event: 'unavailable', group: 'shop', seconds: 3, reason: 'no node leads' });
   await line;
   await expect.poll(() => readFileSync(join(directory, 'a-running.trace'), 'utf8'), { timeout: 60_000 }).toContain('no node leads');
+  await made.stop();
   const paths = spies.flatMap((spy) => spy.mock.calls.map(([path]) => String(path)));
   expect(paths.filter((path) => path.startsWith(directory))).toEqual([]);
+});
+
+test('a recorder stops although the deletion of its file hangs', async () => {
+  const { made } = recorded();
+  const rm = vi.spyOn(fs.promises, 'rm').mockReturnValue(new Promise(() => {}));
+  syncBuiltinESMExports();
+  vi.useFakeTimers();
+  try {
+    await Promise.all([made.stop(), vi.runAllTimersAsync()]);
+    expect(rm).toHaveBeenCalled();
+  } finally {
+    vi.useRealTimers();
+    rm.mockRestore();
+    syncBuiltinESMExports();
+  }
 });
 
 test('a failing node writes its trace synchronously, and keeps the newest files', () => {

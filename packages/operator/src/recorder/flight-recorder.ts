@@ -2,7 +2,7 @@ import { ConfigurationError, type Logger, type Node, type NodeEvent, service, tr
 import { type EventView, eventPolicyOf } from '@synod/core/text';
 import type { TracedEvent } from '@synod/core/tracing';
 import { ContainerModule } from 'inversify';
-import type { Subscription } from 'rxjs';
+import { firstValueFrom, race, type Subscription, timer } from 'rxjs';
 import { eventText } from '../text/event-text.js';
 import type { NodeTextEvent } from './format.js';
 import { IncidentDetector } from './incident-detector.js';
@@ -30,6 +30,9 @@ const MIN_MEMORY_BYTES = 1 << 20;
 const MIN_SAVE_INTERVAL_MS = 120_000;
 
 /** The recorder of each node, so that the node's admin server can find it. */
+/** Max time in ms that a stop waits for the disk. A file that remains is saved as a trace at the next start. */
+const STOP_TIMEOUT_MS = 2_000;
+
 const recorders = new WeakMap<Node, FlightRecorder>();
 
 export const recorderOf = (node: Node): FlightRecorder | undefined => recorders.get(node);
@@ -107,8 +110,8 @@ export class FlightRecorder {
     this.#incidentDetector.stop();
     this.#stopped.abort();
     this.buffer.onLine = undefined;
-    this.#runningFile?.end();
-    await this.#writing;
+    const filesClosed = Promise.all([this.#runningFile?.end(), this.#writing]);
+    await firstValueFrom(race(filesClosed, timer(STOP_TIMEOUT_MS)));
   }
 
   /**
@@ -153,7 +156,7 @@ export class FlightRecorder {
   #writeSync(why: string): void {
     try {
       this.files?.writeSync(serializeTrace(traceHeaderOf(this.node, this.#startedAt, why), this.buffer));
-      this.#runningFile?.end();
+      this.#runningFile?.endSync();
     } catch (error) {
       this.logger.warn(`could not write the trace: ${(error as Error).message}`);
     }

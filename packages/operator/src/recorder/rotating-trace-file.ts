@@ -1,5 +1,5 @@
 import { readFileSync, rmSync } from 'node:fs';
-import { appendFile, mkdir, rename } from 'node:fs/promises';
+import { appendFile, mkdir, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { TraceHeader } from './format.js';
 
@@ -18,6 +18,7 @@ export class RotatingTraceFile {
   #size = Number.POSITIVE_INFINITY;
   /** Set until its flush has completed, so that at most one write waits for a hung disk. */
   #timer: NodeJS.Timeout | undefined;
+  #flushing: Promise<void> | undefined;
   #hasEnded = false;
 
   constructor(
@@ -32,19 +33,27 @@ export class RotatingTraceFile {
     this.#scheduleFlush();
   }
 
-  /** Stops writing and deletes the file. Called after a clean shutdown, or once the full trace has been saved. */
-  end(): void {
+  /** Stops writing and deletes the files, at a clean stop. Never blocks or rejects, but does not resolve while the disk hangs. */
+  async end(): Promise<void> {
     this.#hasEnded = true;
     clearTimeout(this.#timer);
-    this.#remove();
+    await this.#flushing;
+    await Promise.allSettled(this.#paths.map((path) => rm(path, { force: true })));
+  }
+
+  /** Like `end`, for a process that has saved its full trace and is about to exit. */
+  endSync(): void {
+    // In case the process continues, and a write in flight creates the file again.
+    void this.end();
+    this.#removeSync();
   }
 
   /**
    * If the previous process was killed, removes the files that it left and returns their contents as a trace. Must be called before `add`.
    */
   takeLeftover(): string | undefined {
-    const texts = [this.path + ROTATED_SUFFIX, this.path].map(readOrEmpty);
-    this.#remove();
+    const texts = this.#paths.map(readOrEmpty);
+    this.#removeSync();
     const lines = texts.flatMap((text) => text.split('\n').slice(0, -1));
     const [first, ...others] = lines;
     if (first === undefined || others.length === 0) return undefined;
@@ -64,7 +73,10 @@ export class RotatingTraceFile {
   }
 
   #scheduleFlush(): void {
-    if (this.#lines !== '' && !this.#hasEnded) this.#timer ??= setTimeout(() => void this.#flush(), FLUSH_DELAY_MS).unref();
+    if (this.#lines === '' || this.#hasEnded) return;
+    this.#timer ??= setTimeout(() => {
+      this.#flushing = this.#flush();
+    }, FLUSH_DELAY_MS).unref();
   }
 
   /** Writes the buffered lines. On a hung disk, a synchronous write would block the event loop, and with it the node's probes. */
@@ -78,8 +90,6 @@ export class RotatingTraceFile {
       }
       if (!this.#hasEnded) await appendFile(this.path, text, { mode: 0o600 });
       this.#size += text.length;
-      // The write may have created the file again after `end` removed it.
-      if (this.#hasEnded) this.#remove();
     } catch {
       // Drop the lines if the disk is full or missing. The node reports disk problems itself.
     }
@@ -93,8 +103,13 @@ export class RotatingTraceFile {
     this.#size = 0;
   }
 
-  #remove(): void {
-    for (const path of [this.path, this.path + ROTATED_SUFFIX]) rmSync(path, { force: true });
+  /** The older file comes first. */
+  get #paths(): readonly string[] {
+    return [this.path + ROTATED_SUFFIX, this.path];
+  }
+
+  #removeSync(): void {
+    for (const path of this.#paths) rmSync(path, { force: true });
   }
 }
 
