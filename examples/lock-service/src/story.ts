@@ -34,7 +34,7 @@ export class Story {
     await this.#writes(one);
 
     one.freeze();
-    this.#tell('worker-1 is frozen (SIGSTOP) just before its next write');
+    this.#tell('worker-1 is frozen just before its next write');
     order(one, 'write');
     const granted = this.#acquires(two);
     granted.catch(() => {});
@@ -50,7 +50,7 @@ export class Story {
     await this.#writes(two);
     const late = this.#writes(one);
     one.goOn();
-    this.#tell('worker-1 resumes (SIGCONT), and believes that it holds the lock');
+    this.#tell('worker-1 resumes, and believes that it holds the lock');
     const tooLate = await late;
     const held = one.hears('renewed');
     order(one, 'renew');

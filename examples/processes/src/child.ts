@@ -19,7 +19,7 @@ export class Child<Words extends Word = Word> {
     settings: object,
     heard: (word: Words) => void = () => {},
   ) {
-    this.#process = fork(program, [JSON.stringify(settings)], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+    this.#process = fork(program, [JSON.stringify(settings)], { stdio: ['pipe', 'inherit', 'inherit', 'ipc'] });
     this.#process.on('message', heard);
     this.ended = once(this.#process, 'close');
   }
@@ -48,13 +48,13 @@ export class Child<Words extends Word = Word> {
     return hearing;
   }
 
-  /** Suspends the process without notifying it or its peers, as if it got no CPU time. */
+  /** Blocks a program that calls `serve` before its next message, as a long garbage collection would. Its peers get no notice. */
   freeze(): void {
-    this.#process.kill('SIGSTOP');
+    this.say({ is: 'freeze' } satisfies Word);
   }
 
   goOn(): void {
-    this.#process.kill('SIGCONT');
+    this.#process.stdin?.on('error', () => {}).write('\n');
   }
 
   async kill(): Promise<void> {

@@ -1,4 +1,6 @@
+import { readSync } from 'node:fs';
 import type { Node } from 'synod';
+import type { Word } from './child.js';
 import { tell } from './words.js';
 
 /** A node's reports to the parent process: that it is running, and each election that it wins, with the ballot round. */
@@ -11,6 +13,8 @@ export const serve = (node: Node): void => {
   process.once('disconnect', stop);
   // Ctrl-C reaches all processes of a terminal; the parent decides when this one stops.
   process.on('SIGINT', () => {});
+  // The read blocks the event loop until the parent calls `goOn`. Unlike SIGSTOP, this also works on Windows.
+  process.on('message', ({ is }: Word) => is === 'freeze' && readSync(0, Buffer.alloc(1)));
   node.failure$.subscribe(fail);
   // Subscribe before the start: on a busy machine the node may be elected before its start completes.
   node.events$.subscribe(({ event, ballot }) => {

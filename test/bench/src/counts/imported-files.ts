@@ -21,7 +21,7 @@ export const countImportedFiles = async (directory: string): Promise<number> => 
     stageSynod({ packages: await bundlePackages(), to: ${JSON.stringify(synod)} });`,
     fileURLToPath(ROOT),
   );
-  symlinkSync(fileURLToPath(new URL('node_modules', ROOT)), join(synod, 'node_modules'));
+  symlinkSync(fileURLToPath(new URL('node_modules', ROOT)), join(synod, 'node_modules'), 'junction');
   const count = await evaluate(
     `import 'synod';
     import 'synod/transport-tcp';
