@@ -60,7 +60,8 @@ const nextSlotIn = (file: number): number => {
 /**
  * Returns an upper bound for `nextSlotIn` that also holds after a power failure. An interrupted WAL checkpoint can tear the page, so that
  * its header points to another version of the row. The row itself lies within one sector, so this tries each position at which it can
- * start. The bound is exact unless other bytes look like the row, as do the remains of a much longer version.
+ * start. The bound is exact unless other bytes look like the row, as do the remains of a much longer version. A disk that
+ * garbles the row's sector can make the bound too low: the file is then refused as stale, and nothing is lost.
  */
 const maxNextSlotIn = (file: number): number => {
   const tail = positionPageOf(file).subarray(-MAX_CELL_BYTES);
