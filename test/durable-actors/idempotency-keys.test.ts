@@ -91,7 +91,7 @@ test('invalid keys are refused, and an unknown option gets one warning', async (
   for (const idempotencyKey of ['', 'k'.repeat(257), null, 17, ['k']]) expect(await call({ idempotencyKey })).toBe('BAD_IDEMPOTENCY_KEY');
   expect(await call({ idempotencyKey: 'k'.repeat(256), consistency: 'local' })).toBe(1);
   expect([await call({ idempotenceKey: 'k' }), await call({ idempotenceKey: 'k' })]).toEqual([2, 3]);
-  expect(warnings).toEqual([expect.stringContaining('unknown option idempotenceKey')]);
+  expect(warnings).toEqual([expect.stringContaining('unknown option "idempotenceKey"')]);
   expect(await outcomeOf(actors.Account('ada').sendKeyed())).toBe('BAD_OPTION');
 });
 

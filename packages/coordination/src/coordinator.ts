@@ -98,7 +98,7 @@ export class Coordinator {
    * or the errors of a group's `submit` if the cluster is unavailable.
    */
   async lock<Result>(name: string, work: Work<Result>, options?: LockOptions): Promise<Result> {
-    if (options !== undefined) this.#typos.check('lock', options, ['lease', 'timeout', 'patience', 'signal']);
+    if (options !== undefined) this.#typos.checkAll('lock', options, ['lease', 'timeout', 'patience', 'signal']);
     const { lease = DEFAULT_LEASE_MS, patience, timeout = patience, signal } = options ?? {};
     checkArguments('lock', name, work, lease, timeout);
     checkSignal('lock', signal);
@@ -121,7 +121,7 @@ export class Coordinator {
    * (`BAD_OPTION`, `SAME_NAME`).
    */
   singleton(name: string, work: Work<unknown>, options?: LeaseOptions): Standby {
-    if (options !== undefined) this.#typos.check('singleton', options, ['lease']);
+    if (options !== undefined) this.#typos.checkAll('singleton', options, ['lease']);
     const { lease = DEFAULT_LEASE_MS } = options ?? {};
     checkArguments('singleton', name, work, lease);
     return this.#startStandby('singleton', name, async (signal) => {
@@ -152,7 +152,7 @@ export class Coordinator {
    * (`BAD_SCHEDULE`, `BAD_OPTION`, `SAME_NAME`).
    */
   every(schedule: string, name: string, work: (turn: JobContext) => unknown, options?: ScheduleOptions): Standby {
-    if (options !== undefined) this.#typos.check('every', options, ['lease', 'timezone']);
+    if (options !== undefined) this.#typos.checkAll('every', options, ['lease', 'timezone']);
     const { lease = DEFAULT_LEASE_MS, timezone = 'UTC' } = options ?? {};
     const cronSchedule = new CronSchedule(schedule, timezone);
     checkArguments('every', name, work, lease);

@@ -82,7 +82,7 @@ describe.each([
   });
 });
 
-describe('a call warns once about a misspelled option, and succeeds:', () => {
+describe('a call warns once about each unknown option, and succeeds:', () => {
   class Tally extends DurableActor {
     state = { total: 40 };
 
@@ -113,6 +113,28 @@ describe('a call warns once about a misspelled option, and succeeds:', () => {
     const { cluster, node, warnings } = start([part]);
     await cluster.settle(cluster.sleep(500));
     for (let i = 0; i < 2; i++) await cluster.settle(call(node, { [typo]: 7000 }));
-    expect(warnings()).toEqual([expect.stringMatching(new RegExp(`${typo}.*Did you mean "?${intended}\\b`))]);
+    for (let i = 0; i < 2; i++) await cluster.settle(call(node, { retries: 3, unset: undefined }));
+    expect(warnings()).toEqual([
+      expect.stringContaining(`"${typo}". Did you mean "${intended}"?`),
+      expect.stringMatching(new RegExp(`"retries". The options are .*${intended}`)),
+    ]);
+  });
+
+  test('a value names the alternatives to idempotencyKey and signal, and implements neither', async () => {
+    const { cluster, node, warnings } = start([value]);
+    const options = { deadline: 7000, idempotencyKey: 'request-17', signal: AbortSignal.abort() };
+    const add = () => cluster.settle(node.of(value).add(undefined, options));
+    expect([await add(), await add()]).toEqual([1, 2]);
+    expect(warnings()).toEqual([
+      expect.stringMatching(/"idempotencyKey".*runs again.*retry\(\)/),
+      expect.stringMatching(/"signal".*takeUntil/),
+    ]);
+  });
+
+  test('the options of a page of actors or dead letters are known', async () => {
+    const { cluster, node, warnings } = start([actors]);
+    const page = { after: 'a', limit: 3, deadline: 7000 };
+    await cluster.settle(Promise.all([node.of(actors).Tally.keys(page), node.of(actors).deadLetters.list(page)]));
+    expect(warnings()).toEqual([]);
   });
 });

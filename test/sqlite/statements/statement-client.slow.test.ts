@@ -1,7 +1,7 @@
 import { type SqlClient, sqliteDatabase } from '@synod/sqlite';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { LONG_DEADLINE } from '../../support/single-node.js';
-import { LONG_TRANSACTION, startOnDisk, startVirtual } from '../cluster.js';
+import { LONG_TRANSACTION, startOnDisk, startVirtual, virtualClients } from '../cluster.js';
 import { buildDriver } from '../driver.js';
 
 beforeAll(buildDriver);
@@ -272,4 +272,14 @@ test('a recursion that never ends does not reach the log', async () => {
   await db.execute(ITEMS);
   const endless = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) DELETE FROM items WHERE id IN n';
   await expect(db.execute(endless)).rejects.toMatchObject(coded('SQLITE_INTERRUPT'));
+});
+
+test('each kind of call warns about an unknown option', async () => {
+  const { cluster, clients } = await virtualClients(sqliteDatabase());
+  const [sql] = clients;
+  const known = { deadline: 9000, timeout: 4000, bigints: true, foreignKeys: true };
+  await sql.execute('CREATE TABLE t (id)', [], { ...known, ...{ idempotencyKey: 'request-17' } });
+  await sql.batch(['SELECT 1'], { ...known, ...{ retries: 3 } });
+  await sql.transaction(() => {}, { ...known, ...{ readonly: true } });
+  expect(cluster.log.flatMap((line) => /unknown option "(\w+)"/.exec(line)?.[1] ?? [])).toEqual(['idempotencyKey', 'retries', 'readonly']);
 });

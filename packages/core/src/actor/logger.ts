@@ -1,4 +1,5 @@
 import { oneLine } from '../text/sanitize-line.js';
+import { stackLinesOf } from '../text/stack-lines.js';
 
 /**
  * Receives a node's log messages for operators. `details` is plain data. `console` and the loggers of pino and winston can be used
@@ -18,8 +19,10 @@ export const silentLogger: Logger = { debug: noop, info: noop, warn: noop, error
 /** Creates the default logger, which writes warnings and errors to the console (stderr where there is one), prefixed with `node`. */
 export const consoleLogger = (node: string): Logger => {
   // Pass the message as an argument, or the console would treat a "%s" in it as a placeholder for `details`.
-  const line = (message: string, details?: object): unknown[] =>
-    details ? ['%s', `synod, node ${node}: ${message}`, details] : [`synod, node ${node}: ${message}`];
+  const line = (message: string, details?: object): unknown[] => {
+    const [text, stack] = [`synod, node ${node}: ${message}`, stackLinesOf(details)];
+    return details && stack === undefined ? ['%s', text, details] : [text + (stack ?? '')];
+  };
   return {
     ...silentLogger,
     warn: (message, details) => console.warn(...line(message, details)),

@@ -26,6 +26,8 @@ export { nearest, unknownOptions } from './option-names.js';
 /** @internal */
 export { oneLine } from './sanitize-line.js';
 /** @internal */
-export { TypoDetector } from './typo-detector.js';
+export { stackLinesOf } from './stack-lines.js';
+/** @internal */
+export { CHECK_OPTIONS, TypoDetector } from './typo-detector.js';
 /** @internal */
 export { unknownVariablesWarning } from './unknown-variables.js';

@@ -1,7 +1,5 @@
 import { RefusedError } from '@synod/core';
-import { nearest } from '@synod/core/text';
 import type { RuntimeContext } from '../context/runtime-context.js';
-import { warnOnce } from '../context/warn-once.js';
 import { encodeFailure } from '../encoding/outcome.js';
 import type { ActorCallOptions } from './client-types.js';
 
@@ -16,22 +14,11 @@ export const KEYS_UNSUPPORTED = encodeFailure(
   ),
 );
 
-const hintFor = (name: string): string => {
-  const intended = nearest(name, KNOWN_OPTIONS);
-  return intended === undefined ? '' : `. Did you mean ${intended}?`;
-};
-
 /** Warns of unknown options, and returns the idempotency key. Throws `RefusedError` (`BAD_IDEMPOTENCY_KEY`). */
 export const checkCallOptions = (context: RuntimeContext, options: ActorCallOptions): string | undefined => {
   // A collection may be the callback of `map`, which passes an index.
   if (typeof options !== 'object' || options === null) return undefined;
-  for (const name in options)
-    if (!KNOWN_OPTIONS.includes(name))
-      warnOnce(
-        context,
-        `a call to an actor has the unknown option ${name}, which is ignored. The options are deadline and idempotencyKey`,
-        () => hintFor(name),
-      );
+  context.typos.checkAll('a call to an actor', options, KNOWN_OPTIONS);
   const key: unknown = options.idempotencyKey;
   if (key === undefined || (typeof key === 'string' && key.length > 0 && key.length <= MAX_KEY_CHARACTERS)) return key;
   const problem = typeof key === 'string' ? `has ${key.length} characters` : key === null ? 'is null' : `is of type ${typeof key}`;

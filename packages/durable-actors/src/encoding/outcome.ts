@@ -117,6 +117,14 @@ export const describeFailure = (error: RefusedError): string => {
   return descriptions.join('\nCaused by: ');
 };
 
+/** Returns the end of a log message for a failed turn, with the innermost frame of each error, and details with the whole stacks, if any. */
+export const failureLogEntry = (error: RefusedError): [summary: string, details?: { readonly stack: string }] => {
+  const stack = describeFailure(error);
+  const shortened = stack.replace(/\n +(at .*)(?:\n +at .*)*/g, ', $1');
+  const summary = shortened.replaceAll('\nCaused by: ', '. Caused by: ');
+  return shortened === stack ? [summary] : [summary, { stack }];
+};
+
 /** Omits the other properties of an error, because those of an HTTP client's error may contain credentials. */
 const describeThrown = (thrown: unknown): string => {
   const { stack, message } = Object(thrown) as { stack?: unknown; message?: unknown };

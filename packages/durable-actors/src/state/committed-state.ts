@@ -7,7 +7,7 @@ import type { RuntimeContext } from '../context/runtime-context.js';
 import { TurnScope } from '../context/turn-scope.js';
 import { warnOnce } from '../context/warn-once.js';
 import { type ActorId, keyOf } from '../encoding/actor-id.js';
-import { describeFailure, toMethodError } from '../encoding/outcome.js';
+import { failureLogEntry, toMethodError } from '../encoding/outcome.js';
 import type { ActorRecord } from '../store/actor-record.js';
 import { LoadedState } from './loaded-state.js';
 
@@ -40,7 +40,7 @@ export const decodeReadableStates = (context: RuntimeContext, actorClass: Regist
     } catch (thrown) {
       const reason = actorClass.checkStateVersion(record.state) ?? toMethodError(thrown);
       const kind = reason.code === 'NEWER_VERSION' ? 'are newer than its code' : 'it fails to load';
-      warnOnce(context, `${actorClass.name}.state$ on this node skips states that ${kind}: `, describeFailure(reason));
+      warnOnce(context, `${actorClass.name}.state$ on this node skips states that ${kind}: `, ...failureLogEntry(reason));
       return EMPTY;
     }
   });

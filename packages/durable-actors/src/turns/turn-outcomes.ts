@@ -3,7 +3,7 @@ import { digestText } from '@synod/core/consensus';
 import type { ResolvedOptions } from '../api/options.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 import { actorOf } from '../encoding/actor-id.js';
-import { describeFailure, type EncodedOutcome, encodeFailure, FinalError, isOneOf, MethodError } from '../encoding/outcome.js';
+import { type EncodedOutcome, encodeFailure, FinalError, failureLogEntry, isOneOf, MethodError } from '../encoding/outcome.js';
 import type { OperationResult, TurnEffects } from '../store/commands.js';
 import type { StoredMessage } from '../store/message-table.js';
 import { invocationOf, isCall, isRetry, type QueuedCall, type Work } from './work-queue.js';
@@ -86,5 +86,6 @@ export const reportFailure = (context: RuntimeContext, work: Work, { error, isFi
   const attempt = isCall(work)
     ? ''
     : ` (attempt ${work.failures + 1}${isFinal ? ', not retried' : ` of ${work.maxAttempts ?? options.maxAttempts}`})`;
-  logger.warn(`method ${method}${attempt} of ${JSON.stringify(actorOf(actor))} failed: ${describeFailure(error)}`);
+  const [summary, ...details] = failureLogEntry(error);
+  logger.warn(`method ${method}${attempt} of ${JSON.stringify(actorOf(actor))} failed: ${summary}`, ...details);
 };

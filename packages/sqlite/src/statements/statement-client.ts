@@ -1,4 +1,5 @@
 import { ConfigurationError, type LogClient, type QueryOptions } from '@synod/core';
+import { CHECK_OPTIONS } from '@synod/core/text';
 import { firstValueFrom, race, timer } from 'rxjs';
 import { sqliteError } from '../result-codes.js';
 import type {
@@ -38,7 +39,12 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 /** Sentinel rejection value that marks an explicit `rollback()`. */
 const ROLLED_BACK = Symbol('rolled back');
 
-export type StatementLog = LogClient<SqlLogEntry, unknown, typeof BARRIER, unknown>;
+/** Programs share one object of options between statements and transactions. */
+const OPTION_NAMES = ['deadline', 'consistency', 'timeout', 'bigints', 'foreignKeys', 'readOnly'];
+
+export type StatementLog = LogClient<SqlLogEntry, unknown, typeof BARRIER, unknown> & {
+  [CHECK_OPTIONS]?(options: object, known: readonly string[]): void;
+};
 
 const requestOf = (sql: string, args: SqlArguments | undefined, { bigints }: SqlStatementOptions = {}): StatementRequest => ({
   sql,
@@ -99,6 +105,7 @@ export class StatementClient implements SqlClient {
   ) {}
 
   async execute<Row>(sql: string, args?: SqlArguments, options: SqlExecuteOptions = {}): Promise<SqlResult<Row>> {
+    this.log[CHECK_OPTIONS]?.(options, OPTION_NAMES);
     const plan = classifyStatement(sql);
     const { kind } = plan;
     const request = requestOf(sql, args, options);
@@ -113,6 +120,7 @@ export class StatementClient implements SqlClient {
   }
 
   async batch(statements: readonly (string | SqlStatement)[], options: SqlTransactionOptions = {}): Promise<SqlResult[]> {
+    this.log[CHECK_OPTIONS]?.(options, OPTION_NAMES);
     const requests = statements.map((one) => (typeof one === 'string' ? requestOf(one, undefined) : requestOf(one.sql, one.args, one)));
     const onlyReads = requests.map(({ sql }) => classifyStatement(sql)).every(({ kind }) => kind === 'read');
     const results = await (onlyReads ? this.#read(requests, options) : this.#write(requests, limitsOf(options)));
@@ -256,6 +264,7 @@ export class StatementClient implements SqlClient {
   }
 
   async #begin(options: SqlTransactionOptions, isImport = false): Promise<TransactionHandle> {
+    this.log[CHECK_OPTIONS]?.(options, OPTION_NAMES);
     const limits = { ...limitsOf(options), isImport };
     const { readOnly = false } = options;
     if (readOnly) {
