@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect, createSecureServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { NEVER } from 'rxjs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { workOf } from '../../packages/run/src/served.js';
 import { authority } from '../support/certificates.js';
@@ -26,4 +27,12 @@ test('an HTTP/2 server finishes its requests while it closes', async () => {
   expect(await reply).toBe('finished');
   session.close();
   await closed;
+});
+
+test('an RxJS Subscription is unsubscribed', async () => {
+  const subscription = NEVER.subscribe();
+  const [work] = workOf([subscription]);
+  expect(subscription.closed).toBe(false);
+  await work!.close();
+  expect(subscription.closed).toBe(true);
 });

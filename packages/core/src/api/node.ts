@@ -21,6 +21,16 @@ export interface OffersClient<Client> extends ContainerModule {
   on(node: Node): Client;
 }
 
+/** The type of `node.of(part)`, as in `ClientOf<typeof shop>`. */
+export type ClientOf<Part> =
+  Part extends OffersClient<infer Client>
+    ? Client
+    : Part extends Group<infer Client>
+      ? Client
+      : Part extends Partitioned<infer Client>
+        ? Client
+        : never;
+
 /** A node of the cluster: the interface that programs and parts use. */
 export interface Node {
   readonly id: string;
