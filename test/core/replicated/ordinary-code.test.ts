@@ -123,7 +123,7 @@ test('a query that modifies the value has no effect, and is reported by name', (
     });
   vi.stubEnv('NODE_ENV', 'production');
   expect(query('a', 'byName')).toEqual(['ada', 'eve']);
-  expect(cluster.log.filter((line) => line.includes('the query queries.byName changes the value'))).toHaveLength(1);
+  expect(cluster.log.filter((line) => line.includes('queries.byName changes the value') && !line.includes('threw'))).toHaveLength(1);
   expect(submit(['undo'])).toEqual(['ada']);
   for (const self of ['a', 'b', 'c']) expect(query(self, 'names')).toEqual(['eve']);
 });

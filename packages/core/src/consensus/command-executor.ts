@@ -3,6 +3,7 @@ import { concatBytes } from '../encoding/concat-bytes.js';
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 import { MemoryFullError, messageOf, SynodError } from '../errors.js';
 import { applyFailedMessage } from '../replication/apply-errors.js';
+import { bugFramesOf, linkFrames } from '../replication/bug-stacks.js';
 import { type Codec, msgpack } from '../replication/codec.js';
 import { CommandRunner } from '../replication/command-runner.js';
 import { describeValue } from '../replication/describe-value.js';
@@ -296,7 +297,9 @@ export class CommandExecutor {
       // For an argument in the lossless encoding, the client takes `failed` to mean that this replica cannot decode it, and resends it in
       // the older encoding. An upgraded replica can decode it, so it reports the query's error as `threw` instead.
       const outcome = this.#isUpgraded && query.olderLogs?.cannotHold(payload) ? 'threw' : 'failed';
-      return failedOutcome(outcome, messageOf(error));
+      const failure = failedOutcome(outcome, messageOf(error));
+      linkFrames(failure.value, bugFramesOf(error));
+      return failure;
     }
   }
 

@@ -3,7 +3,7 @@ import type { Effects } from '../actor/effect.js';
 import { SynodError } from '../errors.js';
 import { emitEvent, logEvent } from '../status/events.js';
 import { oneLine } from '../text/sanitize-line.js';
-
+import { bugLocationOf } from './bug-stacks.js';
 import type { SkippedCommands } from './log/skipped-commands.js';
 
 /** A fatal error that stops the node: this replica could not execute the log as the others did. */
@@ -134,7 +134,11 @@ export const reportCommandFailures = (
     const where = `${describeCommandPosition(slot, first.command, first.what)}${times === 1 ? '' : `, and at ${times - 1} more of that batch`}`;
     const reason = `the state machine threw at ${where}: ${why}`;
     emitEvent(effects, { event: 'command threw', reason });
-    logEvent(logger, 'command threw', `${reason} The command has no effect, and its caller gets an error. ${advice}`);
+    logEvent(
+      logger,
+      'command threw',
+      `${reason} The command has no effect, and its caller gets an error. ${advice}${bugLocationOf(first.cause)}`,
+    );
   }
 };
 

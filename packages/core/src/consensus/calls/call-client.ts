@@ -1,5 +1,6 @@
 import { firstValueFrom, type Observable } from 'rxjs';
 import { errorFrom, MemoryFullError } from '../../errors.js';
+import { withLinkedFrames } from '../../replication/bug-stacks.js';
 import type { QueryOptions, ReplicatedClient, SubmitOptions } from '../../replication/client-types-and-errors.js';
 import type { StateMachineCodecs } from '../../replication/state-machine.js';
 import { commandThrewError } from '../../replication/thrown-errors.js';
@@ -190,7 +191,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     if (outcome === 'exact') return resolveAs(settle, () => losslessResultOf(value));
     if (outcome === 'threw' && callContent.type === 'command') return settle.reject(commandThrewError(value));
     const why = outcome === 'lost' ? 'refused' : outcome === 'threw' ? 'failed' : outcome;
-    settle.reject(errorOf(why, utf8.decode(value), this.port));
+    settle.reject(withLinkedFrames(errorOf(why, utf8.decode(value), this.port), value));
   }
 
   #unknownOutcomeError(callContent: CallContent<Details>, number: number, reason = 'no outcome in time'): Error {

@@ -1,4 +1,5 @@
 import { MemoryFullError, RefusedError } from '../../../errors.js';
+import { withLinkedFrames } from '../../../replication/bug-stacks.js';
 import type { Outcome } from '../../../replication/log/batch-encoding.js';
 import { commandThrewError } from '../../../replication/thrown-errors.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
@@ -17,7 +18,8 @@ const utf8 = new TextDecoder();
 export const failureError = (outcome: Outcome, isQuery: boolean, port: Pick<ClientPort, 'obstacle'>): Error => {
   const { bytes, withheld, threw, unkept, error = bytes } = outcome;
   if (threw && !isQuery) return commandThrewError(error);
-  return errorOf(isQuery ? 'failed' : unkept ? 'unkept' : withheld ? 'withheld' : 'invalid', utf8.decode(bytes), port);
+  const why = isQuery ? 'failed' : unkept ? 'unkept' : withheld ? 'withheld' : 'invalid';
+  return withLinkedFrames(errorOf(why, utf8.decode(bytes), port), bytes);
 };
 
 /** Returns the error for a call that certainly had no effect. */

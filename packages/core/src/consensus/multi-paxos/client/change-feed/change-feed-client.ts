@@ -1,4 +1,5 @@
 import { RefusedError } from '../../../../errors.js';
+import { withLinkedFrames } from '../../../../replication/bug-stacks.js';
 import {
   type Change,
   type ChangedState,
@@ -209,7 +210,7 @@ export class ChangeFeedClient {
     const query = (request: unknown): unknown => {
       const answer = outcomeFor(codecs.answer, replica.query(codecs.query.encode(request)));
       if (hasResult(answer)) return resultIn(answer, codecs.answer);
-      throw new QueryError(utf8.decode(answer.bytes));
+      throw withLinkedFrames(new QueryError(utf8.decode(answer.bytes)), answer.bytes);
     };
     const { next, time } = replica;
     return { state: { query }, position: formatPosition(log, { slot: next, index: 0 }), index: next - 1, time };
