@@ -38,6 +38,43 @@ export const WEB_TIER_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     },
     { before: CLIENT, replace: WITH_VARIABLES, after: observe('await server.of(counters).add(2)'), expected: 3 },
     {
+      before: `import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode } from '@synod/core';
+import { finalize } from 'rxjs';
+import { vi } from 'vitest';
+const stock = replicated({
+  initial: { pens: 7, ink: 3 } as Record<string, number>,
+  commands: { take: (counts, item: string) => --counts[item]! },
+  reads: { count: (counts, item: string) => counts[item]!.valueOf() },
+});
+const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), stock);
+const ended: string[] = [];
+export const observed: unknown[] = [];`,
+      replace: {
+        '8080': '0',
+        'item).subscribe': 'item).pipe(finalize(() => ended.push(item))).subscribe',
+        'console.error(error)': 'observed.push(error.code)',
+      },
+      after: `await once(pages, 'listening');
+const visit = async (item: string) => {
+  const { body } = await fetch(\`http://127.0.0.1:\${(pages.address() as AddressInfo).port}/?item=\${item}\`);
+  const reader = body!.pipeThrough(new TextDecoderStream()).getReader();
+  return { next: async () => (await reader.read()).value ?? 'end', leave: () => reader.cancel() };
+};
+const [pens, ink] = [await visit('pens'), await visit('ink')];
+observed.push(await pens.next(), await ink.next());
+await node.of(stock).take('pens', { deadline: 60_000 });
+observed.push(await pens.next());
+await pens.leave();
+await vi.waitUntil(() => ended.includes('pens'), 60_000);
+observed.push(await (await visit('glue')).next());
+await node.stop();
+observed.push(await ink.next(), ended);
+pages.close();`,
+      expected: ['data: 7\n\n', 'data: 3\n\n', 'data: 6\n\n', 'QUERY_FAILED', 'end', 'end', ['pens', 'glue', 'ink']],
+    },
+    {
       before: `${CLIENT}
 const node = await connect([counters], { env });
 const [name, amount, notFound] = ['upgrade' as string, 2, () => 404];`,

@@ -4,10 +4,13 @@ import { watchThrough$ } from '../replication/watchable.js';
 import type { NotInferred } from './replicated.js';
 import type { AnswerOf, ReadArguments, ReadsOf } from './value-client-types.js';
 
+/** The compiler prints this text when it refuses a client, whichever overload it reports. */
+type WrongClientHint = 'watch$ needs node.of(…) of a replicated value or group. For a durable actor, use state$. SQLite has no live reads';
+
 // This is a function, because a new method of the clients would be missing from the test doubles of released programs.
 /** Watches a query of a group or of a partition, as in `watch$(node.of(ledger), 'balance')`. It behaves like the watch of a read. */
 export function watch$<Query, Answer>(
-  client: Pick<ReplicatedClient<never, unknown, Query, Answer>, 'query$'> & { readonly '~calls'?: never },
+  client: (Pick<ReplicatedClient<never, unknown, Query, Answer>, 'query$'> & { readonly '~calls'?: never }) | WrongClientHint,
   query: NotInferred<Query>,
 ): Observable<Answer>;
 /**
@@ -18,7 +21,7 @@ export function watch$<Query, Answer>(
  * protocol has no change feed.
  */
 export function watch$<Calls, Name extends ReadsOf<Calls> & string>(
-  client: { readonly '~calls'?: Calls },
+  client: { readonly '~calls'?: Calls } | WrongClientHint,
   read: Name,
   ...argument: ReadArguments<Calls[Name]>
 ): Observable<AnswerOf<Calls, Name>>;

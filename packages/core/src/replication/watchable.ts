@@ -17,6 +17,6 @@ export const watchThrough$ = (client: unknown, query: unknown, argument?: unknow
     () =>
       new ConfigurationError(
         'NO_CHANGE_FEED',
-        'watch$ needs a client with a change feed. Pass node.of(…) of a replicated value or group that uses multiPaxos() or fastPaxos(), or one of its partitions',
+        'watch$ needs a client with a change feed. Pass node.of(…) of a replicated value or group that uses multiPaxos() or fastPaxos(), or one of its partitions. For a durable actor, use state$',
       ),
   );
