@@ -68,15 +68,30 @@ const UNUSED_IN_LESSONS = {
   InstanceBindingNodeImplementation: ['InstanceBindingNodeImplementation'],
 };
 
+/** Every node constructs these classes, but a lesson needs only the given members of each. */
+const IDLE_IN_LESSONS = {
+  'backup-archive': 'class BackupArchive { isAvailable = false; }',
+  'certificate-monitor': 'class CertificateMonitor { all = []; check() {} }',
+  'change-feed-client': 'class ChangeFeedClient { stop() {} }',
+  'manual-repair': 'class ManualRepair { isChosen = false; afterInstall() {} }',
+};
+
+const STUBS = {
+  ...Object.fromEntries(Object.entries(IDLE_IN_LESSONS).map(([file, source]) => [file, `export ${source}`])),
+  ...Object.fromEntries(
+    Object.entries(UNUSED_IN_LESSONS).map(([file, names]) => [
+      file,
+      names.map((name) => `export function ${name}() { throw new Error('${name} is not available in a lesson'); }`).join('\n'),
+    ]),
+  ),
+};
+
 const withoutUnusedInLessons = {
   name: 'without-unused-in-lessons',
   enforce: 'pre',
   load: {
-    filter: { id: new RegExp(`/(packages|@inversifyjs)/core/.*/(${Object.keys(UNUSED_IN_LESSONS).join('|')})\\.[jt]s$`) },
-    handler: (id) =>
-      UNUSED_IN_LESSONS[parse(id).name]
-        .map((name) => `export function ${name}() { throw new Error('${name} is not available in a lesson'); }`)
-        .join('\n'),
+    filter: { id: new RegExp(`/(packages|@inversifyjs)/core/.*/(${Object.keys(STUBS).join('|')})\\.[jt]s$`) },
+    handler: (id) => STUBS[parse(id).name],
   },
 };
 
