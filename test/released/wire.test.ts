@@ -54,7 +54,12 @@ test.each(records)('a new message kind has a `since` above all in %s, so that th
  * The kinds that were added after 0.12, as `PROTOCOL ROLE KIND`. Each names the test which shows that the kind goes only to a peer that
  * has advertised it in an appended field.
  */
-const ADVERTISED_KINDS: Readonly<Record<string, { readonly file: string; readonly title: string }>> = {};
+const ADVERTISED_KINDS: Readonly<Record<string, { readonly file: string; readonly title: string }>> = {
+  'multiPaxos proposer synod:watchResponse': {
+    file: 'core/replicated/watch.slow.test.ts',
+    title: 'a replica sends a watch response only to a reader that has appended a watch request',
+  },
+};
 
 const namesOf = (versions: WireVersions): string[] =>
   Object.entries(versions).flatMap(([role, kinds]) => Object.keys(kinds).map((kind) => `${role} ${kind}`));

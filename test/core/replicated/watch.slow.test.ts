@@ -24,6 +24,7 @@ import { fastPaxos } from '@synod/fast-paxos';
 import { filter, map, merge, type Observable, Subject } from 'rxjs';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { Kind } from '../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
+import { WATCH_POLL_MS } from '../../../packages/core/src/consensus/multi-paxos/messages/watches.js';
 import { CLASSIC, FAST, RollingCluster } from '../../fast-paxos/switch/rolling-cluster.js';
 import { backupOf } from '../../support/backup.js';
 import { follow } from '../../support/follow.js';
@@ -92,7 +93,7 @@ describe.each([
     expect([count(Kind.readStateFragment), cluster.log]).toEqual([0, []]);
   });
 
-  test('watches of an idle group add no slots, read only after its ticks, and share their page requests', () => {
+  test('watches of an idle group add no slots and no reads, and share one long poll', () => {
     const idleWith = (watches: number) => {
       const { cluster, add, at, count } = start(value);
       add(2, 'web');
@@ -107,8 +108,8 @@ describe.each([
     const ticks = idleWith(0).slots;
     const { slots, reads, pages } = idleWith(10);
     expect(slots).toBe(ticks);
-    expect(reads).toBeLessThanOrEqual(ticks);
-    expect(pages).toBeLessThanOrEqual(10);
+    expect(reads).toBe(0);
+    expect(pages).toBeLessThanOrEqual(10_000 / WATCH_POLL_MS);
   });
 
   test('a change at any moment of the subscription is emitted', () => {
@@ -134,7 +135,8 @@ describe.each([
     cluster.runUntil(() => values.includes(9), 5000);
     const reads = count(Kind.submitQueries);
     cluster.crash('a', 'b', 'c').run(100_000);
-    expect(count(Kind.submitQueries) - reads).toBeLessThan(20);
+    // One read is pending at a time, until its deadline of 5 s.
+    expect(count(Kind.submitQueries) - reads).toBeLessThanOrEqual(20);
     cluster.startAll();
     add(3);
     cluster.run(8000);
@@ -269,17 +271,22 @@ describe('a watch follows', () => {
   });
 });
 
-test('changes during a read cause exactly one more read, and a stop does not wait for either', () => {
-  const { cluster, add, watch, count, dropped } = start();
-  const { values } = watch('web');
-  const before = count(Kind.submitQueries);
+test('a graceful stop does not wait for the reads of watches', () => {
+  const { cluster, at, count, dropped } = start();
   dropped.add(Kind.queryResults);
-  for (let i = 0; i < 10; i++) add(2);
+  record(watch$(at('web'), 'total'));
   cluster.run(100);
-  expect([count(Kind.submitQueries) - before, cluster.node('web').pendingCalls?.()]).toEqual([1, { replicated: 0 }]);
-  dropped.clear();
-  cluster.run(4000);
-  expect([count(Kind.submitQueries) - before, values]).toEqual([2, [7, 27]]);
+  expect([count(Kind.submitQueries), cluster.node('web').pendingCalls?.()]).toEqual([1, { replicated: 0 }]);
+});
+
+test('a replica sends a watch response only to a reader that has appended a watch request', async () => {
+  const { cluster, at, add, watch, count } = start();
+  add(2);
+  await cluster.settle(at('web').changes().next());
+  expect([count(Kind.changePageChunk) > 0, count(Kind.watchResponse)]).toEqual([true, 0]);
+  watch('web');
+  cluster.run(100);
+  expect(count(Kind.watchResponse)).toBeGreaterThan(0);
 });
 
 test.each<[string, (n: number) => unknown]>([
@@ -313,12 +320,12 @@ test.each<[string, (n: number) => unknown]>([
 describe('the end of a watch', () => {
   test.each([0, 5, 25, 500])('after %i ms leaves no requests behind', (ms) => {
     const { cluster, at, add, count, watch, dropped } = start();
-    dropped.add(Kind.changePageChunk);
+    if (ms < 10) dropped.add(Kind.watchResponse);
     const { subscription } = record(watch$(at('web'), 'total'));
     cluster.run(ms);
     subscription.unsubscribe();
     cluster.run(100);
-    const requests = () => [Kind.submitQueries, Kind.readChanges, Kind.changePageRequest].map(count);
+    const requests = () => [Kind.submitQueries, Kind.parkReads, Kind.changePageRequest].map(count);
     const before = requests();
     add(2);
     cluster.run(5000);

@@ -2,7 +2,7 @@ import { catchError, EMPTY, type Observable, throwError } from 'rxjs';
 import type { ClusterWait, MethodSignature } from '../api/cluster-wait.js';
 import { LIFECYCLE_HOOKS, possibleProbe } from '../consensus/calls/probes.js';
 import { StoppedError } from '../errors.js';
-import { WATCH, watchThrough$ } from '../replication/watchable.js';
+import { checkedConditions, WATCH, watchThrough$ } from '../replication/watchable.js';
 
 /** The index of the options in the methods of the built-in clients. Any other method waits for the default deadline. */
 const OPTIONS_AT: ReadonlyMap<string, number> = new Map(
@@ -32,8 +32,10 @@ const signatureOf = (name: string): MethodSignature => {
 };
 
 /** Starts a watch once the cluster is found. Unlike a stream with `endsOnStop`, it reports a failure of the node. */
-const deferredWatch$ = (wait: ClusterWait, getClient: () => object, query: unknown): Observable<unknown> => {
-  const watch$ = wait.defer({ returns: 'observable', timeoutOf: forever }, (copy) => watchThrough$(getClient(), copy));
+const deferredWatch$ = (wait: ClusterWait, getClient: () => object, query: unknown, options: unknown): Observable<unknown> => {
+  const { timeout } = checkedConditions(options);
+  const timeoutOf = timeout === undefined ? forever : () => timeout;
+  const watch$ = wait.defer({ returns: 'observable', timeoutOf }, (copy) => watchThrough$(getClient(), copy, options));
   return (watch$(query) as Observable<unknown>).pipe(
     catchError((error) => (error instanceof StoppedError && error.cause === undefined ? EMPTY : throwError(() => error))),
   );
@@ -49,7 +51,7 @@ export const waitingClient = (wait: ClusterWait, getClient: () => object): objec
   return new Proxy(PROPERTIES, {
     get(properties, name) {
       if (wait.isConnected) return memberOf(name);
-      if (name === WATCH) return (query: unknown) => deferredWatch$(wait, getClient, query);
+      if (name === WATCH) return (query: unknown, options?: unknown) => deferredWatch$(wait, getClient, query, options);
       if (typeof name !== 'string' || ABSENT_MEMBERS.includes(name) || name in properties) return Reflect.get(properties, name);
       if (name === 'decided$') return wait.defer({ returns: 'observable', timeoutOf: forever, endsOnStop: true }, () => memberOf(name))();
       // `send` has no result that could report a later failure, so it throws at once.

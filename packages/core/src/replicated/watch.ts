@@ -1,6 +1,6 @@
 import type { Observable } from 'rxjs';
 import type { ReplicatedClient } from '../replication/client-types-and-errors.js';
-import { watchThrough$ } from '../replication/watchable.js';
+import { type WatchOptions, watchThrough$ } from '../replication/watchable.js';
 import type { NotInferred } from './replicated.js';
 import type { AnswerOf, ReadArguments, ReadsOf } from './value-client-types.js';
 
@@ -12,19 +12,21 @@ type WrongClientHint = 'watch$ needs node.of(…) of a replicated value or group
 export function watch$<Query, Answer>(
   client: (Pick<ReplicatedClient<never, unknown, Query, Answer>, 'query$'> & { readonly '~calls'?: never }) | WrongClientHint,
   query: NotInferred<Query>,
+  options?: WatchOptions,
 ): Observable<Answer>;
 /**
  * Emits the result of a read, now and after changes: `watch$(node.of(counters), 'total')`. It skips equal results and may skip states, but
  * never goes back, and always reaches the latest state. It retries outages and overload, and completes when the node stops.
  *
- * Fails with `QueryError` if the read throws, with `StoppedError` if the node fails, and with `ConfigurationError` (`NO_CHANGE_FEED`) if the
+ * Fails with `QueryError` if the read throws, with `StoppedError` if the node fails, with `RefusedError` (`UNAVAILABLE`) after the option
+ * `timeout`, and with `ConfigurationError` (`NO_CHANGE_FEED`) if the
  * protocol has no change feed.
  */
 export function watch$<Calls, Name extends ReadsOf<Calls> & string>(
   client: { readonly '~calls'?: Calls } | WrongClientHint,
   read: Name,
-  ...argument: ReadArguments<Calls[Name]>
+  ...argument: [...ReadArguments<Calls[Name]>, options?: WatchOptions]
 ): Observable<AnswerOf<Calls, Name>>;
-export function watch$(client: unknown, query: unknown, argument?: unknown): Observable<unknown> {
-  return watchThrough$(client, query, argument);
+export function watch$(client: unknown, query: unknown, ...rest: unknown[]): Observable<unknown> {
+  return watchThrough$(client, query, ...rest);
 }

@@ -4,15 +4,51 @@ import { ConfigurationError } from '../errors.js';
 /** The key of the client method behind `watch$`. A symbol cannot collide with the name of a command or read. */
 export const WATCH = Symbol.for('@synod/core/watch');
 
+/** Options of `watch$`. */
+export interface WatchOptions {
+  /**
+   * Time in ms for which the watch may be cut off from its group, after which it fails with `RefusedError` (`UNAVAILABLE`). By default it
+   * waits for ever.
+   */
+  readonly timeout?: number | undefined;
+}
+
+/** The key of the state machine version that has added a read. Its watch waits until that version is active. */
+export const READ_VERSION = Symbol.for('@synod/core/read version');
+
+export interface WatchConditions extends WatchOptions {
+  readonly [READ_VERSION]?: number | undefined;
+}
+
+/** The longest delay of a platform timer. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+/** Throws `ConfigurationError` (`BAD_OPTION`) for a bad `timeout`. `port` warns about misspelled options. */
+export const checkedConditions = (
+  given: unknown,
+  port?: { checkOptions?(options: object, known: readonly string[]): void },
+): WatchConditions => {
+  // Up to 0.12, a further argument was ignored, such as the index that `map` passes.
+  const conditions: WatchConditions = typeof given === 'object' && given !== null ? given : {};
+  const { timeout } = conditions;
+  port?.checkOptions?.(conditions, ['timeout']);
+  if (timeout === undefined || (Number.isInteger(timeout) && timeout >= 1 && timeout <= MAX_TIMEOUT_MS)) return conditions;
+  const shown = typeof timeout === 'string' ? JSON.stringify(timeout) : String(timeout);
+  throw new ConfigurationError(
+    'BAD_OPTION',
+    `watch$: timeout is ${shown}. Pass a whole number of ms from 1 to ${MAX_TIMEOUT_MS}, or omit it`,
+  );
+};
+
 /** A client that supports `watch$`. */
 export interface Watchable {
-  /** Only the client of a replicated value takes an `argument`, after the name of a read. */
-  [WATCH](query: unknown, argument?: unknown): Observable<unknown>;
+  /** `rest` ends with the options. The client of a replicated value takes the argument of the read before them. */
+  [WATCH](query: unknown, ...rest: unknown[]): Observable<unknown>;
 }
 
 /** Watches a query through `client`. Fails with `ConfigurationError` (`NO_CHANGE_FEED`) unless the client is `Watchable`. */
-export const watchThrough$ = (client: unknown, query: unknown, argument?: unknown): Observable<unknown> =>
-  (client as Partial<Watchable> | undefined)?.[WATCH]?.(query, argument) ??
+export const watchThrough$ = (client: unknown, query: unknown, ...rest: unknown[]): Observable<unknown> =>
+  (client as Partial<Watchable> | undefined)?.[WATCH]?.(query, ...rest) ??
   throwError(
     () =>
       new ConfigurationError(

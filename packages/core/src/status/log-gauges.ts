@@ -4,6 +4,7 @@ import type { GaugeSet, NodeInternalGauges, SavingGauges, StatusGauges, VoterGau
 import type { WitnessShortage } from './diagnosis-codes.js';
 import type { Optional } from './field-types.js';
 import type { Digest, SplitStatus, WriteTurnStatus } from './replica-health.js';
+import type { WatchStatus } from './watch-status.js';
 
 /** The fields of the status that show a protocol switch. */
 export type SwitchStatus = Optional<
@@ -72,6 +73,8 @@ export interface ReportedLearnerGauges extends StatusGauges<'catchingUp' | 'isCo
   /** The newest snapshot includes all slots below this one. */
   snapshot: number;
   readQueueMs: number;
+  /** Absent while no client has a watch session on the replica. */
+  'synod:watches': WatchStatus;
   behind: number;
   hasExecutionBacklog: boolean;
   isSplit: boolean;

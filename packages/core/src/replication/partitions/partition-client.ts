@@ -35,8 +35,8 @@ export class PartitionClient implements LogClient, Watchable {
     return this.log.query$({ partition: this.partition, call }, options);
   }
 
-  [WATCH](call: unknown): Observable<unknown> {
-    return watchThrough$(this.log, { partition: this.partition, call });
+  [WATCH](call: unknown, options?: unknown): Observable<unknown> {
+    return watchThrough$(this.log, { partition: this.partition, call }, options);
   }
 
   changeMembers(changes: MemberChanges, options?: SubmitOptions): Promise<void> {

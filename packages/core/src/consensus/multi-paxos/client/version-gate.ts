@@ -1,6 +1,23 @@
-import { map, type Observable } from 'rxjs';
+import { catchError, map, type Observable, of } from 'rxjs';
 import { RefusedError } from '../../../errors.js';
-import type { SubmitOptions } from '../../../replication/client-types-and-errors.js';
+import { QueryError, type SubmitOptions } from '../../../replication/client-types-and-errors.js';
+import { VERSION_CODEC, VERSION_QUERY } from '../../../replication/versioned-machine.js';
+import type { Settle } from '../../calls/call-completion.js';
+import type { CallDispatcher } from './call-dispatcher.js';
+
+/** Reads the state machine version that is active in the group. `call$` makes the read when it is subscribed to. */
+export const activeVersion$ = (
+  calls: CallDispatcher,
+  call$: (begin: (settle: Settle) => ReturnType<CallDispatcher['read']>) => Observable<unknown>,
+  deadline?: number,
+): Observable<number> =>
+  (call$((settle) => calls.read(VERSION_QUERY, deadline, 0, settle, VERSION_CODEC)) as Observable<number>).pipe(
+    catchError((error) => {
+      // Older Synod releases do not know state machine versions and reject the version query. Their active version is always 1.
+      if (error instanceof QueryError) return of(1);
+      throw error;
+    }),
+  );
 
 /** Holds back commands that need a state machine version which, as far as this client knows, is not active yet. */
 export class VersionGate {

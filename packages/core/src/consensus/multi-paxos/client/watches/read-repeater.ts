@@ -1,0 +1,98 @@
+import { catchError, EMPTY, merge, type Observable, type SchedulerLike, Subscription, tap, timer } from 'rxjs';
+import type { WatchCalls } from './watch-calls.js';
+import type { WatchedRead } from './watched-read.js';
+
+const MAX_READS_PER_ROUND = 256;
+/** Rounds grow while they take at most this much longer, in ms, than the fastest one, which is mostly the round trip. */
+const MAX_ROUND_WORK_MS = 25;
+const MIN_PAUSE_MS = 10;
+/** Limits the pause after a round that has waited for the end of an outage. */
+const MAX_PAUSE_MS = 500;
+
+export interface RepeaterHost {
+  /** The highest slot that the log is known to have reached. */
+  logEnd(): number;
+  position(): number;
+  unparked(): Iterable<WatchedRead>;
+  isUnparked(read: WatchedRead): boolean;
+  onRepeated(read: WatchedRead): void;
+}
+
+/**
+ * Repeats the reads that no replica has parked as ordinary reads, after the log has grown. It runs them in rounds, and pauses for as long as
+ * a round took, so that the slower a replica is, the less it is asked.
+ */
+export class ReadRepeater {
+  /** The reads that remain of the current pass, last first. */
+  #remaining: WatchedRead[] = [];
+  #readsPerRound = 1;
+  #fastestMs = Number.POSITIVE_INFINITY;
+  /** The current round, or the pause after it. */
+  #activity = Subscription.EMPTY;
+
+  constructor(
+    private readonly host: RepeaterHost,
+    private readonly calls: WatchCalls,
+    private readonly scheduler: SchedulerLike,
+  ) {}
+
+  /** Call when the log has grown, or a read is no longer parked. */
+  wake(): void {
+    if (this.#activity.closed) this.#runRound();
+  }
+
+  stop(): void {
+    this.#activity.unsubscribe();
+    this.#remaining = [];
+  }
+
+  #runRound(): void {
+    const { host, scheduler } = this;
+    const end = host.logEnd();
+    let reads = this.#takeRound();
+    if (reads.length === 0) {
+      this.#remaining = [...host.unparked()].filter(({ readAt }) => readAt < end).reverse();
+      reads = this.#takeRound();
+    }
+    if (reads.length === 0) return;
+    const activity = (this.#activity = new Subscription());
+    const began = scheduler.now();
+    const next = (): void => {
+      activity.unsubscribe();
+      this.#runRound();
+    };
+    const complete = (): void => activity.add(timer(this.#pauseAfter(reads.length, scheduler.now() - began), scheduler).subscribe(next));
+    activity.add(merge(...reads.map((read) => this.#repeat$(read, end))).subscribe({ complete }));
+  }
+
+  #takeRound(): readonly WatchedRead[] {
+    const reads: WatchedRead[] = [];
+    while (reads.length < this.#readsPerRound && this.#remaining.length > 0) {
+      const read = this.#remaining.pop() as WatchedRead;
+      if (this.host.isUnparked(read)) reads.push(read);
+    }
+    return reads;
+  }
+
+  /** Adapts the size of the next round, and returns the pause in ms before it. */
+  #pauseAfter(reads: number, tookMs: number): number {
+    this.#fastestMs = Math.min(this.#fastestMs, tookMs);
+    const size = tookMs <= this.#fastestMs + MAX_ROUND_WORK_MS ? Math.max(this.#readsPerRound, 2 * reads) : Math.ceil(reads / 2);
+    this.#readsPerRound = Math.min(size, MAX_READS_PER_ROUND);
+    return Math.min(Math.max(MIN_PAUSE_MS, tookMs), MAX_PAUSE_MS);
+  }
+
+  #repeat$(read: WatchedRead, atLeast: number): Observable<unknown> {
+    return this.calls.repeat$(read.query, atLeast).pipe(
+      tap(({ outcome }) => {
+        read.readAt = atLeast;
+        read.deliver(outcome, atLeast, this.host.position());
+        this.host.onRepeated(read);
+      }),
+      catchError((error) => {
+        read.fail(error, atLeast);
+        return EMPTY;
+      }),
+    );
+  }
+}

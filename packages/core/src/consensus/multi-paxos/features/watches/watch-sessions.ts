@@ -1,0 +1,173 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { WatchStatus } from '../../../../status/watch-status.js';
+import { Kind } from '../../messages/kinds.js';
+import { endOfSession, WATCH_POLL_MS, type WatchLane, type WatchRequest } from '../../messages/watches.js';
+import type { ChangePageRequest, MultiPaxosMessage } from '../../messages.js';
+import type { ReadableReplica } from '../../shared/replica-probes.js';
+import { ParkedReads } from './parked-reads.js';
+import { ReplicaSession } from './replica-session.js';
+import { SliceScheduler } from './slice-scheduler.js';
+import { MAX_PARKED_BYTES, WatchBudget } from './watch-budget.js';
+
+const TICKS_PER_POLL = 2;
+const TICK_MS = WATCH_POLL_MS / TICKS_PER_POLL;
+/** A session ends after this many ticks without a request. Ticks are counted, so that a pause of this process ends none. */
+const MAX_SILENT_TICKS = 40;
+/** A session is refused once the replica has had no leader, or has been behind without progress, at this many ticks in a row. */
+const MAX_STALE_TICKS = 2;
+/** The load in the status is the average over this many ticks. */
+const LOAD_TICKS = 8;
+/** Approximate memory in bytes of a session without subscriptions. */
+const SESSION_BYTES = 1024;
+/** Watches may use this fraction of the node's memory budget, up to `MAX_PARKED_BYTES`. */
+const MEMORY_BUDGET_FRACTION = 1 / 8;
+
+export type WatchedReplica = Pick<Replica, 'next' | 'version' | 'changes'>;
+
+/** The watch sessions of one replica. It serves them only while it keeps up with a leader, so that their clients otherwise move on. */
+export class WatchSessions {
+  /** By the client's node. */
+  readonly #sessions = new Map<string, ReplicaSession>();
+  readonly #due = new Set<ReplicaSession>();
+  readonly #reads: ParkedReads;
+  readonly #lanes: Readonly<Record<WatchLane, SliceScheduler>>;
+  #ticks = 0;
+  #nextAtTick = 0;
+  /** Identify the state that the results and read sets belong to. */
+  #restores = 0;
+  #version = 0;
+  #load = { fraction: 0, at: 0, usedMs: 0 };
+
+  /** `leaderCommit` returns the leader's commit index, or undefined if this node has lost its leader. */
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly replica: WatchedReplica,
+    private readonly readable: ReadableReplica,
+    private readonly leaderCommit: (() => number | undefined) | undefined,
+  ) {
+    const budget = context.shared?.(WatchBudget) ?? new WatchBudget();
+    const maxBytes = Math.min(
+      MAX_PARKED_BYTES,
+      Math.floor((context.memory?.budgetBytes ?? Number.POSITIVE_INFINITY) * MEMORY_BUDGET_FRACTION),
+    );
+    this.#reads = new ParkedReads(replica, (query) => readable.queries.outcomeOf(query), budget, maxBytes);
+    const scheduler = (lane: WatchLane) => new SliceScheduler(context, effects, lane, budget.shares[lane], this.#reads, readable);
+    this.#lanes = { prompt: scheduler('prompt'), sweep: scheduler('sweep') };
+  }
+
+  get status(): WatchStatus | undefined {
+    const { subscriptions: parked, bytes, maxBytes } = this.#reads;
+    const clients = this.#sessions.size;
+    return clients === 0 ? undefined : { parked, clients, bytes, maxBytes, load: Math.round(1000 * this.#load.fraction) / 1000 };
+  }
+
+  onRequest({ reader: id, slot: atLeast }: ChangePageRequest, request: WatchRequest, client: Address): void {
+    this.#refuseIfReplaced();
+    const known = this.#sessions.get(client.node);
+    const session = known?.id === id ? known : request.seq === 0 ? this.#open(client, id) : undefined;
+    if (request.closes) return session && this.#close(session);
+    if (session === undefined) return this.effects.send(client, endOfSession(id, 'refused', 0));
+    if (request.seq < session.received) return;
+    if (request.seq > session.received || (request.seq > 0 && request.token !== session.token)) return this.#refuse(session);
+    session.onRequest(request, atLeast);
+    this.#lanes.prompt.schedule(this.replica.next);
+    // The response does not wait for the slice, because a long pause would make the replica appear dead.
+    if (this.#due.has(session)) this.#respond(session);
+  }
+
+  onSliceTimer(lane: WatchLane): void {
+    this.#refuseIfReplaced();
+    this.#lanes[lane].onTurn(() => {
+      for (const session of this.#due) this.#respond(session);
+    });
+    this.#lanes[lane].schedule(this.replica.next);
+  }
+
+  onTickTimer(): void {
+    this.#refuseIfReplaced();
+    const { next } = this.replica;
+    const commit = this.#commit;
+    // A slow replica may stay, because the others are probably as slow.
+    const isStuckBelow = (index: number): boolean => next === this.#nextAtTick && index > next;
+    for (const session of this.#sessions.values()) {
+      session.staleTicks = commit === undefined || isStuckBelow(Math.max(commit, session.atLeast)) ? session.staleTicks + 1 : 0;
+      if (++session.ticksSinceRequest >= MAX_SILENT_TICKS || session.staleTicks >= MAX_STALE_TICKS) this.#refuse(session);
+      else if (session.isPolling && session.ticksSinceRequest >= TICKS_PER_POLL) this.#respond(session);
+    }
+    this.#nextAtTick = next;
+    if (++this.#ticks % TICKS_PER_POLL === 0) this.#reads.sweepsBelow = next;
+    if (this.#ticks % LOAD_TICKS === 0) this.#measureLoad();
+    this.#lanes.prompt.schedule(next);
+    this.#lanes.sweep.schedule(next);
+    if (this.#sessions.size > 0) this.#startTick();
+  }
+
+  /** The slots below this one are known to be chosen. Undefined if the replica cannot serve watches. */
+  get #commit(): number | undefined {
+    const { queries, demand } = this.readable;
+    if (demand.isDormant || !queries.isReadyAt(0)) return undefined;
+    return this.#followsLeader ? this.leaderCommit?.() : 0;
+  }
+
+  get #followsLeader(): boolean {
+    return this.leaderCommit !== undefined && this.readable.membershipView.leaders.includes(this.context.self.node);
+  }
+
+  #open(client: Address, id: number): ReplicaSession | undefined {
+    const previous = this.#sessions.get(client.node);
+    if (previous !== undefined) this.#close(previous);
+    if (this.readable.demand.isDormant) this.readable.demand.redirectProposer(client.node);
+    if (this.#commit === undefined || !this.#reads.charge(SESSION_BYTES)) return undefined;
+    const session = new ReplicaSession(client, id, this.context.random.uint32(), this.#reads, this.#due);
+    this.#sessions.set(client.node, session);
+    if (this.#sessions.size === 1) this.#setWatched(true);
+    return session;
+  }
+
+  #close(session: ReplicaSession): void {
+    session.close();
+    this.#reads.charge(-SESSION_BYTES);
+    this.#sessions.delete(session.client.node);
+    if (this.#sessions.size === 0) this.#setWatched(false);
+  }
+
+  #setWatched(isWatched: boolean): void {
+    this.replica.changes.isWatched = isWatched;
+    this.readable.queries.onProgress = isWatched ? () => this.#lanes.prompt.schedule(this.replica.next) : undefined;
+    this.#measureLoad();
+    if (isWatched) this.#startTick();
+    else this.effects.stopTimer('synod:watchTick');
+  }
+
+  #startTick(): void {
+    // In an idle cluster, only the nodes' heartbeats show that the leader is reachable, and they would be a second apart.
+    if (this.#followsLeader) this.context.watchNodes?.();
+    this.effects.startTimer('synod:watchTick', TICK_MS, { kind: Kind.watchTickTimer });
+  }
+
+  #respond(session: ReplicaSession): void {
+    this.effects.send(session.client, session.takeResponse(this.#followsLeader ? 'current' : 'unconfirmed', this.replica.next));
+  }
+
+  #refuse(session: ReplicaSession): void {
+    this.#close(session);
+    this.effects.send(session.client, endOfSession(session.id, 'refused', 0));
+  }
+
+  /** A snapshot or a migration voids all read sets, and a repair also the results. The clients then park their reads again. */
+  #refuseIfReplaced(): void {
+    const { version, changes } = this.replica;
+    if (version === this.#version && changes.restores === this.#restores) return;
+    [this.#version, this.#restores, this.#reads.sweepsBelow] = [version, changes.restores, 0];
+    for (const session of this.#sessions.values()) this.#refuse(session);
+  }
+
+  #measureLoad(): void {
+    const [at, usedMs] = [this.context.now(), this.#lanes.prompt.usedMs + this.#lanes.sweep.usedMs];
+    this.#load = { fraction: (usedMs - this.#load.usedMs) / Math.max(TICK_MS, at - this.#load.at), at, usedMs };
+  }
+}
