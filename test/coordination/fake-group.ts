@@ -1,10 +1,10 @@
 import type { Held, QueueCommand, QueueResult } from '@synod/coordination';
 import type { LogClient, StateMachine } from '@synod/core';
+import { distinctUntilChanged, EMPTY, from, map, mergeMap, type Observable, Subject, startWith, switchMap } from 'rxjs';
+import { WATCH } from '../../packages/core/src/replication/watchable.js';
 import { sleep } from './fake-timers.js';
 
 type Table = StateMachine<QueueCommand, QueueResult, string, Held | null>;
-type Changes = ReturnType<LogClient<QueueCommand, QueueResult, string, Held | null>['changes']>;
-type Change = { readonly command: QueueCommand; readonly result: QueueResult; readonly time: number };
 
 /** Message delays in ms. */
 export interface Delays {
@@ -12,18 +12,18 @@ export interface Delays {
   readonly there?: number;
   /** From the log back to the client. */
   readonly back?: number;
-  /** From the log to the change feed. */
-  readonly changes?: number;
+  /** From the log to a watch. */
+  readonly watch?: number;
 }
 
 /** A fake group with a lock table, as its clients see it. It runs on fake timers. */
 export class FakeGroup {
   readonly submitted: QueueCommand[] = [];
-  readonly #followers = new Set<(change: Change) => void>();
+  readonly #executed$ = new Subject<void>();
 
   constructor(public table: Table) {}
 
-  client({ there = 1, back = 1, changes = 1 }: Delays = {}): LogClient<QueueCommand, QueueResult, string, Held | null> {
+  client({ there = 1, back = 1, watch = 1 }: Delays = {}): LogClient<QueueCommand, QueueResult, string, Held | null> {
     const client: Partial<LogClient<QueueCommand, QueueResult, string, Held | null>> = {
       submit: async (command) => {
         await sleep(there);
@@ -35,9 +35,11 @@ export class FakeGroup {
         this.#tick();
         return this.table.query(lock);
       },
-      changes: () => this.#changes(changes),
     };
-    return client as LogClient<QueueCommand, QueueResult, string, Held | null>;
+    return {
+      ...(client as LogClient<QueueCommand, QueueResult, string, Held | null>),
+      ...{ [WATCH]: (lock: string) => this.#watch$(lock, watch) },
+    };
   }
 
   /** Returns the current holder of a lock. */
@@ -50,7 +52,7 @@ export class FakeGroup {
     this.#tick();
     this.submitted.push(command);
     const result = this.table.apply(command, { index: this.submitted.length, time: Date.now() });
-    for (const follower of [...this.#followers]) follower({ command, result, time: Date.now() });
+    this.#executed$.next();
     return result;
   }
 
@@ -60,35 +62,24 @@ export class FakeGroup {
     if (deadline !== undefined && deadline <= Date.now()) this.table.advance?.(Date.now());
   }
 
-  #changes(ms: number): Changes {
-    const queue: Change[] = [];
-    let wake = (): void => {};
-    let isOver = false;
-    const follower = (change: Change): void => {
-      setTimeout(() => {
-        queue.push(change);
-        wake();
-      }, ms);
-    };
-    this.#followers.add(follower);
-    const changes = {
-      next: async () => {
-        while (queue.length === 0 && !isOver) await new Promise<void>((resolve) => (wake = resolve));
-        return isOver ? { done: true, value: undefined } : { done: false, value: queue.shift() };
-      },
-      return: async () => {
-        isOver = true;
-        this.#followers.delete(follower);
-        wake();
-        return { done: true, value: undefined };
-      },
-      [Symbol.asyncIterator]: () => changes,
-    };
-    return changes as unknown as Changes;
+  /** Like a real watch, it also reports the tick at the end of a lease. */
+  #watch$(lock: string, delayMs: number): Observable<Held | null> {
+    return this.#executed$.pipe(
+      startWith(undefined),
+      switchMap(() => {
+        const deadline = this.table.deadline?.();
+        return (deadline === undefined ? EMPTY : from(sleep(deadline - Date.now()))).pipe(startWith(undefined));
+      }),
+      map(() => {
+        this.#tick();
+        return this.table.query(lock);
+      }),
+      distinctUntilChanged((a, b) => JSON.stringify(a) === JSON.stringify(b)),
+      mergeMap((held) => sleep(delayMs).then(() => held)),
+    );
   }
 
-  /** The number of open change feeds. */
-  get followers(): number {
-    return this.#followers.size;
+  get isWatched(): boolean {
+    return this.#executed$.observed;
   }
 }

@@ -3,6 +3,7 @@ import { type StateMachine, silentLogger, UnknownOutcomeError } from '@synod/cor
 import { defer } from 'rxjs';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+import { WATCH } from '../../packages/core/src/replication/watchable.js';
 import { type Delays, FakeGroup } from './fake-group.js';
 import { fakeClocks } from './fake-timers.js';
 
@@ -58,10 +59,10 @@ describe('a waiter for a lock', () => {
     expect(waits.grant!.until - performance.now()).toBeGreaterThan(0.3 * LEASE);
   });
 
-  test('acquires it if the change feed reports its turn before the reply that queued it arrives', async () => {
+  test('acquires it if the watch reports its turn before the reply that queued it arrives', async () => {
     const { a, b, first } = await held({ back: 500 });
     const waits = b.acquire();
-    // Another caller of the same instance already waits, so the instance follows the change feed.
+    // Another caller of the same instance already waits, so the instance watches the lock.
     const before = b.acquire();
     await advance(2);
     await release(a, first);
@@ -156,7 +157,7 @@ describe('a waiter for a lock', () => {
 
   test('acquires it within a second if the protocol has no change feed', async () => {
     const { group, a, first } = await held();
-    const { changes: _, ...client } = group.client();
+    const client = { ...group.client(), [WATCH]: undefined };
     let grant: Grant | undefined;
     void new LockClient(client, 'b').acquire('x', { lease: LEASE }).then((got) => (grant = got));
     await advance(5_000);
@@ -167,8 +168,8 @@ describe('a waiter for a lock', () => {
 
   test('ignores a grant that has expired when its notification arrives', async () => {
     const { group, a, b, first } = await held();
-    // The waiter cannot renew its position, and its change feed is delayed.
-    const client = group.client({ changes: 1.2 * LEASE });
+    // The waiter cannot renew its position, and its watch is delayed.
+    const client = group.client({ watch: 1.2 * LEASE });
     let isCut = false;
     const submit: typeof client.submit = (command) => (isCut ? new Promise(() => {}) : client.submit(command));
     const cut = new LockClient({ ...client, submit, query: () => new Promise(() => {}) }, 'cut');
@@ -189,17 +190,35 @@ describe('a waiter for a lock', () => {
     expect(grant).toBeDefined();
   });
 
-  test('follows the change feed only while its instance has, or recently had, a waiter', async () => {
+  test('watches it only while its instance has, or recently had, a waiter', async () => {
     const { group, a, b, first } = await held();
-    expect(group.followers).toBe(0);
+    expect(group.isWatched).toBe(false);
     const waits = b.acquire();
     await advance(100);
-    expect(group.followers).toBe(1);
+    expect(group.isWatched).toBe(true);
     await release(a, first);
     await advance(100);
     await release(b, waits.grant!);
     await advance(6_000);
-    expect(group.followers).toBe(0);
+    expect(group.isWatched).toBe(false);
+  });
+
+  test.each([
+    ['is free', undefined],
+    ['goes to the next run', 1000],
+  ])('stops waiting for a run as soon as that is done and the lock %s', async (_, nextRunMs) => {
+    const group = new FakeGroup(new LockTableV2());
+    const [a, b, run] = [instance(group, 'a'), instance(group, 'b'), Date.now() - 5000];
+    const first = a.client.acquireRun('job', run, { lease: LEASE });
+    await advance(10);
+    const outcomes: unknown[] = [];
+    void b.client.acquireRun('job', run, { lease: LEASE }).then((outcome) => outcomes.push(outcome));
+    await advance(10);
+    if (nextRunMs !== undefined) void a.client.acquireRun('job', run + nextRunMs, { lease: LEASE });
+    await advance(2000);
+    void a.client.release((await first) as Grant, 5000, run);
+    await advance(10);
+    expect([outcomes, group.holder('job')]).toEqual([[undefined], nextRunMs && 'a']);
   });
 
   test('is queued only once if the reply to its request is lost', async () => {
