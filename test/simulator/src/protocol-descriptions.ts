@@ -24,6 +24,9 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'multi-paxos-cut-off':
     'the list, mostly read. Leaders with pending commands are partitioned for seconds, and return when their successor is partitioned',
   'multi-paxos-retries': 'the list, while several commands of one batch time out, and their callers retry them one after another',
+  'multi-paxos-watches': 'the list as a replicated value, with watches of several reads on every node',
+  'multi-paxos-watches-members': 'the list with watches, while members are added and removed',
+  'multi-paxos-watches-threads': 'the list with watches, on nodes that run their groups in another thread',
   'multi-paxos-regions': 'the list, with unequal delays, idle periods and evicted sessions. Needs --duration 30',
   'multi-paxos-regions-quorum-reads': 'the same, with quorum reads',
   'multi-paxos-streams':
@@ -37,6 +40,7 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'fast-paxos': 'the list with Fast Paxos, on nodes that play every role',
   'fast-paxos-members': 'the same, while members are added, removed and replaced, and lose their disks',
   'fast-paxos-interrupted': 'the list with Fast Paxos. Leaders are partitioned during fast votes, whose slots the next ballot uses again',
+  'fast-paxos-watches': 'the list with watches on every node',
   'fast-paxos-regions': 'like multi-paxos-regions, with Fast Paxos',
   'fast-paxos-apart':
     'the list with Fast Paxos, with roles on separate nodes, the smallest possible quorums, and acceptors that recover by themselves',

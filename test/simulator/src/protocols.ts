@@ -33,6 +33,7 @@ import { storeOn } from './subjects/store.js';
 import { withLowStreamThresholds } from './subjects/streams.js';
 import { valueListOn } from './subjects/value-lists.js';
 import { throwingListOn, versionedListOn } from './subjects/versioned-lists.js';
+import { anyQuery, watched } from './subjects/watched-lists.js';
 
 /** The protocols that can be simulated, by name. Each function returns the system under test for the given nodes. */
 export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Subject<unknown>>> = {
@@ -60,6 +61,9 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'multi-paxos-threads': (nodes) => listInThreads(colocated(nodes)),
   'multi-paxos-cut-off': (nodes) => cutOffListOn(colocated(nodes)),
   'multi-paxos-retries': (nodes) => retriedListOn(colocated(nodes)),
+  'multi-paxos-watches': (nodes) => watched(valueListOn(colocated(nodes)), anyQuery),
+  'multi-paxos-watches-members': (nodes) => watched(changingListOn(colocated(nodes))),
+  'multi-paxos-watches-threads': (nodes) => watched(listInThreads(colocated(nodes))),
   'multi-paxos-regions': (nodes) => regionalListOn(colocated(nodes)),
   'multi-paxos-regions-quorum-reads': (nodes) => regionalQuorumReadListOn(colocated(nodes)),
   'multi-paxos-streams': (nodes) => withLowStreamThresholds(listOn(colocated(nodes))),
@@ -72,6 +76,7 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'fast-paxos': (nodes) => fastListOn(colocated(nodes)),
   'fast-paxos-members': (nodes) => changingFastListOn(colocated(nodes)),
   'fast-paxos-interrupted': (nodes) => interruptedFastListOn(colocated(nodes)),
+  'fast-paxos-watches': (nodes) => watched(fastListOn(colocated(nodes))),
   'fast-paxos-regions': (nodes) => regionalFastListOn(colocated(nodes)),
   'fast-paxos-apart': (nodes) => {
     const placed = apart(nodes);

@@ -10,6 +10,7 @@ import {
   type Workload,
 } from '@synod/core/simulation';
 import { ContainerModule } from 'inversify';
+import { readList, type WatchedQuery } from '../watches/watched-query.js';
 import { small } from './common.js';
 import { listOn } from './lists.js';
 
@@ -62,7 +63,7 @@ const valueList = ({ id, recorder }: NodeParts, weakNode: string | undefined) =>
       reports?.push(() => recorder.applied(at, op, position, digest));
       return position;
     },
-    read: (list, query: 'count') => (query === 'count' ? list.ops.length : (list as never)),
+    read: (list, query: WatchedQuery | 'all') => (query === 'all' ? (list as never) : readList(list.ops, query)),
   });
   const observe = (machine: StateMachine): StateMachine => {
     const { apply, restore, restoring, takeWriteDigest } = machine as Required<StateMachine>;
