@@ -12,6 +12,8 @@ export { systemdWatchdog } from './systemd-watchdog.js';
 /** @internal */
 export { changeDone, type MemberChange, mayLose, noMembers } from './membership-change-text.js';
 /** @internal */
+export { resyncAfterSuspend } from './resync-after-suspend.js';
+/** @internal */
 export { type Environment, secretIn } from './secrets.js';
 /** @internal */
 export { eventText } from './text/event-text.js';

@@ -16,7 +16,7 @@ import {
   stateMachine,
   topology,
 } from '@synod/core';
-import { recorder, systemdWatchdog } from '@synod/operator';
+import { recorder, resyncAfterSuspend, systemdWatchdog } from '@synod/operator';
 import { contactsIn, flagIn, hasEntries, joinContacts, maxmemoryOf } from '@synod/run/settings';
 import { ContainerModule } from 'inversify';
 import { ConfigError, type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
@@ -133,6 +133,7 @@ export const startStoreNode = async (
       ...log.parts,
       recorderOf(config, self),
       systemdWatchdog(),
+      resyncAfterSuspend(),
       ...(flagIn(process.env, 'SYNOD_AUTO_JOIN') ? [autoJoin()] : []),
       ...(flagIn(process.env, 'SYNOD_REFUSE_AUTO_JOIN') ? [refuseAutoJoin()] : []),
       new ContainerModule(({ bind }) => void bind(MEMORY).toConstantValue(memory)),

@@ -250,6 +250,23 @@ test('log time that is behind is reported with the command that resynchronizes i
   });
 });
 
+test('log time that is far behind is one problem, whether or not the leader has noticed it', () => {
+  const warning = { event: 'log time behind', reason: 'log time is 28800 s behind the clocks', at: 1 };
+  const foundWith = (lagMs: number, warnings: OperatorStatus['warnings'] = []) =>
+    foundIn(answer('a', { groups: { counters: { ...counters, logTime: 5, logTimeAhead: -lagMs } }, warnings }), answer('b'), answer('c'));
+  for (const findings of [foundWith(8 * 3_600_000), foundWith(8 * 3_600_000, [warning])]) {
+    expect(hasProblems(findings)).toBe(true);
+    expect(findings).toMatchObject([
+      {
+        code: 'LOG_TIME_BEHIND',
+        text: expect.stringMatching(/^Log time is 8 h.*counters/),
+        advice: expect.stringContaining('clocks resync'),
+      },
+    ]);
+  }
+  expect(foundWith(30_000)).toEqual([]);
+});
+
 test('a refusal at the limit of clients points to that limit', () => {
   const warning = {
     event: 'transport',

@@ -7,6 +7,7 @@ import { engineMismatches } from './engine-versions.js';
 import { type Check, type Finding, SEVERITIES } from './finding.js';
 import { foundingWaits } from './founding-waits.js';
 import { hungNodes } from './hung-nodes.js';
+import { lateLogTime } from './late-log-time.js';
 import { longWriteTurns } from './long-write-locks.js';
 import { lostElectionQuorums } from './lost-election-quorums.js';
 import { lostGroups, withoutLostGroups } from './lost-groups.js';
@@ -64,6 +65,7 @@ const CHECKS: readonly Check[] = [
   withoutVote,
   nonVotersWithoutQuorumRule,
   expiringCertificates,
+  lateLogTime,
   overloadedGroups,
   slowDisks,
   overloadedNodes,

@@ -5,6 +5,7 @@ import { diagnosisOf, type GroupView, isUp, isWarmingUp, type NodeView } from '.
 import { groupByValue } from '../view/group-by-value.js';
 import type { Check, Finding } from './finding.js';
 import { NEW_NODE_ADVICE } from './initial-nodes.js';
+import { lateLogTime, RESYNC_ADVICE } from './late-log-time.js';
 import { haveSeveralTransports } from './transport-mismatch.js';
 
 /** Max age in ms of a one-off warning that is still reported. The node repeats the warning if the problem recurs. */
@@ -19,13 +20,16 @@ const LONG_LOG_BYTES = 256_000_000;
 type WarningKind = NonNullable<WarningView['status' | 'event']>;
 
 /** Reports the warnings that nodes have raised and not cleared. */
-export const warnings: Check = ({ nodes }) => {
+export const warnings: Check = (view) => {
+  const { nodes } = view;
+  const isLagReported = lateLogTime(view).length > 0;
   const hasTransportMismatch = haveSeveralTransports(nodes);
   const unreachable = nodes.filter((node) => !isUp(node)).map(({ name }) => name);
   const warmedUp = nodes.filter((node) => !isWarmingUp(node)).map(({ name }) => name);
   const reported = nodes.flatMap(({ name, status }) =>
     ((status?.warnings ?? []) as readonly WarningView[])
       .filter(({ node }) => !unreachable.includes(String(node)))
+      .filter(({ event }) => event !== 'log time behind' || !isLagReported)
       // A transport mismatch is reported once, by its own check.
       .filter(({ status: kind }) => !hasTransportMismatch || (kind !== 'refused' && kind !== 'dropped'))
       // Skip warnings about messages dropped while a peer was not connected, because the node's status has the current connection state.
@@ -87,8 +91,7 @@ const ADVICE: Readonly<Partial<Record<ConnectionDiagnosis['code'] | WarningKind,
   refused: 'Another program connects to that port, or a node of another cluster: check addresses, keys and cluster names.',
   'frame refused':
     "If this recurs, check SYNOD_PEERS, the addresses and cluster names: nodes of another cluster may be configured with this node's address.",
-  'log time behind':
-    'Check that the clocks are correct ("synod clocks" shows them). Then run "synod clocks resync": it shows what will expire immediately, and resynchronizes log time.',
+  'log time behind': RESYNC_ADVICE,
   dropped: 'Check whether the network is too slow for the write load, or a node is overloaded.',
 };
 
