@@ -126,8 +126,8 @@ export const learnerMutants: readonly Mutant[] = [
   {
     name: 'two-snapshots-at-once',
     file: writer,
-    find: 'if (this.#writingBelow !== undefined || ',
-    replace: 'if (',
+    find: 'if (this.#writingBelow !== undefined)',
+    replace: 'if (false)',
     breaks: 'an actor has at most one checkpoint in progress',
   },
 ];
