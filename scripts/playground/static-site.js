@@ -38,8 +38,8 @@ const withoutDeprecatedMembers = {
 
 /**
  * A lesson has no worker threads, user actors, plug-ins, injected roles, joining by address, sampled traces or write verification. Its state
- * is in memory, and has no maps, sets, codec or migration. It runs no backup, restore, repair, change feed or comparison of states in an old
- * log format. Only a node with one of these calls the listed exports of each module.
+ * is in memory, and has no maps, sets, codec or migration. It runs no backup, restore, repair, watch, change feed or comparison of states in an
+ * old log format. Only a node with one of these calls the listed exports of each module.
  */
 const UNUSED_IN_LESSONS = {
   'worker-pool': ['WorkerPool'],
@@ -64,6 +64,8 @@ const UNUSED_IN_LESSONS = {
   'entries-state': ['EntriesState'],
   'state-comparator': ['StateComparator'],
   'state-comparison': ['compareStates'],
+  'query-watcher': ['QueryWatcher'],
+  'watch-sessions': ['WatchSessions'],
   // Inversify's code for `to(Class)`. Synod's own parts bind only constants and factories.
   InstanceBindingNodeImplementation: ['InstanceBindingNodeImplementation'],
 };
