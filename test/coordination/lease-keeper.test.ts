@@ -51,3 +51,17 @@ test.each([
   expect(keeper.signal.reason).toBeInstanceOf(LeaseLostError);
   expect(keeper.isLost).toBe(true);
 });
+
+test.each([
+  ['within the lease, so the lease had ended early', 0.5 * LEASE, true],
+  ['only after the lease, which the work did not need', 1.1 * LEASE, false],
+])('a release finds the lock expired %s', async (_, delayMs, isLost) => {
+  const locks = { release: () => new Promise((resolve) => setTimeout(resolve, delayMs, false)) };
+  const keeper = new LeaseKeeper(locks as unknown as LockClient, 'x', LEASE, {
+    lock: 'x',
+    token: 7,
+    until: performance.now() + 0.8 * LEASE,
+  });
+  await Promise.all([keeper.release(), vi.advanceTimersByTimeAsync(delayMs)]);
+  expect(keeper.isLost).toBe(isLost);
+});

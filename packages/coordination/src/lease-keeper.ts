@@ -88,9 +88,14 @@ export class LeaseKeeper implements LockContext {
     // This node considers the lease lost, but a renewal may have succeeded without a reply and kept the lock held. So the `release` command
     // is still sent, but not awaited.
     if (wasLost) return void released.catch(() => {});
-    // If the `release` command fails, the lease expires on its own. The lock then counts as lost only if, by the wall clock, the lease had
-    // expired before the work ended.
-    if (!(await released.catch(() => !isLate))) this.#onLeaseLost();
+    // If the `release` command fails, the lease expires on its own. It may also expire while that command waits or is retried. The lock then
+    // counts as lost only if, by the wall clock, the lease had expired before the work ended.
+    const { until } = this.#grant;
+    const wasHeld = await released.then(
+      (isReleased) => isReleased || (!isLate && performance.now() >= until),
+      () => !isLate,
+    );
+    if (!wasHeld) this.#onLeaseLost();
   }
 
   #adoptGrant(grant: Grant): void {
