@@ -41,7 +41,21 @@ const insert = (id) =>
   );
 
 let singletonSignal;
+let isImporting = false;
 const requests = {
+  /** Keeps `concurrency` writes pending until `stopImport`. Returns their ids, which count down from -1. */
+  runImport: async (concurrency) => {
+    const ids = [];
+    isImporting = true;
+    const work = async () => {
+      while (isImporting) await api.append(-ids.push(-1 - ids.length), LONG);
+    };
+    await Promise.all(Array.from({ length: concurrency }, work));
+    return ids;
+  },
+  stopImport: () => {
+    isImporting = false;
+  },
   write: (id) =>
     (isSqlite ? insert(id) : api.append(id)).then(
       () => 'done',

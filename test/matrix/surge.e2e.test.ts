@@ -20,6 +20,8 @@ const SURGE_SUCCESSES = byTier(25, 75);
 const HEALTHY_STREAK = byTier(10, 25);
 /** Only a cluster that has collapsed needs this long for a phase. */
 const MAX_PHASE_SECONDS = 120;
+/** The work that an import keeps queued. It exceeds the default deadline. */
+const IMPORT_QUEUE_MS = 7000;
 /** Enough for the surge if both writes of each pipeline take their full 5 s. */
 const POOL_CONNECTIONS = 600;
 
@@ -112,6 +114,25 @@ test.each(NETWORKS.slice(0, byTier(1, undefined)))('nodes on %s report a surge, 
     },
   });
   expect(await client.ask('hasLostSingleton')).toBe(false);
+});
+
+test('web calls succeed beside an import whose queue is longer than their deadline', async () => {
+  const [web, importer] = (await startNodes(plainTcp, ['web', 'importer'])).slice(-2) as [ForkedNode, ForkedNode];
+  let nextId = 0;
+  const write = (): Promise<Outcome> => web.ask('write', nextId++);
+  // The leader learns that commands are slow.
+  for (let done = 0; done < 3; ) done += Number((await write()) === 'done');
+  const imported = importer.ask<number[]>('runImport', IMPORT_QUEUE_MS / COST_MS);
+  const end = performance.now() + 1000 * MAX_PHASE_SECONDS;
+  let [hasFailed, streak] = [false, 0];
+  while (!hasFailed || streak < HEALTHY_STREAK / 2) {
+    if (performance.now() > end) expect.fail(hasFailed ? 'web calls kept failing' : 'no web call waited behind the import');
+    const isDone = (await write()) === 'done';
+    [hasFailed, streak] = [hasFailed || !isDone, isDone ? streak + 1 : 0];
+  }
+  await importer.ask('stopImport');
+  const rows = await imported;
+  expect((await web.ask<number[]>('ids')).filter((id) => id < 0).sort((a, b) => b - a)).toEqual(rows);
 });
 
 test.runIf(isDeep)('SQLite recovers from a surge of transactions on all members', async () => {

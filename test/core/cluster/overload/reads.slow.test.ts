@@ -60,9 +60,13 @@ describe('sustained overload', () => {
     },
   );
 
-  test('on links of 50 ms, results still arrive in time', async () => {
-    const { cluster } = await start({ network: { ...calm, delay: always(50) } });
-    await cluster.offer({ perSecond: 2 * CAPACITY, seconds: 14 }, read({ deadline: 2000 }));
+  test.each([
+    { delayMs: 50, deadline: 2000, consistency: 'linearizable' },
+    { delayMs: 75, deadline: 1000, consistency: 'linearizable' },
+    { delayMs: 120, deadline: 1000, consistency: 'local' },
+  ] as const)('on links of $delayMs ms, $consistency results still arrive within $deadline ms', async ({ delayMs, ...options }) => {
+    const { cluster } = await start({ network: { ...calm, delay: always(delayMs) } });
+    await cluster.offer({ perSecond: 2 * CAPACITY, seconds: 12 }, read(options));
     expect(cluster.successesPerSecond(cluster.now - 8000)).toBeGreaterThan(0.8 * CAPACITY);
   });
 });

@@ -2,6 +2,8 @@ import type { ExecutionReport } from '../messages.js';
 
 /** Max time in ms that one batch should keep a replica busy. Heartbeats and other groups wait for that long. */
 export const MAX_BATCH_MS = 50;
+/** Allows for the error of estimates, and for differences between calls with the same timeout. */
+export const MARGIN_FACTOR = 1.25;
 
 /** The time that a replica has needed for its recent batches. */
 export type ExecutionCost = Pick<ExecutionReport, 'msPerBatch' | 'msPerByte'>;
