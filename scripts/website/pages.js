@@ -44,7 +44,8 @@ const NAVIGATION = {
   },
   Applications: {
     pages: [
-      ...pagesOf('docs/apps', 'dependency-injection', 'changes', 'web-tier', 'frameworks', 'sharding', 'simulation', 'choose-a-protocol'),
+      ...pagesOf('docs/apps', 'dependency-injection', 'changes', 'web-tier', 'bulk-work', 'frameworks', 'sharding'),
+      ...pagesOf('docs/apps', 'simulation', 'choose-a-protocol'),
       ...docs('upgrade-your-application'),
     ],
   },

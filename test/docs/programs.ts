@@ -1,4 +1,5 @@
 import type { Program } from './program.js';
+import { BULK_WORK_PROGRAMS } from './programs/bulk-work.js';
 import { CONCEPTS_PROGRAMS } from './programs/concepts.js';
 import { DEVELOP_PROGRAMS } from './programs/develop.js';
 import { DURABLE_ACTORS_PROGRAMS } from './programs/durable-actors.js';
@@ -14,6 +15,7 @@ import { WEB_TIER_PROGRAMS } from './programs/web-tier.js';
 
 /** The programs that run the TypeScript blocks of each page, in the order of the blocks. */
 export const PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
+  ...BULK_WORK_PROGRAMS,
   ...CONCEPTS_PROGRAMS,
   ...DEVELOP_PROGRAMS,
   ...DURABLE_ACTORS_PROGRAMS,
