@@ -271,6 +271,22 @@ describe('a watch follows', () => {
   });
 });
 
+test('the watch of a read that a later version adds waits for that version, while a misspelled name and an ordinary read fail', async () => {
+  const second = counters.next({ activation: 'manual', reads: { isOdd: ({ total }) => total % 2 === 1 } });
+  const third = second.next({ activation: 'manual', reads: { doubled: ({ total }) => 2 * total } });
+  const { cluster } = start();
+  for (const id of 'abc') cluster.stopGracefully(id).startAll([id], { parts: [third] });
+  const client = cluster.node('a').of(third);
+  const watches = (['total', 'isOdd', 'doubled', 'totl' as 'total'] as const).map((read) => record(watch$(client, read)));
+  cluster.run(10_000);
+  expect(watches.map(({ values }) => values)).toEqual([[7], [], [], []]);
+  expect(watches.map(({ end }) => end)).toEqual([undefined, undefined, undefined, expect.any(QueryError)]);
+  expect(cluster.outcome(client.query$('isOdd'))).toMatchObject({ code: 'QUERY_FAILED' });
+  await cluster.settle(client.upgrade());
+  cluster.run(2100);
+  expect(watches.map(({ values }) => values)).toEqual([[7], [true], [14], []]);
+});
+
 test('a graceful stop does not wait for the reads of watches', () => {
   const { cluster, at, count, dropped } = start();
   dropped.add(Kind.queryResults);
@@ -391,6 +407,9 @@ test('the types follow the read, and a test double needs only the members of 0.1
   const client = new VirtualCluster({ parts: [counters] }).create('a').of(counters);
   expectTypeOf(watch$(client, 'total')).toEqualTypeOf<Observable<number>>();
   expectTypeOf(watch$(client, 'exceeds', 3)).toEqualTypeOf<Observable<boolean>>();
+  expectTypeOf(watch$(client, 'total', undefined, { timeout: 5000 })).toEqualTypeOf<Observable<number>>();
+  // @ts-expect-error: the options follow the argument.
+  watch$(client, 'total', { timeout: 5000 });
   // @ts-expect-error: the argument is missing.
   watch$(client, 'exceeds');
   // @ts-expect-error: the argument is a number.

@@ -155,9 +155,9 @@ export class QueryWatcher {
 
   /** Finds the end of the log through the leader. A replica that has reported `end` must then reach it, or refuse the session. */
   #confirm(end: number): void {
+    this.#isConfirmed$.next(false);
     if (!this.#barrier.closed) return;
     this.#barrierAt = this.environment.scheduler.now();
-    this.#isConfirmed$.next(false);
     const next = (): void => {
       const { position } = this.dispatcher;
       this.#isConfirmed$.next(true);

@@ -2,7 +2,7 @@ import { catchError, EMPTY, merge, type Observable, type SchedulerLike, Subscrip
 import type { WatchCalls } from './watch-calls.js';
 import type { WatchedRead } from './watched-read.js';
 
-const MAX_READS_PER_ROUND = 256;
+const MAX_READS_PER_ROUND = 128;
 /** Rounds grow while they take at most this much longer, in ms, than the fastest one, which is mostly the round trip. */
 const MAX_ROUND_WORK_MS = 25;
 const MIN_PAUSE_MS = 10;
@@ -52,6 +52,8 @@ export class ReadRepeater {
     let reads = this.#takeRound();
     if (reads.length === 0) {
       this.#remaining = [...host.unparked()].filter(({ readAt }) => readAt < end).reverse();
+      // The reads may have become more expensive since the last pass.
+      [this.#readsPerRound, this.#fastestMs] = [1, Number.POSITIVE_INFINITY];
       reads = this.#takeRound();
     }
     if (reads.length === 0) return;
@@ -77,7 +79,7 @@ export class ReadRepeater {
   /** Adapts the size of the next round, and returns the pause in ms before it. */
   #pauseAfter(reads: number, tookMs: number): number {
     this.#fastestMs = Math.min(this.#fastestMs, tookMs);
-    const size = tookMs <= this.#fastestMs + MAX_ROUND_WORK_MS ? Math.max(this.#readsPerRound, 2 * reads) : Math.ceil(reads / 2);
+    const size = tookMs <= this.#fastestMs + MAX_ROUND_WORK_MS ? 2 * reads : Math.ceil(reads / 2);
     this.#readsPerRound = Math.min(size, MAX_READS_PER_ROUND);
     return Math.min(Math.max(MIN_PAUSE_MS, tookMs), MAX_PAUSE_MS);
   }

@@ -108,13 +108,13 @@ export class WatchConnection {
       this.#slackMs = Math.min(2 * this.#slackMs, SLACK_MS.most);
     }
     if (session?.id !== id) return;
+    if (this.#now - session.sentAt < WATCH_POLL_MS + this.#slackMs / 4)
+      this.#slackMs = Math.max(SLACK_MS.least, SLACK_DECAY * this.#slackMs);
     if (status === 'refused' || status === 'unsupported') return this.#fail(session, response);
     if (seq < session.received) return;
     if (seq > session.received) return this.#fail(session, undefined);
     if (seq === 0) for (const read of this.host.reads()) session.added.add(read);
     [session.received, session.token, session.acknowledged] = [seq + 1, response.token, response.acknowledged];
-    if (this.#now - session.sentAt < WATCH_POLL_MS + this.#slackMs / 4)
-      this.#slackMs = Math.max(SLACK_MS.least, SLACK_DECAY * this.#slackMs);
     this.#expectResponse(session, WATCH_POLL_MS);
     this.requestSoon();
     this.host.onResponse(response);

@@ -35,9 +35,11 @@ export class WatchedRead {
     const outcome = outcomeFor(this.codec, decodeOutcomes(encoded)[0]);
     if (!hasResult(outcome)) return this.fail(failureError(outcome, true, {}), from);
     const last = encodeOutcomes([outcome]);
+    // Most watches share their last result, which is then compared once.
+    let [compared, isSame] = [undefined as Uint8Array | undefined, false];
     for (const watch of watches) {
       if (watch.position > from) continue;
-      const isSame = watch.last !== undefined && sameBytes(watch.last, last);
+      if (watch.last !== compared) [compared, isSame] = [watch.last, watch.last !== undefined && sameBytes(watch.last, last)];
       [watch.position, watch.last] = [to, last];
       if (isSame) continue;
       const settle = { resolve: (value: unknown) => watch.subscriber.next(value), reject: (error: Error) => watch.subscriber.error(error) };

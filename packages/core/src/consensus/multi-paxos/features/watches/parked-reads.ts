@@ -7,7 +7,7 @@ import type { WatchLane } from '../../messages/watches.js';
 import type { WatchBudget } from './watch-budget.js';
 
 /** Approximate memory in bytes of a read and of a subscription, without the query, the result and the read set. */
-const READ_BYTES = 900;
+const READ_BYTES = 1200;
 const SUBSCRIPTION_BYTES = 150;
 
 /** One client's interest in a parked read. */

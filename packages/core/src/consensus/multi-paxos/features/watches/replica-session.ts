@@ -2,11 +2,14 @@ import type { Address } from '../../../../actor/address.js';
 import { Kind } from '../../messages/kinds.js';
 import type { WatchRequest, WatchResponse } from '../../messages/watches.js';
 import { MESSAGE_CHUNK_BYTES, overflowsMessage } from '../../shared/message-size-limits.js';
+import { FreshnessCheck } from './freshness-check.js';
 import type { ParkedReads, Subscriber, Subscription } from './parked-reads.js';
 
 /** The size in bytes of a result in a response, without its outcome, and that of an evicted id. */
 const RESULT_BYTES = 20;
 const ID_BYTES = 8;
+
+export type Unsent = Pick<WatchResponse, 'results' | 'evicted'>;
 
 /** A replica's side of one client's watch session: its subscriptions, and the results that it has not been sent yet. */
 export class ReplicaSession implements Subscriber {
@@ -16,16 +19,18 @@ export class ReplicaSession implements Subscriber {
   atLeast = 0;
   /** True while a request awaits its response. One response per request keeps results from filling a slow link. */
   isPolling = false;
-  ticksSinceRequest = 0;
-  /** The number of ticks in a row at which the replica could not show that it is current. */
-  staleTicks = 0;
+  /** The number of ticks since the client began to poll, or was sent results. */
+  idleTicks = 0;
+  /** The size of the results in the last response, until the client's next request shows that they have arrived. */
+  bytesInFlight = 0;
+  readonly freshness = new FreshnessCheck();
   #sent = 0;
   readonly #subscriptions = new Map<number, Subscription>();
   /** An unsent result needs no memory of its own, because the response takes the newest one from the read. */
   readonly #changed = new Set<Subscription>();
   readonly #evicted = new Set<number>();
 
-  /** The session adds itself to `due` when it has something to send. */
+  /** The session adds itself to `due` when it has results or evictions to send. */
   constructor(
     readonly client: Address,
     readonly id: number,
@@ -34,11 +39,11 @@ export class ReplicaSession implements Subscriber {
     private readonly due: Set<ReplicaSession>,
   ) {}
 
-  onRequest({ seq, added, removed }: WatchRequest, atLeast: number): void {
+  onRequest({ added, removed }: WatchRequest, atLeast: number): void {
     this.received++;
     this.atLeast = Math.max(this.atLeast, atLeast);
+    if (!this.isPolling) this.idleTicks = 0;
     this.isPolling = true;
-    this.ticksSinceRequest = 0;
     for (const id of removed) this.#remove(id);
     for (const { id, query } of added) {
       // Subscribe first, so that a read that is added again keeps its result.
@@ -47,8 +52,7 @@ export class ReplicaSession implements Subscriber {
       if (subscription === undefined) this.#evicted.add(id);
       else this.#subscriptions.set(id, subscription);
     }
-    // The client waits for the acknowledgement of its changes before it sends more.
-    if (seq === 0 || added.length + removed.length + this.#changed.size + this.#evicted.size > 0) this.due.add(this);
+    if (this.#changed.size + this.#evicted.size > 0) this.due.add(this);
   }
 
   onResult(subscription: Subscription): void {
@@ -63,8 +67,15 @@ export class ReplicaSession implements Subscriber {
     if (this.isPolling) this.due.add(this);
   }
 
-  /** Removes as many unsent evictions and results as fit in one message, and returns the response to the held request. */
-  takeResponse(status: WatchResponse['status'], end: number): WatchResponse {
+  /** Returns the response to the held request. Without `unsent`, the session keeps its place in `due`. */
+  respond(status: WatchResponse['status'], end: number, unsent: Unsent = { results: [], evicted: [] }): WatchResponse {
+    const { id: session, token, received: acknowledged } = this;
+    this.isPolling = false;
+    return { kind: Kind.watchResponse, session, status, end, seq: this.#sent++, token, acknowledged, ...unsent };
+  }
+
+  /** Removes as many unsent evictions and results as fit in one message. */
+  takeUnsent(): Unsent {
     const evicted: number[] = [];
     for (const id of this.#evicted) {
       this.#evicted.delete(id);
@@ -79,10 +90,9 @@ export class ReplicaSession implements Subscriber {
       results.push({ id: subscription.id, index, outcome });
       this.#changed.delete(subscription);
     }
-    this.isPolling = false;
+    [this.bytesInFlight, this.idleTicks] = [bytes, 0];
     this.due.delete(this);
-    const { id: session, token, received: acknowledged } = this;
-    return { kind: Kind.watchResponse, session, status, end, seq: this.#sent++, token, acknowledged, results, evicted };
+    return { results, evicted };
   }
 
   close(): void {

@@ -14,7 +14,7 @@ const MIN_DELAY_MS = 1;
 
 /** Repeats the parked reads of one lane in time slices, within the share of the thread that all groups have for that lane. */
 export class SliceScheduler {
-  /** The total time in ms of all slices. */
+  /** The total time in ms that was charged. */
   usedMs = 0;
   /** The read index of the next slice, which must be readable as for an ordinary read. */
   #index: number | undefined;
@@ -28,35 +28,37 @@ export class SliceScheduler {
     private readonly readable: ReadableReplica,
   ) {}
 
-  get isScheduled(): boolean {
-    return this.share.waiting.has(this.context.self);
-  }
-
   /** Requests a slice, if a read is due. The replica has executed all slots below `next`. */
   schedule(next: number): void {
-    if (this.isScheduled || !this.reads.hasWork(this.lane)) return;
+    if (this.share.waiting.has(this.context.self) || !this.reads.hasWork(this.lane)) return;
     // A fixed index keeps a stream of writes that need verification from postponing the slice.
     this.#index = Math.min(this.#index ?? next, next);
     if (this.readable.queries.isReadyAt(this.#index) && this.share.waiting.add(this.context.self).size === 1) this.#startTimer();
   }
 
-  /** Runs a slice, once the pause after the previous one has passed, and passes the turn on. `respond` counts as part of the slice. */
-  onTurn(respond: () => void): void {
+  /** Runs a slice, once the pause after the previous one has passed, and passes the turn on. */
+  onTurn(): void {
     const { context, share, lane } = this;
-    const { queries } = this.readable;
-    const began = context.now();
-    if (share.resumesAt - began >= MIN_DELAY_MS) return this.#startTimer();
+    if (share.resumesAt - context.now() >= MIN_DELAY_MS) return this.#startTimer();
+    this.readable.prepare();
+    if (this.readable.queries.isReadyAt(this.#index ?? 0)) this.#runSlice();
     share.waiting.delete(context.self);
     const [successor] = share.waiting;
     if (successor !== undefined) this.effects.send(successor, { kind: Kind.watchSliceTimer, lane });
-    this.readable.prepare();
-    if (!queries.isReadyAt(this.#index ?? 0)) return;
+  }
+
+  /** Postpones the next slice, because watches have used `ms` of the thread from the time `began` on. */
+  charge(began: number, ms: number): void {
+    this.usedMs += ms;
+    this.share.charge(began, began + ms, this.readable.queries.queueMs > 0);
+  }
+
+  #runSlice(): void {
+    const began = this.context.now();
+    let elapsedMs = 0;
+    while (elapsedMs < SLICE_MS && this.reads.runNext(this.lane)) elapsedMs = this.context.now() - began;
     this.#index = undefined;
-    while (this.reads.runNext(lane) && context.now() - began < SLICE_MS);
-    respond();
-    const ended = context.now();
-    this.usedMs += ended - began;
-    share.charge(began, ended, queries.queueMs > 0);
+    this.charge(began, elapsedMs);
   }
 
   #startTimer(): void {

@@ -41,7 +41,7 @@ export class WatchServer implements Role<ChangePageRequest | WatchTickTimer | Wa
     const probes = context.shared?.(ReplicaProbes);
     const readable = probes?.readable.get(context.self);
     if (readable === undefined) return undefined;
-    const sessions = new WatchSessions(context, this.effects, this.replica, readable, probes?.leaderCommit.get(context.address('leader')));
+    const sessions = new WatchSessions(context, this.effects, this.replica, readable, probes?.leaderContact.get(context.address('leader')));
     exposeGauges<Pick<LearnerGauges, 'synod:watches'>>(context.gauges, { 'synod:watches': () => sessions.status });
     return sessions;
   }

@@ -6,9 +6,9 @@ import type { WatchStatus } from '../../../../status/watch-status.js';
 import { Kind } from '../../messages/kinds.js';
 import { endOfSession, WATCH_POLL_MS, type WatchLane, type WatchRequest } from '../../messages/watches.js';
 import type { ChangePageRequest, MultiPaxosMessage } from '../../messages.js';
-import type { ReadableReplica } from '../../shared/replica-probes.js';
+import type { LeaderContact, ReadableReplica } from '../../shared/replica-probes.js';
 import { ParkedReads } from './parked-reads.js';
-import { ReplicaSession } from './replica-session.js';
+import { ReplicaSession, type Unsent } from './replica-session.js';
 import { SliceScheduler } from './slice-scheduler.js';
 import { MAX_PARKED_BYTES, WatchBudget } from './watch-budget.js';
 
@@ -16,8 +16,13 @@ const TICKS_PER_POLL = 2;
 const TICK_MS = WATCH_POLL_MS / TICKS_PER_POLL;
 /** A session ends after this many ticks without a request. Ticks are counted, so that a pause of this process ends none. */
 const MAX_SILENT_TICKS = 40;
-/** A session is refused once the replica has had no leader, or has been behind without progress, at this many ticks in a row. */
-const MAX_STALE_TICKS = 2;
+/**
+ * No further results are sent while this many bytes of them have not arrived. Heartbeats and ordinary calls would wait behind them on this
+ * node's link.
+ */
+const MAX_BYTES_IN_FLIGHT = 256 * 1024;
+/** The approximate time in ms that the transport needs for a response and the next request. It is charged, but cannot be measured here. */
+const RESPONSE_MS = 0.025;
 /** The load in the status is the average over this many ticks. */
 const LOAD_TICKS = 8;
 /** Approximate memory in bytes of a session without subscriptions. */
@@ -35,19 +40,19 @@ export class WatchSessions {
   readonly #reads: ParkedReads;
   readonly #lanes: Readonly<Record<WatchLane, SliceScheduler>>;
   #ticks = 0;
-  #nextAtTick = 0;
+  #bytesInFlight = 0;
   /** Identify the state that the results and read sets belong to. */
   #restores = 0;
   #version = 0;
   #load = { fraction: 0, at: 0, usedMs: 0 };
 
-  /** `leaderCommit` returns the leader's commit index, or undefined if this node has lost its leader. */
+  /** `leaderContact` is undefined if the node has no leader role. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly replica: WatchedReplica,
     private readonly readable: ReadableReplica,
-    private readonly leaderCommit: (() => number | undefined) | undefined,
+    private readonly leaderContact: (() => LeaderContact | undefined) | undefined,
   ) {
     const budget = context.shared?.(WatchBudget) ?? new WatchBudget();
     const maxBytes = Math.min(
@@ -73,32 +78,37 @@ export class WatchSessions {
     if (session === undefined) return this.effects.send(client, endOfSession(id, 'refused', 0));
     if (request.seq < session.received) return;
     if (request.seq > session.received || (request.seq > 0 && request.token !== session.token)) return this.#refuse(session);
+    this.#releaseInFlight(session);
     session.onRequest(request, atLeast);
+    this.#sendResults();
+    // The client sends no further changes before the acknowledgement, so that does not wait for a slice.
+    if (session.isPolling && (request.seq === 0 || request.added.length + request.removed.length > 0)) this.#respond(session);
     this.#lanes.prompt.schedule(this.replica.next);
-    // The response does not wait for the slice, because a long pause would make the replica appear dead.
-    if (this.#due.has(session)) this.#respond(session);
   }
 
   onSliceTimer(lane: WatchLane): void {
     this.#refuseIfReplaced();
-    this.#lanes[lane].onTurn(() => {
-      for (const session of this.#due) this.#respond(session);
-    });
+    this.#lanes[lane].onTurn();
+    this.#sendResults();
     this.#lanes[lane].schedule(this.replica.next);
   }
 
   onTickTimer(): void {
     this.#refuseIfReplaced();
     const { next } = this.replica;
+    const { leaders, learners } = this.readable.membershipView;
     const commit = this.#commit;
-    // A slow replica may stay, because the others are probably as slow.
-    const isStuckBelow = (index: number): boolean => next === this.#nextAtTick && index > next;
+    // The leader's replica serves the ordinary reads of clients, so it is as current as a watch must be.
+    const mayLag = this.leaderContact?.()?.isLocal === true || !leaders.every((node) => learners.includes(node));
     for (const session of this.#sessions.values()) {
-      session.staleTicks = commit === undefined || isStuckBelow(Math.max(commit, session.atLeast)) ? session.staleTicks + 1 : 0;
-      if (++session.ticksSinceRequest >= MAX_SILENT_TICKS || session.staleTicks >= MAX_STALE_TICKS) this.#refuse(session);
-      else if (session.isPolling && session.ticksSinceRequest >= TICKS_PER_POLL) this.#respond(session);
+      const isFresh = session.freshness.passes(next, commit === undefined ? undefined : Math.max(commit, session.atLeast), mayLag);
+      if (++session.idleTicks >= MAX_SILENT_TICKS || !isFresh) this.#refuse(session);
+      else if (session.idleTicks < TICKS_PER_POLL) continue;
+      else if (session.isPolling) this.#respond(session);
+      // A client that has vanished must not hold up the others.
+      else this.#releaseInFlight(session);
     }
-    this.#nextAtTick = next;
+    this.#sendResults();
     if (++this.#ticks % TICKS_PER_POLL === 0) this.#reads.sweepsBelow = next;
     if (this.#ticks % LOAD_TICKS === 0) this.#measureLoad();
     this.#lanes.prompt.schedule(next);
@@ -110,11 +120,11 @@ export class WatchSessions {
   get #commit(): number | undefined {
     const { queries, demand } = this.readable;
     if (demand.isDormant || !queries.isReadyAt(0)) return undefined;
-    return this.#followsLeader ? this.leaderCommit?.() : 0;
+    return this.#followsLeader ? this.leaderContact?.()?.commit : 0;
   }
 
   get #followsLeader(): boolean {
-    return this.leaderCommit !== undefined && this.readable.membershipView.leaders.includes(this.context.self.node);
+    return this.leaderContact !== undefined && this.readable.membershipView.leaders.includes(this.context.self.node);
   }
 
   #open(client: Address, id: number): ReplicaSession | undefined {
@@ -130,6 +140,7 @@ export class WatchSessions {
 
   #close(session: ReplicaSession): void {
     session.close();
+    this.#releaseInFlight(session);
     this.#reads.charge(-SESSION_BYTES);
     this.#sessions.delete(session.client.node);
     if (this.#sessions.size === 0) this.#setWatched(false);
@@ -149,8 +160,29 @@ export class WatchSessions {
     this.effects.startTimer('synod:watchTick', TICK_MS, { kind: Kind.watchTickTimer });
   }
 
-  #respond(session: ReplicaSession): void {
-    this.effects.send(session.client, session.takeResponse(this.#followsLeader ? 'current' : 'unconfirmed', this.replica.next));
+  /** Sends the results of the sessions that have waited longest. */
+  #sendResults(): void {
+    if (this.#due.size === 0) return;
+    const began = this.context.now();
+    let responses = 0;
+    for (const session of this.#due) {
+      if (this.#bytesInFlight >= MAX_BYTES_IN_FLIGHT) break;
+      if (!session.isPolling) continue;
+      const unsent = session.takeUnsent();
+      this.#bytesInFlight += session.bytesInFlight;
+      this.#respond(session, unsent);
+      responses++;
+    }
+    this.#lanes.prompt.charge(began, this.context.now() - began + responses * RESPONSE_MS);
+  }
+
+  #releaseInFlight(session: ReplicaSession): void {
+    this.#bytesInFlight -= session.bytesInFlight;
+    session.bytesInFlight = 0;
+  }
+
+  #respond(session: ReplicaSession, unsent?: Unsent): void {
+    this.effects.send(session.client, session.respond(this.#followsLeader ? 'current' : 'unconfirmed', this.replica.next, unsent));
   }
 
   #refuse(session: ReplicaSession): void {
