@@ -1,5 +1,6 @@
 import { RAW, rawOf, type Tracker } from './owned-object.js';
 import { NotPlainError } from './plain-data.js';
+import { ANY_KEY, readTracking } from './read-set.js';
 import { activeTransaction } from './transaction.js';
 
 /** Node's custom inspection hook. `console.log` inspects a proxy's target, and calls this method on it with the proxy as `this`. */
@@ -65,6 +66,8 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
   protected abstract keys(): string[];
 
   expose(): object {
+    // A write to an array can move all its items, so a read depends on the array as a whole.
+    if (readTracking.recording !== undefined && Array.isArray(this.raw)) readTracking.recording.add(this.raw, ANY_KEY);
     return this.#proxy;
   }
 
