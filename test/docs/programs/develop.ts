@@ -84,6 +84,16 @@ await node.stop();`,
       expected: [2, 5],
     },
     {
+      before: `import { watch$ } from 'synod';
+import { vi } from 'vitest';
+${RUNNING}
+await node.of(counters).add(2);
+export const observed: number[] = [];`,
+      replace: { 'console.log': '(total) => observed.push(total)' },
+      after: 'await vi.waitUntil(() => observed.includes(2), 60_000);\nawait node.stop();',
+      expected: [2],
+    },
+    {
       before: `${RUNNING}
 for (const by of [2, 3]) await node.of(counters).add(by);
 export const observed: unknown[] = [];`,

@@ -1,4 +1,5 @@
 import { colocated, multiPaxos, partitioned, QueryError, stateMachine, watch$ } from '@synod/core';
+import { type Observable, skip } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { MAX_PARKED_BYTES } from '../../../../../../packages/core/src/consensus/multi-paxos/features/watches/watch-budget.js';
 import { Kind } from '../../../../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
@@ -53,6 +54,37 @@ describe('after a write', () => {
     expect(outside.runs).toHaveLength(servers().length);
     expect(servers().reduce((sum, id) => sum + (statusOf(id)?.parked ?? 0), 0)).toBe(6);
   });
+});
+
+test('10,000 watches and 100 writes a second delay ordinary calls by less than half, and an affected watch by less than 20 ms', () => {
+  const mediansWith = (count: number) => {
+    const { cluster, at, outside } = startTable({ clients: 10 });
+    const [writes, reads, delays] = [[] as number[], [] as number[], [] as number[]];
+    const time = (times: number[], call$: Observable<unknown>, began = cluster.now) =>
+      call$.subscribe(() => times.push(cluster.now - began));
+    outside.readMs = 0.01;
+    // Each row is set to the time of its write.
+    for (const key of range(count))
+      watch$(at(`web${key % 10}`), 'row', key)
+        .pipe(skip(1))
+        .subscribe((began) => delays.push(cluster.now - began));
+    cluster.run(1500);
+    for (const i of range(150)) {
+      const client = at(`web${i % 10}`);
+      time(writes, client.submit$({ put: [61 * i, cluster.now] }));
+      cluster.run(5);
+      time(reads, client.query$(['page', 1]));
+      cluster.run(5);
+    }
+    cluster.run(100);
+    expect([writes.length, reads.length, delays.length]).toEqual([150, 150, count && 150]);
+    const [write = 0, read = 0, delay = 0] = [writes, reads, delays].map((times) => times.sort((a, b) => a - b)[75]);
+    return { write, read, delay };
+  };
+  const [without, watched] = [mediansWith(0), mediansWith(10_000)];
+  expect(watched.write).toBeLessThan(1.5 * without.write);
+  expect(watched.read).toBeLessThan(1.5 * without.read);
+  expect(watched.delay).toBeLessThan(20);
 });
 
 test('the expensive watches of all groups share a quarter of the thread, and each group gets its turn', () => {
