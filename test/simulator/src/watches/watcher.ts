@@ -33,12 +33,19 @@ export class Watcher {
     const host = world.host(node);
     if (!host.running || host.paused) return this.subscribeSoon();
     const watch = checker.begin(node, !world.members.includes(node), drawQuery(random, checker.executedLength));
+    // A node ends its watches just before it reports its own failure.
+    const onEnd = (error: Error): void => {
+      if (!host.running) return;
+      timer(0, world.scheduler)
+        .pipe(takeUntil(host.ended$))
+        .subscribe(() => checker.onError(watch, error));
+    };
     const subscription = watch$(listOn(node), watch.query)
       .pipe(takeUntil(host.ended$))
       .subscribe({
         next: (result) => checker.onResult(watch, result),
-        error: (error) => host.running && checker.onError(watch, error),
-        complete: () => host.running && checker.onError(watch, new Error('it completed on a running node')),
+        error: onEnd,
+        complete: () => onEnd(new Error('it completed on a running node')),
       });
     subscription.add(() => {
       checker.end(watch);
