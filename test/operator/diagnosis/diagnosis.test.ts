@@ -74,6 +74,27 @@ test.each([
   expect(foundIn(loaded(gauges, kinds), answer('b'), answer('c')).map(({ code, weight }) => `${code}: ${weight}`)).toEqual(expected);
 });
 
+const watches = (changed: object = {}) => ({
+  'synod:watches': { parked: 700, clients: 3, bytes: 5000, maxBytes: 9000, load: 0.12, ...changed },
+});
+
+test('a note counts the watches of all replicas, and gives the highest load', () => {
+  const other = answer('b', { groups: { counters: { ...counters, ...watches({ parked: 50, load: 0.02 }) } } });
+  expect(foundIn(loaded(watches()), other, answer('c'))).toMatchObject([
+    { code: 'WATCHES', weight: 'note', text: 'Watches: a and b serve 750 watched reads of group counters, with up to 12% of a thread.' },
+  ]);
+});
+
+test.each([
+  ['time', { load: 0.24 }],
+  ['memory', { bytes: 8900 }],
+])('watches that have used up their %s are reported as slow', (resource, changed) => {
+  expect(foundIn(loaded(watches(changed)), answer('b'), answer('c'))).toMatchObject([
+    { code: 'OVERLOADED_WATCHES', weight: 'slow', nodes: ['a'], text: expect.stringContaining(`their share of ${resource}`) },
+    { code: 'WATCHES' },
+  ]);
+});
+
 test('requests that wait or expire during an outage are no overload', () => {
   const verdict = nodeVerdict({ state: 'running', watchesQuorum: true, hasReplica: true, noQuorum: 'no node leads' });
   const found = foundIn(loaded({ verdict, queueMs: 4000, readQueueMs: 4000 }, ['batches']), answer('b'), answer('c'));

@@ -40,6 +40,7 @@ import {
   refusals,
   warnings,
 } from './warnings.js';
+import { watchLoad } from './watches.js';
 
 /** All checks of `synod why`. Findings of equal severity are reported in this order. */
 const CHECKS: readonly Check[] = [
@@ -67,6 +68,7 @@ const CHECKS: readonly Check[] = [
   expiringCertificates,
   lateLogTime,
   overloadedGroups,
+  watchLoad,
   slowDisks,
   overloadedNodes,
   laggingNodes,

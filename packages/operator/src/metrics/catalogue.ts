@@ -274,6 +274,30 @@ export const METRICS: readonly Metric[] = [
     ),
   ),
   gauge(
+    'synod_group_watches',
+    'Watched reads that are parked on this replica; absent without watching clients',
+    GROUP,
+    perGroup((status) => status['synod:watches']?.parked),
+  ),
+  gauge(
+    'synod_group_watching_clients',
+    'Clients and members whose watches this replica serves',
+    GROUP,
+    perGroup((status) => status['synod:watches']?.clients),
+  ),
+  gauge(
+    'synod_group_watch_bytes',
+    'Estimated memory of the watches on this replica',
+    GROUP,
+    perGroup((status) => status['synod:watches']?.bytes),
+  ),
+  gauge(
+    'synod_group_watch_load_ratio',
+    'Fraction of a thread that repeating watched reads has used recently',
+    GROUP,
+    perGroup((status) => status['synod:watches']?.load),
+  ),
+  gauge(
     'synod_group_open_proposals',
     'Proposals of the leader on this node that are not chosen yet',
     GROUP,
