@@ -1,4 +1,8 @@
-import { replicated, topology } from '@synod/core';
+import { LockClient, lockTable } from '@synod/coordination';
+import { group, multiPaxos, replicated, topology, watch$ } from '@synod/core';
+import { expect, vi } from 'vitest';
+import { fakeClocks } from '../coordination/fake-timers.js';
+import { follow } from '../support/follow.js';
 import { type Traffic, TrafficCounter } from '../support/traffic-counter.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../support/virtual-cluster.js';
 
@@ -46,6 +50,52 @@ const addNodeTo = async (count: number): Promise<TrafficCounter> => {
   return traffic;
 };
 
+const stock = replicated({
+  initial: new Map<number, number>(),
+  commands: { add: (counts, item: number) => void counts.set(item, (counts.get(item) ?? 0) + 1) },
+  reads: { count: (counts, item: number) => counts.get(item) ?? 0 },
+});
+const WRITES = 20;
+
+/** Each client watches the items from 0 on. Counts the traffic of writes to item 0, and that of the watches' start if `countsStart`. */
+const writeToWatched = async (clients: number, items: number, countsStart = false): Promise<Traffic> => {
+  const { cluster, traffic } = startCluster({ parts: [stock] });
+  const ids = range(clients).map((i) => `web${i}`);
+  cluster.startAll(ids);
+  traffic.reset();
+  const watches = ids.map((id) => range(items).map((item) => follow(watch$(cluster.node(id).of(stock), 'count', item))));
+  cluster.run(2000);
+  if (!countsStart) traffic.reset();
+  for (const _ of range(WRITES)) await cluster.settle(cluster.node('a').of(stock).add(0)).then(() => cluster.run(100));
+  for (const [first, ...others] of watches) expect([first?.value, ...new Set(others.map(({ value }) => value))]).toEqual([WRITES, 0]);
+  return traffic.receivedBy();
+};
+
+/** `count` clients wait for one lock. Counts the traffic of ten idle seconds, or that of a second in which the lock changes hands. */
+const waitForLock = async (count: number, event: 'idle' | 'handover'): Promise<Traffic> => {
+  fakeClocks();
+  const locks = group('locks', multiPaxos(), lockTable());
+  const { cluster, traffic } = startCluster({ parts: [locks] });
+  const sleep = async (ms: number): Promise<void> => {
+    for (const _ of range(ms / 20)) await vi.advanceTimersByTimeAsync(20).then(() => cluster.run(20));
+  };
+  const ids = range(count + 1).map((i) => `web${i}`);
+  cluster.startAll(ids);
+  const releases: (() => Promise<unknown>)[] = [];
+  for (const id of ids) {
+    const client = new LockClient(cluster.node(id).of(locks), id);
+    void client.acquire('mailer', { lease: 60_000 }).then((held) => releases.push(() => client.release(held!)));
+    await sleep(40);
+  }
+  await sleep(1000);
+  traffic.reset();
+  if (event === 'handover') void releases[0]?.();
+  await sleep(event === 'idle' ? 10_000 : 1000);
+  expect(releases).toHaveLength(event === 'idle' ? 1 : 2);
+  vi.clearAllTimers();
+  return traffic.receivedBy();
+};
+
 export const GROWTH_SCENARIOS: readonly GrowthScenario[] = [
   {
     name: 'read replicas, an idle minute',
@@ -77,6 +127,11 @@ export const GROWTH_SCENARIOS: readonly GrowthScenario[] = [
       return traffic.receivedBy();
     },
   },
+  { name: 'watches, their start', size: 100, measure: (size) => writeToWatched(1, size, true) },
+  { name: 'watches, 20 writes to one', size: 100, measure: (size) => writeToWatched(1, size) },
+  { name: 'watching clients, 20 writes that all see', size: 5, measure: (size) => writeToWatched(size, 2) },
+  { name: 'lock waiters, ten idle seconds', size: 5, measure: (size) => waitForLock(size, 'idle') },
+  { name: 'lock waiters, a handover', size: 5, measure: (size) => waitForLock(size, 'handover') },
   { name: 'groups, adding a node', size: 10, measure: async (size) => (await addNodeTo(size)).receivedBy() },
   { name: 'groups, adding a node, to a client of one', size: 4, measure: async (size) => (await addNodeTo(size)).receivedBy('web') },
 ];
