@@ -27,6 +27,11 @@ export class ForkedNode {
     return Promise.race([new Promise((resolve) => this.#waiting.set(id, resolve)), this.#failure]) as Promise<Result>;
   }
 
+  async kill(): Promise<void> {
+    this.#child.kill('SIGKILL');
+    await this.#failure.catch(() => {});
+  }
+
   async stop(): Promise<void> {
     await this.ask('stop');
     this.#child.disconnect();

@@ -1,0 +1,63 @@
+import { join } from 'node:path';
+import type { ClosedGroupStatus } from '@synod/core';
+import { expect, test, vi } from 'vitest';
+import { ForkedNode } from '../support/forked-node.js';
+import { directory } from '../support/machine.js';
+import { natsWithTlsAndNkeys, zmqWithCurve } from './networks.js';
+import { ReleasedBuild } from './released-build.js';
+
+const MEMBERS = ['a', 'b', 'c'];
+/** The number of watches on each client. */
+const WATCHES = { web: 1000, old: 20 };
+const LONG = { timeout: 120_000, interval: 50 };
+const CURRENT = new URL('../../', import.meta.url);
+const RELEASE_0_12 = ReleasedBuild.of('ad6dedc4').url('/');
+
+/** A client logs this while the leader restarts. */
+const EXPECTED_WARNING = /leader \w does not answer this node, so requests go through/;
+
+test.each([
+  ['NATS', natsWithTlsAndNkeys],
+  ['ZeroMQ', zmqWithCurve],
+])('over %s, 1,000 watches survive a rolling upgrade from 0.12, and the kill of a leader and of their replica', async (_, network) => {
+  const [transports, data] = [await network(MEMBERS, Object.keys(WATCHES)), await directory()];
+  const nodes: Record<string, ForkedNode> = {};
+  const events: Readonly<Record<string, unknown>>[] = [];
+  const start = (self: string, root: URL): Promise<void> => {
+    const settings = { root, self, members: MEMBERS, transport: transports[self], directory: join(data, self) };
+    nodes[self] = new ForkedNode(new URL('watches-node.js', import.meta.url), settings, (event) => events.push(event));
+    return nodes[self].ask('start');
+  };
+  const statuses = () => Promise.all(MEMBERS.map((id) => nodes[id]!.ask<ClosedGroupStatus>('status')));
+  const findMember = (matches: (status: ClosedGroupStatus, id: string) => boolean): Promise<string> =>
+    vi.waitUntil(async () => MEMBERS[(await statuses()).findIndex((status, i) => matches(status, MEMBERS[i]!))], LONG);
+  let round = 0;
+  /** Changes every key, and waits until each watch has emitted the change. */
+  const changeAll = async (): Promise<void> => {
+    round++;
+    await vi.waitUntil(() => nodes.web!.ask('set', WATCHES.web, round), LONG);
+    for (const [client, count] of Object.entries(WATCHES)) await expect.poll(() => nodes[client]!.ask('countAt', round), LONG).toBe(count);
+  };
+
+  await Promise.all(MEMBERS.map((id) => start(id, RELEASE_0_12)));
+  await Promise.all([start('web', CURRENT), start('old', RELEASE_0_12)]);
+  for (const [client, count] of Object.entries(WATCHES)) await nodes[client]!.ask('watch', count);
+  await changeAll();
+  for (const id of MEMBERS) {
+    await findMember(({ admitted }, each) => each === id && admitted === true);
+    await Promise.all([nodes[id]!.stop().then(() => start(id, CURRENT)), changeAll()]);
+    await changeAll();
+  }
+  const holdsWatches = (status: ClosedGroupStatus): boolean => status['synod:watches']?.parked === WATCHES.web;
+  for (const isVictim of [({ leader }: ClosedGroupStatus, id: string) => leader === id, holdsWatches]) {
+    await findMember(holdsWatches);
+    const victim = await findMember(isVictim);
+    await nodes[victim]!.kill();
+    await changeAll();
+    await start(victim, CURRENT);
+  }
+  await findMember(holdsWatches);
+  await changeAll();
+
+  expect(events.filter(({ warning }) => typeof warning !== 'string' || !EXPECTED_WARNING.test(warning))).toEqual([]);
+});
