@@ -30,6 +30,7 @@ import { speculativePaxosMutants } from './speculative-paxos.js';
 import { stateMachineMutants } from './state-machines.js';
 import { storageMutants } from './storage.js';
 import { synodMutants } from './synod.js';
+import { watchMutants } from './watches.js';
 
 export type { Mutant, Piece } from './mutant.js';
 
@@ -64,6 +65,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...actorFileMutants,
   ...protocolSwitchMutants,
   ...overloadMutants,
+  ...watchMutants,
 ];
 
 /** Throws a `UsageError` about `option` if there is no such mutant. */
