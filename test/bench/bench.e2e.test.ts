@@ -56,6 +56,14 @@ test('npm run bench measures several deployments, each against the matching bare
   for (const row of rows) for (const key of ['opsPerSecond', 'p50ms', 'p99ms', 'cpuMicroseconds']) expect(row[key]).toBeGreaterThan(0);
 });
 
+test('npm run bench -- --watches compares calls with and without watches', async () => {
+  const bench = startBench('--watches', '50', '--seconds', '0.2', '--warmup', '0');
+  expect(await bench.code, bench.output).toBe(0);
+  expect(bench.output.replaceAll(/\d+\.\d+ ms/g, 'T')).toBe(
+    '50 watches, 100 writes a second: p50 of a write T (T without watches), of a read T (T), and from the start of a write to its watch T\n',
+  );
+});
+
 test('npm run bench exits with 2 for an invalid option', async () => {
   expect(await startBench('--clients', '0').ending()).toEqual([2, '--clients: found "0"; expected a whole number from 1 to 65536\n']);
 });

@@ -23,6 +23,7 @@ import { measureSqlite } from './sqlite/measure.js';
 import { measureSqliteData } from './sqlite/measure-data.js';
 import { measureLargeSqlite } from './sqlite/measure-large.js';
 import { measureThreads } from './threads/measure.js';
+import { DEFAULT_WATCHES, measureWatches } from './watches.js';
 
 /** A contender, which is measured in turn with the others. */
 interface Measurable {
@@ -105,6 +106,7 @@ const run = async (options: BenchOptions): Promise<void> => {
   if (options.sqliteData !== undefined) return console.log(await measureSqliteData(options.sqliteData, options));
   if (options.sqlite) return console.log(await measureSqlite(options));
   if (options.threads !== undefined) return console.log(await measureThreads(options.threads, options));
+  if (options.watches !== undefined) return console.log(await measureWatches(options.watches, options));
   if (recorder) return console.log(await measureRecording(options));
   mkdirSync(resolve(options.directory), { recursive: true });
   const directory = mkdtempSync(join(resolve(options.directory), 'bench-'));
@@ -150,6 +152,7 @@ try {
   const given = onlyOptions(OPTIONS);
   if (given.help) console.log(HELP);
   else await run(parseBenchOptions(given));
+  if (process.argv.length === 2) await run({ ...parseBenchOptions(given), watches: DEFAULT_WATCHES });
   process.exit();
 } catch (error) {
   exitWithError(error);

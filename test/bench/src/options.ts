@@ -36,6 +36,8 @@ Modes:
   --sqlite-large 3000      the time, memory and bytes written to import, back up, restore and transfer this many MB of SQLite data.
                            Needs five times that much disk space, and fails if a node uses more than 600 MB of memory
   --threads 2              the throughput of 64 groups with this many worker threads, and with none
+  --watches 10000          the latency of writes, reads and watches, with this many watches of a replicated value. A run without
+                           options ends with this row
   --recorder               the flight recorder's share of the CPU time
 
 Options (a list is comma-separated, and its items are measured in turn):
@@ -84,6 +86,7 @@ export const OPTIONS = {
   'sqlite-data': { type: 'string' },
   'sqlite-large': { type: 'string' },
   threads: { type: 'string' },
+  watches: { type: 'string' },
   recorder: { type: 'boolean', default: false },
   seconds: { type: 'string' },
   warmup: { type: 'string' },
@@ -141,6 +144,8 @@ export interface BenchOptions {
   readonly sqliteLarge: number | undefined;
   /** If set, measures only a node with this many threads. */
   readonly threads: number | undefined;
+  /** If set, measures only this many watches. */
+  readonly watches: number | undefined;
   /** Measures only the cost of the recorder. */
   readonly recorder: boolean;
   readonly seconds: number;
@@ -197,6 +202,7 @@ export const parseBenchOptions = (given: GivenOptions): BenchOptions => {
     connections: given.connections === undefined ? undefined : counts('connections', given.connections),
     against: given.against === undefined ? RIVALS : choices('against', given.against, RIVALS),
     threads: given.threads === undefined ? undefined : wholeNumberFrom('threads', given.threads, 1, 64),
+    watches: given.watches === undefined ? undefined : wholeNumberFrom('watches', given.watches, 1, 1_000_000),
     groups: given.groups === undefined ? undefined : wholeNumberFrom('groups', given.groups, 1, 10_000),
     replace: given.replace === undefined ? undefined : wholeNumberFrom('replace', given.replace, 1, 100_000_000),
     catchUp: given['catch-up'] === undefined ? undefined : wholeNumberFrom('catch-up', given['catch-up'], 1, 100_000),

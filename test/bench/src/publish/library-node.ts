@@ -28,8 +28,13 @@ const LONG_DEADLINE = { deadline: 60_000 };
 
 const set = (values: Values, [key, value]: Write): void => void values.set(key, value);
 
+const get = (values: ReadonlyMap<string, string>, key: string): string | undefined => values.get(key);
+
+export const mapOf = (protocol?: ReturnType<typeof fastPaxos>) =>
+  replicated({ ...(protocol && { protocol }), initial: new Map() as Values, commands: { set }, reads: { get } });
+
 const replicatedMap = (protocol?: ReturnType<typeof fastPaxos>): Application => {
-  const part = replicated({ ...(protocol && { protocol }), initial: new Map() as Values, commands: { set } });
+  const part = mapOf(protocol);
   return {
     part,
     writerAt: (node, value) => {
@@ -45,7 +50,7 @@ const stateMap = (protocol: 'epaxos' | 'speculative'): Application => {
     const before = values.get(key);
     return () => void (before === undefined ? values.delete(key) : values.set(key, before));
   };
-  const machine = { initial: new Map() as Values, apply: set, read: (values: ReadonlyMap<string, string>, key: string) => values.get(key) };
+  const machine = { initial: new Map() as Values, apply: set, read: get };
   const part =
     protocol === 'epaxos'
       ? group('map', epaxos(state(machine), { command: ([key]) => key, query: (key) => key }))
