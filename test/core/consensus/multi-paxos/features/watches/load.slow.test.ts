@@ -1,7 +1,10 @@
 import { colocated, multiPaxos, partitioned, QueryError, stateMachine, watch$ } from '@synod/core';
 import { type Observable, skip } from 'rxjs';
 import { describe, expect, test } from 'vitest';
-import { MAX_PARKED_BYTES } from '../../../../../../packages/core/src/consensus/multi-paxos/features/watches/watch-budget.js';
+import {
+  MAX_PARKED_BYTES,
+  READS_FRACTION,
+} from '../../../../../../packages/core/src/consensus/multi-paxos/features/watches/watch-budget.js';
 import { Kind } from '../../../../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
 import { LoadedCluster } from '../../../../../support/loaded-cluster.js';
 import { record } from '../../../../../support/record.js';
@@ -133,7 +136,7 @@ test('large results that change constantly take turns on a replica, instead of f
 describe('the memory of a replica', () => {
   test('is bounded, and the watches that do not fit stay up to date, until there is room again', () => {
     const { cluster, watch, put, budgetOf, statusOf } = startTable({ clients: 0 });
-    budgetOf('b').bytes = MAX_PARKED_BYTES - 20_000;
+    budgetOf('b').bytes = READS_FRACTION * MAX_PARKED_BYTES - 20_000;
     const watches = range(50).map((key) => watch('b', key));
     cluster.run(1000);
     expect(statusOf('b')?.parked).toBeGreaterThan(5);
@@ -144,6 +147,23 @@ describe('the memory of a replica', () => {
     budgetOf('b').bytes -= 1_000_000;
     put(0, 12);
     expect(cluster.run(2000) && statusOf('b')?.parked).toBe(50);
+  });
+
+  test('is full, and the expensive watches of many clients still leave ordinary reads prompt', () => {
+    const { cluster, at, watch, put, budgetOf, outside } = startTable({ clients: 12 });
+    for (const id of 'abc') budgetOf(id).bytes = READS_FRACTION * MAX_PARKED_BYTES;
+    const watches = range(120).map((key) => watch(`web${key % 12}`, key));
+    cluster.run(1000);
+    outside.readMs = 6;
+    put(119, 9);
+    const readMs = range(41).map((n) => {
+      put(1000, n);
+      const began = cluster.run(200).now;
+      cluster.outcome(at('web0').query$(['page', 1]));
+      return cluster.now - began;
+    });
+    expect(readMs.sort((a, b) => a - b)[20]).toBeLessThan(10);
+    expect(watches[119]?.values).toEqual([7, 9]);
   });
 
   test('counts results, and a client whose session fits nowhere still follows the log', () => {

@@ -68,6 +68,7 @@ export class QueryWatcher {
       {
         logEnd,
         position: () => dispatcher.position,
+        isServed: () => this.#connection.isServed,
         unparked: () => (this.#connection.isServed ? this.#evicted : reads()),
         isUnparked: (read) => (this.#connection.isServed ? this.#evicted.has(read) : this.#byId.has(read.id)),
         onRepeated: (read) => this.#park(read),

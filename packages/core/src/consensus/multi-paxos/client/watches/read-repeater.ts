@@ -6,21 +6,26 @@ const MAX_READS_PER_ROUND = 128;
 /** Rounds grow while they take at most this much longer, in ms, than the fastest one, which is mostly the round trip. */
 const MAX_ROUND_WORK_MS = 25;
 const MIN_PAUSE_MS = 10;
-/** Limits the pause after a round that has waited for the end of an outage. */
-const MAX_PAUSE_MS = 500;
+/**
+ * The pause after a round, as a multiple of its duration and at most. The limit applies after a round that has waited for the end of an
+ * outage. A replica that is `full` of watches needs its remaining time for ordinary calls.
+ */
+const PAUSES = { usual: { factor: 1, maxMs: 500 }, full: { factor: 20, maxMs: 10_000 } };
 
 export interface RepeaterHost {
   /** The highest slot that the log is known to have reached. */
   logEnd(): number;
   position(): number;
+  /** True if a replica serves the session, so that it has evicted the reads that are not parked. */
+  isServed(): boolean;
   unparked(): Iterable<WatchedRead>;
   isUnparked(read: WatchedRead): boolean;
   onRepeated(read: WatchedRead): void;
 }
 
 /**
- * Repeats the reads that no replica has parked as ordinary reads, after the log has grown. It runs them in rounds, and pauses for as long as
- * a round took, so that the slower a replica is, the less it is asked.
+ * Repeats the reads that no replica has parked as ordinary reads, after the log has grown. It runs them in rounds, and pauses in proportion
+ * to their duration, so that the slower a replica is, the less it is asked.
  */
 export class ReadRepeater {
   /** The reads that remain of the current pass, last first. */
@@ -63,7 +68,12 @@ export class ReadRepeater {
       activity.unsubscribe();
       this.#runRound();
     };
-    const complete = (): void => activity.add(timer(this.#pauseAfter(reads.length, scheduler.now() - began), scheduler).subscribe(next));
+    const { factor, maxMs } = host.isServed() ? PAUSES.full : PAUSES.usual;
+    const complete = (): void => {
+      const tookMs = scheduler.now() - began;
+      this.#resizeRounds(reads.length, tookMs);
+      activity.add(timer(Math.min(Math.max(MIN_PAUSE_MS, factor * tookMs), maxMs), scheduler).subscribe(next));
+    };
     activity.add(merge(...reads.map((read) => this.#repeat$(read, end))).subscribe({ complete }));
   }
 
@@ -76,12 +86,10 @@ export class ReadRepeater {
     return reads;
   }
 
-  /** Adapts the size of the next round, and returns the pause in ms before it. */
-  #pauseAfter(reads: number, tookMs: number): number {
+  #resizeRounds(reads: number, tookMs: number): void {
     this.#fastestMs = Math.min(this.#fastestMs, tookMs);
     const size = tookMs <= this.#fastestMs + MAX_ROUND_WORK_MS ? 2 * reads : Math.ceil(reads / 2);
     this.#readsPerRound = Math.min(size, MAX_READS_PER_ROUND);
-    return Math.min(Math.max(MIN_PAUSE_MS, tookMs), MAX_PAUSE_MS);
   }
 
   #repeat$(read: WatchedRead, atLeast: number): Observable<unknown> {

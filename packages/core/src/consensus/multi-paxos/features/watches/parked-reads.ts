@@ -4,7 +4,7 @@ import { encodeOutcomes, type Outcome } from '../../../../replication/log/batch-
 import { hasResult } from '../../../../replication/values/lossless-results.js';
 import { ReadSet } from '../../../../replication/values/read-set.js';
 import type { WatchLane } from '../../messages/watches.js';
-import type { WatchBudget } from './watch-budget.js';
+import { READS_FRACTION, type WatchBudget } from './watch-budget.js';
 
 /** Approximate memory in bytes of a read and of a subscription, without the query, the result and the read set. */
 const READ_BYTES = 1200;
@@ -78,9 +78,9 @@ export class ParkedReads {
     readonly maxBytes: number,
   ) {}
 
-  /** Changes the charged memory by `bytes`. Returns false, and changes nothing, if that would exceed the budget. */
-  charge(bytes: number): boolean {
-    if (bytes > 0 && this.budget.bytes + bytes > this.maxBytes) return false;
+  /** Changes the charged memory by `bytes`. Returns false, and changes nothing, if the total would exceed `maxBytes`. */
+  charge(bytes: number, maxBytes = READS_FRACTION * this.maxBytes): boolean {
+    if (bytes > 0 && this.budget.bytes + bytes > maxBytes) return false;
     this.budget.bytes += bytes;
     this.bytes += bytes;
     return true;

@@ -4,6 +4,9 @@ import type { WatchLane } from '../../messages/watches.js';
 /** Max memory in bytes for the sessions, parked reads, results and read sets of all groups in a thread. */
 export const MAX_PARKED_BYTES = 64 * 1024 * 1024;
 
+/** Reads may use this fraction of it. The rest is for sessions, so that a new client learns that the replica is full, and slows down. */
+export const READS_FRACTION = 15 / 16;
+
 /** Max pause in ms after a slice. It limits the effect of a process that was suspended during one. */
 const MAX_PAUSE_MS = 10_000;
 

@@ -131,7 +131,7 @@ export class WatchSessions {
     const previous = this.#sessions.get(client.node);
     if (previous !== undefined) this.#close(previous);
     if (this.readable.demand.isDormant) this.readable.demand.redirectProposer(client.node);
-    if (this.#commit === undefined || !this.#reads.charge(SESSION_BYTES)) return undefined;
+    if (this.#commit === undefined || !this.#reads.charge(SESSION_BYTES, this.#reads.maxBytes)) return undefined;
     const session = new ReplicaSession(client, id, this.context.random.uint32(), this.#reads, this.#due);
     this.#sessions.set(client.node, session);
     if (this.#sessions.size === 1) this.#setWatched(true);
