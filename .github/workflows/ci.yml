@@ -48,5 +48,13 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
-      - run: npm run pack
+      - id: pack
+        run: npm run pack
         if: ${{ !cancelled() }}
+      - name: Run the tarball through edits and kills
+        if: ${{ !cancelled() && steps.pack.outcome == 'success' }}
+        shell: bash
+        run: |
+          node test/platforms/create-project.mjs packed/synod-[0-9]*.tgz "$RUNNER_TEMP/project"
+          cd "$RUNNER_TEMP/project"
+          node scenarios.mjs

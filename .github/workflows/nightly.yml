@@ -25,7 +25,7 @@ jobs:
         with:
           # The upgrade tests build the released commits.
           fetch-depth: 0
-      # The tests install Helm and the Kubernetes control plane with it.
+      # The tests install Helm, the Kubernetes control plane and Node.js for Windows with it.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -1,7 +1,7 @@
 /** The programs that check the deployment files and the alert rules. Each is installed on first use if the machine lacks it. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
 import { cachedDirectory } from '../bench/src/cache.js';
 import { installServer, updatePackageLists } from './apt-get.js';
@@ -21,11 +21,16 @@ const cached = (name: string, unpack: (scratch: string) => string): string => {
   return join(directory, name);
 };
 
+/** Installs the program `name` from conda-forge in the new directory `prefix`. `args` are the package and options for micromamba. */
+export const createCondaEnvironment = (name: string, prefix: string, ...args: readonly string[]): void => {
+  const micromamba = findProgram('micromamba');
+  if (micromamba === undefined) throw new Error(`${name} is not installed. Install micromamba, with which the tests download it`);
+  download(dirname(prefix), micromamba, 'create', '--yes', '--prefix', prefix, '--channel', 'conda-forge', ...args);
+};
+
 const fromCondaForge = (name: string, condaPackage: string, program = name): string =>
   cached(name, (scratch) => {
-    const micromamba = findProgram('micromamba');
-    if (micromamba === undefined) throw new Error(`${name} is not installed. Install it, or micromamba, with which the tests download it`);
-    download(scratch, micromamba, 'create', '--yes', '--prefix', join(scratch, 'env'), '--channel', 'conda-forge', condaPackage);
+    createCondaEnvironment(name, join(scratch, 'env'), condaPackage);
     return `env/bin/${program}`;
   });
 
