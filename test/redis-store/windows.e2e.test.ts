@@ -2,6 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
+import { defaultConfig } from '../../packages/redis-store/src/default-config.js';
+import { gettingStartedText } from '../../packages/redis-store/src/operator/getting-started.js';
 import { directory } from '../support/machine.js';
 import { simulatePlatform } from '../support/other-platforms.js';
 import { ProcessCluster } from '../support/process-cluster.js';
@@ -31,6 +33,12 @@ test.each([
   expect(await cluster.call('a', 'SET', 'key', 'value')).toBe('OK');
   expect(await store.kill('SIGINT')).toBe(0);
   expect(store.output).toContain('a node exits with 0');
+});
+
+test('npm start suggests commands that work in PowerShell', () => {
+  const config = defaultConfig();
+  simulatePlatform('win32');
+  expect(gettingStartedText(config, config.nodes)).toMatch(/why --at "[\d.:]+,[\d.:,]+"\n.*\(taskkill \/F \/PID PID\)/);
 });
 
 test('a program is found by its name without .exe', async () => {

@@ -37,14 +37,17 @@ export const gettingStartedText = (config: KvConfig, listening: readonly NodeCon
   const operators = listening.flatMap(({ operator }) => operator ?? []);
   const acceptors = acceptorsOf(config);
   const quorumSize = majorityOf(acceptors);
-  const killCommand = process.platform === 'win32' ? 'taskkill /F /PID' : 'kill -9';
+  // PowerShell turns an unquoted list into an array.
+  const adminAddresses = operators.map(({ host, port }) => `${host}:${port}`).join(',');
+  const isWindows = process.platform === 'win32';
+  const killCommand = isWindows ? 'taskkill /F /PID' : 'kill -9';
   return `
 ${exampleCommands(config, [first, second!])}${
   operators.length === 0
     ? ''
     : `See it live, in a browser: http://${formatHostPort(operators[0]!)}
 To diagnose problems:
-  ${synodText()} why --at ${operators.map(({ host, port }) => `${host}:${port}`).join(',')}
+  ${synodText()} why --at ${isWindows ? `"${adminAddresses}"` : adminAddresses}
 `
 }Any node accepts any command.${quorumSize < acceptors.length ? ` Kill one (${killCommand} PID) and continue: ${quorumSize} of ${acceptors.length} are enough.` : ''}
 ${stop}`;
