@@ -1,5 +1,7 @@
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, SCHEDULER, startNode } from '@synod/core';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { CallDispatcher } from '../../../../../packages/core/src/consensus/multi-paxos/client/call-dispatcher.js';
+import type { CommandCall } from '../../../../../packages/core/src/consensus/multi-paxos/messages/calls.js';
 import { counters } from '../../../../support/counters.js';
 import { part } from '../../../../support/part.js';
 import { LONG_DEADLINE } from '../../../../support/single-node.js';
@@ -62,4 +64,16 @@ test('calls from several connections in one event loop iteration share one log e
   } finally {
     await node.stop();
   }
+});
+
+test('calls that are refused together share one search for the obstacle', () => {
+  const obstacle = vi.fn(() => 'no node leads');
+  const codecs = { command: { encode: () => Uint8Array.of(7) } };
+  const dispatcher = new CallDispatcher({ now: () => 5, soon: () => {}, obstacle } as never, codecs as never, () => {}, 100, {} as never);
+  const errors: unknown[] = [];
+  const settle = { resolve: () => {}, reject: (error: unknown) => void errors.push(error) };
+  const calls = range(0, 3).map((i) => dispatcher.submit(i, undefined, settle) as CommandCall);
+  dispatcher.settled({ calls, settlement: { status: 'refused', reason: 'too late' }, seen: 0 } as never);
+  expect(errors).toMatchObject(calls.map(() => ({ code: 'UNAVAILABLE', message: expect.stringContaining('too late (no node leads') })));
+  expect(obstacle).toHaveBeenCalledOnce();
 });
