@@ -11,15 +11,22 @@ const build = ReleasedBuild.of('43ee0f5f');
 const packages = ['core', 'transport-tcp'].map((name) => import(build.url(`packages/${name}/dist/index.js`).href));
 const RELEASE_0_11: typeof CURRENT = Object.assign({}, ...(await Promise.all(packages)));
 
-test('a server of 0.11 serves the watch of a current client', async () => {
+test('a server of 0.11 serves the watch of a current client, and logs no warning', async () => {
   const { a } = await freePeers();
+  const warnings: string[] = [];
+  const warn = (message: string): void => void warnings.push(message);
   const start = async (synod: typeof CURRENT, self: string, ...parts: core.Part[]) => {
     const counters = synod.replicated({
       initial: { total: 7 },
       commands: { add: (value, by: number) => (value.total += by) },
       reads: { total: (value) => value.total },
     });
-    const node = await synod.startNode({ self, cluster: synod.colocated(['a']) }, counters, ...parts);
+    const node = await synod.startNode(
+      { self, cluster: synod.colocated(['a']) },
+      counters,
+      synod.logger({ ...synod.silentLogger, warn }),
+      ...parts,
+    );
     onTestFinished(() => node.stop());
     return node.of(counters);
   };
@@ -30,5 +37,5 @@ test('a server of 0.11 serves the watch of a current client', async () => {
     const total = await server.add(by, LONG_DEADLINE);
     await vi.waitUntil(() => values.includes(total), LONG_DEADLINE.deadline);
   }
-  expect(values).toEqual([7, 9, 12]);
+  expect([values, warnings]).toEqual([[7, 9, 12], []]);
 });
