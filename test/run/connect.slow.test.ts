@@ -96,6 +96,15 @@ describe('while the cluster is down', () => {
     expect(await firstValueFrom(watch$(client, 'total'))).toBe(5);
   });
 
+  test('a watch with a timeout waits for the cluster only that long', async () => {
+    const { cluster, node } = await connectEarly([counters]);
+    const early = record(watch$(node.of(counters), 'total', undefined, { timeout: 3000 }));
+    await cluster.sleep(2900);
+    expect(early.end).toBeUndefined();
+    await cluster.sleep(200);
+    expect(early.end).toMatchObject({ code: 'UNAVAILABLE' });
+  });
+
   test('a watch completes at a stop', async () => {
     const { node } = await connectEarly([counters]);
     const totals$ = watch$(node.of(counters), 'total').pipe(toArray());
