@@ -1,7 +1,8 @@
-import { group, multiPaxos } from '@synod/core';
+import { group, multiPaxos, watch$ } from '@synod/core';
 import { plugin, type RoleContext } from '@synod/core/multi-paxos';
 import { METRICS } from '@synod/operator';
 import { expect, test } from 'vitest';
+import { called } from '../command.js';
 import { counter, threeNodes } from '../nodes.js';
 
 /** The samples of a page in Prometheus' text format, by name and labels. */
@@ -37,6 +38,27 @@ test('a scrape has the metrics of each group, and the histograms add up', async 
   // A second scrape does not count the same commands twice.
   const again = samplesOf(await (await fetch(`${url('a')}/metrics`)).text());
   expect(again.get('synod_commands_total{group="counters",outcome="done"}')).toBe(10);
+});
+
+test('the metrics and synod why count the watches of a replica while they are open', async () => {
+  const { counters, node, url } = await threeNodes();
+  // A watch moves to another replica whenever a busy machine delays a response.
+  const scrapeAll = async (): Promise<Record<string, number>> => {
+    const pages = await Promise.all(['a', 'b', 'c'].map(async (id) => (await fetch(`${url(id)}/metrics`)).text()));
+    return Object.fromEntries([...samplesOf(pages.join('\n'))].filter(([name]) => name.startsWith('synod_group_watch')));
+  };
+  const subscriptions = [1, 2, 2].map((query) => watch$(node('a').of(counters), query as never).subscribe());
+  await expect.poll(scrapeAll).toEqual({
+    'synod_group_watches{group="counters"}': 2,
+    'synod_group_watching_clients{group="counters"}': 1,
+    'synod_group_watch_bytes{group="counters"}': expect.toSatisfy((bytes: number) => bytes > 2000),
+    'synod_group_watch_load_ratio{group="counters"}': expect.toSatisfy((load: number) => load < 1),
+  });
+  await expect
+    .poll(async () => (await called('why', '--at', url('a'))).out)
+    .toMatch(/Watches: \w serves 2 watched reads of group counters, with up to \d+% of a thread/);
+  for (const subscription of subscriptions) subscription.unsubscribe();
+  await expect.poll(scrapeAll).toEqual({});
 });
 
 test('a scrape has the metrics of a plug-in, and survives the invalid ones', async () => {
