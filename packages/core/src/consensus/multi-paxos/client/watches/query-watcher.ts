@@ -17,7 +17,6 @@ import { RefusedError } from '../../../../errors.js';
 import type { Codec } from '../../../../replication/codec.js';
 import { READ_VERSION, type WatchConditions } from '../../../../replication/watchable.js';
 import type { ClientPort } from '../../../../wiring/protocol.js';
-import { withUnavailableReason } from '../../../stop-errors.js';
 import { type ParkReads, WATCH_POLL_MS, type WatchResponse } from '../../messages/watches.js';
 import type { CallDispatcher } from '../call-dispatcher.js';
 import type { ReadCursorPort } from '../change-feed/read-cursors.js';
@@ -184,7 +183,8 @@ export class QueryWatcher {
   }
 
   #cutOffError(timeoutMs: number): Error {
-    const problem = withUnavailableReason(`the watch has been cut off from its group for ${timeoutMs} ms`, this.port);
+    const reason = this.port.obstacle?.();
+    const problem = `the watch has been cut off from its group for ${timeoutMs} ms${reason === undefined ? '' : ` (${reason})`}`;
     return new RefusedError('UNAVAILABLE', `${problem}. Its last result may be outdated. Subscribe again, here or on another node`);
   }
 }
