@@ -209,6 +209,23 @@ describe('a watch follows', () => {
     ]);
   });
 
+  test('an idle group whose leadership returns to a node that its replica cannot reach', () => {
+    const machine = state({ initial: { n: 7 }, apply: (value, by: number) => (value.n += by), read: (value, _: 'n') => value.n });
+    const shards = partitioned('shards', 3, multiPaxos(), machine);
+    const cluster = new VirtualCluster({ network: NETWORK, parts: [shards] }).startAll().run(5000);
+    const { name } = shards.groups[0] as { name: string };
+    const shardAt = (id: string) => cluster.node(id).of(shards).all[0] as LogClient<number, number, 'n', number>;
+    const preferred = cluster.leader(name);
+    const watcher = cluster.crash(preferred).run(3000).follower(name);
+    const { values } = record(watch$(shardAt(watcher), 'n'));
+    cluster.run(3000).network.partition([watcher], [preferred]);
+    cluster.start(preferred);
+    cluster.run(10_000).runUntil(() => cluster.leader(name) === preferred, 120_000);
+    cluster.outcome(shardAt(preferred).submit$(2));
+    cluster.run(3000);
+    expect(values).toEqual([7, 9]);
+  });
+
   test('a log whose changes are no longer retained, without fetching the state', async () => {
     const { cluster, at, add, watch, count } = start(countersOn(multiPaxos({ keep: 1, snapshot: { slots: 8 } })));
     const { values } = watch('web');
