@@ -10,10 +10,10 @@ const REPLICAS = ['r0', 'r1', 'r2', 'r3', 'r4'];
 const MAX_AGE_MS = 350;
 
 /** Starts an idle cluster. `ageOf` returns the age of a peer's last heartbeat, as the roles of the node `at` see it. */
-const startIdleCluster = () => {
+const startIdleCluster = (replicas = REPLICAS) => {
   const starts = vi.spyOn(FailureDetector.prototype, 'start');
   onTestFinished(() => starts.mockRestore());
-  const placed = topology({ a: ['*'], b: ['*'], c: ['*'], ...Object.fromEntries(REPLICAS.map((node) => [node, REPLICA])) });
+  const placed = topology({ a: ['*'], b: ['*'], c: ['*'], ...Object.fromEntries(replicas.map((node) => [node, REPLICA])) });
   const cluster = new VirtualCluster({ topology: placed, parts: [counters] }).startAll().run(4000);
   const ageOf = (peer: string, at: string): number => {
     const detector = starts.mock.contexts[cluster.running.indexOf(at)] as FailureDetector;
@@ -36,6 +36,15 @@ test('a read replica detects the failure of another as soon as the cluster has w
   await cluster.settle(cluster.node('a').of(counters).submit({ add: 2 }));
   cluster.run(MAX_AGE_MS + 50);
   expect(REPLICAS.slice(1).filter((peer) => ageOf(peer, 'r0') >= MAX_AGE_MS)).toEqual(['r4']);
+});
+
+test('idle read replicas that have suspected each other need no long interval to find each other again', () => {
+  const { cluster, ageOf } = startIdleCluster(Array.from({ length: 12 }, (_, i) => `r${i}`));
+  const heal = cluster.network.partition(['r0'], ['r1']);
+  cluster.runUntil(() => Math.min(ageOf('r0', 'r1'), ageOf('r1', 'r0')) >= MAX_AGE_MS, 30_000).run(1000);
+  heal();
+  cluster.run(4000);
+  expect(Math.max(ageOf('r0', 'r1'), ageOf('r1', 'r0'))).toBeLessThan(MAX_AGE_MS);
 });
 
 test('a read replica that becomes a voter is monitored like one in an idle cluster', async () => {

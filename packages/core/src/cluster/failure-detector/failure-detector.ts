@@ -179,6 +179,8 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
       const { pulse: heartbeat } = peer;
       if (heartbeat !== undefined && !peer.silent && !isLate && now - this.#aliveUntil(peer, heartbeat) >= SUSPECT_AFTER_MS) {
         peer.silent = true;
+        // Two read replicas that suspect each other must not wait for their long interval.
+        peer.due = Math.min(peer.due, now + this.#intervalMs);
         this.#notifySilent(node, this.#aliveUntil(peer, heartbeat));
       }
       if (peer.due <= now) this.#send(node, peer, now);
