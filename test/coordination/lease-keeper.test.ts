@@ -4,7 +4,7 @@ import { LeaseKeeper, LeaseLostError } from '../../packages/coordination/src/lea
 
 const LEASE = 10_000;
 
-beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance', 'Date'] }));
 afterEach(() => void vi.useRealTimers());
 
 /** `took` is the time in ms until the first grant arrived. */
@@ -64,4 +64,23 @@ test.each([
   });
   await Promise.all([keeper.release(), vi.advanceTimersByTimeAsync(delayMs)]);
   expect(keeper.isLost).toBe(isLost);
+});
+
+test('a lock is lost if the machine was suspended during a renewal, and a late release finds the lock expired', async () => {
+  const locks = {
+    renew: async (grant: Grant) => {
+      // A suspension stops the monotonic clock only.
+      vi.setSystemTime(Date.now() + 6 * LEASE);
+      return { ...grant, until: performance.now() + 0.8 * LEASE };
+    },
+    release: () => new Promise((resolve) => setTimeout(resolve, 0.9 * LEASE, false)),
+  };
+  const keeper = new LeaseKeeper(locks as unknown as LockClient, 'x', LEASE, {
+    lock: 'x',
+    token: 7,
+    until: performance.now() + 0.8 * LEASE,
+  });
+  await vi.advanceTimersByTimeAsync(0.4 * LEASE);
+  await Promise.all([keeper.release(), vi.advanceTimersByTimeAsync(LEASE)]);
+  expect(keeper.isLost).toBe(true);
 });

@@ -70,3 +70,16 @@ test.each([1000, 3000])('holders keep their locks at four times the capacity, wi
   expect(cluster.failuresByCode()).toHaveProperty('UNAVAILABLE');
   expect(cluster.failuresByCode()).not.toHaveProperty('LEASE_LOST');
 });
+
+test('a process keeps the locks that it renews together, while others overload the group', async () => {
+  const { cluster, lock } = await startHolding(3000);
+  const holders = Array.from({ length: 60 }, () => cluster.call(lock(HOLD_MS + 2000), QUIET));
+  await cluster.runAsync(4000);
+  for (let i = 0; i < HOLD_MS / 10; i++) {
+    cluster.call(lock(1, 1000), BUSY[i % BUSY.length]);
+    await cluster.runAsync(10);
+  }
+  await cluster.drain();
+  expect(holders.flatMap(({ error }) => error?.code ?? [])).toEqual([]);
+  expect(cluster.failuresByCode()).toHaveProperty('UNAVAILABLE');
+});

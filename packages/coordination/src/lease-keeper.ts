@@ -38,6 +38,9 @@ export interface JobContext extends LockContext {
 /** Number of times that a lease is renewed within its duration. */
 const RENEWALS_PER_LEASE = 3;
 
+/** Returns the time in ms by which the wall clock is ahead of the monotonic one. */
+const readWallClockLeadMs = (): number => Date.now() - performance.now();
+
 /** Lease keep-alive: renews a lock's lease while its work runs, and aborts the work's signal if the lease is lost. */
 export class LeaseKeeper implements LockContext {
   readonly token: number;
@@ -98,21 +101,26 @@ export class LeaseKeeper implements LockContext {
     if (!wasHeld) this.#onLeaseLost();
   }
 
-  #adoptGrant(grant: Grant): void {
+  /** `wallClockLeadMs` is read before a renewal is sent, because the machine may be suspended while the reply is on its way. */
+  #adoptGrant(grant: Grant, wallClockLeadMs = readWallClockLeadMs()): void {
     this.#grant = grant;
     clearTimeout(this.#expiryTimer);
     // Waiting for the reply may have used up part of the lease.
     const left = grant.until - performance.now();
-    this.#wallClockExpiry = Date.now() + left;
+    this.#wallClockExpiry = grant.until + wallClockLeadMs;
     this.#expiryTimer = setTimeout(() => this.#onLeaseLost(), left);
     this.#renewalTimer = setTimeout(() => void this.#renew(), left - this.lease * (SAFE_LEASE_FRACTION - 1 / RENEWALS_PER_LEASE));
   }
 
   async #renew(): Promise<void> {
-    const renewed = await this.locks.renew(this.#grant, this.lease).catch(() => undefined);
+    const wallClockLeadMs = readWallClockLeadMs();
+    // Under overload, the turns of other callers can delay a command for four fifths of its timeout (`RoundRobin`). That must end with the
+    // grant. A still shorter timeout would let the leader shed the renewal like the commands that miss their deadlines.
+    const timeoutMs = (this.#grant.until - performance.now()) / SAFE_LEASE_FRACTION;
+    const renewed = await this.locks.renew(this.#grant, this.lease, timeoutMs).catch(() => undefined);
     if (this.#isStopped) return;
     if (renewed === undefined) this.#onLeaseLost();
-    else this.#adoptGrant(renewed);
+    else this.#adoptGrant(renewed, wallClockLeadMs);
   }
 
   #onLeaseLost(): void {
