@@ -1,6 +1,6 @@
 // Compiled, not run.
 import { type ClientOf, group, isCallError, multiPaxos, type Node, partitioned, replicated } from '@synod/core';
-import type { Served } from '@synod/run';
+import { runNode, type Served } from '@synod/run';
 import { EMPTY } from 'rxjs';
 import { expectTypeOf } from 'vitest';
 import { counter } from '../../support/counters.js';
@@ -16,4 +16,9 @@ expectTypeOf(node.of(shop)).toEqualTypeOf<ClientOf<typeof shop>>();
 expectTypeOf(node.of(log)).toEqualTypeOf<ClientOf<typeof log>>();
 expectTypeOf(node.of(shards)).toEqualTypeOf<ClientOf<typeof shards>>();
 if (isCallError(error) && error.code === 'COMMAND_THREW') expectTypeOf(error.cause?.code).toBeAny();
-expectTypeOf(EMPTY.subscribe()).toExtend<Served>();
+void runNode([], () => EMPTY.subscribe());
+void runNode([], async () => [EMPTY.subscribe(), () => {}]);
+
+/** A test double of 0.12 that handles each case of `Served`. */
+export const close = (served: Served): unknown =>
+  typeof served === 'function' ? served() : 'close' in served ? served.close() : served.map(close);
