@@ -29,10 +29,10 @@ const MIN_MEMORY_BYTES = 1 << 20;
 /** Min time in ms between two trace files. A recurring problem is already captured in the first. */
 const MIN_SAVE_INTERVAL_MS = 120_000;
 
-/** The recorder of each node, so that the node's admin server can find it. */
 /** Max time in ms that a stop waits for the disk. A file that remains is saved as a trace at the next start. */
 const STOP_TIMEOUT_MS = 2_000;
 
+/** The recorder of each node, so that the node's admin server can find it. */
 const recorders = new WeakMap<Node, FlightRecorder>();
 
 export const recorderOf = (node: Node): FlightRecorder | undefined => recorders.get(node);
