@@ -1,6 +1,6 @@
 import { colocated, replicated } from '@synod/core';
 import { resyncAfterSuspend } from '@synod/operator';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { EPOCH_MS, VirtualCluster } from '../support/virtual-cluster.js';
 
 const HOUR_MS = 3_600_000;
@@ -8,34 +8,79 @@ const clocks = ['one', 'other'].map((name) =>
   replicated({ name, initial: {}, commands: { time: (_, _argument: undefined, { time }) => time } }),
 );
 
-/** Returns a function that moves the wall clocks, and resolves with the lag of each group in hours. */
+const lease = replicated({
+  name: 'lease',
+  initial: { until: 0 },
+  commands: { take: (value, ms: number, { time }) => time >= value.until && (value.until = time + ms) > 0 },
+  reads: { until: (value) => value.until },
+});
+
+interface Hours {
+  readonly suspended?: number;
+  readonly setForward?: number;
+}
+
 const start = async (ids: readonly string[]) => {
   let [suspendedMs, offsetMs] = [5 * HOUR_MS, 0];
   const cluster = new VirtualCluster({ topology: colocated(ids) });
-  cluster.startAll(ids, { parts: [...clocks, resyncAfterSuspend(() => suspendedMs, cluster.scheduler)] }).autoAdvance();
+  cluster.startAll(ids, { parts: [...clocks, lease, resyncAfterSuspend(() => suspendedMs, cluster.scheduler)] }).autoAdvance();
   await cluster.sleep(3000);
-  return async (hours: { readonly suspended?: number; readonly setForward?: number }): Promise<number[]> => {
-    const { suspended = 0, setForward = 0 } = hours;
+  const moveClocks = ({ suspended = 0, setForward = 0 }: Hours): void => {
     suspendedMs += suspended * HOUR_MS;
     offsetMs += (suspended + setForward) * HOUR_MS;
     for (const id of ids) cluster.clockOffsetsMs.set(id, offsetMs);
-    await cluster.sleep(1000);
+  };
+  /** Moves the wall clocks, and resolves with the lag of each group in hours after `waitMs`. */
+  const pass = async (hours: Hours, waitMs = 1000): Promise<number[]> => {
+    moveClocks(hours);
+    await cluster.sleep(waitMs);
     const times = await Promise.all(clocks.map((clock) => cluster.node('a').of(clock).time()));
     return times.map((time) => Math.round(Math.abs(EPOCH_MS + cluster.scheduler.now() + offsetMs - time) / HOUR_MS));
   };
+  return { cluster, moveClocks, pass };
 };
 
-test('the only member corrects each idle group after each suspend, and then still distrusts a clock that is set forward', async () => {
-  const pass = await start(['a']);
-  expect(await pass({ suspended: 8 })).toEqual([0, 0]);
-  expect(await pass({ suspended: 3 })).toEqual([0, 0]);
-  expect(await pass({ setForward: 2 })).toEqual([2, 2]);
+describe.each([
+  ['idle', 1000],
+  ['used at once', 0],
+])('in groups that are %s after the suspend', (_, waitMs) => {
+  test('the only member corrects each suspend, and then still distrusts a clock that is set forward', async () => {
+    const { pass } = await start(['a']);
+    expect(await pass({ suspended: 8 }, waitMs)).toEqual([0, 0]);
+    expect(await pass({})).toEqual([0, 0]);
+    expect(await pass({ suspended: 3 }, waitMs)).toEqual([0, 0]);
+    expect(await pass({})).toEqual([0, 0]);
+    expect(await pass({ setForward: 2 }, waitMs)).toEqual([2, 2]);
+  });
+
+  test('a suspend that explains only a part of the lag corrects nothing', async () => {
+    expect(await (await start(['a'])).pass({ suspended: 8, setForward: 1 }, waitMs)).toEqual([9, 9]);
+  });
+
+  test('several members leave the correction to the operator', async () => {
+    expect(await (await start(['a', 'b', 'c'])).pass({ suspended: 8 }, waitMs)).toEqual([8, 8]);
+  });
 });
 
-test('a suspend that explains only a part of the lag corrects nothing', async () => {
-  expect(await (await start(['a']))({ suspended: 8, setForward: 1 })).toEqual([9, 9]);
+test('a lease that is taken at the moment of waking lasts its full time, and nothing warns', async () => {
+  const { cluster, moveClocks } = await start(['a']);
+  const take = () => cluster.node('a').of(lease).take(30_000);
+  expect(await take()).toBe(true);
+  await cluster.sleep(31_000);
+  moveClocks({ suspended: 8 });
+  expect(await take()).toBe(true);
+  await cluster.sleep(29_000);
+  expect(await take()).toBe(false);
+  expect(cluster.log.filter((line) => line.includes('log time is'))).toEqual([]);
 });
 
-test('several members leave the correction to the operator', async () => {
-  expect(await (await start(['a', 'b', 'c']))({ suspended: 8 })).toEqual([8, 8]);
+test('a read at the moment of waking brings the step into the log, so that deadlines pass', async () => {
+  const { cluster, moveClocks } = await start(['a']);
+  const calls = cluster.node('a').of(lease);
+  await calls.take(30_000);
+  await cluster.sleep(100);
+  moveClocks({ suspended: 8 });
+  await calls.until();
+  await cluster.sleep(1000);
+  expect(cluster.node('a').status().groups.lease?.logTime).toBeGreaterThan(EPOCH_MS + 8 * HOUR_MS);
 });

@@ -1,5 +1,6 @@
 import { uptime } from 'node:os';
-import { type ClosedGroups, type Node, service } from '@synod/core';
+import { type ClosedGroups, type Node, SUSPENDED_TIME, service } from '@synod/core';
+import { ContainerModule } from 'inversify';
 import {
   asyncScheduler,
   distinct,
@@ -26,13 +27,14 @@ const RESYNC_DEADLINE_MS = 60_000;
 /** Grows by the time for which Linux is suspended, and ignores the wall clock. The monotonic clocks of other systems include that time. */
 const suspendedMsOfMachine = (): number => (process.platform === 'linux' ? uptime() * 1000 - performance.now() : 0);
 
-/** Returns the groups of a cluster's only member whose whole lag is explained by a suspend of `pauseMs`. */
+/** Returns the groups of a cluster's only member whose lag is that of a suspend of `pauseMs`. */
 const groupsToResync = (node: Node, pauseMs: number): readonly string[] => {
   const { state, groups } = node.status();
   if (state !== 'running' || node.members.list().length !== 1) return [];
   return Object.entries(groups as ClosedGroups).flatMap(([group, status]) => {
     const lagMs = -(status?.logTimeAhead ?? 0);
-    return lagMs > TOLERANCE_MS && lagMs <= pauseMs + TOLERANCE_MS ? group : [];
+    // A smaller lag has another cause, because the leader may have corrected this suspend already.
+    return lagMs > TOLERANCE_MS && Math.abs(lagMs - pauseMs) <= TOLERANCE_MS ? group : [];
   });
 };
 
@@ -40,10 +42,14 @@ const groupsToResync = (node: Node, pauseMs: number): readonly string[] => {
  * A node part that resynchronizes the log time of a cluster's only member after a suspend of its machine. A wall clock that was set forward
  * stays distrusted. The scheduler's clock must not include the suspend instead, because the holders of locks would not see it.
  */
-export const resyncAfterSuspend = (
-  suspendedMs = suspendedMsOfMachine,
-  scheduler: SchedulerLike = asyncScheduler,
-): ReturnType<typeof service> =>
+export const resyncAfterSuspend = (suspendedMs = suspendedMsOfMachine, scheduler: SchedulerLike = asyncScheduler): ContainerModule =>
+  new ContainerModule((options) => {
+    options.bind(SUSPENDED_TIME).toConstantValue(suspendedMs);
+    return resyncIdleGroups(suspendedMs, scheduler).load(options);
+  });
+
+/** A leader that receives a command corrects log time itself, before it timestamps that command. This service covers the others. */
+const resyncIdleGroups = (suspendedMs: () => number, scheduler: SchedulerLike): ContainerModule =>
   service((node, logger) => {
     const checks$ = timer(0, CHECK_INTERVAL_MS, scheduler);
     const lateGroups$ = checks$.pipe(

@@ -84,6 +84,8 @@ export interface LeaderStrategies {
   readonly commandsOf?: (entry: Entry) => readonly unknown[];
   /** @internal Returns true if an encoded batch contains a command that may grow the state. `replicatedLog` provides it. */
   readonly addsData?: (batch: Uint8Array) => boolean;
+  /** @internal The value of `SUSPENDED_TIME`. `replicatedLog` provides it. */
+  readonly suspendedMs?: (() => number) | undefined;
 }
 
 /** The strategies with their defaults. `LeaderPreference` has the default of `election`. */
@@ -99,6 +101,7 @@ export const DEFAULT_STRATEGIES: ResolvedStrategies = {
   initialState: () => undefined,
   commandsOf: () => [],
   addsData: () => true,
+  suspendedMs: undefined,
 };
 
 const tokenOf = (name: string) => Symbol.for(`@synod/core/log/${name}`) as ServiceIdentifier<unknown>;

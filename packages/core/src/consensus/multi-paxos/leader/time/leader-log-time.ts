@@ -7,7 +7,7 @@ import type { MultiPaxosMessage } from '../../messages.js';
 import type { ClusterClock } from './cluster-clock.js';
 
 /** Distance in ms from the wall clocks beyond which log time counts as wrong. */
-const MAX_LOG_TIME_SKEW_MS = 2000;
+export const MAX_LOG_TIME_SKEW_MS = 2000;
 
 /** The clock with which an active leader timestamps its proposals. These timestamps (log time) are the time that the state machine sees. */
 export class LeaderLogTime {

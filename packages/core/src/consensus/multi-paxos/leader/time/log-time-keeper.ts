@@ -4,7 +4,7 @@ import type { Phase1Result } from '../phase-1/phase-1.js';
 import type { BarrierEntryProposer } from '../phase-2/barrier-entry-proposer.js';
 import type { Phase2Context } from '../phase-2/phase-2-context.js';
 import type { Phase2 } from '../phase-2/proposals.js';
-import { LeaderLogTime } from './leader-log-time.js';
+import { LeaderLogTime, MAX_LOG_TIME_SKEW_MS } from './leader-log-time.js';
 import { timeAfter } from './log-time-after-recovery.js';
 import { LogTimeResync } from './log-time-resync.js';
 import { TickScheduler } from './tick-scheduler.js';
@@ -17,22 +17,28 @@ export class LogTimeKeeper {
   readonly #clock: LeaderLogTime;
   readonly #ticks: TickScheduler;
   readonly #resync: LogTimeResync;
+  /** Undefined unless this node is the group's only member, and can detect a suspend. */
+  readonly #suspendedMs: (() => number) | undefined;
+  /** The last reading of `#suspendedMs`. The suspends before it explain no further lag. */
+  #lastSuspendedMs: number;
 
   /** `endQuiescence` restarts an idle leader's heartbeats. */
   constructor(
-    { context, effects }: Phase2Context,
+    { context, effects, placement }: Phase2Context,
     private readonly phase2: Phase2,
     private readonly barrier: BarrierEntryProposer,
     peers: PeerTracker,
     phase1: Phase1Result,
     private readonly endQuiescence: () => void,
+    suspendedMs?: () => number,
   ) {
     const { clocks, learners } = peers;
+    const members = new Set([...placement.acceptors, ...placement.learners, ...placement.leaders, ...placement.proposers]);
+    this.#suspendedMs = members.size === 1 ? suspendedMs : undefined;
+    this.#lastSuspendedMs = this.#suspendedMs?.() ?? 0;
     this.#clock = new LeaderLogTime(context, effects, clocks, timeAfter(learners.localState, phase1), phase1.time ?? clocks.time);
     this.#ticks = new TickScheduler(effects, () => this.stamp());
-    this.#resync = new LogTimeResync(context, effects, peers, this.#clock, phase2, () =>
-      this.#proposeTick(this.#ticks.onTimer() ?? this.stamp()),
-    );
+    this.#resync = new LogTimeResync(context, effects, peers, this.#clock, phase2, () => this.#proposeStep());
   }
 
   /** Returns the timestamp for a new entry. */
@@ -56,7 +62,9 @@ export class LogTimeKeeper {
   }
 
   onHeartbeat(): void {
+    const wasResyncing = this.isResyncing;
     if (this.barrier.isChosen) this.#resync.tick();
+    if (wasResyncing && !this.isResyncing) this.#lastSuspendedMs = this.#suspendedMs?.() ?? 0;
     if (!this.isResyncing) this.#clock.checkSkew();
   }
 
@@ -74,11 +82,33 @@ export class LogTimeKeeper {
   }
 
   /**
+   * At a group's only member, steps log time over a suspend that explains its whole lag. Call it before commands are timestamped, because
+   * a later step would end their leases and timeouts at once.
+   */
+  skipSuspend(): void {
+    if (this.#suspendedMs === undefined) return;
+    const lagMs = -this.wallClockOffsetMs;
+    if (lagMs <= MAX_LOG_TIME_SKEW_MS) return;
+    const pauseMs = this.#suspendedMs() - this.#lastSuspendedMs;
+    this.#lastSuspendedMs += pauseMs;
+    if (pauseMs <= MAX_LOG_TIME_SKEW_MS || lagMs > pauseMs + MAX_LOG_TIME_SKEW_MS) return;
+    this.#clock.stepForwardTo(this.stamp() + lagMs);
+    this.#proposeStep();
+    // This renews the clock reading that log time follows, which is from before the suspend.
+    this.startResync();
+  }
+
+  /**
    * Creates a tick, an entry that only advances log time. It names this leader's ballot, so that acceptors learn its time, and so that
    * replicas ignore that time if a later leader has superseded the tick.
    */
   tickEntry(time: number): Entry {
     return { ...emptyEntry(EntryType.Tick, time), firstBallot: this.barrier.firstBallot };
+  }
+
+  /** Records a step of log time in the log, and lets the deadlines that it has passed take effect. */
+  #proposeStep(): void {
+    this.#proposeTick(this.#ticks.onTimer() ?? this.stamp());
   }
 
   #proposeTick(time: number): void {
