@@ -1,6 +1,6 @@
 import type { Held, QueueCommand, QueueResult } from '@synod/coordination';
 import type { LogClient, StateMachine } from '@synod/core';
-import { distinctUntilChanged, EMPTY, from, map, mergeMap, type Observable, Subject, startWith, switchMap } from 'rxjs';
+import { distinctUntilChanged, map, mergeMap, type Observable, Subject, startWith } from 'rxjs';
 import { WATCH } from '../../packages/core/src/replication/watchable.js';
 import { sleep } from './fake-timers.js';
 
@@ -20,6 +20,7 @@ export interface Delays {
 export class FakeGroup {
   readonly submitted: QueueCommand[] = [];
   readonly #executed$ = new Subject<void>();
+  #tickTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(public table: Table) {}
 
@@ -52,8 +53,21 @@ export class FakeGroup {
     this.#tick();
     this.submitted.push(command);
     const result = this.table.apply(command, { index: this.submitted.length, time: Date.now() });
-    this.#executed$.next();
+    this.#notifyWatches();
     return result;
+  }
+
+  /** Like a real watch, a fake one also reports the tick at the end of a lease. All watches share its timer. */
+  #notifyWatches(): void {
+    this.#executed$.next();
+    this.#scheduleTick();
+  }
+
+  #scheduleTick(): void {
+    clearTimeout(this.#tickTimer);
+    const deadline = this.table.deadline?.();
+    if (deadline === undefined) return;
+    this.#tickTimer = setTimeout(() => this.isWatched && this.#notifyWatches(), deadline - Date.now());
   }
 
   /** Simulates the tick that the log appends when a lease ends. */
@@ -62,14 +76,10 @@ export class FakeGroup {
     if (deadline !== undefined && deadline <= Date.now()) this.table.advance?.(Date.now());
   }
 
-  /** Like a real watch, it also reports the tick at the end of a lease. */
   #watch$(lock: string, delayMs: number): Observable<Held | null> {
+    this.#scheduleTick();
     return this.#executed$.pipe(
       startWith(undefined),
-      switchMap(() => {
-        const deadline = this.table.deadline?.();
-        return (deadline === undefined ? EMPTY : from(sleep(deadline - Date.now()))).pipe(startWith(undefined));
-      }),
       map(() => {
         this.#tick();
         return this.table.query(lock);
