@@ -118,11 +118,26 @@ test('an idle group appends nothing while a slow link keeps the path closed', ()
   expect(cluster.status).toMatchObject({ applied, fastClosedReason: SLOW });
 });
 
-test('a cut between a caller and one acceptor is retried ever more rarely, and not reported as collisions', () => {
+test('a member that is cut off from one acceptor writes through the leader, and the path stays open for the others', () => {
   const deployment = equidistant(3, 20);
   const [classic, cluster] = [new WideAreaCluster(deployment, multiPaxos()), new WideAreaCluster(deployment, fastPaxos())];
   const before = roundOf(cluster);
   const heal = cluster.world.network.partition(['b'], ['c']);
+  trickle(cluster, 'b', 1500);
+  expect(trickle(cluster, 'b', 6000) / trickle(classic, 'b', 1500)).toBeLessThan(1.3);
+  expect([roundOf(cluster) - before, pathOf(cluster)]).toEqual([0, 'open']);
+  heal();
+  // The heartbeats to a silent peer are up to 5 s apart.
+  trickle(cluster, 'b', 6000);
+  expect(trickle(cluster, 'b', 1500)).toBeLessThan(25);
+});
+
+test('the loss of all proposals to one acceptor is retried ever more rarely, and not reported as collisions', () => {
+  const deployment = { ...equidistant(3, 20), tracesMessages: true };
+  const [classic, cluster] = [new WideAreaCluster(deployment, multiPaxos()), new WideAreaCluster(deployment, fastPaxos())];
+  const before = roundOf(cluster);
+  const { network } = cluster.world;
+  network.limitFrames(['b', 'c'], 0, 'lost', { kind: 'fastPropose' });
   const paths = new Set<unknown>();
   const latencies = Array.from({ length: 40 }, () => {
     paths.add(pathOf(cluster));
@@ -132,7 +147,7 @@ test('a cut between a caller and one acceptor is retried ever more rarely, and n
   expect(paths).toEqual(new Set(['open', SLOW, TIMEOUTS]));
   expect(roundOf(cluster) - before).toBeLessThanOrEqual(5);
   expect(mean(latencies.slice(20)) / trickle(classic, 'b', 1500)).toBeLessThan(1.3);
-  heal();
+  network.limitFrames(['b', 'c'], Number.POSITIVE_INFINITY, 'lost');
   cluster.world.runUntil(() => pathOf(cluster) === 'open', 32_000, 100);
   expect(trickle(cluster, 'b', 1500)).toBeLessThan(25);
 });

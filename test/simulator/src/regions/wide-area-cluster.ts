@@ -12,6 +12,8 @@ export interface Deployment {
   readonly roundTripMs: (from: string, to: string) => number;
   /** The bandwidth of each link. Default: unlimited. */
   readonly bytesPerMs?: number;
+  /** Required for the message filters of `limitFrames`. */
+  readonly tracesMessages?: boolean;
 }
 
 export interface Workload {
@@ -51,6 +53,7 @@ export class WideAreaCluster {
       create: (host) =>
         createNode({ self: host.id, cluster }, simulated(host), logStorage({ disk: host.disk, segmentBytes: 2 ** 20 }), this.#group),
     });
+    if (deployment.tracesMessages) this.world.trace.sink = () => {};
     this.#shapeLinks(deployment);
     this.world.boot();
     this.world.runFor(WARM_UP_MS);
