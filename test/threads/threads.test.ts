@@ -1,8 +1,10 @@
 import { memoryStorage, type Replicated, SCHEDULER, type SubmitOptions } from '@synod/core';
+import { resyncAfterSuspend } from '@synod/operator';
 import { threads } from '@synod/threads';
 import { ContainerModule } from 'inversify';
 import { asyncScheduler } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { extraSnapshots } from '../../packages/run/src/extra-snapshots.js';
 import { LONG_DEADLINE, startAlone } from '../support/single-node.js';
 import { exportOf } from '../support/thread-module.js';
 
@@ -11,6 +13,11 @@ const bank = await exportOf<Replicated<{ pay(sum: number, options: SubmitOptions
 
 test('a node executes commands in a worker thread', async () => {
   const node = await startAlone(memoryStorage(), bank, threads(1, BANK));
+  expect(await node.of(bank).pay(10, LONG_DEADLINE)).toBe(90);
+});
+
+test.each([resyncAfterSuspend, extraSnapshots])('a worker thread starts without the part %o of runNode', async (part) => {
+  const node = await startAlone(memoryStorage(), bank, threads(1, BANK), part());
   expect(await node.of(bank).pay(10, LONG_DEADLINE)).toBe(90);
 });
 

@@ -8,12 +8,14 @@ import { GROUP, type Group } from '../wiring/group.js';
 import { groupsIn } from '../wiring/group-like.js';
 import {
   CERTIFICATES,
+  EXTRA_SNAPSHOT_PAUSE,
   LOGGER,
   MEMORY,
   METRICS,
   RANDOM,
   SCHEDULER,
   STORAGE,
+  SUSPENDED_TIME,
   TRACING,
   TRANSPORT,
   WALL_CLOCK,
@@ -43,6 +45,8 @@ const MAIN_THREAD_ONLY: readonly ServiceIdentifier[] = [
  * thread's.
  */
 const PROVIDED_IN_WORKERS: readonly ServiceIdentifier[] = [...MAIN_THREAD_ONLY, TRACING, WALL_CLOCK, RANDOM, MEMORY, GROUP, PARTITIONED];
+/** Tokens that `runNode` binds, and that groups in a worker thread do without. */
+const OPTIONAL_IN_WORKERS: readonly ServiceIdentifier[] = [EXTRA_SNAPSHOT_PAUSE, SUSPENDED_TIME];
 
 export const isPart = (value: unknown): value is ContainerModule =>
   typeof (value as Partial<ContainerModule> | null | undefined)?.load === 'function' && !(value instanceof Container);
@@ -88,11 +92,11 @@ const selectExports = (exported: ModuleExports, scope: ContainerScope, groups: r
 };
 
 /**
- * Converts a token to cloneable form, unless workers provide it. Classes and unregistered symbols are omitted, because they have no name
- * that another thread could resolve.
+ * Converts a token to cloneable form, unless workers provide it or do without it. Classes and unregistered symbols are omitted, because
+ * they have no name that another thread could resolve.
  */
 const plainToken = (token: ServiceIdentifier): CloneableInjectionToken[] => {
-  if (PROVIDED_IN_WORKERS.includes(token)) return [];
+  if (PROVIDED_IN_WORKERS.includes(token) || OPTIONAL_IN_WORKERS.includes(token)) return [];
   if (typeof token === 'string') return [{ key: token, isSymbol: false }];
   const key = typeof token === 'symbol' ? Symbol.keyFor(token) : undefined;
   return key === undefined ? [] : [{ key, isSymbol: true }];
