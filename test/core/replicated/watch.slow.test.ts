@@ -209,20 +209,29 @@ describe('a watch follows', () => {
     ]);
   });
 
-  test('an idle group whose leadership returns to a node that its replica cannot reach', () => {
+  test.each([
+    ['is woken', 0, 3000],
+    ['misses all messages that wake it', Number.POSITIVE_INFINITY, 6000],
+  ])('an idle group whose leadership returns to a node that its replica cannot reach, if the replica %s', (_, losses, delayMs) => {
+    let [lossesLeft, watcher] = [0, ''];
+    const lossy = decorate('leader', (actor) => (mailbox$, context) => {
+      const isLost = (kind: string) => kind === Kind.endQuiescence && context.self.node === watcher && lossesLeft-- > 0;
+      return actor(mailbox$.pipe(filter(({ from, message }) => from.node === watcher || !isLost(message.kind))), context);
+    });
     const machine = state({ initial: { n: 7 }, apply: (value, by: number) => (value.n += by), read: (value, _: 'n') => value.n });
     const shards = partitioned('shards', 3, multiPaxos(), machine);
-    const cluster = new VirtualCluster({ network: NETWORK, parts: [shards] }).startAll().run(5000);
+    const cluster = new VirtualCluster({ network: NETWORK, parts: [shards, lossy] }).startAll().run(5000);
     const { name } = shards.groups[0] as { name: string };
     const shardAt = (id: string) => cluster.node(id).of(shards).all[0] as LogClient<number, number, 'n', number>;
     const preferred = cluster.leader(name);
-    const watcher = cluster.crash(preferred).run(3000).follower(name);
+    watcher = cluster.crash(preferred).run(3000).follower(name);
     const { values } = record(watch$(shardAt(watcher), 'n'));
     cluster.run(3000).network.partition([watcher], [preferred]);
+    lossesLeft = losses;
     cluster.start(preferred);
-    cluster.run(10_000).runUntil(() => cluster.leader(name) === preferred, 120_000);
+    cluster.runUntil(() => cluster.node(preferred).status().groups[name]?.leader === preferred, 120_000);
     cluster.outcome(shardAt(preferred).submit$(2));
-    cluster.run(3000);
+    cluster.run(delayMs);
     expect(values).toEqual([7, 9]);
   });
 

@@ -25,6 +25,12 @@ const MAX_BYTES_IN_FLIGHT = 256 * 1024;
 const RESPONSE_MS = 0.025;
 /** The load in the status is the average over this many ticks. */
 const LOAD_TICKS = 8;
+/**
+ * Node heartbeats do not show that an idle leader has been replaced. After this time in ms it is woken, so that it must prove that it leads.
+ */
+const WAKE_LEADER_AFTER_MS = 4000;
+/** If it still sends no heartbeat, this node stops trusting it after this time in ms. */
+const WAKE_FOLLOWER_AFTER_MS = 5000;
 /** Approximate memory in bytes of a session without subscriptions. */
 const SESSION_BYTES = 1024;
 /** Watches may use this fraction of the node's memory budget, up to `MAX_PARKED_BYTES`. */
@@ -98,8 +104,9 @@ export class WatchSessions {
     const { next } = this.replica;
     const { leaders, learners } = this.readable.membershipView;
     const commit = this.#commit;
+    const contact = this.leaderContact?.();
     // The leader's replica serves the ordinary reads of clients, so it is as current as a watch must be.
-    const mayLag = this.leaderContact?.()?.isLocal === true || !leaders.every((node) => learners.includes(node));
+    const mayLag = contact?.leader === this.context.self.node || !leaders.every((node) => learners.includes(node));
     for (const session of this.#sessions.values()) {
       const isFresh = session.freshness.passes(next, commit === undefined ? undefined : Math.max(commit, session.atLeast), mayLag);
       if (++session.idleTicks >= MAX_SILENT_TICKS || !isFresh) this.#refuse(session);
@@ -110,10 +117,17 @@ export class WatchSessions {
     }
     this.#sendResults();
     if (++this.#ticks % TICKS_PER_POLL === 0) this.#reads.sweepsBelow = next;
+    if (this.#ticks % TICKS_PER_POLL === 0 && contact !== undefined) this.#limitQuiescence(contact);
     if (this.#ticks % LOAD_TICKS === 0) this.#measureLoad();
     this.#lanes.prompt.schedule(next);
     this.#lanes.sweep.schedule(next);
     if (this.#sessions.size > 0) this.#startTick();
+  }
+
+  #limitQuiescence({ leader, idleMs }: LeaderContact): void {
+    const wake = (node: string): void => this.effects.send(this.context.address('leader', node), { kind: Kind.endQuiescence });
+    if (idleMs >= WAKE_LEADER_AFTER_MS) wake(leader);
+    if (idleMs >= WAKE_FOLLOWER_AFTER_MS) wake(this.context.self.node);
   }
 
   /** The slots below this one are known to be chosen. Undefined if the replica cannot serve watches. */

@@ -50,6 +50,11 @@ export class Quiescence {
     return this.#isQuiesced;
   }
 
+  /** Time in ms since the last activity. 0 unless the leader is quiesced. */
+  get idleMs(): number {
+    return this.#isQuiesced ? this.context.now() - this.#busyAt : 0;
+  }
+
   /** Delay in ms until the leader's next heartbeat timer. */
   get heartbeatDelayMs(): number {
     return this.#isQuiesced ? MAX_QUIESCE_MS : this.options.heartbeat;
