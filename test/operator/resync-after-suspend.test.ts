@@ -1,4 +1,6 @@
-import { colocated, replicated } from '@synod/core';
+import { colocated, multiPaxos, type Part, replicated } from '@synod/core';
+import { simulatedThreads } from '@synod/core/simulation';
+import { fastPaxos } from '@synod/fast-paxos';
 import { resyncAfterSuspend } from '@synod/operator';
 import { describe, expect, test } from 'vitest';
 import { EPOCH_MS, VirtualCluster } from '../support/virtual-cluster.js';
@@ -8,22 +10,26 @@ const clocks = ['one', 'other'].map((name) =>
   replicated({ name, initial: {}, commands: { time: (_, _argument: undefined, { time }) => time } }),
 );
 
-const lease = replicated({
-  name: 'lease',
-  initial: { until: 0 },
-  commands: { take: (value, ms: number, { time }) => time >= value.until && (value.until = time + ms) > 0 },
-  reads: { until: (value) => value.until },
-});
+const leaseOn = (protocol = multiPaxos()) =>
+  replicated({
+    name: 'lease',
+    protocol,
+    initial: { until: 0 },
+    commands: { take: (value, ms: number, { time }) => time >= value.until && (value.until = time + ms) > 0 },
+    reads: { until: (value) => value.until },
+  });
+const lease = leaseOn();
+const fastLease = leaseOn(fastPaxos());
 
 interface Hours {
   readonly suspended?: number;
   readonly setForward?: number;
 }
 
-const start = async (ids: readonly string[]) => {
+const start = async (ids: readonly string[], parts: readonly Part[] = [lease]) => {
   let [suspendedMs, offsetMs] = [5 * HOUR_MS, 0];
   const cluster = new VirtualCluster({ topology: colocated(ids) });
-  cluster.startAll(ids, { parts: [...clocks, lease, resyncAfterSuspend(() => suspendedMs, cluster.scheduler)] }).autoAdvance();
+  cluster.startAll(ids, { parts: [...clocks, ...parts, resyncAfterSuspend(() => suspendedMs, cluster.scheduler)] }).autoAdvance();
   await cluster.sleep(3000);
   const moveClocks = ({ suspended = 0, setForward = 0 }: Hours): void => {
     suspendedMs += suspended * HOUR_MS;
@@ -72,6 +78,22 @@ test('a lease that is taken at the moment of waking lasts its full time, and not
   await cluster.sleep(29_000);
   expect(await take()).toBe(false);
   expect(cluster.log.filter((line) => line.includes('log time is'))).toEqual([]);
+});
+
+test.each([
+  ['in a worker thread', lease, [simulatedThreads(1, lease)]],
+  ['under Fast Paxos', fastLease, []],
+])('a group %s is not corrected, so a lease that is taken at the moment of waking has one holder', async (_, value, parts) => {
+  const { cluster, moveClocks } = await start(['a'], [value, ...parts]);
+  const take = (ms = 30_000) => cluster.node('a').of(value).take(ms);
+  expect(await take(50)).toBe(true);
+  await cluster.sleep(100);
+  moveClocks({ suspended: 8 });
+  expect(await take()).toBe(true);
+  await cluster.sleep(10_000);
+  expect(await take()).toBe(false);
+  await cluster.sleep(100);
+  expect(cluster.node('a').status().groups.lease?.logTimeAhead).toBeLessThan(-7 * HOUR_MS);
 });
 
 test('a read at the moment of waking brings the step into the log, so that deadlines pass', async () => {

@@ -3,6 +3,7 @@ import type { Random } from '../../../actor/random.js';
 import { ConfigurationError } from '../../../errors.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { InitialSnapshot } from '../../../replication/log/initial-state-assembler.js';
+import type { SuspendedTime } from '../../../wiring/injection-tokens.js';
 import { ElectionTimeout, type TimeoutPolicy } from '../../election/election-timeout.js';
 import type { JointQuorum } from '../../membership/joint-quorum.js';
 import type { Request } from '../messages.js';
@@ -85,7 +86,7 @@ export interface LeaderStrategies {
   /** @internal Returns true if an encoded batch contains a command that may grow the state. `replicatedLog` provides it. */
   readonly addsData?: (batch: Uint8Array) => boolean;
   /** @internal The value of `SUSPENDED_TIME`. `replicatedLog` provides it. */
-  readonly suspendedMs?: (() => number) | undefined;
+  readonly suspendedTime?: SuspendedTime | undefined;
 }
 
 /** The strategies with their defaults. `LeaderPreference` has the default of `election`. */
@@ -101,7 +102,7 @@ export const DEFAULT_STRATEGIES: ResolvedStrategies = {
   initialState: () => undefined,
   commandsOf: () => [],
   addsData: () => true,
-  suspendedMs: undefined,
+  suspendedTime: undefined,
 };
 
 const tokenOf = (name: string) => Symbol.for(`@synod/core/log/${name}`) as ServiceIdentifier<unknown>;

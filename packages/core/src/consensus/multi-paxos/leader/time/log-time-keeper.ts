@@ -1,4 +1,5 @@
 import { type Entry, EntryType, emptyEntry } from '../../../../replication/log/entry.js';
+import type { SuspendedTime } from '../../../../wiring/injection-tokens.js';
 import type { PeerTracker } from '../peer-tracker.js';
 import type { Phase1Result } from '../phase-1/phase-1.js';
 import type { BarrierEntryProposer } from '../phase-2/barrier-entry-proposer.js';
@@ -18,9 +19,10 @@ export class LogTimeKeeper {
   readonly #ticks: TickScheduler;
   readonly #resync: LogTimeResync;
   /** Undefined unless this node is the group's only member, and can detect a suspend. */
-  readonly #suspendedMs: (() => number) | undefined;
-  /** The last reading of `#suspendedMs`. The suspends before it explain no further lag. */
+  readonly #suspendedTime: SuspendedTime | undefined;
+  /** The last reading of `#suspendedTime`. The suspends before it explain no further lag. */
   #lastSuspendedMs: number;
+  readonly #group: string;
 
   /** `endQuiescence` restarts an idle leader's heartbeats. */
   constructor(
@@ -30,12 +32,14 @@ export class LogTimeKeeper {
     peers: PeerTracker,
     phase1: Phase1Result,
     private readonly endQuiescence: () => void,
-    suspendedMs?: () => number,
+    suspendedTime?: SuspendedTime,
   ) {
     const { clocks, learners } = peers;
     const members = new Set([...placement.acceptors, ...placement.learners, ...placement.leaders, ...placement.proposers]);
-    this.#suspendedMs = members.size === 1 ? suspendedMs : undefined;
-    this.#lastSuspendedMs = this.#suspendedMs?.() ?? 0;
+    this.#group = context.self.group;
+    this.#suspendedTime = members.size === 1 ? suspendedTime : undefined;
+    this.#lastSuspendedMs = this.#suspendedMs;
+    this.#suspendedTime?.leaders.set(this.#group, () => this.#explainsLag(this.#suspendedMs - this.#lastSuspendedMs));
     this.#clock = new LeaderLogTime(context, effects, clocks, timeAfter(learners.localState, phase1), phase1.time ?? clocks.time);
     this.#ticks = new TickScheduler(effects, () => this.stamp());
     this.#resync = new LogTimeResync(context, effects, peers, this.#clock, phase2, () => this.#proposeStep());
@@ -64,7 +68,7 @@ export class LogTimeKeeper {
   onHeartbeat(): void {
     const wasResyncing = this.isResyncing;
     if (this.barrier.isChosen) this.#resync.tick();
-    if (wasResyncing && !this.isResyncing) this.#lastSuspendedMs = this.#suspendedMs?.() ?? 0;
+    if (wasResyncing && !this.isResyncing) this.#lastSuspendedMs = this.#suspendedMs;
     if (!this.isResyncing) this.#clock.checkSkew();
   }
 
@@ -86,16 +90,29 @@ export class LogTimeKeeper {
    * a later step would end their leases and timeouts at once.
    */
   skipSuspend(): void {
-    if (this.#suspendedMs === undefined) return;
-    const lagMs = -this.wallClockOffsetMs;
-    if (lagMs <= MAX_LOG_TIME_SKEW_MS) return;
-    const pauseMs = this.#suspendedMs() - this.#lastSuspendedMs;
+    if (this.#suspendedTime === undefined || -this.wallClockOffsetMs <= MAX_LOG_TIME_SKEW_MS) return;
+    const pauseMs = this.#suspendedMs - this.#lastSuspendedMs;
     this.#lastSuspendedMs += pauseMs;
-    if (pauseMs <= MAX_LOG_TIME_SKEW_MS || lagMs > pauseMs + MAX_LOG_TIME_SKEW_MS) return;
-    this.#clock.stepForwardTo(this.stamp() + lagMs);
+    if (!this.#explainsLag(pauseMs)) return;
+    this.#clock.stepForwardTo(this.stamp() - this.wallClockOffsetMs);
     this.#proposeStep();
     // This renews the clock reading that log time follows, which is from before the suspend.
     this.startResync();
+  }
+
+  /** Called when the leader steps down. */
+  end(): void {
+    this.#suspendedTime?.leaders.delete(this.#group);
+  }
+
+  get #suspendedMs(): number {
+    return this.#suspendedTime?.totalMs() ?? 0;
+  }
+
+  /** Returns true if log time lags, and a suspend of `pauseMs` explains the whole lag. */
+  #explainsLag(pauseMs: number): boolean {
+    const lagMs = -this.wallClockOffsetMs;
+    return Math.min(lagMs, pauseMs) > MAX_LOG_TIME_SKEW_MS && lagMs <= pauseMs + MAX_LOG_TIME_SKEW_MS;
   }
 
   /**
