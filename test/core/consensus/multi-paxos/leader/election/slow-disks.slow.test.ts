@@ -46,6 +46,19 @@ test.each([
   expect([cluster.elections, cluster.failuresByCode()]).toEqual([0, {}]);
 });
 
+test('a leader whose disk hangs is replaced, although its group is idle between writes', async () => {
+  const { cluster } = await start();
+  const leader = cluster.leader();
+  cluster.disk(leader).impair(() => 'hang');
+  for (let i = 0; i < 5; i++) {
+    await cluster.offer({ perSecond: 20, seconds: 0.2 }, (node, part) => node.of(part).add({ costMs: 0 }));
+    await cluster.run(1500);
+  }
+  await cluster.drain();
+  expect(cluster.leader()).not.toBe(leader);
+  expect([cluster.elections, cluster.failuresByCode()]).toEqual([1, {}]);
+});
+
 test('Fast Paxos keeps its ballot when all disks turn slow', async () => {
   const { cluster, write, slow } = await start({ protocol: fastPaxos });
   slow(1000);
