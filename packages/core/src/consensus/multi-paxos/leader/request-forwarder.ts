@@ -34,6 +34,7 @@ export class RequestForwarder implements RequestHandler {
     private readonly state: {
       readonly freshLeader: string | undefined;
       readonly leaderClock: Omit<LeaderTimeInOffice, 'kind'> | undefined;
+      readonly follower?: { expectHeartbeat(): void } | undefined;
     },
     private readonly membershipView: MembershipView,
   ) {}
@@ -96,6 +97,7 @@ export class RequestForwarder implements RequestHandler {
     const leader = knownLeader ?? this.#fallbackLeader(message.origin);
     if (leader === undefined) return false;
     this.context.watchNodes?.();
+    this.state.follower?.expectHeartbeat();
     if (message.hops < MAX_HOPS) {
       this.effects.send(this.context.address('leader', leader), { ...message, hops: message.hops + 1 });
       if (knownLeader !== undefined && message.kind === Kind.request) this.#sendLeaderClock(message);

@@ -1,6 +1,7 @@
-import { group, multiPaxos, type NodeEvent, TRACING } from '@synod/core';
+import { decorate, group, multiPaxos, type NodeEvent, TRACING } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { election } from '@synod/core/multi-paxos';
+import { filter } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { hash32 } from '../../../../../../packages/core/src/encoding/hash32.js';
 import { counter, counters } from '../../../../../support/counters.js';
@@ -88,6 +89,20 @@ describe('an idle group', () => {
     cluster.crash(cluster.leader());
     cluster.run(ms);
     expect(ask(follower, 700)).toBe(2);
+  });
+
+  test('elects another leader for a command if its leader has left office unnoticed, on a node that stays up', () => {
+    let former: string | undefined;
+    const resigning = decorate(
+      'leader',
+      (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter(() => context.self.node !== former)), context),
+    );
+    const cluster = new VirtualCluster({ parts: [counters, resigning] }).startAll().run(7000);
+    const follower = cluster.follower();
+    former = cluster.leader();
+    const answer = follow(cluster.node(follower).of(counters).submit$({ add: 3 }));
+    cluster.run(2000);
+    expect(answer.value).toBe(3);
   });
 
   test('elects another leader within the usual timeout if another group is busy', () => {
