@@ -46,6 +46,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['chunks-of-different-promises-combined', `${LOG}/leader/phase-1/phase-1.test.ts`, 'does not combine the chunks of two replies'],
   ['promise-by-a-commit-index', `${LOG}/acceptor/acceptor.test.ts`, 'does not persist it under a ballot that it has not promised'],
   ['slots-counted-again', `${LOG}/leader/log-truncation-policy.test.ts`, 'counts a slot once'],
+  ['nobody-told-of-silent-nodes', `${LOG}/leader/election/quiescence.slow.test.ts`, 'soon after the leader crashes'],
   ['older-snapshot-installed', `${LOG}/replica/catch-up/catch-up-client.test.ts`, 'if a fetched snapshot is older than its state'],
   ['silent-donor-kept', 'simulation/snapshot-transfer.slow.test.ts', 'switches to another donor'],
   ['any-reply-postpones-resend', `${LOG}/proposer/client-session.test.ts`, 'replies to later batches do not postpone'],
