@@ -84,7 +84,7 @@ await node.stop();`,
       expected: [2, 5],
     },
     {
-      before: `import { watch$ } from 'synod';
+      before: `import { watch$ } from '@synod/core';
 import { vi } from 'vitest';
 ${RUNNING}
 await node.of(counters).add(2);
