@@ -34,16 +34,22 @@ const failOver = async (scenario: Scenario = {}) => {
   cluster.run(1000).crash(...lost);
   cluster.network.bandwidthOf = () => ({ mbitPerSecond: MBIT_PER_SECOND, overtaking: scenario.overtaking ?? false });
   for (const id of lagging) cluster.start(id);
-  const [since, sentBefore] = [cluster.now, cluster.network.sentBytes];
+  const since = cluster.now;
+  let sentBefore = cluster.network.sentBytes;
+  let hasCampaigned = false;
   return {
     cluster,
     bytes: writes * writeBytes,
-    /** Runs until a node leads, and returns the time since the restart, and the traffic before its first proposals. */
+    /** Runs until a node leads, and returns the time since the restart, and the traffic from its first phase 1 to its first proposals. */
     elect: () => {
       let sentBytes = 0;
       cluster.runUntil(
         () => {
-          const hasLeader = cluster.running.some((id) => Object.values(cluster.node(id).status().groups)[0]?.leader === id);
+          const statuses = cluster.running.map((id) => ({ id, ...Object.values(cluster.node(id).status().groups)[0] }));
+          const hasLeader = statuses.some(({ id, leader }) => leader === id);
+          // Until its election timer fires, a lagging replica fetches entries too. Their number depends on that timer's jitter.
+          hasCampaigned ||= statuses.some((status) => 'phase' in status && status.phase === 'scouting');
+          if (!hasCampaigned) sentBefore = cluster.network.sentBytes;
           if (!hasLeader) sentBytes = cluster.network.sentBytes - sentBefore;
           return hasLeader;
         },
@@ -66,6 +72,7 @@ describe('the only possible leader lags by megabytes', () => {
     const { bytes, elect, expectService } = await failOver(scenario);
     const { ms, sentBytes } = elect();
     expect(ms).toBeLessThan(transferMs(bytes) + 1500);
+    expect(sentBytes).toBeGreaterThan(0.5 * bytes);
     expect(sentBytes).toBeLessThan(1.1 * bytes);
     await expectService();
   });
