@@ -58,7 +58,10 @@ describe('a blocked worker', () => {
   test('loses the leadership of an idle group, and its node is not ready until it continues', async () => {
     const { counter, worker, cluster, a, b } = await threeNodes();
     worker.block();
+    const blockedAt = cluster.scheduler.now();
     expect(await cluster.settle(a.of(counter).submit(null))).toBe(2);
+    // The followers may elect a leader before the watchdog, which needs up to three checks of 1 s.
+    cluster.run(Math.max(0, blockedAt + 3000 - cluster.scheduler.now()));
     expect(whyNotReady(b.status())).toBe('group counter: the worker thread of group counter is blocked');
     worker.unblock();
     cluster.run(2000);
