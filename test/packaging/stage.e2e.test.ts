@@ -25,6 +25,7 @@ interface Manifest {
   readonly version: string;
   readonly exports: Record<string, { readonly default: string }>;
   readonly dependencies: Record<string, string>;
+  readonly optionalDependencies?: Record<string, string>;
   readonly peerDependencies: Record<string, string>;
 }
 
@@ -76,7 +77,8 @@ describe('the distribution', () => {
     const directory = join(modules, '@synod');
     staged = stage({ packages, directory, dependency: (_, version) => `^${version}`, repository: REPOSITORY }).map((one) => basename(one));
     stageSynod({ packages, to: join(modules, 'synod') });
-    for (const name of new Set(Object.keys(manifestIn(ROOT).dependencies).map((one) => one.replace(/\/.*/, ''))))
+    const { dependencies, optionalDependencies } = manifestIn(ROOT);
+    for (const name of new Set(Object.keys({ ...dependencies, ...optionalDependencies }).map((one) => one.replace(/\/.*/, ''))))
       await symlink(join(ROOT, 'node_modules', name), join(modules, name));
   });
   afterAll(() => project.remove());
