@@ -5,7 +5,17 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { removeTree } from '../support/remove-tree.js';
 import { byTier } from '../support/tier.js';
-import { CHART, RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, RELEASE_0_11, render, renderChart } from './support/chart.js';
+import {
+  CHART,
+  RELEASE_0_7,
+  RELEASE_0_8,
+  RELEASE_0_9,
+  RELEASE_0_10,
+  RELEASE_0_11,
+  RELEASE_0_12,
+  render,
+  renderChart,
+} from './support/chart.js';
 import { variablesIn } from './support/deployments.js';
 
 type Rendered = ReturnType<typeof render>;
@@ -28,7 +38,7 @@ const actionsOf = (ofKind: Rendered) =>
 
 const RESTORE = 'restore.cluster=shop-2,restore.from=latest';
 
-test.each(byTier([RELEASE_0_7], [RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, RELEASE_0_11]))(
+test.each(byTier([RELEASE_0_7], [RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, RELEASE_0_11, RELEASE_0_12]))(
   'with only the values of %s, as "--reuse-values" passes them, the chart renders as with its own defaults',
   (release) => {
     const chart = mkdtempSync(join(tmpdir(), 'synod-chart-'));

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { describe, expect } from 'vitest';
 import { natsServer } from '../../support/nats-server.js';
 import { isDeep } from '../../support/tier.js';
-import { RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, RELEASE_0_11 } from '../support/chart.js';
+import { RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, RELEASE_0_11, RELEASE_0_12 } from '../support/chart.js';
 import { failedReleaseScenarios } from './failed-release-scenarios.js';
 import { inRelease } from './images.js';
 import { chatList, executeSql, sqlList, storeList, webList } from './list-clients.js';
@@ -225,7 +225,7 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     expect(addresses).toEqual(podNames(5).map((pod) => `${pod}.synod.${k.name}.svc:7101`));
   });
 
-  for (const [version, commit] of Object.entries({ '0.9': RELEASE_0_9, '0.10': RELEASE_0_10, '0.11': RELEASE_0_11 }))
+  for (const [version, commit] of Object.entries({ '0.9': RELEASE_0_9, '0.10': RELEASE_0_10, '0.11': RELEASE_0_11, '0.12': RELEASE_0_12 }))
     scenario(
       `from-${version.replace('.', '-')}`,
       'a release with TLS gets the new chart and image at once, and can roll back',
