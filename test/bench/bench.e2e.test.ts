@@ -85,7 +85,7 @@ test('npm run bench -- --publish writes the measured sections into the page', as
   const written = readFileSync(page, 'utf8');
   expect(written.match(/-->\n\n\|/g)).toHaveLength(sections.length);
   expect(written).toMatch(/^\| Its machine stops responding( \| [\d.,]+){3} \|$/m);
-  expect(written).toMatch(/^\| Its NATS server.* \| [\d.,]+ \|$/m);
+  expect(written.match(/^\| Its NATS server.* \| [\d.,]+ \|$/gm)).toHaveLength(2);
   const steadyRuns = written.matchAll(/^\| (\S+).* \| ([12],000) \| [15],000 \| 0\.[12] \| [\d., /]+ \| \d+ \| \d* \| [\d,]+ \|$/gm);
   expect([...steadyRuns].map(([, system, entries]) => `${system} ${entries}`)).toEqual(
     ['`replicated`', 'Synod', 'etcd'].flatMap((system) => [`${system} 1,000`, `${system} 2,000`]),

@@ -3,7 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { writePages } from '../src/publish/pages.js';
-import { ACTORS, CALLERS, FAILURES, mediansOf, PLAIN_SQLITE, type Point, REPLICATED, type Results, STORE } from '../src/publish/results.js';
+import {
+  ACTORS,
+  CALLERS,
+  FAILURES,
+  mediansOf,
+  PLAIN_SQLITE,
+  type Point,
+  REPLICATED,
+  type Results,
+  STORE,
+  WATCH_ROWS,
+} from '../src/publish/results.js';
 
 const PAGE = 'docs/design/benchmarks.md';
 
@@ -30,6 +41,11 @@ const RESULTS: Results = {
     ...pointsOf('`multiPaxos`, TCP', 5, { delayMs: 0, p50ms: 4 }),
     ...pointsOf('semaphore', 2, { delayMs: 0, p50ms: 6 }),
   ],
+  watches: mediansOf([
+    { ...STEADY, system: WATCH_ROWS.write, watches: 0, p50ms: 1.51 },
+    { ...STEADY, system: WATCH_ROWS.write, watches: 7000 },
+    { ...STEADY, system: WATCH_ROWS.emission, watches: 7000, perSecond: 130, p50ms: 8.26 },
+  ]),
   failover: [
     ...pointsOf(FAILURES.crash, 1, { transport: 'tcp', longestMs: 123 }),
     ...pointsOf(FAILURES.hang, 1, { transport: 'tcp', longestMs: 456 }),
@@ -106,6 +122,16 @@ test('the section on pauses has one row for each system and size, and its own me
       'Measured on another machine.',
     ],
   ]);
+});
+
+test('the section on watches compares calls with and without them, and adds a headline', () => {
+  const after = publish(RESULTS);
+  expect(after(PAGE)).toContain(
+    '| No watches | 7,000 watches |\n|---|---|---|\n| Write | 1.5 / 56 | 4.4 / 56 |\n| From the start of a write to its watch |  | 8.3 / 56 |',
+  );
+  const [headlines] = blocksOf(after('README.md'));
+  expect(headlines).toMatch(/7,000 live reads .* 130 writes per second, .* 8\.3 ms/);
+  expect(headlines!.match(/^- /gm)!.length).toBeLessThan(10);
 });
 
 test('the section on overload shows a rate without successes, and plots only the rising rates', () => {

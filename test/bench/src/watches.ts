@@ -8,17 +8,40 @@ import { LibraryCluster } from './publish/library-cluster.js';
 import { mapOf } from './publish/library-node.js';
 
 export const DEFAULT_WATCHES = 10_000;
-const WRITES_PER_SECOND = 100;
+export const WRITES_PER_SECOND = 100;
 /** A prime, so that successive writes spread over all watched keys. */
 const KEY_STRIDE = 7919;
 const LONG_DEADLINE = { deadline: 60_000 };
 
 type Options = Pick<BenchOptions, 'seconds' | 'warmup' | 'directory'>;
 
-const medianText = (times: readonly number[]): string => `${times.toSorted((a, b) => a - b)[times.length >> 1]?.toFixed(2)} ms`;
+interface Latencies {
+  readonly p50ms: number;
+  readonly p99ms: number;
+}
+
+type CallLatencies = Readonly<Record<'write' | 'read', Latencies>>;
+
+interface WatchLatencies {
+  readonly before: CallLatencies;
+  /** `emission` is the time from the start of a write until its watch emits. */
+  readonly after: CallLatencies & { readonly emission: Latencies };
+}
+
+const latenciesOf = (times: readonly number[]): Latencies => {
+  const sorted = times.toSorted((a, b) => a - b);
+  return { p50ms: sorted[sorted.length >> 1]!, p99ms: sorted[Math.floor(sorted.length * 0.99)]! };
+};
+
+/** Returns the medians of `timeWatches` as one line. */
+export const measureWatches = async (count: number, options: Options): Promise<string> => {
+  const { before, after } = await timeWatches(count, options);
+  const text = ({ p50ms }: Latencies): string => `${p50ms.toFixed(2)} ms`;
+  return `${count} watches, ${WRITES_PER_SECOND} writes a second: p50 of a write ${text(after.write)} (${text(before.write)} without watches), of a read ${text(after.read)} (${text(before.read)}), and from the start of a write to its watch ${text(after.emission)}`;
+};
 
 /** Measures three node processes over TCP from a client, which writes and reads at a fixed rate: first without watches, then with them. */
-export const measureWatches = async (count: number, options: Options): Promise<string> => {
+export const timeWatches = async (count: number, options: Options): Promise<WatchLatencies> => {
   mkdirSync(resolve(options.directory), { recursive: true });
   const directory = mkdtempSync(join(resolve(options.directory), 'bench-'));
   try {
@@ -29,7 +52,7 @@ export const measureWatches = async (count: number, options: Options): Promise<s
   }
 };
 
-const measureFromClient = async (peers: LibraryCluster['peers'], count: number, { seconds, warmup }: Options): Promise<string> => {
+const measureFromClient = async (peers: LibraryCluster['peers'], count: number, { seconds, warmup }: Options): Promise<WatchLatencies> => {
   const part = mapOf();
   const node = await startNode(
     { self: 'web', cluster: colocated(Object.keys(peers)) },
@@ -43,7 +66,7 @@ const measureFromClient = async (peers: LibraryCluster['peers'], count: number, 
   const delays: number[] = [];
   let writes = 0;
 
-  const offer = async (duration: number): Promise<{ readonly write: string; readonly read: string }> => {
+  const offer = async (duration: number): Promise<CallLatencies> => {
     const times = { write: [] as number[], read: [] as number[] };
     const timed = async (kind: keyof typeof times, call: (began: number) => Promise<unknown>): Promise<void> => {
       const began = performance.now();
@@ -62,7 +85,7 @@ const measureFromClient = async (peers: LibraryCluster['peers'], count: number, 
       await sleep(start + (500 * calls.length) / WRITES_PER_SECOND - performance.now());
     }
     await Promise.all(calls);
-    return { write: medianText(times.write), read: medianText(times.read) };
+    return { write: latenciesOf(times.write), read: latenciesOf(times.read) };
   };
 
   try {
@@ -83,7 +106,7 @@ const measureFromClient = async (peers: LibraryCluster['peers'], count: number, 
     delays.length = 0;
     const after = await offer(seconds);
     while (delays.length === 0) await sleep(10);
-    return `${count} watches, ${WRITES_PER_SECOND} writes a second: p50 of a write ${after.write} (${before.write} without watches), of a read ${after.read} (${before.read}), and from the start of a write to its watch ${medianText(delays)}`;
+    return { before, after: { ...after, emission: latenciesOf(delays) } };
   } finally {
     await node.stop();
   }

@@ -4,7 +4,10 @@ import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve
 import { WorkerProcess } from '../worker-process.js';
 import type { LibraryNodeOptions } from './library-node.js';
 
-export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport' | 'isBare' | 'natsUrls' | 'budgetBytes'>;
+export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport' | 'isBare' | 'budgetBytes'> & {
+  /** The NATS server of each node, in the order of their IDs. Default: all nodes share one new server. */
+  readonly natsUrls?: readonly string[];
+};
 type Setting = Deployment & Pick<LibraryNodeOptions, 'directory' | 'bytes'> & { readonly nodeFlags?: readonly string[] };
 
 const IDS = ['a', 'b', 'c'];
@@ -20,7 +23,7 @@ export class LibraryCluster {
     const ports = await freePorts(IDS.length);
     const peers = Object.fromEntries(IDS.map((id, i) => [id, `tcp://127.0.0.1:${ports[i]}`]));
     const nats = setting.transport === 'nats' && setting.natsUrls === undefined ? await NatsServer.start() : undefined;
-    const cluster = new LibraryCluster({ ...setting, peers, ...(nats && { natsUrls: [nats.url] }) });
+    const cluster = new LibraryCluster({ ...setting, peers, ...(nats && { natsUrls: IDS.map(() => nats.url) }) });
     try {
       await Promise.all(IDS.map((id) => cluster.start(id)));
       await cluster.awaitService();
@@ -31,8 +34,10 @@ export class LibraryCluster {
     }
   }
 
-  async start(self: string): Promise<void> {
-    const options = { ...this.options, self, directory: join(this.options.directory, self) };
+  /** Starts a node. Over NATS, it connects to the server of the node `beside`. */
+  async start(self: string, beside = self): Promise<void> {
+    const natsUrl = this.options.natsUrls?.[IDS.indexOf(beside)];
+    const options = { ...this.options, self, directory: join(this.options.directory, self), ...(natsUrl && { natsUrl }) };
     this.#nodes.set(self, await WorkerProcess.start({ role: 'library node', options }, options.nodeFlags));
   }
 

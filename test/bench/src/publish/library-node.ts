@@ -91,7 +91,7 @@ export interface LibraryNodeOptions {
   readonly self: string;
   /** The address of each node, as `tcp://host:port`. */
   readonly peers: Readonly<Record<string, string>>;
-  readonly natsUrls?: readonly string[];
+  readonly natsUrl?: string;
   readonly directory: string;
   readonly bytes: number;
   readonly budgetBytes?: number;
@@ -110,9 +110,9 @@ export interface LibraryNode {
   delayMs: number;
 }
 
-const transportOf = ({ transport, isBare, self, peers, natsUrls }: LibraryNodeOptions): Part => {
-  if (isBare) return transport === 'nats' ? bareNats(self, natsUrls!) : bareZmq(self, peers);
-  if (transport === 'nats') return natsTransport({ servers: natsUrls! });
+const transportOf = ({ transport, isBare, self, peers, natsUrl }: LibraryNodeOptions): Part => {
+  if (isBare) return transport === 'nats' ? bareNats(self, [natsUrl!]) : bareZmq(self, peers);
+  if (transport === 'nats') return natsTransport({ servers: natsUrl! });
   return transport === 'zmq' ? zmqTransport({ bind: peers[self]!, peers }) : tcpTransport({ listen: peers[self]!, peers });
 };
 

@@ -18,6 +18,7 @@ import {
   type Results,
   STORE,
   TRANSPORT_LABELS,
+  WATCH_ROWS,
 } from './results.js';
 
 const MISSING = 'not measured';
@@ -119,6 +120,13 @@ const overloadTableOf = (points: readonly Point[]): string => {
   );
 };
 
+const watchTableOf = (points: readonly Point[]): string => {
+  const counts = [...new Set(points.map(({ watches }) => watches!))];
+  return tableOf(points, ['p50 / p99, ms', ...counts.map((count) => `${count === 0 ? 'No' : figure(count)} watches`)], (own) =>
+    counts.map((watches) => find(own, { watches })).map((point) => (point === undefined ? '' : latencyOf(point))),
+  );
+};
+
 const outagesOf = (points: readonly Point[], system: string, transport: string): readonly number[] =>
   points.filter((point) => point.system === system && point.transport === transport).map(({ longestMs }) => longestMs!);
 
@@ -152,12 +160,19 @@ const overloadHeadlineOf = (points: readonly Point[]): string | undefined => {
   return `- Under an overload of ${figure(highest.offeredPerSecond!)} calls per second, with ${KEYS.length} keys each, the store completes ${figure(highest.perSecond)} per second within ${DEADLINE_MS / 1000} s. Its best rate at any load is ${figure(best)}. Once the load is back at ${figure(after.offeredPerSecond!)} per second, it completes ${figure(after.perSecond)}${after.perSecond > 0 ? `, with a median of ${figure(after.p50ms)} ms` : ''}.`;
 };
 
+const watchHeadlineOf = (points: readonly Point[]): string | undefined => {
+  const emission = find(points, { system: WATCH_ROWS.emission });
+  if (!emission) return undefined;
+  return `- With ${figure(emission.watches!)} live reads on a client, and ${figure(emission.perSecond)} writes per second, the affected read emits a median of ${figure(emission.p50ms)} ms after its write began.`;
+};
+
 const headlinesOf = ({
   products = [],
   etcd = [],
   actors = [],
   restate = [],
   transports = [],
+  watches = [],
   failover = [],
   overload = [],
 }: Results): string | undefined => {
@@ -167,10 +182,12 @@ const headlinesOf = ({
   const follower = find(transports, { system: TRANSPORT_LABELS.tcp, callers: 1 });
   const [store, overHttp] = [compare(sustained(etcd), STORE, 'etcd'), compare(restate, `${ACTORS}, async`, 'Restate')];
   const [crash, hang] = [failoverTimesOf(failover, FAILURES.crash), failoverTimesOf(failover, FAILURES.hang)];
-  const overloaded = overloadHeadlineOf(overload);
-  if (!lone || !busy || !loneActor || !busyActor || !follower || !store || !overHttp || !crash || !hang || !overloaded) return undefined;
+  const [overloaded, watched] = [overloadHeadlineOf(overload), watchHeadlineOf(watches)];
+  if (!lone || !busy || !loneActor || !busyActor || !follower || !store || !overHttp || !crash || !hang || !overloaded || !watched)
+    return undefined;
   return [
     `- The median write to a \`replicated\` value takes ${figure(lone.p50ms)} ms from the leader's process, and ${figure(follower.p50ms)} ms from a follower's. In the leader's process, ${MAX_CALLERS} concurrent callers reach ${figure(busy.perSecond)} writes per second.`,
+    watched,
     `- The median synchronous write to a durable actor takes ${figure(loneActor.p50ms)} ms, and ${MAX_CALLERS} callers reach ${figure(busyActor.perSecond)} per second. Over HTTP/2, async methods run at ${overHttp.busy} times the rate of ${overHttp.rival} with ${MAX_CALLERS} callers, and at ${overHttp.lone} times its rate with one. The shared cores handicap Restate, which is multithreaded.`,
     `- The Redis-compatible store writes at ${store.busy} times the rate of ${store.rival} with ${MAX_CALLERS} connections, and at ${store.lone} times its rate with one. Both have clients written in C.`,
     `- If the leader's process exits, failover takes ${crash}. If its machine stops responding, it takes ${hang}.`,
@@ -190,7 +207,7 @@ const fill = (file: string, blocks: Readonly<Record<string, string | undefined>>
 /** Writes the tables, the charts and the README's headline figures into the checkout at `root`. Skips those that lack a section. */
 export const writePages = (root: string, results: Results): void => {
   const { method, products, etcd, rivals, actors, restate, transports, networks, failover, pauses, pausesMethod } = results;
-  const { overload, overloadMethod } = results;
+  const { watches, overload, overloadMethod } = results;
   const writes = rivals?.filter(({ isRead }) => !isRead);
   const reads = rivals?.filter(({ isRead }) => isRead);
   const libraries = products?.filter(({ system }) => system !== PLAIN_SQLITE);
@@ -213,6 +230,7 @@ export const writePages = (root: string, results: Results): void => {
     restate: restate && loadTableOf(restate, 'Writes over HTTP/2', CALLERS),
     transports: transports && transportTableOf(transports),
     networks: networks && networkTableOf(networks),
+    watches: watches && watchTableOf(watches),
     overload: overload && `${overloadTableOf(overload)}\n\n![Successful calls against offered load](../overload.svg)\n\n${overloadMethod}`,
     pauses: pauses && `${pauseTableOf(pauses)}\n\n${pausesMethod}`,
     failover:

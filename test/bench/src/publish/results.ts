@@ -8,6 +8,7 @@ export const SECTION_NAMES = [
   'restate',
   'transports',
   'networks',
+  'watches',
   'failover',
   'overload',
   'pauses',
@@ -30,8 +31,10 @@ export const PLAIN_SQLITE = 'SQLite, unreplicated';
 export const FAILURES = {
   crash: 'Its process exits',
   hang: 'Its machine stops responding',
-  natsServer: 'Its NATS server, one of three, stops responding',
+  ownNatsServer: 'Its NATS server stops responding, and no other node uses it',
+  sharedNatsServer: "Its NATS server stops responding, and the caller's node also uses it",
 } as const;
+export const WATCH_ROWS = { write: 'Write', read: 'Read', emission: 'From the start of a write to its watch' } as const;
 export const TRANSPORT_LABELS = { tcp: 'TCP', zmq: 'ZeroMQ', nats: 'NATS' } as const;
 export type TransportName = keyof typeof TRANSPORT_LABELS;
 
@@ -43,6 +46,8 @@ export interface Point {
   readonly isAfterIdle?: boolean;
   readonly delayMs?: number;
   readonly transport?: TransportName;
+  /** The number of watches that the caller's node holds. */
+  readonly watches?: number;
   readonly perSecond: number;
   readonly p50ms: number;
   readonly p99ms: number;
@@ -66,7 +71,7 @@ export interface Point {
 export const mediansOf = (points: readonly Point[]): readonly Point[] => {
   const loads = new Map<string, Point[]>();
   for (const point of points) {
-    const load = JSON.stringify([point.system, point.callers, point.isRead, point.isAfterIdle, point.delayMs]);
+    const load = JSON.stringify([point.system, point.callers, point.isRead, point.isAfterIdle, point.delayMs, point.watches]);
     loads.set(load, [...(loads.get(load) ?? []), point]);
   }
   return [...loads.values()].map((rounds) => {

@@ -6,6 +6,7 @@ import { measureOverload } from '../overload/measure.js';
 import { measurePauses } from '../pauses/measure.js';
 import { measureRestate } from '../restate/measure.js';
 import { buildDriver } from '../sqlite/build-driver.js';
+import { DEFAULT_WATCHES, timeWatches, WRITES_PER_SECOND } from '../watches.js';
 import { WorkerProcess } from '../worker-process.js';
 import { compareWithEtcd } from './compare-with-etcd.js';
 import { DurableObjects } from './durable-objects.js';
@@ -26,6 +27,7 @@ import {
   STORE,
   TRANSPORT_LABELS,
   type TransportName,
+  WATCH_ROWS,
 } from './results.js';
 import type { Run } from './run.js';
 
@@ -37,6 +39,8 @@ const MAX_FILL_SECONDS = 60;
 const MAX_FAILOVER_TRIALS = 3;
 /** A load that runs only once runs for this multiple of `seconds`. */
 const SINGLE_ROUND_FACTOR = 2;
+/** Watches are measured at a low rate, so they run for this multiple of `seconds`. */
+const WATCH_SECONDS_FACTOR = 40;
 /** The transports differ by less than one round varies, so they take more and shorter turns. */
 const TRANSPORT_TURNS = { perPair: 3, secondsFactor: 0.5 };
 
@@ -219,6 +223,19 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
       });
   },
 
+  watches: (run) =>
+    run.attempt('watches', async () => {
+      const options = { ...run, seconds: run.seconds * WATCH_SECONDS_FACTOR, directory: run.newDirectory() };
+      const { before, after } = await timeWatches(DEFAULT_WATCHES, options);
+      const record = (system: string, watches: number, latencies: Pick<Point, 'p50ms' | 'p99ms'>): void =>
+        run.record({ system, watches, callers: 1, perSecond: WRITES_PER_SECOND, ...latencies });
+      for (const kind of ['write', 'read'] as const) {
+        record(WATCH_ROWS[kind], 0, before[kind]);
+        record(WATCH_ROWS[kind], DEFAULT_WATCHES, after[kind]);
+      }
+      record(WATCH_ROWS.emission, DEFAULT_WATCHES, after.emission);
+    }),
+
   failover: async (run) => {
     const trials = Math.min(run.pairs, MAX_FAILOVER_TRIALS);
     for (const transport of Object.keys(TRANSPORT_LABELS) as TransportName[])
@@ -239,17 +256,22 @@ export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>
             await cluster.awaitService();
           }
       });
-    const system = FAILURES.natsServer;
-    for (let trial = 0; trial < trials; trial++)
-      await run.attempt(system, () =>
-        NatsCluster.use((nats) =>
-          withCluster(run, system, { ...DEFAULT, transport: 'nats', natsUrls: nats.urls }, async (cluster) => {
-            const { leader, follower } = await cluster.roles();
-            const server = await nats.serverOf(leader);
-            run.record({ system, transport: 'nats', ...(await measureOutage(run, cluster.node(follower), () => server.freeze())) });
-          }),
-        ),
-      );
+    for (const system of [FAILURES.ownNatsServer, FAILURES.sharedNatsServer])
+      for (let trial = 0; trial < trials; trial++)
+        await run.attempt(system, () =>
+          NatsCluster.use((nats) =>
+            withCluster(run, system, { ...DEFAULT, transport: 'nats', natsUrls: nats.urls }, async (cluster) => {
+              const { leader, follower } = await cluster.roles();
+              if (system === FAILURES.sharedNatsServer) {
+                await cluster.node(follower).stop();
+                await cluster.start(follower, leader);
+                await cluster.awaitService();
+              }
+              const server = await nats.serverOf(leader);
+              run.record({ system, transport: 'nats', ...(await measureOutage(run, cluster.node(follower), () => server.freeze())) });
+            }),
+          ),
+        );
   },
 
   overload: measureOverload,
