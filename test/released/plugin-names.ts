@@ -1,7 +1,7 @@
 /** Lists the built-in names that share a namespace with those of plug-ins. */
 
 import { readFileSync } from 'node:fs';
-import { methodsOf } from '../../packages/core/src/actor/role-to-actor.js';
+import { methodsOf } from '../../packages/core/src/actor/role.js';
 import { Acceptor, Kind, Leader, Learner, Proposer } from '../../packages/core/src/consensus/multi-paxos/index.js';
 import { FastAcceptor } from '../../packages/fast-paxos/src/log/fast-acceptor.js';
 import { FastLeader } from '../../packages/fast-paxos/src/log/fast-leader.js';

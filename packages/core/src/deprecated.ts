@@ -27,7 +27,7 @@ export {
   extended,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   type Role,
-} from './actor/role-to-actor.js';
+} from './actor/role.js';
 export {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   type AgentOptions,

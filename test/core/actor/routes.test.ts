@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Address } from '../../../packages/core/src/actor/address.js';
-import type { Role } from '../../../packages/core/src/actor/role-to-actor.js';
+import type { Role } from '../../../packages/core/src/actor/role.js';
 import { addRoutedMethods, COMPONENTS, type Routes } from '../../../packages/core/src/actor/routes.js';
 
 type Ping = { readonly kind: 'ping'; readonly id: number };

@@ -5,7 +5,8 @@ import type { Effect } from './effect.js';
 import type { Envelope, Message } from './envelope.js';
 import { silentLogger } from './logger.js';
 import { type Random, systemRandom } from './random.js';
-import { type RoleFactory, react } from './role-to-actor.js';
+import { react } from './react.js';
+import type { RoleFactory } from './role.js';
 
 /** Options of `agent`, which runs a role outside a node. */
 export interface AgentOptions {

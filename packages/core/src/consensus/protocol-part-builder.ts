@@ -2,7 +2,8 @@ import type { ContainerModuleLoadOptions, ResolutionContext, ServiceIdentifier }
 import type { Actor, ActorContext } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
 import type { Message } from '../actor/envelope.js';
-import { type Role, react } from '../actor/role-to-actor.js';
+import { react } from '../actor/react.js';
+import type { Role } from '../actor/role.js';
 import { ConfigurationError } from '../errors.js';
 import type { ReplicatedClient } from '../replication/client-types-and-errors.js';
 import type { StateMachine } from '../replication/state-machine.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Adopter } from '../../../../packages/core/src/replication/values/adopter.js';
-import { detach } from '../../../../packages/core/src/replication/values/copy-out.js';
+import { detach } from '../../../../packages/core/src/replication/values/detach.js';
 import { TrackedValue } from '../../../../packages/core/src/replication/values/tracked-value.js';
 import { FIRST_SEED } from '../../../support/tier.js';
 

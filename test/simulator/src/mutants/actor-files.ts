@@ -78,7 +78,7 @@ export const actorFileMutants: readonly Mutant[] = [
   {
     name: 'outdated-file-deleted-behind-minority',
     file: `${CATCH_UP}/snapshot-admission.ts`,
-    find: 'isMajority(ahead.length, shared.membershipView)',
+    find: 'isMajority(ahead.length, healthContext.membershipView)',
     replace: 'ahead.length > 0',
     breaks: 'an outdated file is deleted only if an intact majority is ahead of it',
   },

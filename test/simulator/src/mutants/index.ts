@@ -2,6 +2,7 @@ import { UsageError } from '../../../../packages/redis-store/dist/cli-helpers.js
 import { acceptorMutants } from './acceptor.js';
 import { acceptorLogMutants } from './acceptor-log.js';
 import { actorFileMutants } from './actor-files.js';
+import { actorHistoryAndTaskMutants } from './actor-histories-and-tasks.js';
 import { ballotMutants } from './ballots.js';
 import { formationMutants } from './bootstrap.js';
 import { callOutcomeMutants } from './call-outcomes.js';
@@ -24,7 +25,6 @@ import { restMutants } from './quiescence.js';
 import { quorumReadMutants } from './quorum-reads.js';
 import { registerMutants } from './register.js';
 import { repairMutants } from './repair.js';
-import { roomMutants } from './rooms.js';
 import { sessionMutants } from './sessions.js';
 import { speculativePaxosMutants } from './speculative-paxos.js';
 import { stateMachineMutants } from './state-machines.js';
@@ -60,7 +60,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...epaxosMutants,
   ...speculativePaxosMutants,
   ...durableActorMutants,
-  ...roomMutants,
+  ...actorHistoryAndTaskMutants,
   ...repairMutants,
   ...actorFileMutants,
   ...protocolSwitchMutants,

@@ -8,7 +8,7 @@ const SAVER = `${LOG}/replica/health/state-saver.ts`;
 export const repairMutants: readonly Mutant[] = [
   {
     name: 'copy-votes',
-    file: `${LOG}/shared/majority.ts`,
+    file: `${LOG}/shared/learner-majority.ts`,
     find: 'const copies = voters.filter(isCopy);',
     replace: 'const copies = [];',
     breaks: 'a copied state has no vote until all state hashes agree',
@@ -31,7 +31,7 @@ export const repairMutants: readonly Mutant[] = [
     name: 'tie-broken-automatically',
     file: `${LOG}/features/divergence/divergence-handler.ts`,
     find: 'this.split = { at, states, copies, missing, difference };',
-    replace: "if (self !== voters[0]) this.shared.replica.health.report({ kind: 'overruled', donor: voters[0] });",
+    replace: "if (self !== voters[0]) this.healthContext.replica.health.report({ kind: 'overruled', donor: voters[0] });",
     breaks: 'a tie replaces nothing',
   },
   {

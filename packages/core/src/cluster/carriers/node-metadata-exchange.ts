@@ -4,7 +4,8 @@ import type { ActorContext } from '../../actor/actor.js';
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
-import { type Role, react } from '../../actor/role-to-actor.js';
+import { react } from '../../actor/react.js';
+import type { Role } from '../../actor/role.js';
 import {
   type MetadataMessage,
   type MetadataRequest,

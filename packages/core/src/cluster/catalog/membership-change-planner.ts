@@ -15,7 +15,7 @@ export interface Step {
    * not yet reported whether it runs the group; or the group may never form.
    */
   readonly isTentative: boolean;
-  /** True if the group waits for a removed node, and is not proven to be unformed. */
+  /** True if the group cannot form without a node that was removed, but may hold data, because it may have formed earlier. */
   readonly isStranded: boolean;
 }
 

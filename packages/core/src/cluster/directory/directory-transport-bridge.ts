@@ -4,7 +4,7 @@ import type { Address, AddressBook } from '../../actor/address.js';
 import type { Notice } from '../../actor/effect.js';
 import type { Message } from '../../actor/envelope.js';
 import type { Logger } from '../../actor/logger.js';
-import { react } from '../../actor/role-to-actor.js';
+import { react } from '../../actor/react.js';
 import { errorFrom } from '../../errors.js';
 import type { Membership } from '../../replication/log/membership.js';
 import type { BuiltInEvent } from '../../status/events.js';

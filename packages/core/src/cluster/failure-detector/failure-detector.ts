@@ -1,7 +1,7 @@
 import type { ActorContext, NodeHeartbeat } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
-import type { Role } from '../../actor/role-to-actor.js';
+import type { Role } from '../../actor/role.js';
 import type { NodeHeartbeatTimeout } from '../../wiring/protocol.js';
 import { type BusyState, FAILURE_DETECTOR, type HeartbeatMessage, type HeartbeatTimer } from '../messages/heartbeat.js';
 import type { ReadReplicas } from '../peers/read-replicas.js';

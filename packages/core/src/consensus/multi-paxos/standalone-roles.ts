@@ -1,6 +1,6 @@
 import type { Observable } from 'rxjs';
 import type { Envelope, Message } from '../../actor/envelope.js';
-import { extended, type RoleFactory } from '../../actor/role-to-actor.js';
+import { extended, type RoleFactory } from '../../actor/role.js';
 import { type AgentOptions, agent } from '../../actor/standalone-role.js';
 import { ConfigurationError } from '../../errors.js';
 import { batchOf } from '../../replication/codec.js';

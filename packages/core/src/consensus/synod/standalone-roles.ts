@@ -1,7 +1,7 @@
 import { filter, map, type Observable } from 'rxjs';
 import type { Effects } from '../../actor/effect.js';
 import type { Envelope } from '../../actor/envelope.js';
-import { extended } from '../../actor/role-to-actor.js';
+import { extended } from '../../actor/role.js';
 import { type AgentOptions, agent } from '../../actor/standalone-role.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
 import { colocated } from '../../wiring/topology.js';

@@ -1,5 +1,5 @@
 import type { Actor } from '../../actor/actor.js';
-import { react } from '../../actor/role-to-actor.js';
+import { react } from '../../actor/react.js';
 import { ASKER, type ForwardToActor, REPLY_PREFIX, ROUTER, type RouterMessage, rejectionOf } from './messages.js';
 
 /**

@@ -1,6 +1,6 @@
 import { encodeData } from '../values/compatible-data-encoding.js';
 import { classify, contentsOf } from '../values/container-contents.js';
-import { detach } from '../values/copy-out.js';
+import { detach } from '../values/detach.js';
 import { writePages } from '../values/entry-pages.js';
 import { isObject, OwnedObject } from '../values/owned-object.js';
 import { NotPlainError } from '../values/plain-data.js';

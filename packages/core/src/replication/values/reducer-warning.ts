@@ -1,6 +1,6 @@
 import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { msgpack } from '../codec.js';
-import { detach } from './copy-out.js';
+import { detach } from './detach.js';
 import { rawOf } from './owned-object.js';
 
 const codec = msgpack<unknown>();

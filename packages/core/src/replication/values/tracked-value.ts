@@ -1,6 +1,6 @@
 import { Adopter, type AdoptionPolicy } from './adopter.js';
 import { numberObjects } from './container-contents.js';
-import { detach } from './copy-out.js';
+import { detach } from './detach.js';
 import { expose, OwnedObject } from './owned-object.js';
 import { SnapshotWriter } from './snapshot.js';
 import { Transaction } from './transaction.js';

@@ -106,7 +106,7 @@ describe('the voting eligibility of an acceptor in a cluster founded by a, b and
     expect(sent()).toEqual([]);
   });
 
-  test('is requested by a non-member only when it is asked, and then once', () => {
+  test('is not announced by a non-member at its start, and is announced once to each leader when its learner requests it', () => {
     const { rights, sent } = rightsOf('d');
     rights.start();
     rights.learn(rights.membership);

@@ -190,7 +190,7 @@ test('a restore does not start from the snapshot of a replica that awaits its re
   const t = ScriptedCluster.withLeader('A', [...'ABC'], { options: { snapshot: { slots: 2, bytes: 2 ** 20 } } });
   for (const command of ['one', 'two', 'three', 'four']) submitted(t, command);
   const aside: Uint8Array[] = [];
-  const shared = { context: { recovered: {} }, effects: { setAside: (record: Uint8Array) => aside.push(record) } };
+  const healthContext = { context: { recovered: {} }, effects: { setAside: (record: Uint8Array) => aside.push(record) } };
   const recovered = (role: string) => ({ ...t.disk('B').recovered(role), ...(role === 'log/learner' && { aside }) });
   const bases: unknown[] = [];
   const restore = () => {
@@ -201,6 +201,6 @@ test('a restore does not start from the snapshot of a replica that awaits its re
     return salvaged(disks, multiPaxosLog, 'restore', (node) => bases.push(node));
   };
   const before = restore();
-  new HealthRecord(shared as never).writeRepair({ next: 3, donors: ['A', 'C'] });
+  new HealthRecord(healthContext as never).writeRepair({ next: 3, donors: ['A', 'C'] });
   expect([restore(), bases]).toEqual([before, ['B', 'A']]);
 });

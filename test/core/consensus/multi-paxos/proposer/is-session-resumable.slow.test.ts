@@ -36,7 +36,7 @@ describe.each([
     expect(await cluster.delaysOf(() => Promise.all([add(leader), add(follower)]))).toBeLessThanOrEqual(4);
   });
 
-  test("is resumed after minutes, for which a follower first needs the leader's clock", async () => {
+  test("is resumed after two idle minutes, and a follower then needs one more round trip to read the leader's clock", async () => {
     const { cluster, add, leader, follower } = await start();
     expect(await cluster.run(120_000).delaysOf(() => add(leader))).toBe(2);
     expect(await cluster.delaysOf(() => add(follower))).toBe(6);

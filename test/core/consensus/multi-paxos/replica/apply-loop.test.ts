@@ -23,8 +23,8 @@ const executionOf = (commandMs = 0) => {
   const replay = { executed: vi.fn(), at: () => undefined };
   const guard = { awaitsMark: false, isBlocking: false, mayExecuteNextBatch: () => true, onBatchReturned: vi.fn(), replay };
   const host = { isFrozen: () => false, sendResults: vi.fn(), executed: vi.fn(), recoversFrom: () => false };
-  const shared = new HealthContext(t.context, t.effects, membershipViewOf(), DEFAULTS.retry, replica, () => false);
-  const execution = new ApplyLoop(shared, DEFAULTS, snapshots, replay, guard as never, host);
+  const healthContext = new HealthContext(t.context, t.effects, membershipViewOf(), DEFAULTS.retry, replica, () => false);
+  const execution = new ApplyLoop(healthContext, DEFAULTS, snapshots, replay, guard as never, host);
   const proceed = vi.fn(() => execution.proceed());
   const resumeExecution = (): void => {
     execution.resume();

@@ -2,7 +2,7 @@ import { colocated } from '@synod/core';
 import { type Address, type Ballot, extended } from '@synod/core/consensus';
 import { Leader, type LeaderMessage, type MembershipUpdate, MembershipView } from '@synod/core/multi-paxos';
 import { describe, expect, test, vi } from 'vitest';
-import type { LeaderPart, LeaderPartClass } from '../../../../../packages/core/src/consensus/multi-paxos/leader/parts.js';
+import type { LeaderFeature, LeaderFeatureClass } from '../../../../../packages/core/src/consensus/multi-paxos/leader/leader-feature.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { TransferLeadership } from '../../../../../packages/core/src/wiring/protocol.js';
 import { changingTo, membershipViewOf } from '../../fixtures.js';
@@ -68,7 +68,7 @@ test('a subclass that hides its ballot prevents the transfer for a repair', () =
 
 test('a message for a feature goes to the component that a subclass returns from part', () => {
   class FeaturelessLeader extends Leader {
-    protected override part<Part extends LeaderPart>(_: LeaderPartClass<Part>): Part | undefined {
+    protected override part<Feature extends LeaderFeature>(_: LeaderFeatureClass<Feature>): Feature | undefined {
       return undefined;
     }
   }

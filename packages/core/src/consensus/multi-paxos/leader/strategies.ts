@@ -8,7 +8,7 @@ import { ElectionTimeout, type TimeoutPolicy } from '../../election/election-tim
 import type { JointQuorum } from '../../membership/joint-quorum.js';
 import type { Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
-import type { LeaderPart } from './parts.js';
+import type { LeaderFeature } from './leader-feature.js';
 import { HighestVotes, type Picks } from './phase-1/highest-votes.js';
 import type { Phase2Context } from './phase-2/phase-2-context.js';
 import { type Phase2, Proposals } from './phase-2/proposals.js';
@@ -54,7 +54,7 @@ export interface Guard {
 }
 
 /** Adapts a guard to the hooks that the leader calls on its components. */
-export const guardAsPart = (guard: Guard): LeaderPart => ({
+export const guardAsFeature = (guard: Guard): LeaderFeature => ({
   acceptsRequest: (request) => guard.takes(request),
   onHeartbeat: (alive) => guard.beat?.(alive),
 });

@@ -23,12 +23,12 @@ const DORMANT_CLEANUP_INTERVAL_MS = 60_000;
 interface StatusReportDependencies {
   readonly context: ActorContext;
   readonly effects: Effects<MultiPaxosMessage>;
-  readonly shared: HealthContext;
+  readonly healthContext: HealthContext;
   readonly membershipView: MembershipView;
   readonly replica: Replica;
   readonly batcher: ExecutionBatcher;
   readonly catchUp: CatchUpClient;
-  readonly demand: ReplicaRetentionPolicy;
+  readonly retention: ReplicaRetentionPolicy;
   readonly catchUpServer: CatchUpServer;
   readonly replay: ReplayCheck;
   readonly reports: ProgressReporter;
@@ -45,13 +45,13 @@ export class StatusReportHandler {
 
   /** Reports the recovered state to the other roles, and starts the periodic work. */
   start(): void {
-    const { context, effects, shared, replica, reports, demand } = this.learner;
+    const { context, effects, healthContext, replica, reports, retention } = this.learner;
     reports.start();
     const { next } = replica;
     if (context.tracing && next > 0) effects.trace({ event: 'snapshotted', next, state: replica.metadata } satisfies ConsensusEvent);
     reports.reportSnapshot(next);
-    effects.startTimer('report', shared.retryMs, { kind: Kind.progressReportTimer });
-    demand.start();
+    effects.startTimer('report', healthContext.retryMs, { kind: Kind.progressReportTimer });
+    retention.start();
   }
 
   /**
@@ -82,12 +82,12 @@ export class StatusReportHandler {
   }
 
   onProgressReportTimer(): void {
-    const { effects, demand, catchUpServer, reports, snapshots, checkpoints, replay, catchUp } = this.learner;
-    if (demand.isDormant) {
+    const { effects, retention, catchUpServer, reports, snapshots, checkpoints, replay, catchUp } = this.learner;
+    if (retention.isDormant) {
       catchUpServer.releaseIdle();
       return effects.startTimer('report', DORMANT_CLEANUP_INTERVAL_MS, { kind: Kind.progressReportTimer });
     }
-    demand.renew();
+    retention.renew();
     reports.broadcastProgress(snapshots.next);
     // Check periodically whether a snapshot is due: low disk space can make one due even though no command was executed.
     checkpoints.writeIfDue();

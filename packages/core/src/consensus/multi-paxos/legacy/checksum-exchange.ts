@@ -16,15 +16,15 @@ export class ChecksumExchange implements PeerAdapter {
   /** The learners that run a release without verification. */
   readonly #unverifying = new Set<string>();
 
-  constructor(private readonly shared: HealthContext) {}
+  constructor(private readonly healthContext: HealthContext) {}
 
   get request(): MultiPaxosMessage {
-    return impliesCapability(this.shared.replica.format, 'checksumRequests') ? { kind: Kind.checksumRequest } : LEGACY_REQUEST;
+    return impliesCapability(this.healthContext.replica.format, 'checksumRequests') ? { kind: Kind.checksumRequest } : LEGACY_REQUEST;
   }
 
   /** True while a member runs a release without verification, which may answer callers by itself. */
   get cannotVerify(): boolean {
-    return this.#unverifying.size > 0 && this.shared.peers.some((node) => this.#unverifying.has(node));
+    return this.#unverifying.size > 0 && this.healthContext.peers.some((node) => this.#unverifying.has(node));
   }
 
   isRequest({ transfer, end }: SnapshotWindow): boolean {

@@ -10,7 +10,7 @@ import { Kind } from '../messages/kinds.js';
 import type { DigestMismatch, SnapshotFragment } from '../messages.js';
 import type { HealthContext } from '../replica/health/health-context.js';
 import type { RecentLog } from '../replica/recent-log.js';
-import { majorityOf } from '../shared/majority.js';
+import { majorityOf } from '../shared/learner-majority.js';
 import { PeerStateFetcher } from './peer-state-fetcher.js';
 
 /** Max time in ms to wait for the states of other nodes. */
@@ -25,7 +25,7 @@ export class StateComparator {
   #current: { dispute: DigestMismatch; readonly comparator: FetchedStates | undefined; readonly since: number } | undefined;
 
   constructor(
-    private readonly shared: HealthContext,
+    private readonly healthContext: HealthContext,
     private readonly log: RecentLog,
     private readonly handler: Pick<DivergenceHandler, 'suspendIfOutvoted' | 'conclude' | 'reportSplit'>,
   ) {}
@@ -33,7 +33,7 @@ export class StateComparator {
   /** Starts a comparison, or updates the running one. */
   compare(dispute: DigestMismatch): void {
     if (dispute.most === 'differed earlier') return;
-    this.#current ??= { dispute, comparator: this.#fetch(dispute.others), since: this.shared.context.now() };
+    this.#current ??= { dispute, comparator: this.#fetch(dispute.others), since: this.healthContext.context.now() };
     if (dispute.most !== 'differ') this.#current.dispute = dispute;
     this.#wait(this.#current.dispute);
   }
@@ -53,26 +53,26 @@ export class StateComparator {
     const polled = comparator === undefined ? 'unknown' : comparator.poll();
     const { found, majority } = comparator ?? {};
     const voters = majority?.filter((node) => !dispute.copies?.includes(node)) ?? [];
-    const verdict = polled === 'minority' && voters.length < majorityOf(this.shared.membershipView) ? 'split' : polled;
+    const verdict = polled === 'minority' && voters.length < majorityOf(this.healthContext.membershipView) ? 'split' : polled;
     const isKnown = verdict !== undefined || (dispute.most === 'hold another state' && found !== undefined);
-    if (!isKnown && this.shared.context.now() - since < STATE_FETCH_TIMEOUT_MS) {
+    if (!isKnown && this.healthContext.context.now() - since < STATE_FETCH_TIMEOUT_MS) {
       comparator?.requestFragments();
       return this.#wait(dispute);
     }
     this.#current = undefined;
     // Only a format whose snapshots preserve the whole state proves a difference. Other nodes may run a release whose snapshots do not.
-    const isProven = verdict !== 'minority' || hasExactSnapshots(this.shared.replica.format);
+    const isProven = verdict !== 'minority' || hasExactSnapshots(this.healthContext.replica.format);
     this.handler.conclude((isProven && verdict) || 'unknown', dispute, majority, found && formatDifference(found, found.node));
-    if (verdict === 'split' && hasExactSnapshots(this.shared.replica.format)) this.handler.reportSplit();
+    if (verdict === 'split' && hasExactSnapshots(this.healthContext.replica.format)) this.handler.reportSplit();
   }
 
   #wait(dispute: DigestMismatch): void {
     this.handler.suspendIfOutvoted(dispute);
-    this.shared.effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: Kind.legacyComparisonRetryTimer });
+    this.healthContext.effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: Kind.legacyComparisonRetryTimer });
   }
 
   #fetch(others: readonly string[]): FetchedStates | undefined {
-    const { context, effects, membershipView, replica } = this.shared;
+    const { context, effects, membershipView, replica } = this.healthContext;
     const [own, { another }] = [copyOf(replica), replica];
     if (own === undefined || another === undefined) return undefined;
     const kind = impliesCapability(replica.format, 'stateComparison') ? Kind.comparisonStateRequest : Kind.snapshotRequest;

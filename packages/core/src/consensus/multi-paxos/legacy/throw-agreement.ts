@@ -33,17 +33,17 @@ class ThrowAgreement extends MajorityPoll {
   #isDisputed = false;
 
   constructor(
-    shared: HealthContext,
+    healthContext: HealthContext,
     batch: ThrowingBatch,
     private readonly guard: CrashGuard,
   ) {
-    super(shared, batch, batch.slot < recoveredEnd(shared, guard) && !threwBefore(guard, batch.slot));
+    super(healthContext, batch, batch.slot < recoveredEnd(healthContext, guard) && !threwBefore(guard, batch.slot));
   }
 
   #start(): void {
     // Record durably that this node has never executed the batch.
-    if (!this.ownReport.found && !this.shared.isDiskLow()) this.guard.write({ stage: 'threw', slot: this.batch.slot, attempts: 0 });
-    this.#count(this.shared.self, this.ownReport);
+    if (!this.ownReport.found && !this.healthContext.isDiskLow()) this.guard.write({ stage: 'threw', slot: this.batch.slot, attempts: 0 });
+    this.#count(this.healthContext.self, this.ownReport);
   }
 
   override onThrowReport(report: ThrowReport, node: string): void {
@@ -59,16 +59,16 @@ class ThrowAgreement extends MajorityPoll {
   }
 
   override send(): void {
-    if (!this.#agrees.has(this.shared.self)) this.#start();
-    for (const [node, agrees] of this.#agrees) if (agrees && node !== this.shared.self) this.#agrees.delete(node);
+    if (!this.#agrees.has(this.healthContext.self)) this.#start();
+    for (const [node, agrees] of this.#agrees) if (agrees && node !== this.healthContext.self) this.#agrees.delete(node);
     this.#broadcast();
   }
 
   #broadcast(): void {
-    if (!this.shared.replica.health.isTrusted) return;
+    if (!this.healthContext.replica.health.isTrusted) return;
     const { slot, commands } = this.ownReport;
-    this.shared.sendToLearners(this.ownReport);
-    if (this.#mayRequestMark) this.shared.sendToLeaders({ kind: Kind.skipThrowingCommandsRequest, slot, commands });
+    this.healthContext.sendToLearners(this.ownReport);
+    if (this.#mayRequestMark) this.healthContext.sendToLeaders({ kind: Kind.skipThrowingCommandsRequest, slot, commands });
   }
 
   #count(node: string, { commands, found }: ThrowReport): void {
@@ -84,7 +84,7 @@ class ThrowAgreement extends MajorityPoll {
    * results, it stops this node or quarantines the batch.
    */
   #exclude(node: string, hasReplied: boolean): void {
-    const { membershipView } = this.shared;
+    const { membershipView } = this.healthContext;
     this.#agrees.set(node, false);
     if (!hasReplied && membershipView.quorum.isPhase1(new Set(membershipView.acceptors.filter((each) => this.#agrees.get(each) !== false))))
       return;
@@ -99,7 +99,7 @@ class ThrowAgreement extends MajorityPoll {
 
   /** True if enough nodes throw, and any reachable node that executed the batch has had time to report it. */
   get #mayRequestMark(): boolean {
-    const { acceptors, quorum } = this.shared.membershipView;
+    const { acceptors, quorum } = this.healthContext.membershipView;
     return this.unresponsiveLearners() !== undefined && quorum.isPhase1(new Set(acceptors.filter((node) => this.#agrees.get(node))));
   }
 }
@@ -114,6 +114,7 @@ const recoveredEnd = ({ membershipView, self }: HealthContext, { votedEnd }: Cra
 
 /** The rules for batches that throw in log formats 1 to 9. They change nothing in later formats. */
 export const LEGACY_THROW_RULES: ThrowRules = {
-  pollOn: (shared, batch, guard) => (isLegacyFormat(shared.replica.format) ? new ThrowAgreement(shared, batch, guard) : undefined),
+  pollOn: (healthContext, batch, guard) =>
+    isLegacyFormat(healthContext.replica.format) ? new ThrowAgreement(healthContext, batch, guard) : undefined,
   mayReportExecuted: ({ format, health }, slot) => !isLegacyFormat(format) || slot >= health.current.loadedEnd,
 };

@@ -16,18 +16,18 @@ export class UnmarkedAudit {
   #idleCheckSlot: number;
 
   constructor(
-    private readonly shared: HealthContext,
+    private readonly healthContext: HealthContext,
     private readonly intervalMs: number,
     private readonly hasher: StateHasher,
     private readonly handler: Pick<DivergenceHandler, 'hashes' | 'onHash' | 'publish'>,
   ) {
-    this.#idleCheckSlot = shared.replica.next;
+    this.#idleCheckSlot = healthContext.replica.next;
     this.startPeriod();
   }
 
   /** Call after the state was replaced. */
   startPeriod(): void {
-    this.#period = Math.floor(this.shared.replica.time / this.intervalMs);
+    this.#period = Math.floor(this.healthContext.replica.time / this.intervalMs);
   }
 
   afterSlot(): void {
@@ -40,18 +40,18 @@ export class UnmarkedAudit {
   /** Handles the audit timer. Returns false in a later format. */
   onTimer(): boolean {
     if (this.#hasMarks) return false;
-    const { next } = this.shared.replica;
+    const { next } = this.healthContext.replica;
     if (next === this.#idleCheckSlot && next > 0) this.#hash(true);
     this.#idleCheckSlot = next;
     return true;
   }
 
   get #hasMarks(): boolean {
-    return !isLegacyFormat(this.shared.replica.format);
+    return !isLegacyFormat(this.healthContext.replica.format);
   }
 
   #hash(isIdle: boolean): void {
-    const { self, replica, peers } = this.shared;
+    const { self, replica, peers } = this.healthContext;
     if (this.hasher.isBusy || !replica.health.isTrusted || peers.length === 0) return;
     const [at, { hashes }] = [replica.next, this.handler];
     this.hasher.hash((digest) => {
@@ -60,7 +60,7 @@ export class UnmarkedAudit {
       // the replica that a repair would copy from may have been damaged meanwhile too.
       if (isIdle && hashes.of(self).at(at) !== digest) for (const node of peers) hashes.of(node).dropFrom(at);
       if (replica.health.current.isCopy) return this.handler.publish(at, digest);
-      this.shared.sendToLearners({ kind: Kind.legacyStateDigest, at, digest });
+      this.healthContext.sendToLearners({ kind: Kind.legacyStateDigest, at, digest });
       this.handler.onHash({ at, digest, isCopy: false }, self);
     });
   }

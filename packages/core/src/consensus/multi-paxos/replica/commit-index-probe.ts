@@ -16,7 +16,7 @@ interface ProbeDependencies {
   readonly membershipView: Pick<MembershipView, 'catchUpSources'>;
   readonly replica: Pick<Replica, 'next' | 'format'>;
   readonly catchUp: Pick<CatchUpClient, 'commit' | 'learnCommit' | 'requestSoon'>;
-  readonly demand: Pick<ReplicaRetentionPolicy, 'isDormant' | 'hasDecidedLocally'>;
+  readonly retention: Pick<ReplicaRetentionPolicy, 'isDormant' | 'hasDecidedLocally'>;
   readonly batcher: { flush(): void };
 }
 
@@ -39,10 +39,10 @@ export class CommitIndexProbe {
 
   /** Human-readable reason why the learner may still be behind; undefined once it is not. */
   get status(): string | undefined {
-    const { replica, demand } = this.learner;
+    const { replica, retention } = this.learner;
     if (this.#isTimerRunning && this.#needsAnswer) return 'it has started, and no other node has reported the end of the log yet';
     const behind = (this.#target ?? 0) - replica.next;
-    return behind > 0 && !demand.isDormant ? `it lacks ${behind} slots of the log` : undefined;
+    return behind > 0 && !retention.isDormant ? `it lacks ${behind} slots of the log` : undefined;
   }
 
   /** Called when the learner starts or stops being dormant. The timer runs even without peers, since the local log may still name some. */
@@ -108,9 +108,12 @@ export class CommitIndexProbe {
 
   /** The only replica of a group needs no answer, and neither does one whose own node has decided entries as leader. */
   get #needsAnswer(): boolean {
-    const { demand } = this.learner;
+    const { retention } = this.learner;
     return (
-      this.#target === undefined && !demand.hasDecidedLocally && !demand.isDormant && this.#peers.some(({ role }) => role === 'learner')
+      this.#target === undefined &&
+      !retention.hasDecidedLocally &&
+      !retention.isDormant &&
+      this.#peers.some(({ role }) => role === 'learner')
     );
   }
 

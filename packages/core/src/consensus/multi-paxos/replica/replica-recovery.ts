@@ -23,7 +23,7 @@ interface RecoveryDependencies {
   readonly repair: ReplicaRepair;
   readonly reports: ProgressReporter;
   readonly saver: StateSaver;
-  readonly shared: HealthContext;
+  readonly healthContext: HealthContext;
   readonly snapshots: { readonly next: number };
   readonly supervisor: HealthSupervisor;
   readonly versionAnnouncer: VersionAnnouncer;
@@ -64,18 +64,18 @@ export class ReplicaRecovery {
 
   /** Continues from the replica's own state, after a repair was abandoned. */
   resumeServing(): void {
-    const { catchUp, reports, shared, snapshots } = this.learner;
+    const { catchUp, reports, healthContext, snapshots } = this.learner;
     reports.repaired(snapshots.next);
     reports.resumeAcceptor();
     catchUp.requestSoon();
-    shared.wake();
+    healthContext.wake();
   }
 
   /** Called when an attempt to save the state has succeeded or failed. */
   onSaveEnded(): void {
-    const { checkpoints, repair, saver, shared, supervisor } = this.learner;
+    const { checkpoints, repair, saver, healthContext, supervisor } = this.learner;
     // After a restart without the record of the repair, this keeps catch-up from replacing the state.
-    if (saver.isBlocked && shared.replica.digestLog.isStateHashCanonical) shared.replica.health.report({ kind: 'split' });
+    if (saver.isBlocked && healthContext.replica.digestLog.isStateHashCanonical) healthContext.replica.health.report({ kind: 'split' });
     supervisor.recordRepair();
     checkpoints.writeIfDue();
     repair.poll();

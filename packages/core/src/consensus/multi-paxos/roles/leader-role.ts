@@ -1,13 +1,13 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Role } from '../../../actor/role-to-actor.js';
+import type { Role } from '../../../actor/role.js';
 import { addRoutedMethods, COMPONENTS } from '../../../actor/routes.js';
 import type { ConnectionLost, NodeHeartbeatTimeout, ResyncLogTime, TransferLeadership } from '../../../wiring/protocol.js';
 import type { Ballot } from '../../ballot.js';
 import type { DataDirectoryRecorded } from '../../enrolment/messages.js';
 import type { GroupMigrationResponse } from '../../membership/dependent-groups.js';
-import type { LeaderPart, LeaderPartClass } from '../leader/parts.js';
+import type { LeaderFeature, LeaderFeatureClass } from '../leader/leader-feature.js';
 import type { LeaderStrategies } from '../leader/strategies.js';
 import type * as M from '../messages.js';
 import { MembershipView } from '../shared/membership-view.js';
@@ -18,7 +18,8 @@ import { LEADER_ROUTES } from './leader-routes.js';
 
 /**
  * The Multi-Paxos leader role, exported as `Leader`: monitors the active leader, campaigns when that leader is silent, and then leads until
- * a higher ballot appears. `LEADER_ROUTES` gives it one method per message `kind`. (Paxos Made Moderately Complex §2.2 and §3)
+ * a higher ballot appears. `LEADER_ROUTES` gives it one method per message `kind`, and `react` turns it into an RxJS actor, which calls
+ * those methods for the messages in its mailbox. (Paxos Made Moderately Complex §2.2 and §3)
  */
 // biome-ignore lint/suspicious/noUnsafeDeclarationMerging: `addRoutedMethods` adds the methods.
 export class LeaderRole implements Role<M.LeaderMessage> {
@@ -83,7 +84,7 @@ export class LeaderRole implements Role<M.LeaderMessage> {
   }
 
   /** Returns the leader's component of this class, while this node leads. */
-  protected part<Part extends LeaderPart>(kind: LeaderPartClass<Part>): Part | undefined {
+  protected part<Feature extends LeaderFeature>(kind: LeaderFeatureClass<Feature>): Feature | undefined {
     return this[COMPONENTS].leader.activeLeader?.componentOf(kind);
   }
 }

@@ -1,5 +1,5 @@
 import { DigestSeries } from '../../../replication/divergence/digest-series.js';
-import { type Vote, vote } from './majority.js';
+import { type Vote, vote } from './learner-majority.js';
 import type { MembershipView } from './membership-view.js';
 
 /** The recent digests of one kind that each learner has reported, by log position. Only members are compared. */

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { randomBelow } from '../../../actor/random.js';
-import type { Role } from '../../../actor/role-to-actor.js';
+import type { Role } from '../../../actor/role.js';
 import type { Codec } from '../../../replication/codec.js';
 import { msgpack } from '../../../replication/codec.js';
 import type { RegisterCallerGauges } from '../../../status/built-in-gauges.js';

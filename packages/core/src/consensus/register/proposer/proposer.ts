@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Role } from '../../../actor/role-to-actor.js';
+import type { Role } from '../../../actor/role.js';
 import { errorFrom } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
 import type { RegisterProposerGauges } from '../../../status/built-in-gauges.js';

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Message } from '../../../actor/envelope.js';
-import { extended, type Role } from '../../../actor/role-to-actor.js';
+import { extended, type Role } from '../../../actor/role.js';
 import { hasGeneration, type Membership } from '../../../replication/log/membership.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
 import type { CheckpointDurable } from '../../eager-checkpointer.js';

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Role } from '../../../actor/role-to-actor.js';
+import type { Role } from '../../../actor/role.js';
 import type { ProposerMessage, SynodMessage } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';

@@ -28,7 +28,7 @@ const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Set
   const reported = vi.spyOn(health, 'report');
   const [clock, warn, abandonFetch] = [{ now: 0 }, vi.fn(), vi.fn()];
   const membership = { settled: { era: 0 }, newest: { era: 0 }, before: { members: [{ node: 'removed' }] } };
-  const shared = {
+  const healthContext = {
     self: 'a',
     peers: learners.slice(1),
     replica: Object.assign(replica, { health }),
@@ -39,7 +39,7 @@ const verifying = ({ learners = IDS, acceptors = learners, isCopy = false }: Set
     reportDifference: ignore,
   } as unknown as HealthContext;
   const exchange = { request: { kind: 'checksumRequest' } as const, cannotVerify: false };
-  const verifier = new WriteVerifier(shared, verification, {
+  const verifier = new WriteVerifier(healthContext, verification, {
     isUnsaved: () => false,
     describe: () => '',
     flushDigests: ignore,

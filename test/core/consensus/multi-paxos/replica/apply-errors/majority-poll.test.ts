@@ -51,9 +51,9 @@ describe('a batch that throws on a majority', () => {
     ['the whole batch if the replicas throw at different commands', [[1], [2]], [0, 1, 2]],
   ])('loses %s', (_, [atB = [], atC = []], skipped) => {
     const t = new RoleBench('learner');
-    const shared = new HealthContext(t.context, t.effects, membershipViewOf(), 300, replicaOf(), () => false);
+    const healthContext = new HealthContext(t.context, t.effects, membershipViewOf(), 300, replicaOf(), () => false);
     const batch = { cause: 'threw', slot: 2, reason: '', where: '', size: 3, threw: [{ command: 0, cause: 'overflow' }] } as const;
-    const poll = new MajorityPoll(shared, batch, false);
+    const poll = new MajorityPoll(healthContext, batch, false);
     poll.send();
     poll.onThrowReport({ kind: 'throwsAt', slot: 2, commands: atB, found: false }, 'b');
     expect(t.take('passOver')).toEqual([]);

@@ -9,7 +9,7 @@ test.each([
   const makeRoomForCopy = vi.fn(() => false);
   const admission = new SnapshotAdmission({
     context: { now: () => now },
-    shared: { peers: ['b', 'c'], membershipView: { learners: ['a', 'b', 'c'] } },
+    healthContext: { peers: ['b', 'c'], membershipView: { learners: ['a', 'b', 'c'] } },
     replica: { next: 7, lostNext: 0, makeRoomForCopy },
     catchUp: { sizeAtStart: () => 900, abandonSnapshot: () => {} },
   } as never);

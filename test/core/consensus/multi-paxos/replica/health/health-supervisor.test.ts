@@ -18,7 +18,7 @@ const supervisorOf = (aside: Uint8Array[] = []) => {
   const replica = { next: 0, repair: {}, verification: { end: (): number => replica.next }, setAside: vi.fn() };
   const health = new ReplicaHealth(replica as never);
   const disk = { isLow: false };
-  const shared = new HealthContext(
+  const healthContext = new HealthContext(
     t.context,
     t.effects,
     membershipViewOf(),
@@ -26,12 +26,12 @@ const supervisorOf = (aside: Uint8Array[] = []) => {
     Object.assign(replica, { health }) as never,
     () => disk.isLow,
   );
-  const record = new HealthRecord(shared);
+  const record = new HealthRecord(healthContext);
   const guard = { abandonAttempt: vi.fn() };
   const replay = { discardFrom: vi.fn(), isDiscarding: false };
   const host = { distrusted: vi.fn(), needsSnapshot: vi.fn() };
   const saver = { isOnlyInMemory: false, delaysStop: false, assumeSaved: () => {} };
-  const supervisor = new HealthSupervisor(shared, record, guard, replay, saver, host);
+  const supervisor = new HealthSupervisor(healthContext, record, guard, replay, saver, host);
   supervisor.start();
   /** Executes slots, each of which has a reply whose `seq` is the position after it. */
   const execute = (slots: number): void => {

@@ -20,8 +20,12 @@ const saverWith = (freeBytes: number) => {
   const replica = { archive, next: 7, isValue: true, health: new ReplicaHealth({ next: 7, time: 1 }) };
   const ignore = (): void => {};
   const context = { freeBytes: () => disk.freeBytes, wallClock: () => 1, logger: { info: ignore, warn: ignore, error: ignore } };
-  const shared = { replica, context, effects: { startTimer: ignore } } as unknown as HealthContext;
-  return { disk, health: replica.health, saver: new StateSaver(shared, { estimate: STATE_BYTES, next: 0, isDiskSpaceLow: false }, ignore) };
+  const healthContext = { replica, context, effects: { startTimer: ignore } } as unknown as HealthContext;
+  return {
+    disk,
+    health: replica.health,
+    saver: new StateSaver(healthContext, { estimate: STATE_BYTES, next: 0, isDiskSpaceLow: false }, ignore),
+  };
 };
 
 test.each([

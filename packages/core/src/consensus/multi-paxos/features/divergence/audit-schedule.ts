@@ -15,7 +15,7 @@ export class AuditSchedule {
   #copyIntervalMs = Number.POSITIVE_INFINITY;
 
   constructor(
-    private readonly shared: HealthContext,
+    private readonly healthContext: HealthContext,
     private readonly compareIntervalMs: number,
   ) {}
 
@@ -40,14 +40,14 @@ export class AuditSchedule {
 
   /** Restarts the interval until the next comparison. */
   restart(): void {
-    const { effects, membershipView, retryMs, self } = this.shared;
+    const { effects, membershipView, retryMs, self } = this.healthContext;
     // The learners' timers are staggered, so that the first one's mark restarts the others.
     const delayMs = this.#intervalMs + Math.max(0, membershipView.learners.indexOf(self)) * retryMs;
     if (this.isActive) effects.startTimer('audit', Math.min(delayMs, MAX_TIMER_MS), { kind: Kind.auditTimer });
   }
 
   get #intervalMs(): number {
-    const { repair, health } = this.shared.replica;
+    const { repair, health } = this.healthContext.replica;
     if (repair !== undefined) return Math.min(this.compareIntervalMs, this.#copyIntervalMs, MAX_TIMER_MS);
     return health.current.split.isOpen ? SHORT_INTERVAL_MS : this.#copyIntervalMs;
   }

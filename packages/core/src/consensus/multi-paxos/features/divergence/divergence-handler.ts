@@ -12,7 +12,7 @@ import type { DigestMismatch, StateDigest } from '../../messages.js';
 import type { HealthContext } from '../../replica/health/health-context.js';
 import type { RecentLog } from '../../replica/recent-log.js';
 import { DigestTable } from '../../shared/digest-table.js';
-import type { Vote } from '../../shared/majority.js';
+import type { Vote } from '../../shared/learner-majority.js';
 import type { AuditSchedule } from './audit-schedule.js';
 import type { StateHasher } from './state-hasher.js';
 
@@ -56,31 +56,31 @@ export class DivergenceHandler {
   #concede: (() => void) | undefined;
 
   constructor(
-    private readonly shared: HealthContext,
+    private readonly healthContext: HealthContext,
     private readonly log: RecentLog,
     private readonly hasher: StateHasher,
     private readonly audits: Pick<AuditSchedule, 'restart' | 'onAllReported'>,
     private readonly mayBeOutvotedBy: (voters: readonly string[], at: number) => boolean,
   ) {
-    this.hashes = new DigestTable(shared.membershipView, MAX_HASHES_PER_LEARNER);
-    this.#values = new DigestTable(shared.membershipView, 2);
+    this.hashes = new DigestTable(healthContext.membershipView, MAX_HASHES_PER_LEARNER);
+    this.#values = new DigestTable(healthContext.membershipView, 2);
   }
 
   /** Abandons the comparison and the hashes, because this replica's state is replaced. */
   reset(): void {
     this.#dispute = this.#comparison = this.#concede = this.split = undefined;
     this.#lastMarkAt = 0;
-    this.hashes.of(this.shared.self).dropFrom(0);
+    this.hashes.of(this.healthContext.self).dropFrom(0);
     this.hasher.cancel();
   }
 
   /** Starts a comparison at a new mark, to settle `dispute` or as a periodic audit. */
   compare(dispute?: DigestMismatch): void {
-    const { health, digestLog } = this.shared.replica;
+    const { health, digestLog } = this.healthContext.replica;
     // Only hashes end a split, because the digests of an older release do not show whether its state is a copy.
     if (isOutvoted(dispute) && health.current.split.isOpen && digestLog.isStateHashCanonical) return this.#recheckSplit();
     // The digests in the reports were already those of the states, and a repair needs no explanation of the difference.
-    if (dispute?.most === 'hold another state' && this.shared.replica.repair) return this.conclude('minority', dispute);
+    if (dispute?.most === 'hold another state' && this.healthContext.replica.repair) return this.conclude('minority', dispute);
     const isUrgent = dispute !== undefined && dispute.most !== 'differed earlier';
     if (isOutvoted(this.#dispute) || (this.#dispute !== undefined && !isUrgent)) return;
     this.#dispute = dispute;
@@ -97,19 +97,19 @@ export class DivergenceHandler {
   /** The other learners that had this replica's state at the last mark, provided that the states differed there. */
   get allies(): readonly string[] {
     const { groups } = this.hashes.vote(this.#lastMarkAt);
-    return (groups.length > 1 && groups.find((nodes) => nodes.includes(this.shared.self))) || [];
+    return (groups.length > 1 && groups.find((nodes) => nodes.includes(this.healthContext.self))) || [];
   }
 
   /** Returns true if `node` has another state in a tie, and runs a release that would replace it with the leader's. */
   wouldBreakTie(node: string): boolean {
-    const isOpponent = this.split?.states.some((nodes) => nodes.includes(node) && !nodes.includes(this.shared.self));
+    const isOpponent = this.split?.states.some((nodes) => nodes.includes(node) && !nodes.includes(this.healthContext.self));
     return isOpponent === true && this.#olderPeers.has(node);
   }
 
   /** Call after each slot. */
   hashIfMarked(entry: Entry): void {
     if (skippedCommandsIn(entry)?.slot !== MARK_REQUEST.slot) return;
-    const { effects, replica, retryMs } = this.shared;
+    const { effects, replica, retryMs } = this.healthContext;
     const at = (this.#lastMarkAt = replica.next);
     this.hasher.hash((digest, value) => this.publish(at, digest, value));
     this.#noteProgress(at);
@@ -120,30 +120,30 @@ export class DivergenceHandler {
 
   /** Sends this replica's hash to the other learners, and counts it. */
   publish(at: number, digest: string, value: readonly Uint8Array[] = []): void {
-    const { isCopy } = this.shared.replica.health.current;
-    this.shared.sendToLearners({ kind: Kind.stateDigest, at, digest, value, wantsReply: false, isCopy });
-    this.onHash({ at, digest, value, isCopy }, this.shared.self);
+    const { isCopy } = this.healthContext.replica.health.current;
+    this.healthContext.sendToLearners({ kind: Kind.stateDigest, at, digest, value, wantsReply: false, isCopy });
+    this.onHash({ at, digest, value, isCopy }, this.healthContext.self);
   }
 
   #noteProgress(at: number): void {
-    this.#comparison = { at, next: this.shared.replica.next, progressedAt: this.shared.context.now() };
+    this.#comparison = { at, next: this.healthContext.replica.next, progressedAt: this.healthContext.context.now() };
   }
 
   /** Timer handler: repeats the request for the mark or for the peers' hashes, until the comparison times out. */
   onComparisonRetryTimer(): void {
     if (this.#comparison === undefined) return;
-    const { context, effects, replica, retryMs } = this.shared;
+    const { context, effects, replica, retryMs } = this.healthContext;
     const { at, next, progressedAt } = this.#comparison;
     if (at === 0 ? replica.next > next : this.hasher.isBusy) this.#noteProgress(at);
     else if (context.now() - progressedAt >= TIMEOUT_MS) return this.#onTimeout(at);
-    if (at === 0) this.shared.sendToLeaders(MARK_REQUEST);
+    if (at === 0) this.healthContext.sendToLeaders(MARK_REQUEST);
     else this.#sendHash(at, true);
     effects.startTimer('comparison', retryMs, { kind: Kind.comparisonRetryTimer });
   }
 
   /** Late hashes still count, and the detector asks for another mark. Without them, only digests that no hash could refute decide. */
   #onTimeout(at: number): void {
-    const { self, replica } = this.shared;
+    const { self, replica } = this.healthContext;
     if (this.#concede !== undefined) return this.#concede();
     const vote = this.hashes.vote(at);
     if (vote.groups.length > 1 && !vote.isDecided && replica.digestLog.isStateHashCanonical) this.#onSplit(at, vote);
@@ -164,12 +164,12 @@ export class DivergenceHandler {
     if (isCopy === undefined) this.#olderPeers.add(node);
     else this.#olderPeers.delete(node);
     // An older release does not know whether its state is a copy, so its vote must not end a split.
-    if (isCopy ?? this.shared.replica.health.current.split.isOpen) this.hashes.markCopy(node, at);
+    if (isCopy ?? this.healthContext.replica.health.current.split.isOpen) this.hashes.markCopy(node, at);
     if (value.length > 0) this.#values.of(node).set(at, value);
     if (wantsReply) this.#sendHash(at, false, [node]);
     const vote = this.hashes.vote(at);
-    if (!vote.isDecided || !vote.voters.includes(this.shared.self)) return;
-    const haveAllReported = vote.voters.length === this.shared.membershipView.learners.length;
+    if (!vote.isDecided || !vote.voters.includes(this.healthContext.self)) return;
+    const haveAllReported = vote.voters.length === this.healthContext.membershipView.learners.length;
     if (haveAllReported) this.audits.onAllReported();
     // Spec rule "trust: all hashes agree"
     const isUnanimous = haveAllReported && vote.groups.length === 1;
@@ -186,11 +186,11 @@ export class DivergenceHandler {
   }
 
   #rivalsIn({ groups }: Vote): readonly string[] | undefined {
-    return groups.find((nodes) => !nodes.includes(this.shared.self));
+    return groups.find((nodes) => !nodes.includes(this.healthContext.self));
   }
 
   #verdictOf({ majority }: Vote): StateVerdict {
-    const { self, replica } = this.shared;
+    const { self, replica } = this.healthContext;
     if (majority?.includes(self)) return 'majority';
     if (!replica.digestLog.isStateHashCanonical) return 'unknown';
     return majority === undefined ? 'split' : 'minority';
@@ -199,7 +199,7 @@ export class DivergenceHandler {
   #differenceAt(at: number, others: readonly string[] = [], here?: string): string {
     const stateOf = (node: string) => ({ digest: this.hashes.of(node).at(at), value: this.#values.of(node).at(at) });
     const other = others.find((node) => stateOf(node).value !== undefined) ?? others[0];
-    return other === undefined ? DIGESTS_DIFFER : describeDifference(stateOf(this.shared.self), stateOf(other), other, here);
+    return other === undefined ? DIGESTS_DIFFER : describeDifference(stateOf(this.healthContext.self), stateOf(other), other, here);
   }
 
   #onOutvoted(at: number, majority: readonly string[]): void {
@@ -214,12 +214,12 @@ export class DivergenceHandler {
     // Spec rule "concede: the replica has executed no later mark"
     if (at >= this.#lastMarkAt || this.#comparison === undefined) return concede();
     this.#concede = concede;
-    this.shared.replica.health.report({ kind: 'suspected', ...this.#outvotedFinding(dispute, majority) });
+    this.healthContext.replica.health.report({ kind: 'suspected', ...this.#outvotedFinding(dispute, majority) });
   }
 
   /** Handles a mark at which the states differ, and none has a majority. Only the operator can choose one. */
   #onSplit(at: number, vote: Vote): void {
-    const { self, membershipView, reportDifference } = this.shared;
+    const { self, membershipView, reportDifference } = this.healthContext;
     const { voters, groups: states, copies } = vote;
     const missing = membershipView.learners.filter((node) => !voters.includes(node));
     const difference = this.#differenceAt(at, this.#rivalsIn(vote), `at ${self}`);
@@ -234,15 +234,15 @@ export class DivergenceHandler {
   /** Serves again after a suspicion. */
   #resume(): void {
     this.#concede = undefined;
-    this.shared.replica.health.report({ kind: 'cleared', cause: 'outvoted' });
-    this.shared.wake();
+    this.healthContext.replica.health.report({ kind: 'cleared', cause: 'outvoted' });
+    this.healthContext.wake();
   }
 
   #sendHash(at: number, wantsReply: boolean, nodes?: readonly string[]): void {
-    const digest = this.hashes.of(this.shared.self).at(at);
-    const value = wantsReply ? [] : (this.#values.of(this.shared.self).at(at) ?? []);
-    const isCopy = this.hashes.vote(at).copies.includes(this.shared.self);
-    if (digest !== undefined) this.shared.sendToLearners({ kind: Kind.stateDigest, at, digest, value, wantsReply, isCopy }, nodes);
+    const digest = this.hashes.of(this.healthContext.self).at(at);
+    const value = wantsReply ? [] : (this.#values.of(this.healthContext.self).at(at) ?? []);
+    const isCopy = this.hashes.vote(at).copies.includes(this.healthContext.self);
+    if (digest !== undefined) this.healthContext.sendToLearners({ kind: Kind.stateDigest, at, digest, value, wantsReply, isCopy }, nodes);
   }
 
   #endComparison(verdict: StateVerdict, difference?: string): void {
@@ -253,13 +253,13 @@ export class DivergenceHandler {
 
   /** Stops serving until the states are compared, if a majority contradicts this replica. */
   suspendIfOutvoted(dispute: DigestMismatch): void {
-    const { health } = this.shared.replica;
+    const { health } = this.healthContext.replica;
     if (isOutvoted(dispute) && health.isTrusted) health.report({ kind: 'suspected', ...this.#outvotedFinding(dispute, dispute.others) });
   }
 
   /** Acts on a comparison of states. `donors` are the majority, and `difference` is a sentence about the first difference. */
   conclude(verdict: StateVerdict, dispute: DigestMismatch, donors = dispute.others, difference = DIGESTS_DIFFER): void {
-    const { self, replica } = this.shared;
+    const { self, replica } = this.healthContext;
     const where = formatSlots(dispute.from, dispute.to, this.log.describe(dispute.from, dispute.to));
     if (verdict === 'minority' || (verdict === 'unknown' && isOutvoted(dispute))) {
       const finding = this.#outvotedFinding(dispute, donors);
@@ -267,23 +267,23 @@ export class DivergenceHandler {
     }
     replica.digestLog.discard();
     const nodes = [self, ...dispute.others].sort().join(', ');
-    if (verdict === 'majority') this.shared.reportDifference(resultsDivergedMessage(nodes, where), 'results');
-    else this.shared.reportDifference(allDivergedMessage(nodes, where, difference), 'states');
+    if (verdict === 'majority') this.healthContext.reportDifference(resultsDivergedMessage(nodes, where), 'results');
+    else this.healthContext.reportDifference(allDivergedMessage(nodes, where, difference), 'states');
     if (dispute.most === 'hold the same') return;
-    this.shared.sendToLeaders({ kind: Kind.suspectedLearnerResumed });
+    this.healthContext.sendToLeaders({ kind: Kind.suspectedLearnerResumed });
     this.#resume();
   }
 
   /** Records that the states differ, and that none has a majority. */
   reportSplit(): void {
-    const { health } = this.shared.replica;
+    const { health } = this.healthContext.replica;
     const wasOpen = health.current.split.isOpen;
     health.report({ kind: 'split' });
     if (!wasOpen) this.audits.restart();
   }
 
   #reportAgreement(isUnanimous: boolean): void {
-    const { context, effects, replica, membershipView, self } = this.shared;
+    const { context, effects, replica, membershipView, self } = this.healthContext;
     const wasOpen = replica.health.current.split.isOpen;
     this.split = undefined;
     this.#hasRecheckedSplit = false;

@@ -26,7 +26,7 @@ const OBSTACLES: Readonly<Record<Exclude<CopyResponse['stage'], 'copied'> | 'sil
 
 /** The learner's components that a manual repair uses. */
 interface ManualRepairDependencies {
-  readonly shared: HealthContext;
+  readonly healthContext: HealthContext;
   readonly record: HealthRecord;
   readonly catchUp: CatchUpClient;
   readonly saver: StateSaver;
@@ -62,12 +62,12 @@ export class ManualRepair {
 
   onRepairOthers(): void {
     if (this.isChosen) return;
-    const { shared, catchUp, saver, divergence, auditor, replicaRecovery } = this.learner;
-    const { context, replica } = shared;
+    const { healthContext, catchUp, saver, divergence, auditor, replicaRecovery } = this.learner;
+    const { context, replica } = healthContext;
     const refusal = this.#refusal;
     if (refusal !== undefined) return this.#end('refused', refusal);
     const { allies } = divergence;
-    const responses = new Map(shared.peers.filter((node) => !allies.includes(node)).map((node) => [node, undefined]));
+    const responses = new Map(healthContext.peers.filter((node) => !allies.includes(node)).map((node) => [node, undefined]));
     this.#command = { id: context.random.uint32(), responses, commit: catchUp.commit, next: replica.next, progressedAt: context.now() };
     context.logger.warn(
       `the operator has chosen the state of this node, and ${[...responses.keys()].join(', ') || 'no node'} must copy it`,
@@ -83,7 +83,7 @@ export class ManualRepair {
   }
 
   get #refusal(): string | undefined {
-    const { replica, membershipView, self } = this.learner.shared;
+    const { replica, membershipView, self } = this.learner.healthContext;
     const { status, record, source } = replica.health.current;
     if (!membershipView.learners.includes(self) || replica.next === 0) return `${self} has no state of this group. Choose another node`;
     if (status.state === 'serving' || status.cause === 'tied' || (status.state === 'checking' && status.cause === 'outvoted'))
@@ -97,13 +97,13 @@ export class ManualRepair {
   onCopyRequestTimer(): void {
     const command = this.#command;
     if (command === undefined) return;
-    const { shared } = this.learner;
-    const { context, effects, replica, retryMs } = shared;
+    const { healthContext } = this.learner;
+    const { context, effects, replica, retryMs } = healthContext;
     const isBehind = replica.next < command.commit;
     if (isBehind && replica.next > command.next) [command.next, command.progressedAt] = [replica.next, context.now()];
     const waiting = [...command.responses].flatMap(([node, response]) => (isFinal(response) ? [] : [node]));
     if (waiting.length === 0 || context.now() - command.progressedAt >= TIMEOUT_MS) return this.#finish(command, isBehind);
-    if (!isBehind) shared.sendToLearners({ kind: Kind.copyRequest, id: command.id, time: Math.floor(replica.time) }, waiting);
+    if (!isBehind) healthContext.sendToLearners({ kind: Kind.copyRequest, id: command.id, time: Math.floor(replica.time) }, waiting);
     effects.startTimer('copyRequest', retryMs, { kind: Kind.copyRequestTimer });
   }
 
@@ -111,12 +111,12 @@ export class ManualRepair {
     const command = this.#command;
     const last = command?.responses.get(node);
     if (command?.id !== response.id || !command.responses.has(node) || isFinal(last)) return;
-    if (response.progress !== last?.progress) command.progressedAt = this.learner.shared.context.now();
+    if (response.progress !== last?.progress) command.progressedAt = this.learner.healthContext.context.now();
     command.responses.set(node, response);
   }
 
   #finish({ responses }: Command, isBehind: boolean): void {
-    const { self } = this.learner.shared;
+    const { self } = this.learner.healthContext;
     if (isBehind)
       return this.#end('refused', `${self} cannot catch up with the log, so the others cannot copy its state. ${RESTORE_ADVICE}`);
     const obstacles = [...responses].flatMap(([node, response]) =>
@@ -127,20 +127,20 @@ export class ManualRepair {
   }
 
   #end(outcome: BuiltInEvent<'repair ended'>['outcome'], reason?: string): void {
-    const { shared, auditor } = this.learner;
+    const { healthContext, auditor } = this.learner;
     const copied = [...(this.#command?.responses ?? [])].flatMap(([node, response]) => (response?.stage === 'copied' ? [node] : []));
     const hasRun = this.isChosen;
     this.#command = undefined;
-    emitEvent(shared.effects, { event: 'repair ended', outcome, copied, ...(reason && { reason }) });
+    emitEvent(healthContext.effects, { event: 'repair ended', outcome, copied, ...(reason && { reason }) });
     if (hasRun) auditor.compareAgain();
   }
 
   onCopyRequest({ id, time }: CopyRequest, { node: donor }: Address): void {
-    const { shared, catchUp, saver, repair, record, auditor } = this.learner;
-    const { health } = shared.replica;
-    if (!shared.peers.includes(donor) || shared.replica.time > time + REQUEST_TTL_MS) return;
+    const { healthContext, catchUp, saver, repair, record, auditor } = this.learner;
+    const { health } = healthContext.replica;
+    if (!healthContext.peers.includes(donor) || healthContext.replica.time > time + REQUEST_TTL_MS) return;
     const respond = (stage: CopyResponse['stage']): void =>
-      shared.sendToLearners({ kind: Kind.copyResponse, id, stage, progress: saver.progress + catchUp.fetchedFragments }, [donor]);
+      healthContext.sendToLearners({ kind: Kind.copyResponse, id, stage, progress: saver.progress + catchUp.fetchedFragments }, [donor]);
     if (this.isChosen) return respond('busy');
     const isNew = this.#request?.id !== id;
     if (isNew) this.#request = { id, donor, isCopied: false };
@@ -160,11 +160,12 @@ export class ManualRepair {
   /** Call when a snapshot has replaced the state, before the replica serves again. */
   afterInstall(): void {
     if (this.#request !== undefined && this.#isCopyingFrom(this.#request.donor)) this.#request.isCopied = true;
-    if (this.isChosen) this.#end('incomplete', `${this.learner.shared.self} has replaced its own state to catch up. ${RESTORE_ADVICE}`);
+    if (this.isChosen)
+      this.#end('incomplete', `${this.learner.healthContext.self} has replaced its own state to catch up. ${RESTORE_ADVICE}`);
   }
 
   #isCopyingFrom(donor: string): boolean {
-    return this.learner.shared.replica.health.current.source?.donors.join() === donor;
+    return this.learner.healthContext.replica.health.current.source?.donors.join() === donor;
   }
 }
 

@@ -11,9 +11,9 @@ import type { StateHasher } from './state-hasher.js';
 
 /** The learner's components that the auditor uses. */
 interface AuditorDependencies {
-  readonly shared: HealthContext;
+  readonly healthContext: HealthContext;
   readonly replica: Replica;
-  readonly demand: ReplicaRetentionPolicy;
+  readonly retention: ReplicaRetentionPolicy;
   readonly repair: ReplicaRepair;
   readonly audits: AuditSchedule;
   readonly divergence: DivergenceHandler;
@@ -84,11 +84,11 @@ export class StateAuditor {
   }
 
   onAuditTimer(): void {
-    const { shared, replica, demand, audits, divergence, hasher } = this.learner;
+    const { healthContext, replica, retention, audits, divergence, hasher } = this.learner;
     audits.onTimer();
-    if (this.unmarked.audit?.onTimer() || hasher.isBusy || demand.isDormant) return;
+    if (this.unmarked.audit?.onTimer() || hasher.isBusy || retention.isDormant) return;
     const { isServing, current } = replica.health;
-    const isUseful = current.split.isOpen || current.isCopy || shared.peers.length > 0;
+    const isUseful = current.split.isOpen || current.isCopy || healthContext.peers.length > 0;
     if (isServing && isUseful && audits.isActive && this.#canCompare) divergence.compare();
   }
 
@@ -101,7 +101,7 @@ export class StateAuditor {
   }
 
   get #canCompare(): boolean {
-    const { membershipView, self } = this.learner.shared;
+    const { membershipView, self } = this.learner.healthContext;
     return this.#hasMarks && membershipView.learners.includes(self);
   }
 

@@ -15,7 +15,7 @@ export class StateHasher {
 
   /** `checkDamage` returns true if the state machine reports damage, which explains a failed scan. */
   constructor(
-    private readonly shared: HealthContext,
+    private readonly healthContext: HealthContext,
     private readonly checkDamage: () => boolean,
   ) {}
 
@@ -25,9 +25,9 @@ export class StateHasher {
 
   /** Starts hashing the state as it is now. */
   hash(onHash: OnHash): void {
-    const scan = this.#attempt(() => this.shared.replica.digestLog.scanState());
+    const scan = this.#attempt(() => this.healthContext.replica.digestLog.scanState());
     if (scan && this.#scans.push({ scan, onHash }) > MAX_SCANS) this.#scans.shift()?.scan.close();
-    if (scan) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: Kind.hashStepTimer });
+    if (scan) this.healthContext.effects.startTimer('scan', STEP_PAUSE_MS, { kind: Kind.hashStepTimer });
   }
 
   /** Performs the next step of the newest scan. */
@@ -35,7 +35,7 @@ export class StateHasher {
     const running = this.#scans.at(-1);
     const digest = running && this.#attempt(() => running.scan.step());
     if (digest !== undefined) this.#scans.pop()?.scan.close();
-    if (this.isBusy) this.shared.effects.startTimer('scan', STEP_PAUSE_MS, { kind: Kind.hashStepTimer });
+    if (this.isBusy) this.healthContext.effects.startTimer('scan', STEP_PAUSE_MS, { kind: Kind.hashStepTimer });
     if (typeof digest === 'string') running?.onHash(digest, running.scan.value ?? []);
   }
 
@@ -49,7 +49,8 @@ export class StateHasher {
     try {
       return work();
     } catch (error) {
-      if (!this.checkDamage()) this.shared.context.logger.warn(`this node cannot read its contents to compare them: ${String(error)}`);
+      if (!this.checkDamage())
+        this.healthContext.context.logger.warn(`this node cannot read its contents to compare them: ${String(error)}`);
       return false;
     }
   }

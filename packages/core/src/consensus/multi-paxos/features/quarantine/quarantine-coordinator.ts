@@ -33,12 +33,12 @@ export class QuarantineCoordinator {
   #lastActivity: number;
 
   constructor(
-    private readonly shared: HealthContext,
+    private readonly healthContext: HealthContext,
     private readonly log: RecentLog,
     private readonly guard: CrashGuard,
   ) {
-    this.#poll = new Poll(shared);
-    this.#lastActivity = shared.context.now();
+    this.#poll = new Poll(healthContext);
+    this.#lastActivity = healthContext.context.now();
   }
 
   /** The quarantined batch as shown in the node's status, if there is one. */
@@ -50,7 +50,7 @@ export class QuarantineCoordinator {
   /** Time in ms until the node automatically retries the quarantined batch; undefined if it will not. */
   get #retryInMs(): number | undefined {
     const isProvisional = this.guard.mayRetry && this.guard.record.attempt.stage !== 'promised';
-    return isProvisional ? Math.max(0, this.#lastActivity + RETRY_AFTER_MS - this.shared.context.now()) : undefined;
+    return isProvisional ? Math.max(0, this.#lastActivity + RETRY_AFTER_MS - this.healthContext.context.now()) : undefined;
   }
 
   /** Detects the start or end of a quarantine, after the learner has executed entries. */
@@ -61,11 +61,16 @@ export class QuarantineCoordinator {
     if (slot === undefined) return;
     if (entry !== undefined) this.#beginQuarantine(slot, entry);
     if (this.#quarantine !== undefined && this.guard.quarantinedSlot !== undefined)
-      this.shared.replica.health.report({ kind: 'halted', cause: throwing?.cause ?? 'crashed', slot, reason: this.#quarantine.reason });
+      this.healthContext.replica.health.report({
+        kind: 'halted',
+        cause: throwing?.cause ?? 'crashed',
+        slot,
+        reason: this.#quarantine.reason,
+      });
   }
 
   #beginQuarantine(slot: number, { payload }: Entry): void {
-    const { context, effects, replica } = this.shared;
+    const { context, effects, replica } = this.healthContext;
     const [commands, each] = [replica.describe(payload), replica.describeEach(payload)];
     const threw = this.guard.throwing && formatThrown(this.guard.throwing.threw[0].cause);
     const location = `slot ${slot} of group ${context.self.group} (${commands})`;
@@ -91,14 +96,14 @@ export class QuarantineCoordinator {
     this.#advanceSkip();
     if (this.#skip === undefined && this.#retryInMs === 0) this.guard.retry();
     const { phase, commands = [] } = this.#skip ?? {};
-    if (phase === 'marking') this.shared.sendToLeaders({ kind: Kind.writeSkipMark, slot, commands });
-    else this.shared.sendToLearners({ kind: Kind.batchStatusRequest, slot, promise: phase === 'promising' });
-    this.shared.effects.startTimer('quarantine', this.shared.retryMs, { kind: Kind.quarantinePollTimer });
+    if (phase === 'marking') this.healthContext.sendToLeaders({ kind: Kind.writeSkipMark, slot, commands });
+    else this.healthContext.sendToLearners({ kind: Kind.batchStatusRequest, slot, promise: phase === 'promising' });
+    this.healthContext.effects.startTimer('quarantine', this.healthContext.retryMs, { kind: Kind.quarantinePollTimer });
   }
 
   onBatchStatusRequest({ slot, promise }: BatchStatusRequest, { node }: Address): void {
     if (promise) this.#promiseNotToRetry(slot);
-    this.shared.sendToLearners({ kind: Kind.batchStatusResponse, slot, stance: this.#ownBatchStatus(slot) }, [node]);
+    this.healthContext.sendToLearners({ kind: Kind.batchStatusResponse, slot, stance: this.#ownBatchStatus(slot) }, [node]);
   }
 
   #promiseNotToRetry(slot: number): void {
@@ -111,7 +116,7 @@ export class QuarantineCoordinator {
     if (slot !== this.#quarantine?.batch.slot || this.#skip?.phase === 'marking') return;
     this.#poll.set(node, stance);
     if (this.#advanceSkip()) this.#sendRequests();
-    if (stance === 'running') this.#lastActivity = this.shared.context.now();
+    if (stance === 'running') this.#lastActivity = this.healthContext.context.now();
     if (stance !== 'executed') return;
     // This node may have died for another reason, and the batch can no longer be skipped.
     const { mayRetry, quarantinedSlot, record } = this.guard;
@@ -122,15 +127,15 @@ export class QuarantineCoordinator {
   onSkipBatch(request: SkipBatch): void {
     const { batch, size = 0 } = this.#quarantine ?? {};
     if (request.slot !== batch?.slot) {
-      const reason = `node ${this.shared.self} has not quarantined slot ${request.slot}${batch ? `, but slot ${batch.slot}` : ''}`;
+      const reason = `node ${this.healthContext.self} has not quarantined slot ${request.slot}${batch ? `, but slot ${batch.slot}` : ''}`;
       return this.#reportOutcome(request.slot, 'not quarantined', reason);
     }
-    this.#lastActivity = this.shared.context.now();
+    this.#lastActivity = this.healthContext.context.now();
     // The log entry that skips the batch may already be in flight, so it is too late to refuse this request.
     if (this.#skip?.phase === 'marking') return;
     if (request.commands?.some((command) => command >= size))
       return this.#reportOutcome(request.slot, 'bad commands', `slot ${request.slot} has only the commands 0 to ${size - 1}`);
-    this.#poll = new Poll(this.shared);
+    this.#poll = new Poll(this.healthContext);
     this.#skip = { ...request, phase: 'polling' };
     this.#sendRequests();
   }
@@ -138,7 +143,7 @@ export class QuarantineCoordinator {
   #ownBatchStatus(slot: number): BatchStatus {
     const { quarantinedSlot, record, replay } = this.guard;
     if (slot === quarantinedSlot) return record.attempt.stage === 'promised' && !record.isWriting ? 'promised' : 'quarantined';
-    const { next, passed } = this.shared.replica;
+    const { next, passed } = this.healthContext.replica;
     // Report the batch as executed if this run executed it, or if stored digests up to its slot show that an earlier run of this node did.
     return (slot < next ? !passed.has(slot) : slot < replay.end && !replay.wasCancelled(slot)) ? 'executed' : 'running';
   }
@@ -191,7 +196,7 @@ export class QuarantineCoordinator {
     const chosen = new Set(commands);
     if (chosen.size === all.length) return all;
     try {
-      const throwing = this.shared.replica.tryOnCopy(this.log.entryAt(slot) as Entry, chosen);
+      const throwing = this.healthContext.replica.tryOnCopy(this.log.entryAt(slot) as Entry, chosen);
       if (throwing === undefined) return 'this state machine cannot be copied in memory.';
       const cancelled = new Set([...chosen, ...throwing]);
       return all.filter((command) => cancelled.has(command));
@@ -201,17 +206,17 @@ export class QuarantineCoordinator {
   }
 
   #endQuarantine({ slot, commands }: Pick<QuarantinedBatch, 'slot' | 'commands'>): void {
-    const isSkipped = slot < this.shared.replica.next && this.shared.replica.passed.has(slot);
-    if (isSkipped) this.shared.context.logger.warn(`slot ${slot} (${commands}) was skipped: the cancelled commands have no effect`);
+    const isSkipped = slot < this.healthContext.replica.next && this.healthContext.replica.passed.has(slot);
+    if (isSkipped) this.healthContext.context.logger.warn(`slot ${slot} (${commands}) was skipped: the cancelled commands have no effect`);
     if (this.#skip !== undefined)
       this.#reportOutcome(slot, isSkipped ? 'skipped' : 'executed', `another replica has executed slot ${slot}`);
     this.#quarantine = this.#skip = undefined;
-    this.shared.replica.health.report({ kind: 'cleared', cause: 'crashed' });
+    this.healthContext.replica.health.report({ kind: 'cleared', cause: 'crashed' });
     this.#poll.clear();
-    this.shared.effects.stopTimer('quarantine');
+    this.healthContext.effects.stopTimer('quarantine');
   }
 
   #reportOutcome(slot: number, outcome: BuiltInEvent<'skip ended'>['outcome'], reason: string): void {
-    emitEvent(this.shared.effects, { event: 'skip ended', slot, outcome, ...(outcome !== 'skipped' && { reason }) });
+    emitEvent(this.healthContext.effects, { event: 'skip ended', slot, outcome, ...(outcome !== 'skipped' && { reason }) });
   }
 }

@@ -1,7 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import { EntryType, emptyEntry } from '../../../../replication/log/entry.js';
 import { skippedCommandsEntry } from '../../../../replication/log/skipped-commands.js';
-import type { LeaderContext } from '../../leader/parts.js';
+import type { LeaderContext } from '../../leader/leader-feature.js';
 import type { NoopFillRequest, SkipThrowingCommandsRequest, WriteSkipMark } from '../../messages.js';
 
 /** The leader's side of `ApplyErrorHandler`: writes the log entry (mark) that cancels the commands at which the state machine throws. */

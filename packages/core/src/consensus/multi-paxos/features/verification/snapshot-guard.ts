@@ -1,5 +1,5 @@
 import type { HealthContext } from '../../replica/health/health-context.js';
-import { availableMajority, isMajority } from '../../shared/majority.js';
+import { availableMajority, isMajority } from '../../shared/learner-majority.js';
 import type { ChecksumLog } from './checksum-log.js';
 import type { Peer, PeerChecksums } from './peer-checksums.js';
 
@@ -7,7 +7,7 @@ import type { Peer, PeerChecksums } from './peer-checksums.js';
 export class SnapshotGuard {
   /** `ownLog` returns this replica's current checksums. */
   constructor(
-    private readonly shared: HealthContext,
+    private readonly healthContext: HealthContext,
     private readonly peers: PeerChecksums,
     private readonly ownLog: () => ChecksumLog,
   ) {}
@@ -17,7 +17,7 @@ export class SnapshotGuard {
    * is the position in its request, which is beyond its last report if later reports were lost.
    */
   maySendTo(node: string, next: number): boolean {
-    const { replica, membershipView } = this.shared;
+    const { replica, membershipView } = this.healthContext;
     const requester = this.peers.compareWith(node);
     if (requester.standing === 'repairing') return true;
     if (replica.health.isVerified(replica.next) && Math.max(requester.recordedEnd, next) <= replica.next) return true;
@@ -27,7 +27,7 @@ export class SnapshotGuard {
     const differing = this.peers.all.filter(mayDiffer).map((peer) => peer.node);
     if (!isMajority(differing.length, membershipView)) return true;
     if (differing.includes(node)) return false;
-    const isMember = this.shared.peers.includes(node);
+    const isMember = this.healthContext.peers.includes(node);
     const couldVerifyCopy =
       !isMember || membershipView.learners.length - differing.length >= availableMajority(membershipView, differing, []);
     return !couldVerifyCopy || !(this.peers.hasContradiction || this.#isUnverifiedCopy);
@@ -49,6 +49,6 @@ export class SnapshotGuard {
 
   get #isUnverifiedCopy(): boolean {
     const log = this.ownLog();
-    return log.at(log.verifiedEnd) === undefined && this.shared.replica.health.current.loadedEnd > log.verifiedEnd;
+    return log.at(log.verifiedEnd) === undefined && this.healthContext.replica.health.current.loadedEnd > log.verifiedEnd;
   }
 }

@@ -6,7 +6,7 @@ import type { ReplicaHealth } from '../../../../replication/health/replica-healt
 import { Kind } from '../../messages/kinds.js';
 import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Standing } from '../../messages.js';
 import type { HealthContext } from '../../replica/health/health-context.js';
-import { availableMajority, isMajority } from '../../shared/majority.js';
+import { availableMajority, isMajority } from '../../shared/learner-majority.js';
 import { ChecksumLog } from './checksum-log.js';
 import { type Peer, PeerChecksums } from './peer-checksums.js';
 import { SnapshotGuard } from './snapshot-guard.js';
@@ -57,23 +57,23 @@ export class WriteVerifier {
   #waitingSince: number | undefined;
 
   constructor(
-    private readonly shared: HealthContext,
+    private readonly healthContext: HealthContext,
     private readonly machine: WriteVerification,
     private readonly host: VerifierHost,
   ) {
-    this.#health = shared.replica.health;
-    this.#peers = new PeerChecksums(shared, () => this.log);
-    this.#snapshotGuard = new SnapshotGuard(shared, this.#peers, () => this.log);
-    this.log = new ChecksumLog(shared.replica.next, shared.context.recovered.aside);
+    this.#health = healthContext.replica.health;
+    this.#peers = new PeerChecksums(healthContext, () => this.log);
+    this.#snapshotGuard = new SnapshotGuard(healthContext, this.#peers, () => this.log);
+    this.log = new ChecksumLog(healthContext.replica.next, healthContext.context.recovered.aside);
     [this.#recorded] = this.log.changes(this.log.end - 1);
   }
 
   /** Call at startup, and after `reset` once another node's snapshot is installed. */
   start(): void {
     this.#reportVerified();
-    if (this.shared.replica.next > 0) this.executed();
-    this.shared.sendToLearners(this.host.exchange.request);
-    this.shared.sendToLearners(this.#report);
+    if (this.healthContext.replica.next > 0) this.executed();
+    this.healthContext.sendToLearners(this.host.exchange.request);
+    this.healthContext.sendToLearners(this.#report);
   }
 
   /** Drops all checksums, because this replica's belong to an obsolete state. */
@@ -86,12 +86,12 @@ export class WriteVerifier {
     [this.#standing, this.#isTied] = [standing, false];
     this.#waitingSince = undefined;
     this.#reportVerified();
-    this.shared.sendToLearners(this.#report);
+    this.healthContext.sendToLearners(this.#report);
   }
 
   /** Adds the checksum at the replica's position, and starts over if a replay contradicts the recorded one. Call after each slot. */
   executed(): void {
-    const { next } = this.shared.replica;
+    const { next } = this.healthContext.replica;
     const checksum = this.machine.checksum(next);
     if (checksum === undefined) return;
     if ((this.log.at(next) ?? checksum) !== checksum) this.reset('verifiable');
@@ -106,24 +106,24 @@ export class WriteVerifier {
     this.#isRequested = true;
     // Slots without writes advance the position unreported. The other learners need it too: a diverged requester is repaired only once they
     // have verified the position at which it differs.
-    this.shared.sendToLearners(this.#report, [...new Set([...this.shared.peers, requester.node])]);
+    this.healthContext.sendToLearners(this.#report, [...new Set([...this.healthContext.peers, requester.node])]);
   }
 
   /** Called when the record that `update` wrote is durable. */
   onDurable(end: number): void {
     if (this.#syncing?.next !== end) return;
     [this.#recorded, this.#syncing] = [this.#syncing, undefined];
-    this.shared.sendToLearners(this.#report);
+    this.healthContext.sendToLearners(this.#report);
   }
 
   /** Timer handler: asks the peers for their reports again, in case one was lost. */
   onTimer(): void {
     this.#isTimerRunning = false;
     if ((this.#waitingSince === undefined && !this.#isOutnumbered) || !this.#health.isTrusted) return;
-    this.shared.sendToLearners(this.host.exchange.request);
-    if (this.#waitingSince === undefined || this.shared.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
-    this.#waitingSince = this.#isBehind ? this.shared.context.now() : STALLED;
-    if (!this.#isBehind) this.shared.context.logger.warn(`${this.stallReason}. Start any node that is down`);
+    this.healthContext.sendToLearners(this.host.exchange.request);
+    if (this.#waitingSince === undefined || this.healthContext.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
+    this.#waitingSince = this.#isBehind ? this.healthContext.context.now() : STALLED;
+    if (!this.#isBehind) this.healthContext.context.logger.warn(`${this.stallReason}. Start any node that is down`);
   }
 
   /** Why results are withheld, if verification has made no progress for `WARN_AFTER_MS`. */
@@ -132,7 +132,7 @@ export class WriteVerifier {
     const lagging = this.#peers.all.filter(({ agreedEnd }) => agreedEnd <= this.log.verifiedEnd);
     const states = lagging.map(({ node, differsAt, recordedEnd }) => {
       if (differsAt !== undefined) return `${node} wrote other data`;
-      return `${node} ${recordedEnd > this.shared.replica.next ? 'is ahead of this node' : 'has not executed them'}`;
+      return `${node} ${recordedEnd > this.healthContext.replica.next ? 'is ahead of this node' : 'has not executed them'}`;
     });
     return `results and linearizable reads are withheld until a majority has recorded the writes from slot ${this.log.verifiedEnd} on (${states.join(', ') || 'the local disk is slow'})`;
   }
@@ -140,7 +140,7 @@ export class WriteVerifier {
   /** Records and compares checksums. Call after executing entries, and after each event. */
   update(): void {
     if (!this.#health.isTrusted) return;
-    const { context, effects, membershipView, replica, self } = this.shared;
+    const { context, effects, membershipView, replica, self } = this.healthContext;
     this.#persistChecksums();
     const peers = this.#peers.all;
     const quorum = this.#quorumOf(peers);
@@ -160,7 +160,7 @@ export class WriteVerifier {
     this.#waitingSince = this.#health.isVerified(replica.next) ? undefined : (this.#waitingSince ?? context.now());
     if (this.#isTimerRunning || (this.#waitingSince === undefined && !this.#isOutnumbered)) return;
     this.#isTimerRunning = true;
-    effects.startTimer('verification', this.shared.retryMs, { kind: Kind.checksumRetryTimer });
+    effects.startTimer('verification', this.healthContext.retryMs, { kind: Kind.checksumRetryTimer });
   }
 
   /** Makes the current position durable and reports it, if it includes slots that need verification. (rule 1) */
@@ -172,20 +172,20 @@ export class WriteVerifier {
     if (last.checksum === checksum && this.machine.end() <= next) {
       // The slots since the last record ran no application code, and wrote nothing.
       this.#recorded = last;
-      if (isRequired) this.shared.sendToLearners(this.#report);
+      if (isRequired) this.healthContext.sendToLearners(this.#report);
     } else if (isRequired || this.#isRequested) {
       [this.#syncing, this.#isRequested] = [last, false];
       if (this.machine.end() > next) this.host.abandonFetch();
       if (this.#standing === 'waived') this.log.waivedEnd = last.next;
       this.host.flushDigests();
-      this.shared.effects.setAside(this.log.takeRecord(), { kind: Kind.checksumsDurable, end: last.next });
+      this.healthContext.effects.setAside(this.log.takeRecord(), { kind: Kind.checksumsDurable, end: last.next });
     }
   }
 
   #quorumOf(peers: readonly Peer[]): number {
     const reached = Math.max(this.log.verifiedEnd, this.#health.current.loadedEnd);
     const behind = peers.flatMap(({ node, standing, recordedEnd }) => (standing !== undefined && recordedEnd < reached ? [node] : []));
-    return availableMajority(this.shared.membershipView, this.#peers.down, behind);
+    return availableMajority(this.healthContext.membershipView, this.#peers.down, behind);
   }
 
   #advanceVerifiedEnd(verifiedEnd: number): void {
@@ -195,7 +195,7 @@ export class WriteVerifier {
     if (!isFirstOfCopy) return;
     // An idle log brings no further record, and a restart would again find an unverified copy that this node may not donate.
     this.host.flushDigests();
-    this.shared.effects.setAside(this.log.takeRecord(), { kind: Kind.continueExecution });
+    this.healthContext.effects.setAside(this.log.takeRecord(), { kind: Kind.continueExecution });
   }
 
   /**
@@ -203,7 +203,7 @@ export class WriteVerifier {
    * removed, or this replica is about to verify the position of one, since a quorum agrees with it up to `agreedEnd`. (rules 4 and 8)
    */
   #overrulingPeers(agreedEnd: number): readonly string[] {
-    const { peers, membershipView } = this.shared;
+    const { peers, membershipView } = this.healthContext;
     const claims = [...this.#peers.reports].flatMap(([node, { verifiedEnd: end, verifiedChecksum }]) => {
       const isKnown = peers.includes(node) || membershipView.membership.before?.members.some((member) => member.node === node);
       const own = this.log.at(end);
@@ -221,11 +221,11 @@ export class WriteVerifier {
     this.#announceStanding(peers.every(({ standing }) => standing === 'outnumbered' || standing === 'ranked') ? 'ranked' : 'outnumbered');
     this.#isTied ||= this.#standing === 'ranked';
     if (!peers.every(({ standing }) => standing === 'ranked')) return;
-    const ranking = [...peers, { node: this.shared.self, verifiedEnd: this.log.verifiedEnd, differsAt: undefined }];
+    const ranking = [...peers, { node: this.healthContext.self, verifiedEnd: this.log.verifiedEnd, differsAt: undefined }];
     const [winner] = ranking.sort((a, b) => b.verifiedEnd - a.verifiedEnd || (a.node < b.node ? -1 : 1));
     if (winner?.differsAt === undefined) return;
     const health = this.#health.current;
-    const isRepeated = health.repairs.hasLostTie && isOutOfRepairs(health, this.shared.context.now());
+    const isRepeated = health.repairs.hasLostTie && isOutOfRepairs(health, this.healthContext.context.now());
     if (isRepeated && this.#peers.isRepairFutile) this.#waiveVerification();
     else this.#repairFrom([winner.node], true);
   }
@@ -233,13 +233,13 @@ export class WriteVerifier {
   #announceStanding(standing: Standing): void {
     if (standing === this.#standing) return;
     this.#standing = standing;
-    this.shared.sendToLearners(this.#report);
-    if (standing === 'outnumbered') this.shared.sendToLearners(this.host.exchange.request);
+    this.healthContext.sendToLearners(this.#report);
+    if (standing === 'outnumbered') this.healthContext.sendToLearners(this.host.exchange.request);
   }
 
   #repairFrom(donors: readonly string[], isTieBreak: boolean): void {
     const reason = isTieBreak
-      ? `${this.shared.membershipView.learners.toSorted().join(', ')} all diverged from each other at ${this.#disputedSlots}, so a command was changed, or uses a clock or randomness. This node may lack acknowledged writes`
+      ? `${this.healthContext.membershipView.learners.toSorted().join(', ')} all diverged from each other at ${this.#disputedSlots}, so a command was changed, or uses a clock or randomness. This node may lack acknowledged writes`
       : `this node executed ${this.#disputedSlots} differently from ${donors.join(' and ')}`;
     this.#health.report({ kind: 'confirmed', cause: 'outvoted', slot: this.log.verifiedEnd, reason, donors, isTie: this.#isTied });
   }
@@ -247,8 +247,8 @@ export class WriteVerifier {
   #waiveVerification(): void {
     if (this.#standing === 'waived') return;
     this.#announceStanding('waived');
-    const reason = `${this.shared.membershipView.learners.toSorted().join(', ')} wrote different data in ${this.#disputedSlots}, and no majority agrees. All keep running, but acknowledged writes are no longer verified. Check that all nodes run the same program, and that its commands are deterministic`;
-    this.shared.reportDifference(reason, 'waived');
+    const reason = `${this.healthContext.membershipView.learners.toSorted().join(', ')} wrote different data in ${this.#disputedSlots}, and no majority agrees. All keep running, but acknowledged writes are no longer verified. Check that all nodes run the same program, and that its commands are deterministic`;
+    this.healthContext.reportDifference(reason, 'waived');
   }
 
   /**
@@ -260,7 +260,7 @@ export class WriteVerifier {
     const holdsWrites = ({ standing, agreedEnd, verifiedEnd }: Peer) =>
       standing !== 'repairing' && Math.max(agreedEnd, verifiedEnd) >= needed;
     if (this.#isWaived || (!this.#isOutnumbered && voters.every((node) => holdsWrites(this.#peers.compareWith(node))))) return true;
-    this.shared.sendToLearners(this.host.exchange.request);
+    this.healthContext.sendToLearners(this.host.exchange.request);
     return false;
   }
 
@@ -269,7 +269,7 @@ export class WriteVerifier {
    * them would replace the log entries, so lagging learners would copy the writes instead of checking them. (rule 6)
    */
   get isDisputed(): boolean {
-    if (this.#health.isVerified(this.shared.replica.next)) return false;
+    if (this.#health.isVerified(this.healthContext.replica.next)) return false;
     return (!this.#hasVerified && this.machine.end() > this.#health.current.loadedEnd) || this.#peers.hasContradiction;
   }
 
@@ -283,7 +283,7 @@ export class WriteVerifier {
   }
 
   get #disputedSlots(): string {
-    const to = Math.min(...this.#peers.all.map(({ differsAt }) => differsAt ?? this.shared.replica.next)) - 1;
+    const to = Math.min(...this.#peers.all.map(({ differsAt }) => differsAt ?? this.healthContext.replica.next)) - 1;
     const from = Math.min(to, this.log.verifiedEnd || this.#health.current.loadedEnd);
     return formatSlots(from, to, to - from < MAX_DESCRIBED_SLOTS ? this.host.describe(from, to) : '');
   }
@@ -297,7 +297,7 @@ export class WriteVerifier {
 
   /** True if the others have verified slots that this replica lacks, so it waits for its catch-up rather than for them. */
   get #isBehind(): boolean {
-    return this.#peers.all.some(({ verifiedEnd }) => verifiedEnd > this.shared.replica.next);
+    return this.#peers.all.some(({ verifiedEnd }) => verifiedEnd > this.healthContext.replica.next);
   }
 
   get #isOutnumbered(): boolean {

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { randomBelow } from '../../../../actor/random.js';
-import type { Role } from '../../../../actor/role-to-actor.js';
+import type { Role } from '../../../../actor/role.js';
 import { Kind } from '../../messages/kinds.js';
 import { endOfSession, NO_PAGE_OFFSET, type ParkReads, type WatchResponse } from '../../messages/watches.js';
 import type { ChangePageChunk, MultiPaxosMessage } from '../../messages.js';

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { exposeGauges } from '../../../../actor/expose-computed-gauges.js';
-import type { Role } from '../../../../actor/role-to-actor.js';
+import type { Role } from '../../../../actor/role.js';
 import type { LearnerGauges } from '../../../../status/log-gauges.js';
 import { Kind } from '../../messages/kinds.js';
 import type { WatchSliceTimer, WatchTickTimer } from '../../messages/watches.js';

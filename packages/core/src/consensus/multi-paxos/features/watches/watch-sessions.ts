@@ -132,8 +132,8 @@ export class WatchSessions {
 
   /** The slots below this one are known to be chosen. Undefined if the replica cannot serve watches. */
   get #commit(): number | undefined {
-    const { queries, demand } = this.readable;
-    if (demand.isDormant || !queries.isReadyAt(0)) return undefined;
+    const { queries, retention } = this.readable;
+    if (retention.isDormant || !queries.isReadyAt(0)) return undefined;
     return this.#followsLeader ? this.leaderContact?.()?.commit : 0;
   }
 
@@ -144,7 +144,7 @@ export class WatchSessions {
   #open(client: Address, id: number): ReplicaSession | undefined {
     const previous = this.#sessions.get(client.node);
     if (previous !== undefined) this.#close(previous);
-    if (this.readable.demand.isDormant) this.readable.demand.redirectProposer(client.node);
+    if (this.readable.retention.isDormant) this.readable.retention.redirectProposer(client.node);
     if (this.#commit === undefined || !this.#reads.charge(SESSION_BYTES, this.#reads.maxBytes)) return undefined;
     const session = new ReplicaSession(client, id, this.context.random.uint32(), this.#reads, this.#due);
     this.#sessions.set(client.node, session);

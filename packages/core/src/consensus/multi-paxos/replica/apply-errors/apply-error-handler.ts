@@ -20,7 +20,7 @@ import { MajorityPoll, type ThrowingBatch } from './majority-poll.js';
 /** The rules of a log format for batches that throw, where they differ from the current ones. */
 export interface ThrowRules {
   /** Returns the poll about a batch that throws, or undefined if the current rules apply. */
-  pollOn(shared: HealthContext, batch: ThrowingBatch, guard: CrashGuard): MajorityPoll | undefined;
+  pollOn(healthContext: HealthContext, batch: ThrowingBatch, guard: CrashGuard): MajorityPoll | undefined;
   /** Returns false if the report that `slot` was executed would stop its receiver, and rests only on a snapshot. */
   mayReportExecuted(replica: Replica, slot: number): boolean;
 }
@@ -45,13 +45,13 @@ export class ApplyErrorHandler {
 
   /** `log.repliesFor` returns true if this learner replies to the callers of a slot. Throws `StorageError` and `MalformedError`. */
   constructor(
-    private readonly shared: HealthContext,
+    private readonly healthContext: HealthContext,
     private readonly guard: CrashGuard,
     private readonly log: { entryAt(slot: number): Entry | undefined; repliesFor(slot: number): boolean },
     private readonly rules?: ThrowRules,
   ) {
-    this.#replica = shared.replica;
-    for (const { slot, commands } of divergedCommandsIn(shared.context.recovered.records)) {
+    this.#replica = healthContext.replica;
+    for (const { slot, commands } of divergedCommandsIn(healthContext.context.recovered.records)) {
       if (slot < this.#replica.next) throw executedAloneError({ slot, commands }, 'its data');
       this.#divergedCommands.set(slot, new Set(commands));
     }
@@ -98,7 +98,8 @@ export class ApplyErrorHandler {
     this.#unpause();
     if (skipped === undefined) return undefined;
     health.report({ kind: 'cleared', cause: 'crashed' });
-    if (poll !== undefined) reportCommandFailures(this.shared.context, this.shared.effects, slot, poll.batch.threw, poll.advice);
+    if (poll !== undefined)
+      reportCommandFailures(this.healthContext.context, this.healthContext.effects, slot, poll.batch.threw, poll.advice);
     return skipped;
   }
 
@@ -110,7 +111,7 @@ export class ApplyErrorHandler {
     const reason = `the state machine threw at ${where}: ${formatThrown(threw[0].cause)}`;
     const batch: ThrowingBatch = { cause: 'threw', slot, reason, threw, where, size: this.#replica.countCommands(entry.payload) };
     const hasDigest = this.guard.replay.at(slot) !== undefined;
-    const poll = this.rules?.pollOn(this.shared, batch, this.guard) ?? new MajorityPoll(this.shared, batch, hasDigest);
+    const poll = this.rules?.pollOn(this.healthContext, batch, this.guard) ?? new MajorityPoll(this.healthContext, batch, hasDigest);
     if (skipped !== undefined || this.#verdict?.slot === slot) return this.#repair(poll);
     this.#pause(Number.POSITIVE_INFINITY, poll);
     health.report({ kind: 'suspected', ...batch });
@@ -122,7 +123,7 @@ export class ApplyErrorHandler {
     const { slot, where, threw } = poll.batch;
     this.#donorPoll = poll;
     poll.clear();
-    const donors = poll.mayRepair ? this.shared.peers : [];
+    const donors = poll.mayRepair ? this.healthContext.peers : [];
     const next = this.#verdict?.slot === slot ? this.#verdict.agreedFrom : slot + 1;
     this.#replica.health.report({ kind: 'confirmed', ...poll.batch, donors, next, error: threwAloneError(where, threw[0].cause) });
   }
@@ -136,10 +137,10 @@ export class ApplyErrorHandler {
   onThrowReportTimer(): void {
     if (this.#paused === undefined) return;
     const { upTo, poll } = this.#paused;
-    this.shared.effects.startTimer('throws', this.shared.retryMs, { kind: Kind.throwReportTimer });
+    this.healthContext.effects.startTimer('throws', this.healthContext.retryMs, { kind: Kind.throwReportTimer });
     if (poll !== undefined) return poll.send();
     // This node voted for a verdict in slot `upTo`. That entry may have been abandoned, and an idle log would never reach the slot.
-    this.shared.sendToLeaders({ kind: Kind.noopFillRequest, slot: upTo });
+    this.healthContext.sendToLeaders({ kind: Kind.noopFillRequest, slot: upTo });
   }
 
   /** Handles another learner's report that a batch throws there. */
@@ -150,7 +151,7 @@ export class ApplyErrorHandler {
     if (slot === next && report.found) this.#donorPoll?.set(node, report);
     if (slot === next) this.#paused?.poll?.onThrowReport(report, node);
     else if (slot < next && !passed.has(slot) && health.isTrusted && this.rules?.mayReportExecuted(this.#replica, slot) !== false)
-      this.shared.sendToLearners({ kind: Kind.peerExecutedBatch, slot, answered: this.log.repliesFor(slot) }, [node]);
+      this.healthContext.sendToLearners({ kind: Kind.peerExecutedBatch, slot, answered: this.log.repliesFor(slot) }, [node]);
   }
 
   onPeerExecutedBatch({ slot, answered }: PeerExecutedBatch, { node }: Pick<Address, 'node'>): void {
@@ -175,12 +176,12 @@ export class ApplyErrorHandler {
 
   #pause(upTo: number, poll?: MajorityPoll): void {
     this.#paused = { upTo, poll, ahead: this.#replica.lookAhead() };
-    this.shared.effects.startTimer('throws', this.shared.retryMs, { kind: Kind.throwReportTimer });
+    this.healthContext.effects.startTimer('throws', this.healthContext.retryMs, { kind: Kind.throwReportTimer });
   }
 
   #unpause(): void {
     this.#paused = undefined;
-    this.shared.effects.stopTimer('throws');
+    this.healthContext.effects.stopTimer('throws');
     this.#replica.health.report({ kind: 'cleared', cause: 'threw' });
   }
 }

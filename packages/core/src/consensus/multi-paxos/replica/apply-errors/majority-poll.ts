@@ -2,7 +2,7 @@ import { type CommandFailure, replayFailedError, threwEverywhereError } from '..
 import type { Finding } from '../../../../status/replica-health.js';
 import { Kind } from '../../messages/kinds.js';
 import type { ThrowReport } from '../../messages.js';
-import { availableMajority, vote } from '../../shared/majority.js';
+import { availableMajority, vote } from '../../shared/learner-majority.js';
 import { lastHeartbeatOf } from '../../shared/peer-liveness.js';
 import type { HealthContext } from '../health/health-context.js';
 import { Poll } from '../health/poll.js';
@@ -36,27 +36,27 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
 
   /** `found` is true if this node may have executed the batch before its last restart. */
   constructor(
-    shared: HealthContext,
+    healthContext: HealthContext,
     readonly batch: ThrowingBatch,
     found: boolean,
   ) {
-    super(shared);
+    super(healthContext);
     this.ownReport = { kind: Kind.throwReport, slot: batch.slot, commands: batch.threw.map(({ command }) => command), found };
-    this.set(shared.self, this.ownReport);
+    this.set(healthContext.self, this.ownReport);
   }
 
   /** Sends this learner's report. Repeat it periodically, since peers may not have reached the batch, or the leader may have changed. */
   send(): void {
     // The peers that still throw repeat their reports. The others may have executed the batch with a fixed program since.
-    for (const [node, { found }] of this) if (node !== this.shared.self) this.set(node, { found });
+    for (const [node, { found }] of this) if (node !== this.healthContext.self) this.set(node, { found });
     this.#hasRequested = false;
-    this.shared.sendToLearners(this.ownReport);
+    this.healthContext.sendToLearners(this.ownReport);
     this.#decide();
   }
 
   onThrowReport(report: ThrowReport, node: string): void {
     // The sender may have reached the batch after this learner's report, and so have ignored it.
-    if (!this.has(node)) this.shared.sendToLearners(this.ownReport, [node]);
+    if (!this.has(node)) this.healthContext.sendToLearners(this.ownReport, [node]);
     this.set(node, report);
     this.#decide();
   }
@@ -70,8 +70,8 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
 
   /** Call periodically if the batch throws despite its verdict. Stops the node if all peers throw too, because no snapshot will come. */
   failIfAllPeersThrow(): void {
-    if (this.ageMs >= DONOR_TIMEOUT_MS && this.shared.replica.health.isTrusted) {
-      this.shared.sendToLearners({ ...this.ownReport, found: true });
+    if (this.ageMs >= DONOR_TIMEOUT_MS && this.healthContext.replica.health.isTrusted) {
+      this.healthContext.sendToLearners({ ...this.ownReport, found: true });
       if (this.#doAllThrow) this.fail(threwEverywhereError);
     }
     // A peer may be restarted with a fixed program, so its report counts only once.
@@ -79,14 +79,14 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
   }
 
   get #doAllThrow(): boolean {
-    return this.shared.peers.every((node) => this.get(node)?.commands !== undefined);
+    return this.healthContext.peers.every((node) => this.get(node)?.commands !== undefined);
   }
 
   #decide(): void {
     const commands = this.#hasRequested ? undefined : this.#verdict();
     if (commands === undefined) return;
     this.#hasRequested = true;
-    this.shared.sendToLeaders({
+    this.healthContext.sendToLeaders({
       kind: commands.length === 0 ? Kind.writeSkipMark : Kind.skipThrowingCommandsRequest,
       slot: this.batch.slot,
       commands,
@@ -97,13 +97,13 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
   #verdict(): readonly number[] | undefined {
     // Spec rule "uphold: a replica has executed the batch"
     if (this.#isExecuted) return [];
-    const { voters, groups } = vote(this.shared.membershipView, (node) => this.get(node)?.commands?.join());
+    const { voters, groups } = vote(this.healthContext.membershipView, (node) => this.get(node)?.commands?.join());
     const absent = this.unresponsiveLearners();
     if (this.ownReport.found && this.#doAllThrow) this.fail(replayFailedError);
     // Callers may have the results of a batch that a replica has executed at any time.
     // Spec rule "cancel: no replica that responds has executed the batch"
     if (absent === undefined || [...this.values()].some(({ found }) => found)) return undefined;
-    const quorum = Math.max(1, availableMajority(this.shared.membershipView, absent, []));
+    const quorum = Math.max(1, availableMajority(this.healthContext.membershipView, absent, []));
     // Spec rule "cancel: a majority has thrown"
     if (voters.length < quorum) return undefined;
     const [agreeing] = groups.find(({ length }) => length >= quorum) ?? [];
@@ -112,7 +112,7 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
   }
 
   protected fail(errorOf: (where: string, cause: unknown) => Error): void {
-    this.shared.replica.health.report({ kind: 'fatal', ...this.batch, error: errorOf(this.batch.where, this.batch.threw[0].cause) });
+    this.healthContext.replica.health.report({ kind: 'fatal', ...this.batch, error: errorOf(this.batch.where, this.batch.threw[0].cause) });
   }
 
   /**
@@ -120,7 +120,7 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
    * report that it executed the batch. A learner that is down thus delays one batch, and not each.
    */
   protected unresponsiveLearners(): readonly string[] | undefined {
-    const { context, retryMs, timedOutAt } = this.shared;
+    const { context, retryMs, timedOutAt } = this.healthContext;
     const silent = this.peersWith(undefined);
     const now = context.now();
     if (this.ageMs >= retryMs) for (const node of silent) timedOutAt.set(node, now);

@@ -6,7 +6,7 @@ import type { Replica } from '../../../../replication/replica.js';
 import type { Restoring } from '../../../../replication/state-machine.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
-import { isMajority } from '../../shared/majority.js';
+import { isMajority } from '../../shared/learner-majority.js';
 import type { HealthContext } from '../health/health-context.js';
 import type { ProgressReporter } from '../progress-reporter.js';
 import type { CatchUpClient } from './catch-up-client.js';
@@ -23,7 +23,7 @@ const PAUSE_POLL_MS = 100;
 interface AdmissionDependencies {
   readonly context: ActorContext;
   readonly effects: Effects<MultiPaxosMessage>;
-  readonly shared: HealthContext;
+  readonly healthContext: HealthContext;
   readonly replica: Replica;
   readonly catchUp: CatchUpClient;
   readonly reports: ProgressReporter;
@@ -49,7 +49,7 @@ export class SnapshotAdmission {
 
   /** A replica that starts with damage first asks each peer, because the read that has stopped it is likely to be repeated. */
   start(): void {
-    const { peers } = this.learner.shared;
+    const { peers } = this.learner.healthContext;
     if (!this.#needsCopy || peers.length === 0) return;
     this.#beginPause().donors.push(...peers);
     this.poll();
@@ -100,14 +100,14 @@ export class SnapshotAdmission {
 
   /** Asks the peers in turn for a copy, while the state has a defect. Called periodically. */
   poll(): void {
-    const { context, shared, replica, catchUp } = this.learner;
+    const { context, healthContext, replica, catchUp } = this.learner;
     if (this.#pause !== undefined) this.#pollSoon();
     if (catchUp.isFetching) return;
     const queued = this.#needsCopy ? this.#pause?.donors.shift() : undefined;
     if (queued !== undefined) return catchUp.fetchSnapshotFrom(queued, replica.next);
     this.#resume();
     if (!this.#needsCopy || context.now() < this.#notBefore) return;
-    const { peers } = shared;
+    const { peers } = healthContext;
     const donor = peers[this.#round++ % peers.length];
     if (donor === undefined) return;
     if (this.#round % peers.length === 0) this.#backOff();
@@ -120,10 +120,10 @@ export class SnapshotAdmission {
   }
 
   #makeRoom(bytes: number): boolean {
-    const { context, shared, replica } = this.learner;
-    const offers = shared.peers.flatMap((node) => this.#offers.get(node) ?? []);
+    const { context, healthContext, replica } = this.learner;
+    const offers = healthContext.peers.flatMap((node) => this.#offers.get(node) ?? []);
     const ahead = offers.filter(({ next, at }) => next > replica.next && context.now() - at < OFFER_TTL_MS);
-    const hasRoom = replica.makeRoomForCopy(bytes, isMajority(ahead.length, shared.membershipView));
+    const hasRoom = replica.makeRoomForCopy(bytes, isMajority(ahead.length, healthContext.membershipView));
     this.#refusedBytes = hasRoom ? undefined : bytes;
     if (!hasRoom) this.#notBefore = Math.max(this.#notBefore, context.now() + MIN_BACKOFF_MS);
     return hasRoom;
@@ -146,15 +146,15 @@ export class SnapshotAdmission {
   }
 
   #pollSoon(): void {
-    this.learner.effects.startTimer('copy', this.learner.shared.retryMs, { kind: Kind.progressReportTimer });
+    this.learner.effects.startTimer('copy', this.learner.healthContext.retryMs, { kind: Kind.progressReportTimer });
   }
 
   #resume(): void {
-    const { shared, replica, reports, snapshots } = this.learner;
+    const { healthContext, replica, reports, snapshots } = this.learner;
     if (this.#pause === undefined) return;
     this.#pause = undefined;
     if (!replica.health.needsSnapshot) reports.repaired(snapshots.next);
-    shared.wake();
+    healthContext.wake();
   }
 
   #backOff(): void {

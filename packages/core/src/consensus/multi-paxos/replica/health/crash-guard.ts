@@ -57,11 +57,11 @@ export class CrashGuard {
 
   /** Quarantines the batch that the previous run was executing, if two replays of it have failed. */
   constructor(
-    private readonly shared: HealthContext,
+    private readonly healthContext: HealthContext,
     readonly record: HealthRecord,
     readonly replay: ReplayCheck,
   ) {
-    const { context, replica } = shared;
+    const { context, replica } = healthContext;
     this.#lock = context.shared?.(AttemptLock) ?? new AttemptLock();
     this.recovered = record.attempt;
     const { stage, slot, attempts } = this.recovered;
@@ -76,7 +76,7 @@ export class CrashGuard {
 
   /** The slot at which execution is halted because its batch crashed the node or threw; undefined if execution is not halted. */
   get quarantinedSlot(): number | undefined {
-    return this.#suspect === this.shared.replica.next ? this.#suspect : undefined;
+    return this.#suspect === this.healthContext.replica.next ? this.#suspect : undefined;
   }
 
   /** True if the quarantined batch has attempts left. */
@@ -86,7 +86,7 @@ export class CrashGuard {
 
   /** True if execution is blocked until a skip mark, the entry that cancels commands of the next batch, is found later in the log. */
   get awaitsMark(): boolean {
-    return this.quarantinedSlot !== undefined || this.replay.wasCancelled(this.shared.replica.next);
+    return this.quarantinedSlot !== undefined || this.replay.wasCancelled(this.healthContext.replica.next);
   }
 
   /**
@@ -94,7 +94,7 @@ export class CrashGuard {
    * batch. The learner is woken afterwards.
    */
   get isBlocking(): boolean {
-    return this.#lock.blocks(this.shared.context.self) || (this.#attempt === 'ending' && !this.shared.isDiskLow());
+    return this.#lock.blocks(this.healthContext.context.self) || (this.#attempt === 'ending' && !this.healthContext.isDiskLow());
   }
 
   /** Extends the startup replay to `end`, where the votes that the local acceptor recovered end. */
@@ -111,7 +111,7 @@ export class CrashGuard {
 
   /** True if the batch in the next slot may run now. Otherwise the learner is woken when it may. */
   mayExecuteNextBatch(): boolean {
-    const slot = this.shared.replica.next;
+    const slot = this.healthContext.replica.next;
     // The stored digest shows that a later entry (a skip mark) cancels commands of this batch. Wait for that entry, although this node has
     // no vote for it.
     if (this.replay.wasCancelled(slot)) return false;
@@ -122,13 +122,13 @@ export class CrashGuard {
       slot < Math.max(this.replay.end, this.#retried ?? 0) ||
       slot >= this.#replayEnd ||
       slot === this.#lastFinished ||
-      this.shared.isDiskLow()
+      this.healthContext.isDiskLow()
     )
       return true;
     if (this.#attempt === 'open') return !this.record.isWriting && this.record.attempt.slot === slot;
     if (this.#recordsSlot(slot)) {
       if (this.#hasFailedReplay && this.#isInQuietPeriod()) return false;
-      this.#lock.acquire(this.shared.context.self);
+      this.#lock.acquire(this.healthContext.context.self);
       this.#attempt = 'open';
       this.write({ stage: 'attempting', slot, attempts: slot === this.#retried ? this.recovered.attempts + 1 : 1 });
     } else if (this.record.attempt.stage !== 'replaying') this.write(REPLAYING);
@@ -149,12 +149,12 @@ export class CrashGuard {
 
   /** Clears the on-disk record that a batch is running, because the node is about to stop for another reason. */
   abandonAttempt(): void {
-    if (this.#attempt === 'open' && !this.shared.isDiskLow()) this.#endAttempt();
+    if (this.#attempt === 'open' && !this.healthContext.isDiskLow()) this.#endAttempt();
   }
 
   /** Quarantines the next batch for an operator to handle, because it throws. */
   quarantine(batch: ThrowingBatch): void {
-    if (this.quarantinedSlot === undefined) this.shared.wake();
+    if (this.quarantinedSlot === undefined) this.healthContext.wake();
     [this.#suspect, this.throwing] = [batch.slot, batch];
   }
 
@@ -164,7 +164,7 @@ export class CrashGuard {
     // other groups are not held up.
     if (this.#attempt === 'open' && !this.record.isWriting) this.#endAttempt();
     if (this.record.attempt.stage !== 'replaying' || !this.#hasSurvived || this.#suspect !== undefined) return;
-    if (this.shared.replica.next >= this.#replayEnd) this.write(IDLE);
+    if (this.healthContext.replica.next >= this.#replayEnd) this.write(IDLE);
     else this.replay.sync();
   }
 
@@ -172,19 +172,20 @@ export class CrashGuard {
   onRecordDurable(): boolean {
     if (this.record.isWriting || this.#attempt !== 'ending') return true;
     this.#attempt = 'none';
-    const waiting = this.#lock.release(this.shared.context.self);
+    const waiting = this.#lock.release(this.healthContext.context.self);
     if (waiting.length === 0) return true;
-    for (const learner of [...waiting, this.shared.context.self]) this.shared.effects.send(learner, { kind: Kind.continueExecution });
+    for (const learner of [...waiting, this.healthContext.context.self])
+      this.healthContext.effects.send(learner, { kind: Kind.continueExecution });
     return false;
   }
 
   /** Ends the quarantine, and executes its batch again. */
   retry(): void {
-    this.#retried = this.shared.replica.next;
+    this.#retried = this.healthContext.replica.next;
     this.#suspect = undefined;
     this.#replayEnd = Math.max(this.#replayEnd, this.#retried + 1);
-    this.shared.wake();
-    this.shared.replica.health.report({ kind: 'cleared', cause: 'crashed' });
+    this.healthContext.wake();
+    this.healthContext.replica.health.report({ kind: 'cleared', cause: 'crashed' });
   }
 
   /** Called on an orderly stop, so that the next start retries a quarantined batch, possibly with a fixed program. */
@@ -213,10 +214,10 @@ export class CrashGuard {
   }
 
   #isInQuietPeriod(): boolean {
-    const now = this.shared.context.now();
-    this.#quietUntil ??= now + Math.round(QUIET_PERIOD_MS * (1 + this.shared.context.random.uint32() / 2 ** 32));
+    const now = this.healthContext.context.now();
+    this.#quietUntil ??= now + Math.round(QUIET_PERIOD_MS * (1 + this.healthContext.context.random.uint32() / 2 ** 32));
     if (now >= this.#quietUntil) return false;
-    this.shared.effects.startTimer('quiet', this.#quietUntil - now, { kind: Kind.continueExecution });
+    this.healthContext.effects.startTimer('quiet', this.#quietUntil - now, { kind: Kind.continueExecution });
     return true;
   }
 

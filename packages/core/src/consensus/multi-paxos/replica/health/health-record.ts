@@ -54,11 +54,11 @@ export class HealthRecord {
   #pendingWrites = 0;
 
   /** Throws `MalformedError`. */
-  constructor(private readonly shared: Pick<HealthContext, 'context' | 'effects'>) {
-    this.attempt = recordsIn(shared.context.recovered.aside, ATTEMPT_TAG, attemptField).at(-1) ?? IDLE;
-    this.repair = pendingRepairIn(shared.context.recovered.aside);
-    this.split = recordsIn(shared.context.recovered.aside, SPLIT_TAG, splitField).at(-1);
-    this.isCopy = recordsIn(shared.context.recovered.aside, COPY_TAG, flag).at(-1) ?? false;
+  constructor(private readonly healthContext: Pick<HealthContext, 'context' | 'effects'>) {
+    this.attempt = recordsIn(healthContext.context.recovered.aside, ATTEMPT_TAG, attemptField).at(-1) ?? IDLE;
+    this.repair = pendingRepairIn(healthContext.context.recovered.aside);
+    this.split = recordsIn(healthContext.context.recovered.aside, SPLIT_TAG, splitField).at(-1);
+    this.isCopy = recordsIn(healthContext.context.recovered.aside, COPY_TAG, flag).at(-1) ?? false;
   }
 
   get isWriting(): boolean {
@@ -94,7 +94,9 @@ export class HealthRecord {
   /** Records commands that this replica has executed although the log cancels them. */
   writeDiverged({ slot, commands }: SkippedCommands): void {
     this.#pendingWrites++;
-    this.shared.effects.persist(recordOf(DIVERGED_TAG, skippedCommandsField, { slot, commands }), { kind: Kind.healthRecordDurable });
+    this.healthContext.effects.persist(recordOf(DIVERGED_TAG, skippedCommandsField, { slot, commands }), {
+      kind: Kind.healthRecordDurable,
+    });
   }
 
   /** Called when a write is durable. */
@@ -104,6 +106,6 @@ export class HealthRecord {
 
   #write(record: Uint8Array): void {
     this.#pendingWrites++;
-    this.shared.effects.setAside(record, { kind: Kind.healthRecordDurable });
+    this.healthContext.effects.setAside(record, { kind: Kind.healthRecordDurable });
   }
 }

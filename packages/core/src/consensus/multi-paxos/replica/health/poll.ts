@@ -4,17 +4,17 @@ import type { HealthContext } from './health-context.js';
 export class Poll<Answer> extends Map<string, Answer> {
   readonly #since: number;
 
-  constructor(protected readonly shared: HealthContext) {
+  constructor(protected readonly healthContext: HealthContext) {
     super();
-    this.#since = shared.context.now();
+    this.#since = healthContext.context.now();
   }
 
   get ageMs(): number {
-    return this.shared.context.now() - this.#since;
+    return this.healthContext.context.now() - this.#since;
   }
 
   /** Returns the other learners that gave this answer. For undefined, these are the ones that have given none. */
   peersWith(answer: Answer | undefined): readonly string[] {
-    return this.shared.peers.filter((node) => this.get(node) === answer);
+    return this.healthContext.peers.filter((node) => this.get(node) === answer);
   }
 }

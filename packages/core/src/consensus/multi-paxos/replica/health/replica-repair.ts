@@ -1,7 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import { ApplyError } from '../../../../replication/apply-errors.js';
 import { Kind } from '../../messages/kinds.js';
-import { isMajority } from '../../shared/majority.js';
+import { isMajority } from '../../shared/learner-majority.js';
 import { withoutDownNodes } from '../../shared/peer-liveness.js';
 import type { CatchUpClient } from '../catch-up/catch-up-client.js';
 import type { HealthContext } from './health-context.js';
@@ -26,7 +26,7 @@ export class ReplicaRepair {
   #progress = { fragments: 0, at: 0 };
 
   constructor(
-    private readonly shared: HealthContext,
+    private readonly healthContext: HealthContext,
     private readonly catchUp: Pick<CatchUpClient, 'isFetching' | 'fetchSnapshotFrom' | 'fetchedFragments' | 'abandonSnapshot'>,
     private readonly saver: Pick<StateSaver, 'prepare' | 'failure'>,
     private readonly host: { abandoned(): void },
@@ -34,7 +34,7 @@ export class ReplicaRepair {
 
   /** Human-readable description of the active repair. */
   get status(): string | undefined {
-    const { health } = this.shared.replica;
+    const { health } = this.healthContext.replica;
     if (!health.needsSnapshot) return undefined;
     if (this.#damage !== undefined) return 'its state is damaged, and it is waiting for a majority of intact replicas';
     if (this.saver.failure !== undefined) return `its state has diverged, and it cannot save that state first: ${this.saver.failure}`;
@@ -44,7 +44,7 @@ export class ReplicaRepair {
 
   /** `isNew` is true if the state has just been found to be wrong. */
   start(isNew: boolean): void {
-    const { context, effects, replica } = this.shared;
+    const { context, effects, replica } = this.healthContext;
     const { cause, reason } = replica.health.current.status;
     if (context.tracing && isNew && cause === 'outvoted' && replica.repair === undefined && replica.health.needsSnapshot)
       effects.trace({ event: 'outvoted', reason });
@@ -58,14 +58,14 @@ export class ReplicaRepair {
    * majority of the replicas turns out to be intact, the node stops with `error`, because a minority's state must not replace theirs.
    */
   checkDamage(error?: unknown): boolean {
-    const { health, next, repair } = this.shared.replica;
+    const { health, next, repair } = this.healthContext.replica;
     if (health.needsSnapshot && !health.isTrusted) return true;
     const damage = repair?.damage();
-    if (damage === undefined || !isMajority(this.shared.peers.length, this.shared.membershipView)) return false;
+    if (damage === undefined || !isMajority(this.healthContext.peers.length, this.healthContext.membershipView)) return false;
     const reason = `the state of this node is damaged (${damage.message})`;
     health.report({ kind: 'suspected', cause: 'damaged', slot: next, reason });
     const stop = error ?? new ApplyError('STATE_NOT_KEPT', `the state of this node is damaged: ${damage.message}`, { cause: damage });
-    if (health.needsSnapshot) this.#damage = { error: stop, reason, poll: new Poll(this.shared) };
+    if (health.needsSnapshot) this.#damage = { error: stop, reason, poll: new Poll(this.healthContext) };
     return true;
   }
 
@@ -74,14 +74,14 @@ export class ReplicaRepair {
    * confirms that only this replica is damaged, and may supply the snapshot.
    */
   peerReached(next: number, { node, role }: Address): void {
-    const { health } = this.shared.replica;
+    const { health } = this.healthContext.replica;
     if (!health.needsSnapshot || role !== 'learner' || next < this.#minNext) return;
     if (this.#damage !== undefined) {
       const { poll, reason } = this.#damage;
       const donors = poll.set(node, 'intact').peersWith('intact');
-      if (!isMajority(donors.length, this.shared.membershipView)) return;
+      if (!isMajority(donors.length, this.healthContext.membershipView)) return;
       this.#damage = undefined;
-      health.report({ kind: 'confirmed', cause: 'damaged', slot: this.shared.replica.next, reason, donors });
+      health.report({ kind: 'confirmed', cause: 'damaged', slot: this.healthContext.replica.next, reason, donors });
     } else if (this.#donors.includes(node) && !this.catchUp.isFetching && this.saver.prepare()) this.catchUp.fetchSnapshotFrom(node, next);
   }
 
@@ -93,7 +93,7 @@ export class ReplicaRepair {
 
   /** Timer handler: asks the learners that could supply a snapshot how far they have executed. */
   poll(): void {
-    const { context, effects, replica } = this.shared;
+    const { context, effects, replica } = this.healthContext;
     if (!replica.health.needsSnapshot) return;
     if (this.catchUp.fetchedFragments !== this.#progress.fragments) this.noteProgress();
     if (replica.health.current.status.cause === 'tied' && context.now() - this.#progress.at >= DONOR_TIMEOUT_MS) return this.#abandon();
@@ -101,44 +101,46 @@ export class ReplicaRepair {
     if (damage !== undefined && damage.poll.ageMs >= CONFIRMATION_TIMEOUT_MS)
       return this.#failUnconfirmed(damage.poll.peersWith('intact'), damage.reason, damage.error);
     const donors = withoutDownNodes(context, this.#donors);
-    const targets = damage === undefined ? donors.slice(this.#round++ % donors.length).slice(0, 1) : this.shared.peers;
+    const targets = damage === undefined ? donors.slice(this.#round++ % donors.length).slice(0, 1) : this.healthContext.peers;
     if (!this.catchUp.isFetching && this.saver.prepare())
-      this.shared.sendToLearners({ kind: Kind.catchUpRequest, next: this.#minNext - 1 }, targets);
-    effects.startTimer('repair', this.shared.retryMs, { kind: Kind.repairRetryTimer });
+      this.healthContext.sendToLearners({ kind: Kind.catchUpRequest, next: this.#minNext - 1 }, targets);
+    effects.startTimer('repair', this.healthContext.retryMs, { kind: Kind.repairRetryTimer });
   }
 
   /** Ends the repair, after the snapshot from node `donor` has replaced the state. */
   installed(donor: string): void {
-    this.shared.replica.health.report({ kind: 'installed' });
-    this.shared.context.logger.warn(
-      `this node has replaced its state with that of ${donor} at slot ${this.shared.replica.next}, and serves again`,
+    this.healthContext.replica.health.report({ kind: 'installed' });
+    this.healthContext.context.logger.warn(
+      `this node has replaced its state with that of ${donor} at slot ${this.healthContext.replica.next}, and serves again`,
     );
   }
 
   /** Postpones the timeout of the operator's repair. */
   noteProgress(): void {
-    this.#progress = { fragments: this.catchUp.fetchedFragments, at: this.shared.context.now() };
+    this.#progress = { fragments: this.catchUp.fetchedFragments, at: this.healthContext.context.now() };
   }
 
   #abandon(): void {
-    this.shared.context.logger.warn(`this node has not copied the state of ${this.#donors.join(' or ')}, and serves from its own again`);
+    this.healthContext.context.logger.warn(
+      `this node has not copied the state of ${this.#donors.join(' or ')}, and serves from its own again`,
+    );
     this.catchUp.abandonSnapshot();
-    this.shared.replica.health.report({ kind: 'cleared', cause: 'tied' });
+    this.healthContext.replica.health.report({ kind: 'cleared', cause: 'tied' });
     this.host.abandoned();
   }
 
   #failUnconfirmed(intact: readonly string[], reason: string, error: unknown): void {
     const found = intact.length === 0 ? 'no other replica' : `only ${intact.join(' and ')}`;
-    this.shared.context.logger.error(
+    this.healthContext.context.logger.error(
       `this node cannot be repaired, because ${found} confirmed executing slot ${this.#minNext - 1}, which is not a majority. If other nodes are down, start them and then this one. If a majority fails at this slot, a restart does not help: keep the data of all nodes, and restore a backup`,
     );
-    this.shared.replica.health.report({ kind: 'fatal', cause: 'damaged', slot: this.shared.replica.next, reason, error });
+    this.healthContext.replica.health.report({ kind: 'fatal', cause: 'damaged', slot: this.healthContext.replica.next, reason, error });
   }
 
   /** The snapshot must cover all slots below this one. */
   get #minNext(): number {
-    const { source, record } = this.shared.replica.health.current;
-    return Math.max(1, (source ?? record)?.next ?? 0, this.shared.replica.next);
+    const { source, record } = this.healthContext.replica.health.current;
+    return Math.max(1, (source ?? record)?.next ?? 0, this.healthContext.replica.next);
   }
 
   /**
@@ -146,10 +148,10 @@ export class ReplicaRepair {
    * learner. Former members stay candidates, because all current ones may be under repair.
    */
   get #donors(): readonly string[] {
-    const { source, status } = this.shared.replica.health.current;
+    const { source, status } = this.healthContext.replica.health.current;
     const donors = source?.donors ?? [];
     if (status.cause === 'tied') return donors;
-    const remaining = this.shared.peers.filter((node) => donors.includes(node));
-    return remaining.length > 0 ? remaining : [...donors, ...this.shared.peers];
+    const remaining = this.healthContext.peers.filter((node) => donors.includes(node));
+    return remaining.length > 0 ? remaining : [...donors, ...this.healthContext.peers];
   }
 }

@@ -25,7 +25,7 @@ interface SchedulerDependencies {
   readonly saver: StateSaver;
   readonly snapshots: SnapshotWriter;
   readonly finalSnapshot: ShutdownSnapshot;
-  readonly demand: ReplicaRetentionPolicy;
+  readonly retention: ReplicaRetentionPolicy;
   readonly supervisor: HealthSupervisor;
   /** Holds the entries whose execution is deferred. */
   readonly batcher: { flush(): void; markAwaited(): void };
@@ -72,9 +72,9 @@ export class CheckpointScheduler {
 
   /** The leader needs the snapshot to truncate the log of the former acceptors, and so to finish a membership change. */
   onReconfigurationSnapshotRequest({ below }: ReconfigurationSnapshotRequest, leader: Address): void {
-    const { batcher, demand, snapshots, reports } = this.learner;
+    const { batcher, retention, snapshots, reports } = this.learner;
     batcher.flush();
-    demand.assumeMember();
+    retention.assumeMember();
     snapshots.request(below);
     this.writeIfDue();
     reports.replyToFormerLeader(leader, snapshots.next);

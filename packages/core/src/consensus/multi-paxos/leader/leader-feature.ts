@@ -8,11 +8,11 @@ import type { Placement } from '../shared/role-placement.js';
 import type { LogTruncationPolicy } from './log-truncation-policy.js';
 
 /*
- * The plug-in interface between an active leader and its features. The leader knows no specific feature: it calls the hooks below on its
- * parts, in the order in which `roles/leader-components.ts` lists them. Messages to a feature are routed directly to its part.
+ * The interface between an active leader and its features. The leader knows no specific feature: it calls the hooks below on its
+ * features, in the order in which `roles/leader-components.ts` lists them. Messages to a feature are routed directly to it.
  */
 
-/** What an active leader provides to its plug-in components (`LeaderPart`), such as disk backpressure. */
+/** What an active leader provides to its features (`LeaderFeature`), such as disk backpressure. */
 export interface LeaderContext {
   readonly context: ActorContext;
   readonly effects: Effects<MultiPaxosMessage>;
@@ -28,21 +28,21 @@ export interface LeaderContext {
 }
 
 /**
- * A plug-in component of an active leader, such as disk backpressure. A new instance is created for each ballot, so no state needs
- * resetting. All hooks are optional, because some components only handle messages.
+ * A feature of an active leader, such as disk backpressure. A new instance is created for each ballot, so no state needs
+ * resetting. All hooks are optional, because some features only handle messages.
  */
-export type LeaderPart = object & {
+export type LeaderFeature = object & {
   /**
-   * Returns true if this component lets the leader accept the request now. Otherwise the proposer gets a `busy` reply, and retries shortly.
+   * Returns true if this feature lets the leader accept the request now. Otherwise the proposer gets a `busy` reply, and retries shortly.
    */
   acceptsRequest?(request: Request): boolean;
   /** Called before each heartbeat is sent. `alive` holds the acceptors that responded recently. */
   onHeartbeat?(alive: ReadonlySet<string>): void;
   /**
-   * True if the component has work to do on each heartbeat, which keeps the leader from stopping its heartbeats while the group is idle.
+   * True if the feature has work to do on each heartbeat, which keeps the leader from stopping its heartbeats while the group is idle.
    */
   readonly isBusy?: boolean;
 };
 
-/** The constructor of a `LeaderPart`. */
-export type LeaderPartClass<Part extends LeaderPart = LeaderPart> = new (leader: LeaderContext) => Part;
+/** The constructor of a `LeaderFeature`. */
+export type LeaderFeatureClass<Feature extends LeaderFeature = LeaderFeature> = new (leader: LeaderContext) => Feature;

@@ -101,4 +101,4 @@ const mutants: readonly Omit<Mutant, 'protocol'>[] = [
 ];
 
 /** Bugs in the histories, callbacks and tasks of durable actors. */
-export const roomMutants: readonly Mutant[] = mutants.map((mutant) => ({ ...mutant, protocol: 'durable-actors-rooms' }));
+export const actorHistoryAndTaskMutants: readonly Mutant[] = mutants.map((mutant) => ({ ...mutant, protocol: 'durable-actors-rooms' }));

@@ -1,7 +1,6 @@
-import { Observable } from 'rxjs';
-import type { Actor, ActorContext } from './actor.js';
+import type { ActorContext } from './actor.js';
 import type { Address } from './address.js';
-import { type Effect, Effects } from './effect.js';
+import type { Effects } from './effect.js';
 import type { Message } from './envelope.js';
 
 /**
@@ -15,7 +14,7 @@ export type Role<In extends Message> = {
   start?(): void;
 };
 
-type Handler = (message: Message, from: Address) => void;
+export type Handler = (message: Message, from: Address) => void;
 type Methods = Record<string, Handler>;
 
 /**
@@ -106,35 +105,3 @@ const ownMethod = (name: string): Handler =>
 
 /** Creates a role, the object with one handler method per message kind, from its context and the `Effects` through which it acts. */
 export type RoleFactory<In extends Message, Out extends Message = Message> = (context: ActorContext, effects: Effects<Out>) => Role<In>;
-
-/**
- * Turns a role, an object with one handler method per message kind, into an actor. An error that a handler throws becomes the error of the
- * effect stream immediately, so that the node halts before another message is handled. RxJS would otherwise swallow it and rethrow it later
- * from a timer.
- */
-export const react =
-  <In extends Message, Out extends Message = Message>(create: RoleFactory<In, Out>): Actor<In, Out> =>
-  (mailbox$, context) =>
-    new Observable((subscriber) => {
-      const role = create(context, new Effects<Out>((effect) => subscriber.next(effect as Effect<Out>)));
-      /** If a role's method returned a promise, routes its rejection to the actor's error stream, so that it does not end the process. */
-      const watch = (result: unknown): void => {
-        if (result !== undefined && result instanceof Promise) result.catch((error) => subscriber.error(error));
-      };
-      watch(role.start?.());
-      const handlers = role as Record<string, Handler>;
-      return mailbox$.subscribe({
-        next({ message, from }) {
-          try {
-            watch((handlers[message.kind] as Handler)(message, from));
-          } catch (error) {
-            const isHandled = typeof handlers[message.kind] === 'function';
-            subscriber.error(
-              isHandled ? error : new Error(`the role ${context.self.role} has no method ${message.kind} to handle that message`),
-            );
-          }
-        },
-        error: (error) => subscriber.error(error),
-        complete: () => subscriber.complete(),
-      });
-    });
