@@ -2,8 +2,16 @@ import { blocksOf } from '../blocks.js';
 import type { Program } from '../program.js';
 import { withoutRunNode } from '../snippets.js';
 
+const [commandOutput, acceptorOutput] = blocksOf('docs/guide/actors.md')
+  .filter(({ language }) => language === '')
+  .map(({ code }) => code.trim().split('\n'));
+
 export const CONCEPTS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  'docs/guide/actors.md': [withoutRunNode(blocksOf('docs/guide/actors.md')[1]?.code.trim().split('\n'))],
+  'docs/guide/actors.md': [
+    withoutRunNode(commandOutput),
+    { excerptOf: 'packages/core/src/actor/react.ts' },
+    { before: 'export const observed: string[] = [];', replace: { 'console.log(': 'observed.push(' }, expected: acceptorOutput },
+  ],
   'docs/design/architecture.md': [
     {
       before: `import type { Address, Envelope, Message, Notice, TraceEvent } from '@synod/core';

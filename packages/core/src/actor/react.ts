@@ -7,14 +7,14 @@ import type { Handler, RoleFactory } from './role.js';
 /**
  * Turns a role, an object with one handler method per message kind, into an actor. An error that a handler throws becomes the error of the
  * effect stream immediately, so that the node halts before another message is handled. RxJS would otherwise swallow it and rethrow it later
- * from a timer.
+ * from a timer. `docs/guide/actors.md` quotes this function.
  */
 export const react =
   <In extends Message, Out extends Message = Message>(create: RoleFactory<In, Out>): Actor<In, Out> =>
   (mailbox$, context) =>
     new Observable((subscriber) => {
       const role = create(context, new Effects<Out>((effect) => subscriber.next(effect as Effect<Out>)));
-      /** If a role's method returned a promise, routes its rejection to the actor's error stream, so that it does not end the process. */
+      // If a method returns a promise, its rejection fails the actor instead of the process.
       const watch = (result: unknown): void => {
         if (result !== undefined && result instanceof Promise) result.catch((error) => subscriber.error(error));
       };
