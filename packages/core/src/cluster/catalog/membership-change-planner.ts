@@ -15,7 +15,7 @@ export interface Step {
    * not yet reported whether it runs the group; or the group may never form.
    */
   readonly isTentative: boolean;
-  /** True if the group cannot form without a node that was removed, but may hold data, because it may have formed earlier. */
+  /** True if the group needs a removed node to form (see `StrandedGroup`), but may have formed earlier, and may then hold data. */
   readonly isStranded: boolean;
 }
 

@@ -8,7 +8,7 @@ import { COMMAND_OVERHEAD_BYTES, CommandQueue } from './command-queue.js';
 import type { Batch, InFlightBatches } from './in-flight-batches.js';
 import type { OverloadDetector } from './overload-detector.js';
 
-/** A burst is split only if it exceeds the leader's limit for slow commands by this factor. */
+/** While commands are slow, the leader limits a batch's size. A burst of calls is split only if it exceeds that by this factor. */
 const MAX_UNSPLIT_FACTOR = 3;
 /** Max difference in ms between the deadlines in a batch that may have to wait, because the earliest one applies to all its commands. */
 const MAX_DEADLINE_SPREAD_MS = 250;
