@@ -1,4 +1,4 @@
-import { colocated, group, type MultiPaxosSettings, multiPaxos, stateMachine } from '@synod/core';
+import { colocated, group, type MultiPaxosSettings, multiPaxos, stateMachine, topology } from '@synod/core';
 import {
   allFaults,
   type ListClient,
@@ -89,6 +89,22 @@ test('under Fast Paxos, members that reach only the leader send it their command
   const steady = operations.filter(({ id, invokedAt }) => id.startsWith('call') && invokedAt > onsetMs + 2500);
   expect(steady.length).toBeGreaterThan(100);
   expect(steady.filter(({ invokedAt, answeredAt = Number.POSITIVE_INFINITY }) => answeredAt - invokedAt > 250)).toEqual([]);
+});
+
+test('a caller that reaches the leader only through a witness need not be served, even if it leads later', () => {
+  const { verdict, liveness } = simulate({
+    ...optionsOf({ scenario: { condition: 'chain', background: 'random resets', reportsDisconnects: true } }),
+    ...{ topology: topology({ a: ['*'], b: ['*'], c: ['acceptor'] }), clientNodes: [] },
+  });
+  expect(liveness?.timeline.join()).toMatch(/chain \(leader b.* a leads/);
+  expect(verdict).toEqual({ verdict: 'passed' });
+});
+
+test('a node whose graceful stop outlasts the faults is restarted', () => {
+  const { verdict } = simulate(
+    optionsOf({ scenario: { condition: 'slow disk', conditionMs: 1500, event: 'stop leader', callsPerSecond: 10 } }),
+  );
+  expect(verdict).toEqual({ verdict: 'passed' });
 });
 
 test('the safety checks stay on', () => {

@@ -76,14 +76,15 @@ export class FaultInjector {
     if (this.scenario.reportsDisconnects) this.#afterHalfRoundTrip(() => this.world.network.reportDisconnected(node));
   }
 
-  /** Stops a node as a deployment does, which lets it transfer its leadership first. */
+  /** Stops a node as a deployment does, which lets it transfer its leadership first. Its grace period ends with the faults. */
   stop(node: string): void {
     const running = this.world.host(node).node as { stopGracefully$(): Observable<never> } | undefined;
-    const exit = (): void =>
-      void this.world.scheduler.schedule(() => {
-        if (this.world.host(node).node === (running as unknown)) this.crash(node);
-      });
+    const kill = (): void => {
+      if (this.world.host(node).node === (running as unknown)) this.crash(node);
+    };
+    const exit = (): void => void this.world.scheduler.schedule(kill);
     running?.stopGracefully$().subscribe({ complete: exit, error: exit });
+    if (running !== undefined) this.onEnd(kill);
   }
 
   restart(node: string): void {

@@ -117,7 +117,9 @@ export class LivenessHistory<Client> {
       const delay = delayOf(roundTripMs * random.pick([0.02, 0.3, 0.6, 1]));
       world.network.degradeLinks(linksBetween(from, [to]), (base) => ({ ...base, delay }));
     }
-    for (const { disk } of world.hosts.values()) disk.latency = { ...disk.latency, sync: between(0.8 * syncMs, syncMs) };
+    // Like the delay of the network, the sync time returns to normal with the end of the faults.
+    for (const { disk } of world.hosts.values())
+      this.#faults.onEnd(disk.slow((latency) => ({ ...latency, sync: between(0.8 * syncMs, syncMs) })));
   }
 
   /** A host takes a lease for its first run of each actor method, also of a synchronous one. These unchecked calls precede the faults. */
@@ -226,7 +228,8 @@ export class LivenessHistory<Client> {
     yield fixedMs ?? this.#bounds(maxAddedMs, transferMs + catchUpMs + this.#leaseMs, hasFaults).transitionMs + steadyMs;
     const { leader, elections } = this.#faults;
     const leaders = [oldLeader ?? '', ...elections.filter(({ atMs }) => atMs >= startMs).map(({ node }) => node)];
-    const served = this.#callers.filter((caller) => connectivity.mustServe(caller, leader));
+    // A caller behind a witness reaches only some of the possible leaders.
+    const served = this.#callers.filter((caller) => [...leaders, leader].every((node) => connectivity.mustServe(caller, node)));
     const lostHolder = crashed !== undefined || [...(this.#periods.at(-1)?.bounds.keys() ?? [])].some((node) => !served.includes(node));
     // A slow link counts for the calls that have to cross it.
     const needsSlowLink = this.options.hosted || this.#isQuorumBehindSlowLink(leaders);
