@@ -16,6 +16,7 @@ export class LastSeen {
     if (this.#lastSeenAt.has(node)) this.#lastSeenAt.set(node, now);
   }
 
+  /** @internal */
   hasRepliedSince(node: string, time: number): boolean {
     return (this.#lastSeenAt.get(node) ?? Number.NEGATIVE_INFINITY) >= time;
   }
