@@ -93,7 +93,7 @@ const NAVIGATION = {
     pages: pagesOf(
       'docs/releases',
       'README',
-      ...['0.11', '0.10', '0.9', '0.8', '0.7'].map((release) => `upgrade-from-${release}`),
+      ...['0.12', '0.11', '0.10', '0.9', '0.8', '0.7'].map((release) => `upgrade-from-${release}`),
       'deprecated',
     ),
   },
