@@ -1,8 +1,10 @@
 import { type Changes, colocated, decorate, group, type MemoryStorage, multiPaxos, StoppedError, state, topology } from '@synod/core';
-import { filter, firstValueFrom } from 'rxjs';
+import type { Message } from '@synod/core/consensus';
+import { filter, firstValueFrom, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { bootstrapSetField, encodeField } from '../../../packages/core/src/cluster/identity/founding-nodes.js';
 import { IDENTITY_KEY } from '../../../packages/core/src/cluster/identity/stored-identity.js';
+import { Kind } from '../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
 import { follow } from '../../support/follow.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
@@ -90,6 +92,27 @@ describe('changes', () => {
       expect(results).toEqual([1, 2, 3]);
     }
     expect(reads[0]?.positions).toEqual(reads[1]?.positions);
+  });
+
+  test('continue at a node that cannot reach the successor of a leader that was about to become idle', async () => {
+    let isInvited = false;
+    const observer = decorate('leader', (actor) => (mailbox$, context) => {
+      const isInvitation = (message: Message) => message.kind === Kind.leaderHeartbeat && 'rests' in message && message.rests === true;
+      return actor(mailbox$.pipe(tap(({ message }) => (isInvited ||= isInvitation(message)))), context);
+    });
+    const handle = texts();
+    const cluster = new VirtualCluster({ parts: [handle, observer] }).startAll();
+    const leader = cluster.leader();
+    const [successor, cutOff] = cluster.running.filter((node) => node !== leader) as [string, string];
+    cluster.network.partition([successor], [cutOff]);
+    const read = reading(cluster.node(cutOff).of(handle).changes());
+    await submit(cluster, handle, leader, ['x']);
+    isInvited = false;
+    cluster.runUntil(() => isInvited);
+    await cluster.settle(cluster.node(leader).transferLeadership({ to: successor }));
+    await submit(cluster, handle, successor, ['y']);
+    await advance(cluster, 2000);
+    expect(read.commands).toEqual(['x', 'y']);
   });
 
   test('include only commands that took effect', async () => {
