@@ -12,6 +12,7 @@ const RENEW_INTERVAL_MS = 3 * TICK_MS;
 const BYPASS_TICKS = 6;
 /** The time for which a host may write without seeing that in its replica, or read without a result, before it takes no more work. */
 const STALL_TICKS = 10;
+export const STALL_TIMEOUT_MS = STALL_TICKS * TICK_MS;
 /**
  * The fraction of its lease for which a host keeps renewing without any result. If it can send but not receive, further renewals would only
  * keep its actors from the other hosts.

@@ -12,11 +12,12 @@ export class LeaderContactMonitor {
 
   constructor(private readonly context: RuntimeContext) {}
 
-  tick(): void {
+  /** Returns true if this host is cut off. */
+  tick(): boolean {
     const { directory, replica, obstacle } = this.context;
     const { appliedCommands } = replica.tables;
     const lacksLeader = (directory.isAvoided || directory.hasDownPeer) && obstacle?.() !== undefined;
     this.#commandsAtLoss = lacksLeader ? (this.#commandsAtLoss ?? appliedCommands) : undefined;
-    directory.avoidSelf(appliedCommands > (this.#commandsAtLoss ?? appliedCommands));
+    return appliedCommands > (this.#commandsAtLoss ?? appliedCommands);
   }
 }
