@@ -105,3 +105,20 @@ test('the description names the worst call of each caller, kind and bound', () =
     'write on a, steady after onset: call-8000 at 8000 ms had a gap of 900 ms; the bound is 500 ms (calls in breach: 2, failed: 0)',
   ]);
 });
+
+test('a lease extends the bound of a call for its key, but only while a lost node holds it', () => {
+  const lease = { key: 'k3', holder: 'c', leaseMs: 4000, startMs: 2500, endMs: 6500 };
+  const checkWith = (changes: Partial<typeof lease>, ms = 2500) =>
+    check([call(4000, ms, { key: 'k3' })], { leases: [{ ...lease, ...changes }] });
+  expect(checkWith({})).toEqual([]);
+  expect(checkWith({}, 4501)).toEqual([[4501, 4500]]);
+  for (const changes of [{ key: 'k4' }, { holder: 'b' }, { endMs: 3999 }, { startMs: 6501, endMs: 9000 }])
+    expect(checkWith(changes)).toEqual([[2500, 500]]);
+});
+
+test('a node that restarts has lost only the leases of its earlier process', () => {
+  const periods = [ONSET, { ...EVENT, crashed: 'b' }];
+  const checkFrom = (startMs: number) =>
+    check([call(21_000, 2500, { key: 'k3' })], { periods, leases: [{ key: 'k3', holder: 'b', leaseMs: 4000, startMs, endMs: 23_400 }] });
+  expect([checkFrom(19_400), checkFrom(20_900)]).toEqual([[], [[2500, 2000]]]);
+});

@@ -1,13 +1,17 @@
 import { Coordinator, type Held, LockClient, lockTable, type QueueCommand, type QueueResult } from '@synod/coordination';
 import { group, type MultiPaxosSettings, type ReplicatedClient, silentLogger, type Topology, topology } from '@synod/core';
+import { STATE_MACHINE } from '@synod/core/consensus';
 import { boundedQueues, type ListClient, listWorkload, type Model, type NodeParts, type Subject } from '@synod/core/simulation';
 import { type ActorClass, DurableActor, type DurableActorsClient, durableActors } from '@synod/durable-actors';
 import { logStorage } from '@synod/storage-file/log';
+import { ContainerModule } from 'inversify';
 import { map, Observable, timer } from 'rxjs';
+import type { ActorStore } from '../../../../packages/durable-actors/dist/store/actor-store.js';
 import { nodesOf } from '../protocols.js';
 import { fastListOn } from '../subjects/fast-lists.js';
 import { listOn } from '../subjects/lists.js';
 import { FAST_PAXOS, type LogKit, MULTI_PAXOS } from '../subjects/log-kits.js';
+import { ClaimRecorder } from './claim-recorder.js';
 import type { Deployment } from './deployment.js';
 
 const CLIENT_NODES = ['web1', 'web2'];
@@ -77,18 +81,33 @@ const counters: Model<number> = {
   partition: ({ key }) => key,
 };
 
-const actors = (cluster: Cluster, claims: boolean): Omit<Subject<DurableActorsClient<{ Counter: ActorClass<Counter> }>>, 'storage'> => ({
-  ...common(cluster),
-  // `simulate` accepts the whole part, although `Subject` declares only groups.
-  group: (life) => durableActors({ actors: { Counter: counterClassOn(life) }, protocol: cluster.kit.protocol(cluster.settings) }) as never,
-  workload: {
-    next: (random, id) => ({ op: claims ? 'addLater' : random.pick(['add', 'add', 'total']), key: keyOf(id) }),
-    ask: (client, { op, key = '' }, deadline) => client.Counter.call$(key, op as 'add', [], { deadline }),
-    probe: (id) => ({ op: 'add', key: id }),
-  },
-  model: counters as Model<unknown>,
-  liveness: { hosted: true, ...(claims && { leaseMs: ACTOR_LEASE_MS, scenario: { callsPerSecond: EXCLUSIVE_CALLS_PER_SECOND } }) },
-});
+const actors = (cluster: Cluster, claims: boolean): Omit<Subject<DurableActorsClient<{ Counter: ActorClass<Counter> }>>, 'storage'> => {
+  const recorder = new ClaimRecorder();
+  const partOn = (life: NodeParts) => {
+    const observer = new ContainerModule(({ onActivation }) =>
+      onActivation(STATE_MACHINE, (_context, machine) => {
+        recorder.observeReplica(machine as ActorStore);
+        return machine;
+      }),
+    );
+    return durableActors({ actors: { Counter: counterClassOn(life) }, protocol: cluster.kit.protocol(cluster.settings) }, observer);
+  };
+  return {
+    ...common(cluster),
+    // `simulate` accepts the whole part, although `Subject` declares only groups.
+    group: (life) => partOn(life) as never,
+    workload: {
+      next: (random, id) => ({ op: claims ? 'addLater' : random.pick(['add', 'add', 'total']), key: keyOf(id) }),
+      ask: (client, { op, key = '' }, deadline) => client.Counter.call$(key, op as 'add', [], { deadline }),
+      probe: (id) => ({ op: 'add', key: id }),
+    },
+    operate: (world) => void (recorder.world = world),
+    model: counters as Model<unknown>,
+    liveness: claims
+      ? { hosted: true, leaseMs: ACTOR_LEASE_MS, scenario: { callsPerSecond: EXCLUSIVE_CALLS_PER_SECOND } }
+      : { hosted: true, leases: recorder.leases },
+  };
+};
 
 type LockGroupClient = ReplicatedClient<QueueCommand, QueueResult, string, Held | null>;
 

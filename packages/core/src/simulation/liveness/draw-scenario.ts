@@ -4,7 +4,7 @@ import { BACKGROUNDS, CONDITIONS } from './conditions.js';
 import { EVENTS } from './events.js';
 import type { BackgroundName, ConditionName, EventName, Liveness, LivenessScenario } from './liveness-types.js';
 
-const OPTION_NAMES: readonly (keyof Liveness)[] = ['electionMs', 'leaseMs', 'hosted', 'largeCommand', 'scenario'];
+const OPTION_NAMES: readonly (keyof Liveness)[] = ['electionMs', 'leaseMs', 'leases', 'hosted', 'largeCommand', 'scenario'];
 const MB = 1_000_000;
 const LAGS = [
   { bytes: 0, mbitPerSecond: 1000 },
@@ -54,13 +54,14 @@ const checkFields = (given: object, allowed: readonly string[], prefix: string):
       throw new ConfigurationError('BAD_OPTION', `liveness: there is no field ${prefix}${name}. Use ${allowed.join(', ')}`);
 };
 
-const checkOptions = ({ electionMs = 1, leaseMs = 0, largeCommand }: Liveness, scenario: LivenessScenario): void => {
+const checkOptions = ({ electionMs = 1, leaseMs = 0, leases = [], largeCommand }: Liveness, scenario: LivenessScenario): void => {
   const reject = (name: string, value: unknown, remedy: string): never => {
     throw new ConfigurationError(
       'BAD_OPTION',
       `liveness: ${name} is ${typeof value === 'string' ? `"${value}"` : String(value)}. ${remedy}`,
     );
   };
+  if (!Array.isArray(leases)) reject('leases', leases, 'Use an array');
   if (largeCommand !== undefined && typeof largeCommand !== 'function') reject('largeCommand', largeCommand, 'Use a function');
   const { condition, background, event, victim, conditionMs, roundTripMs, syncMs, slowSyncMs, lossPerMille, callsPerSecond, lag } =
     scenario;

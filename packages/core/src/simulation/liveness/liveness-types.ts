@@ -6,12 +6,24 @@ export interface Liveness {
   readonly electionMs?: number;
   /** The lease for which a call may wait after its holder is lost. Default: 0. */
   readonly leaseMs?: number;
+  /** The leases that the workload appends as it observes them, instead of `leaseMs`. Each extends only the bounds of calls for its key. */
+  readonly leases?: readonly ObservedLease[];
   /** True if a call may run on any member, as that of a durable actor does, and not only on the leader. */
   readonly hosted?: boolean;
   /** Returns a command of about `bytes` bytes. Without it, a lagging node misses only the workload's ordinary commands. */
   readonly largeCommand?: (id: string, bytes: number) => Invocation;
   /** Replaces values that the seed would draw. */
   readonly scenario?: Partial<LivenessScenario>;
+}
+
+/** A time for which a node held a key under a lease of `leaseMs`. */
+export interface ObservedLease {
+  readonly key: string;
+  readonly holder: string;
+  readonly leaseMs: number;
+  readonly startMs: number;
+  /** Infinity while the key is held. */
+  readonly endMs: number;
 }
 
 /** The faults and the load of one liveness history. */

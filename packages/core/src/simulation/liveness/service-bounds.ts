@@ -1,5 +1,5 @@
 import type { Operation } from '../../consensus/simulation-observer-types.js';
-import type { Exclusion } from './liveness-types.js';
+import type { Exclusion, ObservedLease } from './liveness-types.js';
 
 /** The longest gaps that one caller may see. */
 export interface Bounds {
@@ -51,6 +51,7 @@ export interface ServiceRecord {
   readonly calls: readonly Operation[];
   readonly periods: readonly Period[];
   readonly losses: readonly Loss[];
+  readonly leases?: readonly ObservedLease[] | undefined;
   readonly deadlineMs: number;
   /** Calls that start after this time are not checked. They only end the gaps of earlier calls. */
   readonly lastStartMs: number;
@@ -106,8 +107,8 @@ const gapsOf = ({ calls, endMs }: ServiceRecord): readonly { readonly call: Oper
  * change after the bound has expired does not count.
  */
 const boundUntil = (
-  { periods, losses }: ServiceRecord,
-  { node, invokedAt }: Operation,
+  { periods, losses, leases = [] }: ServiceRecord,
+  { node, key, invokedAt }: Operation,
   isInFirstGap: boolean,
   endMs: number,
   stopsAtExpiry: boolean,
@@ -115,6 +116,7 @@ const boundUntil = (
   let lossesMs = 0;
   for (const { startMs, endMs: lossEndMs, allowanceMs, caller = node } of losses)
     if (caller === node && startMs <= endMs && lossEndMs >= invokedAt) lossesMs += allowanceMs;
+  const met = leases.filter((lease) => lease.key === key && lease.startMs <= endMs && lease.endMs >= invokedAt);
   const first = periods.findLastIndex(({ startMs }) => startMs <= invokedAt);
   let found: ReturnType<typeof boundUntil>;
   for (const period of first < 0 ? [] : periods.slice(first)) {
@@ -122,11 +124,16 @@ const boundUntil = (
     const bounds = period.bounds.get(node);
     if (bounds === undefined || (found !== undefined && period.crashed === node)) return undefined;
     const isTransition = isInFirstGap || invokedAt < period.startMs + bounds.transitionMs;
-    const boundMs = Math.max(found?.boundMs ?? 0, (isTransition ? bounds.transitionMs : bounds.steadyMs) + lossesMs);
+    const leaseMs = Math.max(0, ...met.filter((lease) => isHolderLost(lease, period)).map((lease) => lease.leaseMs));
+    const boundMs = Math.max(found?.boundMs ?? 0, (isTransition ? bounds.transitionMs : bounds.steadyMs) + lossesMs + leaseMs);
     found = { period, isTransition, boundMs };
   }
   return found;
 };
+
+/** A holder is lost if it cannot reach a quorum, or if its process has ended during the lease. */
+const isHolderLost = ({ holder, startMs, endMs }: ObservedLease, period: Period): boolean =>
+  endMs >= period.startMs && (!period.bounds.has(holder) || (period.crashed === holder && startMs <= period.startMs));
 
 /** Returns one line for each caller, kind and bound that has breaches, with the worst of them. */
 export const describeBreaches = (breaches: readonly Breach[]): readonly string[] => {
