@@ -46,6 +46,7 @@ const UNUSED_IN_LESSONS = {
   'log-salvage': ['LogSalvage'],
   supervisor: ['supervised'],
   'plugin-stack': ['withPluginRoles', 'pluginTimerName'],
+  'rolling-plugin': ['withRollingPlugin', 'withPlugin', 'withOwnTimers'],
   'injected-actor': ['withInjectedActor'],
   'injected-handlers': ['withInjectedHandlers'],
   'auto-join': ['AutoJoin', 'autoJoin', 'refuseAutoJoin'],

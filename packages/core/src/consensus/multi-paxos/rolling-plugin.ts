@@ -5,7 +5,9 @@ import { pluginTimerName } from './injection/plugin-stack.js';
 import type { PluginWire } from './injection/plugin-tokens.js';
 import type { LogProtocol } from './log-protocol-interface.js';
 import { Kind } from './messages/kinds.js';
+import { YIELDING_KINDS } from './messages/yielding-kinds.js';
 import { laterWire } from './messages.js';
+import { withYieldedKind } from './yield-kind.js';
 
 /**
  * Adds the messages of a rolling plug-in to `base`, and keeps the wire format of `base`. `overrides` are the plug-in's other options, on
@@ -19,15 +21,20 @@ export const withRollingPlugin = (base: LogProtocol, name: string, wire: Partial
     if (value !== undefined)
       refuse(`a rolling plug-in can only add messages and handlers, but this one sets ${option}. Remove that option, or remove rolling`);
   const plugins = { ...base.plugins };
+  let yielding = base;
   for (const role of Object.keys(wire) as (keyof typeof wire)[]) {
     if (!(role in laterWire)) refuse(`wire names the unknown role ${role}. Use one of ${Object.keys(laterWire).join(', ')}`);
     const added = Object.entries(wire[role] ?? {}).map(([kind, codec]) => ({ plugin: name, kind, codec }));
-    const reserved = ['start', ...Object.values(Kind), ...Object.keys({ ...base.wire[role], ...laterWire[role] })];
-    for (const { kind } of added)
-      if (reserved.includes(kind) || plugins[role]?.has(kind)) refuse(`${base.name} already uses the kind "${kind}". Rename your message`);
+    const reserved = ['start', ...Object.values(Kind), ...Object.keys(laterWire[role])];
+    for (const { kind } of added) {
+      const yields = YIELDING_KINDS.includes(kind);
+      if ((reserved.includes(kind) && !yields) || Object.hasOwn(base.wire[role], kind) || plugins[role]?.has(kind))
+        refuse(`${base.name} already uses the kind "${kind}". Rename your message`);
+      if (yields) yielding = withYieldedKind(yielding, kind);
+    }
     plugins[role] = new PluginCodec([...(plugins[role]?.messages ?? []), ...added]);
   }
-  return { ...base, name: `${base.name}+${name}`, wireName: base.wireName ?? base.name, plugins };
+  return { ...yielding, name: `${base.name}+${name}`, wireName: base.wireName ?? base.name, plugins };
 };
 
 /** Cache of `withPlugin`. Thousands of groups may have the same protocol and plug-ins, and then share their codecs. */

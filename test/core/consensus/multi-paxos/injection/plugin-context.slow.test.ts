@@ -201,6 +201,20 @@ test('a plug-in reads the built-in gauges of its role, until it writes the same 
   expect(status()?.pluginGauges).toEqual({ 'p/1': { leader: { twice: Number.NaN } } });
 });
 
+test.each(['overloaded', 'queueMs', 'readQueueMs', 'hasExecutionBacklog', 'hasGroupBacklog'])(
+  "a plug-in's gauge %s is not taken for that of overload, also on a client",
+  (name) => {
+    const { part, at } = probe('p/1');
+    const cluster = new VirtualCluster({ topology: colocated(['a']), parts: [group('counters', multiPaxos(), counter, part)] });
+    for (const id of cluster.startAll(['a', 'shop']).running) {
+      at('proposer', id).gauges[name] = 9_000;
+      const status = cluster.node(id).status().groups.counters;
+      expect(status?.[name]).not.toBe(9_000);
+      expect(status?.pluginGauges).toEqual({ 'p/1': { proposer: { [name]: 9_000 } } });
+    }
+  },
+);
+
 test('membersOf and runsPlugin refuse another context', () => {
   const { part, at } = probe('p/1');
   let ofDecorator: ActorContext;

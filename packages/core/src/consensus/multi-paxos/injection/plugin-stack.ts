@@ -6,6 +6,7 @@ import type { Envelope, Message } from '../../../actor/envelope.js';
 import { react } from '../../../actor/react.js';
 import { methodsOf, type RoleFactory } from '../../../actor/role.js';
 import { ConfigurationError } from '../../../errors.js';
+import { YIELDING_KINDS } from '../messages/yielding-kinds.js';
 import type { Placement } from '../shared/role-placement.js';
 import { checkedActor, inFrontOf, isAdmission, together } from './injected-actor.js';
 import { checkHandlers, injectedHandlers, refuseRole } from './injected-handlers.js';
@@ -52,7 +53,7 @@ const recordingKinds =
     const role = create(context, effects);
     for (const kind of methodsOf(role).keys()) {
       const owner = plugins.find((plugin) => plugin.kinds.includes(kind));
-      if (owner !== undefined)
+      if (owner !== undefined && !YIELDING_KINDS.includes(kind))
         throw new ConfigurationError(
           'BAD_OPTION',
           `${owner.plugin}: the ${context.self.role} already uses the kind "${kind}". Rename your message`,

@@ -49,6 +49,11 @@ const OPTIONAL_FIELDS: ReadonlySet<string> = new Set<keyof ProtocolStatus>([
   'lackedBy',
   'clientsRefusedBy',
   'isCopyingState',
+  'overloaded',
+  'queueMs',
+  'readQueueMs',
+  'hasExecutionBacklog',
+  'hasGroupBacklog',
 ]);
 
 /**
