@@ -10,6 +10,8 @@ interface BuiltInFields extends ReportedAcceptorGauges, ReportedLeaderGauges, Re
   digests: readonly Digest[];
   /** True if the callers of all nodes may be waiting for this node's replica to execute its backlog. */
   hasGroupBacklog: boolean;
+  /** While the group is unavailable: the `maxFrameBytes` of a member that has another one, and other settings for a group. */
+  'synod:peerFrameBytes': number;
   /** A `DurableActorsStatus`. */
   durableActors: object;
 }

@@ -8,6 +8,7 @@ import { groupByValue } from '../view/group-by-value.js';
 import { findDuplicates } from './duplicate-nodes.js';
 import { emptiedNodesIn, refusalsWithoutId } from './emptied-nodes.js';
 import type { Check, Finding } from './finding.js';
+import { frameSizeAdvice, peerFrameSizes } from './frame-sizes.js';
 import { hasOtherInitialNodes, NEW_NODE_ADVICE } from './initial-nodes.js';
 import { awaitsBootstrap, downListedLeadersOf, type LostQuorum, lostQuorumOf } from './lost-quorum.js';
 import { DO_NOT_DELETE_ADVICE, disksText } from './low-disk-space.js';
@@ -195,8 +196,10 @@ const cutOffNodes: Explainer = (outages, { nodes }) => {
     const cutOff = outage.nodes.filter((node) => !isExplained(node) && !lacksRule(node));
     if (cutOff.length === 0) return [];
     const names = formatList(cutOff);
+    const sizes = peerFrameSizes(outage);
+    const advice = cutOff.every((node) => sizes.has(node)) ? frameSizeAdvice(sizes) : cutOffAdvice(cutOff, nodes);
     const finding = {
-      ...findingOf({ ...outage, nodes: cutOff }, cutOffAdvice(cutOff, nodes)),
+      ...findingOf({ ...outage, nodes: cutOff }, advice),
       code: 'SERVES_NOBODY',
       short: 'unavailable',
     };

@@ -4,6 +4,7 @@ import { bytesText, formatList, groupsText, sentence, withCommands } from '../te
 import { diagnosisOf, type GroupView, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
 import type { Check, Finding } from './finding.js';
+import { frameSizeFinding, peerFrameSizes } from './frame-sizes.js';
 import { NEW_NODE_ADVICE } from './initial-nodes.js';
 import { lateLogTime, RESYNC_ADVICE } from './late-log-time.js';
 import { haveSeveralTransports } from './transport-mismatch.js';
@@ -98,8 +99,10 @@ const ADVICE: Readonly<Partial<Record<ConnectionDiagnosis['code'] | WarningKind,
 /**
  * Reports nodes that have recently rejected incoming network messages from any sender, as when cluster names, groups or protocols differ.
  */
-export const refusals: Check = ({ nodes }) =>
-  nodes.flatMap(({ name, status }): Finding[] =>
+export const refusals: Check = (view) => {
+  const sizes = peerFrameSizes(view);
+  if (sizes.size > 0) return [frameSizeFinding(sizes)];
+  return view.nodes.flatMap(({ name, status }): Finding[] =>
     status?.refusal === undefined
       ? []
       : [
@@ -113,6 +116,7 @@ export const refusals: Check = ({ nodes }) =>
           },
         ],
   );
+};
 
 /** True if one of the node's certificates has expired, according to the node's own clock. */
 export const hasExpiredCertificate = ({ status }: NodeView): boolean =>

@@ -7,6 +7,7 @@ import { speculativePaxos } from '@synod/speculative-paxos';
 import { ContainerModule } from 'inversify';
 import { describe, expect, test } from 'vitest';
 import { MemoryTransport } from '../../../../packages/core/src/transport/memory-transport.js';
+import { findingsIn } from '../../../support/findings.js';
 import { part } from '../../../support/part.js';
 import { type StartOptions, VirtualCluster, type VirtualClusterOptions } from '../../../support/virtual-cluster.js';
 
@@ -63,6 +64,12 @@ const setUp = (
   cluster.run(3_000);
   write('a');
   return { cluster, from, to, counters, start, reason, submit$, write, roll };
+};
+
+/** Returns the distinct advice of `synod why` that names a frame size. */
+const adviceOf = (cluster: VirtualCluster): string[] => {
+  const advice = findingsIn(cluster).map((finding) => finding.advice);
+  return [...new Set(advice)].filter((text) => /maxFrameBytes.*\d{6}/.test(text));
 };
 
 test('a transport with its own member `swap` runs, and can be swapped', () => {
@@ -259,16 +266,52 @@ describe('frame sizes', () => {
     expect(cluster.outcome(submit$('a', 'x'.repeat(900_000)))).toMatchObject({ code: 'TOO_LARGE' });
   });
 
-  test('a node that drops the part, and with it the old frame size, names the setting', () => {
-    const { cluster, roll, start, reason, write } = setUp(framesOf(MIB), framesOf(16 * MIB));
+  test.each([
+    ['the default of NATS', MIB, multiPaxos],
+    ['a custom size', 700_001, fastPaxos],
+  ])('a node or client that drops the part, and with it %s, names that size', (_, bytes, protocol) => {
+    const { cluster, roll, start, reason, write } = setUp(framesOf(bytes), framesOf(16 * MIB), [protocol(), counter]);
     for (const step of [1, 2, 3]) roll(step);
     cluster.log.length = 0;
     start('a', 4);
+    start('shop', 4, { isClient: true, join: ['new-b'] });
+    cluster.run(10_000);
+    const remedy = `maxFrameBytes: ${bytes} instead of ${16 * MIB}`;
+    for (const text of [reason('a'), reason('shop'), cluster.log.findLast((line) => line.includes('has been unavailable'))]) {
+      expect(text).toContain(remedy);
+      expect(text).not.toContain('SYNOD_PEERS');
+    }
+    expect(adviceOf(cluster)).toEqual([expect.stringContaining(`Restart a with maxFrameBytes: ${bytes} `)]);
+    write('b');
+    start('shop', 3, { isClient: true, join: ['new-b'] });
+    roll(3, ['a']);
+    expect(adviceOf(cluster)).toEqual([]);
+  });
+
+  test('without a quorum, both sizes are named, and that of a stopped node is forgotten', () => {
+    const { cluster, roll, start } = setUp(framesOf(MIB), framesOf(16 * MIB));
+    for (const step of [1, 2, 3]) roll(step);
+    start('a', 4);
+    cluster.crash('c').run(10_000);
+    expect(adviceOf(cluster)).toEqual([expect.stringContaining(`before its transport changed: ${MIB} or ${16 * MIB}.`)]);
+    cluster.crash('a').run(15_000);
+    expect(adviceOf(cluster)).toEqual([]);
+  });
+
+  test('an outage is not blamed on frame sizes that yield the same limits, nor other settings on equal sizes', () => {
+    const { cluster, to, roll, start, reason } = setUp(framesOf(4 * MIB), framesOf(16 * MIB));
+    for (const step of [1, 2, 3]) roll(step);
+    roll(4, ['a']);
+    // With its data lost, b responds but cannot vote.
+    cluster.crash('c').wipe('b');
+    start('b', 3);
     cluster.run(10_000);
     expect(reason('a')).toBeDefined();
-    write('b');
-    expect(cluster.log.join()).toContain('maxFrameBytes');
-    roll(3, ['a']);
+    expect(adviceOf(cluster)).toEqual([]);
+    cluster.crash('b');
+    start('c', 4, { parts: [to('c'), group('counters', multiPaxos({ resultBytes: 9_000 }), counter)] });
+    cluster.run(10_000);
+    expect(reason('a')).toContain('this node refuses frames');
   });
 
   test('step 1 refuses smaller frames only if a limit would change, and names the size that is enough', () => {

@@ -1,4 +1,4 @@
-import { ascii, list, message, since, structure, text, trailing, u32 } from '../../encoding/field-codecs.js';
+import { ascii, f64, list, message, since, structure, text, trailing, u32 } from '../../encoding/field-codecs.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 import type { StrandedGroups } from './catalog.js';
 
@@ -22,11 +22,20 @@ interface GroupCheck {
   readonly problem: string;
 }
 
+/** The settings of some requested groups on the sender, from which the receiver can recognize a difference in frame size. */
+export interface GroupSettings {
+  /** The frame size from which the sender derives the size limits of its groups. */
+  readonly frameBytes: number;
+  readonly groups: readonly { readonly group: string; readonly fingerprint: number }[];
+}
+
 /** The reply to `MissingGroupsRequest`: the requested groups that the sender does not run. */
 export interface MissingGroupsResponse {
   readonly kind: 'missingGroupsResponse';
   readonly groups: readonly string[];
   readonly checks?: readonly GroupCheck[] | undefined;
+  /** Requires `checks`, which precedes it on the wire. Releases up to 0.12 ignore it. */
+  readonly settings?: GroupSettings | undefined;
 }
 
 /** A node-local message that reports `groups` as unavailable, so that this node asks `nodes` whether they run these groups at all. */
@@ -42,9 +51,15 @@ export type MissingGroupsMessage = MissingGroupsRequest | MissingGroupsResponse 
 const groups = list(ascii, 1);
 const fingerprints = trailing(list(u32, 4));
 const checks = trailing(list(structure<GroupCheck>({ group: ascii, problem: text }), 5));
+const settings = trailing(
+  structure<GroupSettings>({
+    frameBytes: f64,
+    groups: list(structure<GroupSettings['groups'][number]>({ group: ascii, fingerprint: u32 }), 5),
+  }),
+);
 
 /** Codecs of the missing-groups messages. Older nodes that do not know these messages drop them. */
 export const missingGroupsWire: Readonly<Record<'missingGroupsRequest' | 'missingGroupsResponse', MessageCodec>> = {
   missingGroupsRequest: since(3, message<MissingGroupsRequest>('missingGroupsRequest', { groups, fingerprints })),
-  missingGroupsResponse: since(3, message<MissingGroupsResponse>('missingGroupsResponse', { groups, checks })),
+  missingGroupsResponse: since(3, message<MissingGroupsResponse>('missingGroupsResponse', { groups, checks, settings })),
 };

@@ -98,8 +98,9 @@ export const addCarriers = (
   const supportsPolls = (node: string): boolean => peers.get(node).supportsClusterId || peers.get(node).service !== undefined;
   // A response to a shared name would reach every client of that name, whatever its settings, and the traffic would grow quadratically.
   const mayPoll = (node: string): boolean => supportsPolls(node) && (transport.clientInstance?.usesOwnName(node) ?? true);
+  const frameBytes = transport.capabilities.frameBytesBeforeSwap ?? transport.capabilities.maxFrameBytes;
   // Like peer discovery, the polls are left out on a fixed network of known nodes, such as the simulator's.
   if (!isMemberOrJoining(identity) && (transport.reach !== undefined || identity.called !== undefined))
-    addServiceProbe(system, probe, groups, () => nodesToPoll(peers.directory, identity.topology).filter(mayPoll), peers);
-  else addMissingGroupsProbe(system, probe, groups, peers);
+    addServiceProbe(system, probe, groups, frameBytes, () => nodesToPoll(peers.directory, identity.topology).filter(mayPoll), peers);
+  else addMissingGroupsProbe(system, probe, groups, frameBytes, peers);
 };

@@ -1,3 +1,4 @@
+import { frameSizeText } from '../../cluster/peers/frame-size-mismatch.js';
 import type { NodeInternalGauges, StatusGauges } from '../../status/built-in-gauges.js';
 import type { ClosedGroupStatus, ProtocolStatus } from '../../status/closed-status.js';
 import type { BriefStatus } from '../../status/group-status.js';
@@ -28,6 +29,7 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
   const lackedBy = obstacle === undefined ? [] : nodesLacking(resolved, groupStatusInputs);
   // A node that is cut off would take the other replicas for silent.
   const clientsRefusedBy = obstacle === undefined ? groupStatusInputs.clientsRefusedBy(resolved.group.name) : [];
+  const mismatch = obstacle === undefined ? undefined : groupStatusInputs.peers.all('otherFrameSize')[0]?.[1];
   return Object.assign(status, {
     protocol: resolved.protocol.name,
     roles: Object.keys(gauges),
@@ -37,6 +39,7 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
       ({ isNew: true } satisfies ProtocolStatus)),
     ...(lackedBy.length > 0 && ({ lackedBy } satisfies ProtocolStatus)),
     ...(clientsRefusedBy.length > 0 && ({ clientsRefusedBy } satisfies ProtocolStatus)),
+    ...(mismatch && ({ 'synod:peerFrameBytes': mismatch.ofPeer } satisfies ProtocolStatus)),
   } satisfies ClosedGroupStatus);
 };
 
@@ -45,6 +48,11 @@ const nodesLacking = ({ group }: ResolvedGroup, { peers }: GroupStatusInputs): r
     .all('missingGroups')
     .flatMap(([node, groups]) => (groups.includes(group.name) ? node : []))
     .sort();
+
+const frameSizeProblem = ({ peers }: GroupStatusInputs): string | undefined => {
+  const [peer] = peers.all('otherFrameSize');
+  return peer && `node ${peer[0]} ${frameSizeText(peer[1])}`;
+};
 
 /**
  * True if the group has never served, because its acceptors have not finished their initial bootstrap. A founding acceptor knows this
@@ -78,7 +86,14 @@ export const briefStatusOf = (
     obstacle:
       stall ??
       stranded?.reason ??
-      unavailableReason(identity, reported, traffic, refusal, () => nodesLacking(resolved, inputs)) ??
+      unavailableReason(
+        identity,
+        reported,
+        traffic,
+        refusal,
+        () => nodesLacking(resolved, inputs),
+        () => frameSizeProblem(inputs),
+      ) ??
       clientObstacle(resolved, reported, inputs),
     ...(stranded &&
       ({

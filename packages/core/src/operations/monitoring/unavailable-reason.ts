@@ -14,6 +14,7 @@ export const unavailableReason = (
   connections: Connections,
   refusal: string | undefined,
   nodesLacking: () => readonly string[] = () => [],
+  frameSizeProblem: () => string | undefined = () => undefined,
 ): string | undefined => {
   if (leader !== undefined) return undefined;
   const { peers } = connections;
@@ -22,11 +23,13 @@ export const unavailableReason = (
   const isCutOff = !members.includes(self) && disconnected.length > 0 && !Object.values(peers).includes('connected');
   if (obstacle === undefined && !isCutOff) return undefined;
   const lackedBy = nodesLacking();
+  // Another frame size explains the refusal, whose own text can only list the possible causes.
+  const settingsProblem = frameSizeProblem() ?? (refusal && `this node refuses frames: ${refusal}`);
   return [
     ...(obstacle !== undefined ? [obstacle] : []),
     ...(disconnected.length > 0 ? [notConnectedReason(disconnected, connections, isCutOff)] : []),
     ...(lackedBy.length > 0 ? [`this group is missing from the program of ${lackedBy.join(', ')}`] : []),
-    ...(refusal !== undefined ? [`this node refuses frames: ${refusal}`] : []),
+    ...(settingsProblem !== undefined ? [settingsProblem] : []),
   ].join('; ');
 };
 
