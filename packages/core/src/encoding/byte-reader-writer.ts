@@ -1,18 +1,12 @@
+import { MAX_SLAB_MESSAGE_BYTES, Slab } from './slab.js';
+
 /** Thrown when bytes cannot be decoded. The frame or record that contains them is rejected. */
 export class MalformedError extends Error {
   override readonly name = 'MalformedError';
 }
 
-const SLAB_BYTES = 64 * 1024;
-/**
- * Max size in bytes of a message that is allocated from a shared slab, which is cheaper than its own allocation. A larger message gets its
- * own buffer, so that it keeps no other data alive.
- */
-const MAX_SLAB_MESSAGE_BYTES = 1024;
-/** Kept beside its view, because V8 does not inline the view's `buffer` getter. */
-let slabBuffer = new ArrayBuffer(SLAB_BYTES);
-let slab = new DataView(slabBuffer);
-let slabUsed = 0;
+/** The slab of short-lived messages. */
+const SHARED_SLAB = new Slab(64 * 1024);
 
 /** Binary encoder over a fixed-size buffer. A message is sized first and then written, so the buffer never grows or moves. */
 export class ByteWriter {
@@ -26,22 +20,20 @@ export class ByteWriter {
    * Allocates a buffer of `size` bytes. Set `longLived` if the bytes will be kept for long: they then get their own buffer, instead of
    * keeping a whole shared slab in memory.
    */
-  constructor(size: number, longLived = false) {
-    if (longLived || size > MAX_SLAB_MESSAGE_BYTES) {
+  constructor(size: number, longLived?: boolean);
+  /** @internal Allocates a small buffer from `slab`. */
+  constructor(size: number, slab: Slab | boolean);
+  constructor(size: number, source: Slab | boolean = false) {
+    if (source === true || size > MAX_SLAB_MESSAGE_BYTES) {
       this.bytes = new Uint8Array(size);
       this.#view = new DataView(this.bytes.buffer);
       this.#start = 0;
       return;
     }
-    if (slabUsed + size > SLAB_BYTES) {
-      slabBuffer = new ArrayBuffer(SLAB_BYTES);
-      slab = new DataView(slabBuffer);
-      slabUsed = 0;
-    }
-    this.bytes = new Uint8Array(slabBuffer, slabUsed, size);
-    this.#view = slab;
-    this.#start = slabUsed;
-    slabUsed += size;
+    const slab = source || SHARED_SLAB;
+    this.#start = slab.reserve(size);
+    this.#view = slab.view;
+    this.bytes = new Uint8Array(slab.buffer, this.#start, size);
   }
 
   get length(): number {
@@ -72,6 +64,12 @@ export class ByteWriter {
   /** Writes a u32 length, followed by the bytes. */
   blob(bytes: Uint8Array): void {
     this.u32(bytes.length);
+    this.bytes.set(bytes, this.#offset);
+    this.#offset += bytes.length;
+  }
+
+  /** @internal Writes bytes that are already encoded. */
+  raw(bytes: Uint8Array): void {
     this.bytes.set(bytes, this.#offset);
     this.#offset += bytes.length;
   }
@@ -150,6 +148,11 @@ export class ByteReader {
   ascii(): string {
     const length = this.u8();
     return asciiAt(this.bytes, this.#advance(length), length);
+  }
+
+  /** @internal */
+  skip(length: number): void {
+    this.#advance(length);
   }
 
   /** @internal Fills `target` with the next bytes. */

@@ -49,6 +49,11 @@ export class ChunkWriter extends ByteWriter {
     this.#add(bytes);
   }
 
+  /** @internal */
+  override raw(bytes: Uint8Array): void {
+    this.#reserve(bytes.length).raw(bytes);
+  }
+
   /** Returns the writer of the current chunk, after starting a new chunk if the current one has fewer than `bytes` bytes free. */
   #reserve(bytes: number): ByteWriter {
     if (this.#current.length + bytes > this.#current.bytes.length) {
