@@ -1,4 +1,4 @@
-import { concat, defer, from, type ObservableInput } from 'rxjs';
+import { concat, defer, EMPTY, from, type ObservableInput } from 'rxjs';
 import { assertionFailed } from '../assertion.js';
 import { errorFrom, StorageError } from '../errors.js';
 import type { Address } from './address.js';
@@ -197,8 +197,15 @@ export class DurabilityGate {
       this.#inFlight = batch;
       this.#nextBatch = new WriteBatch();
       const stopTiming = this.journal.timeAppend?.();
+      const appending = this.journal.append(batch.records);
+      // A storage in memory is done already, and a subscription would cost more than its append.
+      if (appending === EMPTY) {
+        stopTiming?.();
+        this.#onBatchDurable(batch);
+        continue;
+      }
       let synchronous = true;
-      from(this.journal.append(batch.records)).subscribe({
+      from(appending).subscribe({
         error: (error) => this.fail(storageFailure('append to', error)),
         complete: () => {
           stopTiming?.();

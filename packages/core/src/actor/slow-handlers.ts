@@ -20,25 +20,25 @@ const MAX_SCORE = 4;
  */
 export class SlowHandlers {
   /**
-   * The slowness score of each message handler, by actor and message kind. Slow runs raise it and fast runs lower it; a score of 0 has no
-   * entry.
+   * The slowness score of each message handler, by message kind and actor. Slow runs raise it and fast runs lower it; a score of 0 has no
+   * entry. Rare kinds, such as those of the startup, keep their entries for long, so the first lookup is by kind.
    */
-  readonly #scores = new Map<Address, Map<string, number>>();
+  readonly #scores = new Map<string, Map<Address, number>>();
 
   /** Predicts from recent run times whether `actor` will block the event loop for long when it handles a message of this kind. */
   isSlow(actor: Address, kind: string): boolean {
-    return this.#scores.size > 0 && (this.#scores.get(actor)?.get(kind) ?? 0) >= MIN_SLOW_SCORE;
+    return this.#scores.size > 0 && (this.#scores.get(kind)?.get(actor) ?? 0) >= MIN_SLOW_SCORE;
   }
 
   /** Records that the recipient took `ms` to handle the message. */
   record({ to, message }: Envelope, ms: number): void {
     if (ms <= SLOW_HANDLER_MS && this.#scores.size === 0) return;
-    let kinds = this.#scores.get(to);
-    const score = kinds?.get(message.kind) ?? 0;
+    let actors = this.#scores.get(message.kind);
+    const score = actors?.get(to) ?? 0;
     if (ms > SLOW_HANDLER_MS) {
-      if (kinds === undefined) this.#scores.set(to, (kinds = new Map()));
-      kinds.set(message.kind, Math.min(MAX_SCORE, score + SLOW_RUN_SCORE));
-    } else if (score > 1) kinds?.set(message.kind, score - 1);
-    else if (score === 1 && kinds?.delete(message.kind) && kinds.size === 0) this.#scores.delete(to);
+      if (actors === undefined) this.#scores.set(message.kind, (actors = new Map()));
+      actors.set(to, Math.min(MAX_SCORE, score + SLOW_RUN_SCORE));
+    } else if (score > 1) actors?.set(to, score - 1);
+    else if (score === 1 && actors?.delete(to) && actors.size === 0) this.#scores.delete(message.kind);
   }
 }

@@ -1,4 +1,5 @@
 import { asapScheduler, defer, EMPTY, type Observable, of, type SchedulerLike, Subject, throwError } from 'rxjs';
+import type { NodeScheduler } from '../actor/actor-scheduler.js';
 import { EVERY_NODE } from '../actor/address.js';
 import { ConfigurationError, StoppedError } from '../errors.js';
 import { badAddress, noResponseError } from './address-errors.js';
@@ -78,7 +79,7 @@ export class MemoryTransport implements Transport {
   constructor(
     readonly self: string,
     private readonly network: MemoryNetwork,
-    private readonly scheduler: SchedulerLike = asapScheduler,
+    private readonly scheduler: NodeScheduler = asapScheduler,
     readonly reachedAt: string = self,
   ) {}
 
@@ -158,7 +159,9 @@ export class MemoryTransport implements Transport {
     if (this.#fallbackAddress(from) !== at) this.#learnedAddresses.set(from, at);
     if (this.#queue.length >= MAX_QUEUED_FRAMES || this.#queuedBytes + frame.length > MAX_QUEUED_BYTES) return false;
     this.#queuedBytes += frame.length;
-    if (this.#queue.push({ frame, sender }) === 1) this.scheduler.schedule(() => this.#deliver());
+    if (this.#queue.push({ frame, sender }) > 1) return true;
+    if (this.scheduler.defer === undefined) this.scheduler.schedule(this.#deliver);
+    else this.scheduler.defer(this.#deliver);
     return true;
   }
 
@@ -170,7 +173,7 @@ export class MemoryTransport implements Transport {
     return this.#learnedAddresses.has(node) ? this.#learnedAddresses.get(node) : node;
   }
 
-  #deliver(): void {
+  readonly #deliver = (): void => {
     const frames = this.#queue;
     this.#queue = [];
     this.#queuedBytes = 0;
@@ -180,7 +183,7 @@ export class MemoryTransport implements Transport {
       this.#inbound$.next(frame);
     }
     this.#currentSender = undefined;
-  }
+  };
 
   /** Counts a dropped frame, unless `status$` has no subscriber. The report is deferred, so that `send` never invokes a callback. */
   #drop(node: string, reason: DropReason): false {

@@ -23,7 +23,9 @@ interface Session {
    * The cached results of the session's batches, by sequence number. A batch that is missing here, and that the client has not
    * acknowledged, was never executed.
    */
-  readonly results: Map<number, Uint8Array>;
+  results: Map<number, Uint8Array>;
+  /** An upper bound on the sequence numbers in `results`. */
+  highestSeq: number;
 }
 
 /** A summary of a session's stored state. */
@@ -98,7 +100,7 @@ export class SessionTable {
   open(nonce: string, index: number): number {
     const existing = this.#byNonce.get(nonce);
     if (existing !== undefined) return existing;
-    this.#sessions.set(index, { nonce, floor: 1, bytes: 0, results: new Map() });
+    this.#sessions.set(index, { nonce, floor: 1, bytes: 0, results: new Map(), highestSeq: 0 });
     this.#newest = undefined;
     this.#byNonce.set(nonce, index);
     this.#evict();
@@ -146,13 +148,22 @@ export class SessionTable {
     // Copy a view, because it would keep its whole buffer in memory for the lifetime of the session.
     const isView = !ownsBuffer && result.length < result.buffer.byteLength;
     session.results.set(seq, isView ? result.slice() : result);
-    session.bytes += this.sizeOf(result);
-    this.#bytes += this.sizeOf(result);
+    session.highestSeq = Math.max(session.highestSeq, seq);
+    const bytes = this.sizeOf(result);
+    session.bytes += bytes;
+    this.#bytes += bytes;
     this.#evict();
   }
 
   #raiseFloor(session: Session, floor: number): void {
     session.floor = floor;
+    // A lone caller acknowledges all results with each batch. V8 empties a `Map` much more slowly than it creates one.
+    if (floor > session.highestSeq) {
+      this.#bytes -= session.bytes;
+      session.bytes = 0;
+      session.results = new Map();
+      return;
+    }
     for (const [seq, result] of session.results)
       if (seq < floor) {
         session.results.delete(seq);
@@ -202,11 +213,12 @@ export class SessionTable {
     for (let left = reader.count(21); left > 0; left--) {
       const id = reader.index();
       const nonce = reader.ascii();
-      const session: Session = { nonce, floor: reader.index(), bytes: 0, results: new Map() };
+      const session: Session = { nonce, floor: reader.index(), bytes: 0, results: new Map(), highestSeq: 0 };
       for (let more = reader.count(12); more > 0; more--) {
         const seq = reader.index();
         const result = reader.blob().slice();
         session.results.set(seq, result);
+        session.highestSeq = Math.max(session.highestSeq, seq);
         session.bytes += this.sizeOf(result);
       }
       this.#bytes += session.bytes;

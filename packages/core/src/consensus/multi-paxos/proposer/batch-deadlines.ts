@@ -100,7 +100,7 @@ export class BatchDeadlines {
     // must name that deadline.
     // Spec rule "ask: with the latest moment that it gave this ballot"
     batch.last = { ballot: proposalDeadline.ballot, until: Math.max(until, proposalDeadline.until) };
-    return { payload: batch.payload, ...batch.last };
+    return { payload: batch.payload, ballot: batch.last.ballot, until: batch.last.until };
   }
 
   /**

@@ -13,6 +13,15 @@ describe('the tail of the log', () => {
     expect([tail.first, tail.from(20, 100)]).toEqual([20, []]);
   });
 
+  test('finds each retained slot, and no other, through many evictions', () => {
+    const tail = new LogTail(5, { slots: 3, bytes: 1 << 20, bytesForReceivers: 1 << 20 });
+    for (let slot = 5; slot < 25; slot++) {
+      tail.push(entryOf(`${slot}`));
+      const found = [3, 2, 1, 0, -1].flatMap((age) => tail.get(slot - age) ?? []).map(payloadOf);
+      expect(found).toEqual([slot - 2, slot - 1, slot].filter((each) => each >= 5).map(String));
+    }
+  });
+
   test('throttles writes, but never to zero, so that it lasts until a receiver has its snapshot', () => {
     const [mebibyte, entry] = [1 << 20, { ...entryOf('v'), payload: new Uint8Array(1 << 20) }];
     const tail = new LogTail(0, { slots: 1, bytes: mebibyte, bytesForReceivers: 256 * mebibyte });

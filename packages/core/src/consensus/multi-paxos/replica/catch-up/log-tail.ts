@@ -54,7 +54,11 @@ const THROTTLE_POLICY = { from: 1 / 2, lasts: 30_000, least: 1024 * 1024 };
  * after another and never catch up. With an on-disk state, older entries spill to the disk, so that both limits grow with that state.
  */
 export class LogTail {
-  readonly #entries = new Map<number, Entry>();
+  /** The entries by slot, from `#base` on. A `Map` would miss the processor's cache at each access. Evicted entries are undefined. */
+  #entries: (Entry | undefined)[] = [];
+  /** The weight of each entry, so that an eviction need not load it. */
+  #weights: number[] = [];
+  #base: number;
   #first: number;
   #next: number;
   #bytes = 0;
@@ -70,8 +74,7 @@ export class LogTail {
     private readonly extraBytesLimit: () => number = () => 0,
     private readonly spill?: { readonly log: SpilledLog; maxBytes(): number },
   ) {
-    this.#first = next;
-    this.#next = next;
+    this.#base = this.#first = this.#next = next;
   }
 
   /** The oldest slot whose executed entry is still in this buffer. */
@@ -91,18 +94,29 @@ export class LogTail {
 
   /** Returns the executed entry of a slot, if it is still retained. */
   get(slot: number): Entry | undefined {
-    return this.#entries.get(slot);
+    return slot < this.#first ? undefined : this.#entries[slot - this.#base];
   }
 
   push(entry: Entry): void {
-    this.#entries.set(this.#next++, entry);
-    this.#bytes += weightOf(entry);
-    for (let spillBudget = weightOf(entry) + MAX_SPILL_BURST_BYTES; spillBudget > 0 && this.#isTooLong; ) {
-      const oldest = this.#entries.get(this.#first) as Entry;
-      this.#bytes -= weightOf(oldest);
-      this.#entries.delete(this.#first);
-      if (this.#spillEntry(this.#first++, oldest)) spillBudget -= weightOf(oldest);
+    const weight = weightOf(entry);
+    this.#entries.push(entry);
+    this.#weights.push(weight);
+    this.#next++;
+    this.#bytes += weight;
+    for (let spillBudget = weight + MAX_SPILL_BURST_BYTES; spillBudget > 0 && this.#isTooLong; ) {
+      const at = this.#first - this.#base;
+      const oldest = this.#entries[at] as Entry;
+      const oldestWeight = this.#weights[at] as number;
+      this.#entries[at] = undefined;
+      this.#bytes -= oldestWeight;
+      if (this.#spillEntry(this.#first++, oldest)) spillBudget -= oldestWeight;
     }
+    // Compacting the arrays takes linear time, so it is done only once half of them has been evicted.
+    const evicted = this.#first - this.#base;
+    if (2 * evicted < this.#entries.length) return;
+    this.#entries = this.#entries.slice(evicted);
+    this.#weights = this.#weights.slice(evicted);
+    this.#base = this.#first;
   }
 
   /** Retains the entries from `next` on for `node`, which was sent a snapshot of all slots below `next`. */
@@ -149,11 +163,11 @@ export class LogTail {
 
   /** Empties the tail after a snapshot of all slots below `next` was installed. */
   reset(next: number): void {
-    this.#entries.clear();
+    this.#entries = [];
+    this.#weights = [];
     this.spill?.log.clear();
     this.#bytes = 0;
-    this.#first = next;
-    this.#next = next;
+    this.#base = this.#first = this.#next = next;
   }
 
   /** Returns the executed entries from `slot` on, up to a total size of about `bytes`. Returns none if that slot is not retained. */
@@ -161,7 +175,7 @@ export class LogTail {
     if (slot < this.#first) return slot < this.firstRetained ? [] : (this.spill?.log.from(slot) ?? []);
     const entries: Entry[] = [];
     for (let size = 0; size < bytes && slot < this.#next; slot++) {
-      const entry = this.#entries.get(slot) as Entry;
+      const entry = this.get(slot) as Entry;
       entries.push(entry);
       size += sizeOfEntry(entry);
     }
@@ -170,9 +184,10 @@ export class LogTail {
 
   get #isTooLong(): boolean {
     const { slots, bytes, bytesForReceivers } = this.bounds;
-    if (this.#entries.size <= 1) return false;
+    const count = this.#next - this.#first;
+    if (count <= 1) return false;
     if (this.#first >= this.#retainedFrom && !this.#maySpillForReceivers) return this.#bytes > bytesForReceivers;
-    return this.#bytes > bytes || (this.#entries.size > slots && this.#bytes > this.extraBytesLimit());
+    return this.#bytes > bytes || (count > slots && this.#bytes > this.extraBytesLimit());
   }
 
   get #spilledForReceivers(): number {

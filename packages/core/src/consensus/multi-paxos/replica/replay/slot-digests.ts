@@ -1,4 +1,4 @@
-import { flag, index, list, orNone, structure, u32 } from '../../../../encoding/field-codecs.js';
+import { type Field, flag, index, list, orNone, structure, u32 } from '../../../../encoding/field-codecs.js';
 import { ApplyError } from '../../../../replication/apply-errors.js';
 import type { SlotDigest } from '../../../../replication/divergence/digest-log.js';
 import { DigestSeries } from '../../../../replication/divergence/digest-series.js';
@@ -11,14 +11,21 @@ import { recordOf, recordsIn } from '../../../storage-records.js';
 const DIGEST_RECORD_TAG = 2;
 const MIN_DIGEST_BYTES = 22;
 
-const digestField = structure<SlotDigest>({
-  slot: index,
-  results: u32,
-  resultBytes: u32,
-  maxResultBytes: u32,
-  writes: orNone(u32),
-  isPartial: flag,
-});
+/** Every slot writes a digest, so `size` and `write` are handwritten. */
+const digestField: Field<SlotDigest> = {
+  ...structure<SlotDigest>({ slot: index, results: u32, resultBytes: u32, maxResultBytes: u32, writes: orNone(u32), isPartial: flag }),
+  size: ({ writes }) => MIN_DIGEST_BYTES + (writes === undefined ? 0 : 4),
+  write(digest, writer) {
+    const { writes } = digest;
+    writer.f64(digest.slot);
+    writer.u32(digest.results);
+    writer.u32(digest.resultBytes);
+    writer.u32(digest.maxResultBytes);
+    writer.u8(writes === undefined ? 0 : 1);
+    if (writes !== undefined) writer.u32(writes);
+    writer.u8(digest.isPartial ? 1 : 0);
+  },
+};
 const recordField = structure<{ from: number; digests: readonly SlotDigest[] }>({
   from: index,
   digests: list(digestField, MIN_DIGEST_BYTES),
