@@ -46,6 +46,48 @@ const [cluster, network] = [colocated(['a']), new MemoryNetwork()];`;
 const START = `const options = { self: 'a', cluster: colocated(['a']) };
 const transport = memoryTransport(new MemoryNetwork());`;
 
+/** Runs `withRetries` on a call that fails with the given errors in turn, and records each call, `retry()` and pause. */
+const WITH_RETRIES = printing(
+  `import { defer } from 'rxjs';
+import { RefusedError } from '@synod/core';
+${RUNNING}
+const counter = node.of(counters);
+let steps: string[] = [];
+const pauses: number[] = [];
+const setTimeout = (resume: (value: unknown) => void, ms: number) => resume([steps.push('pause'), pauses.push(ms)]);`,
+  [
+    2,
+    'call pause call pause call: 5',
+    'call pause call pause call pause call: OVERLOADED',
+    'call retry retry: 8',
+    'call retry retry retry: UNKNOWN_OUTCOME',
+    'call pause call retry pause retry: 11',
+    'call: UNAVAILABLE',
+    true,
+  ],
+  `const play = async (...codes: string[]) => {
+  steps = [];
+  const attempt = async (step: string): Promise<number> => {
+    steps.push(step);
+    const code = codes.shift();
+    if (code === 'overloaded') throw new OverloadedError('the queue is full');
+    if (code === 'unknown') throw new UnknownOutcomeError('timed out', () => defer(() => attempt('retry')));
+    if (code === 'unavailable') throw new RefusedError('UNAVAILABLE', 'no leader');
+    return counter.add(3);
+  };
+  const outcome = await withRetries(() => attempt('call')).catch((error) => error.code);
+  observed.push(steps.join(' ') + ': ' + outcome);
+};
+await play('overloaded', 'overloaded');
+await play(...Array(9).fill('overloaded'));
+await play('unknown', 'unknown');
+await play(...Array(9).fill('unknown'));
+await play('overloaded', 'unknown', 'overloaded');
+await play('unavailable');
+observed.push(new Set(pauses).size > 1 && pauses.every((ms) => ms >= 500 && ms <= 2500));
+await node.stop();`,
+);
+
 export const DEVELOP_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/guide/calls.md': [
     printing(RUNNING, [2, 2], 'await node.stop();'),
@@ -54,12 +96,7 @@ export const DEVELOP_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
       after: 'export const observed = [await add(2)];\nawait node.stop();\nobserved.push(await add(2));',
       expected: ['the total is 2', expect.stringMatching(/^the command did not run: node a is not running/)],
     },
-    printing(
-      `${RUNNING}\nconst counter = node.of(counters);`,
-      [2, 5],
-      `observed.push(await withRetries(Promise.reject(new UnknownOutcomeError('timed out', () => counter.submit$(['add', 3])))));
-await node.stop();`,
-    ),
+    WITH_RETRIES,
     {
       before: `${imports(`${IN_MEMORY}, replicated`)}
 ${COUNTERS}
