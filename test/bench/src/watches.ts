@@ -82,7 +82,7 @@ const measureFromClient = async (peers: LibraryCluster['peers'], count: number, 
           ? timed('write', (began) => map.set([key, String(began)], LONG_DEADLINE))
           : timed('read', () => map.get(key, LONG_DEADLINE)),
       );
-      await sleep(start + (500 * calls.length) / WRITES_PER_SECOND - performance.now());
+      await sleep(Math.max(0, start + (500 * calls.length) / WRITES_PER_SECOND - performance.now()));
     }
     await Promise.all(calls);
     return { write: latenciesOf(times.write), read: latenciesOf(times.read) };
