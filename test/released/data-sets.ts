@@ -1,5 +1,6 @@
 import { actorData } from './actor-data.js';
 import type { DataSet } from './data-set.js';
+import { LEARNED_DATA } from './learned-data.js';
 import { protocolData } from './protocol-data.js';
 import { repairData } from './repair-data.js';
 import { SQLITE_DATA } from './sqlite-data.js';
@@ -16,4 +17,5 @@ export const DATA_SETS: Readonly<Record<string, DataSet>> = {
   repaired: repairData({ isEncrypted: false }),
   'repaired-encrypted': repairData({ isEncrypted: true }),
   switched: SWITCH_DATA,
+  learned: LEARNED_DATA,
 };

@@ -11,8 +11,10 @@ import * as redisStore from '@synod/redis-store';
 import * as sqlite from '@synod/sqlite';
 import * as storageFile from '@synod/storage-file';
 import * as storageLevel from '@synod/storage-level';
+import { firstValueFrom, from } from 'rxjs';
 import { expect, test } from 'vitest';
 import * as storageDriver from '../../examples/custom-storage/src/one-file-storage.js';
+import { recoverAcceptor } from '../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { buildDriver } from '../sqlite/driver.js';
 import { directory } from '../support/machine.js';
 import type { Packages } from './data-set.js';
@@ -36,12 +38,29 @@ const archives = (await readdir(HERE, { recursive: true }))
   .filter((path) => path.endsWith('.tar.gz'))
   .map((path) => [basename(path, '.tar.gz'), dirname(path)] as const);
 
+const extract = async (name: string, release: string): Promise<string> => {
+  const data = await directory();
+  await promisify(execFile)('tar', ['-xzf', join(HERE, release, `${name}.tar.gz`), '-C', data]);
+  return data;
+};
+
 test.each(archives)('the data set "%s" that release %s wrote is complete and writable', async (name, release) => {
   const dataSet = DATA_SETS[name]!;
   if (dataSet.needs.includes('sqlite')) buildDriver();
-  const data = await directory();
-  await promisify(execFile)('tar', ['-xzf', join(HERE, release, `${name}.tar.gz`), '-C', data]);
+  const data = await extract(name, release);
   const expected = JSON.parse(await readFile(join(HERE, release, `${name}.json`), 'utf8'));
   // Data that only later releases can store are ignored.
   expect(await dataSet.read(CURRENT, data)).toMatchObject(expected);
 });
+
+test.each(archives.filter(([name]) => name === 'learned'))(
+  'in the data set "%s" of release %s, the checkpoint of each acceptor has learned entries',
+  async (name, release) => {
+    const data = await extract(name, release);
+    for (const node of ['a', 'b', 'c']) {
+      const { roles } = await firstValueFrom(from(storageFile.fileCopy({ directory: join(data, node) }).read()));
+      const { checkpoint = [] } = roles.get('list/acceptor')!;
+      expect(recoverAcceptor({ checkpoint, records: [] }).log.learned.entries.size, node).toBeGreaterThan(0);
+    }
+  },
+);
