@@ -289,6 +289,7 @@ export class LivenessHistory<Client> {
       calls,
       periods,
       losses,
+      leases: this.options.leases,
       deadlineMs: CALL_TIMEOUT_MS,
       lastStartMs,
       endMs: world.now(),
