@@ -1,9 +1,9 @@
-/** One node with durable actors, from the build at the URL `root`. It reports each async turn, and makes the calls that its parent requests. */
+/** One node with durable actors, from the build at the URL `root`. It reports each async turn and each warning, and makes the calls that its parent requests. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const { root, self, members, transport, directory, onDisk, hasCallbacks, hasFastGroup } = JSON.parse(process.argv[2]);
+const { root, self, members, transport, directory, onDisk, hasCallbacks, hasOtherGroups } = JSON.parse(process.argv[2]);
 const load = (name) => import(new URL(`packages/${name}/dist/index.js`, root));
-const { colocated, logger, replicated, silentLogger, startNode } = await load('core');
+const { colocated, logger, replicated, silentLogger, startNode, watch$ } = await load('core');
 const { actorContext, DurableActor, durableActors } = await load('durable-actors');
 const { fileStorage } = await load('storage-file');
 const createTransport = (await load(`transport-${transport.kind}`))[`${transport.kind}Transport`];
@@ -39,16 +39,22 @@ class Account extends DurableActor {
 
 const bank = durableActors({ actors: { Account }, ...(onDisk && { onDisk }) });
 const tickets =
-  hasFastGroup &&
+  hasOtherGroups &&
   replicated({
     name: 'tickets',
     protocol: (await load('fast-paxos')).fastPaxos(),
     initial: { last: 0 },
     commands: { draw: (value) => ++value.last },
+    reads: { last: (value) => value.last },
   });
+const locks = hasOtherGroups && (await load('coordination')).coordination();
+const warn = (warning) => process.send({ warning: `${self}: ${warning}` });
 const isMember = members.includes(self);
 let node;
 let actors;
+let releaseLock;
+/** The results of a client's watch of the last ticket, and its error. */
+const watched = [];
 
 const requests = {
   ping: () => {},
@@ -57,11 +63,13 @@ const requests = {
       { self, cluster: colocated(members) },
       createTransport(transport.options),
       ...(isMember ? [fileStorage({ directory })] : []),
-      logger(silentLogger),
+      logger({ ...silentLogger, warn, error: warn }),
       bank,
-      ...(hasFastGroup ? [tickets] : []),
+      ...(hasOtherGroups ? [tickets, locks] : []),
     );
     actors = node.of(bank);
+    if (hasOtherGroups && !isMember)
+      watch$(node.of(tickets), 'last').subscribe({ next: (last) => watched.push(last), error: (error) => watched.push(error.message) });
   },
   pay: (from, to) => actors.Account(from, LONG).pay(to),
   remindOnce: (key, options = LONG) =>
@@ -70,6 +78,18 @@ const requests = {
       .remind()
       .catch(({ code }) => code),
   draw: () => node.of(tickets).draw(undefined, LONG),
+  /** Resolves with the fencing token, and holds the lock until `release`. */
+  acquire: () =>
+    new Promise((granted) => {
+      const hold = ({ token }) =>
+        new Promise((end) => {
+          releaseLock = () => Promise.all([end(), ended]);
+          granted(token);
+        });
+      const ended = node.of(locks).lock('ledger', hold, { lease: LONG.deadline });
+    }),
+  release: () => releaseLock(),
+  watched: () => watched,
   isFastPathOpen: () => node.status().groups.tickets.fast === true,
   state: (key) => actors.Account.state(key, LONG),
   stats: () => actors.stats(LONG),

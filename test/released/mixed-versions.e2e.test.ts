@@ -3,9 +3,11 @@ import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/node-components
 import { WriteLoad } from '../redis-store/support/write-load.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
+import type { Program } from '../support/program.js';
 import { byTier } from '../support/tier.js';
 import { ReleasedBuild } from './released-build.js';
-import { FIRST_AND_LAST_RELEASE, RELEASES, type Release } from './releases.js';
+import { FIRST_AND_LAST_RELEASE, LAST_RELEASE, RELEASES, type Release } from './releases.js';
+import { isUnexpected } from './unexpected-warning.js';
 
 const [FIRST] = RELEASES;
 /** The result of `math.random()` in a script. The first release has no scripts, and the second always returns 0. */
@@ -24,15 +26,18 @@ const startRelease = async (release: Release, config: object, upgradedConfig: ob
   const startReleased = (id: string) => cluster.startWith(id, cluster.storeLaunch(id, main));
   await Promise.all(cluster.ids.map(startReleased));
   const load = new WriteLoad(cluster);
+  const programs = new Set<Program>();
   return {
     cluster,
     startReleased,
     upgrade: (id: string) => cluster.stop(id).then(() => cluster.start(id, '--config', upgradedFile)),
     downgrade: (id: string) => cluster.stop(id).then(() => startReleased(id)),
+    warnings: () => [...programs].flatMap(({ output }) => output.match(/node \w (warns|reports an error): .*/g) ?? []),
     /** Runs a step while clients write, and then verifies all writes. */
     underLoad: async (label: string, step: () => Promise<unknown>): Promise<void> => {
       load.start(WRITERS);
       await load.progress(WRITES);
+      for (const id of cluster.ids) programs.add(cluster.node(id));
       await step();
       await load.progress(WRITES);
       await load.verify(label);
@@ -42,7 +47,7 @@ const startRelease = async (release: Release, config: object, upgradedConfig: ob
 
 /** Upgrades the followers, rolls one back and forward again, and upgrades the leader. Only then can the log switch to the new format. */
 const rollingUpgrade = async (release: Release, config: object): Promise<void> => {
-  const { cluster, upgrade, downgrade, underLoad } = await startRelease(release, config);
+  const { cluster, upgrade, downgrade, underLoad, warnings } = await startRelease(release, config);
   const leader = await cluster.leader();
   const [first, second] = cluster.ids.filter((id) => id !== leader) as [string, string];
   const reply = (command: string, ...args: readonly string[]): Promise<string> =>
@@ -62,6 +67,7 @@ const rollingUpgrade = async (release: Release, config: object): Promise<void> =
     expect(await reply('EVAL', RANDOM_SCRIPT, '0')).toMatch(FRACTION);
     expect(await reply('HSET', 'hash', 'field', 'value')).toBe('1');
   });
+  if (release === LAST_RELEASE) expect(warnings().filter(isUnexpected)).toEqual([]);
 };
 
 test.each(byTier(FIRST_AND_LAST_RELEASE, RELEASES))('a rolling upgrade from release %s under load loses no write', (release) =>

@@ -7,6 +7,7 @@ import { byTier } from '../support/tier.js';
 import { type Network, natsWithTlsAndNkeys, plainTcp, tcpWithTls, zmqWithCurve } from './networks.js';
 import { ReleasedBuild } from './released-build.js';
 import { LAST_RELEASE } from './releases.js';
+import { isUnexpected } from './unexpected-warning.js';
 
 const NODES = ['a', 'b', 'c'];
 const CLIENTS = ['web', 'worker'];
@@ -15,24 +16,33 @@ const KEYS = ['k1', 'k2', 'k3', 'k4', 'k5', 'k6'];
 const PAYMENTS_PER_STEP = byTier(6, 60);
 /** The shorter interval occupies both cores of a small machine, which prolongs every restart. */
 const PAYMENT_INTERVAL_MS = byTier(200, 50);
+const LOCK_HOLD_MS = 500;
 const STORE_VERSION = 4;
 const PROGRAM = new URL('actors-node.js', import.meta.url);
 const PACKAGES = ['core', 'durable-actors', 'storage-file', 'transport-tcp'];
 const CURRENT = new URL('../../', import.meta.url);
 
+const ascending = (values: readonly number[]): number[] => [...new Set(values)].sort((a, b) => a - b);
+
 /**
  * Starts the members of a release whose store has `version`, and two clients that pay throughout each step. With the current version of the
- * store, each payment also draws a ticket from a group under Fast Paxos.
+ * store, each payment also draws a ticket from a group under Fast Paxos, and the clients watch that group and compete for a lock.
  */
 const startRelease = async (released: URL, version: number, network: Network, clientRoots: readonly [URL, URL]) => {
   const [data, transports] = [await directory(), await network(NODES, CLIENTS)];
   const turnIds: unknown[] = [];
+  const unexpectedWarnings: string[] = [];
   const tickets: number[] = [];
-  const hasFastGroup = version === STORE_VERSION;
+  const tokens: number[] = [];
+  let holders = 0;
+  const hasOtherGroups = version === STORE_VERSION;
   const fork = async (self: string, root: URL): Promise<ForkedNode> => {
     const onDisk = (root === CURRENT || version > 1) && self !== 'c';
-    const settings = { root, self, members: NODES, transport: transports[self], directory: `${data}/${self}`, hasFastGroup };
-    const node = new ForkedNode(PROGRAM, { ...settings, onDisk, hasCallbacks: version > 1 }, ({ turnId }) => turnIds.push(turnId));
+    const settings = { root, self, members: NODES, transport: transports[self], directory: `${data}/${self}`, hasOtherGroups };
+    const node = new ForkedNode(PROGRAM, { ...settings, onDisk, hasCallbacks: version > 1 }, ({ turnId, warning }) => {
+      if (typeof warning !== 'string') turnIds.push(turnId);
+      else if (isUnexpected(warning)) unexpectedWarnings.push(`${root === CURRENT ? 'current' : 'released'} ${warning}`);
+    });
     await node.ask('ping');
     return node;
   };
@@ -50,9 +60,23 @@ const startRelease = async (released: URL, version: number, network: Network, cl
     const i = payments[client]!;
     await Promise.all([
       clients[client]!.ask('pay', KEYS[i % 6], KEYS[(i * 5) % 6]),
-      hasFastGroup && clients[client]!.ask<number>('draw').then((ticket) => tickets.push(ticket)),
+      hasOtherGroups && clients[client]!.ask<number>('draw').then((ticket) => tickets.push(ticket)),
     ]);
     payments[client] = i + 1;
+  };
+  const holdLock = async (client: ForkedNode): Promise<void> => {
+    tokens.push(await client.ask<number>('acquire'));
+    expect(++holders).toBe(1);
+    await sleep(LOCK_HOLD_MS);
+    holders--;
+    await client.ask('release');
+  };
+  /** The last turn of each client's process at the lock. */
+  const lockTurns = new Map<ForkedNode, Promise<void>>();
+  const verifyWatch = async (client: ForkedNode): Promise<void> => {
+    await expect.poll(() => client.ask('watched')).toContain(tickets.length);
+    const watched = await client.ask<number[]>('watched');
+    expect(watched).toEqual(ascending(watched.filter(Number.isInteger)));
   };
   /** No payments run between the steps, because they would take the CPU time of the process that is loading its modules. */
   const whilePaying = async (step: () => Promise<void>): Promise<void> => {
@@ -60,14 +84,22 @@ const startRelease = async (released: URL, version: number, network: Network, cl
     const paying = CLIENTS.map(async (_, client) => {
       for (; isPaying; await sleep(PAYMENT_INTERVAL_MS)) await pay(client);
     });
-    await Promise.all([...paying, step().finally(() => (isPaying = false))]);
+    const locking = (hasOtherGroups ? CLIENTS : []).map(async (_, i) => {
+      while (isPaying) {
+        const turn = holdLock(clients[i]!);
+        lockTurns.set(clients[i]!, turn);
+        await turn;
+      }
+    });
+    await Promise.all([...paying, ...locking, step().finally(() => (isPaying = false))]);
+    if (hasOtherGroups) await Promise.all(clients.map(verifyWatch));
   };
   const morePayments = async (count = PAYMENTS_PER_STEP): Promise<void> => {
     const before = [...payments];
     await expect.poll(() => Math.min(...payments.map((paid, client) => paid - before[client]!))).toBeGreaterThanOrEqual(count);
   };
   const morePaymentsOnTheFastPath = async (): Promise<void> => {
-    if (hasFastGroup) await expect.poll(() => Promise.all(members.map((member) => member.ask('isFastPathOpen')))).toContain(true);
+    if (hasOtherGroups) await expect.poll(() => Promise.all(members.map((member) => member.ask('isFastPathOpen')))).toContain(true);
     await morePayments();
   };
   await whilePaying(morePaymentsOnTheFastPath);
@@ -76,6 +108,7 @@ const startRelease = async (released: URL, version: number, network: Network, cl
   return {
     members,
     clients,
+    unexpectedWarnings,
     fileCounts: (): number[] =>
       NODES.map((self) => readdirSync(`${data}/${self}`, { recursive: true }).filter((name) => String(name).endsWith('.lmdb')).length),
     replace: async (index: number, root: URL): Promise<void> => {
@@ -93,6 +126,7 @@ const startRelease = async (released: URL, version: number, network: Network, cl
       await whilePaying(async () => {
         clients[index] = await start(next);
         await morePayments();
+        await lockTurns.get(old);
         await old.stop();
       });
     },
@@ -108,7 +142,9 @@ const startRelease = async (released: URL, version: number, network: Network, cl
         expect(totals).toEqual([paid, paid, paid, version > 1 ? paid : 0]);
       }
       expect(new Set(turnIds).size).toBe(paid);
-      if (hasFastGroup) expect(tickets.sort((a, b) => a - b)).toEqual(Array.from({ length: paid }, (_, i) => i + 1));
+      if (!hasOtherGroups) return;
+      expect(tickets.sort((a, b) => a - b)).toEqual(Array.from({ length: paid }, (_, i) => i + 1));
+      expect(tokens).toEqual(ascending(tokens));
     },
   };
 };
@@ -150,10 +186,19 @@ test.each([
   ['NATS with TLS and nkeys', natsWithTlsAndNkeys],
   ['ZeroMQ with CURVE', zmqWithCurve],
 ])(
-  'nodes and clients of the last release are upgraded and rolled back one at a time over %s, and neither actors on disk nor Fast Paxos lose or double a write',
+  'nodes and clients of the last release are upgraded and rolled back one at a time over %s, while actors on disk, Fast Paxos, locks and watches stay correct, and raise no false alarm',
   async (_, network) => {
-    const released = await ReleasedBuild.of(LAST_RELEASE).bundledPackages([...PACKAGES, 'transport-nats', 'transport-zmq', 'fast-paxos']);
-    const { fileCounts, replace, replaceClient, verify } = await startRelease(released, STORE_VERSION, network, [released, released]);
+    const released = await ReleasedBuild.of(LAST_RELEASE).bundledPackages([
+      ...PACKAGES,
+      'transport-nats',
+      'transport-zmq',
+      'fast-paxos',
+      'coordination',
+    ]);
+    const { unexpectedWarnings, fileCounts, replace, replaceClient, verify } = await startRelease(released, STORE_VERSION, network, [
+      released,
+      released,
+    ]);
     // A client of each version pays through every mix of members.
     await replaceClient(0, CURRENT);
     for (const index of NODES.keys()) await replace(index, CURRENT);
@@ -162,5 +207,6 @@ test.each([
     for (const index of NODES.keys()) await replace(index, released);
     await verify();
     expect(fileCounts()).toEqual([1, 1, 0]);
+    expect(unexpectedWarnings).toEqual([]);
   },
 );

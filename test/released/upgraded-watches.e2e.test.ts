@@ -5,6 +5,7 @@ import { ForkedNode } from '../support/forked-node.js';
 import { directory } from '../support/machine.js';
 import { natsWithTlsAndNkeys, zmqWithCurve } from './networks.js';
 import { ReleasedBuild } from './released-build.js';
+import { isUnexpected } from './unexpected-warning.js';
 
 const MEMBERS = ['a', 'b', 'c'];
 /** The number of watches on each client. */
@@ -12,9 +13,6 @@ const WATCHES = { web: 1000, old: 20 };
 const LONG = { timeout: 120_000, interval: 50 };
 const CURRENT = new URL('../../', import.meta.url);
 const RELEASE_0_12 = ReleasedBuild.of('ad6dedc4').url('/');
-
-/** A client logs this while the leader restarts. */
-const EXPECTED_WARNING = /leader \w does not answer this node, so requests go through/;
 
 test.each([
   ['NATS', natsWithTlsAndNkeys],
@@ -25,7 +23,9 @@ test.each([
   const events: Readonly<Record<string, unknown>>[] = [];
   const start = (self: string, root: URL): Promise<void> => {
     const settings = { root, self, members: MEMBERS, transport: transports[self], directory: join(data, self) };
-    nodes[self] = new ForkedNode(new URL('watches-node.js', import.meta.url), settings, (event) => events.push(event));
+    nodes[self] = new ForkedNode(new URL('watches-node.js', import.meta.url), settings, (event) => {
+      if (typeof event.warning !== 'string' || isUnexpected(event.warning)) events.push(event);
+    });
     return nodes[self].ask('start');
   };
   const statuses = () => Promise.all(MEMBERS.map((id) => nodes[id]!.ask<ClosedGroupStatus>('status')));
@@ -59,5 +59,5 @@ test.each([
   await findMember(holdsWatches);
   await changeAll();
 
-  expect(events.filter(({ warning }) => typeof warning !== 'string' || !EXPECTED_WARNING.test(warning))).toEqual([]);
+  expect(events).toEqual([]);
 });
