@@ -11,7 +11,7 @@ test.each([
   ['--only lone', '--only requires --counts or --publish'],
   [
     '--publish --only lone',
-    '--only: found "lone"; expected one of products, etcd, rivals, actors, restate, transports, networks, failover, overload, pauses',
+    '--only: found "lone"; expected one of products, etcd, rivals, actors, restate, transports, networks, watches, failover, overload, pauses',
   ],
 ])('the combination %s is refused', (args, message) => {
   expect(() => parseBenchOptions(onlyOptions(OPTIONS, args.split(' ')))).toThrow(message);
