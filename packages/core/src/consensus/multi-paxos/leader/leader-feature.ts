@@ -12,7 +12,7 @@ import type { LogTruncationPolicy } from './log-truncation-policy.js';
  * features, in the order in which `roles/leader-components.ts` lists them. Messages to a feature are routed directly to it.
  */
 
-/** What an active leader provides to its features (`LeaderFeature`), such as disk backpressure. */
+/** The services that an active leader provides to its features (`LeaderFeature`), such as disk backpressure. */
 export interface LeaderContext {
   readonly context: ActorContext;
   readonly effects: Effects<MultiPaxosMessage>;
