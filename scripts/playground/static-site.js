@@ -71,11 +71,12 @@ const UNUSED_IN_LESSONS = {
   InstanceBindingNodeImplementation: ['InstanceBindingNodeImplementation'],
 };
 
-/** Every node constructs these classes, but a lesson needs only the given members of each. */
+/** Every node uses these modules, but a lesson needs only the given parts of each. */
 const IDLE_IN_LESSONS = {
   'backup-archive': 'class BackupArchive { isAvailable = false; }',
   'certificate-monitor': 'class CertificateMonitor { all = []; check() {} }',
   'change-feed-client': 'class ChangeFeedClient { stop() {} }',
+  'frame-size-mismatch': 'const frameSizeMismatch = () => undefined, frameSizeText = String;',
   'manual-repair': 'class ManualRepair { isChosen = false; afterInstall() {} }',
 };
 
