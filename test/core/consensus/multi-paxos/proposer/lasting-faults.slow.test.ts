@@ -1,4 +1,4 @@
-import { colocated, multiPaxos, type Topology, topology } from '@synod/core';
+import { colocated, multiPaxos, RefusedError, type Topology, topology, UnknownOutcomeError } from '@synod/core';
 import { always } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
@@ -66,6 +66,22 @@ describe.each([
     await cluster.drain();
     expect(cluster.failuresByCode()).toEqual({});
     expect(slowestMs(steady)).toBeLessThan(USUAL_LATENCY_MS);
+  });
+
+  test('a client whose attempts are shorter than its timeout learns the outcome although the leader does not answer', async () => {
+    const { cluster } = await start();
+    await cluster.drain();
+    cluster.network.partition(['web0'], [cluster.leader()]);
+    const options = { deadline: RETRY_MS / 2 };
+    const untilKnown = (attempt: Promise<unknown>, retries = 20): Promise<unknown> =>
+      attempt.catch((error) => {
+        if (error instanceof RefusedError) return;
+        if (error instanceof UnknownOutcomeError && retries > 0) return untilKnown(error.retry(options), retries - 1);
+        throw error;
+      });
+    cluster.call((node, part) => untilKnown(node.of(part).add({ costMs: 0 }, options)), 'web0');
+    await cluster.drain();
+    expect(cluster.failuresByCode()).toEqual({});
   });
 
   test('reads find a relay although the local replica keeps replying to commands', async () => {
