@@ -55,6 +55,8 @@ test.each([
     await nodes[victim]!.kill();
     await changeAll();
     await start(victim, CURRENT);
+    // The victim now receives the entries that were queued for it. A failover at that moment sets log time back, as the manual states.
+    await changeAll();
   }
   await findMember(holdsWatches);
   await changeAll();

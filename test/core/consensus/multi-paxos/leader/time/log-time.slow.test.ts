@@ -104,6 +104,40 @@ describe('log time', () => {
     expect(Math.abs(ahead(t, 'B'))).toBeLessThan(500);
   });
 
+  test.each(['running', 'restarted'])(
+    'does not fall back to the last entry of an idle group if a %s acceptor received it late',
+    (state) => {
+      const t = ScriptedCluster.withLeader('A', ['A', 'B']).runFor(1000);
+      // In the second round, B is late again after it has already caused a tick.
+      for (let round = 0; round < 2; round++) {
+        const late = t.holdAll('A→B', 'accept');
+        write(t, 'A').runFor(30_000).heal();
+        expect(late).not.toEqual([]);
+        if (state === 'restarted') t.restart('B').runFor(500);
+        t.release(late).runFor(200);
+      }
+      succeed(t, 'A', 'B', 'C');
+      expect(t.leads('B')).toBe(true);
+      expect(Math.abs(ahead(t, 'B'))).toBeLessThan(500);
+    },
+  );
+
+  test('gets one tick for an acceptor whose votes are always late, and none for prompt votes', () => {
+    const t = write(ScriptedCluster.withLeader('A').runFor(1000), 'A');
+    const chosen = (): number => Number(t.runFor(3000).gauges('A', 'acceptor').chosen);
+    const before = chosen();
+    write(t, 'A');
+    expect(chosen()).toBe(before + 1);
+    t.submit('A', 'x');
+    const voteForWrite = t.deliverPending('A→B', 'accept').hold('B→A', 'accepted');
+    expect(chosen()).toBe(before + 2);
+    const voteForTick = t.release(voteForWrite).deliverPending('A→B', 'accept').hold('B→A', 'accepted');
+    expect(voteForTick).toHaveLength(1);
+    expect(chosen()).toBe(before + 3);
+    t.release(voteForTick);
+    expect(chosen()).toBe(before + 3);
+  });
+
   test('that ran ahead is reported, and converges without going backwards', () => {
     const clocks = { A: HOUR_MS, B: HOUR_MS, C: HOUR_MS };
     const t = write(ScriptedCluster.withLeader('A', ['A'], { clocks }), 'A');
