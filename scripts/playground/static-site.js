@@ -77,7 +77,7 @@ const IDLE_IN_LESSONS = {
   'certificate-monitor': 'class CertificateMonitor { all = []; check() {} }',
   'change-feed-client': 'class ChangeFeedClient { stop() {} }',
   'frame-size-mismatch': 'const frameSizeMismatch = () => undefined, frameSizeText = String;',
-  'log-time-resync': 'class LogTimeResync { isBusy = false; tick() {} }',
+  'log-time-resync': 'class LogTimeResync { isBusy = false; start() {} tick() {} }',
   'manual-repair': 'class ManualRepair { isChosen = false; afterInstall() {} }',
 };
 
