@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
 import { connect } from '../../../../packages/sqlite/dist/load-driver.js';
 import { type Api, databaseOf, targetOf } from './node.js';
@@ -15,22 +16,26 @@ export interface StatementCount {
   readonly shared: number;
 }
 
-type Method = (this: object, ...values: unknown[]) => unknown;
+interface Prepared {
+  readonly source: string;
+}
+
+type Method = (this: Prepared, ...values: unknown[]) => unknown;
 
 /** Counts the executions of each prepared statement in this process while `run` runs. */
-const executionsDuring = async (run: () => Promise<void>): Promise<readonly number[]> => {
+const executionsDuring = async (run: (counts: ReadonlyMap<Prepared, number>) => Promise<void>): Promise<readonly number[]> => {
   const db = connect(':memory:');
   const prototype = Object.getPrototypeOf(db.prepare('SELECT 1')) as Record<'run' | 'get' | 'all', Method>;
   db.close();
   const originals = { run: prototype.run, get: prototype.get, all: prototype.all };
-  const counts = new Map<object, number>();
+  const counts = new Map<Prepared, number>();
   for (const name of ['run', 'get', 'all'] as const)
     prototype[name] = function (...values) {
       counts.set(this, (counts.get(this) ?? 0) + 1);
       return originals[name].apply(this, values);
     };
   try {
-    await run();
+    await run(counts);
   } finally {
     Object.assign(prototype, originals);
   }
@@ -43,7 +48,13 @@ export const countStatements = async (api: Api): Promise<StatementCount> => {
   const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts);
   try {
     const target = targetOf(node, api, 1);
-    await target.put('');
+    // The first transaction also sets up the database, so each named write in it needs a savepoint. A timer commits it.
+    await executionsDuring(async (counts) => {
+      do {
+        await target.put('');
+        await setImmediate();
+      } while (![...counts.keys()].some(({ source }) => source === 'COMMIT'));
+    });
     const counts = await executionsDuring(async () => {
       for (let round = 0; round < ROUNDS; round++) await Promise.all(Array.from({ length: CALLERS }, () => target.put('')));
     });
