@@ -9,11 +9,11 @@ import { keyOf } from '../pauses/open-loop.js';
 import { STORE } from '../publish/results.js';
 import type { Run } from '../publish/run.js';
 
-const RATES_PER_SECOND = [100, 200, 400, 800, 1600, 3200] as const;
+const RATES_PER_SECOND = [100, 200, 400, 800, 1600, 3200, 6400, 12_800] as const;
 /** The number of rates that share `--duration`. */
 const STEPS_PER_DURATION = 4;
 export const DEADLINE_MS = 5000;
-const MAX_PENDING_CALLS = 8000;
+export const MAX_PENDING_CALLS = 8000;
 const ETCD_CONNECTIONS = 64;
 /** etcd allows no more writes in a transaction. */
 export const KEYS = Array.from({ length: 128 }, (_, i) => keyOf(i));

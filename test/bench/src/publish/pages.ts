@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DEADLINE_MS, KEYS } from '../overload/measure.js';
+import { DEADLINE_MS, KEYS, MAX_PENDING_CALLS } from '../overload/measure.js';
 import { median } from '../report.js';
 import { chartOf, overloadChartOf } from './chart.js';
 import {
@@ -157,7 +157,7 @@ const overloadHeadlineOf = (points: readonly Point[]): string | undefined => {
   const [highest, after] = own.slice(-2);
   if (!highest || !after?.isAfterOverload) return undefined;
   const best = Math.max(...own.map(({ perSecond }) => perSecond));
-  return `- Under an overload of ${figure(highest.offeredPerSecond!)} calls per second, with ${KEYS.length} keys each, the store completes ${figure(highest.perSecond)} per second within ${DEADLINE_MS / 1000} s. Its best rate at any load is ${figure(best)}. Once the load is back at ${figure(after.offeredPerSecond!)} per second, it completes ${figure(after.perSecond)}${after.perSecond > 0 ? `, with a median of ${figure(after.p50ms)} ms` : ''}.`;
+  return `- Under an overload of ${figure(highest.offeredPerSecond!)} calls per second, with ${KEYS.length} keys each and at most ${figure(MAX_PENDING_CALLS)} pending, the store completes ${figure(highest.perSecond)} per second within ${DEADLINE_MS / 1000} s. Its best rate at any load is ${figure(best)}. Once the load is back at ${figure(after.offeredPerSecond!)} per second, it completes ${figure(after.perSecond)}${after.perSecond > 0 ? `, with a median of ${figure(after.p50ms)} ms` : ''}.`;
 };
 
 const watchHeadlineOf = (points: readonly Point[]): string | undefined => {
