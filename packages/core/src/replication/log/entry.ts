@@ -135,6 +135,9 @@ export const COMPLETE_CHECKSUM_FORMAT = 9;
 /** The first format in which a command that throws is an ordinary result, and one digest covers a slot's results, throws and writes. */
 export const THROWN_RESULT_FORMAT = 10;
 
+/** The first format in which a majority confirms each write of a value, and commands see log time and seeded randomness through the globals. */
+export const CONFIRMED_FORMAT = 11;
+
 /** Returns the oldest log format that can represent the configuration. */
 export const formatOfMembers = ({ quorums }: Pick<Configuration, 'quorums'>): number =>
   quorums === undefined ? MEMBERS_FORMAT : QUORUMS_FORMAT;
@@ -169,7 +172,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  *
  * To change the format, give entries and snapshots an encoding that is unique to the new format, increment this number, and add a row.
  */
-export const NEWEST_FORMAT = THROWN_RESULT_FORMAT;
+export const NEWEST_FORMAT = CONFIRMED_FORMAT;
 
 /** Returns true if ballot `a` is lower than `b`, comparing rounds and then nodes. Both are strings, as in `Entry.firstBallot`. */
 export const isLowerBallot = (a: string, b: string): boolean => {
