@@ -1,12 +1,12 @@
 import { nearest } from './option-names.js';
 
-const SECRETS = ['TOKEN', 'TOKEN_ALTERNATE', 'KEY', 'REDIS_PASSWORD', 'REDIS_PASSWORD_ALTERNATE'];
+const SECRETS = ['SECRET', 'SECRET_ALTERNATE', 'TOKEN', 'TOKEN_ALTERNATE', 'KEY', 'REDIS_PASSWORD', 'REDIS_PASSWORD_ALTERNATE'];
 
 /** The variables of all of Synod's programs. A node, its clients and the `synod` command often share one environment. */
 const KNOWN_VARIABLES = [
   ...['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUSTER', 'DATA', 'OPERATOR', 'ROLES', 'MAXMEMORY', 'AT'],
   ...['SEEDS', 'FOUND_WITH', 'AUTO_JOIN', 'REFUSE_AUTO_JOIN', 'RESTORE', 'RESTORE_CONFIRM', 'RESTORE_OWN_FILES'],
-  ...['TLS_KEY', 'TLS_CERT', 'TLS_CA', 'TLS_WILDCARD'],
+  ...['TLS_KEY', 'TLS_CERT', 'TLS_CA', 'TLS_WILDCARD', 'INSECURE'],
   ...['REDIS', 'ANNOUNCE', 'REDIS_MAXCLIENTS', 'REDIS_TLS_KEY', 'REDIS_TLS_CERT', 'REDIS_TLS_CA'],
   ...SECRETS.flatMap((name) => [name, `${name}_FILE`]),
 ].map((name) => `SYNOD_${name}`);

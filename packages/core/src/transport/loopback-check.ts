@@ -1,7 +1,5 @@
+import { isLoopback } from '../text/port-access.js';
 import type { DnsResolver } from './dns-resolver.js';
-
-/** Matches the addresses and names that mean "this machine" everywhere. `lo` is an interface name, which ZeroMQ can bind. */
-const LOOPBACK = /^((::ffff:)?127(\.\d+){1,3}|::1|lo0?|(.+\.)?localhost\.?)$/i;
 
 /**
  * Warns if a host name has bound a loopback address although a peer is elsewhere. Debian and Ubuntu resolve a machine's own name to
@@ -18,12 +16,12 @@ export class LoopbackCheck {
 
   /** Records the IP address that the configured `host` has bound. `option` names the setting for the user. */
   onBound(option: string, host: string, address: string): void {
-    if (!LOOPBACK.test(host) && LOOPBACK.test(address)) this.#unreported.set(option, { host, address });
+    if (!isLoopback(host) && isLoopback(address)) this.#unreported.set(option, { host, address });
   }
 
   /** Checks the host of another node. A name that does not resolve counts as elsewhere. Never rejects. */
   async checkPeer(peerHost: string): Promise<void> {
-    if (this.#unreported.size === 0 || LOOPBACK.test(peerHost)) return;
+    if (this.#unreported.size === 0 || isLoopback(peerHost)) return;
     const peerAddresses = await this.resolver.addresses(peerHost).catch((): readonly string[] => []);
     for (const [option, { host, address }] of this.#unreported) {
       if (peerAddresses.includes(address)) continue;
