@@ -41,8 +41,23 @@ test('a configuration may have any encoding that editors use, comments, and trai
 
 test('a Windows path keeps its backslashes', () => {
   const text = (path: string): string => JSON.stringify(file()).replace('".synod"', `"${path}" /* "\\d" */`);
-  expect(() => readConfig(written(text('C:\\data')))).toThrow(/found a single backslash in line 1, column \d+\. Double it/);
+  expect(() => readConfig(written(text('C:\\data')))).toThrow(/line 1, column \d+\. Double a backslash/);
+  expect(() => readConfig(written(text('C:\\users')))).toThrow(/line 1, column \d+\. Double a backslash/);
+  expect(() => readConfig(written(`{ "data": 'C:\\data' }`))).toThrow('line 1, column 11. Use straight double quotes');
   expect(readConfig(written(text('/C:\\\\data\\u0021'))).data).toBe('/C:\\data!');
+});
+
+test.each([
+  [
+    'at the top',
+    '{ "redis": { "requirepass": "TOPSECRET" },\n"redis": {} }',
+    '"redis" at line 2, column 1 repeats the key at line 1, column 3',
+  ],
+  ['in a list', '{ "nodes": [{ "id": "a" }, { "id": "b", "id": "c" }] }', '"id" at line 1, column 41 repeats the key at line 1, column 30'],
+  ['with an escape', '{ "redis": { "users": { "a": "TOPSECRET", "\\u0061": "x" } } }', '"a" at line 1, column 43 repeats'],
+])('a key that is repeated %s is refused', (_, text, message) => {
+  expect(() => readConfig(written(text))).toThrow(message);
+  expect(() => readConfig(written(text))).not.toThrow('TOPSECRET');
 });
 
 test('invalid JSON is reported with its position, but not with the text there', () => {
@@ -50,9 +65,7 @@ test('invalid JSON is reported with its position, but not with the text there', 
     /: is not JSON: syntax error at line 2, column 29$/,
   );
   expect(() => readConfig(written(Buffer.from('{ "cluster": "café" }', 'latin1')))).toThrow('it is not valid UTF-8 text. Save it as UTF-8');
-  expect(() => readConfig(written('{ // “all”\n  “cluster”: "demo" }'))).toThrow(
-    /found a curly quotation mark in line 2, column 3; expected a straight one/,
-  );
+  expect(() => readConfig(written('{ // “all”\n  “cluster”: "demo" }'))).toThrow(/line 2, column 3. Use straight double quotes/);
   expect(() => readConfig(written('\r\n'))).toThrow(/kv\.json: is empty; expected JSON$/);
 });
 

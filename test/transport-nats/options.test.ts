@@ -126,7 +126,6 @@ test.each<[string, (text: string) => string]>([
   ['a byte order mark', (text) => `\ufeff${text}`],
   ['spaces around each line', (text) => text.replaceAll('\n', ' \t\n  ')],
   ['no final line break', (text) => text.replace(/(END USER NKEY SEED-+).*/s, '$1').trimEnd()],
-  ['UTF-16', (text) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le').toString()],
 ])('credentials and seeds that were saved with %s give the same login', (_, save) => {
   const login = (secret: { creds: string } | { nkey: string }) => checkOptions({ servers, ...secret }).access!.authenticator!('nonce');
   expect(login({ creds: save(creds) })).toEqual(credsAuthenticator(Buffer.from(creds))('nonce'));

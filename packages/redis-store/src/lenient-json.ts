@@ -1,40 +1,51 @@
+import { type DocumentNode, evaluate, iterator, type Location, type ObjectNode, parse } from '@humanwhocodes/momoa';
 import { ConfigError } from '@synod/run/settings';
-import JSON5 from 'json5';
 
-/** Matches JSON string literals. It also matches comments, so that quotes within a comment are not taken for a string. */
-const STRINGS_AND_COMMENTS = /\/\/.*|\/\*[\s\S]*?\*\/|"(?:[^"\\]|\\[\s\S])*"/g;
-/** Matches a string up to an escape that JSON does not allow. JSON5 would accept it and drop the backslash, corrupting a Windows path. */
-const INVALID_ESCAPE = /^"(?:[^\\]|\\["\\/bfnrt]|\\u[\dA-Fa-f]{4})*?\\(?!["\\/bfnrt]|u[\dA-Fa-f]{4})/;
-/** Matches the typographic quotation marks that word processors insert. */
-const CURLY_QUOTES = /[\u2018-\u201f\u00ab\u00bb]/;
+/** The usual causes of a syntax error: the characters at its position, and the advice. */
+const ADVICE: readonly (readonly [characters: string, advice: string])[] = [
+  ['\\', 'Double a backslash, as in "C:\\\\data"'],
+  ["'‘’‚“”„«»", 'Use straight double quotes: "'],
+  ['\u00a0\u200b\u2060\u3000\ufeff', 'Delete the invisible character there'],
+  ['#', 'Start a comment with //'],
+];
 
 /**
- * Parses lenient JSON: comments, trailing commas and the rest of JSON5. Throws `ConfigError` with the position but no excerpt, because the
- * text there may contain a password.
+ * Parses JSON with comments and trailing commas, and refuses a repeated key, of which only the last would count. Throws `ConfigError` with
+ * the position but no excerpt, because the text there may contain a password.
  */
 export const parseLenientJson = (text: string, file: string): unknown => {
   if (text.trim() === '') throw new ConfigError(`${file}: is empty; expected JSON`);
-  for (const { 0: token, index } of text.matchAll(STRINGS_AND_COMMENTS)) {
-    const [before] = INVALID_ESCAPE.exec(token) ?? [];
-    if (before === undefined) continue;
-    const position = positionText(text, index + before.length);
-    throw new ConfigError(`${file}: is not JSON: found a single backslash in ${position}. Double it, as in "C:\\\\data"`);
-  }
+  const document = parseDocument(text, file);
+  const repeated = [...iterator(document)].flatMap(({ node, phase }) =>
+    node.type === 'Object' && phase === 'enter' ? repeatedKeys(node as ObjectNode) : [],
+  );
+  if (repeated.length > 0) throw new ConfigError(...repeated.map((problem) => `${file}: ${problem}`));
+  return evaluate(document);
+};
+
+const parseDocument = (text: string, file: string): DocumentNode => {
   try {
-    return JSON5.parse(text);
+    return parse(text, { mode: 'jsonc', allowTrailingCommas: true });
   } catch (error) {
-    const curly = text.replaceAll(STRINGS_AND_COMMENTS, (token) => ' '.repeat(token.length)).search(CURLY_QUOTES);
-    if (curly >= 0)
-      throw new ConfigError(
-        `${file}: is not JSON: found a curly quotation mark in ${positionText(text, curly + 1)}; expected a straight one: "`,
-      );
-    const { lineNumber, columnNumber } = error as { readonly lineNumber?: number; readonly columnNumber?: number };
-    throw new ConfigError(`${file}: is not JSON: syntax error at line ${lineNumber}, column ${columnNumber}`);
+    const location = error as Location;
+    if (location.offset === undefined) throw new ConfigError(`${file}: is not JSON: ${(error as Error).message}`);
+    // In a path such as "C:\users", the parser stops after the backslash.
+    const found = text[location.offset - 1] === '\\' ? '\\' : text[location.offset];
+    const [, advice] = ADVICE.find(([characters]) => found !== undefined && characters.includes(found)) ?? [];
+    throw new ConfigError(`${file}: is not JSON: syntax error at ${positionText(location)}${advice === undefined ? '' : `. ${advice}`}`);
   }
 };
 
-/** Returns the line and column of the last of the first `length` characters. */
-const positionText = (text: string, length: number): string => {
-  const lines = text.slice(0, length).split(/\r\n|[\r\n]/);
-  return `line ${lines.length}, column ${lines.at(-1)!.length}`;
+const repeatedKeys = ({ members }: ObjectNode): string[] => {
+  const firstLocations = new Map<unknown, Location>();
+  return members.flatMap(({ name }) => {
+    const key = evaluate(name);
+    const first = firstLocations.get(key);
+    if (first !== undefined)
+      return `${JSON.stringify(key)} at ${positionText(name.loc.start)} repeats the key at ${positionText(first)}. Merge the two into one`;
+    firstLocations.set(key, name.loc.start);
+    return [];
+  });
 };
+
+const positionText = ({ line, column }: Location): string => `line ${line}, column ${column}`;

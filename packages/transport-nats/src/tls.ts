@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
-import { pemOfFile } from '@synod/core/text';
+import { textOfFile } from '@synod/core/text';
 import { type Certificate, certificatesOf } from '@synod/core/transport';
 import type { TlsOptions } from 'nats';
 
@@ -20,7 +20,7 @@ interface NodeTlsOptions extends TlsOptions {
 export const certificatesIn = ({ cert, certFile, ca, caFile }: TlsOptions): readonly Certificate[] => {
   const readPem = (text: string | undefined, path: string | undefined): string | undefined => {
     try {
-      return path === undefined ? text : readFileSync(path, 'utf8');
+      return path === undefined ? text : textOfFile(readFileSync(path));
     } catch {
       return undefined;
     }
@@ -30,7 +30,7 @@ export const certificatesIn = ({ cert, certFile, ca, caFile }: TlsOptions): read
 
 const read = async (option: string, path: string): Promise<string> => {
   try {
-    return new TextDecoder().decode(pemOfFile(await readFile(path)));
+    return textOfFile(await readFile(path));
   } catch (error) {
     throw Object.assign(new Error(`tls.${option}: ${(error as Error).message}`, { cause: error }), { code: 'TLS' });
   }

@@ -9,7 +9,7 @@ const TLS_FIELDS = ['key', 'cert', 'ca'] as const;
 /** Normalizes PEM data that an editor saved with a byte order mark or as UTF-16. Missing fields stay missing. */
 const normalizePem = (tlsOptions: TcpTls): TcpTls => {
   const part = (found: string | Buffer): string | Buffer =>
-    Buffer.isBuffer(found) ? Buffer.from(pemOfFile(found)) : typeof found === 'string' ? found.replace(/^\ufeff/, '') : found;
+    Buffer.isBuffer(found) || typeof found === 'string' ? Buffer.from(pemOfFile(Buffer.from(found))) : found;
   return { key: part(tlsOptions?.key), cert: part(tlsOptions?.cert), ca: part(tlsOptions?.ca) };
 };
 

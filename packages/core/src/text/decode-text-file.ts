@@ -1,36 +1,15 @@
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { SynodError } from '../errors.js';
 
 /**
- * Decodes a text file saved by any editor: UTF-8 or UTF-16, with or without a byte order mark, which is stripped. Throws `SynodError`
- * (`NOT_TEXT`) if the file is in neither encoding.
+ * Decodes a text file as the Encoding Standard does: as UTF-8, unless a byte order mark says UTF-16. The mark is stripped. Throws
+ * `SynodError` (`NOT_TEXT`) for a file in another encoding, in which a password or a path would silently change.
  */
 export const textOfFile = (bytes: Uint8Array): string => {
-  const encoding = encodingOf(bytes);
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch (cause) {
-    throw new SynodError('NOT_TEXT', `it is not valid ${encoding.toUpperCase()} text. Save it as UTF-8`, { cause });
-  }
+  const text = legacyHookDecode(bytes);
+  if (text.includes('\ufffd') || text.includes('\0')) throw new SynodError('NOT_TEXT', 'it is not valid UTF-8 text. Save it as UTF-8');
+  return text;
 };
 
-/**
- * Re-encodes a PEM file as UTF-8 without a byte order mark, because OpenSSL does not recognize PEM after one. Bytes that are not text are
- * returned unchanged.
- */
-export const pemOfFile = (bytes: Uint8Array): Uint8Array => {
-  try {
-    return new TextEncoder().encode(textOfFile(bytes));
-  } catch {
-    return bytes;
-  }
-};
-
-/**
- * Detects the encoding from the byte order mark, or else from the positions of zero bytes: UTF-8 text has none, while each ASCII character
- * in UTF-16 has one.
- */
-const encodingOf = ([first, second, third, fourth]: Uint8Array): string => {
-  if ((first === 0xff && second === 0xfe) || (first && second === 0 && (third === undefined || (third && fourth === 0)))) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second)) return 'utf-16be';
-  return 'utf-8';
-};
+/** Re-encodes a PEM file as UTF-8 without a byte order mark, because OpenSSL does not recognize PEM after one. */
+export const pemOfFile = (bytes: Uint8Array): Uint8Array => new TextEncoder().encode(legacyHookDecode(bytes));
