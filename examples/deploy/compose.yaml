@@ -1,4 +1,4 @@
-# Three nodes of the store on one machine, with Prometheus and Grafana:
+# Three nodes of the store on one machine, with Prometheus and Grafana. README.md creates the file .env with its secrets.
 #   docker compose --file examples/deploy/compose.yaml up --build --detach --wait
 name: synod
 
@@ -22,6 +22,8 @@ x-node: &node
 x-environment: &environment
   SYNOD_CLUSTER: shop
   SYNOD_PEERS: a=kv-a:7101,b=kv-b:7101,c=kv-c:7101
+  SYNOD_SECRET: ${SYNOD_SECRET:?set it in examples/deploy/.env, to the output of openssl rand -hex 32}
+  SYNOD_REDIS_PASSWORD: ${SYNOD_REDIS_PASSWORD:?set it in examples/deploy/.env}
 
 services:
   # Only this service builds the shared image, because concurrent builds of one image conflict. It is built before any node starts.

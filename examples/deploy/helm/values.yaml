@@ -41,17 +41,20 @@ whenUnsatisfiable: ScheduleAnyway
 # The same for zones. DoNotSchedule needs the label topology.kubernetes.io/zone on the machines.
 whenZonesUnsatisfiable: ScheduleAnyway
 
-# The secret with the keys operator-token and, for the store, redis-password. The keys operator-token-alternate and
-# redis-password-alternate are accepted too, for a rotation. A secret that is named here must exist. Empty selects the one with the
-# release's name, if there is one.
+# The secret with the keys cluster-secret, which closes the peer and operator ports, and for the store redis-password. A node that lacks
+# them exits, and names what is missing. The key operator-token is optional. Each key has a form with "-alternate", for a rotation.
+# A secret that is named here must exist. Empty selects the one with the release's name.
 secretName: ""
+# SYNOD_INSECURE: true admits callers without credentials on all ports, and a list such as "peer,operator" on those. Set it only while an
+# open cluster is upgraded, or adopts a secret. See examples/deploy/README.md.
+insecure: false
 
 # Programs that connect to the nodes' port 7101 as Synod clients, such as a web tier. A client is as trusted as a member.
 clients:
   # The sources to admit, as in a NetworkPolicy: [{ podSelector: { matchLabels: { app: web } } }]. Empty admits none.
   from: []
 
-# TLS between nodes.
+# Certificates for the peer port, in place of cluster-secret.
 tls:
   # A volume with tls.key, tls.crt and ca.crt, such as { secret: { secretName: NAME } } or a volume of cert-manager's CSI driver.
   volume: {}
@@ -83,7 +86,7 @@ serviceAnnotations: {}
 # Creates a PodMonitor for the Prometheus Operator.
 podMonitor: false
 
-# A scheduled backup to a separate volume. It needs the operator-token.
+# A scheduled backup to a separate volume.
 backup:
   enabled: false
   schedule: 30 2 * * *

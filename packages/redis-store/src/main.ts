@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, StorageError, SynodError } from '@synod/core';
-import { envFileMistakes } from '@synod/core/text';
+import { envFileMistakes, portAccessOf } from '@synod/core/text';
 import { OperatorPort, onStopSignal, PROGRESS_INTERVAL_MS, restoreIfRequested, stopAndExit } from '@synod/run';
 import { withProgress } from '@synod/run/settings';
 import { checkRedisHost } from './check-redis-host.js';
@@ -30,6 +30,7 @@ import { read } from './recovery/print-backup.js';
 import { restore } from './recovery/restore.js';
 import { nodeDeployment } from './select-node-config.js';
 import { effectiveMaxClients } from './server/connection-limits.js';
+import { assertProtected } from './server/protected-mode.js';
 import { RedisServer } from './server/redis-server.js';
 import { addressesOf, serverSettingsOf } from './settings-from-config.js';
 import { startStoreNode } from './start-store-node.js';
@@ -78,7 +79,7 @@ subdirectory in it.
 name in the TLS certificate. With --join, use --announce.
 
 "operator" at a node, such as "127.0.0.1:7300", is the address of its HTTP admin server: /livez, /readyz, /metrics, /status (@synod/operator).
-Admin actions require the token in the node's SYNOD_TOKEN; without one, only programs on the same machine may perform them.
+Other machines need SYNOD_SECRET or SYNOD_TOKEN for all but the probes and /metrics. If the node has either, so do all admin actions.
 
 "reads": "lease" lets the leader answer reads without contacting the other nodes. That relies on clocks: if a virtual machine is suspended,
 a read may miss writes made in the meantime (docs/reference/calls.md). The default is "index". It can be changed one node at a time.
@@ -86,6 +87,7 @@ a read may miss writes made in the meantime (docs/reference/calls.md). The defau
 "redis" at the top level (optional) configures the Redis port of every node: an object with "requirepass", a password; "users", such as
 { "shop": "its password" }; "tls", with the paths "cert" and "key", and "ca" to require client certificates; "timeout", the seconds after
 which an idle client is disconnected; "maxclients", 1000 by default; "maxmemory", the memory budget of each node, such as "2gb".
+Beyond loopback, the port needs a password or client certificates, unless SYNOD_INSECURE is 1 or names "redis".
 
 "tls" at the top level (optional) encrypts the TCP traffic between nodes, and accepts only peers with a certificate: an object with the
 paths "key", "cert" and "ca", in which {node} stands for the id of each node. docs/security.md explains how to create them.
@@ -122,6 +124,7 @@ const loggerOf = (logEvent: EventReporter): Logger => {
 const listen = async (server: RedisServer, config: KvConfig, self: NodeConfig): Promise<void> => {
   if (self.redis === undefined) return;
   await server.listen(self.redis).catch((error: NodeJS.ErrnoException) => {
+    if (error instanceof SynodError) throw error;
     throw listenFailure(error.code ?? error.message, config, self, 'redis');
   });
 };
@@ -149,7 +152,15 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
     logEvent({ event: 'certificates refused', reason: `keeps using the current certificate of its Redis port: ${reason}` }),
   );
   const { maxclients, why: whyFewer } = effectiveMaxClients(wanted.maxclients);
-  const settings = { ...wanted, maxclients, hasOperators: self.operator !== undefined, ...addressesOf(config, self) };
+  const settings = {
+    ...wanted,
+    maxclients,
+    hasOperators: self.operator !== undefined,
+    ...addressesOf(config, self),
+    isInsecure: portAccessOf('redis').isInsecure,
+  };
+  // The port opens only once the node has recovered its data and joined its cluster.
+  if (self.redis !== undefined) await assertProtected(self.redis, settings);
   if (whyFewer !== undefined && self.redis !== undefined) logEvent({ event: 'lets in fewer clients', reason: whyFewer });
   const port = new OperatorPort(self, process.env, operatorAddresses(config, self), 'Redis clients are not accepted yet');
   writeTransportMarkerIfNew(config, self);
@@ -272,5 +283,5 @@ try {
     else if (!(await restoreFromVariable(deployment, self))) await run(deployment, self, json);
   }
 } catch (error) {
-  exitWithError(error);
+  exitWithError(error instanceof SynodError && error.code.endsWith('_CREDENTIALS') ? new ConfigError(textOf(error)) : error);
 }

@@ -20,6 +20,22 @@ affinity: { nodeAffinity: {{ toJson . }} }
 resources: {{ with . }}{{ toJson . }}{{ else }}{ requests: { cpu: 50m, memory: 256Mi }, limits: { memory: 256Mi } }{{ end }}
 {{- end }}
 
+{{/* The items of a job's list of variables that give it access to the nodes' operator ports. The user's variables replace them. */}}
+{{- define "synod.jobCredentials" -}}
+{{- $variables := dict }}
+{{- range $variable, $key := dict "SYNOD_SECRET" "cluster-secret" "SYNOD_TOKEN" "operator-token" }}
+{{- $reference := dict "name" ($.Values.secretName | default $.Release.Name) "key" $key "optional" true }}
+{{- $_ := set $variables $variable (dict "name" $variable "valueFrom" (dict "secretKeyRef" $reference)) }}
+{{- end }}
+{{- with .Values.insecure }}{{ $_ := set $variables "SYNOD_INSECURE" (dict "name" "SYNOD_INSECURE" "value" (toString .)) }}{{ end }}
+{{- range .Values.env }}
+{{- if has .name (list "SYNOD_SECRET" "SYNOD_TOKEN" "SYNOD_INSECURE") }}{{ $_ := set $variables .name . }}{{ end }}
+{{- end }}
+{{- range $variables }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}
+
 {{/* Takes the context, a name and a job's spec. A job cannot be changed or run twice, so each spec and revision gets its own. */}}
 {{- define "synod.job" -}}
 {{- $ := first . -}}
@@ -67,9 +83,7 @@ spec:
         - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
         # An absolute name, so that the answer that no pod runs does not depend on an upstream resolver.
         - { name: SYNOD_AT, value: "{{ include "synod.domain" $ }}.cluster.local.:7300" }
-        - name: SYNOD_TOKEN
-          valueFrom:
-            secretKeyRef: { name: {{ include "synod.secretName" $ }}, key: operator-token, optional: true }
+        {{- include "synod.jobCredentials" $ | trim | nindent 8 }}
       {{- include "synod.jobResources" dict | nindent 6 }}
   {{- if $.Values.secretName }}
       volumeMounts: [{{ include "synod.secretMount" $ }}]

@@ -29,7 +29,10 @@
 {{- $values = merge $values (dict "SYNOD_TLS_KEY" "/etc/synod/tls/tls.key" "SYNOD_TLS_CERT" "/etc/synod/tls/tls.crt" "SYNOD_TLS_CA" "/etc/synod/tls/ca.crt") }}
 {{- end }}
 {{- if ($.Values.tls).wildcard }}{{ $values = set $values "SYNOD_TLS_WILDCARD" "true" }}{{ end }}
+{{- with $.Values.insecure }}{{ $values = set $values "SYNOD_INSECURE" . }}{{ end }}
 {{- $secrets := dict
+  "SYNOD_SECRET" "cluster-secret"
+  "SYNOD_SECRET_ALTERNATE" "cluster-secret-alternate"
   "SYNOD_TOKEN" "operator-token"
   "SYNOD_TOKEN_ALTERNATE" "operator-token-alternate"
   "SYNOD_REDIS_PASSWORD" "redis-password"

@@ -85,9 +85,7 @@ spec:
               env:
                 - name: SYNOD_AT
                   value: {{ join "," $addresses | quote }}
-                - name: SYNOD_TOKEN
-                  valueFrom:
-                    secretKeyRef: { name: {{ include "synod.secretName" . }}, key: operator-token }
+                {{- include "synod.jobCredentials" . | trim | nindent 16 }}
               volumeMounts:
                 - { name: backups, mountPath: /backups }
           volumes:

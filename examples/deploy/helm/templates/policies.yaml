@@ -9,7 +9,7 @@ spec:
   selector:
     matchLabels: {{ include "synod.labels" . }}
 ---
-# Without TLS, peer traffic is neither encrypted nor authenticated, so only the nodes and the listed clients may reach that port.
+# A peer is fully trusted, so even with credentials, only the nodes and the listed clients may reach that port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -3,7 +3,6 @@
  * `node:` module. Applications do not need this entry point.
  */
 
-/** @internal */
 export type { ActorReport, DeadLetterReport, DurableActorsStatus, TurnReport } from '@synod/durable-actors';
 /** @internal */
 export { findingsOf, hasProblems } from '../diagnosis/diagnosis.js';
@@ -25,6 +24,8 @@ export { actorTables, messageTable, STALE_REPLICA_WARNING, type TextTable } from
 export { eventText } from '../text/event-text.js';
 /** @internal */
 export { bytesText, countText, formatList, msText, spanText } from '../text/format.js';
+/** @internal */
+export { READ_TOKEN_PREFIX } from '../text/read-token.js';
 /** @internal */
 export { CliError, EXIT } from '../view/cli-error.js';
 /** @internal */

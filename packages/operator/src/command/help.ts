@@ -17,6 +17,8 @@ Options of all commands that query nodes:
 
 ${optionLines(['at', 'token', 'json'])}
 
+With SYNOD_SECRET or SYNOD_SECRET_FILE, they connect over TLS, and need no token.
+
 "synod --version" prints the version.
 
 "synod help COMMAND" describes a command. ${EXIT_CODES_HELP}`;

@@ -8,7 +8,7 @@ export const OPTIONS = {
   token: {
     type: 'string',
     value: 'TOKEN',
-    help: 'the admin token, needed for changes, backups, SQL and actors; default: SYNOD_TOKEN, or the file that SYNOD_TOKEN_FILE names',
+    help: 'the admin token, for nodes without SYNOD_SECRET; default: SYNOD_TOKEN, or the file that SYNOD_TOKEN_FILE names',
   },
   json: { type: 'boolean', help: 'print the result as JSON' },
   watch: { type: 'boolean', help: 'refresh every second, until Ctrl-C' },

@@ -1,4 +1,5 @@
-import { secretIn } from '../secrets.js';
+import { portAccessOf, secretIn } from '@synod/core/text';
+import { Credentials } from '../credentials.js';
 import { usageError } from '../view/cli-error.js';
 
 const TOKEN = 'SYNOD_TOKEN';
@@ -15,4 +16,13 @@ export const tokenFrom = (given: string | undefined, env: NodeJS.ProcessEnv): st
   if (token !== undefined && !/^[\x21-\x7e]+$/.test(token))
     refuse(`${given === undefined ? TOKEN : '--token'}: invalid token; use only visible ASCII characters`);
   return token;
+};
+
+/** Returns the credentials for the nodes' operator ports. Throws `CliError` if the secret or the opt-out is invalid. */
+export const credentialsFrom = (token: string | undefined, env: NodeJS.ProcessEnv): Credentials => {
+  try {
+    return new Credentials({ ...portAccessOf('operator', {}, env), token });
+  } catch (error) {
+    throw usageError((error as Error).message);
+  }
 };

@@ -1,37 +1,74 @@
 import { timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { isIPv4, isIPv6 } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import { isLoopback } from '@synod/core/text';
+import type { Credentials } from '../credentials.js';
 
-/** The reason why a request is not authorized for an admin action. */
+/**
+ * Who may use a route. The secret and the token allow all of them. The other callers are:
+ *
+ * - `probe`: anyone.
+ * - `public`: anyone, but a port on loopback checks `Host`.
+ * - `read`: holders of the read-only token, and this machine. With `SYNOD_INSECURE`, as `public`.
+ * - `action`: programs on this machine, if the node has no credentials.
+ * - `data`: none.
+ */
+export type AccessLevel = 'probe' | 'public' | 'read' | 'action' | 'data';
+
+/** The reason why a request is not authorized. */
 export interface Refusal {
   readonly status: 401 | 403;
   readonly reason: string;
 }
 
-/**
- * Authorizes a request to perform admin actions or read data; returns undefined if it is allowed. It must carry the token or, if the node
- * has none, come from a program on this machine. Web pages in a local browser are refused, whichever host name they use for this machine:
- * browsers send the request's origin and target host in its headers.
- */
-export const refusalOf = (request: IncomingMessage, token: string | undefined, alternateToken = token): Refusal | undefined => {
-  const { authorization, host, origin } = request.headers;
-  if (token !== undefined)
-    return [token, alternateToken].some((each) => constantTimeEquals(authorization ?? '', `Bearer ${each}`))
-      ? undefined
-      : { status: 401, reason: 'missing or wrong token; send the token of this node: "Authorization: Bearer TOKEN"' };
-  if (!isLoopback(request.socket.remoteAddress ?? ''))
-    return {
-      status: 403,
-      reason: 'this request is allowed only from the machine of this node; to allow it from elsewhere, configure a token',
-    };
-  if (origin !== undefined || request.headers['sec-fetch-site'] !== undefined || !isLoopback(hostnameOf(host ?? '')))
-    return {
-      status: 403,
-      reason:
-        'this request is not allowed from a web page, or with a host other than localhost or 127.0.0.1; to allow it, configure a token',
-    };
-  return undefined;
+/** What the authorization of a request depends on, besides the request. */
+export interface PortPolicy {
+  readonly credentials: Credentials;
+  /** True if the port listens on a loopback address. */
+  readonly isOnLoopback: boolean;
+}
+
+const SET_SECRET = 'Start the node with SYNOD_SECRET or SYNOD_TOKEN, and give this command the same variable';
+
+const forbidden = (reason: string): Refusal => ({ status: 403, reason });
+const FOREIGN_HOST = forbidden('this port is on loopback, and the Host header names another site; use localhost or 127.0.0.1');
+const NO_DATA_ACCESS = forbidden(`this node has no token or secret, so its port gives no access to SQL or actors. ${SET_SECRET}`);
+const NOT_LOCAL = forbidden(`this request is allowed only from the machine of this node, through localhost or 127.0.0.1. ${SET_SECRET}`);
+const FROM_WEB_PAGE = forbidden('this request is not allowed from a web page; to allow it, configure a token');
+const UNAUTHENTICATED: Refusal = {
+  status: 401,
+  reason: 'missing or wrong credentials; use "synod" with SYNOD_SECRET, or send a token of this node: "Authorization: Bearer TOKEN"',
 };
+
+/** Authorizes a request, and returns undefined if it is allowed. */
+export const refusalOf = (request: IncomingMessage, level: AccessLevel, { credentials, isOnLoopback }: PortPolicy): Refusal | undefined => {
+  const { socket, headers } = request;
+  const bearer = /^Bearer (.+)$/.exec(headers.authorization ?? '')?.[1];
+  // The server has no certificate, so only a holder of the secret completes a handshake.
+  if (level === 'probe' || socket instanceof TLSSocket || isAmong(bearer, credentials.tokens)) return undefined;
+  // A web page whose host name resolves to 127.0.0.1 connects from this machine, but its browser sends that name.
+  const hasLocalHost = isLoopback(hostnameOf(headers.host ?? ''));
+  // The sidecar of a service mesh forwards remote requests from a loopback address, but to the pod's address.
+  const isLocal = hasLocalHost && isLoopback(socket.remoteAddress ?? '') && isLoopback(socket.localAddress ?? '');
+  if (level === 'public' || level === 'read') {
+    if (isLocal || isAmong(bearer ?? tokenInQuery(request), credentials.readTokens)) return undefined;
+    if (isOnLoopback) return FOREIGN_HOST;
+    if (level === 'public' || credentials.isInsecure) return undefined;
+    return credentials.isEmpty ? NOT_LOCAL : UNAUTHENTICATED;
+  }
+  if (level === 'data') return credentials.isEmpty ? NO_DATA_ACCESS : UNAUTHENTICATED;
+  // While a cluster adopts a secret, its local programs may not have it yet.
+  if (credentials.tokens.length > 0 || !(credentials.isEmpty || credentials.isInsecure)) return UNAUTHENTICATED;
+  if (!isLocal) return credentials.isEmpty ? NOT_LOCAL : UNAUTHENTICATED;
+  return headers.origin === undefined && headers['sec-fetch-site'] === undefined ? undefined : FROM_WEB_PAGE;
+};
+
+/** A browser's `EventSource` cannot send a header. */
+const tokenInQuery = ({ url = '' }: IncomingMessage): string | undefined =>
+  new URLSearchParams(url.split('?')[1]).get('token') ?? undefined;
+
+const isAmong = (given: string | undefined, tokens: readonly string[]): boolean =>
+  given !== undefined && tokens.some((token) => constantTimeEquals(given, token));
 
 const constantTimeEquals = (given: string, wanted: string): boolean => {
   const [a, b] = [Buffer.from(given), Buffer.from(wanted)];
@@ -40,9 +77,3 @@ const constantTimeEquals = (given: string, wanted: string): boolean => {
 
 /** Returns the host name in a `Host` header, without the port. */
 const hostnameOf = (host: string): string => host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
-
-const isLoopback = (address: string): boolean => {
-  const plain = address.replace(/^::ffff:/i, '');
-  if (isIPv4(plain)) return plain.startsWith('127.');
-  return isIPv6(plain) ? plain === '::1' : plain.toLowerCase() === 'localhost';
-};

@@ -20,6 +20,16 @@ export class ConnectionLimiter {
     socket.once('close', () => this.#connections.delete(socket));
   }
 
+  /** Tracks a connection through the TLS socket that now wraps it. */
+  replace(socket: Socket, secure: Socket): void {
+    this.#connections.delete(socket);
+    this.add(secure);
+  }
+
+  closeAll(): void {
+    for (const socket of this.#connections.keys()) socket.destroy();
+  }
+
   /** Records the use of a connection, when a request arrives or its response is complete. */
   setActivity(socket: Socket, activity: ConnectionActivity): void {
     if (this.#connections.has(socket)) this.#connections.set(socket, activity);

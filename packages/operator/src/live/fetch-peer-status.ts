@@ -31,5 +31,7 @@ export const fetchStatusText = async (
     clearTimeout(timer);
     if (!response.readableEnded) response.destroy();
   }
+  if (response.statusCode === 403)
+    throw new Error(`the node at ${peer.text} shows its status only on its own machine; set SYNOD_SECRET on all nodes`);
   throw new Error(`the server at ${peer.text} is not a Synod node`);
 };

@@ -1,3 +1,4 @@
+import type { Credentials } from '../credentials.js';
 import { usageError } from './cli-error.js';
 
 /** The address of a node's admin HTTP port. */
@@ -8,6 +9,8 @@ export interface AdminAddress {
   readonly text: string;
   /** True if the output is for programs (`--json`), so responses from this address are not sanitized for the terminal. */
   readonly forPrograms?: boolean;
+  /** What the client presents to this port. */
+  readonly credentials?: Credentials;
 }
 
 const DEFAULT_ADDRESS = '127.0.0.1:7300';

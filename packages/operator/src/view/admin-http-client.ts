@@ -1,5 +1,7 @@
 import { type IncomingMessage, request } from 'node:http';
-import { oneLine } from '@synod/core/text';
+import { request as requestOverTls } from 'node:https';
+import { isLoopback, oneLine } from '@synod/core/text';
+import type { PreSharedKey } from '../credentials.js';
 import { HANGS, NOTHING_LISTENS } from '../text/format.js';
 import type { AdminAddress } from './admin-address.js';
 import { CliError, ConnectionLostError, EXIT, type PortState } from './cli-error.js';
@@ -26,22 +28,40 @@ export interface AdminRequestOptions {
 }
 
 /**
- * Sends an HTTP request to a node's admin port, and resolves when the response headers arrive. Throws `CliError` if the node is unreachable
- * or rejects the token.
+ * Sends an HTTP request to a node's admin port, and resolves when the response headers arrive. With a secret it uses TLS. If the node has
+ * none, the request is repeated without TLS, but only on loopback or with `SYNOD_INSECURE`. Throws `CliError` if the node is unreachable or
+ * rejects the credentials.
  */
-export const sendRequest = (
+export const sendRequest = async (address: AdminAddress, path: string, options: AdminRequestOptions = {}): Promise<IncomingMessage> => {
+  const { credentials, host } = address;
+  try {
+    return await sendOnce(address, path, options, credentials?.keys[0]);
+  } catch (error) {
+    if (error instanceof NoTlsError && (credentials?.isInsecure || isLoopback(host))) return sendOnce(address, path, options, undefined);
+    throw error;
+  }
+};
+
+const sendOnce = (
   adminAddress: AdminAddress,
   path: string,
-  { method = 'GET', body, token, within: timeoutMs = RESPONSE_TIMEOUT_MS, signal }: AdminRequestOptions = {},
+  { method = 'GET', body, token, within: timeoutMs = RESPONSE_TIMEOUT_MS, signal }: AdminRequestOptions,
+  key: PreSharedKey | undefined,
 ): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => {
-    const headers = { ...(token !== undefined && { authorization: `Bearer ${token}` }), connection: 'close' };
-    const { host, port } = adminAddress;
-    const outgoing = request({ ...CONNECT_OPTIONS, host, port, path, method, headers, agent: false, ...(signal && { signal }) });
+    const { host, port, credentials } = adminAddress;
+    const bearer = token ?? credentials?.plainReadToken;
+    const headers = { ...(bearer !== undefined && { authorization: `Bearer ${bearer}` }), connection: 'close' };
+    const options = { ...CONNECT_OPTIONS, host, port, path, method, headers, agent: false, ...(signal && { signal }) };
+    const outgoing = key === undefined ? request(options) : requestOverTls({ ...options, ...tlsOptionsOf(key) });
     let isConnected = false;
     outgoing.once('socket', (socket) => {
-      isConnected = !socket.connecting;
       socket.once('connect', () => (isConnected = true));
+      socket.once(key === undefined ? 'connect' : 'secureConnect', () => {
+        // A port on loopback refuses other names, even if they resolve to it.
+        if (isLoopback(socket.remoteAddress ?? '') && !isLoopback(host)) outgoing.setHeader('host', `localhost:${port}`);
+        outgoing.end(body === undefined || body instanceof Uint8Array ? body : JSON.stringify(body));
+      });
     });
     const timer = setTimeout(
       () => outgoing.destroy(isConnected ? new HungProcessError() : new Error(`timed out after ${timeoutMs / 1000} s`)),
@@ -51,28 +71,50 @@ export const sendRequest = (
       clearTimeout(timer);
       if (response.statusCode !== 401) return resolve(response);
       response.destroy();
-      const problem = token === undefined ? 'requires a token' : 'rejected the token';
+      const problem = bearer === undefined ? 'requires a token or a secret' : 'rejected the token';
       reject(
-        new CliError(
-          EXIT.failure,
-          `the node at ${adminAddress.text} ${problem}: pass its token with --token TOKEN, SYNOD_TOKEN or SYNOD_TOKEN_FILE`,
-          'NOT_ALLOWED',
-        ),
+        notAllowed(adminAddress, `${problem}: set SYNOD_SECRET, or pass its token with --token TOKEN, SYNOD_TOKEN or SYNOD_TOKEN_FILE`),
       );
     });
-    outgoing.once('error', (error: NodeJS.ErrnoException) => {
+    outgoing.on('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(timer);
-      reject(
-        new CliError(
-          EXIT.noResponse,
-          `no response from ${adminAddress.text}: ${describeError(error)}`,
-          'NOBODY_ANSWERS',
-          portStateOf(error),
-        ),
-      );
+      reject(requestErrorOf(adminAddress, error));
     });
-    outgoing.end(body === undefined || body instanceof Uint8Array ? body : JSON.stringify(body));
   });
+
+const tlsOptionsOf = (key: PreSharedKey) =>
+  ({
+    minVersion: 'TLSv1.3',
+    pskCallback: () => key,
+    // Both apply only if the server presents a certificate, which does not prove that it has the secret.
+    rejectUnauthorized: true,
+    checkServerIdentity: () => new Error('the server presents a certificate, so it is not an operator port'),
+  }) as const;
+
+const notAllowed = ({ text }: AdminAddress, problem: string): CliError =>
+  new CliError(EXIT.failure, `the node at ${text} ${problem}`, 'NOT_ALLOWED');
+
+/** The server has answered a TLS handshake in plain text, so the request was not sent. */
+class NoTlsError extends CliError {
+  constructor({ text }: AdminAddress) {
+    super(
+      EXIT.failure,
+      `the node at ${text} does not accept TLS: it has no secret, or runs Synod 0.13 or older. To reach it without encryption, set SYNOD_INSECURE=operator`,
+      'NOT_ALLOWED',
+    );
+  }
+}
+
+/** The codes with which the versions of OpenSSL report a plain-text response. */
+const NO_TLS_CODES = ['ERR_SSL_WRONG_VERSION_NUMBER', 'ERR_SSL_PACKET_LENGTH_TOO_LONG'];
+
+const requestErrorOf = (address: AdminAddress, error: NodeJS.ErrnoException): CliError => {
+  const { code = '' } = error;
+  if (NO_TLS_CODES.includes(code)) return new NoTlsError(address);
+  if (/^ERR_SSL_.*ALERT/.test(code))
+    return notAllowed(address, 'rejected the secret: set SYNOD_SECRET to the value that the node has, and use its operator port');
+  return new CliError(EXIT.noResponse, `no response from ${address.text}: ${describeError(error)}`, 'NOBODY_ANSWERS', portStateOf(error));
+};
 
 class HungProcessError extends Error {
   override readonly message = HANGS;

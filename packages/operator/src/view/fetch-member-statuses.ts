@@ -49,7 +49,7 @@ const fetchPeerPorts = async (address: AdminAddress): Promise<PeerPorts> => {
 
 const statusAt = async (text: string, { place }: StatusSuccess): Promise<StatusSuccess | undefined> => {
   try {
-    const answer = await fetchStatus(parseAddresses(text, {}, place.forPrograms)[0] as AdminAddress);
+    const answer = await fetchStatus({ ...place, ...parseAddresses(text, {}, place.forPrograms)[0] });
     return 'status' in answer ? answer : undefined;
   } catch (error) {
     if (error instanceof CliError) return undefined;

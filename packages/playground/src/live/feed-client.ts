@@ -1,4 +1,5 @@
 import type { HistoryMessage, NodeMessage, NodesMessage } from './feed-messages.js';
+import { feedUrl } from './read-token.js';
 
 /** Interval in ms between attempts to find a responding node. */
 const RETRY_INTERVAL_MS = 1_000;
@@ -32,6 +33,8 @@ export interface Listener {
   readonly onHistory: (message: HistoryMessage) => void;
   /** Called when the node that serves the page stops responding or refuses this page, with the reason if it is known. */
   readonly lost: (why?: string) => void;
+  /** Called when the node asks for a token, or rejects the page's. */
+  readonly onTokenNeeded: () => void;
   /** Called with the admin address of another node that responds, to continue on that node's page. */
   readonly goTo: (at: string) => void;
 }
@@ -40,7 +43,7 @@ export interface Listener {
  * Subscribes to the live feed of the node that serves the page, while the page is visible. If the feed ends, polls that node and the peers
  * that it listed until one responds.
  */
-export const follow = ({ begin: onNodes, hear: onNodeMessage, onHistory, lost: onLost, goTo }: Listener): void => {
+export const follow = ({ begin: onNodes, hear: onNodeMessage, onHistory, lost: onLost, onTokenNeeded, goTo }: Listener): void => {
   let others: readonly string[] = [];
   let source: EventSource | undefined;
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -67,7 +70,7 @@ export const follow = ({ begin: onNodes, hear: onNodeMessage, onHistory, lost: o
   };
   const connect = (timeout: number): void => {
     let isOpen = false;
-    source = new EventSource('live');
+    source = new EventSource(feedUrl());
     const waitFor = (ms: number): void => {
       clearTimeout(timer);
       timer = setTimeout(() => {
@@ -98,7 +101,12 @@ export const follow = ({ begin: onNodes, hear: onNodeMessage, onHistory, lost: o
       disconnect();
       onLost();
       if (isOpen) void findRespondingNode();
-      else void fetchRefusal().then(onLost).then(retryLater);
+      else
+        void fetchRefusal().then((refusal) => {
+          if (refusal?.status === 401) return onTokenNeeded();
+          onLost(refusal?.reason);
+          retryLater();
+        });
     };
   };
   const disconnect = (): void => {
@@ -127,12 +135,13 @@ const TOO_MANY_TABS_REASON =
   'this browser already shows it in five other tabs and limits the connections per host; close a tab, or open the page of another node';
 
 /** Fetches the node's reason for refusing the feed, such as too many viewers. */
-const fetchRefusal = async (): Promise<string | undefined> => {
+const fetchRefusal = async (): Promise<{ readonly status: number; readonly reason: string } | undefined> => {
   const abort = new AbortController();
   const timeoutTimer = setTimeout(() => abort.abort(), REQUEST_TIMEOUT_MS);
   try {
-    const answer = await fetch('live', { signal: abort.signal });
-    return answer.ok ? undefined : await answer.text();
+    const answer = await fetch(feedUrl(), { signal: abort.signal });
+    if (answer.ok) return undefined;
+    return { status: answer.status, reason: answer.status === 403 ? (await answer.json()).error.message : await answer.text() };
   } catch {
     return undefined;
   } finally {

@@ -15,6 +15,8 @@ import { Numbers } from './key-figures.js';
 import { LiveRecorder } from './live-recorder.js';
 import { LiveViewBuilder } from './live-view-builder.js';
 import { NodeRows } from './node-details.js';
+import { pageUrlAt } from './read-token.js';
+import { TokenPrompt } from './token-prompt.js';
 import { linksIn } from './unreachable-links.js';
 
 /** A placeholder role assignment for the live dashboard's diagram, which draws every node as having all Paxos roles. */
@@ -36,6 +38,7 @@ export const LiveApp = () => {
   const [address, go] = useAddress();
   watched.selectGroup(new URLSearchParams(address).get('group') ?? undefined);
   const [lost, setLost] = useState<string>();
+  const [needsToken, setNeedsToken] = useState(false);
   const isLost = lost !== undefined;
   const lastMessageAt = useRef(Date.now());
   useEffect(() => {
@@ -43,6 +46,7 @@ export const LiveApp = () => {
       begin: (nodes) => {
         cluster.onNodes(nodes);
         setLost(undefined);
+        setNeedsToken(false);
       },
       hear: (message) => {
         lastMessageAt.current = Date.now();
@@ -56,7 +60,8 @@ export const LiveApp = () => {
         changed();
       },
       lost: (why = 'it does not respond') => setLost(why),
-      goTo: (at) => location.replace(`http://${at}/${location.hash}`),
+      onTokenNeeded: () => setNeedsToken(true),
+      goTo: (at) => location.replace(pageUrlAt(at)),
     });
   }, []);
   const { newest, group, begun } = watched;
@@ -71,6 +76,7 @@ export const LiveApp = () => {
   useEffect(() => {
     if (newest !== undefined) document.title = `${isLost || hasProblems(newest.findings) ? '✗' : '✓'} Synod: ${newest.name}`;
   });
+  if (needsToken) return <TokenPrompt />;
   const seen = watched.at(replay.time);
   if (newest === undefined || seen === undefined)
     return <p class="caption">{isLost ? `No data from the node: ${lost}. Retrying.` : 'Waiting for data from the node.'}</p>;

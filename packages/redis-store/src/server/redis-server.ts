@@ -4,6 +4,7 @@ import type { ListenAddress } from '@synod/run/settings';
 import { CHECK_INTERVAL_MS } from './availability-check.js';
 import type { Backend } from './backend-interface.js';
 import { Connection } from './connection.js';
+import { assertProtected } from './protected-mode.js';
 import { ServerState } from './server-state.js';
 import { DEFAULT_SETTINGS, KEEP_ALIVE_SECONDS, type ServerSettings } from './settings.js';
 
@@ -44,8 +45,12 @@ export class RedisServer {
     return this.#serverState.availability.probeFailure;
   }
 
-  /** Starts listening, and resolves with the port. Rejects with the system's error, such as `EADDRINUSE` if the port is in use. */
-  listen({ host, port }: ListenAddress): Promise<number> {
+  /**
+   * Starts listening, and resolves with the port. Rejects with `NO_CREDENTIALS` if anyone could use it from another machine, or with the
+   * system's error, such as `EADDRINUSE` if the port is in use.
+   */
+  async listen({ host, port }: ListenAddress): Promise<number> {
+    await assertProtected({ host, port }, this.#serverState.settings);
     return new Promise((resolve, reject) => {
       this.#server.once('error', reject);
       this.#server.listen(port, host, () => {

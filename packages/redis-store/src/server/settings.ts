@@ -21,6 +21,8 @@ export interface ServerSettings {
   readonly alternatePassword?: string;
   /** If set, the port accepts only TLS connections. `current` is called for each, and returns a new object when the certificate changes. */
   readonly tls?: { current(): TlsOptions };
+  /** True to listen beyond loopback even without a password or client certificates. */
+  readonly isInsecure?: boolean;
   /** Seconds after which a client that sends nothing is disconnected; 0 for never. */
   readonly timeout: number;
   /** Max number of clients. Further clients get an error and are disconnected. */

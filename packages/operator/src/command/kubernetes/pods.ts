@@ -1,10 +1,9 @@
 import { lookup } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
-import type { ClosedOperatorStatus } from '../../status/status.js';
 import type { AdminAddress } from '../../view/admin-address.js';
 import { CliError, EXIT } from '../../view/cli-error.js';
 import { fetchStatus } from '../../view/fetch-statuses.js';
-import { assertSingleCluster } from '../../view/single-cluster.js';
+import { assertSingleCluster, type StatusSuccess } from '../../view/single-cluster.js';
 
 /** The desired state of a StatefulSet, whose pods `NAME-0`, `NAME-1` and so on are nodes of the same names. */
 export interface StatefulSet {
@@ -15,10 +14,7 @@ export interface StatefulSet {
 }
 
 /** A pod that has responded. */
-export interface Pod {
-  readonly place: AdminAddress;
-  readonly status: ClosedOperatorStatus;
-}
+export type Pod = StatusSuccess;
 
 /** Returns the names of the desired pods, by ordinal. */
 export const podNames = ({ name, replicas }: StatefulSet): readonly string[] =>
@@ -42,13 +38,25 @@ export const podAddresses = async (services: readonly AdminAddress[]): Promise<r
   return (await Promise.all(services.map(resolve))).flat();
 };
 
+/** Returns the pods that respond. Throws `CliError` if none does and some refuse the credentials, since these are not down. */
+export const respondingPods = async (addresses: readonly AdminAddress[]): Promise<readonly Pod[]> => {
+  const answers = await Promise.all(addresses.map((address) => fetchStatus(address)));
+  const pods = answers.flatMap((answer) => ('status' in answer ? [answer] : []));
+  const refusal = answers.flatMap((answer) => ('problem' in answer ? [answer.problem] : [])).find(({ code }) => code === 'NOT_ALLOWED');
+  if (pods.length > 0 || refusal === undefined) return pods;
+  throw new CliError(
+    refusal.exit,
+    `${refusal.message}. The chart takes these from the keys cluster-secret and operator-token of its secret, and from the value "insecure"`,
+    refusal.code,
+  );
+};
+
 /**
  * Returns the pods that respond, except those with another cluster name: a cached address may belong to another program by now. Throws
  * `CliError` if all have another name, or if they form several clusters.
  */
 export const fetchPods = async (addresses: readonly AdminAddress[], { cluster }: StatefulSet): Promise<readonly Pod[]> => {
-  const answers = await Promise.all(addresses.map((address) => fetchStatus(address)));
-  const responding = answers.flatMap((answer) => ('status' in answer ? [answer] : []));
+  const responding = await respondingPods(addresses);
   const pods = responding.filter(({ status }) => cluster === undefined || status.cluster === cluster);
   const [other] = responding;
   if (pods.length === 0 && other !== undefined)

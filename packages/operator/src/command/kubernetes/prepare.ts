@@ -1,10 +1,9 @@
 import { formatList } from '../../text/format.js';
 import { CliError, EXIT } from '../../view/cli-error.js';
-import { fetchStatus } from '../../view/fetch-statuses.js';
 import type { Invocation } from '../command-interface.js';
 import { changePods } from './change-pods.js';
 import { PodMembership } from './pod-membership.js';
-import { fetchPods, podAddresses, type StatefulSet } from './pods.js';
+import { fetchPods, podAddresses, respondingPods, type StatefulSet } from './pods.js';
 import { readmit } from './reconcile.js';
 
 const REPAIR = 'Repair the cluster first; "synod why" names the cause. If this update is the repair,';
@@ -13,8 +12,8 @@ const RESTART = `${REPAIR} apply it together with replicas=0, and then set the p
 
 /** Throws `CliError` if the cluster that a restore is to create is already running. That restore would stop it, and change nothing. */
 export const refuseRestoreInPlace = async ({ places }: Invocation, set: StatefulSet): Promise<void> => {
-  const answers = await Promise.all((await podAddresses(places)).map((address) => fetchStatus(address)));
-  if (answers.some((answer) => 'status' in answer && answer.status.cluster === set.cluster))
+  const pods = await respondingPods(await podAddresses(places));
+  if (pods.some(({ status }) => status.cluster === set.cluster))
     throw new CliError(
       EXIT.failure,
       `the cluster ${JSON.stringify(set.cluster)} is running, and a restore creates a new one. Set restore.cluster to a name that has not been used`,
@@ -28,7 +27,7 @@ export const prepare = async (invocation: Invocation, set: StatefulSet): Promise
   const addresses = await podAddresses(places);
   if (addresses.length === 0) return print('no pod is running, so there is nothing to prepare');
   const pods = await fetchPods(addresses, set).catch((error: unknown) => {
-    if (values.force && error instanceof CliError && error.code === 'SEVERAL_CLUSTERS') return [];
+    if (values.force && error instanceof CliError && ['SEVERAL_CLUSTERS', 'NOT_ALLOWED'].includes(error.code)) return [];
     throw error;
   });
   const membership = PodMembership.of(pods, set);

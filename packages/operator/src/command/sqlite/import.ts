@@ -12,7 +12,7 @@ import { RemoteDatabase } from './remote-database.js';
 export const sqliteImport: Command = {
   usage: 'sqlite import FILE',
   summary: 'copies an SQLite file into an empty database',
-  help: `The nodes must be running with operator({ token }), and the application must not have created its tables yet. The file is read on this
+  help: `The nodes must have a secret or a token, and the application must not have created its tables yet. The file is read on this
 machine, as of the start of the import, and is checked before anything is written.
 
   synod sqlite import app.sqlite

@@ -10,7 +10,7 @@ import { DOT_COMMANDS_HELP, ShellSession } from './shell-session.js';
 export const sqliteShell: Command = {
   usage: 'sqlite shell [SQL]',
   summary: 'runs SQL statements on a database',
-  help: `The nodes must be running with operator({ token }). Each statement is a transaction. Statements between BEGIN and COMMIT are queued, and
+  help: `The nodes must have a secret or a token. Each statement is a transaction. Statements between BEGIN and COMMIT are queued, and
 run together at COMMIT, so an open shell blocks no writer. A script stops at its first error. --json prints one line for each statement.
 
   synod sqlite shell
