@@ -69,7 +69,8 @@ export const visit = async (page: Page, url: string): Promise<{ page: Page; prob
 };
 
 /** Without `--disable-gpu`, Chromium emulates a GPU to composite each frame, which takes most of the CPU time. */
-export const startBrowser = (): Promise<Browser> => chromium.launch({ executablePath: browserPath(), args: ['--disable-gpu'] });
+export const startBrowser = (...args: readonly string[]): Promise<Browser> =>
+  chromium.launch({ executablePath: browserPath(), args: ['--disable-gpu', ...args] });
 
 /** Serves the playground and starts a browser for all tests of a file. Returns a function that opens a page. */
 export const playground = () => {

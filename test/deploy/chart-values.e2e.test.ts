@@ -188,6 +188,27 @@ test('all pods get the scheduling values, and only the nodes get their label and
   expect(template.spec.volumes).toContainEqual({ name: 'synod-secret', secret: { secretName: 'keys' } });
 });
 
+test.each([
+  ['insecure=false', {}],
+  ['insecure=true', { SYNOD_INSECURE: 'true' }],
+  ['insecure=1', { SYNOD_INSECURE: '1' }],
+  ['insecure=peer\\,operator', { SYNOD_INSECURE: 'peer,operator' }],
+  ['env[0].name=SYNOD_SECRET,env[0].value=own', { SYNOD_SECRET: 'own' }],
+])('with %s, the nodes and the jobs that contact them have the same credentials', (values, expected) => {
+  const ofKind = renderChart('synod', values);
+  const jobs = jobPodsOf(ofKind).flatMap(({ spec }) => (spec.containers[0].env === undefined ? [] : [spec.containers[0]]));
+  const secrets = { 'cluster-secret': 'secret', 'operator-token': 'token' };
+  const found = [nodesOf(ofKind).template.spec.containers[0], ...jobs].map((container) => {
+    const { SYNOD_SECRET, SYNOD_TOKEN, SYNOD_INSECURE } = variablesIn(container, 'synod-0', secrets);
+    return { SYNOD_SECRET, SYNOD_TOKEN, SYNOD_INSECURE };
+  });
+  expect(found).toEqual(Array(5).fill({ SYNOD_SECRET: 'secret', SYNOD_TOKEN: 'token', ...expected }));
+});
+
+test('a misspelt port in "insecure" is refused', () => {
+  expect(() => renderChart('synod', 'insecure=peers')).toThrow(/insecure/);
+});
+
 test('founding waits for all replicas or is forbidden, and a change of either restarts no pod', () => {
   const rendered = ['replicas=0', 'replicas=4', 'foundWith=none'].map((values) =>
     renderChart('chat', 'envFrom[0].secretRef.name=own', values),

@@ -68,7 +68,9 @@ test('with systemd a node may write to its data directory, and reads the shared 
   expect(own).toMatchObject({ SYNOD_NODE: '%i', SYNOD_DATA: `/var/lib/${service.get('StateDirectory')}` });
   const config = environmentConfig({ ...own, ...unitVariables() }, 'b');
   expect(config.nodes.map(({ id }) => id)).toEqual(['a', 'b', 'c']);
-  expect(config.nodes[1]).toMatchObject({ redis: { host: '127.0.0.1' }, operator: { host: '127.0.0.1' } });
+  expect(config.nodes[1]).toMatchObject({ redis: { host: '127.0.0.1' }, operator: { host: '0.0.0.0' } });
+  // An example value would be a secret that everyone knows.
+  expect(unitVariables().SYNOD_SECRET).toBe('');
 });
 
 test('with systemd nightly backups use the user of the nodes, and have a writable folder', () => {

@@ -3,11 +3,12 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { runWith } from '../operator/command.js';
 import { WAIT_TIMEOUT_MS } from '../support/probe.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { BUNDLED, type Program } from '../support/program.js';
 import { VirtualHosts } from '../support/virtual-hosts.js';
-import { deployments, type Started } from './support/deployments.js';
+import { deployments, SECRET, type Started } from './support/deployments.js';
 
 const SYNOD = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
 
@@ -28,10 +29,11 @@ test.each(deployments())('three nodes deployed with $name serve, and keep servin
     const found = command.map((word, i) => (i === 0 && /^(\/usr\/bin\/)?node$/.test(word) ? process.execPath : word));
     return cluster.spawn(found, { ...Object.fromEntries(placed), ...(PATH && { PATH }), ...hosts.environmentOf(host) }, program);
   };
+  const token = (await runWith({ SYNOD_SECRET: SECRET }, 'token')).out.trim();
   const ask = ({ host, ready }: Started, path: string): Promise<Response | undefined> =>
-    fetch(`http://${hosts.addressOf(host)}:${ready.port}${path}`).catch(() => undefined);
-  const clientOf = ({ host, redis }: Started): Redis => {
-    const client = new Redis({ host: hosts.addressOf(host), port: redis });
+    fetch(`http://${hosts.addressOf(host)}:${ready.port}${path}`, { headers: { authorization: `Bearer ${token}` } }).catch(() => undefined);
+  const clientOf = ({ host, redis, variables }: Started): Redis => {
+    const client = new Redis({ host: hosts.addressOf(host), port: redis, password: variables.SYNOD_REDIS_PASSWORD });
     onTestFinished(() => client.disconnect());
     return client;
   };
@@ -60,6 +62,9 @@ test.each(deployments())('three nodes deployed with $name serve, and keep servin
   const write = async (): Promise<void> => expect(await one.incr('count')).toBe(++written);
   await write();
   expect(await other.get('count')).toBe('1');
+
+  const stranger = await fetch(`http://${hosts.addressOf(first.node.host)}:${first.node.ready.port}/backup`);
+  expect(stranger.status).toBe(401);
 
   if (deployment.backup) {
     const { folder, command } = deployment.backup;

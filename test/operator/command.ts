@@ -14,18 +14,23 @@ export interface Ended {
 /** Runs the `synod` command in this process. */
 export const called = (...args: readonly string[]): Promise<Ended> => runInteractively(args);
 
+/** Runs the `synod` command in this process, with these variables. */
+export const runWith = (env: NodeJS.ProcessEnv, ...args: readonly string[]): Promise<Ended> =>
+  runInteractively(args, undefined, undefined, env);
+
 /** Runs the command in this process as on a terminal. `confirm` answers its questions, and `onLine` receives each printed line. */
 export const runInteractively = async (
   args: readonly string[],
   confirm?: (question: string) => Promise<void>,
   onLine: (line: string) => void = () => {},
+  env: NodeJS.ProcessEnv = {},
 ): Promise<Ended> => {
   let [out, errors] = ['', ''];
   const print = (line: string): void => {
     out += `${line}\n`;
     onLine(line);
   };
-  const exit = await run(args, {}, { print, printError: (line) => void (errors += `${line}\n`), ...(confirm && { confirm }) });
+  const exit = await run(args, env, { print, printError: (line) => void (errors += `${line}\n`), ...(confirm && { confirm }) });
   return { exit, out, errors };
 };
 
@@ -36,7 +41,7 @@ export const synod = (
   until: Promise<unknown> = new Promise(() => {}),
 ): Promise<Ended> =>
   new Promise((resolve) => {
-    const { SYNOD_AT: _, SYNOD_TOKEN: __, ...env } = process.env;
+    const { SYNOD_AT: _, SYNOD_TOKEN: __, SYNOD_SECRET: ___, ...env } = process.env;
     const child = spawn(process.execPath, [PROGRAM, ...args], { env, stdio: ['ignore', 'pipe', 'pipe'] });
     onTestFinished(() => void child.kill('SIGKILL'));
     let [out, errors, isInterrupted] = ['', '', false];

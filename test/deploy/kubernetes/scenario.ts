@@ -16,7 +16,8 @@ import { FULL_STOP, type ListClient, WriteLoad } from './write-load.js';
 
 const LOGS = fileURLToPath(new URL('../../../.synod/kubernetes', import.meta.url));
 export const PASSWORD = 'first-password';
-export const SECRET = { 'redis-password': PASSWORD, 'operator-token': 'first-token' };
+export const CLUSTER_SECRET = 'the-first-secret-of-the-scenarios-0123';
+export const SECRET = { 'cluster-secret': CLUSTER_SECRET, 'redis-password': PASSWORD, 'operator-token': 'first-token' };
 
 /** Installs the chart, and starts a load: by default on the store, with its password. */
 type Install = (values: string, options?: { readonly chart?: string; readonly connect?: () => ListClient }) => Promise<WriteLoad>;

@@ -3,18 +3,21 @@ import { statSync } from 'node:fs';
 import { describe, expect } from 'vitest';
 import { natsServer } from '../../support/nats-server.js';
 import { isDeep } from '../../support/tier.js';
-import { RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, RELEASE_0_11, RELEASE_0_12 } from '../support/chart.js';
+import { RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, RELEASE_0_11, RELEASE_0_12, RELEASE_0_13 } from '../support/chart.js';
 import { failedReleaseScenarios } from './failed-release-scenarios.js';
 import { inRelease } from './images.js';
 import { chatList, executeSql, sqlList, storeList, webList } from './list-clients.js';
 import { until } from './namespace.js';
 import { admits, remoteEndpointsOf } from './network-policy.js';
 import { isReady } from './objects.js';
-import { PASSWORD, SECRET, useControlPlane } from './scenario.js';
+import { CLUSTER_SECRET, PASSWORD, SECRET, useControlPlane } from './scenario.js';
 import { backUpAndRestore, createCertificate, deleteAllPods, loseVolume, podNames, scale, untilFoundingWaits } from './steps.js';
 import { FULL_STOP, type ListClient } from './write-load.js';
 
 const SQL_VALUES = 'image=sql:1,ports[0].name=http,ports[0].port=8080,backup.enabled=true';
+
+/** The keys that a release before the cluster's secret had. */
+const { 'cluster-secret': _, ...SECRET_WITH_TOKEN } = SECRET;
 
 describe.runIf(isDeep)('on Kubernetes', () => {
   const scenario = useControlPlane();
@@ -29,7 +32,7 @@ describe.runIf(isDeep)('on Kubernetes', () => {
 
   scenario('chat', 'an actor application goes through the steps of the tutorial', async (k, install) => {
     const values = 'image=chat:1,ports[0].name=http,ports[0].port=8080,secretName=synod,backup.enabled=true';
-    await k.setSecret('synod', { 'operator-token': 'first-token' });
+    await k.setSecret('synod', { 'cluster-secret': CLUSTER_SECRET });
     const load = await install(values, { connect: () => chatList(k) });
     await k.upgrade('image=chat:2');
     await load.check('update');
@@ -110,7 +113,7 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     await load.check('3 to 0 to 3', FULL_STOP);
   });
 
-  scenario('rotation', 'the password and the token change without refusing a client', async (k, install) => {
+  scenario('rotation', 'the secret, the password and the token change without refusing a client', async (k, install) => {
     let password = PASSWORD;
     // Each write opens a connection, so that it has to authenticate.
     const connect = (): ListClient => {
@@ -124,9 +127,17 @@ describe.runIf(isDeep)('on Kubernetes', () => {
       expect(load.errors.filter((message) => /WRONGPASS|NOAUTH/.test(message))).toEqual([]);
       await load.check(`rotation ${step}`);
     };
-    await roll(1, { ...SECRET, 'redis-password-alternate': 'second-password', 'operator-token-alternate': 'second-token' });
+    const second = 'the-second-secret-of-the-scenarios-0123';
+    await roll(1, {
+      ...SECRET,
+      'cluster-secret-alternate': second,
+      'redis-password-alternate': 'second-password',
+      'operator-token-alternate': 'second-token',
+    });
     password = 'second-password';
-    await roll(2, { 'redis-password': password, 'operator-token': 'second-token' });
+    const rotated = { 'cluster-secret': second, 'redis-password': password, 'operator-token': 'second-token' };
+    await roll(2, { ...rotated, 'cluster-secret-alternate': CLUSTER_SECRET });
+    await roll(3, rotated);
     const outdated = storeList(k, () => PASSWORD);
     await expect(outdated.read()).rejects.toThrow('WRONGPASS');
   });
@@ -202,8 +213,22 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     const load = await install('image=store:0.7', { chart, connect: () => storeList(k, () => undefined) });
     await k.upgrade('image=store:0.7');
     await load.check('new chart');
-    await k.upgrade('image=store:1');
+    await k.upgrade('image=store:1,insecure=true');
     await load.check('new image');
+  });
+
+  scenario('from-0-13', 'an open release of 0.13 is upgraded, and adopts a secret', async (k, install) => {
+    await k.setSecret('synod', { 'redis-password': PASSWORD });
+    const load = await install('image=store:0.13', { chart: inRelease(RELEASE_0_13, 'examples/deploy/helm') });
+    await k.upgrade('image=store:1,insecure=true');
+    await load.check('new chart and image');
+    await k.setSecret('synod', { 'cluster-secret': CLUSTER_SECRET, 'redis-password': PASSWORD });
+    await k.upgrade('podAnnotations.restart=secret');
+    await load.check('secret');
+    await k.upgrade('insecure=false');
+    await load.check('closed');
+    await scale(k, load, '3 to 4', 4);
+    await scale(k, load, '4 to 3', 3);
   });
 
   scenario('from-0-8', 'a grown release of 0.8 keeps its addresses and certificates under the new chart and image', async (k, install) => {
@@ -211,6 +236,7 @@ describe.runIf(isDeep)('on Kubernetes', () => {
       k,
       podNames(5).map((pod) => `${pod}.synod`),
     );
+    await k.setSecret('synod', SECRET_WITH_TOKEN);
     const chart = inRelease(RELEASE_0_8, 'examples/deploy/helm');
     const load = await install('image=store:0.8,replicas=4,backup.enabled=true,tls.volume.secret.secretName=tls', { chart });
     await k.upgrade('image=store:0.8');
@@ -231,6 +257,7 @@ describe.runIf(isDeep)('on Kubernetes', () => {
       'a release with TLS gets the new chart and image at once, and can roll back',
       async (k, install) => {
         await createCertificate(k, ['*.synod']);
+        await k.setSecret('synod', SECRET_WITH_TOKEN);
         const chart = inRelease(commit, 'examples/deploy/helm');
         const load = await install(`image=store:${version},backup.enabled=true,tls.volume.secret.secretName=tls,tls.wildcard=true`, {
           chart,
@@ -258,6 +285,7 @@ describe.runIf(isDeep)('on Kubernetes', () => {
         env: [
           { name: 'SYNOD_CLUSTER', value: 'shop' },
           { name: 'SYNOD_PEERS', value: 'synod:7101' },
+          { name: 'SYNOD_SECRET', value: CLUSTER_SECRET },
         ],
       },
     );

@@ -33,6 +33,16 @@ export interface Deployment {
 
 const portIn = (place: string): number => Number(place.slice(place.lastIndexOf(':') + 1));
 
+/** The values that the deployment's guide has the user create. */
+export const SECRET = 'the-secret-of-this-deployment-0123456789';
+const OWN_VALUES: Variables = { SYNOD_SECRET: SECRET, SYNOD_REDIS_PASSWORD: 'the-password' };
+
+/** Fills in the required variables of the Compose file. */
+const interpolated = (variables: Variables = {}): Variables =>
+  Object.fromEntries(
+    Object.entries(variables).map(([name, value]) => [name, value.replace(/^\$\{(\w+):\?.*\}$/, (_, own) => OWN_VALUES[own]!)]),
+  );
+
 const withCompose = ({ variables, directory, command, volume, healthcheck: ofImage }: Image): Deployment => ({
   name: 'Compose',
   program: directory,
@@ -41,7 +51,7 @@ const withCompose = ({ variables, directory, command, volume, healthcheck: ofIma
     .filter(([, { environment }]) => environment?.SYNOD_NODE !== undefined)
     .map(([host, { environment, ports, healthcheck }]) => ({
       host,
-      variables: { ...variables, ...environment },
+      variables: { ...variables, ...interpolated(environment) },
       command,
       redis: portIn(ports[0]!),
       ready: { port: portIn(ports[1]!), path: '/readyz' },
@@ -70,8 +80,7 @@ const backupBy = (command: readonly string[], host: string, variables: Variables
   folder: command[command.indexOf('backup') + 1]!,
 });
 
-/** Requests from other pods need the token. */
-const SECRETS = { 'operator-token': 'known-to-the-nodes' };
+const SECRETS = { 'cluster-secret': SECRET, 'redis-password': OWN_VALUES.SYNOD_REDIS_PASSWORD! };
 
 const withKubernetes = ({ variables, directory, command, volume }: Image): Deployment => {
   const ofKind = renderChart();
@@ -109,7 +118,7 @@ const withSystemd = (): Deployment => {
         .split(' ')
         .map((each) => each.replace('%i', node).split('=')),
     );
-  const common = unitVariables();
+  const common: Variables = { ...unitVariables(), SYNOD_SECRET: SECRET };
   return {
     name: 'systemd',
     backup: backupBy(unit('synod-backup.service').get('ExecStart')!.at(-1)!.split(' '), hostOf(common.SYNOD_PEERS!), common),

@@ -8,8 +8,8 @@ import type { Credentials } from '../credentials.js';
  * Who may use a route. The secret and the token allow all of them. The other callers are:
  *
  * - `probe`: anyone.
- * - `public`: anyone, but a port on loopback checks `Host`.
- * - `read`: holders of the read-only token, and this machine. With `SYNOD_INSECURE`, as `public`.
+ * - `public`: anyone beyond loopback, and otherwise as `read`.
+ * - `read`: holders of the read-only token, and this machine. With `SYNOD_INSECURE`, also anyone beyond loopback.
  * - `action`: programs on this machine, if the node has no credentials.
  * - `data`: none.
  */
@@ -52,9 +52,9 @@ export const refusalOf = (request: IncomingMessage, level: AccessLevel, { creden
   const isLocal = hasLocalHost && isLoopback(socket.remoteAddress ?? '') && isLoopback(socket.localAddress ?? '');
   if (level === 'public' || level === 'read') {
     if (isLocal || isAmong(bearer ?? tokenInQuery(request), credentials.readTokens)) return undefined;
-    if (isOnLoopback) return FOREIGN_HOST;
-    if (level === 'public' || credentials.isInsecure) return undefined;
-    return credentials.isEmpty ? NOT_LOCAL : UNAUTHENTICATED;
+    if (!isOnLoopback && (level === 'public' || credentials.isInsecure)) return undefined;
+    if (!credentials.isEmpty) return UNAUTHENTICATED;
+    return isOnLoopback ? FOREIGN_HOST : NOT_LOCAL;
   }
   if (level === 'data') return credentials.isEmpty ? NO_DATA_ACCESS : UNAUTHENTICATED;
   // While a cluster adopts a secret, its local programs may not have it yet.

@@ -9,12 +9,12 @@ import type { ServerResponse } from 'node:http';
 const importPage = (): Promise<{ readonly html: string }> => import('../../page/live.js');
 
 /** `GET /`: serves the page that displays the `GET /live` stream. */
-export const page = async (response: ServerResponse): Promise<void> => {
+export const page = async (response: ServerResponse, status = 200): Promise<void> => {
   const { html } = await importPage();
   const [, script = ''] = /<script[^>]*>(.*?)<\/script>/s.exec(html) ?? [];
   const hash = createHash('sha256').update(script).digest('base64');
   response
-    .writeHead(200, {
+    .writeHead(status, {
       'content-type': 'text/html; charset=utf-8',
       'cache-control': 'no-store',
       'x-content-type-options': 'nosniff',
