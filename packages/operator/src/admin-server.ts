@@ -1,11 +1,14 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo, isIPv6 } from 'node:net';
-import { ConfigurationError, type Node } from '@synod/core';
+import { ConfigurationError, type Logger, type Node } from '@synod/core';
+import { isLoopback } from '@synod/core/text';
 import type { Registry } from 'prom-client';
+import type { Credentials } from './credentials.js';
+import { acceptTls } from './http/accept-tls.js';
 import type { ActorRoutes } from './http/actor-routes.js';
 import { changeMembers, resyncLogTime, transfer } from './http/admin-action-routes.js';
-import { type Refusal, refusalOf } from './http/authorization.js';
+import { type AccessLevel, refusalOf } from './http/authorization.js';
 import { backup } from './http/backup.js';
 import { ConnectionLimiter } from './http/connection-limiter.js';
 import { events } from './http/events.js';
@@ -27,8 +30,8 @@ export interface AdminServerOptions {
   readonly port: number;
   /** True to listen on a free port if `port` is in use. */
   readonly isMovable?: boolean;
-  readonly token: string | undefined;
-  readonly alternateToken: string | undefined;
+  readonly credentials: Credentials;
+  readonly logger: Logger;
   readonly notReady: (() => string | undefined) | undefined;
   /** The operator ports of other nodes, as far as the program lists them. */
   readonly nodes?: Readonly<Record<string, string>>;
@@ -38,23 +41,12 @@ type RouteHandler = (request: IncomingMessage, response: ServerResponse) => void
 
 interface Route {
   readonly method: 'GET' | 'POST';
-  /** True if the endpoint requires operator authorization. */
-  readonly needsAuthorization?: boolean;
-  /**
-   * True if the endpoint is disabled unless the node has an admin token. Without this flag, a node that has no token allows programs on its
-   * own machine.
-   */
-  readonly needsToken?: boolean;
+  readonly access: AccessLevel;
   readonly answer: RouteHandler;
 }
 
-const TOKEN_ONLY = { needsAuthorization: true, needsToken: true };
-
-const NO_TOKEN: Refusal = {
-  status: 403,
-  reason:
-    'this node has no token, so its port gives no access to SQL or actors. Start it with SYNOD_TOKEN, or with operator({ token }) if it uses startNode, and give this command the same SYNOD_TOKEN',
-};
+/** Min interval in ms between two warnings about clients with another secret. */
+const MISMATCH_WARNING_INTERVAL_MS = 60_000;
 
 /** Grace period in ms for responses in flight when the node stops. */
 const SHUTDOWN_GRACE_MS = 200;
@@ -64,6 +56,8 @@ export class AdminServer {
   readonly #routes: Readonly<Record<string, Route>>;
   readonly #connectionLimiter = new ConnectionLimiter();
   #server: Server | undefined;
+  #isOnLoopback = true;
+  #mismatchWarnedAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly node: Node,
@@ -77,11 +71,12 @@ export class AdminServer {
   ) {
     const readers = new Set<ServerResponse>();
     this.#routes = {
-      '/livez': { method: 'GET', answer: (_, response) => text(response, 200, 'ok') },
-      '/readyz': { method: 'GET', answer: (_, response) => this.#handleReadiness(response) },
-      '/startupz': { method: 'GET', answer: (_, response) => this.#handleStartup(response) },
+      '/livez': { method: 'GET', access: 'probe', answer: (_, response) => text(response, 200, 'ok') },
+      '/readyz': { method: 'GET', access: 'probe', answer: (_, response) => this.#handleReadiness(response) },
+      '/startupz': { method: 'GET', access: 'probe', answer: (_, response) => this.#handleStartup(response) },
       '/metrics': {
         method: 'GET',
+        access: 'public',
         answer: async (_, response) => {
           const body = await metrics.metrics();
           response.writeHead(200, { 'content-type': metrics.contentType }).end(body);
@@ -89,38 +84,49 @@ export class AdminServer {
       },
       '/status': {
         method: 'GET',
+        access: 'read',
         answer: (_, response) => json(response, 200, status()),
       },
-      '/nodes': { method: 'GET', answer: async (_, response) => json(response, 200, await peerPortsOf(node, options.nodes ?? {})) },
-      '/hour': { method: 'GET', answer: (_, response) => json(response, 200, history.all) },
-      '/events': { method: 'GET', answer: (_, response) => events(node, response, readers) },
-      '/': { method: 'GET', answer: (_, response) => page(response) },
-      '/live': { method: 'GET', answer: (_, response) => live.addViewer(response) },
-      '/backup': { method: 'GET', needsAuthorization: true, answer: (request, response) => backup(node, request, response) },
-      '/traces': { method: 'GET', needsAuthorization: true, answer: (_, response) => traces(node, response) },
-      '/transfer': { method: 'POST', needsAuthorization: true, answer: (request, response) => transfer(node, request, response) },
-      '/clocks': { method: 'POST', needsAuthorization: true, answer: (request, response) => resyncLogTime(node, request, response) },
-      '/repair': { method: 'POST', needsAuthorization: true, answer: (request, response) => repair(node, request, response) },
-      '/skip': { method: 'POST', needsAuthorization: true, answer: (request, response) => skip(node, request, response) },
-      '/members': { method: 'POST', needsAuthorization: true, answer: (request, response) => changeMembers(node, request, response) },
-      '/sqlite': { method: 'GET', ...TOKEN_ONLY, answer: (_, response) => sqlite.list(response) },
-      '/sqlite/execute': { method: 'POST', ...TOKEN_ONLY, answer: (...call) => sqlite.execute(...call) },
-      '/sqlite/import': { method: 'POST', ...TOKEN_ONLY, answer: (...call) => sqlite.import(...call) },
-      '/actors': { method: 'GET', ...TOKEN_ONLY, answer: (...call) => actors.overview(...call) },
-      '/actors/turns': { method: 'GET', ...TOKEN_ONLY, answer: (...call) => actors.turns(...call) },
-      '/actors/show': { method: 'GET', ...TOKEN_ONLY, answer: (...call) => actors.show(...call) },
-      '/actors/keys': { method: 'POST', ...TOKEN_ONLY, answer: (...call) => actors.keys(...call) },
-      '/actors/history': { method: 'GET', ...TOKEN_ONLY, answer: (...call) => actors.history(...call) },
-      '/actors/delete': { method: 'POST', ...TOKEN_ONLY, answer: (...call) => actors.delete(...call) },
-      '/actors/dead-letters': { method: 'GET', ...TOKEN_ONLY, answer: (...call) => actors.deadLetters(...call) },
-      '/actors/amend': { method: 'POST', ...TOKEN_ONLY, answer: (...call) => actors.amend(...call) },
-      '/actors/amend-dead-letters': { method: 'POST', ...TOKEN_ONLY, answer: (...call) => actors.amendDeadLetters(...call) },
+      '/nodes': {
+        method: 'GET',
+        access: 'read',
+        answer: async (_, response) => json(response, 200, await peerPortsOf(node, options.nodes ?? {})),
+      },
+      '/hour': { method: 'GET', access: 'read', answer: (_, response) => json(response, 200, history.all) },
+      '/events': { method: 'GET', access: 'read', answer: (_, response) => events(node, response, readers) },
+      '/': { method: 'GET', access: 'read', answer: (_, response) => page(response) },
+      '/live': { method: 'GET', access: 'read', answer: (_, response) => live.addViewer(response) },
+      '/backup': { method: 'GET', access: 'action', answer: (request, response) => backup(node, request, response) },
+      '/traces': { method: 'GET', access: 'action', answer: (_, response) => traces(node, response) },
+      '/transfer': { method: 'POST', access: 'action', answer: (request, response) => transfer(node, request, response) },
+      '/clocks': { method: 'POST', access: 'action', answer: (request, response) => resyncLogTime(node, request, response) },
+      '/repair': { method: 'POST', access: 'action', answer: (request, response) => repair(node, request, response) },
+      '/skip': { method: 'POST', access: 'action', answer: (request, response) => skip(node, request, response) },
+      '/members': { method: 'POST', access: 'action', answer: (request, response) => changeMembers(node, request, response) },
+      '/sqlite': { method: 'GET', access: 'data', answer: (_, response) => sqlite.list(response) },
+      '/sqlite/execute': { method: 'POST', access: 'data', answer: (...call) => sqlite.execute(...call) },
+      '/sqlite/import': { method: 'POST', access: 'data', answer: (...call) => sqlite.import(...call) },
+      '/actors': { method: 'GET', access: 'data', answer: (...call) => actors.overview(...call) },
+      '/actors/turns': { method: 'GET', access: 'data', answer: (...call) => actors.turns(...call) },
+      '/actors/show': { method: 'GET', access: 'data', answer: (...call) => actors.show(...call) },
+      '/actors/keys': { method: 'POST', access: 'data', answer: (...call) => actors.keys(...call) },
+      '/actors/history': { method: 'GET', access: 'data', answer: (...call) => actors.history(...call) },
+      '/actors/delete': { method: 'POST', access: 'data', answer: (...call) => actors.delete(...call) },
+      '/actors/dead-letters': { method: 'GET', access: 'data', answer: (...call) => actors.deadLetters(...call) },
+      '/actors/amend': { method: 'POST', access: 'data', answer: (...call) => actors.amend(...call) },
+      '/actors/amend-dead-letters': { method: 'POST', access: 'data', answer: (...call) => actors.amendDeadLetters(...call) },
     };
   }
 
   /** Starts listening, and resolves with the server's URL. */
   async open(): Promise<string> {
     const server = createServer((request, response) => void this.#handleRequest(request, response));
+    const { keys } = this.options.credentials;
+    if (keys.length > 0)
+      acceptTls(server, keys, {
+        onSecure: (socket, secure) => this.#connectionLimiter.replace(socket, secure),
+        onMismatch: ({ remoteAddress }) => this.#warnOfMismatch(remoteAddress),
+      });
     server.on('connection', (socket) => this.#connectionLimiter.add(socket));
     this.#server = server;
     const { host, isMovable } = this.options;
@@ -132,6 +138,7 @@ export class AdminServer {
     // A failure to accept a connection must not end the process.
     server.on('error', () => {});
     const at = server.address() as AddressInfo;
+    this.#isOnLoopback = isLoopback(at.address);
     return `http://${isIPv6(at.address) ? `[${at.address}]` : at.address}:${at.port}`;
   }
 
@@ -140,9 +147,15 @@ export class AdminServer {
     if (server === undefined) return;
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
     server.closeIdleConnections();
-    const graceTimer = setTimeout(() => server.closeAllConnections(), SHUTDOWN_GRACE_MS);
+    const graceTimer = setTimeout(() => this.#connectionLimiter.closeAll(), SHUTDOWN_GRACE_MS);
     await closed;
     clearTimeout(graceTimer);
+  }
+
+  #warnOfMismatch(address: string | undefined): void {
+    if (performance.now() - this.#mismatchWarnedAt < MISMATCH_WARNING_INTERVAL_MS) return;
+    this.#mismatchWarnedAt = performance.now();
+    this.options.logger.warn(`the operator port refused ${address}, which has another secret. Give it this node's SYNOD_SECRET`);
   }
 
   async #handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -153,19 +166,19 @@ export class AdminServer {
     response.once('close', () => this.#connectionLimiter.setActivity(socket, 'none'));
     try {
       if (route === undefined) return text(response, 404, `there is no ${name}; there are ${Object.keys(this.#routes).join(', ')}`);
-      if (request.method !== route.method && !(request.method === 'HEAD' && route.method === 'GET' && !route.needsAuthorization)) {
+      const isAction = route.access === 'action' || route.access === 'data';
+      if (request.method !== route.method && !(request.method === 'HEAD' && route.method === 'GET' && !isAction)) {
         response.setHeader('allow', route.method);
         return text(response, 405, `${name} takes ${route.method}`);
       }
-      const { token, alternateToken } = this.options;
-      const refusal =
-        route.needsToken && token === undefined
-          ? NO_TOKEN
-          : route.needsAuthorization
-            ? refusalOf(request, token, alternateToken)
-            : undefined;
+      const refusal = refusalOf(request, route.access, { credentials: this.options.credentials, isOnLoopback: this.#isOnLoopback });
+      if (refusal?.status === 401) {
+        response.setHeader('www-authenticate', 'Bearer');
+        // The page contains no data, and asks for the token.
+        if (name === '/') return await page(response, refusal.status);
+      }
       if (refusal !== undefined) return json(response, refusal.status, { error: { code: 'NOT_ALLOWED', message: refusal.reason } });
-      if (route.needsAuthorization) this.#connectionLimiter.setActivity(socket, 'action');
+      if (isAction) this.#connectionLimiter.setActivity(socket, 'action');
       await route.answer(request, response);
     } catch (error) {
       if (response.headersSent) response.destroy();

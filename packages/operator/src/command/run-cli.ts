@@ -1,4 +1,4 @@
-import { envFileMistakes, nearest, unknownVariablesWarning } from '@synod/core/text';
+import { ACCESS_VARIABLES, envFileMistakes, nearest, unknownVariablesWarning } from '@synod/core/text';
 import { withCommands } from '../text/format.js';
 import { parseAddresses } from '../view/admin-address.js';
 import { CliError, EXIT, type Exit, usageError } from '../view/cli-error.js';
@@ -7,6 +7,7 @@ import { backup } from './backup.js';
 import { clocks } from './clocks.js';
 import type { Command, Invocation } from './command-interface.js';
 import { confirm } from './confirm.js';
+import { readToken, secret } from './credential-commands.js';
 import { record } from './download-traces.js';
 import { generalHelp, helpOf } from './help.js';
 import { log } from './inspect-data-directory.js';
@@ -18,7 +19,7 @@ import { recover, restore } from './restore-instructions.js';
 import { skip } from './skip-quarantined-slot.js';
 import { sqlite } from './sqlite/sqlite.js';
 import { status } from './status.js';
-import { tokenFrom } from './token.js';
+import { credentialsFrom, tokenFrom } from './token.js';
 import { transfer } from './transfer-leadership.js';
 import { why } from './why.js';
 
@@ -38,6 +39,8 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   sqlite,
   actors,
   kubernetes,
+  secret,
+  token: readToken,
 };
 
 /** The CLI's output streams and confirmation prompt. */
@@ -52,7 +55,7 @@ export interface Streams {
   readonly input?: Invocation['input'];
 }
 
-const VARIABLES = ['AT', 'TOKEN', 'TOKEN_FILE', 'KEY', 'KEY_FILE', 'CLUSTER'].map((name) => `SYNOD_${name}`);
+const VARIABLES = [...['AT', 'TOKEN', 'TOKEN_FILE', 'KEY', 'KEY_FILE', 'CLUSTER'].map((name) => `SYNOD_${name}`), ...ACCESS_VARIABLES];
 
 /** Runs the `synod` CLI with the given arguments, and resolves with the exit code. */
 export const run = async (
@@ -82,8 +85,10 @@ export const run = async (
     for (const { message } of envFileMistakes(env, VARIABLES)) printError(`warning: ${message}`);
     const warning = unknownVariablesWarning(env);
     if (warning !== undefined) printError(`warning: ${warning}`);
-    const addresses = parseAddresses(values.at, env, values.json);
-    const token = command.options.includes('token') ? tokenFrom(values.token, env) : undefined;
+    const contactsNodes = command.options.includes('at');
+    const token = contactsNodes || command.options.includes('token') ? tokenFrom(values.token, env) : undefined;
+    const credentials = contactsNodes && { credentials: credentialsFrom(token, env) };
+    const addresses = parseAddresses(values.at, env, values.json).map((address) => ({ ...address, ...credentials }));
     return await command.run({ values, words, places: addresses, token, env, input, print, printError, confirm: askConfirmation });
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
