@@ -9,6 +9,14 @@ export interface ResyncLogTimeOptions {
   readonly deadline?: number;
 }
 
+/** @internal Options of `node.switchFormat`. */
+export interface SwitchFormatOptions {
+  /** Names of the groups to switch. This node must lead all of them. Defaults to all groups that it leads. */
+  readonly groups?: readonly string[];
+  /** Max time in ms to wait for the switch. Defaults to 5,000. */
+  readonly deadline?: number;
+}
+
 /** Options of `node.skip`, which cancels a logged batch of commands that crashes or hangs the node. */
 export interface SkipOptions {
   readonly group: string;

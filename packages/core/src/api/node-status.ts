@@ -21,6 +21,16 @@ export interface FoundingWait {
   readonly advice: string;
 }
 
+/** @internal What the automatic switch to the newest log format waits for on one member. */
+export interface FormatSwitchStatus {
+  /** The time until the member has run for long enough. */
+  readonly remainingMs: number;
+  /** True if `SYNOD_HOLD_FORMAT` is set. */
+  readonly isHeld: boolean;
+  /** The connected clients that cannot read the newest format. */
+  readonly oldClients: readonly string[];
+}
+
 /** The status of a node and its groups. */
 export interface NodeStatus {
   readonly node: string;
@@ -68,6 +78,8 @@ export interface NodeStatus {
   readonly transport?: string;
   /** @internal Present if the node has `swapTransport`. */
   readonly transportSwap?: TransportSwapStatus;
+  /** @internal Present while a group is in log format 10. */
+  readonly formatSwitch?: FormatSwitchStatus;
   /** @internal Describes a message that exceeded the frame size within the last two minutes. */
   readonly oversizedMessage?: string;
   readonly groups: Readonly<Record<string, GroupStatus>>;

@@ -4,7 +4,7 @@ import type { Envelope } from '../actor/envelope.js';
 import type { TracedEvent } from '../actor/tracer.js';
 import type { Group } from '../wiring/group.js';
 import type { Partitioned } from '../wiring/partitioned.js';
-import type { RepairOptions, ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './admin-options.js';
+import type { RepairOptions, ResyncLogTimeOptions, SkipOptions, SwitchFormatOptions, TransferLeadershipOptions } from './admin-options.js';
 import type { ClusterWait } from './cluster-wait.js';
 import type { Measures } from './measures.js';
 import type { Members } from './members.js';
@@ -130,6 +130,8 @@ export interface Node {
    * `RefusedError` (`REPAIR_REFUSED`) if this node's state cannot be copied, or with `REPAIR_INCOMPLETE` after 10 s without progress.
    */
   repairOthers(options: RepairOptions): Promise<readonly string[]>;
+  /** @internal Implements `synod upgrade`: switches groups in log format 10 to the newest at once, and resolves with their names. */
+  switchFormat?(options?: SwitchFormatOptions): Promise<readonly string[]>;
   /** Stops the node immediately, and completes once all resources are closed. Acknowledged commands are not lost. */
   stop$(): Observable<never>;
 }

@@ -1,7 +1,13 @@
 import { concat, defer, firstValueFrom, map, type Observable, of, takeUntil, throwIfEmpty, timer } from 'rxjs';
 import type { Envelope } from '../actor/envelope.js';
 import type { TracedEvent } from '../actor/tracer.js';
-import type { RepairOptions, ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from '../api/admin-options.js';
+import type {
+  RepairOptions,
+  ResyncLogTimeOptions,
+  SkipOptions,
+  SwitchFormatOptions,
+  TransferLeadershipOptions,
+} from '../api/admin-options.js';
 import type { Measures } from '../api/measures.js';
 import type { Members } from '../api/members.js';
 import type { NamedGroups, Node, OffersClient } from '../api/node.js';
@@ -149,6 +155,10 @@ export class ComposedNode implements Node {
     return firstValueFrom(
       defer(() => askEverywhere$(this.#runtime.adminContext(), this.#runtime.threads, 'believeClocks', resyncLogTime$, options)),
     );
+  }
+
+  switchFormat(options: SwitchFormatOptions = {}): Promise<readonly string[]> {
+    return firstValueFrom(this.#runtime.formatSwitch.switchNow$(options));
   }
 
   repairOthers(options: RepairOptions): Promise<readonly string[]> {

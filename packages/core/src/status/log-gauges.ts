@@ -51,6 +51,8 @@ export interface ReportedLeaderGauges extends StatusGauges<'change'> {
   fastClosedReason: string;
   /** Fast Paxos: the number of crashes that each path survives. */
   tolerates: { readonly classic: number; readonly fast: number };
+  /** Present while the log has the format that switches by itself. It is `held` if the node's `format` option forbids that. */
+  'synod:formatSwitch': 'pending' | 'held';
 }
 
 export interface InternalLeaderGauges {
@@ -127,6 +129,7 @@ export type ObservedGauges = GaugeSet<
     SavingGauges &
     Pick<VoterGauges, 'lostData'> &
     Pick<InternalLeaderGauges, 'whyStays'> &
+    Pick<ReportedLeaderGauges, 'synod:formatSwitch'> &
     Pick<ReportedLearnerGauges, 'format' | 'isCopyingState'> &
     Pick<InternalProposerGauges, 'memberRoles'>
 >;

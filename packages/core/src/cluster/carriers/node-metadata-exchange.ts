@@ -39,12 +39,13 @@ class NodeMetadataExchange implements Role<MetadataMessage> {
     this.#startPolling();
   }
 
-  refreshMetadata({ nodes, wantsAdminAddress }: RefreshMetadata): void {
-    for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), { kind: 'metadataRequest', wantsAdminAddress });
+  refreshMetadata({ nodes, ...wanted }: RefreshMetadata): void {
+    for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), { ...wanted, kind: 'metadataRequest' });
   }
 
-  metadataRequest({ wantsAdminAddress }: MetadataRequest, from: Address): void {
-    this.effects.send(from, this.#response(wantsAdminAddress ? this.peers.ownAdminAddress : undefined));
+  metadataRequest({ wantsAdminAddress, wantsFormatReadiness }: MetadataRequest, from: Address): void {
+    const response = this.#response(wantsAdminAddress ? this.peers.ownAdminAddress : undefined);
+    this.effects.send(from, wantsFormatReadiness ? { ...response, isReadyToSwitchFormat: this.peers.isReadyToSwitchFormat() } : response);
   }
 
   reportMemory({ nodes }: ReportMemory): void {
@@ -59,6 +60,7 @@ class NodeMetadataExchange implements Role<MetadataMessage> {
     facts.remark = reply.text;
     // A reply that carries only the remark must not erase the address.
     facts.adminAddress = reply.adminAddress ?? facts.adminAddress;
+    facts.isReadyToSwitchFormat = reply.isReadyToSwitchFormat ?? facts.isReadyToSwitchFormat;
     this.reports.record(node, reply.isMemoryFull === true);
     this.peers.replied$.next(node);
     this.#startPolling();

@@ -14,6 +14,8 @@ export interface MissingGroupsRequest {
   readonly groups: readonly string[];
   /** A client's hash of the settings of each group, which requests `checks`. Releases up to 0.8 ignore it. */
   readonly fingerprints?: readonly number[] | undefined;
+  /** The newest log format that the client reads. Requires `fingerprints`. Releases up to 0.13 do not send it. */
+  readonly format?: number | undefined;
 }
 
 interface GroupCheck {
@@ -60,6 +62,6 @@ const settings = trailing(
 
 /** Codecs of the missing-groups messages. Older nodes that do not know these messages drop them. */
 export const missingGroupsWire: Readonly<Record<'missingGroupsRequest' | 'missingGroupsResponse', MessageCodec>> = {
-  missingGroupsRequest: since(3, message<MissingGroupsRequest>('missingGroupsRequest', { groups, fingerprints })),
+  missingGroupsRequest: since(3, message<MissingGroupsRequest>('missingGroupsRequest', { groups, fingerprints, format: trailing(u32) })),
   missingGroupsResponse: since(3, message<MissingGroupsResponse>('missingGroupsResponse', { groups, checks, settings })),
 };

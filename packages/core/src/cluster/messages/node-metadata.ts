@@ -12,6 +12,7 @@ export interface MetadataRequest {
   readonly kind: 'metadataRequest';
   /** True to request `adminAddress` too. It is not sent unasked, because nodes of 3ac3ade5 reject a reply with a further field. */
   readonly wantsAdminAddress?: boolean | undefined;
+  readonly wantsFormatReadiness?: boolean | undefined;
 }
 
 /** The reply to `MetadataRequest`. It also serves as a memory report, because releases up to 0.9 would warn about a new kind of message. */
@@ -22,6 +23,8 @@ export interface MetadataResponse {
   readonly adminAddress?: string | undefined;
   /** Absent if the sender has room, or runs a release up to 0.9. */
   readonly isMemoryFull?: boolean | undefined;
+  /** True if the sender agrees to the automatic switch of the log format. Sent only on request. */
+  readonly isReadyToSwitchFormat?: boolean | undefined;
 }
 
 /** A node-local message that makes the metadata role ask these nodes for their metadata (`remark`) again. */
@@ -29,6 +32,7 @@ export interface RefreshMetadata {
   readonly kind: 'refreshMetadata';
   readonly nodes: readonly string[];
   readonly wantsAdminAddress: true | undefined;
+  readonly wantsFormatReadiness?: true;
 }
 
 /** A node-local message that makes the metadata role report this node's memory to these nodes. */
@@ -49,16 +53,16 @@ export type MetadataMessage = MetadataRequest | MetadataResponse | RefreshMetada
  */
 export const metadataWire: Readonly<Record<'metadataRequest' | 'metadataResponse', MessageCodec>> = {
   metadataRequest: {
-    ...withLater<MetadataRequest, Pick<MetadataRequest, 'wantsAdminAddress'>>(
-      message<Omit<MetadataRequest, 'wantsAdminAddress'>>('metadataRequest', {}),
-      { wantsAdminAddress: flag },
-    ),
+    ...withLater<MetadataRequest, Omit<MetadataRequest, 'kind'>>(message<Pick<MetadataRequest, 'kind'>>('metadataRequest', {}), {
+      wantsAdminAddress: flag,
+      wantsFormatReadiness: flag,
+    }),
     since: 2,
   },
   metadataResponse: {
-    ...withLater<MetadataResponse, Pick<MetadataResponse, 'adminAddress' | 'isMemoryFull'>>(
-      message<Omit<MetadataResponse, 'adminAddress' | 'isMemoryFull'>>('metadataResponse', { text }),
-      { adminAddress: text, isMemoryFull: flag },
+    ...withLater<MetadataResponse, Omit<MetadataResponse, 'kind' | 'text'>>(
+      message<Pick<MetadataResponse, 'kind' | 'text'>>('metadataResponse', { text }),
+      { adminAddress: text, isMemoryFull: flag, isReadyToSwitchFormat: flag },
     ),
     since: 2,
   },

@@ -1,7 +1,7 @@
 import type { SchedulerLike } from 'rxjs';
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address, AddressBook } from '../../actor/address.js';
-import { ConfigurationError } from '../../errors.js';
+import { ConfigurationError, RefusedError } from '../../errors.js';
 import { unknownOptions } from '../../text/option-names.js';
 import { oneLine } from '../../text/sanitize-line.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
@@ -47,3 +47,15 @@ export const matchingRoles = (
 /** Formats group names for a message, or only their count if there are more than three. */
 export const formatGroupNames = (groups: readonly string[]): string =>
   groups.length > 3 ? `${groups.length} groups` : groups.length === 1 ? `group ${groups[0]}` : `groups ${groups.join(', ')}`;
+
+export const leads = (node: AdminContext, group: ResolvedGroup): boolean => node.leaderOf(group) === node.identity.self;
+
+export const notLeadingError = (node: AdminContext, groups: readonly ResolvedGroup[]): RefusedError => {
+  const others = groups.filter((group) => !leads(node, group));
+  const leaders = [...new Set(others.flatMap((group) => node.leaderOf(group) ?? []))];
+  const advice = leaders.length === 0 ? 'there is currently no leader, so try again later' : `call it at ${leaders.join(' and ')}`;
+  return new RefusedError(
+    'NOT_LEADING',
+    `node ${node.identity.self} does not lead ${formatGroupNames(others.map(({ group }) => group.name))}: ${advice}`,
+  );
+};

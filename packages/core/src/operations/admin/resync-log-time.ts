@@ -5,7 +5,7 @@ import { RefusedError } from '../../errors.js';
 import type { BuiltInEvent } from '../../status/events.js';
 import type { ResyncLogTime } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
-import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
+import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, leads, matchingRoles, notLeadingError } from './admin-context.js';
 
 const OPTION_NAMES: readonly string[] = ['groups', 'deadline'] satisfies readonly (keyof ResyncLogTimeOptions)[];
 
@@ -50,14 +50,5 @@ const stepForward$ = (node: AdminContext, group: ResolvedGroup): Observable<numb
     const message: ResyncLogTime = { kind: 'believeClocks' };
     for (const role of roles) system.deliver({ from: role, to: role, message });
   });
-
-const leads = (node: AdminContext, group: ResolvedGroup): boolean => node.leaderOf(group) === node.identity.self;
-
-const notLeadingError = (node: AdminContext, groups: readonly ResolvedGroup[]): RefusedError => {
-  const others = groups.filter((group) => !leads(node, group));
-  const leaders = [...new Set(others.flatMap((group) => node.leaderOf(group) ?? []))];
-  const advice = leaders.length === 0 ? 'there is currently no leader, so try again later' : `call it at ${leaders.join(' and ')}`;
-  return new RefusedError('NOT_LEADING', `node ${node.identity.self} does not lead ${formatGroupNames(namesOf(others))}: ${advice}`);
-};
 
 const namesOf = (groups: readonly ResolvedGroup[]): readonly string[] => groups.map(({ group }) => group.name);

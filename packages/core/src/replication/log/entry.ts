@@ -167,12 +167,16 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 10 | 74a731bc | each command of a value is its own transaction, and its error is its result; replicas compare their writes; a new log records the initial state of a value |
  *
  * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
- * slot. A new log starts with the newest format that its nodes support (`InitialFormatNegotiation`). An existing log keeps its format until `upgrade()`
- * is called, which first checks every listed node and is irreversible: older versions then refuse to start on the data.
+ * slot. A new log starts with the newest format that its nodes support (`InitialFormatNegotiation`). A log in `PREVIOUS_FORMAT` switches
+ * by itself (`FormatSwitch`), and an older one when `upgrade()` is called. Both first check every listed node, and are irreversible: older
+ * versions then refuse to start on the data.
  *
  * To change the format, give entries and snapshots an encoding that is unique to the new format, increment this number, and add a row.
  */
 export const NEWEST_FORMAT = CONFIRMED_FORMAT;
+
+/** The format from which a log switches to `NEWEST_FORMAT` by itself. */
+export const PREVIOUS_FORMAT = THROWN_RESULT_FORMAT;
 
 /** Returns true if ballot `a` is lower than `b`, comparing rounds and then nodes. Both are strings, as in `Entry.firstBallot`. */
 export const isLowerBallot = (a: string, b: string): boolean => {

@@ -42,14 +42,14 @@ export class VersionHandler {
   /** Handles a request to upgrade the log's format. Replies immediately; the proposer retries until the log has the format. */
   onSwitchFormat(request: SwitchFormat): void {
     const { activeLeader, forwarding } = this.leader;
-    if (activeLeader === undefined) return forwarding.switchFormat(request);
+    if (activeLeader === undefined) return request.isFormatOnly ? undefined : forwarding.switchFormat(request);
     const { nodeInfo, learners } = this.peers;
     const missing = nodeInfo.nodesWithoutFormat(nodeInfo.nodes, this.options.format);
     // A new log must start with its initial state, and not with the barrier of an upgrade.
-    if (missing.length === 0 && !activeLeader.barrier.isWaiting) {
-      activeLeader.switchFormatTo(this.options.format);
-      activeLeader.activateVersion();
-    }
+    const maySwitch = missing.length === 0 && !activeLeader.barrier.isWaiting;
+    if (maySwitch) activeLeader.switchFormatTo(this.options.format);
+    if (request.isFormatOnly) return;
+    if (maySwitch) activeLeader.activateVersion();
     this.effects.send(this.context.address('proposer', request.origin), { kind: Kind.formatStatus, format: learners.format, missing });
   }
 }
