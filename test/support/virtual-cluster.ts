@@ -67,6 +67,8 @@ export interface StartOptions extends Partial<NodeOptions & JoinOptions> {
   readonly parts?: readonly Part[];
   /** Gives the node no storage, so that it is a client although it has `join`. */
   readonly isClient?: boolean;
+  /** Runs the node on another release. */
+  readonly createNode?: typeof createNode;
 }
 
 /**
@@ -117,7 +119,8 @@ export class VirtualCluster {
 
   /** Creates a node on the data that it had, by default with its previous options. The caller starts it, and handles its failure. */
   create(id: string, options?: StartOptions): Node {
-    const node = createNode(...this.#argumentsOf(id, options));
+    const { createNode: create = createNode } = options ?? this.#startOptions.get(id) ?? {};
+    const node = create(...this.#argumentsOf(id, options));
     this.#nodes.set(id, node);
     return node;
   }
@@ -309,7 +312,7 @@ export class VirtualCluster {
 
   #argumentsOf(id: string, options = this.#startOptions.get(id) ?? {}): Parameters<typeof createNode> {
     this.#startOptions.set(id, options);
-    const { parts = this.#options.parts ?? [], isClient, ...given } = options;
+    const { parts = this.#options.parts ?? [], isClient, createNode: _, ...given } = options;
     const { cluster = this.topology, self = id, joins, join } = given;
     const hasStorage = !isClient && (cluster.nodes.includes(self) || joins === true || join !== undefined);
     const nodeOptions = join === undefined ? { ...given, self, cluster } : { ...given, self, join };

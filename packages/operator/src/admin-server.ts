@@ -7,7 +7,7 @@ import type { Registry } from 'prom-client';
 import type { Credentials } from './credentials.js';
 import { acceptTls } from './http/accept-tls.js';
 import type { ActorRoutes } from './http/actor-routes.js';
-import { changeMembers, resyncLogTime, transfer } from './http/admin-action-routes.js';
+import { changeMembers, resyncLogTime, switchFormat, transfer } from './http/admin-action-routes.js';
 import { type AccessLevel, refusalOf } from './http/authorization.js';
 import { backup } from './http/backup.js';
 import { ConnectionLimiter } from './http/connection-limiter.js';
@@ -99,6 +99,7 @@ export class AdminServer {
       '/backup': { method: 'GET', access: 'action', answer: (request, response) => backup(node, request, response) },
       '/traces': { method: 'GET', access: 'action', answer: (_, response) => traces(node, response) },
       '/transfer': { method: 'POST', access: 'action', answer: (request, response) => transfer(node, request, response) },
+      '/upgrade': { method: 'POST', access: 'action', answer: (request, response) => switchFormat(node, request, response) },
       '/clocks': { method: 'POST', access: 'action', answer: (request, response) => resyncLogTime(node, request, response) },
       '/repair': { method: 'POST', access: 'action', answer: (request, response) => repair(node, request, response) },
       '/skip': { method: 'POST', access: 'action', answer: (request, response) => skip(node, request, response) },

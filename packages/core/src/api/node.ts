@@ -131,7 +131,7 @@ export interface Node {
    */
   repairOthers(options: RepairOptions): Promise<readonly string[]>;
   /** @internal Implements `synod upgrade`: switches groups in log format 10 to the newest at once, and resolves with their names. */
-  switchFormat?(options?: SwitchFormatOptions): Promise<readonly string[]>;
+  switchFormat(options?: SwitchFormatOptions): Promise<readonly string[]>;
   /** Stops the node immediately, and completes once all resources are closed. Acknowledged commands are not lost. */
   stop$(): Observable<never>;
 }

@@ -1,21 +1,13 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { formatList, groupsText, spanText } from '../text/format.js';
 import type { AdminAddress } from '../view/admin-address.js';
 import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
-import { CliError, EXIT, type Exit, isTransient } from '../view/cli-error.js';
+import { CliError, EXIT, type Exit } from '../view/cli-error.js';
 import { type ClusterView, viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { clockSkewsOf, type LogTimeView, logTimesOf } from '../view/log-time.js';
+import { askLeaders, LEADER_TIMEOUT_MS } from './ask-leaders.js';
 import type { Invocation } from './command-interface.js';
 import { groupsIn } from './select-groups.js';
-
-/**
- * Max time in ms to wait for a leader to answer `synod clocks resync`. It exceeds the 5 s after which the node itself reports that it
- * cannot reach a majority.
- */
-const REQUEST_TIMEOUT_MS = 10_000;
-/** Interval in ms for polling which node leads. */
-const LEADER_POLL_INTERVAL_MS = 500;
 
 /** The time in ms by which each group's replicated clock (log time) is advanced, by group name. */
 type LogTimeSteps = Readonly<Record<string, number>>;
@@ -70,37 +62,12 @@ const nothingToDo = (times: readonly LogTimeView[]): string => {
   return `log time is up to ${spanText(maxSkewMs)} ahead of the clocks in ${groupsText(namesOf(ahead))}: it never goes back, but runs more slowly until they have caught up, in about ${spanText(8 * maxSkewMs)}`;
 };
 
-/**
- * Asks each group's leader to advance the group's replicated clock (log time). If a leader is gone or has been deposed, finds the new
- * leader and retries there.
- */
-const advanceLogTime = async (invocation: Invocation, first: ClusterView, groups: readonly string[]): Promise<LogTimeSteps> => {
+const advanceLogTime = async (invocation: Invocation, view: ClusterView, groups: readonly string[]): Promise<LogTimeSteps> => {
   const forward: Record<string, number> = {};
-  const remaining = new Set(groups);
-  const deadline = performance.now() + REQUEST_TIMEOUT_MS;
-  for (let view = first; ; view = viewOf(await fetchStatuses(invocation.places))) {
-    let cliError: CliError | undefined;
-    for (const { name, place: address } of view.nodes) {
-      const led = view.groups.filter((group) => remaining.has(group.name) && group.leader === name).map((group) => group.name);
-      if (led.length === 0 || address === undefined) continue;
-      try {
-        for (const [group, by] of Object.entries(await requestResync(invocation, name, address, led))) {
-          forward[group] = by;
-          remaining.delete(group);
-        }
-      } catch (error) {
-        if (!(error instanceof CliError) || !(isTransient(error) || error.code === 'NOT_LEADING')) throw error;
-        cliError = error;
-      }
-    }
-    if (remaining.size === 0) return forward;
-    if (performance.now() > deadline)
-      throw (
-        cliError ??
-        new CliError(EXIT.failure, `no node leads ${groupsText([...remaining])} now; run "synod why" for the cause`, 'NO_LEADER')
-      );
-    await sleep(LEADER_POLL_INTERVAL_MS);
-  }
+  await askLeaders(invocation.places, view, groups, async (node, address, led) => {
+    Object.assign(forward, await requestResync(invocation, node, address, led));
+  });
+  return forward;
 };
 
 const requestResync = async (
@@ -109,7 +76,7 @@ const requestResync = async (
   address: AdminAddress,
   groups: readonly string[],
 ): Promise<LogTimeSteps> => {
-  const answer = await sendRequest(address, '/clocks', { method: 'POST', body: { groups }, token, within: REQUEST_TIMEOUT_MS });
+  const answer = await sendRequest(address, '/clocks', { method: 'POST', body: { groups }, token, within: LEADER_TIMEOUT_MS });
   if (answer.statusCode !== 404) return (await jsonFrom<{ readonly forward: LogTimeSteps }>(address, answer)).forward;
   answer.destroy();
   throw olderVersionError([node], groups);

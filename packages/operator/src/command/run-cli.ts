@@ -21,6 +21,7 @@ import { sqlite } from './sqlite/sqlite.js';
 import { status } from './status.js';
 import { credentialsFrom, tokenFrom } from './token.js';
 import { transfer } from './transfer-leadership.js';
+import { upgrade } from './upgrade.js';
 import { why } from './why.js';
 
 const COMMANDS: Readonly<Record<string, Command>> = {
@@ -28,6 +29,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   why,
   transfer,
   members,
+  upgrade,
   clocks,
   skip,
   repair,

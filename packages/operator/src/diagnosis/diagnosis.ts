@@ -5,6 +5,7 @@ import { duplicateNodes } from './duplicate-nodes.js';
 import { actorProblems } from './durable-actors.js';
 import { engineMismatches } from './engine-versions.js';
 import { type Check, type Finding, SEVERITIES } from './finding.js';
+import { pendingFormatSwitch } from './format-switch.js';
 import { foundingWaits } from './founding-waits.js';
 import { hungNodes } from './hung-nodes.js';
 import { lateLogTime } from './late-log-time.js';
@@ -84,6 +85,7 @@ const CHECKS: readonly Check[] = [
   skewedClocks,
   unresponsiveAddresses,
   versionSkew,
+  pendingFormatSwitch,
   engineMismatches,
   blockedUpgrades,
 ];

@@ -32,6 +32,12 @@ export const resyncLogTime: Action = async (node, request, response) => {
   json(response, 200, { forward: Object.fromEntries(forward) });
 };
 
+/** `POST /upgrade`: switches the groups that this node leads to the newest log format. */
+export const switchFormat: Action = async (node, request, response) => {
+  const groups = stringArrayField(await fieldsOf(request, ['groups']), 'groups');
+  json(response, 200, { switched: await node.switchFormat(groups && { groups }) });
+};
+
 /**
  * `POST /members`: changes the membership. This can take arbitrarily long, so the response streams JSON lines: progress reports that say
  * what the change is waiting for, and then the outcome. Closing the connection does not cancel the change.
