@@ -1,6 +1,6 @@
 import { ConfigurationError, errorFrom, type Logger, StoppedError, SynodError } from '@synod/core';
 import { brandClass } from '@synod/core/consensus';
-import { oneLine, TypoDetector } from '@synod/core/text';
+import { checkCallOptions, oneLine } from '@synod/core/text';
 import { anySignal, pause, whenAborted } from './abort-signals.js';
 import { checkArguments, checkSignal } from './check-arguments.js';
 import { CronSchedule } from './cron-schedule.js';
@@ -85,7 +85,6 @@ export class Coordinator {
    * registration, so that a stopped one cannot remove its successor.
    */
   readonly #standbys = new Map<string, object>();
-  readonly #typos = new TypoDetector({ warn: (message) => this.logger.warn(`coordination: ${message}`) });
 
   constructor(
     private readonly locks: LockClient,
@@ -98,7 +97,7 @@ export class Coordinator {
    * or the errors of a group's `submit` if the cluster is unavailable.
    */
   async lock<Result>(name: string, work: Work<Result>, options?: LockOptions): Promise<Result> {
-    if (options !== undefined) this.#typos.checkAll('lock', options, ['lease', 'timeout', 'patience', 'signal']);
+    checkCallOptions(options, ['lease', 'timeout', 'patience', 'signal'], 'lock');
     const { lease = DEFAULT_LEASE_MS, patience, timeout = patience, signal } = options ?? {};
     checkArguments('lock', name, work, lease, timeout);
     checkSignal('lock', signal);
@@ -121,7 +120,7 @@ export class Coordinator {
    * (`BAD_OPTION`, `SAME_NAME`).
    */
   singleton(name: string, work: Work<unknown>, options?: LeaseOptions): Standby {
-    if (options !== undefined) this.#typos.checkAll('singleton', options, ['lease']);
+    checkCallOptions(options, ['lease'], 'singleton');
     const { lease = DEFAULT_LEASE_MS } = options ?? {};
     checkArguments('singleton', name, work, lease);
     return this.#startStandby('singleton', name, async (signal) => {
@@ -152,7 +151,7 @@ export class Coordinator {
    * (`BAD_SCHEDULE`, `BAD_OPTION`, `SAME_NAME`).
    */
   every(schedule: string, name: string, work: (turn: JobContext) => unknown, options?: ScheduleOptions): Standby {
-    if (options !== undefined) this.#typos.checkAll('every', options, ['lease', 'timezone']);
+    checkCallOptions(options, ['lease', 'timezone'], 'every');
     const { lease = DEFAULT_LEASE_MS, timezone = 'UTC' } = options ?? {};
     const cronSchedule = new CronSchedule(schedule, timezone);
     checkArguments('every', name, work, lease);

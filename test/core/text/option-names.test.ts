@@ -72,17 +72,19 @@ describe.each([
     ['add', [5]],
     ['total', 'pens'],
     ['total', new Date(5)],
-  ])('%s warns once about the extra argument %j, and succeeds', async (name, extra) => {
+    ['add', null],
+    ['add', new Map()],
+    ['add', AbortSignal.abort()],
+    ['add', new (class Money {})()],
+  ])('%s refuses the extra argument %j', async (name, extra) => {
     const { cluster, node } = start([value]);
-    const call = (second: unknown) => cluster.settle(node.of(value)[name](undefined, second as never));
-    for (const options of [undefined, null, { deadline: 7000 }]) await call(options);
-    expect(cluster.log).toEqual([]);
-    expect([await call(extra), await call(extra)]).toEqual(name === 'add' ? [4, 5] : [0, 0]);
-    expect(cluster.log).toEqual([expect.stringMatching(/take one argument.*concatMap.*harmless/)]);
+    const call = node.of(value)[name](undefined, extra as never);
+    await expect(call).rejects.toMatchObject({ code: 'BAD_OPTION', message: expect.stringMatching(/one object.*concatMap/) });
+    expect(await cluster.settle(node.of(value).total(undefined, { deadline: 7000 }))).toBe(0);
   });
 });
 
-describe('a call warns once about each unknown option, and succeeds:', () => {
+describe('a call with an unknown option is refused:', () => {
   class Tally extends DurableActor {
     state = { total: 40 };
 
@@ -108,27 +110,12 @@ describe('a call warns once about each unknown option, and succeeds:', () => {
     ['a single decree', decree, 'dedline', 'deadline', (node, options) => node.of(decree).propose('v', options)],
     ['a user actor', echo, 'nod', 'node', (node, options) => node.of(echo).ask({ kind: 'ping' }, options)],
     ['a lock', locks, 'timout', 'timeout', (node, options) => node.of(locks).lock('l', () => {}, options)],
-    ['a durable actor', actors, 'idempotenceKey', 'idempotencyKey', (node, options) => node.of(actors).Tally('k', options).add()],
   ])('%s', async (_, part, typo, intended, call) => {
-    const { cluster, node, warnings } = start([part]);
+    const { cluster, node } = start([part]);
     await cluster.settle(cluster.sleep(500));
-    for (let i = 0; i < 2; i++) await cluster.settle(call(node, { [typo]: 7000 }));
-    for (let i = 0; i < 2; i++) await cluster.settle(call(node, { retries: 3, unset: undefined }));
-    expect(warnings()).toEqual([
-      expect.stringContaining(`"${typo}". Did you mean "${intended}"?`),
-      expect.stringMatching(new RegExp(`"retries". The options are .*${intended}`)),
-    ]);
-  });
-
-  test('a value names the alternatives to idempotencyKey and signal, and implements neither', async () => {
-    const { cluster, node, warnings } = start([value]);
-    const options = { deadline: 7000, idempotencyKey: 'request-17', signal: AbortSignal.abort() };
-    const add = () => cluster.settle(node.of(value).add(undefined, options));
-    expect([await add(), await add()]).toEqual([1, 2]);
-    expect(warnings()).toEqual([
-      expect.stringMatching(/"idempotencyKey".*runs again.*retry\(\)/),
-      expect.stringMatching(/"signal".*takeUntil/),
-    ]);
+    await expect(call(node, { [typo]: 7000 })).rejects.toThrow(`"${typo}". Did you mean "${intended}"?`);
+    await expect(call(node, { retries: 3 })).rejects.toThrow(new RegExp(`"retries". The options are .*${intended}`));
+    await cluster.settle(call(node, { unset: undefined }));
   });
 
   test('the options of a page of actors or dead letters are known', async () => {

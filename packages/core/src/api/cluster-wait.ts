@@ -1,7 +1,10 @@
 import { concatMap, defer, EMPTY, finalize, type Observable, type SchedulerLike, Subscription } from 'rxjs';
 import { callDeadline } from '../consensus/call-options.js';
+import { abortedError, checkSignal, onAbort } from '../consensus/calls/abort-signal.js';
 import { OverloadedError, RefusedError } from '../errors.js';
+import type { SubmitOptions } from '../replication/client-types-and-errors.js';
 import { plainCopy } from '../replication/values/plain-copy.js';
+import { isOptionsObject } from '../text/typo-detector.js';
 
 /** Describes how a method of a client waits for the cluster. */
 export interface MethodSignature {
@@ -72,12 +75,16 @@ export class ClusterWait {
       if (this.#waiting.size >= MAX_WAITING_CALLS) throw new OverloadedError(`${MAX_WAITING_CALLS} calls are waiting for the cluster`);
       const { optionsAt, timeoutOf, endsOnStop } = signature;
       const args = given.map(snapshotOf);
-      const options = optionsAt === undefined ? undefined : (args[optionsAt] as { readonly deadline?: number } | undefined);
+      const options = optionsAt === undefined ? undefined : (args[optionsAt] as SubmitOptions | undefined);
+      const signal = options?.signal;
+      checkSignal(signal);
       const timeoutMs = callDeadline(0, options?.deadline ?? timeoutOf?.(args));
       const deadline = this.scheduler.now() + timeoutMs;
       const resume = (): void => {
         const error = this.#outcome === undefined ? this.#unavailableError() : this.#outcome.error;
-        if (optionsAt !== undefined && (options?.deadline !== undefined || timeoutOf === undefined))
+        // The real client refuses anything else in place of the options.
+        const hasOptions = optionsAt !== undefined && (options === undefined || isOptionsObject(options));
+        if (hasOptions && (options?.deadline !== undefined || timeoutOf === undefined))
           args[optionsAt] = { ...options, deadline: Math.max(1, Math.ceil(deadline - this.scheduler.now())) };
         if (error === undefined) resolve(args);
         else if (!endsOnStop || this.#outcome === undefined) reject(error);
@@ -88,6 +95,13 @@ export class ClusterWait {
         this.#waiting.delete(resume);
         resolve(undefined);
       });
+      if (signal !== undefined)
+        cancellation.add(
+          onAbort(signal, () => {
+            reject(abortedError(signal));
+            cancellation.unsubscribe();
+          }),
+        );
       if (this.#outcome !== undefined) resume();
       else if (timeoutMs <= MAX_TIMER_MS) cancellation.add(this.scheduler.schedule(resume, Math.max(0, timeoutMs)));
     });

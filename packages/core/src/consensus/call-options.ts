@@ -24,5 +24,8 @@ const CONSISTENCIES = ['linearizable', 'sequential', 'local'] as const;
 export const consistencyOf = (given: (typeof CONSISTENCIES)[number]): (typeof CONSISTENCIES)[number] =>
   CONSISTENCIES.includes(given) ? given : throwBadOption('consistency', given, CONSISTENCIES.join(', '));
 
+/** The options of a change of the members or the format. Programs share one object of options between these and other calls. */
+export const ADMIN_OPTION_NAMES = ['deadline', 'consistency', 'atLeast'];
+
 /** The options of commands and reads. Programs share one object of options between both. */
-export const CALL_OPTION_NAMES = ['deadline', 'consistency', 'atLeast'];
+export const CALL_OPTION_NAMES = [...ADMIN_OPTION_NAMES, 'signal'];

@@ -3,10 +3,20 @@ import { brandClass } from '../duplicate-package-support.js';
 import { SynodError } from '../errors.js';
 import type { Change, ChangedState, Changes, ChangesOptions } from './change-feed-types.js';
 
+/** The members of an `AbortSignal` that a call uses. */
+export interface CallSignal {
+  readonly aborted: boolean;
+  readonly reason?: unknown;
+  addEventListener(type: 'abort', listener: () => void): void;
+  removeEventListener(type: 'abort', listener: () => void): void;
+}
+
 /** Options of `submit` and of commands. */
 export interface SubmitOptions {
   /** Timeout in ms, after which the call settles with the outcome known at that time. Default: 5,000. */
   readonly deadline?: number;
+  /** Aborting it ends a command or read as its deadline would: with `UNAVAILABLE` if it has had no effect, or else with `UNKNOWN_OUTCOME`. */
+  readonly signal?: CallSignal | undefined;
 }
 
 /** Options of queries and reads. */

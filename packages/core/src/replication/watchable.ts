@@ -1,5 +1,6 @@
 import { type Observable, throwError } from 'rxjs';
 import { ConfigurationError } from '../errors.js';
+import { checkCallOptions } from '../text/typo-detector.js';
 
 /** The key of the client method behind `watch$`. A symbol cannot collide with the name of a command or read. */
 export const WATCH = Symbol.for('@synod/core/watch');
@@ -23,15 +24,11 @@ export interface WatchConditions extends WatchOptions {
 /** The longest delay of a platform timer. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
-/** Throws `ConfigurationError` (`BAD_OPTION`) for a bad `timeout`. `port` warns about misspelled options. */
-export const checkedConditions = (
-  given: unknown,
-  port?: { checkOptions?(options: object, known: readonly string[]): void },
-): WatchConditions => {
-  // Up to 0.12, a further argument was ignored, such as the index that `map` passes.
-  const conditions: WatchConditions = typeof given === 'object' && given !== null ? given : {};
+/** Validates the options of a watch. Throws `ConfigurationError` (`BAD_OPTION`). */
+export const checkedConditions = (given: unknown): WatchConditions => {
+  checkCallOptions(given, ['timeout'], 'watch$');
+  const conditions = (given ?? {}) as WatchConditions;
   const { timeout } = conditions;
-  port?.checkOptions?.(conditions, ['timeout']);
   if (timeout === undefined || (Number.isInteger(timeout) && timeout >= 1 && timeout <= MAX_TIMEOUT_MS)) return conditions;
   const shown = typeof timeout === 'string' ? JSON.stringify(timeout) : String(timeout);
   throw new ConfigurationError(

@@ -1,3 +1,4 @@
+import { ConfigurationError } from '../errors.js';
 import { nearest } from './option-names.js';
 import { oneLine } from './sanitize-line.js';
 
@@ -16,36 +17,44 @@ const typoAdvice = (name: string, options: object, known: readonly string[]): st
   return intended !== undefined && Reflect.get(options, intended) === undefined ? `Did you mean "${intended}"?` : undefined;
 };
 
-/** Advice on the options that programs expect of every call. */
-const CALL_ADVICE = new Map([
-  ['idempotencyKey', 'Only a durable actor has one, so a repeated call runs again. After UNKNOWN_OUTCOME, call retry() of the error'],
-  ['signal', 'Set a deadline instead, or stop waiting with query$ and takeUntil'],
-]);
+/** Returns true if `given` can be the options of a call, rather than data that was meant as a further argument. */
+export const isOptionsObject = (given: unknown): given is object =>
+  typeof given === 'object' && given !== null && !(Symbol.iterator in given) && Object.prototype.toString.call(given) === '[object Object]';
 
-/** Warns once about each unknown option of a call, and about each misspelled option of a configuration. */
-export class TypoDetector {
-  readonly #seen = new Set<string>();
-  #hasReportedArgument = false;
+const isInstance = (given: object): boolean => Object.getPrototypeOf(Object.getPrototypeOf(given) ?? Object.prototype) !== null;
 
-  constructor(private readonly logger: { warn(message: string): void }) {}
-
-  /** Checks the options of a call, and warns once if a further argument takes their place. */
-  checkCall(options: unknown, known: readonly string[]): void {
-    if (options === undefined || options === null) return;
-    if (typeof options === 'object' && !(Symbol.iterator in options || options instanceof Date))
-      return this.checkAll('a call', options, known);
-    if (this.#hasReportedArgument) return;
-    this.#hasReportedArgument = true;
-    this.logger.warn(
-      'a call ignores an extra argument. Commands and reads take one argument, followed by options such as { deadline }, so pass several values as one object. An index from concatMap or map is harmless',
+/**
+ * Throws `ConfigurationError` (`BAD_OPTION`) unless `options` is undefined, or an object in which only `known` names have a value. `subject`
+ * names the call in the message.
+ */
+export const checkCallOptions = (options: unknown, known: readonly string[], subject = 'a call'): void => {
+  if (options === undefined) return;
+  if (!isOptionsObject(options) || (isInstance(options) && !known.some((name) => name in options))) {
+    const found = options === null ? 'null' : typeof options === 'object' ? 'other data' : `a ${typeof options}`;
+    throw new ConfigurationError(
+      'BAD_OPTION',
+      `${subject} got ${found} in place of its options, such as { ${known[0]} }. Pass several values as one object. With map or concatMap, which also pass an index, write (item) => call(item). Nothing was sent`,
     );
   }
+  for (const name in options)
+    if (!known.includes(name) && Reflect.get(options, name) !== undefined)
+      throw new ConfigurationError(
+        'BAD_OPTION',
+        `${subject} has no option "${oneLine(name)}". ${typoAdvice(name, options, known) ?? `The options are ${known.join(', ')}.`} Nothing was sent`,
+      );
+};
+
+/** Warns once about each misspelled option of a configuration. */
+export class TypoDetector {
+  readonly #seen = new Set<string>();
+
+  constructor(private readonly logger: { warn(message: string): void }) {}
 
   /** Warns about every unknown option that has a value. */
   checkAll(subject: string, options: object, known: readonly string[]): void {
     for (const name in options)
       if (!known.includes(name) && Reflect.get(options, name) !== undefined && this.#isNew(name))
-        this.#warn(subject, name, CALL_ADVICE.get(name) ?? typoAdvice(name, options, known) ?? `The options are ${known.join(', ')}`);
+        this.#warn(subject, name, typoAdvice(name, options, known) ?? `The options are ${known.join(', ')}`);
   }
 
   /** Warns about each unknown option that resembles one that is not set. A program may pass a larger object, so other names are fine. */

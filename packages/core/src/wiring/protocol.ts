@@ -152,8 +152,6 @@ export interface ClientPort {
   isShortOfMemory(now: number): boolean;
   /** @internal */
   readonly replicas?: RemoteReplicas;
-  /** @internal Warns about misspelled options of a call. */
-  checkOptions?(options: object, known: readonly string[]): void;
   /**
    * The messages that this node's roles send to `context.address('client')`. Completes when the node stops or fails, after which no more
    * replies arrive.

@@ -4,10 +4,13 @@ import { withLinkedFrames } from '../../replication/bug-stacks.js';
 import type { QueryOptions, ReplicatedClient, SubmitOptions } from '../../replication/client-types-and-errors.js';
 import type { StateMachineCodecs } from '../../replication/state-machine.js';
 import { commandThrewError } from '../../replication/thrown-errors.js';
+import { checkCallOptions } from '../../text/typo-detector.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { withCallMetrics } from '../call-meter.js';
 import { CALL_OPTION_NAMES, callDeadline, consistencyOf, positionOf } from '../call-options.js';
 import { StopErrors } from '../stop-errors.js';
+import { AbortableSettle, withSignal } from './abort-signal.js';
+import type { CallTooLate } from './batched-calls.js';
 import { encodeWithinLimit, errorOf, outcome$, resolveAs, resolveWith, type Settle } from './call-completion.js';
 import type { Call, CallAnswer, CallSettled, LocalRead, RetryCall, SubmitCall } from './call-messages.js';
 import { losslessResultOf } from './lossless-outcome.js';
@@ -20,9 +23,8 @@ const utf8 = new TextDecoder();
 const EVICTED_CALL_NUMBER = 0;
 
 /** The node interface that a `CallClient` needs. */
-export interface NodePort<Details>
-  extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'replicas' | 'checkOptions'> {
-  send(message: SubmitCall<Details> | RetryCall<Details> | LocalRead<Details>): void;
+export interface NodePort<Details> extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'replicas'> {
+  send(message: SubmitCall<Details> | RetryCall<Details> | LocalRead<Details> | CallTooLate): void;
 }
 
 /** The protocol-specific settings of a `CallClient`. */
@@ -74,16 +76,16 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
   }
 
   submit$(command: unknown, options?: SubmitOptions): Observable<unknown> {
-    if (options !== undefined) this.port.checkOptions?.(options, CALL_OPTION_NAMES);
     return outcome$((settle) => {
+      checkCallOptions(options, CALL_OPTION_NAMES);
       this.rules.validate(command);
       return this.#startCall(this.#encodeCall('command', command), settle, options, (call) => ({ kind: 'submit', call }));
     });
   }
 
   query$(query: unknown, options?: QueryOptions): Observable<unknown> {
-    if (options !== undefined) this.port.checkOptions?.(options, CALL_OPTION_NAMES);
     return outcome$((settle) => {
+      checkCallOptions(options, CALL_OPTION_NAMES);
       const { consistency = 'linearizable', atLeast } = options ?? {};
       // Serve a non-linearizable read from this node's state, which the protocol keeps up to date with every command acknowledged to this
       // node's callers. The exception is a read with a min log position (`atLeast`), since this node may not have reached that position.
@@ -118,7 +120,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     options: SubmitOptions | undefined,
     message: (call: Call<Details>) => Message<Details>,
   ): () => void {
-    const settle = withCallMetrics(waiting, this.port, callContent.type === 'query' ? 'read' : 'command');
+    const settle = withSignal(withCallMetrics(waiting, this.port, callContent.type === 'query' ? 'read' : 'command'), options?.signal);
     return this.#send(callContent, settle, callDeadline(this.port.now(), options?.deadline), message);
   }
 
@@ -146,8 +148,23 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     };
     this.port.send(message(call));
     this.#waiting.add(call);
+    const abortable = settle instanceof AbortableSettle ? settle : undefined;
+    abortable?.listen(() => this.#expire(call));
     // Unsubscribing discards the outcome, but does not cancel the command.
-    return () => this.#waiting.delete(call);
+    return () => {
+      this.#waiting.delete(call);
+      abortable?.release();
+    };
+  }
+
+  /** Moves the deadline of a call to the present. */
+  #expire(call: Call<Details>): void {
+    call.deadline = Math.min(call.deadline, this.port.now());
+    try {
+      this.port.send({ kind: 'tooLate' });
+    } catch {
+      // The queue is full, or the node is stopping. The call ends at the next check of the deadlines.
+    }
   }
 
   /**

@@ -67,8 +67,8 @@ export interface Call<Details = unknown> {
   readonly payload: Uint8Array;
   /** Protocol-specific metadata of the call. */
   readonly details: Details;
-  /** When the call times out, in ms on this node's clock. */
-  readonly deadline: number;
+  /** When the call times out, in ms on this node's clock. An abort lowers it. */
+  deadline: number;
   /** @internal Set for a command. */
   readonly memoryCheck?: ReplicaMemoryCheck | undefined;
   settle(answer: CallAnswer): void;

@@ -1,7 +1,9 @@
 import type { Observable } from 'rxjs';
 import { errorFrom, RefusedError, StoppedError } from '../../errors.js';
 import { type SubmitOptions, UnknownOutcomeError } from '../../replication/client-types-and-errors.js';
+import { checkCallOptions } from '../../text/typo-detector.js';
 import type { ClientPort } from '../../wiring/protocol.js';
+import { CALL_OPTION_NAMES } from '../call-options.js';
 import { StopErrors, withUnavailableReason } from '../stop-errors.js';
 import { outcome$, type Settle } from './call-completion.js';
 
@@ -69,6 +71,7 @@ class OutcomeResolver<Result> {
    */
   readonly #retry$ = (options?: SubmitOptions): Observable<Result> =>
     outcome$((settle) => {
+      checkCallOptions(options, CALL_OPTION_NAMES, 'retry');
       if (this.#settleFinal !== undefined) return this.#settleFinal(settle);
       this.#waiters.push(settle);
       if (this.#waiters.length === 1) this.#requestOutcome(options);

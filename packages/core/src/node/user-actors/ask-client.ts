@@ -4,6 +4,7 @@ import type { Message } from '../../actor/envelope.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { brandClass } from '../../duplicate-package-support.js';
 import { ConfigurationError, OverloadedError, RefusedError, SynodError } from '../../errors.js';
+import { checkCallOptions } from '../../text/typo-detector.js';
 import { type AskRejection, contentOf, type Delivery, deliveryOf, REPLY_PREFIX, type RouterMessage } from './messages.js';
 
 /** Options that select which node's instance of a user actor receives a message. */
@@ -47,8 +48,6 @@ export interface AskClientPort {
   readonly incarnation: string;
   readonly scheduler: SchedulerLike;
   readonly maxFrameBytes: number;
-  /** Warns about misspelled options of a call. */
-  checkOptions?(options: object, known: readonly string[]): void;
   /** Queues a delivery for `node`. Throws `StoppedError` or `OverloadedError` if it was not queued. */
   send(node: string, delivery: Delivery): void;
 }
@@ -116,7 +115,7 @@ export class AskClient {
   }
 
   #send(name: string, message: Message, replyRole: string, options?: SendOptions): void {
-    if (options !== undefined) this.port.checkOptions?.(options, ['node', 'deadline']);
+    checkCallOptions(options, ['node', 'deadline']);
     const { node = this.port.self } = options ?? {};
     if (typeof node !== 'string' || !isNodeName(node))
       throw new ConfigurationError('BAD_OPTION', `node is ${JSON.stringify(node)}; pass the id of a node`);

@@ -8,9 +8,8 @@ import { withSingleSubscriptionPerCall } from '../../actor/single-subscription.j
 import { decorated } from '../../deployment/load-deployment.js';
 import { ConfigurationError, OverloadedError } from '../../errors.js';
 import type { Recovered } from '../../storage/storage.js';
-import { TypoDetector } from '../../text/typo-detector.js';
 import { ACTORS, type ActorDefinition, actorsIn } from '../../wiring/actor-definition.js';
-import { LIMITS, LOGGER, RANDOM, SCHEDULER } from '../../wiring/injection-tokens.js';
+import { LIMITS, RANDOM, SCHEDULER } from '../../wiring/injection-tokens.js';
 import { get } from '../../wiring/resolve-dependencies.js';
 import { type ActorClient, AskClient } from './ask-client.js';
 import { ASKER, type Delivery, type ForwardToActor, ROUTER, type RouterMessage } from './messages.js';
@@ -38,9 +37,7 @@ export class UserActors {
     const definitions = actorsIn(container);
     if (definitions.length === 0) return;
     const scheduler: NodeScheduler = get(container, SCHEDULER);
-    const typos = new TypoDetector(get(container, LOGGER));
     this.#askClient = new AskClient({
-      checkOptions: (options, known) => typos.checkCall(options, known),
       self,
       incarnation: randomHex(get(container, RANDOM), 8),
       scheduler: scheduler.exact ?? scheduler,

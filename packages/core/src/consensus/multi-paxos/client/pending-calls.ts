@@ -32,6 +32,10 @@ export class PendingCalls {
     return true;
   }
 
+  all(): readonly (CommandCall | QueryCall)[] {
+    return this.#calls.slice(0, this.#size) as (CommandCall | QueryCall)[];
+  }
+
   removeAll(): readonly (CommandCall | QueryCall)[] {
     const calls = this.#calls.splice(0, this.#size) as (CommandCall | QueryCall)[];
     this.#size = 0;

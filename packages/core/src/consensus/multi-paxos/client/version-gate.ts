@@ -2,6 +2,7 @@ import { catchError, map, type Observable, of } from 'rxjs';
 import { RefusedError } from '../../../errors.js';
 import { QueryError, type SubmitOptions } from '../../../replication/client-types-and-errors.js';
 import { VERSION_CODEC, VERSION_QUERY } from '../../../replication/versioned-machine.js';
+import { withSignal } from '../../calls/abort-signal.js';
 import type { Settle } from '../../calls/call-completion.js';
 import type { CallDispatcher } from './call-dispatcher.js';
 
@@ -9,9 +10,13 @@ import type { CallDispatcher } from './call-dispatcher.js';
 export const activeVersion$ = (
   calls: CallDispatcher,
   call$: (begin: (settle: Settle) => ReturnType<CallDispatcher['read']>) => Observable<unknown>,
-  deadline?: number,
+  options?: SubmitOptions,
 ): Observable<number> =>
-  (call$((settle) => calls.read(VERSION_QUERY, deadline, 0, settle, VERSION_CODEC)) as Observable<number>).pipe(
+  (
+    call$((settle) =>
+      calls.read(VERSION_QUERY, options?.deadline, 0, withSignal(settle, options?.signal), VERSION_CODEC),
+    ) as Observable<number>
+  ).pipe(
     catchError((error) => {
       // Older Synod releases do not know state machine versions and reject the version query. Their active version is always 1.
       if (error instanceof QueryError) return of(1);

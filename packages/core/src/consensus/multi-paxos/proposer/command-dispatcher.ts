@@ -119,6 +119,12 @@ export class CommandDispatcher {
     if (refused.length > 0) this.settle(refused, settlement);
   }
 
+  /** Fails those of the calls that are queued or skipped. */
+  withdraw(calls: ReadonlySet<CommandCall>, settlement: Parameters<SettleCalls>[1]): void {
+    const withdrawn = [this.#queue, this.#skipped].flatMap((queue) => queue.remove((call) => calls.has(call)));
+    if (withdrawn.length > 0) this.settle(withdrawn, settlement);
+  }
+
   /** Refuses the calls whose deadline has passed. */
   giveUp(now: number): void {
     const isDue = ({ deadline }: CommandCall): boolean => deadline <= now;

@@ -2,6 +2,7 @@ import { firstValueFrom, Observable } from 'rxjs';
 import { errorFrom, RefusedError } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
 import { plainData } from '../../../replication/values/plain-data-codec.js';
+import { checkCallOptions } from '../../../text/typo-detector.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { withCallMetrics } from '../../call-meter.js';
 import { callDeadline } from '../../call-options.js';
@@ -81,7 +82,7 @@ export interface RegisterClient<State = unknown> {
 }
 
 /** The functions that the register client needs from its node. */
-export interface RegisterClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'checkOptions'> {
+export interface RegisterClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Submit): void;
 }
 
@@ -188,9 +189,9 @@ export class RegisterCallClient implements RegisterClient {
   }
 
   #call$(key: string, work: () => RegisterCall['work'], options?: ChangeOptions): Observable<unknown> {
-    if (options !== undefined) this.port.checkOptions?.(options, ['deadline', 'query']);
     const deadline = options?.deadline;
     return outcome$((waiting) => {
+      checkCallOptions(options, ['deadline', 'query']);
       if (!isKey(key))
         throw new RefusedError(
           'BAD_KEY',

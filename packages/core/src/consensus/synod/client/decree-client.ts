@@ -1,6 +1,7 @@
 import { firstValueFrom, Observable } from 'rxjs';
 import { OverloadedError, RefusedError } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
+import { checkCallOptions } from '../../../text/typo-detector.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { withCallMetrics } from '../../call-meter.js';
 import { callDeadline } from '../../call-options.js';
@@ -57,7 +58,7 @@ export interface SynodClient<Value> {
 }
 
 /** The node services that the single-decree client uses: the clock, status and metrics, and sending calls to the local learner. */
-export interface DecreeClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'checkOptions'> {
+export interface DecreeClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Propose | Learn | WatchDecision): void;
 }
 
@@ -104,15 +105,17 @@ export class DecreeClient<Value> implements SynodClient<Value> {
   }
 
   propose$(value: Value, options?: ProposeOptions): Observable<Value> {
-    if (options !== undefined) this.port.checkOptions?.(options, ['deadline']);
     const deadline = options?.deadline;
-    return this.#call('propose', (now, settle) => new Call(this.#encode(value), now, callDeadline(now, deadline), settle));
+    return this.#call('propose', (now, settle) => {
+      checkCallOptions(options, ['deadline']);
+      return new Call(this.#encode(value), now, callDeadline(now, deadline), settle);
+    });
   }
 
   learn$(options?: LearnOptions<Value>): Observable<Value> {
-    if (options !== undefined) this.port.checkOptions?.(options, ['deadline', 'lastResort']);
     const { deadline, lastResort = 'finish' } = options ?? {};
     return this.#call('learn', (now, settle) => {
+      checkCallOptions(options, ['deadline', 'lastResort']);
       const value = typeof lastResort === 'object' ? this.#encode(lastResort.propose) : undefined;
       const proposerAt = lastResort === 'nothing' ? Number.POSITIVE_INFINITY : now + this.options.patience;
       return new Call(value, proposerAt, callDeadline(now, deadline), settle);
