@@ -14,6 +14,9 @@ importers:
       '@humanwhocodes/momoa':
         specifier: 3.3.15
         version: 3.3.15
+      '@noble/hashes':
+        specifier: 2.5.1
+        version: 2.5.1
       '@opentelemetry/api':
         specifier: ^1.9.0
         version: 1.9.1
@@ -328,6 +331,9 @@ importers:
       '@exodus/bytes':
         specifier: 1.16.0
         version: 1.16.0(@noble/hashes@2.5.1)
+      '@noble/hashes':
+        specifier: 2.5.1
+        version: 2.5.1
       inversify:
         specifier: ^8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -340,6 +346,9 @@ importers:
       rxjs:
         specifier: ^7.8.2
         version: 7.8.2
+      tinyqueue:
+        specifier: ^3.0.0
+        version: 3.0.0
     optionalDependencies:
       msgpackr-extract:
         specifier: 3.0.7

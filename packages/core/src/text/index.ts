@@ -35,6 +35,6 @@ export { type Environment, secretIn } from './secret-variable.js';
 /** @internal */
 export { stackLinesOf } from './stack-lines.js';
 /** @internal */
-export { CHECK_OPTIONS, TypoDetector } from './typo-detector.js';
+export { CHECK_OPTIONS, checkCallOptions, TypoDetector } from './typo-detector.js';
 /** @internal */
 export { unknownVariablesWarning } from './unknown-variables.js';
