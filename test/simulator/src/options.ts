@@ -11,6 +11,7 @@ export const OPTIONS = {
   faults: { type: 'string' },
   mutant: { type: 'string' },
   liveness: { type: 'boolean' },
+  deploys: { type: 'boolean' },
   set: { type: 'string' },
   minutes: { type: 'string' },
   trace: { type: 'boolean' },
@@ -41,11 +42,12 @@ Runs whole clusters in virtual time, with faults, and checks all invariants. A s
   --json            prints the result as a final line of JSON. With --replay, prints nothing else
   --list            prints the protocols, faults, invariants, counted situations and mutants
 
-With --liveness, a fault never ends, and callers must be served while it lasts. The seed also draws the protocol and the cluster.
+With --liveness, a fault never ends, and callers must be served while it lasts. With --deploys, the nodes run programs that differ, and no
+state that a caller was shown may be discarded. In both, the seed also draws the protocol and the cluster.
 --seed, --runs, --mutant NAME and --json apply, and so do:
 
   --minutes N       runs histories until this time has passed, or until --runs if that is given
-  --set JSON        replaces drawn values, as in '{"protocol":"fast","nodes":5,"condition":"chain"}'
+  --set JSON        replaces drawn values, as in '{"protocol":"fast","nodes":5}'
   --trace           prints the transcript of each history
 
 Exits with 0 if every history passed, with 1 if one failed or was undecided, and with 2 on a usage error.
@@ -76,12 +78,15 @@ export interface SimulateOptions extends CampaignOptions {
   readonly record: boolean;
   readonly replay: string | undefined;
   /** The options of a liveness campaign, if one is selected. */
-  readonly liveness: LivenessOptions | undefined;
+  readonly liveness: DrawnCampaignOptions | undefined;
+  /** The options of a campaign of deploy histories, if one is selected. */
+  readonly deploys: DrawnCampaignOptions | undefined;
   readonly list: boolean;
   readonly help: boolean;
 }
 
-interface LivenessOptions {
+/** The options of a campaign whose seeds also draw the cluster. */
+interface DrawnCampaignOptions {
   /** The values that replace drawn ones, as JSON. */
   readonly set: string | undefined;
   readonly minutes: number;
@@ -90,8 +95,8 @@ interface LivenessOptions {
 
 export const MAX_NODES = 26;
 const MAX_RUNS = 1_000_000_000;
-const ONLY_WITH_LIVENESS = ['set', 'minutes', 'trace'] as const;
-const NOT_WITH_LIVENESS = ['protocol', 'nodes', 'duration', 'clients', 'faults', 'record', 'replay'] as const;
+const ONLY_IF_DRAWN = ['set', 'minutes', 'trace'] as const;
+const NOT_IF_DRAWN = ['protocol', 'nodes', 'duration', 'clients', 'faults', 'record', 'replay'] as const;
 const LARGEST_SEED = 2 ** 53 - 1;
 
 /** Throws `UsageError`. */
@@ -101,11 +106,15 @@ export const readOptionsOf = (args?: readonly string[]): SimulateOptions => {
     const text = given[name];
     return typeof text === 'string' ? wholeNumberFrom(name, text, least, most) : unless;
   };
-  for (const name of given.liveness ? NOT_WITH_LIVENESS : ONLY_WITH_LIVENESS)
-    if (given[name] !== undefined) throw new UsageError(`--${name}: ${given.liveness ? 'does not apply to' : 'needs'} --liveness`);
+  const [mode, otherMode] = (['liveness', 'deploys'] as const).filter((name) => given[name]);
+  const conflict = mode === undefined ? 'needs --liveness or --deploys' : `does not apply to --${mode}`;
+  const misplaced = otherMode ?? (mode === undefined ? ONLY_IF_DRAWN : NOT_IF_DRAWN).find((name) => given[name] !== undefined);
+  if (misplaced !== undefined) throw new UsageError(`--${misplaced}: ${conflict}`);
   const minutes = given.minutes === undefined ? Number.POSITIVE_INFINITY : numberFrom('minutes', given.minutes, 0, 100_000);
+  const drawn = { set: given.set, minutes, trace: given.trace ?? false };
   return {
-    liveness: given.liveness ? { set: given.set, minutes, trace: given.trace ?? false } : undefined,
+    liveness: given.liveness ? drawn : undefined,
+    deploys: given.deploys ? drawn : undefined,
     protocol: given.protocol ?? (given.mutant === undefined ? 'multi-paxos-values' : 'multi-paxos'),
     sizes: (given.nodes ?? '3').split(',').map((text) => wholeNumberFrom('nodes', text, 1, MAX_NODES)),
     seed: whole('seed', 1, 0, LARGEST_SEED),

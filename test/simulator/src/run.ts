@@ -1,5 +1,6 @@
 import type { Verdict } from '@synod/core/simulation';
 import { Campaign } from './campaign.js';
+import { runDeployCampaign } from './deploys/campaign.js';
 import { replaySchedule } from './explore/replay-schedule.js';
 import { reportFailure } from './failure.js';
 import { INTERRUPTED } from './interrupted.js';
@@ -25,6 +26,7 @@ export const run = async (options: SimulateOptions, saved: Saved | undefined): P
     return 0;
   }
   if (options.liveness !== undefined) return runLivenessCampaign({ ...options, ...options.liveness });
+  if (options.deploys !== undefined) return runDeployCampaign({ ...options, ...options.deploys });
   if (saved !== undefined) return replay(saved, options);
   if (options.mutant === 'all') return runAllMutants(options);
   return simulateAll(options);

@@ -85,7 +85,7 @@ export const summary = (totals: Totals): string => {
 
 const counted = (count: number, one: string, many: string): string => `${count} ${count === 1 ? one : many}`;
 
-const counts = (of: Readonly<Record<string, number>>): string =>
+export const counts = (of: Readonly<Record<string, number>>): string =>
   Object.entries(of)
     .map(([name, count]) => `  ${String(count).padStart(9)}  ${name}`)
     .join('\n');

@@ -1,6 +1,6 @@
 import { type LivenessScenario, SeededRandom } from '@synod/core/simulation';
 import { z } from 'zod';
-import { UsageError } from '../../../../packages/redis-store/dist/cli-helpers.js';
+import { readSet } from '../read-set.js';
 
 const DEPLOYMENT = z.object({
   /** Fast Paxos, or Multi-Paxos with that kind of reads. */
@@ -29,14 +29,4 @@ export const drawDeployment = (seed: number): Deployment => {
 };
 
 /** Parses the value of `--set`. `simulate` checks the values of the scenario. Throws `UsageError`. */
-export const readOverrides = (json = '{}'): Overrides => {
-  let content: unknown;
-  try {
-    content = JSON.parse(json);
-  } catch (error) {
-    throw new UsageError(`--set: ${(error as Error).message}; allowed is a JSON object`);
-  }
-  const parsed = DEPLOYMENT.partial().loose().safeParse(content);
-  if (!parsed.success) throw new UsageError(`--set: ${z.prettifyError(parsed.error)}`);
-  return parsed.data as Overrides;
-};
+export const readOverrides = (json?: string): Overrides => readSet(DEPLOYMENT.partial().loose(), json) as Overrides;

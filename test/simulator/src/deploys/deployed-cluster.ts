@@ -1,0 +1,139 @@
+import { createNode, type Node, type SynodError, topology } from '@synod/core';
+import { between, calm, type NodeParts, rough, simulated, World } from '@synod/core/simulation';
+import { logStorage } from '@synod/storage-file/log';
+import { filter, retry, takeUntil, timer } from 'rxjs';
+import { type Log, type Program, programOf } from './program.js';
+import { NEWCOMER, rolesOf, type Scenario, type Step } from './scenario.js';
+
+const CLIENT = 'web';
+const MAX_EVENTS = 2_000_000;
+/** Max number of crash points that a node passes before a `crash` step kills it. */
+const MAX_CRASH_POINTS = 30;
+const CHANGE_RETRY_MS = 1000;
+
+/** Receives a line about a node. */
+export type Write = (node: string, line: string) => void;
+
+/** A simulated cluster whose processes may each run another program, with its supervisor and its operator. */
+export class DeployedCluster {
+  readonly world: World;
+  /** The nodes on which calls must succeed in the end. */
+  readonly serving: Set<string>;
+  /** The number of node failures by code, and of replicas that were outvoted. */
+  readonly counts: Record<string, number> = {};
+  /** The releases that each machine has had, oldest first. */
+  readonly #releases = new Map<string, number[]>();
+  readonly #programs = new Map<string, Program>();
+
+  constructor(
+    seed: number,
+    readonly scenario: Scenario,
+    readonly write?: Write,
+  ) {
+    const cluster = topology(rolesOf(scenario));
+    const mayJoin = scenario.steps.some((step) => step.do === 'add');
+    const nodes = [...cluster.nodes, CLIENT, ...(mayJoin ? [NEWCOMER] : [])];
+    this.serving = new Set([...cluster.playing('proposer'), CLIENT]);
+    this.world = new World({
+      ...{ seed, nodes, cluster, network: scenario.isRough ? rough : calm, restart: between(500, 2000), mostEvents: MAX_EVENTS },
+      create: (parts) => this.#create(parts),
+      mayFail: (error) => (error as SynodError).code === 'REPLAY_DIFFERS' || !scenario.confirm,
+    });
+    const settings = this.world.random.split('settings');
+    for (const node of nodes) this.#releases.set(node, [scenario.difference === 'setting' ? settings.pick([0, 0, 1, 2]) : 0]);
+  }
+
+  isClient(node: string): boolean {
+    return node === CLIENT;
+  }
+
+  logOn(id: string): Log {
+    return (this.world.host(id).node as Node).of((this.#programs.get(id) as Program).group);
+  }
+
+  /** Begins a step, and schedules its end. */
+  take(step: Exclude<Step, { do: 'idle' }>): void {
+    const { network, scheduler, hosts } = this.world;
+    const { nodes, ms } = step;
+    const outgoing = nodes.flatMap((from) => [...hosts.keys()].map((to) => [from, to] as const));
+    const others = [...hosts.keys()].filter((node) => !nodes.includes(node));
+    const undoLater = (undo: () => void): void => void scheduler.schedule(undo, ms);
+    switch (step.do) {
+      case 'isolate':
+        return undoLater(network.partition(nodes, others));
+      case 'mute':
+        return undoLater(network.sever(outgoing));
+      case 'delay':
+        return undoLater(network.degradeLinks(outgoing, (link) => ({ ...link, delay: between(ms / 10, ms / 2) })));
+      case 'pause':
+        for (const node of nodes) this.world.pause(node, ms);
+        return;
+      case 'add':
+      case 'remove':
+      case 'replace':
+        return this.#changeMembers(step.do, nodes, ms);
+      default:
+        for (const node of nodes) this.#restart(node, step.do, ms, step.release);
+    }
+  }
+
+  #restart(id: string, how: 'stop' | 'kill' | 'crash' | 'power cut', downMs: number, release: number | undefined): void {
+    const { world } = this;
+    const host = world.host(id);
+    if (release !== undefined) this.#releases.get(id)?.push(release);
+    if (!host.up) return;
+    const ended = host.ended$.subscribe(() => {
+      ended.unsubscribe();
+      world.scheduler.schedule(() => world.restart(id), downMs);
+    });
+    const kill = (): void => void world.scheduler.schedule(() => ended.closed || world.crash(id, 'kill'));
+    if (how === 'crash') host.crashAfter(world.random.between(1, MAX_CRASH_POINTS), 'kill');
+    else if (how !== 'stop') world.crash(id, how);
+    else if (host.paused) kill();
+    else (host.node as Node & { stopGracefully$: Node['stop$'] }).stopGracefully$().subscribe({ error: kill, complete: kill });
+  }
+
+  #changeMembers(change: 'add' | 'remove' | 'replace', nodes: readonly string[], downMs: number): void {
+    const { world } = this;
+    for (const node of nodes) {
+      // A change may be refused, so neither a new nor a removed node has to serve.
+      this.serving.delete(node);
+      if (change !== 'replace') continue;
+      world.wipe(node);
+      world.scheduler.schedule(() => world.restart(node), downMs);
+    }
+    const { node, ended$ } = world.host(CLIENT);
+    node?.members
+      .change$({ [change]: nodes })
+      .pipe(retry({ delay: () => timer(CHANGE_RETRY_MS, world.scheduler) }), takeUntil(ended$))
+      .subscribe({ complete: () => this.#count(`${change} completed`) });
+  }
+
+  #create(parts: NodeParts): Node {
+    const { id } = parts;
+    const releases = this.#releases.get(id) as number[];
+    const program = programOf(this.scenario, releases.at(-1) as number, parts.random.split('program'));
+    this.#programs.set(id, program);
+    this.write?.(id, `starts with release ${releases.at(-1)}`);
+    const logged = (_node: string, level: string, message: string): void => this.write?.(id, `${level}: ${message}`);
+    const node = createNode(
+      { self: id, cluster: this.world.cluster, joins: id === NEWCOMER || this.world.wiped.has(id) },
+      simulated({ ...parts, observer: { ...parts.observer, logged } }),
+      ...(this.isClient(id) ? [] : [logStorage({ disk: parts.disk, segmentBytes: 65_536 })]),
+      program,
+    );
+    node.failure$.subscribe((error) => {
+      this.#count((error as SynodError).code);
+      // The error asks the operator for the program that wrote the log.
+      if (releases.length > 1) releases.pop();
+    });
+    // In other histories an outvoted replica is a bug, so the host stops it at this event.
+    const isOutvoted = ({ event }: { readonly event: string }): boolean => event === 'outvoted';
+    node.trace$.pipe(filter(isOutvoted)).subscribe(() => this.#count('outvoted'));
+    return Object.assign(node, { trace$: node.trace$.pipe(filter((event) => !isOutvoted(event))) });
+  }
+
+  #count(name: string): void {
+    this.counts[name] = (this.counts[name] ?? 0) + 1;
+  }
+}

@@ -1,0 +1,39 @@
+import { idOf, type Receipt } from './program.js';
+
+/**
+ * Checks ShownStateKept: no state that a caller was shown is discarded later. All replies, linearizable reads, watches and feeds must show
+ * prefixes of one journal, and that journal must lack the calls that were declined or refused.
+ */
+export class ShownStates {
+  /** The greatest length that a caller was shown. */
+  length = 0;
+  readonly #entries = new Map<number, { readonly entry: string; readonly source: string }>();
+  /** The source of each answer that a call has no entry, by the id of the call. */
+  readonly #absent = new Map<string, string>();
+
+  constructor(private readonly report: (violation: string) => void) {}
+
+  /** `source` describes the answer. `minLength` is the greatest length that was shown before its call began. */
+  show(source: string, { length, last, declined }: Receipt, minLength = 0): void {
+    if (length < minLength) this.report(`${source} showed ${length} entries, but ${this.#entries.get(minLength)?.source} had shown more`);
+    if (declined !== undefined) this.showAbsent(source, declined);
+    this.length = Math.max(this.length, length);
+    const first = this.#entries.get(length) ?? { entry: last, source };
+    this.#entries.set(length, first);
+    if (first.entry !== last) this.report(`entry ${length} was "${first.entry}" in ${first.source}, but "${last}" in ${source}`);
+  }
+
+  showAbsent(source: string, id: string): void {
+    this.#absent.set(id, source);
+  }
+
+  /** Compares a whole journal with everything that was shown. */
+  showAll(source: string, entries: readonly string[], minLength: number): void {
+    this.show(source, { length: entries.length, last: entries.at(-1) ?? '' }, minLength);
+    for (const [i, last] of entries.entries()) {
+      this.show(source, { length: i + 1, last });
+      const denial = this.#absent.get(idOf(last));
+      if (denial !== undefined) this.report(`${denial} showed that the call had no effect, but entry ${i + 1} is "${last}" in ${source}`);
+    }
+  }
+}
