@@ -43,11 +43,10 @@ export const programOf = ({ protocol, difference, confirm, hasShortLog }: Scenar
     coin: () => random.below(2),
     random: () => random.below(1_000_000),
   }[difference];
-  const log = hasShortLog ? { tail: 4, snapshot: { slots: 16 } } : {};
+  const log = { ...(hasShortLog && { tail: 4, snapshot: { slots: 16 } }), ...(!confirm && { confirm }) };
   return replicated({
     name: 'journal',
     protocol: protocol === 'fast' ? fastPaxos(log) : multiPaxos({ ...log, reads: protocol }),
-    ...(confirm ? {} : ({ confirm } as object)),
     initial: { entries: [] } as Journal,
     commands: {
       append: (journal, id: string) => append(journal, id),
