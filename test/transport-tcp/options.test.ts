@@ -45,7 +45,11 @@ test.each<[string, object, RegExp, Partial<NodeIdentity>?]>([
   ['a', { listen, peers, host: '10.0.0.1:7101' }, /host is "10\.0\.0\.1:7101"; expected the host name or address/],
   ['a', { listen, peers, heartbeat: 0 }, /heartbeat is 0; allowed: a whole number from 10 to 60000/],
   ['a', { listen, peers, queueBytes: 2_000 }, /queueBytes is 2000; allowed: at least maxFrameBytes/],
-  ['a', { listen, peers, maxFrames: 1 }, /unknown option maxFrames\. The options are listen, peers, host, tls, maxFrameBytes/],
+  [
+    'a',
+    { listen, peers, maxFrames: 1 },
+    /unknown option maxFrames\. The options are listen, peers, host, tls, secret, alternateSecret, insecure, maxFrameBytes/,
+  ],
   ['d', {}, /has a storage, so it may become a member, but listen is missing/, joinsAsNode],
   ['d', { listen }, /a joining node must advertise its address\. Set host/, joinsAsNode],
   ['d', { listen: '10.0.0.4:7101', peers }, /peers names a, but with "join" a node gets the other addresses/, joinsAsNode],

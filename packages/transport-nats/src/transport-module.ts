@@ -1,5 +1,6 @@
 import { LOGGER, type Logger, NODE_IDENTITY, type NodeIdentity } from '@synod/core';
-import { onNetwork, TRANSPORT, withInstanceName } from '@synod/core/transport';
+import type { Environment } from '@synod/core/text';
+import { ENVIRONMENT, onNetwork, TRANSPORT, withInstanceName } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
 import { NatsTransport } from './nats-transport.js';
 import { AUTH_OPTIONS, type NatsOptions } from './options.js';
@@ -12,9 +13,9 @@ export const natsTransport = (options: NatsOptions): ContainerModule =>
   new ContainerModule(({ bind }) => {
     bind(TRANSPORT)
       .toResolvedValue(
-        (identity: NodeIdentity, logger: Logger | undefined) =>
-          new NatsTransport(mayRestrictSubjects(options) ? withInstanceName(identity) : onNetwork(identity), options ?? {}, logger),
-        [NODE_IDENTITY, { serviceIdentifier: LOGGER, optional: true }],
+        (identity: NodeIdentity, logger: Logger | undefined, env: Environment | undefined) =>
+          new NatsTransport(mayRestrictSubjects(options) ? withInstanceName(identity) : onNetwork(identity), options ?? {}, logger, env),
+        [NODE_IDENTITY, { serviceIdentifier: LOGGER, optional: true }, { serviceIdentifier: ENVIRONMENT, optional: true }],
       )
       .inSingletonScope();
   });

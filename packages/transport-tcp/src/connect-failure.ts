@@ -1,7 +1,9 @@
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import { describeDnsError } from '@synod/core/transport';
+import { CertificateReloader } from './certificate-reloader.js';
+import type { Credential } from './dial.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
-import { describeTlsError, isPlaintextPeerError, TLS_MISMATCH_ADVICE } from './tls-errors.js';
+import { describeTlsError, isPlaintextPeerError, isTlsAlert, SECRET_MISMATCH_ADVICE, TLS_MISMATCH_ADVICE } from './tls-errors.js';
 import { WireError } from './wire.js';
 
 /** The reason why a connection attempt failed. */
@@ -13,14 +15,21 @@ export interface ConnectFailure {
   readonly certain: boolean;
 }
 
+/** Describes the remote end if a handshake with a pre-shared key has failed because of its credentials. */
+const secretMismatchOf = (error: NodeJS.ErrnoException): string | undefined => {
+  if (isPlaintextPeerError(error)) return 'has no secret, but this node has one';
+  if (isTlsAlert(error)) return 'has another secret';
+  return /CERT|SIGNATURE/.test(error.code ?? '') ? 'uses certificates, but this node has a secret' : undefined;
+};
+
 /**
  * Explains why a connection attempt failed. `taken`: the TCP connection was accepted. `silent`: the remote end then sent nothing until the
- * timeout. `secure`: this node uses TLS.
+ * timeout.
  */
 export const explainConnectFailure = (
   error: NodeJS.ErrnoException | undefined,
   endpoint: Endpoint,
-  { taken, silent, secure }: { readonly taken: boolean; readonly silent: boolean; readonly secure: boolean },
+  { taken, silent, credential }: { readonly taken: boolean; readonly silent: boolean; readonly credential: Credential },
 ): ConnectFailure => {
   const at = formatEndpoint(endpoint);
   if (error instanceof WireError) return { reason: error.message, diagnosis: error.diagnosis, certain: true };
@@ -30,6 +39,9 @@ export const explainConnectFailure = (
       diagnosis: { code: 'HOST_NOT_FOUND', at },
       certain: true,
     };
+  const mismatch = credential === 'plaintext' || credential instanceof CertificateReloader ? undefined : error && secretMismatchOf(error);
+  if (mismatch !== undefined)
+    return { reason: `the peer at ${at} ${mismatch}: ${SECRET_MISMATCH_ADVICE}`, diagnosis: { code: 'SECRET_MISMATCH' }, certain: true };
   if (error !== undefined && isPlaintextPeerError(error))
     return {
       reason: `the peer at ${at} does not use TLS, but this node does: ${TLS_MISMATCH_ADVICE}`,
@@ -50,7 +62,7 @@ export const explainConnectFailure = (
       diagnosis: { code: 'HANDSHAKE_TIMEOUT', at },
       certain: false,
     };
-  const tlsHint = secure ? '' : `. It may use TLS, which this node does not: ${TLS_MISMATCH_ADVICE}`;
+  const tlsHint = credential !== 'plaintext' ? '' : `. It may use TLS, which this node does not: ${TLS_MISMATCH_ADVICE}`;
   return {
     reason: `${at} accepts connections, but closes them before the handshake; if it is a node, check its log${tlsHint}`,
     diagnosis: { code: 'CONNECTION_CLOSED', at },

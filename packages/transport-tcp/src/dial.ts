@@ -2,8 +2,12 @@ import { lookup as lookUp } from 'node:dns/promises';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { DnsResolver } from '@synod/core/transport';
-import type { CertificateReloader } from './certificate-reloader.js';
+import { CertificateReloader } from './certificate-reloader.js';
 import type { Endpoint } from './endpoint.js';
+import type { PreSharedKey } from './pre-shared-keys.js';
+
+/** What an outbound connection authenticates with. */
+export type Credential = CertificateReloader | PreSharedKey | 'plaintext';
 
 export const hostNames = new DnsResolver(async (host) => (await lookUp(host, { all: true })).map(({ address }) => address));
 
@@ -36,9 +40,9 @@ const lookup: LookupFunction = (host, { all }, done) => {
  * Starts connecting to an endpoint. A host name is resolved again for every connection, and all its addresses are tried, because the node
  * may have moved. TLS host name verification is off, because the remote certificate must name the node id instead.
  */
-export const dial = (endpoint: Endpoint, certificates: CertificateReloader | undefined): Socket => {
+export const dial = (endpoint: Endpoint, credential: Credential): Socket => {
   const { host } = endpoint;
-  const socket = openSocket(endpoint, certificates).setNoDelay();
+  const socket = openSocket(endpoint, credential).setNoDelay();
   const countFailure = (): void => void failedAttempts.set(host, (failedAttempts.get(host) ?? 0) + 1);
   socket.once('close', countFailure).once('connect', () => {
     socket.off('close', countFailure);
@@ -47,12 +51,13 @@ export const dial = (endpoint: Endpoint, certificates: CertificateReloader | und
   return socket;
 };
 
-const openSocket = ({ host, port }: Endpoint, certificates: CertificateReloader | undefined): Socket => {
+const openSocket = ({ host, port }: Endpoint, credential: Credential): Socket => {
   const options = { host, port, lookup, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: ADDRESS_CONNECT_TIMEOUT_MS };
-  if (certificates === undefined) return connect(options);
+  if (credential === 'plaintext') return connect(options);
+  if (!(credential instanceof CertificateReloader)) return connectSecurely({ ...options, ...credential });
   return connectSecurely({
     ...options,
-    ...certificates.current(),
+    ...credential.current(),
     minVersion: 'TLSv1.3',
     rejectUnauthorized: true,
     checkServerIdentity: () => undefined,

@@ -2,12 +2,12 @@ import type { Socket } from 'node:net';
 import { StoppedError, SynodError } from '@synod/core';
 import { noResponseError } from '@synod/core/transport';
 import { explainConnectFailure } from './connect-failure.js';
-import { dial } from './dial.js';
+import { type Credential, dial } from './dial.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
 import { FrameReader } from './frame-reader.js';
 import type { TcpTransportContext } from './tcp-transport-context.js';
 import { checkName } from './tls.js';
-import { readHello, WireError } from './wire.js';
+import { checkRefusal, HEARTBEAT_MARKER, prefix, readHello, WireError } from './wire.js';
 
 /** Timeout in ms for a probed node's answer. */
 const PROBE_TIMEOUT_MS = 5_000;
@@ -34,12 +34,19 @@ export class IdentityProbe {
   /**
    * Resolves to the name of the node at an endpoint. `connectTimeoutMs` is the connect timeout in ms. Rejects with `SynodError` `NOBODY_ANSWERS`.
    */
-  async identify(endpoint: Endpoint, connectTimeoutMs = PROBE_TIMEOUT_MS): Promise<string> {
-    const socket = dial(endpoint, this.tcpTransportContext.options.certificates);
+  async identify(
+    endpoint: Endpoint,
+    connectTimeoutMs = PROBE_TIMEOUT_MS,
+    credential = this.tcpTransportContext.credential,
+  ): Promise<string> {
+    const socket = dial(endpoint, credential);
+    if (credential === 'plaintext') socket.write(prefix(HEARTBEAT_MARKER));
     this.#sockets.add(socket);
     try {
-      return await this.#nameFrom(socket, endpoint, connectTimeoutMs);
+      return await this.#nameFrom(socket, endpoint, connectTimeoutMs, credential);
     } catch (error) {
+      const fallback = this.tcpTransportContext.options.keys?.fallback(credential, (error as Error).cause as Error | undefined);
+      if (fallback !== undefined) return this.identify(endpoint, connectTimeoutMs, fallback);
       throw error instanceof SynodError ? error : noResponseError(formatEndpoint(endpoint), (error as Error).message);
     } finally {
       this.#sockets.delete(socket);
@@ -52,13 +59,16 @@ export class IdentityProbe {
     for (const socket of this.#sockets) socket.destroy(stopped);
   }
 
-  #nameFrom(socket: Socket, endpoint: Endpoint, connectTimeoutMs: number): Promise<string> {
+  #nameFrom(socket: Socket, endpoint: Endpoint, connectTimeoutMs: number, credential: Credential): Promise<string> {
     const reader = new FrameReader();
     return new Promise((resolve, reject) => {
-      const secure = this.tcpTransportContext.options.certificates !== undefined;
       let taken = false;
       const fail = (error?: Error, silent = false): void =>
-        reject(error instanceof SynodError ? error : new Error(explainConnectFailure(error, endpoint, { taken, silent, secure }).reason));
+        reject(
+          error instanceof SynodError
+            ? error
+            : new Error(explainConnectFailure(error, endpoint, { taken, silent, credential }).reason, { cause: error }),
+        );
       let timer = setTimeout(() => fail(), connectTimeoutMs);
       socket.on('connect', () => {
         taken = true;
@@ -70,7 +80,7 @@ export class IdentityProbe {
           for (const hello of reader.read(chunk)) return resolve(this.#nameIn(hello, socket));
         } catch (error) {
           if (!(error instanceof WireError)) throw error;
-          reject(new Error(`unexpected peer: ${error.message}`));
+          reject(new Error(error.diagnosis?.code === 'SECRET_MISMATCH' ? error.message : `unexpected peer: ${error.message}`));
         }
       });
       socket.on('error', (error) => fail(error));
@@ -82,8 +92,9 @@ export class IdentityProbe {
   }
 
   #nameIn(hello: Uint8Array, socket: Socket): string {
+    checkRefusal(hello);
     const { node } = readHello(hello, this.tcpTransportContext.options.cluster);
-    checkName(socket, node, this.tcpTransportContext.verifier);
+    if (this.tcpTransportContext.options.certificates !== undefined) checkName(socket, node, this.tcpTransportContext.verifier);
     return node;
   }
 }

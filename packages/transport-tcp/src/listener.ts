@@ -5,6 +5,8 @@ import type { ConnectionDiagnosis, Diagnosed } from '@synod/core/text';
 import type { CertificateReloader } from './certificate-reloader.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
 import { connectionKeyOf, HandshakeLimiter } from './handshake-limiter.js';
+import type { PreSharedKeys } from './pre-shared-keys.js';
+import { secretServer } from './secret-server.js';
 import { describeTlsError, isPlaintextPeerError, TLS_MISMATCH_ADVICE } from './tls-errors.js';
 
 const REMEDIES: Readonly<Record<string, string>> = {
@@ -17,6 +19,7 @@ export interface ListenerOptions {
   /** Max number of connections that have not been admitted yet. */
   readonly maxHandshakes: number;
   readonly certificates: CertificateReloader | undefined;
+  readonly keys: PreSharedKeys | undefined;
   /** TLS handshake timeout in ms. */
   readonly patience: number;
   /** Called with each new connection, after its TLS handshake. The socket may be evicted until `admit` is called. */
@@ -43,15 +46,15 @@ export class Listener {
 
   /** Starts listening. On failure, rejects with `SynodError` `BIND_FAILED` and leaves nothing open. */
   static async open(endpoint: Endpoint, options: ListenerOptions): Promise<Listener> {
-    const { maxHandshakes, certificates, refused } = options;
+    const { maxHandshakes, certificates, keys, refused } = options;
     const handshaking = new Set<string>();
     const limiter = new HandshakeLimiter(maxHandshakes, (key, address) => {
       handshaking.delete(key);
       refused(`from ${address}: its handshake was the oldest of ${maxHandshakes} unfinished ones`);
     });
     const accept = (socket: Socket): void => options.accept(socket, () => limiter.release(socket));
-    const server =
-      certificates === undefined ? createServer({ noDelay: true }, accept) : secureServer(certificates, options, handshaking, accept);
+    const secure = certificates ? secureServer(certificates, options, handshaking, accept) : keys && secretServer(keys, options, accept);
+    const server = secure ?? createServer({ noDelay: true }, accept);
     server.prependListener('connection', (socket: Socket) => limiter.add(socket));
     const port = new Listener(server);
     const { host, port: number } = endpoint;

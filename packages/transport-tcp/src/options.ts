@@ -1,5 +1,6 @@
 import { isIPv6 } from 'node:net';
 import { ConfigurationError, type NodeIdentity } from '@synod/core';
+import type { AccessOptions } from '@synod/core/text';
 import { checkLimits, type LimitBounds, resolveOptionAlias } from '@synod/core/transport';
 import { ENDPOINT_FORMATS, type Endpoint, formatEndpoint, isConnectable, isWildcard, parseEndpoint } from './endpoint.js';
 import type { TcpTls } from './tls.js';
@@ -23,7 +24,7 @@ export interface TcpLimits {
 }
 
 /** Options of `tcpTransport`. */
-export interface TcpOptions extends TcpLimits {
+export interface TcpOptions extends TcpLimits, AccessOptions {
   /** The `host:port` on which this node listens for nodes and clients. Omit it on a client. */
   readonly listen?: string;
   /** Alias of `listen`, under the name that `zmqTransport` uses. */
@@ -41,7 +42,8 @@ export interface TcpOptions extends TcpLimits {
   readonly host?: string;
   /**
    * Enables mutual TLS. Only peers whose certificate is signed by the same authority and names their id are accepted. A function is called
-   * for every connection, so that certificates can be renewed without a restart. Either all nodes and clients use TLS, or none.
+   * for every connection, so that certificates can be renewed without a restart. Either all nodes and clients use certificates, or none.
+   * They take the place of `SYNOD_SECRET`.
    */
   readonly tls?: TcpTls | (() => TcpTls) | undefined;
 }
@@ -72,7 +74,7 @@ const BOUNDS: LimitBounds<keyof TcpLimits> = {
   heartbeat: [10, 60_000, 'ms'],
 };
 
-const KEYS = ['listen', 'peers', 'host', 'tls', ...Object.keys(BOUNDS)];
+const KEYS = ['listen', 'peers', 'host', 'tls', 'secret', 'alternateSecret', 'insecure', ...Object.keys(BOUNDS)];
 
 const refuse = (code: string, message: string, addressOption?: string): never => {
   const diagnosis = addressOption === undefined ? undefined : ({ code: 'BAD_ENDPOINT', option: addressOption } as const);
@@ -148,6 +150,8 @@ export const settingsOf = (rawOptions: TcpOptions, identity: NodeIdentity): Sett
   const options = resolveOptionAlias(rawOptions, 'listen', 'bind', (message) => refuse('BAD_OPTION', message));
   const unknown = Object.keys(options).find((key) => !KEYS.includes(key));
   if (unknown !== undefined) refuse('BAD_OPTION', `unknown option ${unknown}. The options are ${KEYS.join(', ')}`);
+  if (options.tls !== undefined && options.secret !== undefined)
+    refuse('BAD_OPTION', 'both tls and secret are given. Set only one of them');
   checkListen(identity, options);
   const listen = options.listen === undefined ? undefined : endpointOf('listen', options.listen);
   const peers = peersOf(identity, options);

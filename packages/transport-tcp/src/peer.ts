@@ -1,7 +1,7 @@
 import { DROP_REASONS, logStatus, type TransportStatus } from '@synod/core/transport';
 import { type ConnectFailure, explainConnectFailure } from './connect-failure.js';
 import { Connection } from './connection.js';
-import { dial } from './dial.js';
+import { type Credential, dial } from './dial.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
 import type { TcpTransportContext } from './tcp-transport-context.js';
 import { type Frame, WireError } from './wire.js';
@@ -64,10 +64,10 @@ export class Peer {
   }
 
   /** Connects immediately, unless already connected or connecting. */
-  dial(): void {
+  dial(credential: Credential = this.tcpTransportContext.credential): void {
     if (this.#dialled !== undefined || this.#closed) return;
     clearTimeout(this.#redialTimer);
-    const socket = dial(this.endpoint, this.tcpTransportContext.options.certificates);
+    const socket = dial(this.endpoint, credential);
     let taken = false;
     socket.once('connect', () => {
       taken = true;
@@ -79,7 +79,7 @@ export class Peer {
         this.#onConnected(connection);
       },
       frame: this.events.frame,
-      closed: (cause) => this.#onClosed(cause, taken, connection.hasTimedOut),
+      closed: (cause) => this.#onClosed(cause, credential, taken, connection.hasTimedOut),
     });
     this.#dialled = connection;
   }
@@ -119,11 +119,13 @@ export class Peer {
     this.#waitingBytes = 0;
   }
 
-  #onClosed(cause: Error | undefined, taken: boolean, silent: boolean): void {
+  #onClosed(cause: Error | undefined, credential: Credential, taken: boolean, silent: boolean): void {
     if (this.#closed) return;
     const wasConnected = this.connected;
     this.#dialled = undefined;
     this.#connection = undefined;
+    const fallback = wasConnected ? undefined : this.tcpTransportContext.options.keys?.fallback(credential, cause);
+    if (fallback !== undefined) return this.dial(fallback);
     this.limitReason = cause instanceof WireError && cause.diagnosis?.code === 'TOO_MANY_CLIENTS' ? cause.message : undefined;
     if (wasConnected)
       this.events.status({
@@ -131,15 +133,8 @@ export class Peer {
         node: this.node,
         ...(cause instanceof WireError && { reason: cause.message, ...(cause.diagnosis && { diagnosis: cause.diagnosis }) }),
       });
-    else
-      this.#reportUnreachable(
-        explainConnectFailure(cause, this.endpoint, {
-          taken,
-          silent: taken && silent,
-          secure: this.tcpTransportContext.options.certificates !== undefined,
-        }),
-      );
-    const maxSurplusDelayMs = MAX_SURPLUS_DELAY_MS[this.tcpTransportContext.options.certificates === undefined ? 'plain' : 'tls'];
+    else this.#reportUnreachable(explainConnectFailure(cause, this.endpoint, { taken, silent: taken && silent, credential }));
+    const maxSurplusDelayMs = MAX_SURPLUS_DELAY_MS[credential === 'plaintext' ? 'plain' : 'tls'];
     const [minDelayMs, maxDelayMs] =
       this.limitReason === undefined ? [0, MAX_RECONNECT_DELAY_MS] : [MAX_RECONNECT_DELAY_MS, maxSurplusDelayMs];
     const delayMs = Math.min(Math.max(this.#reconnectDelayMs, minDelayMs), maxDelayMs);

@@ -1,5 +1,6 @@
 import { LOGGER, type Logger, NODE_IDENTITY, type NodeIdentity } from '@synod/core';
-import { onNetwork, TRANSPORT, withInstanceName } from '@synod/core/transport';
+import type { Environment } from '@synod/core/text';
+import { ENVIRONMENT, onNetwork, TRANSPORT, withInstanceName } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
 import type { TcpOptions } from './options.js';
 import { TcpTransport } from './tcp-transport.js';
@@ -17,9 +18,9 @@ export const tcpTransport = (options: TcpOptions = {}): ContainerModule =>
   new ContainerModule(({ bind }) => {
     bind(TRANSPORT)
       .toResolvedValue(
-        (identity: NodeIdentity, logger: Logger | undefined) =>
-          new TcpTransport(options?.tls === undefined ? onNetwork(identity) : withInstanceName(identity), options ?? {}, logger),
-        [NODE_IDENTITY, { serviceIdentifier: LOGGER, optional: true }],
+        (identity: NodeIdentity, logger: Logger | undefined, env: Environment | undefined) =>
+          new TcpTransport(options?.tls === undefined ? onNetwork(identity) : withInstanceName(identity), options ?? {}, logger, env),
+        [NODE_IDENTITY, { serviceIdentifier: LOGGER, optional: true }, { serviceIdentifier: ENVIRONMENT, optional: true }],
       )
       .inSingletonScope();
   });

@@ -7,7 +7,8 @@ import type { SegmentedFrame } from './segmented-frame.js';
  * Length prefix that marks a heartbeat.
  *
  * The wire format is the same in both directions: a handshake message (hello), then frames, each preceded by its length in bytes as a u32.
- * The length 0xffffffff is a heartbeat, and has no payload. A probe that only asks for the remote name sends no hello.
+ * The length 0xffffffff is a heartbeat, and has no payload. A probe that only asks for the remote name sends no hello. In plain
+ * text, it sends a heartbeat, by which a node with a secret recognizes the protocol.
  *
  * A large frame may be sent as in-order fragments, interleaved with other frames. A fragment is preceded by 0xfffffffe and three u32
  * values, which are the frame's length, the fragment's offset, and the fragment's length. Fragments are sent only to peers that announce
@@ -71,10 +72,10 @@ export const prefixed = (frame: Uint8Array): Buffer => {
 const REFUSAL_PREFIX = `${VERSION} refused: `;
 
 /** The diagnoses of the refusals that are sent to the peer. */
-export type RefusalDiagnosis = Extract<ConnectionDiagnosis, { code: 'DUPLICATE_NODE' | 'TOO_MANY_CLIENTS' }>;
+export type RefusalDiagnosis = Extract<ConnectionDiagnosis, { code: 'DUPLICATE_NODE' | 'TOO_MANY_CLIENTS' | 'SECRET_MISMATCH' }>;
 
 /** The diagnosis at the end of a refusal. Releases up to 0.8 send none, and print it as a part of the reason. */
-const REFUSAL_SUFFIX = / \[(DUPLICATE_NODE \S+ \S+|TOO_MANY_CLIENTS)\]$/;
+const REFUSAL_SUFFIX = / \[(DUPLICATE_NODE \S+ \S+|TOO_MANY_CLIENTS|SECRET_MISMATCH)\]$/;
 
 export const writeRefusal = (reason: string, diagnosis: RefusalDiagnosis): Buffer => {
   const details = diagnosis.code === 'DUPLICATE_NODE' ? ` ${diagnosis.node} ${diagnosis.at}` : '';
@@ -88,7 +89,7 @@ export const checkRefusal = (frame: Uint8Array): void => {
   if (!text.startsWith(REFUSAL_PREFIX)) return;
   const [reason = '', suffix = ''] = text.slice(REFUSAL_PREFIX.length).split(REFUSAL_SUFFIX);
   const [code, node, at] = suffix.split(' ');
-  if (code === 'TOO_MANY_CLIENTS') throw new WireError(reason, { code });
+  if (code === 'TOO_MANY_CLIENTS' || code === 'SECRET_MISMATCH') throw new WireError(reason, { code });
   throw new WireError(reason, node === undefined || at === undefined ? undefined : { code: 'DUPLICATE_NODE', node, at });
 };
 

@@ -3,10 +3,11 @@ import type { ConnectionDiagnosis } from '@synod/core/text';
 import { logStatus, type TransportStatus } from '@synod/core/transport';
 import type { Event } from 'zeromq';
 import type { ConnectionMonitor } from './connection-monitor.js';
-import type { CurveKeys } from './curve.js';
+import type { CurveKeys, SecurityOptions } from './curve.js';
 import { EndpointResolver } from './endpoint-resolver.js';
 import { Dealer, type Push } from './load-zeromq.js';
 import type { Outbox } from './outbox.js';
+import { SECRET_MISMATCH_ADVICE } from './secret-keys.js';
 import { HANDSHAKE_TIMEOUT_MS } from './socket-factory.js';
 
 /** Delay in ms before reconnecting after a failure that ZeroMQ does not retry itself, such as a rejected key. */
@@ -27,6 +28,22 @@ const MAX_UNCONFIRMED_INTERVALS = 2;
  */
 const CLIENT_HELLO_FRAME = new Uint8Array();
 
+const mechanismMismatchText = (curve: CurveKeys | undefined): string => {
+  if (curve === undefined) return `requires CURVE: pass the option curve, or ${SECRET_MISMATCH_ADVICE}`;
+  if (curve.fromSecret === undefined) return 'does not use CURVE';
+  // With the opt-out, the last attempt is in plain text.
+  return `has ${curve.fromSecret.admitsPlaintext ? 'another secret' : 'no secret, but this node has one'}: ${SECRET_MISMATCH_ADVICE}`;
+};
+
+/** Lists what the remote end may be, if it closes the connection during the handshake without a reason. */
+const closedConnectionGuess = (curve: CurveKeys | undefined): string => {
+  const kind = 'another kind of endpoint (nodes connect to "listen", and clients to "clientBind")';
+  const others = 'or a node with another transport';
+  if (curve === undefined) return `${kind}, or one with CURVE or SYNOD_SECRET, ${others}`;
+  if (curve.fromSecret) return `a node with another SYNOD_SECRET or with none, ${kind}, ${others}`;
+  return `${kind}, without CURVE, or with a key that curve.nodes does not give for it; ${others}`;
+};
+
 export interface ConnectionDependencies {
   readonly node: string;
   readonly endpoint: string;
@@ -36,8 +53,8 @@ export interface ConnectionDependencies {
   /** Control frames sent on connect and then periodically: this node's endpoint, and a ping. */
   readonly greetings: readonly Uint8Array[];
   readonly curve: CurveKeys | undefined;
-  /** With CURVE, the public keys that the remote node may have. There can be several during key rotation, and they are tried in turn. */
-  readonly keys: readonly string[];
+  /** With CURVE, the options for each key that the remote node may have. There can be several during key rotation, and they are tried in turn. */
+  readonly keys: readonly SecurityOptions[];
   /** Called when the remote end rejects this node. `reason` is the reported reason, if any, and `guess` lists the likely causes. */
   readonly refused: (reason: string | undefined, guess: string) => void;
   readonly report: (status: TransportStatus) => void;
@@ -123,9 +140,10 @@ export class Connection {
     const { pulse } = this.#deps;
     if (!pulse.heartbeat(this.outbox.bytesSent)) return this.#reconnect('it is connected, but has stopped responding');
     this.#greet();
-    // Without CURVE, any node completes the handshake, and only a reply identifies it. A reply also needs the peer's connection to this
-    // node, so the choice to move on is random: two nodes that changed addresses in step might never both have the right one.
-    if (pulse.unconfirmedIntervals > 0 && this.#deps.curve === undefined)
+    // Unless each node has its own key, any node completes the handshake, and only a reply identifies it. A reply also needs the peer's
+    // connection to this node, so the choice to move on is random: two nodes that changed addresses in step might never both have the right
+    // one.
+    if (pulse.unconfirmedIntervals > 0 && !this.#deps.curve?.nodes.size)
       this.#endpointResolver.scheduleLookup(pulse.unconfirmedIntervals <= MAX_UNCONFIRMED_INTERVALS || Math.random() < 0.5);
   }
 
@@ -177,7 +195,7 @@ export class Connection {
         // After data that cannot be decrypted, ZeroMQ stops reading from the connection but keeps it open, so reconnect.
         if (this.#phase === 'connected') return this.#reconnect('its messages cannot be decrypted');
         if (event.error.code === 'ERR_ZMTP_MECHANISM_MISMATCH')
-          this.#handshakeError = `${this.#deps.endpoint} ${this.#deps.curve ? 'does not use' : 'requires'} CURVE`;
+          this.#handshakeError = `${this.#deps.endpoint} ${mechanismMismatchText(this.#deps.curve)}`;
         return;
       case 'connect:retry':
         this.#endpointResolver.scheduleLookup();
@@ -205,6 +223,7 @@ export class Connection {
   #onDisconnected(): void {
     const { node, endpoint, curve, keys, refused, report } = this.#deps;
     const was = this.#phase;
+    const isLastKey = (this.#keyIndex + 1) % keys.length === 0;
     this.#phase = 'away';
     if (was === 'away' || this.socket.closed) return;
     if (was === 'connected') {
@@ -219,18 +238,17 @@ export class Connection {
         },
       );
     } else if (!this.#mayBeExiting || this.#handshakeError !== undefined) {
-      const kind = 'another kind of endpoint (nodes connect to "listen", and clients to "clientBind")';
-      const others = 'or a node with another transport';
-      const guess = curve
-        ? `${kind}, without CURVE, or with a key that curve.nodes does not give for it; ${others}`
-        : `${kind}, or one with CURVE, ${others}`;
-      refused(this.#handshakeError, `${endpoint} closes the connection: is it ${guess}?`);
+      // While a secret is adopted or rotated, only the failure of the last attempt is a refusal.
+      if (curve?.fromSecret && !isLastKey) return this.#redialWith(this.#keyIndex + 1);
+      refused(this.#handshakeError, `${endpoint} closes the connection: is it ${closedConnectionGuess(curve)}?`);
     }
     this.#mayBeExiting = was === 'connected';
     this.#endpointResolver.scheduleLookup();
+    // The node may restart with the next step of an adoption or a rotation, and then no longer accept the fallback.
+    if (curve?.fromSecret && was === 'connected' && this.#keyIndex % keys.length > 0) return this.#redialWith(0);
     // Schedule a reconnect, with the next key if this one may have been rejected. ZeroMQ retries a broken connection by itself, and emits
     // an event for that. But it does not retry after a protocol error, such as a rejected key, and it never tries another key.
-    this.#keyFailed = was === 'reached' && keys.length > 1;
+    this.#keyFailed = was === 'reached' && keys.length > 1 && (isLastKey || !curve?.fromSecret);
     this.#redialTimer ??= setTimeout(this.#redialNow, REDIAL_DELAY_MS).unref();
   }
 
@@ -256,15 +274,21 @@ export class Connection {
     this.#redialTimer = undefined;
     if (this.#phase === 'connected' || this.socket.closed) return;
     this.#phase = 'away';
-    if (this.#keyFailed) this.#keyIndex++;
+    this.#redialWith(this.#keyIndex + Number(this.#keyFailed));
+  };
+
+  #redialWith(keyIndex: number): void {
+    if (this.socket.closed) return;
+    this.#cancelRedial();
+    this.#keyIndex = keyIndex;
     this.#keyFailed = false;
     this.#disconnect();
     this.#dial();
-  };
+  }
 
   #dial(): void {
     const { keys } = this.#deps;
-    if (keys.length > 0) this.socket.curveServerKey = keys[this.#keyIndex % keys.length]!;
+    if (keys.length > 0) Object.assign(this.socket, keys[this.#keyIndex % keys.length]);
     this.socket.connect(this.#resolvedEndpoint!);
   }
 

@@ -24,10 +24,25 @@ export interface ZmqServerCurve extends Omit<ZmqCurve, 'clients'> {
   readonly clients?: readonly string[];
 }
 
-/** The keys from a validated `curve` option. */
-export interface CurveKeys {
+export interface KeyPair {
   readonly secretKey: string;
   readonly publicKey: string;
+}
+
+/** The security options of a socket for one connection attempt. */
+export type SecurityOptions = { readonly curveServerKey: string } | { readonly curveServer: boolean };
+
+/** The keys from a validated `curve` option, or from the cluster's secret. */
+export interface CurveKeys extends KeyPair {
+  /** Set if the keys are derived from the secret. All members then have the same key, and `nodes` is empty. */
+  readonly fromSecret?: {
+    /** The members' keys, for the secret and for its alternate. */
+    readonly members: readonly KeyPair[];
+    /** True while an open cluster adopts the secret. */
+    readonly admitsPlaintext: boolean;
+    /** What a connection tries, in this order. */
+    readonly attempts: readonly SecurityOptions[];
+  };
   readonly nodes: ReadonlyMap<string, readonly string[]>;
   readonly clients: ReadonlySet<string>;
 }
@@ -39,7 +54,7 @@ export const newCurveKeys = (): { readonly publicKey: string; readonly secretKey
 const PKCS8 = Buffer.from('302e020100300506032b656e04220420', 'hex');
 const KEY_BYTES = 32;
 
-const publicKeyOf = (secret: Uint8Array): string => {
+export const publicKeyOf = (secret: Uint8Array): string => {
   const key = createPrivateKey({ key: Buffer.concat([PKCS8, secret]), format: 'der', type: 'pkcs8' });
   return toZ85(createPublicKey(key).export({ format: 'der', type: 'spki' }).subarray(-KEY_BYTES));
 };

@@ -4,6 +4,7 @@ import type { Dealer } from 'zeromq';
 import { Connection } from './connection.js';
 import { ConnectionMonitor } from './connection-monitor.js';
 import { ANNOUNCE_ENDPOINT, IDENTITY_REQUEST, PING } from './control-frames.js';
+import type { SecurityOptions } from './curve.js';
 import { hostAndPort } from './endpoint.js';
 import type { ProbeEvents, SendProbe } from './identity-probe.js';
 import type { OpenSockets } from './open-sockets.js';
@@ -52,16 +53,19 @@ export class Dialer {
   readonly toUnknownPeer = (node: string, endpoint: string): Connection | undefined => this.#toNode(node, endpoint, () => {});
 
   /**
-   * Returns functions that each connect to an endpoint and ask the node there for its name. With CURVE encryption there is one per known
+   * Returns functions that each connect to an endpoint and ask the node there for its name. With the option `curve` there is one per known
    * node key, because that node's key is not known yet.
    */
   probesFor(endpoint: string): readonly SendProbe[] {
     const { curve } = this.#deps.shared;
-    if (curve === undefined) return [(number, events) => this.#sendProbe(endpoint, [], number, events)];
-    return [...curve.nodes.values()].flat().map((key) => (number, events) => this.#sendProbe(endpoint, [key], number, events));
+    const keysByProbe =
+      curve === undefined || curve.fromSecret
+        ? [curve?.fromSecret?.attempts ?? []]
+        : [...curve.nodes.values()].flat().map((curveServerKey) => [{ curveServerKey }]);
+    return keysByProbe.map((keys) => (number, events) => this.#sendProbe(endpoint, keys, number, events));
   }
 
-  #sendProbe(endpoint: string, keys: readonly string[], number: string, events: ProbeEvents): Connection {
+  #sendProbe(endpoint: string, keys: readonly SecurityOptions[], number: string, events: ProbeEvents): Connection {
     const { cluster, advertised, isClient, self } = this.#deps;
     // A client probes under a unique name, because the server would treat a second connection with the same name as a replacement for the
     // first.
@@ -74,7 +78,7 @@ export class Dialer {
   #toNode(node: string, endpoint: string, report: (status: TransportStatus) => void): Connection | undefined {
     const { shared, self, advertised, refusals, logger } = this.#deps;
     const { curve } = shared;
-    const keys = curve?.nodes.get(node) ?? [];
+    const keys = curve?.fromSecret?.attempts ?? curve?.nodes.get(node)?.map((curveServerKey) => ({ curveServerKey })) ?? [];
     if (curve !== undefined && keys.length === 0) {
       const reason = `curve.nodes has no key of ${node}; add it and restart this node`;
       report({ status: 'disconnected', node, reason });
@@ -86,7 +90,7 @@ export class Dialer {
       this.#controlFrames.write(PING, node),
     ];
     const refused = (reason: string | undefined, guess: string) =>
-      refusals.record(`by ${node}: ${reason ?? guess}`, '', curve && { key: curve.publicKey });
+      refusals.record(`by ${node}: ${reason ?? guess}`, '', curve && !curve.fromSecret ? { key: curve.publicKey } : undefined);
     return this.#dial(node, endpoint, { report, refused, keys, signals: this.#controlFrames, name: self, greetings, logger });
   }
 
@@ -94,7 +98,7 @@ export class Dialer {
     node: string,
     endpoint: string,
     dialOptions: ProbeEvents & {
-      readonly keys: readonly string[];
+      readonly keys: readonly SecurityOptions[];
       readonly signals: ControlFrames;
       readonly name: string;
       readonly greetings: readonly Uint8Array[];

@@ -1,4 +1,5 @@
 import type { NodeIdentity } from '@synod/core';
+import type { AccessOptions } from '@synod/core/text';
 import { checkLimits, type LimitBounds, resolveOptionAlias } from '@synod/core/transport';
 import type { ZmqCurve, ZmqServerCurve } from './curve.js';
 import { checkEndpoint, endpointAt, isConnectable, isWildcard, withProtocol } from './endpoint.js';
@@ -24,7 +25,7 @@ export interface ZmqLimits {
 }
 
 /** Options for a node that accepts connections: one that the topology lists, or that joins a running cluster. */
-export interface ZmqServerOptions extends ZmqLimits {
+export interface ZmqServerOptions extends ZmqLimits, AccessOptions {
   /** The endpoint on which this node receives frames from other nodes. */
   readonly bind: string;
   /**
@@ -42,8 +43,8 @@ export interface ZmqServerOptions extends ZmqLimits {
   /** @deprecated Use `clientBind`. */
   readonly door?: string;
   /**
-   * Enables CURVE encryption, and accepts only the listed keys. Either all nodes and clients use it, or none. Without it, anyone who can
-   * reach the endpoints can send frames.
+   * Enables CURVE encryption, and accepts only the listed keys. Either all nodes and clients use it, or none. It takes the place of
+   * `SYNOD_SECRET`.
    */
   readonly curve?: ZmqServerCurve;
   readonly servers?: never;
@@ -51,7 +52,7 @@ export interface ZmqServerOptions extends ZmqLimits {
 }
 
 /** Options for a client: a node that the topology does not list, and that needs no listening port. */
-export interface ZmqClientOptions extends ZmqLimits {
+export interface ZmqClientOptions extends ZmqLimits, AccessOptions {
   /**
    * Maps node ids to their `clientBind` endpoints. Omitted nodes cannot be reached. A client with `join` lists none, because it learns the nodes'
    * addresses from the cluster.
@@ -118,7 +119,7 @@ const BOUNDS: LimitBounds<keyof ZmqLimits> = {
   ioThreads: [1, 64, 'threads'],
 };
 
-const KEYS = ['bind', 'peers', 'clientBind', 'host', 'servers', 'curve', ...Object.keys(BOUNDS)];
+const KEYS = ['bind', 'peers', 'clientBind', 'host', 'servers', 'curve', 'secret', 'alternateSecret', 'insecure', ...Object.keys(BOUNDS)];
 
 const checkEndpoints = (key: string, input: unknown, { topology, self, join }: NodeIdentity): void => {
   if (typeof input !== 'object' || input === null || Array.isArray(input))
@@ -182,6 +183,8 @@ const checkClient = (doors: Readonly<Record<string, string>>, identity: NodeIden
 export const checkOptions = (options: ZmqOptions, identity: NodeIdentity): Required<ZmqLimits> => {
   const unknown = Object.keys(options).filter((key) => !KEYS.includes(key) && key !== 'door' && key !== 'doors');
   if (unknown.length > 0) refuse('BAD_OPTION', `unknown option ${quoted(unknown)}. The options are ${KEYS.join(', ')}`);
+  if (options.curve !== undefined && options.secret !== undefined)
+    refuse('BAD_OPTION', 'both curve and secret are given. Set only one of them');
   const { self, topology } = identity;
   const listed = topology.nodes.includes(self);
   if (options.doors !== undefined && (options.bind ?? options.door ?? options.peers) !== undefined)

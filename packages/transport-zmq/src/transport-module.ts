@@ -1,5 +1,6 @@
 import { LOGGER, type Logger, NODE_IDENTITY, type NodeIdentity } from '@synod/core';
-import { onNetwork, TRANSPORT } from '@synod/core/transport';
+import type { Environment } from '@synod/core/text';
+import { ENVIRONMENT, onNetwork, TRANSPORT } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
 import type { ZmqListenOptions, ZmqOptions } from './options.js';
 import { ZmqTransport } from './zmq-transport.js';
@@ -16,8 +17,9 @@ export const zmqTransport = (options: ZmqOptions | ZmqListenOptions = {}): Conta
   new ContainerModule(({ bind }) => {
     bind(TRANSPORT)
       .toResolvedValue(
-        (identity: NodeIdentity, logger: Logger | undefined) => new ZmqTransport(onNetwork(identity), options ?? {}, logger),
-        [NODE_IDENTITY, { serviceIdentifier: LOGGER, optional: true }],
+        (identity: NodeIdentity, logger: Logger | undefined, env: Environment | undefined) =>
+          new ZmqTransport(onNetwork(identity), options ?? {}, logger, env),
+        [NODE_IDENTITY, { serviceIdentifier: LOGGER, optional: true }, { serviceIdentifier: ENVIRONMENT, optional: true }],
       )
       .inSingletonScope();
   });

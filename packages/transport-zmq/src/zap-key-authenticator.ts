@@ -78,11 +78,14 @@ export class ZapKeyAuthenticator {
     const key = toZ85(credentials);
     const why = this.#refusalReason(at, key);
     if (why === undefined) return { status: '200', text: 'OK', key };
-    this.#refusals.record(`at ${at}: ${why}`, key, { key, address: address!.toString('latin1') });
+    // A public key that is derived from the secret would let a reader of the log test guesses.
+    this.#refusals.record(`at ${at}: ${why}`, key, { ...(!this.#keys.fromSecret && { key }), address: address!.toString('latin1') });
     return { status: '400', text: 'this key may not come in here' };
   }
 
   #refusalReason(at: ZapDomain, key: string): string | undefined {
+    if (this.#keys.fromSecret?.members.some(({ publicKey }) => publicKey === key))
+      return at === 'bind' ? undefined : 'the key of a node; nodes must connect to bind';
     const node = this.#nodes.get(key);
     if (at === 'bind') {
       if (node !== undefined) return undefined;

@@ -2,6 +2,7 @@ import type { FoundingWait, NodeStatus } from '../api/node-status.js';
 import { statusOf } from '../operations/monitoring/group-status.js';
 import type { GroupStatusInputs } from '../operations/monitoring/group-status-inputs.js';
 import { definedFields } from '../status/defined-fields.js';
+import { OPEN_ACCESS } from '../transport/open-access.js';
 import { SWAP } from '../transport/transport-swap-interface.js';
 import { VERSION } from '../version.js';
 import type { ResolvedGroup } from '../wiring/resolved-group.js';
@@ -37,6 +38,7 @@ export const nodeStatus = (
     foundingWait: state === 'starting' ? foundingWait : undefined,
     transport: transport.kind,
     transportSwap: transport[SWAP]?.status(),
+    openAccess: transport[OPEN_ACCESS]?.(),
     oversizedMessage,
     groups: Object.fromEntries(statuses),
     handled: groupStatusInputs.system?.handledCount ?? 0,

@@ -48,6 +48,8 @@ export type ConnectionDiagnosis =
   | { readonly code: 'OTHER_CLUSTER' | 'OTHER_PROTOCOL' }
   /** The TLS handshake or the check of a certificate failed, or the peer does not use TLS. */
   | { readonly code: 'TLS_UNTRUSTED' | 'TLS_MISMATCH' }
+  /** The peer has another secret, or only one of the two nodes has one. */
+  | { readonly code: 'SECRET_MISMATCH' }
   /** A process was refused because another, at `at`, already runs under the name `node`. */
   | { readonly code: 'DUPLICATE_NODE'; readonly node: string; readonly at: string }
   /** A client was refused, because the node or its broker is at its connection limit. */

@@ -10,7 +10,7 @@ import type { Check, Finding } from './finding.js';
 import { awaitsBootstrap, downListedLeadersOf } from './lost-quorum.js';
 import { transportsDiffer } from './transport-mismatch.js';
 import { switchBackRemedy } from './unknown-quorum-rules.js';
-import { CERTIFICATE_ADVICE, hasExpiredCertificate } from './warnings.js';
+import { CERTIFICATE_ADVICE, hasExpiredCertificate, SECRET_ADVICE } from './warnings.js';
 
 /** Reports members that no node can reach. Members with the same symptoms share one finding. */
 export const unreachableMembers: Check = (view) => {
@@ -88,6 +88,7 @@ const ADVICE_BY_CODE: Readonly<Partial<Record<ConnectionDiagnosis['code'], strin
     'Another program runs at that address, or a node with another transport. Correct the address, or start that node with the same transport as the others.',
   TLS_UNTRUSTED: CERTIFICATE_ADVICE,
   TLS_MISMATCH: CERTIFICATE_ADVICE,
+  SECRET_MISMATCH: SECRET_ADVICE,
 };
 
 /** True if the cluster can replace members. Groups without a log keep their initial members. */
@@ -182,7 +183,9 @@ export const partitions: Check = (view) => {
             ? `Renew the certificate of ${formatList(expired)} first: new connections fail with an expired one.`
             : missedBy.some(({ diagnosis }) => diagnosis?.code === 'TLS_UNTRUSTED')
               ? CERTIFICATE_ADVICE
-              : `If this lasts more than a few seconds, check that ${name} is running, the network and firewalls between them, and the address that ${formatList(by)} ${by.length === 1 ? 'has' : 'have'} for ${name}.`,
+              : missedBy.some(({ diagnosis }) => diagnosis?.code === 'SECRET_MISMATCH')
+                ? SECRET_ADVICE
+                : `If this lasts more than a few seconds, check that ${name} is running, the network and firewalls between them, and the address that ${formatList(by)} ${by.length === 1 ? 'has' : 'have'} for ${name}.`,
         short: `unreachable from ${formatList(by)}`,
         nodes: [name],
       };

@@ -86,8 +86,12 @@ export const warnings: Check = (view) => {
 /** Advice for when one end of a TLS connection does not trust the other. */
 export const CERTIFICATE_ADVICE = 'Check the certificates of both ends: their expiry, their names and their issuer.';
 
+export const SECRET_ADVICE =
+  'Give all nodes and clients the same SYNOD_SECRET. During a rotation, set SYNOD_SECRET_ALTERNATE on the nodes.';
+
 /** Advice by diagnosis code, or else by kind of warning. */
 const ADVICE: Readonly<Partial<Record<ConnectionDiagnosis['code'] | WarningKind, string>>> = {
+  SECRET_MISMATCH: SECRET_ADVICE,
   TOO_MANY_CLIENTS: 'Check that each process calls connect() only once, or raise maxConnections on every member.',
   refused: 'Another program connects to that port, or a node of another cluster: check addresses, keys and cluster names.',
   'frame refused':

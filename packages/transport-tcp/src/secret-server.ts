@@ -1,0 +1,55 @@
+import { createServer, type Server, type Socket } from 'node:net';
+import { createServer as createSecureServer } from 'node:tls';
+import type { ListenerOptions } from './listener.js';
+import type { PreSharedKeys } from './pre-shared-keys.js';
+import { describeTlsError, SECRET_MISMATCH_ADVICE, startsTlsHandshake } from './tls-errors.js';
+import { writeRefusal } from './wire.js';
+
+/**
+ * Silence in ms after which a new connection counts as plain text: the identity probes of 0.13 send nothing, and wait for five seconds.
+ * A refusal waits longer than an admission, because a busy peer may be late with its TLS handshake.
+ */
+const SILENCE_MS = { admitted: 1_000, refused: 4_000 };
+
+const MISMATCH = { code: 'SECRET_MISMATCH' } as const;
+
+/** Creates the server of a node that has a secret. The first bytes of a connection show whether it uses TLS. */
+export const secretServer = (keys: PreSharedKeys, { patience, refused }: ListenerOptions, accept: (socket: Socket) => void): Server => {
+  const secure = createSecureServer({ ...keys.serverOptions, handshakeTimeout: patience }, accept);
+  secure.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
+    const from = `from ${socket.remoteAddress ?? 'an unknown address'}`;
+    if (error.code?.startsWith('ERR_SSL_'))
+      refused(`${from}: it has another secret, or uses certificates: ${SECRET_MISMATCH_ADVICE}`, MISMATCH);
+    else if (error.code !== 'ECONNRESET') refused(`${from}: the TLS handshake failed: ${describeTlsError(error)}`);
+    socket.destroy();
+  });
+
+  const onPlaintext = (socket: Socket, why: string): void => {
+    if (keys.admitsPlaintext) accept(socket);
+    else {
+      refused(`from ${socket.remoteAddress}: ${why}, but this node has one: ${SECRET_MISMATCH_ADVICE}`, MISMATCH);
+      socket.end(writeRefusal(`it requires a secret, but this node has none: ${SECRET_MISMATCH_ADVICE}`, MISMATCH));
+      const timer = setTimeout(() => socket.destroy(), patience);
+      socket.once('close', () => clearTimeout(timer));
+    }
+    socket.resume();
+  };
+
+  return createServer({ noDelay: true }, (socket) => {
+    const onFirstBytes = (chunk: Buffer): void => {
+      clearTimeout(timer);
+      socket.pause().unshift(chunk);
+      if (startsTlsHandshake(chunk)) secure.emit('connection', socket);
+      else onPlaintext(socket, 'it has no secret');
+    };
+    const onSilence = (): void => {
+      if (socket.bytesRead === 0 && !socket.destroyed)
+        onPlaintext(socket.off('data', onFirstBytes), 'it is silent, so it may have no secret');
+    };
+    // After a pause of this process, timers run before the input that has arrived meanwhile is read.
+    const timer = setTimeout(() => setImmediate(onSilence), SILENCE_MS[keys.admitsPlaintext ? 'admitted' : 'refused']);
+    socket.once('data', onFirstBytes).once('close', () => clearTimeout(timer));
+    // A `close` event follows.
+    socket.on('error', () => {});
+  });
+};
