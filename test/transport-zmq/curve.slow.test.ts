@@ -107,7 +107,9 @@ test('peers with and without CURVE do not connect, and both report the reason', 
   shop.transport.send('a', bytes('let me in'));
   await refusals(a, /at door: a peer with CURVE/, 2);
   await refusals(shop, /by a: .* CURVE/, 2);
-  expect(a.log.map(({ message }) => message)).toEqual(['transport-zmq: refused at door: a peer with CURVE, or with a password']);
+  expect(a.log.map(({ message }) => message)).toEqual([
+    'transport-zmq: refused at door: a peer with CURVE, or with a password. It may have SYNOD_SECRET, which this node lacks',
+  ]);
   await deliverToA(await started('plain', { doors: { a: at.door } }), a, 'hello');
   expect(await texts(a)).toEqual(['hello']);
 });

@@ -11,8 +11,7 @@ const MAX_NAME_CHARACTERS = 180;
  * starting with the empty one that it sends on connect. The least recently seen clients are evicted first.
  */
 export class ClientRouter {
-  readonly #clients = new Map<string, Buffer>();
-  readonly #socket: Router;
+  readonly #clients = new Map<string, { readonly id: Buffer; readonly socket: Router }>();
   readonly #maxClients: number;
   /** Returns true if the name belongs to a cluster node. A client that uses such a name is refused, because nodes connect to `bind`. */
   readonly #isNode: (name: string) => boolean;
@@ -21,7 +20,6 @@ export class ClientRouter {
   readonly #clusterName: string;
 
   constructor(
-    socket: Router,
     { self, cluster }: Pick<NodeIdentity, 'self' | 'cluster'>,
     maxClients: number,
     isNode: (name: string) => boolean,
@@ -29,7 +27,6 @@ export class ClientRouter {
   ) {
     this.#controlFrames = new ControlFrames(self, cluster);
     this.#clusterName = cluster.replace(/[^ -~]/g, '?').slice(0, MAX_NAME_CHARACTERS);
-    this.#socket = socket;
     this.#maxClients = maxClients;
     this.#isNode = isNode;
     this.#dropCounter = dropCounter;
@@ -39,7 +36,7 @@ export class ClientRouter {
    * Registers the sender of a message and returns its frame. Returns undefined if the message is refused, or is the empty frame with which
    * a client announces itself.
    */
-  admit([id, frame, ...more]: readonly Buffer[]): Uint8Array | undefined {
+  admit([id, frame, ...more]: readonly Buffer[], socket: Router): Uint8Array | undefined {
     const client = id!.toString('latin1');
     if (frame === undefined || more.length > 0 || !isPlainName(client))
       this.#dropCounter.refused('at the client endpoint: not a client frame');
@@ -47,7 +44,7 @@ export class ClientRouter {
       this.#dropCounter.refused(`at the client endpoint: a client under the name of the listed node ${client}`);
     else {
       this.#clients.delete(client);
-      this.#clients.set(client, id!);
+      this.#clients.set(client, { id: id!, socket });
       if (this.#clients.size > this.#maxClients) this.#clients.delete(this.#clients.keys().next().value!);
       if (frame.length > 0 && this.#checkSender(client, frame)) return frame;
     }
@@ -60,13 +57,13 @@ export class ClientRouter {
 
   /** Sends a frame to a client. Returns false if the client is unknown or the send throws. */
   send(client: string, frame: Uint8Array): boolean {
-    const id = this.#clients.get(client);
-    if (id === undefined) {
+    const route = this.#clients.get(client);
+    if (route === undefined) {
       this.#dropCounter.dropped(client, DROP_REASONS.unknownNode);
       return false;
     }
     try {
-      this.#socket.send([id, frame]).catch((error: { code?: string }) => this.#onSendFailed(client, error.code));
+      route.socket.send([route.id, frame]).catch((error: { code?: string }) => this.#onSendFailed(client, error.code));
       return true;
     } catch (error) {
       this.#onSendFailed(client, (error as { code?: string }).code);
@@ -76,7 +73,6 @@ export class ClientRouter {
 
   close(): void {
     this.#clients.clear();
-    this.#socket.close();
   }
 
   /** Returns false for a frame that only a node may send. Also answers a control frame of another cluster with this cluster's name. */

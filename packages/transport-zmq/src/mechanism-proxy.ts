@@ -12,7 +12,7 @@ const GREETING_BYTES = 64;
 /** More than a greeting and the first command of any mechanism. */
 const MAX_HANDSHAKE_BYTES = 4_096;
 
-/** The loopback ports at which one ZeroMQ socket listens, each with other security options. */
+/** The loopback ports of the ZeroMQ sockets behind a proxy, each with other security options. */
 export interface Backends {
   /** One port for each key, in the order in which they are tried. */
   readonly curve: readonly number[];
@@ -21,7 +21,7 @@ export interface Backends {
 
 /**
  * Serves several security mechanisms or keys at one endpoint, while a cluster adopts or rotates its secret. ZeroMQ has only one per
- * endpoint. The proxy relays each connection to the first backend that answers its handshake, and decrypts nothing.
+ * socket. The proxy relays each connection to the first backend that answers its handshake, and decrypts nothing.
  */
 export class MechanismProxy {
   readonly #server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: HANDSHAKE_TIMEOUT_MS }, (peer) =>
@@ -30,6 +30,9 @@ export class MechanismProxy {
   readonly #peers = new Set<Socket>();
   readonly #plaintextPeers = new WeakSet<Socket>();
 
+  /** The bound endpoint. */
+  lastEndpoint: string | null = null;
+
   constructor(private readonly backends: Backends) {}
 
   /** The addresses of the peers that are connected without CURVE. */
@@ -37,8 +40,8 @@ export class MechanismProxy {
     return [...this.#peers].flatMap((peer) => (this.#plaintextPeers.has(peer) ? (peer.remoteAddress ?? []) : []));
   }
 
-  /** Listens at a ZeroMQ endpoint, and resolves to the bound one. Like ZeroMQ, it replaces a file at an `ipc` path. */
-  async bind(endpoint: string): Promise<string> {
+  /** Listens at a ZeroMQ endpoint. Like ZeroMQ, it replaces a file at an `ipc` path. */
+  async bind(endpoint: string): Promise<void> {
     const path = ipcPath(endpoint);
     if (path === undefined) {
       const { host, port } = hostAndPort(endpoint)!;
@@ -51,9 +54,8 @@ export class MechanismProxy {
     await once(this.#server, 'listening');
     // A later error, such as too many open files, affects only one connection, whose peer retries.
     this.#server.on('error', () => {});
-    if (path !== undefined) return endpoint;
-    const { address, port } = this.#server.address() as AddressInfo;
-    return endpointAt(address, String(port));
+    const bound = this.#server.address() as AddressInfo | string;
+    this.lastEndpoint = typeof bound === 'string' ? endpoint : endpointAt(bound.address, String(bound.port));
   }
 
   close(): void {

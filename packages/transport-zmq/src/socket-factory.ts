@@ -1,7 +1,7 @@
 import { lstat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { SynodError } from '@synod/core';
-import type { CurveKeys, KeyPair } from './curve.js';
+import type { CurveKeys } from './curve.js';
 import { ipcPath, isIpv6 } from './endpoint.js';
 import { Context, Dealer, Pull, Push, Router } from './load-zeromq.js';
 import type { ZmqLimits } from './options.js';
@@ -94,21 +94,16 @@ const outboundOptions = ({ curve }: SocketSettings) => ({
   ...(curve && { curvePublicKey: curve.publicKey, curveSecretKey: curve.secretKey }),
 });
 
-const INBOUND_OPTIONS = { backlog: 512, receiveHighWaterMark: RECEIVE_HIGH_WATER_FRAMES };
-
-/**
- * Returns the options that make a socket's next endpoints use CURVE. A CURVE server accepts any key that its ZAP handler does not reject.
- * `zapEnforceDomain` makes it reject all keys if there is no handler.
- */
-export const curveServerOptions = ({ secretKey }: KeyPair, domain: ZapDomain) => ({
-  curveServer: true,
-  curveSecretKey: secretKey,
-  zapDomain: domain,
-  zapEnforceDomain: true,
+const inboundOptions = ({ curve }: SocketSettings, domain: ZapDomain) => ({
+  backlog: 512,
+  receiveHighWaterMark: RECEIVE_HIGH_WATER_FRAMES,
+  // A CURVE server accepts any key that its ZAP handler does not reject. `zapEnforceDomain` makes it reject all keys if there is no
+  // handler.
+  ...(curve && { curveServer: true, curveSecretKey: curve.secretKey, zapDomain: domain, zapEnforceDomain: true }),
 });
 
 export const pullSocket = (socketSettings: SocketSettings, endpoint: string): Pull =>
-  new Pull({ ...commonOptions(socketSettings, endpoint), ...INBOUND_OPTIONS });
+  new Pull({ ...commonOptions(socketSettings, endpoint), ...inboundOptions(socketSettings, 'bind') });
 
 export const pushSocket = (socketSettings: SocketSettings, endpoint: string): Push =>
   new Push({ ...commonOptions(socketSettings, endpoint), ...outboundOptions(socketSettings) });
@@ -116,7 +111,7 @@ export const pushSocket = (socketSettings: SocketSettings, endpoint: string): Pu
 export const routerSocket = (socketSettings: SocketSettings, endpoint: string): Router =>
   new Router({
     ...commonOptions(socketSettings, endpoint),
-    ...INBOUND_OPTIONS,
+    ...inboundOptions(socketSettings, 'door'),
     sendHighWaterMark: CLIENT_HIGH_WATER_FRAMES,
     sendTimeout: 0,
     // Make a send to a disconnected client fail instead of dropping the frame silently.
@@ -167,15 +162,11 @@ const checkPath = async (key: string, endpoint: string, path: string): Promise<v
   if (inUse) throw bindError(key, endpoint, 'EADDRINUSE');
 };
 
-/** Binds a socket or its proxy. Rejects with `SynodError` `BIND_FAILED`, naming the option, the endpoint and the remedy. */
-export const bindSocket = async <Result>(
-  key: string,
-  socket: { bind(endpoint: string): Promise<Result> },
-  endpoint: string,
-): Promise<Result> => {
+/** Binds a socket or a proxy. Rejects with `SynodError` `BIND_FAILED`, naming the option, the endpoint and the remedy. */
+export const bindSocket = async (key: string, socket: { bind(endpoint: string): Promise<void> }, endpoint: string): Promise<void> => {
   const path = ipcPath(endpoint);
   if (path !== undefined) await checkPath(key, endpoint, path);
-  return socket.bind(endpoint).catch((error: { code?: string }) => {
+  await socket.bind(endpoint).catch((error: { code?: string }) => {
     throw bindError(key, endpoint, error.code ?? String(error), error);
   });
 };

@@ -30,7 +30,7 @@ export const ACCESS_VARIABLES: readonly string[] = [SECRET, `${SECRET}_FILE`, AL
 
 /** A recorded handshake allows offline guessing, so the secret must be as strong as a key. */
 const MIN_SECRET_LENGTH = 32;
-const SECRET_COMMAND = 'openssl rand -hex 32';
+const SECRET_COMMANDS = '"synod secret" or "openssl rand -hex 32"';
 
 /** `lo` is an interface name, which ZeroMQ can bind. */
 const LOOPBACK = /^((::ffff:)?127(\.\d+){1,3}|::1|lo0?|(.+\.)?localhost\.?)$/i;
@@ -50,7 +50,7 @@ const checkSecret = (name: string, secret: unknown): string | undefined => {
   if (text !== undefined && text.length >= MIN_SECRET_LENGTH) return text;
   const found = text === undefined ? 'a value that is not a string' : 'a secret that is too short';
   return refuse(
-    `${name}: found ${found}; expected at least ${MIN_SECRET_LENGTH} random characters, such as the output of "${SECRET_COMMAND}"`,
+    `${name}: found ${found}; expected at least ${MIN_SECRET_LENGTH} random characters, such as the output of ${SECRET_COMMANDS}`,
   );
 };
 
@@ -85,7 +85,7 @@ export const portAccessOf = (port: PortName, options: AccessOptions = {}, env: E
 export const openPortError = (
   port: PortName,
   address: string,
-  remedy = `Set ${SECRET} to the same value on all nodes and clients; "${SECRET_COMMAND}" makes one`,
+  remedy = `Set ${SECRET} to the same value on all nodes and clients; ${SECRET_COMMANDS} makes one`,
 ): ConfigurationError =>
   new ConfigurationError(
     'NO_CREDENTIALS',
