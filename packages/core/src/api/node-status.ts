@@ -1,6 +1,7 @@
 import type { ClosedGroups } from '../status/closed-status.js';
 import type { ConnectionDiagnosis } from '../status/diagnosis-codes.js';
 import type { GroupStatus } from '../status/group-status.js';
+import type { OpenAccess } from '../transport/open-access.js';
 import type { Certificate } from '../transport/transport.js';
 import type { TransportSwapStatus } from '../transport/transport-swap-interface.js';
 import type { NodeDurations } from './measures.js';
@@ -80,6 +81,8 @@ export interface NodeStatus {
   readonly transportSwap?: TransportSwapStatus;
   /** @internal Present while a group is in log format 10. */
   readonly formatSwitch?: FormatSwitchStatus;
+  /** @internal Present while the node has a secret, but still admits peers without it. */
+  readonly openAccess?: OpenAccess;
   /** @internal Describes a message that exceeded the frame size within the last two minutes. */
   readonly oversizedMessage?: string;
   readonly groups: Readonly<Record<string, GroupStatus>>;

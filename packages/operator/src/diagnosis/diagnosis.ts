@@ -14,6 +14,7 @@ import { lostElectionQuorums } from './lost-election-quorums.js';
 import { lostGroups, withoutLostGroups } from './lost-groups.js';
 import { lowDiskSpace } from './low-disk-space.js';
 import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
+import { openAccess } from './open-access.js';
 import { groupOutages, nodeOutages, refusedClients } from './outages.js';
 import { overloadedGroups, withoutOverloadSymptoms } from './overload.js';
 import { protocolSwitches } from './protocol-switch.js';
@@ -57,6 +58,7 @@ const CHECKS: readonly Check[] = [
   duplicateNodes,
   transportMismatches,
   transportSwaps,
+  openAccess,
   oversizedMessages,
   membersWithoutJoin,
   unreachableMembers,

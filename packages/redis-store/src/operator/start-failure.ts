@@ -87,6 +87,7 @@ const translateConfigurationError = (error: ConfigurationError, config: KvConfig
   const { file, nodes } = config;
   if (error.code === 'CANNOT_LISTEN')
     return listenFailure((error.cause as NodeJS.ErrnoException | undefined)?.code ?? error.message, config, self, 'operator');
+  if (error.code === 'NO_CREDENTIALS' || error.code === 'BAD_CREDENTIALS') return new ConfigError(textOf(error));
   if (error.code === 'BAD_TLS') return new ConfigError(`${file}: ${textOf(error.cause ?? error)}`);
   if (error.code === 'BAD_SERVER') return new ConfigError(`${file}: servers: ${textOf(error)}`);
   if (error.code === 'CHANGED_PROTOCOL' || (error.code === 'CHANGED_ACCEPTORS' && isOtherProtocol(error)))
