@@ -57,6 +57,10 @@ export class LockTableV1 implements StateMachine<LockCommand, LockResult, string
     return command.do !== 'acquire';
   }
 
+  commandName(command: LockCommand): string {
+    return command.do;
+  }
+
   snapshot(): Iterable<Uint8Array> {
     return [snapshotCodecV1.encode([this.#lastToken, [...this.#held], [...this.#completedRuns]])];
   }

@@ -92,6 +92,10 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
     return command.do !== 'acquire';
   }
 
+  commandName(command: QueueCommand): string {
+    return command.do;
+  }
+
   snapshot(): Iterable<Uint8Array> {
     const count = this.#counter;
     const held = [...this.#held.values()];

@@ -112,6 +112,10 @@ export class LockTable
     return command.do !== 'acquire';
   }
 
+  commandName(command: QueueCommand | ExpireCommand): string {
+    return command.do;
+  }
+
   snapshot(): Iterable<Uint8Array> {
     const head = [this.#counter, this.#revision, this.#isMigrating] as const;
     const claims = [...this.#held.values(), ...[...this.#waitQueues.values()].flatMap((queue) => [...queue.values()])];

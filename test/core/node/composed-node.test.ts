@@ -268,7 +268,7 @@ describe('a node that fails', () => {
     cluster.run(200);
     expect(failures).toHaveLength(1);
     expect(failures[0]?.message).toMatch(
-      /^the state machine threw at slot \d+, command 0 of its batch \(\{ explode: "\w" \}\): Error: this replica cannot\. Other replicas executed this command/,
+      /^the state machine threw at slot \d+, command 0 of its batch \(13 bytes\): Error: this replica cannot\. Other replicas executed this command/,
     );
     expect(follow(node.failure$).value).toBe(failures[0]);
     expect(node.status().state).toBe('failed');

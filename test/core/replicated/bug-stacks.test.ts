@@ -61,8 +61,10 @@ describe.each([
       await errorsOf([calls.reject(), calls.addItem(), calls.firstItem()]);
     }
     await cluster.sleep(1000);
-    const count = (line: string, name: string) => cluster.log.filter((each) => each.includes(line) && frameOf(name).test(each)).length;
-    expect([count('["addItem"]', 'addItem'), count('reads.firstItem', 'firstItem'), count('closed', 'reject')]).toEqual([3, 3, 0]);
+    const count = (line: RegExp, name: string) => cluster.log.filter((each) => line.test(each) && frameOf(name).test(each)).length;
+    expect([count(/\(addItem, |command addItem/, 'addItem'), count(/reads.firstItem/, 'firstItem'), count(/closed/, 'reject')]).toEqual([
+      3, 3, 0,
+    ]);
   });
 });
 

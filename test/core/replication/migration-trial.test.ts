@@ -1,7 +1,10 @@
 import { group, multiPaxos, replicated, type StateMachine, stateMachine } from '@synod/core';
 import { testValue } from '@synod/core/testing';
 import { expect, test } from 'vitest';
+import { showDataInMessages } from '../../support/show-data.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
+
+showDataInMessages();
 
 const first = replicated({ initial: { id: 0, at: 0 }, commands: { noop: () => {} }, reads: { all: (value) => ({ ...value }) } });
 

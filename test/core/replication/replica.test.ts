@@ -264,7 +264,7 @@ describe('a replica', () => {
       expect.objectContaining({
         code: 'APPLY_FAILED',
         message: expect.stringMatching(
-          /^the state machine threw at slot 1, command 1 of its batch \(\{ fail: "cannot" \}\): Error: cannot\. Every replica stops .* too large to roll back$/,
+          /^the state machine threw at slot 1, command 1 of its batch \(15 bytes\): Error: cannot\. Every replica stops .* too large to roll back$/,
         ),
       }),
     );

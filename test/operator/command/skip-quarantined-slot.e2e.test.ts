@@ -44,7 +44,7 @@ test.each([
   // The node's own log message about the quarantine can appear before the diagnosis, which needs the status of the worker thread.
   await expect.poll(async () => (await called('why', '--at', at)).out).toMatch(/^1\. Node a repeatedly died or hung/);
   const why = await called('why', '--at', at);
-  expect(why).toMatchObject({ exit: 1, out: expect.stringMatching(/^1\. Node a .* slot \d+ of group counter.*; 1: \["spin"/) });
+  expect(why).toMatchObject({ exit: 1, out: expect.stringMatching(/^1\. Node a .* slot \d+ of group counter.*; 1: spin, \d+ bytes/) });
   const [, advice = ''] = /"synod (skip [^"]+)"/.exec(why.out) ?? [];
   expect(await called('skip', 'next', '--at', at)).toMatchObject({ exit: 2 });
   expect(await called('skip', '99999', '--at', at, '--yes')).toMatchObject({

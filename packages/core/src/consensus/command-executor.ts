@@ -6,7 +6,7 @@ import { applyFailedMessage } from '../replication/apply-errors.js';
 import { bugFramesOf, linkFrames } from '../replication/bug-stacks.js';
 import { type Codec, msgpack } from '../replication/codec.js';
 import { CommandRunner } from '../replication/command-runner.js';
-import { describeValue } from '../replication/describe-value.js';
+import { describeCommands } from '../replication/describe-commands.js';
 import { initialSnapshotOf } from '../replication/initial-snapshot.js';
 import type { At, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
 import { plainData } from '../replication/values/plain-data-codec.js';
@@ -99,8 +99,6 @@ const UPGRADED_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('upgraded 
  * the recorded one. Earlier releases ignore it.
  */
 const PRISTINE_MARK = new TextEncoder().encode('pristine');
-
-const MAX_DESCRIBED_CHARACTERS = 300;
 
 /**
  * Runs encoded commands and queries on a state machine, and prefixes its snapshots with the protocol's metadata. It serves protocols whose
@@ -198,7 +196,7 @@ export class CommandExecutor {
     if (failure.kind === 'threw' || (failure.kind === 'unkept' && failure.isUndone)) return { outcome: failure.kind, value: failure.bytes };
     // These protocols log no verdict on a throw that other replicas may not share, so this node stops.
     const { cause } = failure;
-    throw new ExecutionError('APPLY_FAILED', applyFailedMessage(`${this.unit} ${at.index} (${describeValue(command)})`, cause), { cause });
+    throw new ExecutionError('APPLY_FAILED', applyFailedMessage(this.describe([payload], at.index), cause), { cause });
   }
 
   /** Executes a batch. Results that exceed the total of `resultBytes` are withheld. Throws `ExecutionError`. */
@@ -227,14 +225,13 @@ export class CommandExecutor {
 
   /** Describes a batch and its commands for an error message. */
   describe(payloads: readonly Uint8Array[], index: number): string {
-    const commands = payloads.map((payload) => {
-      try {
-        return this.#codecs.command.decode(payload);
-      } catch {
-        return `${payload.length} bytes`;
-      }
-    });
-    return `${this.unit} ${index} (${describeValue(commands.length === 1 ? commands[0] : commands, MAX_DESCRIBED_CHARACTERS)})`;
+    const codecs = this.#codecs;
+    try {
+      const commands = payloads.map((payload) => codecs.command.decode(payload));
+      return `${this.unit} ${index} (${describeCommands({ machine: this.machine, codecs }, commands)})`;
+    } catch {
+      return `${this.unit} ${index}`;
+    }
   }
 
   /**

@@ -1,8 +1,9 @@
 import type { ActorContext } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
-import { SynodError } from '../errors.js';
-import { emitEvent, logEvent } from '../status/events.js';
+import { messageOf, SynodError } from '../errors.js';
+import { emitEvent } from '../status/events.js';
 import { oneLine } from '../text/sanitize-line.js';
+import { showsData } from '../text/shows-data.js';
 import { bugLocationOf } from './bug-stacks.js';
 import type { SkippedCommands } from './log/skipped-commands.js';
 
@@ -36,7 +37,7 @@ export const rollBackAfterThrow = (history: { rollback(): boolean }, where: () =
   try {
     isRolledBack = history.rollback();
   } catch (replayError) {
-    const threw = `the state machine threw at ${where()}: ${formatThrown(cause)}`;
+    const threw = `the state machine threw at ${where()}: ${nameOfThrown(cause)}`;
     const other = `It also threw while replaying earlier commands for the rollback: ${formatThrown(replayError)}`;
     const advice =
       'This means that "apply" depends on more than the command and the state. Keep all data in the state, and use no clock or randomness';
@@ -132,21 +133,37 @@ export const reportCommandFailures = (
   }
   for (const [why, { first, times }] of byReason) {
     const where = `${describeCommandPosition(slot, first.command, first.what)}${times === 1 ? '' : `, and at ${times - 1} more of that batch`}`;
-    const reason = `the state machine threw at ${where}: ${why}`;
-    emitEvent(effects, { event: 'command threw', reason });
-    logEvent(
-      logger,
-      'command threw',
-      `${reason} The command has no effect, and its caller gets an error. ${advice}${bugLocationOf(first.cause)}`,
-    );
+    const threw = `the state machine threw at ${where}:`;
+    emitEvent(effects, { event: 'command threw', reason: `${threw} ${nameOfThrown(first.cause)}` });
+    logger.warn(`${threw} ${why} The command has no effect, and its caller gets an error. ${advice}${bugLocationOf(first.cause)}`);
   }
 };
 
-/** Formats a value thrown by user code as a one-line sentence, adding a full stop if it has none. */
+/**
+ * Formats a value thrown by user code as a one-line sentence, adding a full stop if it has none. The message may quote user data, so it
+ * is only for callers and the log. Status and events use `nameOfThrown`.
+ */
 export const formatThrown = (thrown: unknown): string => {
   const text = textOf(thrown);
   const line = oneLine(text.length > MAX_THROWN_CHARACTERS ? `${text.slice(0, MAX_THROWN_CHARACTERS)}…` : text);
   return line.endsWith('.') ? line : `${line}.`;
+};
+
+/** Like `formatThrown`, but names only the class of the error, such as `TypeError.` */
+export const nameOfThrown = (thrown: unknown): string => {
+  if (showsData()) return formatThrown(thrown);
+  return `${/^\w*(Error|Exception)(?=:|$)/.exec(typeof thrown === 'object' ? textOf(thrown) : '')?.[0] ?? 'an error'}.`;
+};
+
+/** Describes an error for status and events: one of Synod's by its message, without those of the user's errors that caused it. */
+export const describeFailure = (error: unknown): string => {
+  if (!(error instanceof SynodError)) return nameOfThrown(error);
+  let [text, cause] = [error.message, error.cause];
+  while (cause instanceof SynodError) cause = cause.cause;
+  // The errors of system calls describe a disk or a socket.
+  if (cause === undefined || showsData() || /^E[A-Z]+: .+, \w+( '|$)/.test(messageOf(cause))) return text;
+  text = text.replaceAll(`: ${formatThrown(cause)}`, `: ${nameOfThrown(cause)}`);
+  return text.replaceAll(` failed: ${messageOf(cause)}`, ` failed: ${nameOfThrown(cause).slice(0, -1)}`);
 };
 
 const textOf = (thrown: unknown): string => {

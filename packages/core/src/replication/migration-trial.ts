@@ -1,5 +1,6 @@
 import { ConfigurationError } from '../errors.js';
-import { differenceBetween, type HashedState } from './divergence/divergence-report.js';
+import { showsData } from '../text/shows-data.js';
+import { differenceBetween, type HashedState, SHOW_DATA_HINT } from './divergence/divergence-report.js';
 import { scanSnapshot } from './divergence/state-scan.js';
 import type { StateMachine } from './state-machine.js';
 import { managedStateOf } from './values/value-machine.js';
@@ -23,7 +24,8 @@ export const checkDeterministic = (trial: MigrationTrial): void => {
     const second = hashOf(machine);
     if (first.digest === second.digest || !isHashReproducible(trial, machine, second)) return;
     const found = differenceBetween(first, second);
-    const detail = found === undefined ? '' : `: value${found.path} was ${found.one}, and then ${found.other}`;
+    const detail =
+      found === undefined ? '' : showsData() ? `: value${found.path} was ${found.one}, and then ${found.other}` : `. ${SHOW_DATA_HINT}`;
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
       `"migrate" is not deterministic: two runs on the same state gave different results${detail}. Use the "time" and "random" of its last parameter instead of the clock, Math.random() or randomUUID()`,

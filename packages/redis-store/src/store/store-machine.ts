@@ -31,6 +31,10 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
     return areAllowedWhileFull(requests);
   }
 
+  commandName(requests: Requests): string {
+    return [...new Set(requests.map((request) => ('command' in request ? request.command.name : 'MULTI')))].join(' ');
+  }
+
   snapshot(): Iterable<Uint8Array> {
     return writeSnapshot(this.databases);
   }

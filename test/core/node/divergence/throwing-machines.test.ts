@@ -52,7 +52,7 @@ test.each([
     reason: { name: 'RefusedError', code: 'COMMAND_THREW', message: expect.stringMatching(/threw at slot \d+.* no effect/) },
   });
   expect(done).toEqual({ status: 'fulfilled', value: 3 });
-  expect(reasons[0]).toMatch(/threw at .*: Error: too much\.$/);
+  expect(reasons[0]).toMatch(/threw at .*: Error\.$/);
   expect(await nodes[2].of(counters).submit(4)).toBe(7);
   const again = await start(counters);
   expect(await Promise.all(again.map((node) => node.of(counters).query('total')))).toEqual([7, 7, 7]);
@@ -103,7 +103,7 @@ test.each([
     code: 'UNKNOWN_OUTCOME',
     cause: { code: 'APPLY_FAILED', cause: { message: 'too much' } },
     message: expect.stringMatching(
-      /the state machine threw at (slot|instance) \d+ \(6\): Error: too much\. Every replica stops at this command, .* until "apply" returns a result for it \(role \w+ of group counters\)$/,
+      /the state machine threw at (slot|instance) \d+ \(1 byte\): Error: too much\. Every replica stops at this command, .* until "apply" returns a result for it \(role \w+ of group counters\)$/,
     ),
   });
 });

@@ -56,7 +56,7 @@ test.each([
   for (let i = 0; i < 4; i++) {
     start();
     if (brokenMethod === 'advance') expect(cluster.node('a').status().state).not.toBe('running');
-    else expect(cluster.node('a').status().groups.bookings?.quarantined?.threw).toBe('Error: changed.');
+    else expect(cluster.node('a').status().groups.bookings?.quarantined?.threw).toBe('Error.');
     kill();
   }
   isBroken = false;

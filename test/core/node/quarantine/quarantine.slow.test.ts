@@ -2,7 +2,10 @@ import { multiPaxos, type SkipOptions } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
+import { showDataInMessages } from '../../../support/show-data.js';
 import { ALL, Fragile, poisoned } from './fragile-list.js';
+
+showDataInMessages();
 
 const DEPLOYMENTS: [string, typeof ALL, Parameters<typeof poisoned>[1]][] = [
   ['multiPaxos', ['a'], multiPaxos()],

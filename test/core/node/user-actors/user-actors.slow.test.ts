@@ -269,7 +269,7 @@ describe('the promise API and startup', () => {
     const node = await startSingleNode(failing, logger(silentLogger));
     const event = firstValueFrom(node.events$.pipe(filter(({ event }) => event === 'actor failed')));
     node.of(failing).send({ kind: 'fail' });
-    expect(await event).toMatchObject({ reason: expect.stringContaining('rejected') });
+    expect(await event).toMatchObject({ reason: expect.stringMatching(/failed: Error$/) });
     await node.stop();
   });
 

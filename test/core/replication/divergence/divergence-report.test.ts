@@ -2,6 +2,9 @@ import { expect, test } from 'vitest';
 import { describeDifference } from '../../../../packages/core/src/replication/divergence/divergence-report.js';
 import { Adopter } from '../../../../packages/core/src/replication/values/adopter.js';
 import { SnapshotWriter } from '../../../../packages/core/src/replication/values/snapshot.js';
+import { showDataInMessages } from '../../../support/show-data.js';
+
+showDataInMessages();
 
 const hashed = (digest: string, value: unknown) => ({ digest, value: [...new SnapshotWriter(new Adopter().adopt(value)).chunks()] });
 const shared = {};

@@ -132,13 +132,11 @@ test('a result that is not plain data is withheld with its path, although the co
   expect(answers.pop()).toBe(entries.length + 1);
   for (const [i, [name, [, place]]] of entries.entries()) {
     expect(answers[i]).toMatchObject({ name: 'ResultWithheldError', code: 'RESULT_TOO_LARGE' });
-    expect((answers[i] as Error).message).toContain(
-      `the command ["tellNoData", "${name}"] has an answer that is no data: ${place}. Allowed`,
-    );
+    expect((answers[i] as Error).message).toContain(`the command has an answer that is no data: ${place}. Allowed`);
     expect((answers[i] as Error).message).toContain('The command was executed');
     const [asked] = query(['noData', name]) as [Error];
     expect(asked).toMatchObject({ name: 'QueryError', code: 'QUERY_FAILED' });
-    expect(asked.message).toContain(`the query ["noData", "${name}"] has an answer that is no data: ${place}. Allowed`);
+    expect(asked.message).toContain(`the query has an answer that is no data: ${place}. Allowed`);
   }
   expect(query(['total'])).toEqual([entries.length + 1]);
   expect(cluster.log.filter((line) => line.includes('threw'))).toEqual([]);

@@ -58,13 +58,16 @@ export const resolveAs = <Value>(settle: Settle<Value>, read: () => Value): void
  */
 export type NoResult = 'failed' | 'withheld' | 'unkept' | 'invalid' | 'refused' | 'overloaded';
 
+/** Matches the contents of a command in the outcome for a result that is no data. Outcomes are replicated, so their wording is fixed. */
+const QUOTED_COMMAND = /^the command .*(?= has an answer that is no data: )/s;
+
 /** Returns the error for the caller of a call without a result. */
 export const errorOf = (why: NoResult, reason: string, port: Pick<ClientPort, 'obstacle'>): Error => {
   switch (why) {
     case 'failed':
       return new QueryError(reason);
     case 'withheld':
-      return new ResultWithheldError(reason);
+      return new ResultWithheldError(reason.replace(QUOTED_COMMAND, 'the command'));
     case 'unkept':
       return new RefusedError('NOT_PLAIN_DATA', reason);
     case 'invalid':

@@ -9,7 +9,8 @@ import type { Role } from '../../actor/role.js';
 import { Timers } from '../../actor/timers.js';
 import { BackOff } from '../../consensus/back-off.js';
 import { ConfigurationError } from '../../errors.js';
-import { emitEvent, logEvent } from '../../status/events.js';
+import { describeFailure } from '../../replication/apply-errors.js';
+import { emitEvent } from '../../status/events.js';
 import type { ActorDefinition } from '../../wiring/actor-definition.js';
 import { ACTORS } from '../../wiring/actor-definition.js';
 import { ActorJournal, type Compact, type Compacted } from './actor-journal.js';
@@ -129,8 +130,8 @@ class Supervisor implements Role<SupervisorMessage> {
     if (this.#handling !== undefined) this.#rejectDelivery(this.#handling, 'failed', error.message);
     if (context.now() - this.#startedAt >= definition.backOff.max) this.#backOff.reset();
     const delay = this.#backOff.next();
-    logEvent(context.logger, 'actor failed', `${error.message}; the actor restarts in ${Math.round(delay)} ms`);
-    emitEvent(effects, { event: 'actor failed', reason: error.message, restarts: ++this.#restarts, delay });
+    context.logger.warn(`${error.message}; the actor restarts in ${Math.round(delay)} ms`);
+    emitEvent(effects, { event: 'actor failed', reason: describeFailure(error), restarts: ++this.#restarts, delay });
     effects.startTimer('restart', delay, { kind: 'restart' } satisfies Restart);
   }
 

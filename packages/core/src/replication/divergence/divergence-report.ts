@@ -1,8 +1,11 @@
+import { showsData } from '../../text/shows-data.js';
 import { valueIn } from '../values/snapshot.js';
 import { type Difference, firstDifference, firstSharingDifference } from './first-difference.js';
 
 export const DIVERGENCE_CAUSES =
   'The usual causes are programs with different logic; a command that uses a clock, randomness, or other input that differs between nodes; and a query that modifies the state';
+
+export const SHOW_DATA_HINT = 'With SYNOD_SHOW_DATA=1, this message shows the first difference';
 
 /** A hashed state. `value` is the snapshot of a small replicated value, and otherwise absent or empty. */
 export interface HashedState {
@@ -27,9 +30,11 @@ export const differenceBetween = ({ value: one }: HashedState, { value: other }:
   }
 };
 
-/** Returns a sentence, without its full stop, about a difference between this node's state and that of `node`. */
+/** Returns a sentence, without its full stop, about a difference between this node's state and that of `node`. Even its path is user data. */
 export const formatDifference = ({ path, one, other }: Difference, node: string, here = 'here'): string =>
-  `The states differ first at value${path}: it is ${one} ${here}, and ${other} at ${node}`;
+  showsData()
+    ? `The states differ first at value${path}: it is ${one} ${here}, and ${other} at ${node}`
+    : `The value ${here} differs from that at ${node}. ${SHOW_DATA_HINT}`;
 
 /** Like `formatDifference`, for two hashed states. It names their hashes if it cannot compare their values. */
 export const describeDifference = (own: HashedState, other: HashedState, node: string, here = 'here'): string => {

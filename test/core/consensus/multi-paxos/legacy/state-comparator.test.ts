@@ -9,9 +9,12 @@ import { SnapshotSender } from '../../../../../packages/core/src/consensus/multi
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
 import { Replica } from '../../../../../packages/core/src/replication/replica.js';
+import { showDataInMessages } from '../../../../support/show-data.js';
 import { addressOf } from '../../fixtures.js';
 import { ListMachine } from '../../list-machine.js';
 import { begun, CODECS, command, learning, noop, opened } from '../learner/learner-fixtures.js';
+
+showDataInMessages();
 
 describe('a learner that others contradict in log format 9', () => {
   const contradicted = { kind: 'contradicted', others: ['b', 'c'], most: 'answered otherwise' } as const;

@@ -1,7 +1,10 @@
 import { topology } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
+import { showDataInMessages } from '../../../../support/show-data.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
+
+showDataInMessages();
 
 const ALL = ['A', 'B', 'C'];
 const FORMAT_9 = { format: 9 };

@@ -32,11 +32,15 @@ test('each distinct bug reaches the events and the log, even among many distinct
   const { client, events, logged } = await start();
   const rejections = Array.from({ length: 300 }, (_, cart) => client.reject(String(cart)));
   await Promise.allSettled([...rejections, client.add('x'), client.add('y'), client.count('x'), client.pay('x')]);
-  const bugs = [/"add".*TypeError.*items/, /"count".*TypeError.*items/, /"pay".*TypeError.*payment/].map((bug) =>
+  const bugs = [/add, 7 bytes.*TypeError.*items/, /count.*TypeError.*items/, /pay.*TypeError.*payment/].map((bug) =>
     expect.stringMatching(bug),
   );
-  expect(events.slice(100)).toEqual(bugs);
-  expect(events[99]).toContain('cart 99 is closed');
+  expect(events.slice(99).map((event) => event.replace(/.*batch /, ''))).toEqual([
+    '(reject, 11 bytes): Error.',
+    '(add, 7 bytes): TypeError.',
+    '(count, 9 bytes): TypeError.',
+    '(pay, 7 bytes): TypeError.',
+  ]);
   expect(logged()).toEqual(bugs);
 });
 

@@ -46,7 +46,7 @@ test('a learner announces a new version only while the migration succeeds on its
   now = 12_000;
   version.announce();
   expect(sent).toHaveLength(1);
-  expect(reasons).toEqual([expect.stringContaining('an order without a customer')]);
+  expect(reasons).toEqual([expect.stringMatching(/fails on a copy of the state: Error\.$/)]);
   isOdd = false;
   now = 22_000;
   version.announce();

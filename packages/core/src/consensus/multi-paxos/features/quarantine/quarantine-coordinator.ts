@@ -1,5 +1,5 @@
 import type { Address } from '../../../../actor/address.js';
-import { formatThrown } from '../../../../replication/apply-errors.js';
+import { formatThrown, nameOfThrown } from '../../../../replication/apply-errors.js';
 import type { Entry } from '../../../../replication/log/entry.js';
 import { definedFields } from '../../../../status/defined-fields.js';
 import { type BuiltInEvent, emitEvent, logEvent } from '../../../../status/events.js';
@@ -72,7 +72,8 @@ export class QuarantineCoordinator {
   #beginQuarantine(slot: number, { payload }: Entry): void {
     const { context, effects, replica } = this.healthContext;
     const [commands, each] = [replica.describe(payload), replica.describeEach(payload)];
-    const threw = this.guard.throwing && formatThrown(this.guard.throwing.threw[0].cause);
+    const failure = this.guard.throwing?.threw[0];
+    const threw = failure && nameOfThrown(failure.cause);
     const location = `slot ${slot} of group ${context.self.group} (${commands})`;
     const cause = threw
       ? `the state machine threw at ${location}: ${threw} Another version of your program may have executed it before this start`
@@ -82,6 +83,7 @@ export class QuarantineCoordinator {
     this.#quarantine = { batch, size: each.length, reason };
     emitEvent(effects, { event: 'command quarantined', slot, reason });
     logEvent(context.logger, 'command quarantined', reason);
+    if (failure !== undefined) context.logger.error(`the error at slot ${slot} is ${formatThrown(failure.cause)}`);
     this.#sendRequests();
   }
 
@@ -201,7 +203,8 @@ export class QuarantineCoordinator {
       const cancelled = new Set([...chosen, ...throwing]);
       return all.filter((command) => cancelled.has(command));
     } catch (error) {
-      return formatThrown(error);
+      this.healthContext.context.logger.warn(`slot ${slot} cannot be tried on a copy of the state: ${formatThrown(error)}`);
+      return nameOfThrown(error);
     }
   }
 

@@ -1,8 +1,8 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
-import { formatThrown } from '../../../../replication/apply-errors.js';
+import { describeFailure, formatThrown } from '../../../../replication/apply-errors.js';
 import type { Replica } from '../../../../replication/replica.js';
-import { emitEvent, logEvent } from '../../../../status/events.js';
+import { emitEvent } from '../../../../status/events.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
@@ -92,9 +92,9 @@ export class VersionAnnouncer {
       this.replica.tryNewestVersion();
       this.#trialSucceeded = true;
     } catch (error) {
-      const reason = `the state machine stays at version ${this.replica.version}, because "migrate" fails on a copy of the state: ${formatThrown(error)}`;
-      emitEvent(this.effects, { event: 'migration failed', reason });
-      logEvent(this.context.logger, 'migration failed', reason);
+      const problem = `the state machine stays at version ${this.replica.version}, because "migrate" fails on a copy of the state:`;
+      emitEvent(this.effects, { event: 'migration failed', reason: `${problem} ${describeFailure(error)}` });
+      this.context.logger.warn(`${problem} ${formatThrown(error)}`);
     }
     const intervalMs = this.replica.isSmall ? TRIAL_MIGRATION_INTERVAL_MS.small : TRIAL_MIGRATION_INTERVAL_MS.large;
     // If nothing is executed yet, repeat the trial migration soon: the log may only seem empty, and have entries that are still to be
