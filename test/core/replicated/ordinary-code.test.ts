@@ -97,9 +97,7 @@ test('a stored class instance becomes plain data after its command, and each nod
   submit(['shop', 'bob']);
   expect(
     cluster.log.filter((line) =>
-      /^group replicated: replicated.*an instance of Cart .* at value\.all\[0\]\.cart.* without count.* last command was \["shop", "ada"\]/.test(
-        line,
-      ),
+      /^group replicated: replicated.*an instance of Cart .* at value\.all\[0\]\.cart.* without count.* last command was shop/.test(line),
     ),
   ).toHaveLength(3);
 });

@@ -6,7 +6,10 @@ import { expect, test } from 'vitest';
 import { encodeCommands, replicatedSizeOf } from '../../../packages/core/src/replication/log/batch-encoding.js';
 import { Replica } from '../../../packages/core/src/replication/replica.js';
 import { LogBuilder, ReplicaDriver } from '../../support/replica-driver.js';
+import { showDataInMessages } from '../../support/show-data.js';
 import { startSingleNode, VirtualCluster } from '../../support/virtual-cluster.js';
+
+showDataInMessages();
 
 const CURRENT = { Replica, msgpack, encodeCommands };
 

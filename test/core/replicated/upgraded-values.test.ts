@@ -5,7 +5,10 @@ import { speculativePaxos } from '@synod/speculative-paxos';
 import { firstValueFrom, lastValueFrom, Subject, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { valueMachine } from '../../../packages/core/src/replication/values/value-machine.js';
+import { showDataInMessages } from '../../support/show-data.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
+
+showDataInMessages();
 
 interface Value {
   total: number;

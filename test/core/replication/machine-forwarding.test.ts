@@ -14,6 +14,7 @@ const complete = (): Required<StateMachine> => ({
   undo: () => () => {},
   validate: () => {},
   removes: () => true,
+  commandName: () => 'add',
   engine: 'engine 1',
   digest: () => 'digest',
   repair: { damage: () => undefined, setAside: () => {}, scan: () => undefined },

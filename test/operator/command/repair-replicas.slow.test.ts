@@ -3,8 +3,11 @@ import { operator } from '@synod/operator';
 import { expect, test } from 'vitest';
 import { freePorts } from '../../support/machine.js';
 import { RealTimeNodes } from '../../support/real-time-nodes.js';
+import { showDataInMessages } from '../../support/show-data.js';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { called } from '../command.js';
+
+showDataInMessages();
 
 const TOKEN = 'a-token-for-the-repair-test';
 

@@ -24,6 +24,7 @@ const KINDS = {
   advance: 'state',
   validate: 'rules',
   removes: 'rules',
+  commandName: 'rules',
   engine: 'rules',
   resultsAreOwn: 'rules',
   codecs: 'rules',

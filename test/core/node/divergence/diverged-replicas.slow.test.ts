@@ -1,6 +1,9 @@
 import { group, multiPaxos, type Part, type RunningNode, replicated, type StateMachine, state, stateMachine } from '@synod/core';
 import { expect, test } from 'vitest';
+import { showDataInMessages } from '../../../support/show-data.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
+
+showDataInMessages();
 
 /** Long enough for the replicas to compare their states. */
 const COMPARISON_MS = 10_000;

@@ -1,7 +1,10 @@
 import { multiPaxos, replicated, type Topology, topology } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { showDataInMessages } from '../../../support/show-data.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
+
+showDataInMessages();
 
 const MINUTE_MS = 60_000;
 const ALL = ['a', 'b', 'c'];

@@ -88,7 +88,7 @@ export class LegacyExecutor implements Executor {
     const query = codecs.query.decode(bytes);
     const answer = machine.query(query);
     if (this.#rules !== 'exact' || isPreservedByCodec(codecs.answer, answer)) return { ok: true, bytes: codecs.answer.encode(answer) };
-    return exactOutcome(answer, () => `the query ${describeValue(query)}`, 'Nothing happened', this.#onlyExactResults);
+    return exactOutcome(answer, () => 'the query', 'Nothing happened', this.#onlyExactResults);
   }
 
   snapshot(): { readonly chunks: Iterable<Uint8Array>; readonly since?: Uint8Array } {

@@ -75,6 +75,10 @@ export class SharedMachine implements StateMachine<PartitionCall, unknown, Parti
     this.#machineOf(partition).validate?.(call);
   }
 
+  commandName({ partition, call }: PartitionCall): string {
+    return `${this.#machineOf(partition).commandName?.(call) ?? 'a command'} in partition ${partition}`;
+  }
+
   removes({ partition, call }: PartitionCall): boolean {
     return this.#machineOf(partition).removes?.(call) ?? false;
   }

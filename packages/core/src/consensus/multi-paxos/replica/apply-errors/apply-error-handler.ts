@@ -3,7 +3,7 @@ import {
   type CommandFailure,
   describeCommandPosition,
   executedAloneError,
-  formatThrown,
+  nameOfThrown,
   reportCommandFailures,
   threwAloneError,
 } from '../../../../replication/apply-errors.js';
@@ -108,7 +108,7 @@ export class ApplyErrorHandler {
     const { next: slot, health } = this.#replica;
     const threw = failures as ThrowingBatch['threw'];
     const where = describeCommandPosition(slot, threw[0].command, threw[0].what);
-    const reason = `the state machine threw at ${where}: ${formatThrown(threw[0].cause)}`;
+    const reason = `the state machine threw at ${where}: ${nameOfThrown(threw[0].cause)}`;
     const batch: ThrowingBatch = { cause: 'threw', slot, reason, threw, where, size: this.#replica.countCommands(entry.payload) };
     const hasDigest = this.guard.replay.at(slot) !== undefined;
     const poll = this.rules?.pollOn(this.healthContext, batch, this.guard) ?? new MajorityPoll(this.healthContext, batch, hasDigest);
