@@ -1,4 +1,5 @@
 import { defer, first, map, type Observable, tap, timeout, timer } from 'rxjs';
+import type { Address } from '../actor/address.js';
 import type { SwitchFormatOptions } from '../api/admin-options.js';
 import type { FormatSwitchStatus } from '../api/node-status.js';
 import { NODES } from '../cluster/messages/directory.js';
@@ -7,10 +8,18 @@ import { callDeadline } from '../consensus/call-options.js';
 import { Kind } from '../consensus/multi-paxos/messages/kinds.js';
 import type { SwitchFormat } from '../consensus/multi-paxos/messages.js';
 import { RefusedError } from '../errors.js';
-import { checkOptions, formatGroupNames, groupsNamed, leads, notLeadingError } from '../operations/admin/admin-context.js';
+import {
+  type AdminContext,
+  checkOptions,
+  formatGroupNames,
+  groupsNamed,
+  leads,
+  notLeadingError,
+} from '../operations/admin/admin-context.js';
 import type { ObservedGauges } from '../status/log-gauges.js';
 import type { ResolvedGroup } from '../wiring/resolved-group.js';
-import type { NodeRuntime } from './node-runtime.js';
+import type { GroupClients } from './group-clients.js';
+import type { NodeComponents } from './startup/node-components.js';
 
 /** The time for which every member must have run before a group switches by itself. Until then, a release can be rolled back. */
 const MIN_UPTIME_MS = 3_600_000;
@@ -21,6 +30,15 @@ const CHECKS_PER_ROUND = 10;
 /** The checks of a round that ask the leaders to switch. A leader needs two requests, because the first makes it poll its own nodes. */
 const REQUESTING_CHECKS = [3, 4, 5];
 const REQUEST_INTERVAL_MS = 100;
+
+/** The part of `NodeRuntime` that the switch needs. */
+interface SwitchingNode {
+  readonly id: string;
+  readonly components: NodeComponents;
+  readonly requiredClients: GroupClients;
+  readonly upToDateMembers: readonly string[];
+  adminContext(): AdminContext;
+}
 
 const isHeldByVariable = (): boolean => {
   const { process } = globalThis as { readonly process?: { readonly env?: Readonly<Record<string, string | undefined>> } };
@@ -38,7 +56,7 @@ export class FormatSwitch {
   #checks = 0;
   #pending: readonly ResolvedGroup[] = [];
 
-  constructor(private readonly runtime: NodeRuntime) {
+  constructor(private readonly runtime: SwitchingNode) {
     runtime.components.peers.isReadyToSwitchFormat = () => this.#isReady;
   }
 
@@ -109,18 +127,19 @@ export class FormatSwitch {
   }
 
   #isPending(group: ResolvedGroup): boolean {
-    const gauges: ObservedGauges | undefined = this.runtime.system?.gauges(this.#leaderAddress(group));
-    return gauges?.['synod:formatSwitch'] === 'pending';
+    const gauges: ObservedGauges = this.runtime.adminContext().system.gauges(this.#leaderAddress(group));
+    return gauges['synod:formatSwitch'] === 'pending';
   }
 
   /** The request stays on this node, because a leader of an older release would take it for `upgrade()`. */
   #request(groups: readonly ResolvedGroup[]): void {
-    const message: SwitchFormat = { kind: Kind.switchFormat, origin: this.runtime.identity.self, hops: 0, isFormatOnly: true };
-    for (const address of groups.map((group) => this.#leaderAddress(group)))
-      this.runtime.runningSystem().deliver({ from: address, to: address, message });
+    const { identity, system } = this.runtime.adminContext();
+    const message: SwitchFormat = { kind: Kind.switchFormat, origin: identity.self, hops: 0, isFormatOnly: true };
+    for (const address of groups.map((group) => this.#leaderAddress(group))) system.deliver({ from: address, to: address, message });
   }
 
-  #leaderAddress({ group }: ResolvedGroup) {
-    return this.runtime.components.addresses.of(this.runtime.identity.self, group.name, 'leader');
+  #leaderAddress({ group }: ResolvedGroup): Address {
+    const { addresses, identity } = this.runtime.adminContext();
+    return addresses.of(identity.self, group.name, 'leader');
   }
 }
