@@ -7,6 +7,9 @@ const STEPS_MS = 8000;
 /** Longer than a group takes to become idle. */
 const IDLE_MS = 15_000;
 
+/** The time in ms for which the other nodes must be reachable after a node has returned from a power cut or without its disk. */
+const RELEARN_MS = 2000;
+
 /** The machine that may join the cluster. */
 export const NEWCOMER = 'n';
 
@@ -41,6 +44,8 @@ const SETUP = z.object({
   isRough: z.boolean(),
   /** True if the log is truncated so early that lagging replicas need snapshots. */
   hasShortLog: z.boolean(),
+  /** True if other faults may overlap a power cut or the loss of a disk. Confirmation does not promise to survive that, so no seed draws it. */
+  overlapsLoss: z.boolean(),
 });
 
 export const SCENARIO = SETUP.extend({ steps: z.array(STEP) });
@@ -69,6 +74,7 @@ export const drawScenario = (seed: number, overrides: Partial<Scenario> = {}): S
     thinkMs: random.pick([300, 1000, 3000]),
     isRough: random.chance(300),
     hasShortLog: random.chance(400),
+    overlapsLoss: false,
     ...overrides,
   };
   setup.witnesses = Math.min(setup.witnesses, Math.floor((setup.nodes - 1) / 2));
@@ -89,14 +95,20 @@ const drawSteps = (setup: Setup, random: SeededRandom): Step[] => {
       .shuffle(members)
       .map((node, i) => ({ do: how, nodes: [node], release, at: start + i * intervalMs, ms: random.below(intervalMs) }));
   };
-  const change = random.pick(['add', 'remove', 'replace'] as const);
-  const steps: Step[] = [
+  const change = random.pick(['add', 'remove'] as const);
+  let steps: Step[] = [
     ...(setup.difference === 'edit' ? [...rollOut(1), ...repeat(1, () => rollOut(random.pick([0, 2])))] : []),
-    ...repeat(3, () => ({ do: random.pick(['stop', 'kill', 'crash', 'power cut'] as const), nodes: some(), ...when() })),
+    ...repeat(3, () => ({ do: random.pick(['stop', 'kill', 'crash'] as const), nodes: some(), ...when() })),
     ...repeat(3, () => ({ do: random.pick(['isolate', 'isolate', 'mute', 'delay', 'pause'] as const), nodes: some(), ...when() })),
   ];
   if (random.chance(100)) steps.push({ do: 'kill', nodes: members, ...(random.chance(500) && { release: 3 }), ...when() });
   if (random.chance(250)) steps.push({ do: change, nodes: [change === 'add' ? NEWCOMER : random.pick(replicas)], ...when() });
+  if (random.chance(250)) {
+    const loss = { nodes: [random.pick(members)], ...when() };
+    const isApart = ({ at, ms }: Step): boolean => at + ms + RELEARN_MS < loss.at || at > loss.at + loss.ms + RELEARN_MS;
+    steps = steps.filter((step) => setup.overlapsLoss || isApart(step));
+    steps.push(random.chance(300) ? { do: 'replace', ...loss } : { do: 'power cut', release: random.below(3), ...loss });
+  }
   return (random.chance(200) ? withIdlePeriod(steps, random) : steps).sort((a, b) => a.at - b.at);
 };
 
