@@ -1,3 +1,4 @@
+import dns from 'node:dns';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { get } from 'node:http';
@@ -6,7 +7,7 @@ import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { logger } from '@synod/core';
 import { portAccessOf } from '@synod/core/text';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { Credentials } from '../../packages/operator/src/credentials.js';
 import { fetchStatusText } from '../../packages/operator/src/live/fetch-peer-status.js';
 import { authority } from '../support/certificates.js';
@@ -86,9 +87,22 @@ test('a node accepts both secrets of a rotation, and both sides report another o
   expect(warnings.join()).not.toContain(SECRET);
 });
 
-test('a command with a secret reaches a node without one on loopback', async () => {
-  const { at } = await threeNodes();
-  expect(await runWith({ SYNOD_SECRET: SECRET }, 'members', '--at', at())).toMatchObject({ exit: 0 });
+test('a command with a secret falls back to plain HTTP only on loopback or with SYNOD_INSECURE', async () => {
+  const { url } = await threeNodes({ token: 'the-token-of-this-test' });
+  const { port, traffic } = await recordingProxy(url('a'));
+  const { lookup } = dns;
+  const spy = vi
+    .spyOn(dns, 'lookup')
+    .mockImplementation(((_: string, ...rest: unknown[]) => Reflect.apply(lookup, dns, ['127.0.0.1', ...rest])) as never);
+  onTestFinished(() => spy.mockRestore());
+  const env = { SYNOD_SECRET: SECRET, SYNOD_TOKEN: 'the-token-of-this-test', SYNOD_AT: `remote.test:${port}` };
+  expect(await runWith(env, 'members')).toMatchObject({ exit: 1, errors: expect.stringContaining('SYNOD_INSECURE=operator') });
+  expect(traffic()).not.toContain('GET /');
+  expect(await runWith({ ...env, SYNOD_INSECURE: 'operator' }, 'members')).toMatchObject({ exit: 0 });
+  expect(await runWith(env, 'members', '--at', `127.0.0.1:${port}`)).toMatchObject({ exit: 0 });
+  // Reading needs only the read-only token.
+  expect(traffic()).toContain('Bearer synod-read-');
+  expect(traffic()).not.toContain(env.SYNOD_TOKEN);
 });
 
 test('a command with a secret sends nothing to a server that presents a certificate', async () => {

@@ -44,7 +44,7 @@ test('the command sends the token from a UTF-16 file, and prints an error respon
   const json = await called({ SYNOD_TOKEN_FILE: file }, 'backup', join(folder, 'x'), '--at', at, '--json');
   expect(JSON.parse(json[0]!)).toEqual({ error: { code: 'NO_SUCCESSOR', message: `there is no ${FORGED}` } });
   expect(await called({}, 'backup', join(folder, 'x'), '--at', at)).toEqual([
-    expect.stringContaining('requires a token or a secret: set SYNOD_SECRET, or pass its token with --token TOKEN, SYNOD_TOKEN or'),
+    expect.stringContaining('requires a token: pass its token with --token TOKEN, SYNOD_TOKEN or'),
   ]);
 });
 

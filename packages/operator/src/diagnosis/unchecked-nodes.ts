@@ -13,7 +13,7 @@ export const uncheckedNodes: Check = ({ nodes }) => {
       weight: 'may soon',
       text: `${subject} ${formatList(names)} could not be checked: ${ports} could not be reached from here.`,
       advice:
-        'Give every node the operator() part, with a "listen" address that this machine can reach. If you reach the ports through tunnels, pass them all: --at HOST:PORT,HOST:PORT.',
+        'Give every node the operator() part, with a "listen" address that this machine can reach. Other machines need the same SYNOD_SECRET or SYNOD_TOKEN as the node. If you reach the ports through tunnels, pass them all: --at HOST:PORT,HOST:PORT.',
       short: 'not checked',
       nodes: names,
     },

@@ -28,7 +28,7 @@ export interface PortPolicy {
   readonly isOnLoopback: boolean;
 }
 
-const SET_SECRET = 'Start the node with SYNOD_SECRET or SYNOD_TOKEN, and give this command the same variable';
+const SET_SECRET = 'Start the node with SYNOD_SECRET, SYNOD_TOKEN or operator({ token }), and give this command the same secret or token';
 
 const forbidden = (reason: string): Refusal => ({ status: 403, reason });
 const FOREIGN_HOST = forbidden('this port is on loopback, and the Host header names another site; use localhost or 127.0.0.1');

@@ -71,9 +71,12 @@ const sendOnce = (
       clearTimeout(timer);
       if (response.statusCode !== 401) return resolve(response);
       response.destroy();
-      const problem = bearer === undefined ? 'requires a token or a secret' : 'rejected the token';
+      const problem = bearer === undefined ? 'requires a token' : 'rejected the token';
       reject(
-        notAllowed(adminAddress, `${problem}: set SYNOD_SECRET, or pass its token with --token TOKEN, SYNOD_TOKEN or SYNOD_TOKEN_FILE`),
+        notAllowed(
+          adminAddress,
+          `${problem}: pass its token with --token TOKEN, SYNOD_TOKEN or SYNOD_TOKEN_FILE, or the cluster's secret with SYNOD_SECRET`,
+        ),
       );
     });
     outgoing.on('error', (error: NodeJS.ErrnoException) => {
@@ -99,7 +102,7 @@ class NoTlsError extends CliError {
   constructor({ text }: AdminAddress) {
     super(
       EXIT.failure,
-      `the node at ${text} does not accept TLS: it has no secret, or runs Synod 0.13 or older. To reach it without encryption, set SYNOD_INSECURE=operator`,
+      `the node at ${text} does not accept TLS: it has no secret, or runs Synod 0.13 or older, or this is not its operator port. To reach it without encryption, set SYNOD_INSECURE=operator`,
       'NOT_ALLOWED',
     );
   }
