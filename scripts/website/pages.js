@@ -58,7 +58,21 @@ const NAVIGATION = {
     ],
   },
   Reference: {
-    pages: pagesOf('docs/reference', 'options', 'errors', 'cli', 'metrics', 'values', 'calls', 'membership', 'recovery', 'time', 'watches'),
+    pages: pagesOf(
+      'docs/reference',
+      'options',
+      'errors',
+      'cli',
+      'metrics',
+      'credentials',
+      'helm-chart',
+      'values',
+      'calls',
+      'membership',
+      'recovery',
+      'time',
+      'watches',
+    ),
     sections: {
       Nodes: packages('core', 'run', 'operator', 'threads'),
       Transports: packages('transport-nats', 'transport-zmq', 'transport-tcp'),

@@ -196,6 +196,7 @@ const ACTION_ROUTES = {
   '/backup': 'GET',
   '/traces': 'GET',
   '/transfer': 'POST',
+  '/upgrade': 'POST',
   '/clocks': 'POST',
   '/repair': 'POST',
   '/skip': 'POST',

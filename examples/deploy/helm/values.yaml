@@ -46,7 +46,7 @@ whenZonesUnsatisfiable: ScheduleAnyway
 # A secret that is named here must exist. Empty selects the one with the release's name.
 secretName: ""
 # SYNOD_INSECURE: true admits callers without credentials on all ports, and a list such as "peer,operator" on those. Set it only while an
-# open cluster is upgraded, or adopts a secret. See examples/deploy/README.md.
+# open cluster is upgraded, or adopts a secret. See docs/reference/helm-chart.md.
 insecure: false
 
 # Programs that connect to the nodes' port 7101 as Synod clients, such as a web tier. A client is as trusted as a member.
