@@ -31,7 +31,7 @@ test('a usage error exits with 2, and names the remedy', async () => {
   );
   expect(wrong.map(({ exit }) => exit)).toEqual([2, 2, 2, 2, 2, 2]);
   expect(wrong.map(({ errors }) => errors.trim())).toEqual([
-    'synod: there is no command "stats"; the commands are status, why, transfer, members, upgrade, clocks, skip, repair, backup, restore, recover, record, log, sqlite, actors, kubernetes. Did you mean "synod status"? "synod help" describes them',
+    'synod: there is no command "stats"; the commands are status, why, transfer, members, upgrade, clocks, skip, repair, backup, restore, recover, record, log, sqlite, actors, kubernetes, secret, token. Did you mean "synod status"? "synod help" describes them',
     'synod: there is no option --wach; did you mean --watch? "synod --help" lists the options',
     'synod: unexpected argument "now"; usage: synod status [--watch]',
     'synod: "synod why" has no option --watch; it has --at, --json, --help',
