@@ -41,7 +41,7 @@ const seenBy = async (initial: Fields, stored: string | undefined, ...migrations
   let seen: unknown;
   const reader = classOf(
     () => initial,
-    ({ state }) => void (seen = state),
+    ({ state }) => void (seen = structuredClone(state)),
     migrations,
   );
   expect(await storedBy(reader, stored)).toBeUndefined();

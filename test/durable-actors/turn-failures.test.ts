@@ -1,7 +1,5 @@
-import { RefusedError, silentLogger } from '@synod/core';
-import { DurableActor, durableActors } from '@synod/durable-actors';
-import { testActors } from '@synod/durable-actors/testing';
-import { of } from 'rxjs';
+import { RefusedError } from '@synod/core';
+import { DurableActor } from '@synod/durable-actors';
 import { describe, expect, test } from 'vitest';
 import { describeFailure, toMethodError } from '../../packages/durable-actors/src/encoding/outcome.js';
 import { runTurn } from './run-turn.js';
@@ -89,40 +87,4 @@ describe('the description of a failure', () => {
     expect(describeThrown(endless())).toMatch(/further errors$/);
     expect(describeThrown(withCause(() => proxy))).toBe('outer\nCaused by: a value that cannot be printed');
   });
-});
-
-test('code without an effect gets one warning per method, and correct code gets none', async () => {
-  class Order extends DurableActor {
-    readonly migrations = [(state: object) => state];
-    forgetTimer() {
-      this.after(1000, 'expire');
-    }
-    forgetMessage() {
-      this.send(Order, 'other');
-    }
-    start() {
-      this.send(Order, 'other').generate();
-      this.send(Order, 'other').generateLater();
-      this.after(1).observe();
-    }
-    *generate() {}
-    async *generateLater() {}
-    async observe() {
-      return of(1);
-    }
-  }
-  const warnings: string[] = [];
-  const logger = { ...silentLogger, warn: (line: string) => void warnings.push(line) };
-  const { actors, advance } = await testActors(durableActors({ actors: { Order } }), { logger });
-  for (const order of [actors.Order('a'), actors.Order('b')])
-    await Promise.all([order.forgetTimer(), order.forgetMessage(), order.start()]);
-  await advance(10);
-  expect(warnings.map((line) => line.split(',')[0]).sort()).toEqual([
-    'Order.forgetMessage called send(…) without a method',
-    'Order.forgetTimer called this.after(…) without a method',
-    'Order.generate returned a generator',
-    'Order.generateLater returned a generator',
-    'Order.observe resolved with an Observable',
-    'the migrations of Order never run',
-  ]);
 });

@@ -173,7 +173,6 @@ describe('state', () => {
       'state.value.url is an instance of Money',
     ],
     [Promise.resolve(), 'NOT_PLAIN_DATA', 'state.value is a Promise'],
-    [JSON.parse('{"__proto__":1}'), 'NOT_PLAIN_DATA', 'state.value has the key "__proto__"'],
     [cyclic, 'NOT_PLAIN_DATA', 'contains itself'],
     ['x'.repeat(200_000), 'TOO_LARGE', 'state of 200018 bytes, but the limit is 131072'],
   ])('that cannot be stored fails the turn with its path or size: %#', async (value, code, message) => {
@@ -311,8 +310,8 @@ test('clients, messages and timers have the types of the class', async () => {
   class Typed extends DurableActor {
     state = { total: 0 };
     async add(by: number, note?: string) {
-      expectTypeOf(this.after(1).add).toEqualTypeOf<(by: number, note?: string) => void>();
-      expectTypeOf(this.send(Counter, 'a').add).toEqualTypeOf<(by: number) => void>();
+      expectTypeOf(() => this.after(1).add).returns.toEqualTypeOf<(by: number, note?: string) => void>();
+      expectTypeOf(() => this.send(Counter, 'a').add).returns.toEqualTypeOf<(by: number) => void>();
       expectTypeOf((await this.stateOf(Typed, 'a'))?.total).toEqualTypeOf<number | undefined>();
       return `${by} ${note}`;
     }

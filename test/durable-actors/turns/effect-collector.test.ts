@@ -1,4 +1,3 @@
-import { silentLogger } from '@synod/core';
 import { actorContext, DurableActor, durableActors, history } from '@synod/durable-actors';
 import { testActors } from '@synod/durable-actors/testing';
 import { expect, test } from 'vitest';
@@ -25,31 +24,34 @@ const STEPS = {
   append: ({ events }: User) => events.append('entry'),
 };
 
-const runTwice = async (method: typeof body) => {
-  const warnings: string[] = [];
-  const logger = { ...silentLogger, warn: (line: string) => void warnings.push(line) };
-  const { actors } = await testActors(durableActors({ actors: { User } }), { logger });
+const run = async (method: typeof body) => {
+  const { actors } = await testActors(durableActors({ actors: { User } }));
   body = method;
-  for (const key of ['ada', 'ben']) await actors.User(key).run();
-  return { warnings: warnings.map((line) => line.split(',')[0]), timers: (await actors.stats()).timers };
+  const refusal = await actors
+    .User('ada')
+    .run()
+    .catch(({ code, message }) => `${code}: ${message}`);
+  return { refusal, timers: (await actors.stats()).timers };
 };
 
-test.each<[(keyof typeof STEPS)[], string[]]>([
-  [['startTask', 'deleteSelf'], ['User.run started a task before deleteSelf()']],
-  [['deleteSelf', 'append'], ['User.run appended to a history after deleteSelf()']],
-  [['append', 'deleteSelf', 'startTask'], []],
-  [['startTask', 'cancelTask', 'deleteSelf'], []],
-])('a turn with the steps %j leaves no timer, and logs %j', async (steps, warnings) => {
-  expect(await runTwice((user) => steps.map((step) => STEPS[step](user)))).toEqual({ warnings, timers: 0 });
+test.each<[(keyof typeof STEPS)[], string, unknown]>([
+  [['startTask', 'deleteSelf'], 'fails', expect.stringMatching(/^LOST_WRITE: User.run .* started a task before deleteSelf/)],
+  [['deleteSelf', 'append'], 'fails', expect.stringMatching(/^LOST_WRITE: User.run .* appended to a history after deleteSelf/)],
+  [['append', 'deleteSelf', 'startTask'], 'commits', undefined],
+  [['startTask', 'cancelTask', 'deleteSelf'], 'commits', undefined],
+])('a turn with the steps %j %s, and leaves no timer', async (steps, _, refusal) => {
+  expect(await run((user) => steps.map((step) => STEPS[step](user)))).toEqual({ refusal, timers: 0 });
 });
 
-test.each<[string, (now: number) => number | Date, number]>([
-  ['a future timestamp', (now) => now + 60_000, 1],
-  ['a past timestamp', (now) => now - YEAR_MS, 1],
-  ['a Date', (now) => new Date(now + 60_000), 0],
-  ['a delay of 10 years', () => 10 * YEAR_MS, 0],
-  ['a delay of 500 years', () => 500 * YEAR_MS, 0],
-])('a timer that is set with %s gets the right number of warnings', async (_, when, count) => {
-  const { warnings } = await runTwice((user) => user.after(when(user.ctx.now)).cleanUp());
-  expect(warnings).toEqual(Array(count).fill('User.run passed a timestamp to this.after(…)'));
+const REFUSED = { refusal: expect.stringMatching(/^BAD_OPTION: .* is a timestamp/), timers: 0 };
+const SET = { refusal: undefined, timers: 1 };
+
+test.each<[string, (now: number) => number | Date, object]>([
+  ['a future timestamp is refused', (now) => now + 60_000, REFUSED],
+  ['a past timestamp is refused', (now) => now - YEAR_MS, REFUSED],
+  ['a Date is set', (now) => new Date(now + 60_000), SET],
+  ['a delay of 10 years is set', () => 10 * YEAR_MS, SET],
+  ['a delay of 500 years is set', () => 500 * YEAR_MS, SET],
+])('a timer with %s', async (_, when, expected) => {
+  expect(await run((user) => user.after(when(user.ctx.now)).cleanUp())).toEqual(expected);
 });

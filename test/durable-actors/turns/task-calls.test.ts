@@ -179,7 +179,7 @@ describe('the call of a task', () => {
     expect([events, await end()]).toEqual([['start 1', 'task'], 'done']);
   });
 
-  test('gets a warning if its method is async and reads turnId', async () => {
+  test('fails its task if its method is async and reads turnId', async () => {
     const { agent, begin, advance, warnings } = await start();
     await agent.charge();
     await begin(({ ctx, turnId }) => ctx.call.stamp().then(() => ctx.call.noteAsync(turnId)));
@@ -187,7 +187,7 @@ describe('the call of a task', () => {
     expect(warnings).toEqual([]);
     await begin(({ ctx }) => ctx.call.charge());
     await advance();
-    expect(warnings).toEqual([expect.stringMatching(/^Agent.charge read turnId/)]);
+    expect(warnings).toEqual([expect.stringMatching(/not retried.*Agent.charge .* read turnId/)]);
   });
 
   test('through the client is refused with advice that a task can follow', async () => {

@@ -17,6 +17,8 @@ export const createActor = (actorClass: RegisteredClass, container: Resolver): D
 const checkInstantiation = (actorClass: RegisteredClass, container: Resolver): void => {
   const instance = createActor(actorClass, container);
   encodeValue('state', actorClass.getStateField(instance), MAX_VALUE_BYTES);
+  if ('migrations' in instance && Array.isArray(instance.migrations) && typeof instance.migrations[0] === 'function')
+    throw new Error('its migrations are an instance field, and would never run. Declare them static');
   // Clients name a history by its field.
   for (const [field, value] of Object.entries(instance))
     if (value instanceof History && value.name !== field)

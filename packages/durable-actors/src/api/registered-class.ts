@@ -1,8 +1,9 @@
+import { isGeneratorFunction } from 'node:util/types';
 import { ConfigurationError, RefusedError } from '@synod/core';
 import type { ActorId } from '../encoding/actor-id.js';
 import { markPermanent } from '../encoding/permanent-error.js';
+import { isPlainObject } from '../encoding/plain-object.js';
 import { type Fields, type StoredState, versionOf } from '../encoding/state-format.js';
-import { isPlainObject } from '../encoding/values.js';
 import { type ActorClass, DurableActor, type Migration, turnOf } from './durable-actor.js';
 
 export type { StoredState };
@@ -104,6 +105,10 @@ export class RegisteredClass {
   #addMethod(name: string, run: ActorMethod['run']): void {
     if (name === 'then' || name === DELETE_METHOD)
       throw this.definitionError(`has a method named "${name}", which cannot be called. Rename it`);
+    if (isGeneratorFunction(run))
+      throw this.definitionError(
+        `has the generator method ${name}, whose body a call or message would never run. Use an ordinary or async method, or name a helper #${name}`,
+      );
     this.methods.set(name, { name, run, isDeclaredAsync: Reflect.get(run, Symbol.toStringTag) === 'AsyncFunction' });
     this.#stubPrototype[name] = function (this: { [INVOKE_KEY]: InvokeMethod }, ...args: unknown[]) {
       return this[INVOKE_KEY](name, args);

@@ -1,4 +1,4 @@
-import { isPlainObject } from './values.js';
+import { isPlainObject } from './plain-object.js';
 
 const HEADER_NAMES = ['headers', 'rawHeaders', 'requestHeaders', 'responseHeaders'];
 /** The objects that HTTP clients attach to their errors. `config` holds the options of axios. */

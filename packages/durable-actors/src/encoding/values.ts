@@ -3,6 +3,8 @@ import { RefusedError } from '@synod/core';
 import { inThisRealm, losslessData } from '@synod/core/consensus';
 import { encodedSize } from './format.js';
 import { markPermanent } from './permanent-error.js';
+import { isPlainObject } from './plain-object.js';
+import { copyWithoutViews } from './views.js';
 
 /** A state, a result or a list of arguments. It is JSON if that preserves it, empty if undefined, or else `LOSSLESS_PREFIX` followed by base64. */
 export type EncodedValue = string;
@@ -39,13 +41,14 @@ export const encodeValue = (subject: keyof typeof CODECS, value: unknown, maxByt
 };
 
 const encodeLosslessly = (subject: keyof typeof CODECS, value: unknown): EncodedValue => {
+  const { copy, isData } = copyWithoutViews(value);
   let bytes: Uint8Array;
   try {
-    bytes = CODECS[subject].encode(value, MAX_ENCODED_BYTES);
+    bytes = CODECS[subject].encode(isData ? copy : value, MAX_ENCODED_BYTES);
   } catch (thrown) {
     throw thrown instanceof RefusedError ? markPermanent(thrown) : thrown;
   }
-  const problem = findFunctionOrInstance(value, new Set());
+  const problem = isData ? undefined : findFunctionOrInstance(value, new Set());
   if (problem === undefined) return LOSSLESS_PREFIX + Buffer.from(bytes).toString('base64');
   const remedy = 'Use plain objects, arrays, Map, Set and Date';
   throw markPermanent(new RefusedError('NOT_PLAIN_DATA', `${subject}${problem}, which cannot be stored. ${remedy}`));
@@ -82,21 +85,6 @@ export const decodeValue = (encoded: EncodedValue): unknown => {
   return encoded[0] === LOSSLESS_PREFIX ? CODECS.state.decode(Buffer.from(encoded.slice(1), 'base64')) : JSON.parse(encoded);
 };
 
-/** Recognizes the `Object.prototype` of any realm. Under Jest, `fetch` and `structuredClone` return objects of another one. */
-const isObjectPrototype = (prototype: object): boolean =>
-  Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === 'Object';
-
-/** Returns true for an object that inherits from `Object` alone, or inherits no members at all, like Fastify's `query` and `params`. */
-export const isPlainObject = (value: unknown): value is Record<string, unknown> => {
-  if (typeof value !== 'object' || value === null) return false;
-  let prototype: object | null = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype || (prototype !== null && isObjectPrototype(prototype))) return true;
-  // Listing the members of a class such as `Map` is slow, so look for its constructor first.
-  while (prototype !== null && !Object.hasOwn(prototype, 'constructor') && Reflect.ownKeys(prototype).length === 0)
-    prototype = Object.getPrototypeOf(prototype);
-  return prototype === null;
-};
-
 /** Returns a lower bound on the size of a value as JSON, or Infinity if JSON would alter it. Stops counting above `MAX_ENCODED_BYTES`. */
 const minJsonSize = (value: unknown, depth: number): number => {
   if (typeof value === 'string') return 1 + value.length;
@@ -106,7 +94,7 @@ const minJsonSize = (value: unknown, depth: number): number => {
   else if (!isPlainObject(value) || Object.getPrototypeOf(value) === null) return Number.POSITIVE_INFINITY;
   else
     for (const key in value) {
-      if (size > MAX_ENCODED_BYTES || key === '__proto__') return Number.POSITIVE_INFINITY;
+      if (size > MAX_ENCODED_BYTES) return Number.POSITIVE_INFINITY;
       size += key.length + minJsonSize(value[key], depth + 1);
     }
   return size;

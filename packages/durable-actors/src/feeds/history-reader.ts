@@ -4,6 +4,7 @@ import { badOption, checkInteger, checkOptionNames } from '../api/check-options.
 import { checkName } from '../api/registered-class.js';
 import type { HistoryItem, HistoryStreamOptions } from '../calls/client-types.js';
 import type { ActorId } from '../encoding/actor-id.js';
+import { freezeShared } from '../state/read-only-objects.js';
 import type { StoredEntry } from '../store/commands.js';
 import { decodeEntry } from '../store/history-entry.js';
 import type { HistoryBounds, HistoryPage, Query } from '../store/queries.js';
@@ -35,7 +36,7 @@ const batchOf = (epoch: string, from: number, entries: readonly StoredEntry[], i
 const sharedBatches = new WeakMap<HistoryAppend, Batch<Item>>();
 
 const sharedBatchOf = (append: HistoryAppend): Batch<Item> => {
-  if (!sharedBatches.has(append)) sharedBatches.set(append, batchOf(append.epoch, append.from, append.entries, true));
+  if (!sharedBatches.has(append)) sharedBatches.set(append, freezeShared(batchOf(append.epoch, append.from, append.entries, true)));
   return sharedBatches.get(append) as Batch<Item>;
 };
 

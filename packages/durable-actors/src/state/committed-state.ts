@@ -10,6 +10,7 @@ import { type ActorId, keyOf } from '../encoding/actor-id.js';
 import { failureLogEntry, toMethodError } from '../encoding/outcome.js';
 import type { ActorRecord } from '../store/actor-record.js';
 import { LoadedState } from './loaded-state.js';
+import { freezeShared } from './read-only-objects.js';
 
 export type StateRecord = Pick<ActorRecord, 'actor' | 'state'>;
 
@@ -35,7 +36,7 @@ const decoded = new WeakMap<StateRecord, unknown>();
 export const decodeReadableStates = (context: RuntimeContext, actorClass: RegisteredClass): OperatorFunction<StateRecord, unknown> =>
   concatMap((record) => {
     try {
-      if (!decoded.has(record)) decoded.set(record, decodeState(context, actorClass, record));
+      if (!decoded.has(record)) decoded.set(record, freezeShared(decodeState(context, actorClass, record)));
       return of(decoded.get(record));
     } catch (thrown) {
       const reason = actorClass.checkStateVersion(record.state) ?? toMethodError(thrown);

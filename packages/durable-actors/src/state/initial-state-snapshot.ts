@@ -1,7 +1,8 @@
 import { Buffer } from 'node:buffer';
 import { inThisRealm } from '@synod/core/consensus';
+import { isPlainObject } from '../encoding/plain-object.js';
 import type { Fields } from '../encoding/state-format.js';
-import { isPlainObject } from '../encoding/values.js';
+import { targetOf } from '../encoding/views.js';
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
@@ -31,13 +32,16 @@ export interface StatePart {
   readonly field: string | undefined;
 }
 
-/** Appends an object and all objects within it to `parts`. It must be storable, and so have no cycle. */
-const collectParts = (object: object, field: string | undefined, parts: StatePart[]): StatePart[] => {
+/** Appends an object and all objects within it to `parts`. Without `seen`, it must have no cycle. */
+export const collectParts = (given: object, field: string | undefined, parts: StatePart[], seen?: Set<object>): StatePart[] => {
+  const object = targetOf(given) ?? given;
+  if (seen?.has(object)) return parts;
+  seen?.add(object);
   const contents = contentsOf(object);
   parts.push({ object, contents, field });
   for (let i = 0; i < contents.length; i++) {
     const item = contents[i];
-    if (isObject(item)) collectParts(item, field ?? (contents[i - 1] as string), parts);
+    if (isObject(item)) collectParts(item, field ?? (contents[i - 1] as string), parts, seen);
   }
   return parts;
 };
@@ -61,7 +65,7 @@ const isUnchangedRecord = ({ object, contents }: StatePart): boolean => {
   return i === contents.length;
 };
 
-const hasChanged = (part: StatePart): boolean => !isUnchangedRecord(part) && findChange(part) >= 0;
+export const hasChanged = (part: StatePart): boolean => !isUnchangedRecord(part) && findChange(part) >= 0;
 
 /**
  * The objects of an instance's initial state, as its constructor left them. A turn replaces `state` with the loaded one, so a later change

@@ -1,6 +1,7 @@
 import { RefusedError } from '@synod/core';
 import type { RegisteredClass } from '../api/registered-class.js';
 import { markPermanent } from '../encoding/permanent-error.js';
+import { isPlainObject } from '../encoding/plain-object.js';
 import {
   encodedFieldsOf,
   type FieldChanges,
@@ -12,7 +13,7 @@ import {
   splitChanges,
   versionOf,
 } from '../encoding/state-format.js';
-import { decodeValue, type EncodedValue, encodeValue, isPlainObject } from '../encoding/values.js';
+import { decodeValue, type EncodedValue, encodeValue } from '../encoding/values.js';
 
 const hasKeys = (fields: Fields, expected: readonly string[]): boolean => {
   let count = 0;

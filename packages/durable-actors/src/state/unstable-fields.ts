@@ -1,6 +1,6 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
+import { isPlainObject } from '../encoding/plain-object.js';
 import type { Fields } from '../encoding/state-format.js';
-import { isPlainObject } from '../encoding/values.js';
 
 /** The names that lead from a state to one of its fields, through plain objects. */
 type Path = readonly string[];

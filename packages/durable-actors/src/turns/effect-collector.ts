@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { isDate } from 'node:util/types';
 import { ConfigurationError, RefusedError } from '@synod/core';
 import { badOption, checkInteger, checkOptionNames } from '../api/check-options.js';
-import { type ActorClass, type TurnEffectsAccess, throwNotInTurn } from '../api/durable-actor.js';
+import type { ActorClass, TurnEffectsAccess } from '../api/durable-actor.js';
 import { checkKey, checkName, EXPIRE_HISTORY_METHOD, type RegisteredClass } from '../api/registered-class.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 import { type ActorId, EXPIRY_MARK, TASK_MARK } from '../encoding/actor-id.js';
@@ -17,8 +17,10 @@ interface EffectSource {
   readonly turnId: string;
   readonly isTask: boolean;
   isRunning(): boolean;
-  /** Logs a warning about the turn's method, once on each node. */
-  warn(problem: string): void;
+  /** Throws `RefusedError` (`NOT_IN_TURN`) for an effect outside the method. */
+  refuseEffect(): never;
+  /** Fails the turn, and throws `RefusedError` (`LOST_WRITE`). `problem` describes what the method did. */
+  refuseLoss(problem: string): never;
 }
 
 /** Everything about a message, timer or task but its method and arguments. */
@@ -41,8 +43,6 @@ const FAILURE_OPTIONS = ['onError', 'context', 'maxAttempts'];
 const UNUSED_SEND = 'called send(…) without a method, which sends nothing. Write this.send(Class, key).method(…)';
 const UNUSED_AFTER = 'called this.after(…) without a method, which sets no timer. Write this.after(ms, name).method(…)';
 const UNUSED_TASK = 'called startTask(…) without a method, which starts nothing. Write this.ctx.startTask(name).method(…)';
-const TIMESTAMP_AS_DELAY =
-  'passed a timestamp to this.after(…), which takes a number as a delay. Pass new Date(time) to set a timer for a time';
 const TASK_BEFORE_DELETION = 'started a task before deleteSelf(), which discards it. Start it after deleteSelf(), or send a message';
 const ENTRY_AFTER_DELETION = 'appended to a history after deleteSelf(), which discards the entry. To clear a history, use trim(…)';
 
@@ -80,13 +80,9 @@ export class EffectCollector implements TurnEffectsAccess {
     private readonly source: EffectSource,
   ) {}
 
-  /** Describes each call that created a stub, and then did nothing with it. */
-  get unusedStubs(): string[] {
-    return Array.from(this.#unusedStubs, ({ problem }) => problem);
-  }
-
-  /** Returns undefined if there are no effects. */
+  /** Returns undefined if there are no effects. Throws if the method has created a stub, and done nothing with it. */
   finish(): TurnEffects | undefined {
+    for (const { problem } of this.#unusedStubs) this.source.refuseLoss(problem);
     const { deletes, cancels, outgoing } = this.#effects;
     if (!deletes && cancels === undefined && !outgoing?.length) return undefined;
     const delayUntil = (dueAt: number): number => Math.max(0, dueAt - this.context.store.logTime);
@@ -114,7 +110,7 @@ export class EffectCollector implements TurnEffectsAccess {
     if (typeof ms !== 'number' || !(ms <= MAX_DELAY_MS))
       throw badOption(`the delay of a timer is ${String(when)}. Pass a finite number of ms, or a Date`);
     if (when === ms && ms >= MIN_TIMESTAMP_MS && ms < this.context.store.logTime + MAX_TIMESTAMP_LEAD_MS)
-      this.source.warn(TIMESTAMP_AS_DELAY);
+      throw badOption(`the delay of a timer is ${ms} ms, which is a timestamp. Pass new Date(time) to set a timer for a time`);
     const options = typeof nameOrOptions === 'object' && nameOrOptions !== null ? (nameOrOptions as { name?: unknown }) : undefined;
     const name = options === undefined ? nameOrOptions : options.name;
     return this.#createStub(this.actorClass, UNUSED_AFTER, {
@@ -153,16 +149,15 @@ export class EffectCollector implements TurnEffectsAccess {
 
   deleteSelf(): void {
     this.reserve(0);
-    if (this.#effects.outgoing?.some(({ timeoutMs }) => timeoutMs !== undefined)) this.source.warn(TASK_BEFORE_DELETION);
+    if (this.#effects.outgoing?.some(({ timeoutMs }) => timeoutMs !== undefined)) this.source.refuseLoss(TASK_BEFORE_DELETION);
     this.#effects.outgoing = this.#effects.outgoing?.filter(({ delayMs }) => delayMs === undefined);
     this.#effects.deletes = true;
   }
 
-  /** Checks that the turn may append an entry of this size. Returns false if the turn's deletion will discard it. */
-  reserveEntry(bytes: number): boolean {
+  /** Checks that the turn may append an entry of this size. */
+  reserveEntry(bytes: number): void {
     this.reserve(bytes);
-    if (this.#effects.deletes) this.source.warn(ENTRY_AFTER_DELETION);
-    return !this.#effects.deletes;
+    if (this.#effects.deletes) this.source.refuseLoss(ENTRY_AFTER_DELETION);
   }
 
   /** Returns true if the local replica has the timer that removes the old entries of a history, as pending or due. */
@@ -173,7 +168,7 @@ export class EffectCollector implements TurnEffectsAccess {
 
   /** Checks that the turn may have another effect of this size. */
   reserve(bytes: number): void {
-    if (!this.source.isRunning()) throwNotInTurn();
+    if (!this.source.isRunning()) this.source.refuseEffect();
     if (this.source.isTask) throw readOnlyTask(`a task of ${this.actorClass.name} tried to append, send, cancel, delete or set a timer`);
     const maxBytes = MAX_EFFECT_VALUES * this.context.maxValueBytes;
     if (this.bytes + bytes > maxBytes) {

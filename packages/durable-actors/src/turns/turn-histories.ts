@@ -42,14 +42,14 @@ export class TurnHistories implements TurnHistoriesAccess {
 
   append(name: string, entry: unknown, { maxEntries, maxAge }: HistoryOptions): number {
     const stored = encodeEntry(this.now, entry, this.context.maxValueBytes);
-    const isKept = this.effects.reserveEntry(encodedSize(stored) + ENTRY_OVERHEAD_BYTES);
+    this.effects.reserveEntry(encodedSize(stored) + ENTRY_OVERHEAD_BYTES);
     const draft = this.#draftOf(name);
     draft.entries.push(stored);
     draft.next++;
     if (maxEntries !== undefined) draft.first = Math.max(draft.first, draft.next - maxEntries);
     // The timer may be a dead letter, or an operator may have discarded it before version 3 of the store.
     const lacksTimer = maxAge !== undefined && draft.entries.length === 1 && !this.effects.isExpiryScheduled(name);
-    if (isKept && (lacksTimer || maxAge !== draft.maxAgeMs)) this.#scheduleExpiry(draft, maxAge);
+    if (lacksTimer || maxAge !== draft.maxAgeMs) this.#scheduleExpiry(draft, maxAge);
     return draft.next - 1;
   }
 

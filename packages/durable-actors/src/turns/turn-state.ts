@@ -8,8 +8,11 @@ import { warnOnce } from '../context/warn-once.js';
 import { markPermanent } from '../encoding/permanent-error.js';
 import type { Fields, StoredState } from '../encoding/state-format.js';
 import { decodeValue } from '../encoding/values.js';
+import { copyWithoutViews } from '../encoding/views.js';
 import { changedFieldOf, InitialStateSnapshot, withoutPartsOf } from '../state/initial-state-snapshot.js';
+import { InstanceFields, ownDataFieldsOf } from '../state/instance-fields.js';
 import { LoadedState } from '../state/loaded-state.js';
+import { StateGuard } from '../state/state-guard.js';
 import { UnstableFields } from '../state/unstable-fields.js';
 import { readOnlyTask } from './effect-collector.js';
 
@@ -17,61 +20,113 @@ import { readOnlyTask } from './effect-collector.js';
 const waitForClockTick = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
 
 const unstableFieldsByClass = new WeakMap<RegisteredClass, UnstableFields>();
+const dataFieldsByClass = new WeakMap<RegisteredClass, readonly string[]>();
+
+const TURN_STATE = Symbol('turnState');
+type Instance = Fields & { [TURN_STATE]: TurnState };
 
 /** The state of one turn. It gives the instance its stored state, and determines what to store once the method has returned. */
 export class TurnState {
+  /** Replaces the field `state` of an instance. */
+  static readonly #ACCESSOR: PropertyDescriptor & ThisType<Instance> = {
+    get() {
+      return this[TURN_STATE].#view();
+    },
+    set(state: unknown) {
+      this[TURN_STATE].#current.state = this[TURN_STATE].#guard.adopt(state);
+    },
+    enumerable: true,
+    configurable: true,
+  };
+
+  readonly #guard: StateGuard;
+  /** Holds the state without its view. */
+  readonly #current: { state: unknown };
+  /** Defined once the method has ended. It returns a read-only copy, which also covers the objects that the method has added. */
+  #refuseLateChange: (() => never) | undefined;
+  #lateView: unknown;
+  readonly #fields: InstanceFields;
   readonly #snapshot: InitialStateSnapshot;
   readonly #loaded: LoadedState;
   /** Defined if the actor has no stored state. */
   readonly #unstableFields: UnstableFields | undefined;
   #mustStoreInitialState = false;
 
+  /** With `refuseChange`, the state is read-only. */
   constructor(
     private readonly context: RuntimeContext,
     private readonly actorClass: RegisteredClass,
     private readonly key: string,
     private readonly stored: StoredState | undefined,
-    private readonly instance: DurableActor,
+    actor: DurableActor,
+    refuseChange: (() => never) | undefined,
   ) {
+    const instance = actor as unknown as Instance;
     const initial = actorClass.getStateField(instance);
     this.#loaded = new LoadedState(actorClass, stored, initial);
     this.#snapshot = new InitialStateSnapshot(initial);
     if (stored === undefined) this.#unstableFields = this.#watchUnstableFields();
-    (instance as { state?: unknown }).state = this.#loaded.state;
+    let dataFields = dataFieldsByClass.get(actorClass);
+    if (dataFields === undefined) dataFieldsByClass.set(actorClass, (dataFields = ownDataFieldsOf(instance, () => this.#newInstance())));
+    this.#fields = new InstanceFields(instance, dataFields);
+    this.#guard = new StateGuard(refuseChange);
+    this.#current = { state: this.#loaded.state };
+    instance[TURN_STATE] = this;
+    Object.defineProperty(instance, 'state', TurnState.#ACCESSOR);
+  }
+
+  /** Makes each later change of the state call `refuseChange`. */
+  close(refuseChange: () => never): void {
+    this.#refuseLateChange = refuseChange;
+    this.#guard.close(refuseChange);
+  }
+
+  #view(): unknown {
+    const { state } = this.#current;
+    if (this.#refuseLateChange === undefined) return this.#guard.view(state);
+    return (this.#lateView ??= new StateGuard(this.#refuseLateChange).view(copyWithoutViews(state).copy));
   }
 
   /** Returns the state to store, or undefined if the turn needs no commit. Throws if the state cannot be stored. */
   finish(method: string, wasAsync: boolean, hasOtherEffects: boolean): StoredState | undefined {
     const loaded = this.#loaded;
-    const state = this.actorClass.getStateField(this.instance);
+    const state = this.actorClass.getStateField(this.#current);
     // Encoding reads every field.
     const needsCommit = hasOtherEffects || this.#mustStoreInitialState;
     const encoded = loaded.encode(state);
     this.#checkForLostWrites(state, method, wasAsync);
+    this.#checkFields(state, method);
     if (!needsCommit && encoded === loaded.encoded && this.#isLoadRepeatable()) return undefined;
     return loaded.toStored(state, encoded, this.context.maxValueBytes);
   }
 
-  /** Throws if a task has changed its copy of the state. */
+  /** Throws if a task has changed a field, or binary data in its copy of the state, which no view protects. */
   assertUnchanged(method: string): void {
-    if (this.#loaded.encode(this.actorClass.getStateField(this.instance)) === this.#loaded.encoded) return;
+    const { state, encoded } = this.#loaded;
+    if (this.#loaded.encode(state) === encoded) return this.#checkFields(state, method);
     throw readOnlyTask(`the task ${this.actorClass.name}.${method} changed its copy of the state`);
+  }
+
+  #checkFields(state: Fields, method: string): void {
+    const modified = this.#fields.findModified(() => this.#newInstance());
+    const field =
+      this.#fields.findAssigned() ?? (modified && withoutPartsOf(this.#snapshot.initial, withoutPartsOf(state, modified))[0]?.field);
+    if (field === undefined) return;
+    const problem = `${this.actorClass.name}.${method} changed the field ${field}, but only state outlives a turn`;
+    const remedy = `Move it into state. If it is needed only within one turn, make it a #private field: #${field}`;
+    throw markPermanent(new RefusedError('LOST_WRITE', `${problem}. ${remedy}`));
   }
 
   #checkForLostWrites(state: Fields, method: string, wasAsync: boolean): void {
     const snapshot = this.#snapshot;
     const lost = snapshot.findLostWrites(state);
     // The method may have replaced its state with a copy of the changed initial state.
-    if (lost[0] === undefined || (state !== this.#loaded.state && isDeepStrictEqual(state, snapshot.initial))) return;
+    if (lost[0] === undefined || (state !== this.#loaded.state && isDeepStrictEqual(copyWithoutViews(state).copy, snapshot.initial)))
+      return;
     const subject = `${this.actorClass.name}.${method}`;
     const remedy = 'Access this.state in the method, or through a getter instead of a field';
     // While a method awaits, any other code may change an object that all initial states share.
-    const [culprit] = wasAsync
-      ? withoutPartsOf(
-          runIsolated(() => this.#newInitialState()),
-          lost,
-        )
-      : lost;
+    const [culprit] = wasAsync ? withoutPartsOf(this.#newInitialState(), lost) : lost;
     if (culprit === undefined)
       return warnOnce(this.context, `a shared object in the initial state changed during ${subject}, and is not stored. ${remedy}`);
     const problem = `${subject} changed state.${changedFieldOf(culprit)} through a reference to the initial state, so the change would be lost`;
@@ -115,6 +170,10 @@ export class TurnState {
   }
 
   #newInitialState(): Fields {
-    return this.actorClass.getStateField(constructInTurn(this.key, () => this.context.createActor(this.actorClass)));
+    return this.actorClass.getStateField(this.#newInstance());
+  }
+
+  #newInstance(): Fields {
+    return runIsolated(() => constructInTurn(this.key, () => this.context.createActor(this.actorClass))) as unknown as Fields;
   }
 }

@@ -1,0 +1,68 @@
+import { inThisRealm } from '@synod/core/consensus';
+import { isPlainObject } from './plain-object.js';
+
+/** The key under which a view, which is a proxy for an object of a state, returns that object. */
+export const VIEW_TARGET = Symbol('target');
+
+/** Exceeds the depth that the codecs accept, and fits on the stack. */
+const MAX_DEPTH = 1100;
+
+/** Returns the object behind a view, or undefined for any other object. */
+export const targetOf = (object: object): object | undefined => (object as { [VIEW_TARGET]?: object })[VIEW_TARGET];
+
+/** Sets a property like an assignment, but treats `__proto__` as an ordinary key. */
+export const setOwn = (object: object, key: PropertyKey, value: unknown): void => {
+  if (key === '__proto__') Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
+  else (object as Record<PropertyKey, unknown>)[key] = value;
+};
+
+/**
+ * Copies data, so that it contains no views, and objects that it shares stay shared. `isData` is false if it has a function or a class
+ * instance. These and binary data are not copied.
+ */
+export const copyWithoutViews = <Value>(root: Value): { copy: Value; isData: boolean } => {
+  const copies = new Map<object, object>();
+  let isData = true;
+  const visit = (given: unknown, depth: number): unknown => {
+    if (typeof given === 'function') isData = false;
+    if (typeof given !== 'object' || given === null) return given;
+    const value = targetOf(given) ?? given;
+    if (copies.has(value) || depth > MAX_DEPTH) return copies.get(value) ?? value;
+    if (Array.isArray(value) || (isPlainObject(value) && !(Symbol.iterator in value))) {
+      const copy = Array.isArray(value) ? new Array(value.length) : Object.getPrototypeOf(value) === null ? Object.create(null) : {};
+      copies.set(value, copy);
+      for (const key of Object.keys(value)) setOwn(copy, key, visit((value as Record<string, unknown>)[key], depth + 1));
+      return copy;
+    }
+    const local = inThisRealm(value);
+    if (local instanceof Map) {
+      const copy = new Map();
+      copies.set(value, copy);
+      for (const [key, item] of local) copy.set(visit(key, depth + 1), visit(item, depth + 1));
+    } else if (local instanceof Set) {
+      const copy = new Set();
+      copies.set(value, copy);
+      for (const item of local) copy.add(visit(item, depth + 1));
+    } else if (local instanceof Date) copies.set(value, new Date(local.getTime()));
+    else isData &&= local instanceof ArrayBuffer || ArrayBuffer.isView(value);
+    return copies.get(value) ?? value;
+  };
+  return { copy: visit(root, 0) as Value, isData };
+};
+
+let isCloneWrapped = false;
+
+/** Wraps the global `structuredClone`, which refuses proxies, so that it accepts views. */
+export const makeViewsCloneable = (): void => {
+  if (isCloneWrapped) return;
+  isCloneWrapped = true;
+  const clone = globalThis.structuredClone;
+  globalThis.structuredClone = (value, ...options) => {
+    try {
+      return clone(value, ...options);
+    } catch (error) {
+      if ((error as Error | undefined)?.name !== 'DataCloneError') throw error;
+      return clone(copyWithoutViews(value).copy, ...options);
+    }
+  };
+};

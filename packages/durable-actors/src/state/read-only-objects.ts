@@ -1,0 +1,50 @@
+import { isPlainObject } from '../encoding/plain-object.js';
+
+/** Throws the error for a change. */
+type RefuseChange = () => never;
+
+const refusals = new WeakMap<object, RefuseChange>();
+
+function refuse(this: object): never {
+  return (refusals.get(this) as RefuseChange)();
+}
+
+const overridesOf = (prototype: object, mutators: readonly string[]): { methods: PropertyDescriptorMap; prototype: object } => {
+  const methods = Object.fromEntries(mutators.map((name) => [name, { value: refuse, configurable: true }]));
+  return { methods, prototype: Object.create(prototype, methods) };
+};
+
+const MAP = overridesOf(Map.prototype, ['set', 'delete', 'clear']);
+const SET = overridesOf(Set.prototype, ['add', 'delete', 'clear']);
+const DATE = overridesOf(
+  Date.prototype,
+  Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith('set')),
+);
+
+/** An object that keeps its contents out of reach of a proxy and of `Object.freeze`. */
+export type BuiltIn = Map<unknown, unknown> | Set<unknown> | Date;
+
+export const isBuiltIn = (object: object): object is BuiltIn => object instanceof Map || object instanceof Set || object instanceof Date;
+
+/** Makes the methods that change an object throw. Replacing its `prototype` is faster, but makes it differ in a strict comparison. */
+export const disableMutators = (object: BuiltIn, refuseChange: RefuseChange, by: 'methods' | 'prototype'): void => {
+  const { methods, prototype } = object instanceof Map ? MAP : object instanceof Set ? SET : DATE;
+  refusals.set(object, refuseChange);
+  if (by === 'methods') Object.defineProperties(object, methods);
+  else Object.setPrototypeOf(object, prototype);
+};
+
+const refuseSharedChange = (): never => {
+  throw new TypeError('all subscribers of this node share this object, so it is read-only. Change a copy from structuredClone');
+};
+
+/** Freezes decoded data that several subscribers receive. */
+export const freezeShared = <Value>(value: Value): Value => {
+  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
+  if (isBuiltIn(value)) {
+    disableMutators(value, refuseSharedChange, 'methods');
+    Object.freeze(value);
+    if (!(value instanceof Date)) for (const item of value) freezeShared(item);
+  } else if (Array.isArray(value) || isPlainObject(value)) for (const item of Object.values(Object.freeze(value))) freezeShared(item);
+  return value;
+};

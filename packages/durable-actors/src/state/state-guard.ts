@@ -1,0 +1,165 @@
+import { RefusedError } from '@synod/core';
+import { markPermanent } from '../encoding/permanent-error.js';
+import { copyWithoutViews, makeViewsCloneable, setOwn, targetOf, VIEW_TARGET } from '../encoding/views.js';
+import { callOnly, RECORD_MEMBERS, RECORD_PROTOTYPE } from './inherited-members.js';
+import { type BuiltIn, disableMutators, isBuiltIn } from './read-only-objects.js';
+
+type Data = Record<PropertyKey, unknown>;
+type Method = (this: unknown, ...args: unknown[]) => unknown;
+
+const GUARD = Symbol('guard');
+/** Max depth at which the empty records in an assigned value are looked for. It also ends cycles. */
+const MAX_ADOPTED_DEPTH = 4;
+
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+const isArrayKey = (key: PropertyKey): boolean => typeof key !== 'string' || key === 'length' || String(Number(key) >>> 0) === key;
+
+/**
+ * Gives a method its access to a loaded state, through views that are created as it reaches each object. The views treat `constructor` and
+ * `__proto__` as ordinary keys, and refuse changes once the guard is closed, also through references that the method has kept.
+ *
+ * An object that the method puts into the state gets no view. It keeps its identity, and may belong to other code, such as a service.
+ */
+export class StateGuard implements ProxyHandler<Data> {
+  /** The array methods that run on the array itself, because moving its items through a view would create a view for each. */
+  static readonly #ARRAY_MUTATORS = new Map(
+    ['push', 'pop', 'shift', 'unshift', 'splice'].map((name): [PropertyKey, unknown] => {
+      const method: Method = Reflect.get(Array.prototype, name);
+      const direct = function (this: Data, ...args: unknown[]): unknown {
+        const guard = this[GUARD] as StateGuard | undefined;
+        if (guard === undefined) return method.apply(this, args);
+        guard.#refuseChange?.();
+        for (let i = 0; i < args.length; i++) args[i] = guard.adopt(args[i]);
+        const result = method.apply(targetOf(this), args);
+        return name === 'splice' ? (result as unknown[]).map((item) => guard.view(item)) : guard.view(result);
+      };
+      return [name, callOnly(Object.defineProperty(direct, 'name', { value: name }))];
+    }),
+  );
+
+  /** What the method sees in place of each object that it has reached. An object that it has assigned maps to `undefined`. */
+  readonly #views = new Map<object, object | undefined>();
+  #builtIns: BuiltIn[] | undefined;
+  /** The assigned records that have `RECORD_PROTOTYPE` until the guard is closed. */
+  #records: object[] | undefined;
+  #refuseChange: (() => never) | undefined;
+
+  /** With `refuseChange`, the guard is closed from the start. */
+  constructor(refuseChange?: () => never) {
+    this.#refuseChange = refuseChange;
+    makeViewsCloneable();
+  }
+
+  /** From now on, each change calls `refuseChange`. */
+  close(refuseChange: () => never): void {
+    this.#refuseChange = refuseChange;
+    if (this.#builtIns !== undefined) for (const each of this.#builtIns) disableMutators(each, refuseChange, 'prototype');
+    if (this.#records !== undefined) for (const each of this.#records) Reflect.setPrototypeOf(each, Object.prototype);
+  }
+
+  /** Returns what the method sees in place of a value of the state. */
+  view<Value>(value: Value): Value {
+    if (!isObject(value)) return value;
+    let view = this.#views.get(value);
+    if (view !== undefined) return view as Value;
+    if (!this.#views.has(value)) view = this.#createView(value);
+    else if (this.#refuseChange === undefined) return value;
+    else view = this.view(copyWithoutViews(value).copy);
+    this.#views.set(value, view);
+    return view as Value;
+  }
+
+  /** Returns what to store for a value that the method assigns. */
+  adopt(value: unknown): unknown {
+    this.#refuseChange?.();
+    if (!isObject(value)) return value;
+    if ((value as Data)[GUARD] === this) return targetOf(value);
+    if (this.#views.get(value) !== undefined) return value;
+    this.#views.set(value, undefined);
+    this.#protectEmptyRecords(value, 0);
+    return value;
+  }
+
+  get(target: Data, key: PropertyKey): unknown {
+    if (typeof key === 'symbol' && (key === VIEW_TARGET || key === GUARD)) return key === GUARD ? this : target;
+    const value = target[key];
+    if (typeof value === 'function' && !Object.hasOwn(target, key)) {
+      if (!Array.isArray(target)) return RECORD_MEMBERS.get(key);
+      return typeof key === 'symbol' ? value : (StateGuard.#ARRAY_MUTATORS.get(key) ?? callOnly(value as Method));
+    }
+    if (!isObject(value)) return value;
+    if (key === '__proto__' && !Object.hasOwn(target, key)) return undefined;
+    // A proxy must return the very value of a frozen property.
+    return this.#refuseChange !== undefined && Object.isFrozen(target) ? value : this.view(value);
+  }
+
+  has(target: Data, key: PropertyKey): boolean {
+    return Array.isArray(target) ? key in target : Object.hasOwn(target, key);
+  }
+
+  set(target: Data, key: PropertyKey, value: unknown): boolean {
+    const stored = this.adopt(value);
+    if (Array.isArray(target) && !isArrayKey(key)) {
+      const problem = `an array of the state stores only its items, so its property ${JSON.stringify(key)} would be lost`;
+      throw markPermanent(new RefusedError('LOST_WRITE', `${problem}. Use an index, or keep keys in an object or Map`));
+    }
+    setOwn(target, key, stored);
+    return true;
+  }
+
+  defineProperty(target: Data, key: PropertyKey, descriptor: PropertyDescriptor): boolean {
+    this.#refuseChange?.();
+    if (isObject(descriptor.value) && targetOf(descriptor.value) === undefined) this.adopt(descriptor.value);
+    return Reflect.defineProperty(target, key, descriptor);
+  }
+
+  deleteProperty(target: Data, key: PropertyKey): boolean {
+    this.#refuseChange?.();
+    return Reflect.deleteProperty(target, key);
+  }
+
+  /** Stores the views in the object, because its properties may be frozen next. */
+  preventExtensions(target: Data): boolean {
+    if (Object.isExtensible(target)) for (const key of Object.keys(target)) setOwn(target, key, this.view(target[key]));
+    return Reflect.preventExtensions(target);
+  }
+
+  #createView(object: object): object {
+    if (targetOf(object) !== undefined || ArrayBuffer.isView(object) || object instanceof ArrayBuffer) return object;
+    if (!isBuiltIn(object)) return new Proxy(object as Data, this);
+    // A proxy of a collection or date would not work with built-in functions, so the collection holds views instead.
+    this.#views.set(object, object);
+    if (object instanceof Map) this.#fillMapWithViews(object);
+    else if (object instanceof Set) this.#fillSetWithViews(object);
+    if (this.#refuseChange === undefined) (this.#builtIns ??= []).push(object);
+    else disableMutators(object, this.#refuseChange, 'methods');
+    return object;
+  }
+
+  #fillMapWithViews(map: Map<unknown, unknown>): void {
+    const entries = [...map];
+    const hasObjectKeys = entries.some(([key]) => isObject(key));
+    if (hasObjectKeys) map.clear();
+    for (const [key, item] of entries) if (hasObjectKeys || isObject(item)) Map.prototype.set.call(map, this.view(key), this.view(item));
+  }
+
+  #fillSetWithViews(set: Set<unknown>): void {
+    const items = [...set];
+    if (!items.some(isObject)) return;
+    set.clear();
+    for (const item of items) Set.prototype.add.call(set, this.view(item));
+  }
+
+  /** An empty record is about to get keys, as in `(this.state.counts[user] ??= {})[tag] = 1`, where no view is in between. */
+  #protectEmptyRecords(object: object, depth: number): void {
+    if (Object.getPrototypeOf(object) !== Object.prototype || targetOf(object) !== undefined) return;
+    let isEmpty = true;
+    for (const key in object) {
+      isEmpty = false;
+      const item = (object as Data)[key];
+      if (isObject(item) && depth < MAX_ADOPTED_DEPTH) this.#protectEmptyRecords(item, depth + 1);
+    }
+    if (isEmpty && Reflect.setPrototypeOf(object, RECORD_PROTOTYPE)) (this.#records ??= []).push(object);
+  }
+}

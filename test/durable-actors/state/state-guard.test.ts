@@ -1,0 +1,95 @@
+import { inspect } from 'node:util';
+import { DurableActor, durableActors } from '@synod/durable-actors';
+import { testActors } from '@synod/durable-actors/testing';
+import { describe, expect, test } from 'vitest';
+
+type Counts = Record<string, number>;
+
+/** Returns a function that runs its argument in a turn of one actor. */
+const actorWith = async <State extends object>(initial: () => State) => {
+  let body = (_: State): unknown => undefined;
+  class Actor extends DurableActor {
+    state = initial();
+    run() {
+      return body(this.state);
+    }
+  }
+  const { actors } = await testActors(durableActors({ actors: { Actor } }));
+  return (next: typeof body): Promise<unknown> => {
+    body = next;
+    return actors.Actor('key').run();
+  };
+};
+
+describe.each([
+  ['JSON', null],
+  ['the lossless encoding', new Date(0)],
+])('in a state that is stored as %s', (_, extra) => {
+  test.each(['constructor', '__proto__', '__defineGetter__'])('%s is an ordinary key', async (key) => {
+    const run = await actorWith(() => ({ extra, counts: {} as Counts, byUser: {} as Record<string, Counts> }));
+    const count = (counts: Counts): number => (counts[key] = (counts[key] ?? 0) + 1);
+    expect(await run(({ counts }) => key in counts)).toBe(false);
+    for (const expected of [1, 2])
+      expect(await run(({ counts, byUser }) => [count(counts), count((byUser[key] ??= {}))])).toEqual([expected, expected]);
+    expect(await run(({ counts, byUser }) => JSON.stringify([counts, byUser]))).toBe(`[{"${key}":2},{"${key}":{"${key}":2}}]`);
+    expect(await run(({ counts }) => [delete counts[key], Object.keys(counts)])).toEqual([true, []]);
+  });
+});
+
+test('no path of keys leads a write out of the state', async () => {
+  const run = await actorWith(() => ({ record: {}, list: [] }));
+  const keys = ['constructor', '__proto__', 'prototype', 'toString', 'hasOwnProperty', 'push', 'map', 'call'];
+  const paths = keys.flatMap((first) => [[first], ...keys.map((second) => [first, second])]);
+  for (const path of ['record', 'list'].flatMap((field) => paths.map((rest) => [field, ...rest]))) {
+    const write = (state: object): unknown =>
+      Reflect.set(
+        path.reduce((parent, key) => ((parent as Record<string, object>)[key] ??= {}), state),
+        'polluted',
+        true,
+      );
+    await run(write).catch((error) => expect(error.code).toMatch(/^(BAD_KEY|LOST_WRITE)$/));
+    await run((state) => void Object.assign(state, { record: {}, list: [] }));
+  }
+  const outside = [Object, Object.prototype, Array, Array.prototype, Function, {}.toString, {}.hasOwnProperty, [].map, [].push, Date.call];
+  expect(outside.filter((each) => 'polluted' in each)).toEqual([]);
+});
+
+test('the methods of objects stay callable, and are refused as data', async () => {
+  const run = await actorWith(() => ({ counts: { a: 1 } as Counts }));
+  // biome-ignore lint/suspicious/noPrototypeBuiltins: programs call it so
+  expect(await run(({ counts }) => [counts.hasOwnProperty('a'), counts.toString(), `${counts}`])).toEqual([
+    true,
+    '[object Object]',
+    '[object Object]',
+  ]);
+  const key: string = 'toString';
+  await expect(run(({ counts }) => (counts[key] = (counts[key] ?? 0) + 1))).rejects.toMatchObject({ code: 'BAD_KEY' });
+  await run(({ counts }) => (counts[key] = 5));
+  expect(await run(({ counts }) => counts[key])).toBe(5);
+});
+
+test('objects keep their identity within a turn, and shared ones stay shared', async () => {
+  type Item = { n: number };
+  const run = await actorWith(() => ({ list: [] as Item[], byId: new Map<number, Item>(), marked: new Set<Item>() }));
+  const add = (n: number) =>
+    run(({ list, byId, marked }) => {
+      const item = { n };
+      list.push(item);
+      byId.set(n, item);
+      marked.add(item);
+      return list.at(-1) === item && list.includes(item);
+    });
+  expect([await add(0), await add(1), await add(2)]).toEqual([true, true, true]);
+  await run((state) => void (state.list = state.list.filter(({ n }) => n > 0).reverse()));
+  expect(await run(({ list, byId, marked }) => [(byId.get(2)!.n += 5), list[0]?.n, marked.has(list[0]!)])).toEqual([7, 7, true]);
+  expect(await run(({ list, byId }) => [list.splice(0, 1)[0] === byId.get(2), list.shift() === byId.get(1)])).toEqual([true, true]);
+});
+
+test('a state can be cloned, printed and frozen', async () => {
+  const initial = () => ({ config: { limits: { max: 1 } }, map: new Map([[1, { at: new Date(5) }]]) });
+  const run = await actorWith(initial);
+  expect(await run((state) => structuredClone(state))).toStrictEqual(initial());
+  expect(await run((state) => inspect(state.config))).toBe('{ limits: { max: 1 } }');
+  expect(await run(({ config }) => ++Object.freeze(config).limits.max)).toBe(2);
+  expect(await run(({ config }) => config)).toStrictEqual({ limits: { max: 2 } });
+});
