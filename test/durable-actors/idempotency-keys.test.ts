@@ -1,4 +1,4 @@
-import { RefusedError, silentLogger } from '@synod/core';
+import { RefusedError } from '@synod/core';
 import { actorContext, DurableActor, type DurableActorsOptions, durableActors, MethodError, remoteActors } from '@synod/durable-actors';
 import { testActors } from '@synod/durable-actors/testing';
 import { firstValueFrom } from 'rxjs';
@@ -84,14 +84,12 @@ test('a duplicate gets the thrown error, even if its code is also one of Synod',
   expect(runs).toHaveLength(1);
 });
 
-test('invalid keys are refused, and an unknown option gets one warning', async () => {
-  const warnings: string[] = [];
-  const { actors } = await testActors(partOf(), { logger: { ...silentLogger, warn: (message) => warnings.push(message) } });
+test('invalid keys and unknown options are refused', async () => {
+  const { actors } = await testActors(partOf());
   const call = (options: object) => outcomeOf(actors.Account('ada', options).add(1));
   for (const idempotencyKey of ['', 'k'.repeat(257), null, 17, ['k']]) expect(await call({ idempotencyKey })).toBe('BAD_IDEMPOTENCY_KEY');
   expect(await call({ idempotencyKey: 'k'.repeat(256), consistency: 'local' })).toBe(1);
-  expect([await call({ idempotenceKey: 'k' }), await call({ idempotenceKey: 'k' })]).toEqual([2, 3]);
-  expect(warnings).toEqual([expect.stringContaining('unknown option "idempotenceKey"')]);
+  expect(await call({ idempotenceKey: 'k' })).toBe('BAD_OPTION');
   expect(await outcomeOf(actors.Account('ada').sendKeyed())).toBe('BAD_OPTION');
 });
 

@@ -49,7 +49,7 @@ export class Follower {
   async #followAt(host: Host): Promise<void> {
     const ended = firstValueFrom(host.ended$).then(() => undefined);
     try {
-      const changes = this.of(host).changes({ after: this.#position });
+      const changes = this.of(host).changes({ after: this.#position, states: true });
       if (this.#position !== undefined) this.resumed++;
       for (let left = this.#random.between(1, 200); left > 0; left--) {
         const change = await Promise.race([changes.next(), ended]);

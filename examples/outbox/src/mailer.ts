@@ -29,7 +29,7 @@ const send = async ({ id, customer }: Order): Promise<void> => {
 // A node outside the topology: it stores only its position.
 const node = await startNode({ self: 'mailer', cluster }, tcpTransport({ peers }), orders);
 const saved = new SavedPosition(path);
-for await (const { command, state, position } of node.of(orders).changes({ after: await saved.read() })) {
+for await (const { command, state, position } of node.of(orders).changes({ after: await saved.read(), states: true })) {
   // For orders that were truncated from the log, the post office detects duplicates.
   for (const order of state === undefined ? [command] : state.query('all')) await send(order);
   await saved.write(position);

@@ -173,7 +173,7 @@ describe('changes', () => {
     cluster.stop('a', 'b', 'c');
     await advance(cluster, 500);
     await clusterOf(handle, cluster);
-    const read = reading(cluster.node('b').of(handle).changes());
+    const read = reading(cluster.node('b').of(handle).changes({ states: true }));
     await submit(cluster, handle, 'a', ...numbered(5, 20));
     await advance(cluster, 1000);
     expect(read.error).toBe(undefined);

@@ -145,12 +145,13 @@ describe('a change feed', () => {
     // The feed fetches the state from the local replica, which has executed every command once this read returns.
     await client.all();
     const state = { migrated: true, milk: 100, tea: 300, cake: 450, jam: 200 };
-    const items = await take(client.changes(), 5);
+    const items = await take(client.changes({ states: true }), 5);
     expect(items.map((item) => item.shown)).toEqual(['milk', 'tea', 'cake', 'jam', state]);
-    expect(await shown(client.changes({ after: items[2]?.position }), 2)).toEqual(['jam', state]);
-    expect(await shown(client.changes({ after: items[3]?.position }), 1)).toEqual([state]);
+    expect(await shown(client.changes({ after: items[2]?.position, states: true }), 2)).toEqual(['jam', state]);
+    expect(await shown(client.changes({ after: items[3]?.position, states: true }), 1)).toEqual([state]);
     await client.set(['oil', 1]);
-    expect(await shown(client.changes({ after: items[4]?.position }), 1)).toEqual(['oil']);
+    expect(await shown(client.changes({ after: items[4]?.position, states: true }), 1)).toEqual(['oil']);
+    expect(await shown(client.changes({ after: items[2]?.position }), 2)).toEqual(['jam', 'oil']);
   });
 
   test('keeps delivering commands to a client whose program lacks the new version', async () => {
@@ -161,7 +162,7 @@ describe('a change feed', () => {
     const feed = cluster
       .start('z', { parts: [euros] })
       .of(euros)
-      .changes();
+      .changes({ states: true });
     expect(await shown(feed as Feed, 2)).toEqual(['milk', 'cake']);
   });
 
@@ -169,6 +170,6 @@ describe('a change feed', () => {
     const client = new VirtualCluster({ parts: [cents] }).startAll().autoAdvance().node('a').of(cents);
     await client.upgrade(LONG);
     await client.set(['tea', 300]);
-    expect(await shown(client.changes(), 1)).toEqual(['tea']);
+    expect(await shown(client.changes({ states: true }), 1)).toEqual(['tea']);
   });
 });

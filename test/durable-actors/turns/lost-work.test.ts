@@ -48,7 +48,7 @@ class Cart extends DurableActor {
     this.state.count += 1 + this.#scratch;
   }
   read(key: string) {
-    return this.stateOf(Cart, key) as Promise<State>;
+    return this.stateOf(Cart, key) as unknown as Promise<State>;
   }
   timer() {
     return this.after(1000) as unknown as { touch(): void };

@@ -1,5 +1,5 @@
 import { map } from 'rxjs';
-import type { Change, ChangedState, Changes } from '../replication/change-feed-types.js';
+import type { Change, ChangedState, Changes, ChangesOptions } from '../replication/change-feed-types.js';
 import type { LogClient } from '../replication/client-types-and-errors.js';
 import { checkedConditions, READ_VERSION, WATCH, type Watchable, watchThrough$ } from '../replication/watchable.js';
 import type { NamedCall } from './value-client-types.js';
@@ -51,8 +51,8 @@ export const valueClient = (log: Log, calls: Readonly<Record<string, unknown>>, 
       const call = namedCall(read, argument);
       return watchThrough$(log, call, { ...checkedConditions(options), [READ_VERSION]: readVersions?.get(call?.[0]) });
     },
-    changes: (options) => namedChanges(log.changes(options)),
-    changes$: (options) => log.changes$(options).pipe(map(withNamedReads)),
+    changes: ((options?: ChangesOptions) => namedChanges(log.changes(options))) as Log['changes'],
+    changes$: ((options?: ChangesOptions) => log.changes$(options).pipe(map(withNamedReads))) as Log['changes$'],
     changeMembers: (changes, options) => log.changeMembers(changes, options),
     changeMembers$: (changes, options) => log.changeMembers$(changes, options),
     upgrade: (options) => log.upgrade(options),

@@ -1,20 +1,25 @@
+import type { Observable } from 'rxjs';
 import { ConfigurationError } from '../errors.js';
 import type { At } from './state-machine.js';
 
 /** An executed command, as delivered by a group's change feed. */
-export interface Change<Command = unknown, Result = unknown> extends At {
+export interface CommandChange<Command = unknown, Result = unknown> extends At {
   readonly command: Command;
   /** The result that was returned to the caller. Also undefined if it exceeded `resultBytes`. */
   readonly result: Result | undefined;
   /** The position after this command, from which the feed can be resumed. Treat it as opaque: its format may change. */
   readonly position: string;
+}
+
+/** An executed command in a feed that also delivers states. */
+export interface Change<Command = unknown, Result = unknown> extends CommandChange<Command, Result> {
   readonly state?: undefined;
   readonly migrated?: undefined;
 }
 
 /**
- * A copy of the state, delivered in place of commands that are no longer retained, or after a migration. The next change follows this state
- * without a gap.
+ * A copy of the state. A feed that accepts states delivers it in place of commands that are no longer retained, and after a migration. The
+ * next change follows this state without a gap.
  */
 export interface ChangedState<Query = unknown, Answer = unknown> extends At {
   readonly state: {
@@ -24,8 +29,8 @@ export interface ChangedState<Query = unknown, Answer = unknown> extends At {
   readonly position: string;
   /** True if this state is delivered only because it was migrated to a new version. The feed has then skipped no command. */
   readonly migrated?: boolean | undefined;
-  readonly command?: undefined;
-  readonly result?: undefined;
+  readonly command: undefined;
+  readonly result: undefined;
 }
 
 /** Options of `changes`, which select where the change feed starts. */
@@ -34,11 +39,22 @@ export interface ChangesOptions {
   readonly after?: string | undefined;
   /**
    * Where to start if `after` is not given:
-   * - `first` (the default): at the first command ever executed, or with the state if that command is no longer retained;
-   * - `state`: with the current state;
+   * - `first` (the default): at the first command ever executed;
+   * - `state`: with the current state. This implies `states`, also with `after`;
    * - `now`: with the next command.
    */
   readonly begin?: 'first' | 'state' | 'now' | undefined;
+  /**
+   * Accepts a copy of the state in place of commands that are no longer retained, and after a migration. Without it, a feed that would have
+   * to skip commands fails with `CHANGES_FORGOTTEN`.
+   */
+  readonly states?: boolean | undefined;
+}
+
+/** The options of a feed that delivers only commands. */
+export interface CommandChangesOptions extends ChangesOptions {
+  readonly begin?: 'first' | 'now' | undefined;
+  readonly states?: false | undefined;
 }
 
 /**
@@ -46,10 +62,39 @@ export interface ChangesOptions {
  * `return()` ends the feed at any time.
  */
 // This does not extend `AsyncIterableIterator`, which has one type parameter in some TypeScript versions and three in others.
-export interface Changes<Command = unknown, Result = unknown, Query = unknown, Answer = unknown> {
-  next(): Promise<IteratorResult<Change<Command, Result> | ChangedState<Query, Answer>, void>>;
-  return(): Promise<IteratorResult<Change<Command, Result> | ChangedState<Query, Answer>, void>>;
-  [Symbol.asyncIterator](): Changes<Command, Result, Query, Answer>;
+export interface ChangeIterator<Item> {
+  next(): Promise<IteratorResult<Item, void>>;
+  return(): Promise<IteratorResult<Item, void>>;
+  [Symbol.asyncIterator](): ChangeIterator<Item>;
+}
+
+/** A change feed that accepts states. */
+export interface Changes<Command = unknown, Result = unknown, Query = unknown, Answer = unknown>
+  extends ChangeIterator<Change<Command, Result> | ChangedState<Query, Answer>> {}
+
+/** The change feed of a group. */
+export interface ChangeSource<Command = unknown, Result = unknown, Query = unknown, Answer = unknown> {
+  /**
+   * Returns the executed commands from a position on, in order and exactly once each. The feed can be resumed after a restart and on any
+   * node:
+   *
+   * ```
+   * for await (const { command, result, position } of node.of(ledger).changes({ after })) …
+   * ```
+   *
+   * The next page is fetched once you have consumed the previous one. Fails with `StoppedError` when the node stops, or with `RefusedError`:
+   * `CHANGES_FORGOTTEN` if the next commands are no longer retained, `OTHER_LOG` if `after` belongs to another log, `BEYOND_THE_LOG` if
+   * that position was never issued, or `UNAVAILABLE` if no node responds.
+   */
+  changes(options?: CommandChangesOptions): ChangeIterator<CommandChange<Command, Result>>;
+  /** With `states` or `begin: 'state'`, the feed delivers the state in place of commands that are no longer retained. */
+  changes(options?: ChangesOptions): Changes<Command, Result, Query, Answer>;
+  /**
+   * Observable form of `changes`. Starts on subscription. It waits for the synchronous work of subscribers but not for promises, so use
+   * `changes` if you write to a database.
+   */
+  changes$(options?: CommandChangesOptions): Observable<CommandChange<Command, Result>>;
+  changes$(options?: ChangesOptions): Observable<Change<Command, Result> | ChangedState<Query, Answer>>;
 }
 
 /** A position between two commands. The next command is at the zero-based `index` of the batch in `slot`, or later. */
@@ -74,8 +119,14 @@ export const formatPosition = (log: string, { slot, index }: CommandBoundary, ne
  * position would otherwise receive all earlier changes again.
  */
 export const checkedOptions = (options: ChangesOptions): ChangesOptions => {
-  if (typeof options === 'object' && options !== null) return options;
-  throw new ConfigurationError('BAD_OPTION', `changes was given ${shown(options)}. Pass an options object, such as { after: position }`);
+  if (typeof options !== 'object' || options === null)
+    throw new ConfigurationError('BAD_OPTION', `changes was given ${shown(options)}. Pass an options object, such as { after: position }`);
+  const { begin, states } = options;
+  if (states !== undefined && typeof states !== 'boolean')
+    throw new ConfigurationError('BAD_OPTION', `states is ${shown(states)}. Pass true or false`);
+  if (states === false && begin === 'state')
+    throw new ConfigurationError('BAD_OPTION', "begin is 'state', but states is false. Omit one of them");
+  return options;
 };
 
 const BEGIN_OPTIONS = ['first', 'state', 'now'] as const;

@@ -1,11 +1,11 @@
 import { RefusedError } from '@synod/core';
-import type { RuntimeContext } from '../context/runtime-context.js';
+import { checkCallOptions as checkOptions } from '@synod/core/text';
 import { encodeFailure } from '../encoding/outcome.js';
 import type { ActorCallOptions } from './client-types.js';
 
 const MAX_KEY_CHARACTERS = 256;
 /** Programs share one object of options between calls and reads. */
-const KNOWN_OPTIONS = ['deadline', 'idempotencyKey', 'consistency', 'atLeast'];
+const KNOWN_OPTIONS = ['deadline', 'signal', 'idempotencyKey', 'consistency', 'atLeast'];
 
 export const KEYS_UNSUPPORTED = encodeFailure(
   new RefusedError(
@@ -14,11 +14,9 @@ export const KEYS_UNSUPPORTED = encodeFailure(
   ),
 );
 
-/** Warns of unknown options, and returns the idempotency key. Throws `RefusedError` (`BAD_IDEMPOTENCY_KEY`). */
-export const checkCallOptions = (context: RuntimeContext, options: ActorCallOptions): string | undefined => {
-  // A collection may be the callback of `map`, which passes an index.
-  if (typeof options !== 'object' || options === null) return undefined;
-  context.typos.checkAll('a call to an actor', options, KNOWN_OPTIONS);
+/** Returns the idempotency key. Throws `ConfigurationError` (`BAD_OPTION`) and `RefusedError` (`BAD_IDEMPOTENCY_KEY`). */
+export const checkCallOptions = (options: ActorCallOptions): string | undefined => {
+  checkOptions(options, KNOWN_OPTIONS, 'a call to an actor');
   const key: unknown = options.idempotencyKey;
   if (key === undefined || (typeof key === 'string' && key.length > 0 && key.length <= MAX_KEY_CHARACTERS)) return key;
   const problem = typeof key === 'string' ? `has ${key.length} characters` : key === null ? 'is null' : `is of type ${typeof key}`;

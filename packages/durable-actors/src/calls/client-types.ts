@@ -15,7 +15,7 @@ export interface ActorCallOptions extends SubmitOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
-/** An entry of a history. The subscribers of one node share it, so do not modify it. */
+/** An entry of a history. The subscribers of one node may share it, so it is read-only. */
 export interface HistoryItem<Entry> {
   /** Pass it as `after` to continue with the next entry, on any node. */
   readonly cursor: string;

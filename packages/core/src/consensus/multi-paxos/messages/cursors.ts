@@ -32,7 +32,12 @@ export class ReadCursor<Found> {
 }
 
 /** One reader of the group's change feed. */
-export class ChangeFeedCursor extends ReadCursor<ChangePageResult> {}
+export class ChangeFeedCursor extends ReadCursor<ChangePageResult> {
+  /** `acceptsStates` is true if the reader takes a state in place of changes that are no longer retained. */
+  constructor(readonly acceptsStates = false) {
+    super();
+  }
+}
 
 /** The handle of one client's read of a group's whole replicated state, which arrives as a snapshot in fragments. */
 export class StateCursor extends ReadCursor<StateFragmentResult> {

@@ -76,9 +76,9 @@ export class ChangeFeedClient {
 
   /** Opens a change feed. Throws `ConfigurationError` (`BAD_OPTION`). */
   read(options: ChangesOptions = {}): Changes {
-    const { after, begin } = checkedOptions(options);
+    const { after, begin, states = begin === 'state' } = checkedOptions(options);
     const from = after === undefined ? readBeginOption(begin) : readPosition(after);
-    const reading = new ChangeFeedCursor();
+    const reading = new ChangeFeedCursor(states);
     const iterator = this.#read(reading, from);
     const changes: Changes = {
       next: () => iterator.next(),
@@ -117,10 +117,11 @@ export class ChangeFeedClient {
       let wantsState = from === 'state';
       const migration = new MigrationReporter(from, this.changeFeedPort, (atLeast) => this.#fetchState(reading, log, atLeast));
       for (;;) {
-        if (migration.isPending) yield* migration.yieldStateAt(commandBoundary);
+        if (reading.acceptsStates && migration.isPending) yield* migration.yieldStateAt(commandBoundary);
         const found = wantsState ? 'forgotten' : await this.#fetchPage(reading, commandBoundary.slot);
         if (found === undefined || reading.isOver) return;
         if (found === 'forgotten') {
+          if (!reading.acceptsStates) throw forgottenError(commandBoundary.slot);
           wantsState = false;
           const state = await this.#fetchState(reading, log, commandBoundary.index > 0 ? commandBoundary.slot + 1 : commandBoundary.slot);
           if (state === undefined) return;
@@ -134,7 +135,7 @@ export class ChangeFeedClient {
         if (!isChecked && found.end < commandBoundary.slot) isChecked = await this.#hasReachedSlot(commandBoundary.slot);
         for (const batch of decodeBatches(found.bytes)) {
           const index = batch.slot === commandBoundary.slot ? commandBoundary.index : 0;
-          if (migration.isPending) yield* migration.yieldStateAt({ slot: batch.slot, index });
+          if (reading.acceptsStates && migration.isPending) yield* migration.yieldStateAt({ slot: batch.slot, index });
           if (reading.isOver) return;
           migration.read(isMigrationMarker(batch));
           yield* this.#changesIn(batch, log, index, migration.isPending);
@@ -213,7 +214,8 @@ export class ChangeFeedClient {
       throw withLinkedFrames(new QueryError(utf8.decode(answer.bytes)), answer.bytes);
     };
     const { next, time } = replica;
-    return { state: { query }, position: formatPosition(log, { slot: next, index: 0 }), index: next - 1, time };
+    const position = formatPosition(log, { slot: next, index: 0 });
+    return { state: { query }, command: undefined, result: undefined, position, index: next - 1, time };
   }
 
   /** Resolves with true if the log is known to reach `slot`. Throws `RefusedError` (`BEYOND_THE_LOG`) if it is known not to. */
@@ -244,6 +246,12 @@ const noReplyError = (): RefusedError =>
   new RefusedError(
     'UNAVAILABLE',
     'no replica responded to the request for changes: the replicas are down, unreachable, or run an older version of Synod without a change feed. Resume from the last position later',
+  );
+
+const forgottenError = (slot: number): RefusedError =>
+  new RefusedError(
+    'CHANGES_FORGOTTEN',
+    `no responding replica still has the commands from slot ${slot} on. Pass states: true to receive the state in their place, or begin: 'now' without a position to skip them. To retain more, raise the option keep of multiPaxos()`,
   );
 
 const otherLogError = (given: string, log: string): RefusedError =>

@@ -34,6 +34,7 @@ export class ChangeFeedServer implements Role<ChangePageRequest | MoreExecuted |
   ) {}
 
   [Kind.changePageRequest](request: ChangePageRequest, sender: Address): void {
+    this.replica.changes.hasConsumers = true;
     // Ignore the request while this replica may have diverged. The reader retries, here or elsewhere.
     if (!this.replica.health.isTrusted) return;
     const key = `${sender.node} ${request.reader}`;

@@ -97,7 +97,7 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     for (const request of this.#requests.values()) {
       if (!this.#lossDetector.isLost(request.askedAt, LONG_POLL_TIMEOUT_MS + 2 * this.retryMs, now)) continue;
       if (now >= request.begun + READ_TIMEOUT_MS) {
-        this.#finish(request, 'silent');
+        this.#finish(request, request.evicted.size > 0 ? 'forgotten' : 'silent');
         continue;
       }
       request.silent.add(request.donor);
@@ -113,9 +113,12 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     const { evicted, silent } = request;
     const { learners } = this.placement;
     const left = learners.filter((node) => !evicted.has(node) && !silent.has(node));
-    if (left.length === 0 && evicted.size > 0) return this.#finish(request, 'forgotten');
+    const possible = learners.filter((node) => !evicted.has(node));
+    // A silent learner may have the changes, so a reader that cannot take the state in their place waits for it.
+    const isWorthWaiting = possible.length > 0 && !request.reading.acceptsStates;
+    if (left.length === 0 && evicted.size > 0 && !isWorthWaiting) return this.#finish(request, 'forgotten');
     if (left.length === 0) silent.clear();
-    const candidates = withoutDownNodes(this.context, left.length === 0 ? learners : left);
+    const candidates = withoutDownNodes(this.context, left.length === 0 ? possible : left);
     const preferred = candidates.includes(first) ? first : candidates[request.id % candidates.length];
     request.parts = [];
     request.at = 0;

@@ -76,19 +76,19 @@ export class HealthRecord {
   }
 
   writeAttempt(attempt: Attempt): void {
-    this.#write(recordOf(ATTEMPT_TAG, attemptField, (this.attempt = attempt)));
+    this.write(recordOf(ATTEMPT_TAG, attemptField, (this.attempt = attempt)));
   }
 
   writeRepair(repair: RepairSource | undefined): void {
-    this.#write(recordOf(REPAIR_TAG, repairField, (this.repair = repair) ?? NO_REPAIR));
+    this.write(recordOf(REPAIR_TAG, repairField, (this.repair = repair) ?? NO_REPAIR));
   }
 
   writeSplit(split: Split): void {
-    this.#write(recordOf(SPLIT_TAG, splitField, (this.split = split)));
+    this.write(recordOf(SPLIT_TAG, splitField, (this.split = split)));
   }
 
   writeIsCopy(isCopy: boolean): void {
-    this.#write(recordOf(COPY_TAG, flag, (this.isCopy = isCopy)));
+    this.write(recordOf(COPY_TAG, flag, (this.isCopy = isCopy)));
   }
 
   /** Records commands that this replica has executed although the log cancels them. */
@@ -104,7 +104,8 @@ export class HealthRecord {
     this.#pendingWrites--;
   }
 
-  #write(record: Uint8Array): void {
+  /** Writes an auxiliary record, for which a stop waits. */
+  write(record: Uint8Array): void {
     this.#pendingWrites++;
     this.healthContext.effects.setAside(record, { kind: Kind.healthRecordDurable });
   }

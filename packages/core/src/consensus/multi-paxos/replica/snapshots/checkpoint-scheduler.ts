@@ -25,6 +25,8 @@ interface SchedulerDependencies {
   readonly saver: StateSaver;
   readonly snapshots: SnapshotWriter;
   readonly finalSnapshot: ShutdownSnapshot;
+  readonly changeLogSaver: { readonly hasRecords: boolean; takeRecords(next: number): Uint8Array[] };
+  readonly record: { write(record: Uint8Array): void };
   readonly retention: ReplicaRetentionPolicy;
   readonly supervisor: HealthSupervisor;
   /** Holds the entries whose execution is deferred. */
@@ -64,10 +66,19 @@ export class CheckpointScheduler {
     const { isTrusted } = replica.health;
     const isDisputed = this.isDisputed() && !this.isInstallUnsaved && !finalSnapshot.isFrozen;
     finalSnapshot.startIfDrained(isTrusted, isDisputed);
+    if (finalSnapshot.isFrozen && isTrusted && snapshots.next === replica.next) this.#saveChangeLog();
     const keepsOutvoted = saver.isBlocked && saver.isOnlyInMemory;
     if (keepsOutvoted) snapshots.request(replica.next);
     if (((!isTrusted || isDisputed) && !keepsOutvoted) || replay.isDiscarding) return;
     if (!replay.isVerifying || finalSnapshot.isFrozen) snapshots.writeIfDue(catchUp.behind > 0);
+  }
+
+  /** Keeps the commands that the final snapshot covers available to change feeds. */
+  #saveChangeLog(): void {
+    const { effects, replica, changeLogSaver, snapshots, catchUp, record, retained } = this.learner;
+    const records = snapshots.isDiskSpaceLow ? [] : changeLogSaver.takeRecords(replica.next);
+    if (records.length > 0 && changeLogSaver.hasRecords && !catchUp.hasFragmentsOnDisk) effects.clearAside(retained);
+    for (const each of records) record.write(each);
   }
 
   /** The leader needs the snapshot to truncate the log of the former acceptors, and so to finish a membership change. */
