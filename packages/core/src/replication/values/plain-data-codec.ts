@@ -174,8 +174,11 @@ const findLossInProperties = (value: object, byteBudget: ByteBudget): string | u
   let method: string | undefined;
   for (const key in value) {
     if (!Object.hasOwn(value, key)) continue;
-    // Decoders rename this key, because it would otherwise set the object's prototype.
-    if (key === '__proto__') return ' has the key "__proto__" (send an array of keys and values instead)';
+    // MessagePack decoders rename this key, because it would otherwise set the object's prototype. The lossless tree preserves it.
+    if (key === '__proto__') {
+      if (byteBudget.collections !== 'exact') return ' has the key "__proto__" (send an array of keys and values instead)';
+      byteBudget.needsTree = true;
+    }
     const part = (value as Readonly<Record<string, unknown>>)[key];
     if (typeof part !== 'function') byteBudget.consume(1 + key.length);
     byteBudget.noteString(key);
