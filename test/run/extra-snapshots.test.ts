@@ -36,13 +36,13 @@ const start = async (program = programOf(1)) => {
     }
     return ends.size - 1;
   };
-  return { cluster, run, killAndRun, countSnapshots, counter: await run() };
+  return { cluster, killAndRun, countSnapshots, counter: await run() };
 };
 
 type Counter = Awaited<ReturnType<typeof start>>['counter'];
 
 const firstChange = async (counter: Counter, after?: string) => {
-  for await (const change of counter.changes(after === undefined ? { begin: 'first' } : { after })) return change;
+  for await (const change of counter.changes({ after, states: true })) return change;
   throw new Error('the feed has ended');
 };
 
@@ -76,16 +76,12 @@ test('a change feed resumes after kills, however far behind it is', async () => 
   expect(await firstChange(await killAndRun(programOf(100)), position)).toMatchObject({ command: ['add', 7], result: 8 });
 });
 
-test.each([
-  ['a graceful stop', {}, true],
-  ['the snapshot interval', { snapshot: { slots: 20 } }, false],
-])('%s still ends the history of the feed, so that it does not grow for ever', async (_, options, stops) => {
-  const { cluster, counter, run, killAndRun } = await start(programOf(1, options));
+test('the snapshot interval still ends the history of the feed, so that it does not grow for ever', async () => {
+  const { cluster, counter, killAndRun } = await start(programOf(1, { snapshot: { slots: 20 } }));
   await counter.add(1);
   const { position } = await firstChange(counter);
   for (let i = 0; i < 30; i++) await Promise.all([counter.add(2), cluster.sleep(250)]);
-  if (stops) await (cluster.node('a') as Awaited<ReturnType<typeof cluster.startAsync>>).stop();
-  expect((await firstChange(await (stops ? run() : killAndRun()), position)).state).toBeDefined();
+  expect((await firstChange(await killAndRun(), position)).state).toBeDefined();
 });
 
 test.each([

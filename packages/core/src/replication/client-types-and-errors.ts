@@ -1,7 +1,7 @@
 import { firstValueFrom, type Observable } from 'rxjs';
 import { brandClass } from '../duplicate-package-support.js';
 import { SynodError } from '../errors.js';
-import type { Change, ChangedState, Changes, ChangesOptions } from './change-feed-types.js';
+import type { ChangeSource } from './change-feed-types.js';
 
 /** The members of an `AbortSignal` that a call uses. */
 export interface CallSignal {
@@ -68,30 +68,13 @@ export interface ChangesMembers {
 /** The client of a protocol that keeps a log. */
 export interface LogClient<Command = unknown, Result = unknown, Query = unknown, Answer = unknown>
   extends ReplicatedClient<Command, Result, Query, Answer>,
+    ChangeSource<Command, Result, Query, Answer>,
     ChangesMembers {
   /**
    * The log position that callers on this node have seen: all results returned to them come from below it. Pass it as `atLeast` to a query
    * on another node to see at least the same state. Not a fencing token: restoring a backup sets it back to the backup's position.
    */
   readonly position: number;
-  /**
-   * Returns the group's change feed: the executed commands from a position on, in order and exactly once each. It can be resumed after a
-   * restart and on any node:
-   *
-   * ```
-   * for await (const { command, result, position } of node.of(ledger).changes({ after })) …
-   * ```
-   *
-   * The next page is fetched once you have consumed the previous one. If the next commands are no longer retained, the feed delivers the
-   * state instead. Fails with `StoppedError` when the node stops, or with `RefusedError`: `OTHER_LOG` if `after` belongs to another log,
-   * `BEYOND_THE_LOG` if that position was never issued, or `UNAVAILABLE` if no node responds.
-   */
-  changes(options?: ChangesOptions): Changes<Command, Result, Query, Answer>;
-  /**
-   * Observable form of `changes`. Starts on subscription. It waits for the synchronous work of subscribers but not for promises, so use
-   * `changes` if you write to a database.
-   */
-  changes$(options?: ChangesOptions): Observable<Change<Command, Result> | ChangedState<Query, Answer>>;
   /**
    * Switches the log to the newest format that this version of Synod supports, and resolves with that format. Call it once every node runs
    * this version: it is irreversible, and older versions can no longer participate. A new log starts with the newest format. Rejects with

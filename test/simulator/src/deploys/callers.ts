@@ -77,7 +77,7 @@ export class Callers {
   }
 
   #followFeed(node: string, next: () => void): void {
-    const changes$ = this.cluster.logOn(node).changes$({ begin: this.#random.pick(['first', 'state', 'now'] as const) });
+    const changes$ = this.cluster.logOn(node).changes$({ begin: this.#random.pick(['first', 'state', 'now'] as const), states: true });
     this.#subscribe(
       node,
       'feed',
