@@ -39,7 +39,7 @@ class BackupFolder {
   async chosen(): Promise<string> {
     let chosen = '';
     const node = { self: 'a', cluster: 'restored', directory: join(this.path, 'a'), initialNodes: ['a'] };
-    await restoreIfRequested({ SYNOD_RESTORE: this.path }, node, async (file) => void (chosen = basename(file, '.backup')));
+    await restoreIfRequested(this.path, node, async (file) => void (chosen = basename(file, '.backup')));
     return chosen;
   }
 }

@@ -98,7 +98,7 @@ test.each([
 ])('node %s restores nothing from a missing path', async (self, problem) => {
   const restore = vi.fn();
   const node = { self, cluster: 'shop', directory: '/nowhere/data', initialNodes: ['a', 'b'] };
-  await expect(restoreIfRequested({ SYNOD_RESTORE: '/nowhere' }, node, restore)).rejects.toThrow(problem);
+  await expect(restoreIfRequested('/nowhere', node, restore)).rejects.toThrow(problem);
   expect(restore).not.toHaveBeenCalled();
 });
 
@@ -107,8 +107,7 @@ test('a restore counts as done only for the same backup, and only until the node
   onTestFinished(() => removeTree(root));
   const node = { self: 'a', cluster: 'shop-2', directory: join(root, 'a'), initialNodes: ['a'] };
   const restore = vi.fn(async () => void mkdirSync(join(node.directory, 'log'), { recursive: true }));
-  const attemptsAfter = (SYNOD_RESTORE: string) =>
-    restoreIfRequested({ SYNOD_RESTORE }, node, restore).then(() => restore.mock.calls.length);
+  const attemptsAfter = (SYNOD_RESTORE: string) => restoreIfRequested(SYNOD_RESTORE, node, restore).then(() => restore.mock.calls.length);
   writeFileSync(join(root, 'old.backup'), 'old');
   expect([await attemptsAfter(root), await attemptsAfter(root)]).toEqual([1, 1]);
   rmSync(join(root, 'old.backup'));

@@ -19,7 +19,7 @@ type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 /**
  * Encrypts a stream, such as a backup. Throws `ConfigurationError` (`BAD_KEYS`).
  *
- *     await writeFile('shop.backup', encryptedStream(node.backup(), keys));
+ *     await writeFile('shop.backup', encryptedStream(node.backup(), keys), { mode: 0o600 });
  */
 export const encryptedStream = (bytes: Bytes, keys: KeySource): AsyncIterable<Uint8Array> => encryptChunks(bytes, new Cipher(keys));
 

@@ -72,6 +72,10 @@ export const dataLocationText = (config: KvConfig, self: NodeConfig): string =>
 export const acceptorsOf = ({ nodes }: KvConfig): readonly NodeConfig[] =>
   nodes.filter(({ roles }) => roles === undefined || roles.includes('acceptor'));
 
+/** Returns the ids of the nodes that can hold restored data, because they vote and keep a replica. */
+export const restorableNodesOf = (config: KvConfig): readonly string[] =>
+  acceptorsOf(config).flatMap(({ id, roles }) => (roles === undefined || roles.includes('learner') ? id : []));
+
 /** Returns the size of a majority of the acceptors (the voting nodes), which is how many must be running for the store to work. */
 export const majorityOf = (acceptors: readonly NodeConfig[]): number => Math.floor(acceptors.length / 2) + 1;
 

@@ -1,22 +1,24 @@
-import { join } from 'node:path';
+import { currentLaunch, defaultDataParent, type Launch } from '@synod/run/settings';
 import { DEFAULT_FIRST_PORT, type PortRange, portsFrom } from './cluster/port-range.js';
 import { threeNodes } from './cluster/three-node-config.js';
 import { type KvConfig, parseConfig, type StorageName, type TransportName } from './config.js';
 import { transportOfData } from './default-transport.js';
-import type { ProtocolName } from './protocol-name.js';
+import { PROTOCOLS, type ProtocolName } from './protocol-name.js';
 
 /** The nodes that `npm start` starts. */
 export const LOCAL_NODES = ['a', 'b', 'c'] as const;
-const DEFAULT_DATA_DIRECTORY = '.synod';
 
-/** Returns the built-in configuration of `npm start`: three nodes on this machine, with their data under `directory`. */
-export const defaultConfig = (directory = process.cwd()): KvConfig => {
-  const transport = transportOfData(join(directory, DEFAULT_DATA_DIRECTORY), LOCAL_NODES);
-  return parseConfig(
-    localDeployment({ protocol: 'multi-paxos', transport, storage: 'file', data: DEFAULT_DATA_DIRECTORY }),
-    'the built-in configuration',
-    directory,
-  );
+/** Describes a start of the store's commands in the folder `cwd`. */
+export const storeLaunch = (cwd = process.cwd()): Launch => ({ ...currentLaunch(), cwd, isTool: true });
+
+/** Returns the folder in which `npm start` keeps the data of all protocols and storages. Throws `ConfigError`. */
+export const localDataParent = (cwd?: string): string => defaultDataParent([...LOCAL_NODES, ...PROTOCOLS, 'level'], storeLaunch(cwd));
+
+/** Returns the built-in configuration of `npm start`: three nodes on this machine. */
+export const defaultConfig = (cwd = process.cwd()): KvConfig => {
+  const data = localDataParent(cwd);
+  const transport = transportOfData(data, LOCAL_NODES);
+  return parseConfig(localDeployment({ protocol: 'multi-paxos', transport, storage: 'file', data }), 'the built-in configuration', cwd);
 };
 
 export interface LocalDeploymentOptions {

@@ -1,5 +1,6 @@
-import { type Environment, nonEmpty, PLACEMENT_VARIABLES, placementIn } from '@synod/run/settings';
+import { dataParentIn, type Environment, nonEmpty, PLACEMENT_VARIABLES, placementIn } from '@synod/run/settings';
 import { ConfigError, type KvConfig, parseConfig } from './config.js';
+import { storeLaunch } from './default-config.js';
 
 export const ENVIRONMENT_HELP = `Without --config and --join, the deployment can be configured by environment variables, as in containers:
 
@@ -8,7 +9,7 @@ export const ENVIRONMENT_HELP = `Without --config and --join, the deployment can
   SYNOD_ADDRESS    the address of a joining node, such as kv-d:7101
   SYNOD_LISTEN     where the node listens for peers. Default: its own address, or all interfaces if that is a host name other than localhost
   SYNOD_CLUSTER    the name of the store (demo)
-  SYNOD_DATA       the parent of its data directory (.synod)
+  SYNOD_DATA       the parent of its data directory. Required for a new node
   SYNOD_REDIS      where it serves Redis clients, HOST:PORT
   SYNOD_ANNOUNCE   where Sentinel replies send its Redis clients, HOST or HOST:PORT
   SYNOD_OPERATOR   its admin address, HOST:PORT
@@ -29,8 +30,8 @@ These variables also apply with --config and --join:
                    true if the node, while it leads, refuses new nodes that add themselves
   SYNOD_SEEDS      addresses of nodes that were added later: kv-d:7101,kv-e:7101. A node without data asks them for its store
   SYNOD_FOUND_WITH   every node that may hold data: a,b,c,d=kv-d:7101. A store is founded only once all are empty. none forbids an empty store
-  SYNOD_RESTORE    like --restore, on the first initial node, for backup files, directories of them, and data directories, with commas
-  SYNOD_RESTORE_CONFIRM   the new store's name, to accept that those data directories may lack acknowledged writes
+  SYNOD_RESTORE    another spelling of --restore, with commas between the paths
+  SYNOD_RESTORE_CONFIRM   the new store's name, to accept that restored data directories may lack acknowledged writes
 
 Secrets can be stored in files: add _FILE to the name, as in SYNOD_TOKEN_FILE, and give the path.`;
 
@@ -59,7 +60,7 @@ export const environmentConfig = (env: Environment, id: string, directory = proc
   };
   const deployment = {
     cluster: nonEmpty(env.SYNOD_CLUSTER) ?? 'demo',
-    data: nonEmpty(env.SYNOD_DATA) ?? '.synod',
+    data: dataParentIn(env, id, storeLaunch(directory)),
     nodes: isJoining ? [self] : peers.map((peer) => (peer.id === id ? self : peer)),
   };
   const config = parseWithVariableNames(deployment, directory, isJoining);

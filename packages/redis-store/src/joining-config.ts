@@ -1,5 +1,7 @@
+import { dataParentIn } from '@synod/run/settings';
 import { choiceFrom, UsageError } from './cli-helpers.js';
-import { type KvConfig, parseConfig, readConfig } from './config.js';
+import { ConfigError, type KvConfig, parseConfig, readConfig } from './config.js';
+import { storeLaunch } from './default-config.js';
 import { BROKERLESS_TRANSPORTS, transportOfMembers } from './default-transport.js';
 
 /** The options of a node that joins a running store. */
@@ -37,7 +39,7 @@ export const joiningConfig = async ({
   redis,
   announce,
   operator,
-  data = '.synod',
+  data: givenData,
   cluster = 'demo',
   protocol,
   'started-as': startedAs,
@@ -47,6 +49,7 @@ export const joiningConfig = async ({
   if (config !== undefined) return withJoin(readConfig(config), seeds);
   if (address === undefined)
     throw new UsageError('--join requires --address, such as --address tcp://10.0.0.4:7101, or a --config that lists the node');
+  const data = dataParentOf(givenData, id);
   const self = {
     id,
     address,
@@ -64,6 +67,14 @@ export const joiningConfig = async ({
     ...(startedAs !== undefined && { startedAs }),
   };
   return withJoin(parseConfig(deployment, 'the options', process.cwd()), seeds);
+};
+
+const dataParentOf = (data: string | undefined, id: string): string => {
+  try {
+    return dataParentIn({ SYNOD_DATA: data }, id, storeLaunch());
+  } catch (error) {
+    throw error instanceof ConfigError ? new UsageError(error.message.replace('SYNOD_DATA', '--data')) : error;
+  }
 };
 
 const withJoin = (config: KvConfig, join: readonly string[]): KvConfig => {

@@ -4,7 +4,7 @@ import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, onlyOptions } from
 import { STOP_SIGNALS } from './cluster/graceful-stopper.js';
 import { LocalClusterSupervisor } from './cluster/local-cluster-supervisor.js';
 import { readConfig } from './config.js';
-import { defaultConfig } from './default-config.js';
+import { defaultConfig, localDataParent } from './default-config.js';
 import { DEPLOYMENT_VARIABLES } from './environment-config.js';
 import { SECURITY_VARIABLES, withSecuritySettings } from './environment-security.js';
 import { gettingStartedText } from './operator/getting-started.js';
@@ -50,7 +50,7 @@ try {
     const warning = unknownVariablesWarning(process.env);
     // With --verbose, the nodes' own warnings are printed.
     if (warning !== undefined && !verbose) console.error(`warning: ${warning}`);
-    const file = await chosenDeployment(choice, '.synod');
+    const file = await chosenDeployment(choice, choice.config === undefined ? localDataParent() : '.');
     const described = file === undefined ? defaultConfig() : readConfig(file);
     // Apply the Redis password and TLS settings from the environment variables, so that this process sees the same configuration as the
     // nodes that it starts.

@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import type { Topology } from '@synod/core';
-import { envFileMistakes } from '@synod/core/text';
 import { addressFileOf } from './local-address.js';
 import { checkName, deploymentIn, type NodeSettings, productionReasonIn, requireVariables } from './node-settings.js';
 import { ConfigError } from './settings/config-error.js';
 import { clientContactsIn } from './settings/contacts.js';
+import { envMistakes } from './settings/env-mistakes.js';
 import { readPem } from './settings/pem-file.js';
 import { topologyIn } from './settings/roles.js';
 import { type Environment, NODE_VARIABLES, nonEmpty, refuseMisspelledVariables } from './settings/variables.js';
@@ -25,7 +25,7 @@ const DEFAULT_NAME = 'client';
 /** Reads the variables of `runNode` that concern a client. Throws `ConfigError`. */
 export const clientDeploymentIn = (env: Environment): ClientDeployment => {
   refuseMisspelledVariables(env, NODE_VARIABLES);
-  const mistakes = envFileMistakes(env, ['SYNOD_CLUSTER', 'SYNOD_NODE', 'SYNOD_PEERS', 'SYNOD_SEEDS']);
+  const mistakes = envMistakes(env, ['SYNOD_CLUSTER', 'SYNOD_NODE', 'SYNOD_PEERS', 'SYNOD_SEEDS']);
   for (const { message, mayBeIntended } of mistakes) if (!mayBeIntended) throw new ConfigError(message);
   const production = productionReasonIn(env);
   if (production !== undefined) requireVariables(env, ['SYNOD_CLUSTER', 'SYNOD_PEERS'], production);

@@ -58,7 +58,10 @@ export const followAddressFile = (file: string): ContainerModule =>
     const identify$ = defer(() => {
       const address = addressIn(file);
       if (address === undefined)
-        throw new SynodError('NOBODY_ANSWERS', `no node has written ${file}. Start your server in the same directory, or set SYNOD_PEERS`);
+        throw new SynodError(
+          'NOBODY_ANSWERS',
+          `no node has written ${file}. Start the server of this project, or give both the same SYNOD_DATA, or set SYNOD_PEERS`,
+        );
       return defer(() => whoIs?.(address) ?? EMPTY).pipe(
         tap((member) => {
           answered = address;

@@ -1,9 +1,9 @@
-import { resolve } from 'node:path';
+import { join } from 'node:path';
 import type { Topology } from '@synod/core';
 import type { TcpTls } from '@synod/transport-tcp';
-import { hasEntries } from './settings/checked-read.js';
 import { ConfigError } from './settings/config-error.js';
 import { type Contacts, contactsIn } from './settings/contacts.js';
+import { dataParentIn, hasEntries } from './settings/data-directory.js';
 import { describeValue } from './settings/describe-value.js';
 import { type ListenAddress, splitHostPort } from './settings/host-port.js';
 import { type Placement, placementIn } from './settings/placement.js';
@@ -104,7 +104,7 @@ export const deploymentIn = (given: Environment): Deployment => {
   if (new Set(ids).size < ids.length) throw wrongVariable('SYNOD_PEERS', ids.join(), 'each node only once');
   const peers = placement.isJoining ? [{ id: self, address: placement.address }] : placement.peers;
   const operator = nonEmpty(env.SYNOD_OPERATOR);
-  const directory = resolve(nonEmpty(env.SYNOD_DATA) ?? '.synod', self);
+  const directory = join(dataParentIn(given, self), self);
   return {
     placement,
     topology: topologyIn(env, ids),

@@ -1,28 +1,37 @@
 import { createReadStream } from 'node:fs';
 import { backupCopy, type Part, StorageError } from '@synod/core';
 import { type DataCopy, STORAGE } from '@synod/core/storage';
+import { TRANSPORT } from '@synod/core/transport';
 import { fileCopy } from '@synod/storage-file';
-import { Container } from 'inversify';
-import { defaultStorage } from './default-parts.js';
+import { Container, ContainerModule, type ServiceIdentifier } from 'inversify';
+import { defaultStorage, defaultTransport, environmentPart } from './default-parts.js';
 import type { Deployment } from './node-settings.js';
 import { restoreData, restoreIfRequested } from './restore.js';
 import { canHoldRestore, type PeersProblem, peersProblemOf, type RestoredMembers } from './restore-peers.js';
 import { isBackup, isLevelDirectory } from './restore-sources.js';
 import { ConfigError } from './settings/config-error.js';
-import type { Environment } from './settings/variables.js';
+import { type Environment, nonEmpty } from './settings/variables.js';
+import { TlsVariables } from './tls-variables.js';
 
 /** Implements SYNOD_RESTORE for a program with these parts. Returns false if the variable is not set. */
 export const restoreProgramIfRequested = (deployment: Deployment, env: Environment, parts: readonly Part[]): Promise<boolean> => {
   const { settings, topology, placement } = deployment;
   // A node that was added never passes the check of SYNOD_PEERS, but gets a value with which it can restore its own disk.
   const initialNodes = placement.isJoining ? [settings.self] : topology.nodes.filter((node) => canHoldRestore(deployment, node));
-  return restoreIfRequested(env, { ...settings, initialNodes }, (...from) => restoreProgram(deployment, env, parts, from));
+  return restoreIfRequested(nonEmpty(env.SYNOD_RESTORE), { ...settings, initialNodes }, (...from) =>
+    restoreProgram(deployment, env, parts, from),
+  );
 };
 
 /** Restores into the storage that the program would start with. */
 const restoreProgram = async (deployment: Deployment, env: Environment, parts: readonly Part[], from: readonly string[]): Promise<void> => {
   const { self, cluster: name, directory } = deployment.settings;
-  const storage = parts[(await Promise.all(parts.map(bindsStorage))).indexOf(true)];
+  const storage = await partThatBinds(STORAGE, parts);
+  const bareTransport = (await partThatBinds(TRANSPORT, parts)) ?? defaultTransport(deployment, new TlsVariables(env, self));
+  const transport = new ContainerModule(async (options) => {
+    for (const part of [environmentPart(env), bareTransport]) await part.load(options);
+  });
+  const { seeds } = deployment.contacts;
   const hasOnlyBackups = from.every(isBackup);
   let mayConcernCopy = true;
   let problem: PeersProblem | undefined;
@@ -35,7 +44,15 @@ const restoreProgram = async (deployment: Deployment, env: Environment, parts: r
     console.warn(`warning: ${problem.lines.join('\n')}`);
   };
   await restoreData({
-    options: { self, name, cluster: deployment.topology, checkMembers, onTargetRefused: () => void (mayConcernCopy = false) },
+    options: {
+      self,
+      name,
+      cluster: deployment.topology,
+      seeds,
+      transport,
+      checkMembers,
+      onTargetRefused: () => void (mayConcernCopy = false),
+    },
     from,
     open: openCopy,
     storage: storage ?? defaultStorage(directory),
@@ -66,12 +83,15 @@ const unreadableCopyError = ({ code, message }: StorageError): ConfigError =>
       : `SYNOD_RESTORE: ${code}: ${message}`,
   );
 
-const bindsStorage = async (part: Part): Promise<boolean> => {
+const partThatBinds = async (token: ServiceIdentifier, parts: readonly Part[]): Promise<Part | undefined> =>
+  parts[(await Promise.all(parts.map((part) => binds(part, token)))).indexOf(true)];
+
+const binds = async (part: Part, token: ServiceIdentifier): Promise<boolean> => {
   const container = new Container();
   try {
     await container.loadAsync(part);
   } catch {
     // The part needs other parts, or is invalid. The restore loads it again, and reports that.
   }
-  return container.isBound(STORAGE);
+  return container.isBound(token);
 };

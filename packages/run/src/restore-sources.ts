@@ -18,10 +18,10 @@ const entriesOf = (directory: string): string[] => readdirSync(directory).map((n
  * Returns the backup files and data directories that a value of SYNOD_RESTORE names, for a restore into the directory `target`. Throws
  * `ConfigError`.
  */
-export const restoreSourcesOf = async (value: string, target: string): Promise<string[]> => {
+export const restoreSourcesOf = async (value: string | readonly string[], target: string): Promise<string[]> => {
   // A single path may contain commas.
-  const paths = existsSync(value) ? [value] : value.split(',').flatMap((path) => path.trim() || []);
-  if (paths.length === 0) throw wrongSource(value, 'names no path');
+  const paths = typeof value !== 'string' ? value : existsSync(value) ? [value] : value.split(',').flatMap((path) => path.trim() || []);
+  if (paths.length === 0) throw wrongSource(String(value), 'names no path');
   const sources: string[] = [];
   for (const path of paths) sources.push(await sourceAt(path, paths.length === 1));
   for (const source of sources) if (!isBackup(source)) refuseOverlap(source, target);

@@ -10,6 +10,7 @@ import { lockFile } from './file-lock.js';
 import type { FileLock } from './file-lock-types.js';
 import { InodeGuard } from './inode-guard.js';
 import { NodeFile, PRIVATE_DIRECTORY_MODE, withPathInError } from './node-file.js';
+import { makePrivate } from './private-directory.js';
 
 /** Opens a directory for syncing. Returns undefined on Windows, which cannot open directories; see `renameFile`. */
 const openDirectory = async (directory: string): Promise<FileHandle | undefined> =>
@@ -111,11 +112,20 @@ export class NodeDisk implements Disk {
     this.directory = resolve(directory);
   }
 
+  /** Creates the directory if needed, makes it private to this user, and locks it. */
   lock(onLost?: (error: Error) => void): Observable<boolean> {
+    return defer(async () => {
+      await makeDirectory(this.directory);
+      await makePrivate(this.directory);
+      return lastValueFrom(this.lockExisting(onLost));
+    });
+  }
+
+  /** @internal Locks the directory without changing it, for a reader. */
+  lockExisting(onLost?: (error: Error) => void): Observable<boolean> {
     return defer(async () => {
       // A node and a restore may share one part. A failed attempt must not replace the node's lock.
       if (this.#lock !== undefined) return false;
-      await makeDirectory(this.directory);
       this.#inodeGuard = await InodeGuard.of(this.directory);
       // Open the directory before taking the lock, so that running out of file descriptors here does not leave the lock held.
       const handle = await openDirectory(this.directory);

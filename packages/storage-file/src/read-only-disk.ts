@@ -70,7 +70,7 @@ export class ReadOnlyDisk implements Disk {
       if (!(await readdir(this.directory)).includes(LOCK)) return true;
       const disk = new NodeDisk(this.directory);
       try {
-        if (!(await lastValueFrom(disk.lock()))) return false;
+        if (!(await lastValueFrom(disk.lockExisting()))) return false;
         this.#locked = disk;
       } catch (error) {
         if (!READ_ONLY_CODES.includes((error as NodeJS.ErrnoException).code)) throw error;

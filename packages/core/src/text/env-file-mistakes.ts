@@ -6,6 +6,8 @@ export interface EnvFileMistake {
   readonly message: string;
   /** True where any text may be intended: in a secret, the path of an input file, or NODE_ENV, which belongs to the program. */
   readonly mayBeIntended: boolean;
+  /** True if the mistake has left a variable unset, so that its default would apply. */
+  readonly isUnset?: boolean;
 }
 
 type Rule = readonly [pattern: RegExp, problem: string];
@@ -26,12 +28,18 @@ const RULES: readonly Rule[] = [
     'has an invisible or undecodable character. Save the env file as UTF-8, with LF or CRLF line endings',
   ],
 ];
-const SECRET_NAME = /^SYNOD_(TOKEN|KEY|REDIS_PASSWORD)(_ALTERNATE)?$/;
+const SECRET_NAME = /^SYNOD_(SECRET|TOKEN|KEY|REDIS_PASSWORD)(_ALTERNATE)?$/;
 const LENIENT_NAME = /^NODE_ENV$|_(FILE|TLS_(KEY|CERT|CA)|RESTORE)$/;
 
 /** Finds the mistakes in the names and values of `variables`. Surrounding whitespace is none, because every value is trimmed. */
 export const envFileMistakes = (env: Readonly<Record<string, string | undefined>>, variables: readonly string[]): EnvFileMistake[] =>
   Object.entries(env).flatMap(([name, value = '']) => {
+    // Node.js drops each CR, and other loaders keep it. A shell command, as in npm_lifecycle_script, has a space or a quote there.
+    const swallowed = value.match(/(?<=[A-Za-z\d\r/])SYNOD_\w+(?==)/g)?.find((each) => variables.includes(each) && env[each] === undefined);
+    if (swallowed !== undefined) {
+      const message = `${swallowed}: not set, because it is part of the value of ${name}. Save the env file with LF or CRLF line endings`;
+      return { name, message, mayBeIntended: false, isUnset: true };
+    }
     if (variables.includes(name)) {
       const isSecret = SECRET_NAME.test(name);
       const [, problem] = (isSecret ? SECRET_RULES : RULES).find(([pattern]) => pattern.test(value.trim())) ?? [];
@@ -45,6 +53,7 @@ export const envFileMistakes = (env: Readonly<Record<string, string | undefined>
         name,
         message: 'the env file is in UTF-16, so its variables are not set. Save it as UTF-8 without a BOM',
         mayBeIntended: false,
+        isUnset: true,
       };
     // Some loaders prepend earlier lines without "=" to a name. A name that is commented out is no mistake.
     const [, intended = ''] = /(?:^|\n)[^\w#;\n]*(?:(?:export|set|env)\W+)?(\w+)\W*$/.exec(name) ?? [];
@@ -52,5 +61,5 @@ export const envFileMistakes = (env: Readonly<Record<string, string | undefined>
     const cause = name.startsWith('\ufeff')
       ? 'a byte order mark (BOM) precedes its name. Save the env file as UTF-8 without a BOM'
       : 'spaces or other text surround its name. Write only NAME=VALUE lines and # comments in the env file';
-    return { name, message: `${intended}: not set, because ${cause}`, mayBeIntended: false };
+    return { name, message: `${intended}: not set, because ${cause}`, mayBeIntended: false, isUnset: true };
   });

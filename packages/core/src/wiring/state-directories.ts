@@ -116,7 +116,7 @@ const copyDurably = (source: string, target: string): void => {
   const fs = builtin('node:fs');
   const stats = fs.statSync(source);
   if (stats.isDirectory()) {
-    fs.mkdirSync(target, { recursive: true });
+    fs.mkdirSync(target, { recursive: true, mode: 0o700 });
     for (const name of fs.readdirSync(source)) copyDurably(`${source}/${name}`, `${target}/${name}`);
     syncDirectory(target);
   } else if (stats.isFile()) {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { ConfigurationError, StorageError, SynodError } from '@synod/core';
-import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig } from '../config.js';
+import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig, restorableNodesOf } from '../config.js';
 import { withConfigKeys } from './rewrite-api-hints.js';
 import { commandText } from './shell-command-hints.js';
 
@@ -69,9 +69,11 @@ export const storageFailure = (error: StorageError, config: KvConfig, self: Node
  * simply be started together, so if a majority has old data this is the only remedy. The text is one line, because `npm start` prints only
  * a node's last line.
  */
-const restoreText = ({ file, cluster, data, nodes }: KvConfig, self: NodeConfig): string => {
+const restoreText = (config: KvConfig, self: NodeConfig): string => {
+  const { file, cluster, data, nodes } = config;
+  const [first = self.id] = restorableNodesOf(config);
   const copies = `${data}-copies`;
-  const command = [commandText('node'), '--node', self.id, '--config', file, '--restore', ...nodes.map(({ id }) => join(copies, id))];
+  const command = [commandText('node'), '--node', first, '--config', file, '--restore', ...nodes.map(({ id }) => join(copies, id))];
   return (
     `Restoring ends the cluster, which the other nodes may still be serving. To restore, stop all nodes, move the copies out of the way ` +
     `(mv ${data} ${copies}), change "cluster" in ${file} from ${JSON.stringify(cluster)} to another name, and run ` +

@@ -1,17 +1,29 @@
 import { ConfigurationError, StorageError } from '@synod/core';
-import { restoreData } from '@synod/run';
-import type { Environment } from '@synod/run/settings';
-import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig } from '../config.js';
-import { storageIn } from '../node-components.js';
+import { restoreData, restoreIfRequested } from '@synod/run';
+import { contactsIn, nonEmpty } from '@synod/run/settings';
+import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig, restorableNodesOf } from '../config.js';
+import { ENVIRONMENT } from '../environment-config.js';
+import { storageIn, transportOf } from '../node-components.js';
 import { startFailure, textOf } from '../operator/start-failure.js';
 import { optionsOf, storeGroup } from '../start-store-node.js';
 import { openDataCopy } from './open-data-copy.js';
 
-/**
- * Implements `--restore` and SYNOD_RESTORE: creates the data of this node, the first of a new cluster, from a backup or from copies of an old cluster's data,
- * and reports what they contained. `env` is given for SYNOD_RESTORE.
- */
-export const restore = async (config: KvConfig, self: NodeConfig, from: readonly string[], env?: Environment): Promise<void> => {
+/** Implements SYNOD_RESTORE, and `--restore` if `paths` is given. Returns false if neither requests a restore. */
+export const restoreStoreIfRequested = async (config: KvConfig, self: NodeConfig, paths?: readonly string[]): Promise<boolean> => {
+  const variable = nonEmpty(process.env.SYNOD_RESTORE);
+  if (paths !== undefined && variable !== undefined) throw new ConfigError('--restore: SYNOD_RESTORE is also set; use only one of them');
+  const holders = config.join === undefined ? restorableNodesOf(config) : [];
+  const node = { self: self.id, cluster: config.cluster, directory: dataDirectoryOf(config, self), initialNodes: holders };
+  return restoreIfRequested(paths ?? variable, node, (...from) => restore(config, self, from)).catch((error) => {
+    if (!(error instanceof ConfigError)) throw error;
+    const text = paths === undefined ? error.message : error.message.replaceAll(/\bSYNOD_RESTORE\b/g, '--restore');
+    const inFile = (line: string): string => line.replaceAll('SYNOD_PEERS', '"nodes"').replaceAll('SYNOD_DATA', '"data"');
+    throw new ConfigError(...(config.file === ENVIRONMENT ? text : inFile(text)).split('\n'));
+  });
+};
+
+/** Creates the data of this node, the first of a new cluster, from a backup or from copies of an old cluster's data. */
+const restore = async (config: KvConfig, self: NodeConfig, from: readonly string[]): Promise<void> => {
   if (config.storage === 'memory') throw new ConfigError(`${config.file}: storage: found "memory", which keeps nothing to restore into`);
   const { protocol, startedAs, reads, changedReplay } = config;
   if (protocol === 'epaxos')
@@ -19,14 +31,15 @@ export const restore = async (config: KvConfig, self: NodeConfig, from: readonly
       `${config.file}: protocol: found "epaxos", which cannot be restored from copies of data. --restore requires "multi-paxos" or "fast-paxos"`,
     );
   const target = dataDirectoryOf(config, self);
+  const { seeds } = contactsIn(process.env, config.transport === 'nats', [], () => true);
   await restoreData({
-    options: { ...optionsOf(config, self.id), name: config.cluster },
+    options: { ...optionsOf(config, self.id), name: config.cluster, seeds, transport: transportOf(config, self) },
     from,
     open: openDataCopy,
     storage: storageIn(config.storage, target),
     target,
     parts: [storeGroup({ protocol, startedAs, reads, changedReplay })],
-    env,
+    env: process.env,
   }).catch((error) => {
     throw restoreFailure(error, config, self);
   });
@@ -38,8 +51,7 @@ export const restore = async (config: KvConfig, self: NodeConfig, from: readonly
 };
 
 const restoreFailure = (error: unknown, config: KvConfig, self: NodeConfig): Error => {
-  if (error instanceof ConfigurationError && error.code === 'NOT_CONFIRMED')
-    return new Error('nothing was written: the name was not typed');
+  if (error instanceof ConfigError) return error;
   if (error instanceof ConfigurationError && error.code === 'SAME_CLUSTER')
     return new ConfigError(`${config.file}: cluster: ${textOf(error)}`);
   if (error instanceof StorageError)

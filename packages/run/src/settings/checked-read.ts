@@ -1,12 +1,13 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import { envFileMistakes } from '@synod/core/text';
 import { ConfigError } from './config-error.js';
+import { hasEntries } from './data-directory.js';
+import { envMistakes } from './env-mistakes.js';
 import type { Environment } from './variables.js';
 
 /**
  * Calls `read`, which takes `variables` literally, and checks them for the mistakes of an env file. A node that already has data under
- * that reading only gets warnings, because any other reading could separate it from its data. Otherwise throws `ConfigError`.
+ * that reading only gets warnings about values, because any other reading could separate it from its data. Otherwise throws `ConfigError`.
  */
 export const checkedRead = async <Settings>(
   env: Environment,
@@ -15,7 +16,7 @@ export const checkedRead = async <Settings>(
   directoryOf: (settings: Settings) => string,
   warn: (line: string) => void,
 ): Promise<Settings> => {
-  const found = envFileMistakes(env, variables);
+  const found = envMistakes(env, variables);
   for (const { message, mayBeIntended } of found) if (mayBeIntended) warn(`warning: ${message}`);
   const mistakes = found.filter(({ mayBeIntended }) => !mayBeIntended);
   if (mistakes.length === 0) return read();
@@ -31,9 +32,10 @@ export const checkedRead = async <Settings>(
   const isUnusualFolder =
     mistakes.every(({ name }) => name === 'SYNOD_DATA') && (isAbsolute(parent) ? existsSync(parent) : hasEntries(parent));
   if (!isUnusualFolder && !hasEntries(directory)) throw new ConfigError(...messages);
+  const advice = 'If a correction changes that path, stop the node and move the directory first';
+  // The defaults would make it another node, or leave a port without its password.
+  if (mistakes.some(({ isUnset }) => isUnset)) throw new ConfigError(...messages, `Earlier starts have used ${directory}. ${advice}`);
   for (const message of messages) warn(`warning: ${message}`);
-  warn(`warning: the node keeps using ${directory}. If a correction changes that path, stop the node and move the directory first`);
+  warn(`warning: the node keeps using ${directory}. ${advice}`);
   return settings;
 };
-
-export const hasEntries = (directory: string): boolean => existsSync(directory) && readdirSync(directory).length > 0;

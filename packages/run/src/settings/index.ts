@@ -1,11 +1,13 @@
 // Internal: only Synod's own packages and tests need these. This entry point loads no node, so that commands start quickly.
 
 /** @internal */
-export { checkedRead, hasEntries } from './checked-read.js';
+export { checkedRead } from './checked-read.js';
 /** @internal */
 export { ConfigError } from './config-error.js';
 /** @internal */
 export { contactsIn, joinContacts, seedsIn } from './contacts.js';
+/** @internal */
+export { currentLaunch, dataParentIn, defaultDataParent, hasEntries, type Launch } from './data-directory.js';
 /** @internal */
 export { describeValue } from './describe-value.js';
 /** @internal */

@@ -22,7 +22,7 @@ export const stopError = (self: string, data: LocalData, report: ClusterReport):
 export const restoredBesideClusterError = (self: string, by: string): StorageError =>
   new StorageError(
     'OTHER_CLUSTER',
-    `node ${self} has restored data, but node ${by} belongs to an existing cluster of the same name. Node ${self} does not join that cluster, and keeps its data. To use the restored data, stop all nodes and clients, move the data of the nodes that were not restored aside, and start them again. To keep the existing cluster, move the data of node ${self} aside, and start it empty`,
+    `node ${self} has restored data, but node ${by} belongs to an existing cluster of the same name. Node ${self} does not join that cluster, and keeps its data. To keep the existing cluster, move the data of node ${self} aside, and start it empty. Only if you mean to give up that cluster's data, stop all nodes and clients, move the data of the nodes that were not restored aside, and start them again`,
   );
 
 /** Explains the decision `wait`. Returns undefined if the wait ends by itself. */

@@ -19,6 +19,7 @@ import type { Topology } from '../../wiring/topology.js';
 import { streamOf } from './backup-source.js';
 import type { RecoveredGroup } from './group-recovery.js';
 import { recoverFromCopies, type SourceCluster } from './recover-from-copies.js';
+import { refuseRunningCluster } from './refuse-running-cluster.js';
 import { RestoreTarget } from './restore-target.js';
 
 const DIRECTORY_ROLE = `${NODES}/${DIRECTORY}`;
@@ -32,6 +33,11 @@ export interface RestoreOptions extends NodeOptions {
    * group goes to `self` if possible, and otherwise to the first of these nodes that is one of its initial members.
    */
   readonly otherNodes?: Readonly<Record<string, ContainerModule>>;
+  /**
+   * The node's transport. With it, the restore first asks the other nodes, and rejects with `StorageError` (`OTHER_CLUSTER`) if one of them
+   * already runs a cluster of the new name. Otherwise that is found only at the node's first start.
+   */
+  readonly transport?: ContainerModule | undefined;
   /** Progress callback, called before each copy is read and before each group is written. */
   readonly onProgress?: (progress: { readonly reading: string } | { readonly writing: string }) => void;
   /** @deprecated Use `onProgress`. */
@@ -46,6 +52,8 @@ export interface RestoreOptions extends NodeOptions {
    * Otherwise a restore from data directories rejects with `STATE_LOST` if `bytes()` returns 0, whatever `confirm` returns.
    */
   readonly confirmOwnFiles?: readonly string[];
+  /** @internal Called with the reason if `transport` cannot start. */
+  readonly onPeersNotAsked?: (reason: string) => void;
   /** @internal Called if the error that follows concerns a target instead of a copy, since both have the same codes. */
   readonly onTargetRefused?: () => void;
   /** @internal Called before the groups are assigned to nodes, so that `runNode` can check its variables. It may throw. */
@@ -167,6 +175,7 @@ const restore = async (
       for (const [node, part] of [[self, storagePart] as const, ...Object.entries(otherNodes)])
         targets.push(new RestoreTarget(node, name, await storageOf(new ContainerScope(scope), part)));
       await checkTargets(false);
+      await checkPeers(options);
       return (members) => targetAmong(targets, nodesWithRole(cluster, members, 'learner'))?.staging.create();
     },
     beforeOwnFilesChange: () => checkTargets(true),
@@ -183,6 +192,16 @@ const restore = async (
   const restoredGroups = [...groups].flatMap(([group, { hasData }]) => (hasData ? [group] : []));
   await write(targets, restoredGroups, (writing) => onProgress({ writing }));
   return summary;
+};
+
+const checkPeers = async (options: RestoreOptions): Promise<void> => {
+  try {
+    const obstacle = options.transport && (await refuseRunningCluster(options, options.transport));
+    if (obstacle !== undefined) options.onPeersNotAsked?.(obstacle);
+  } catch (error) {
+    options.onTargetRefused?.();
+    throw error;
+  }
 };
 
 const memberAddressesIn = ({ roles }: StoredDirectory): ReadonlyMap<string, string> => {
