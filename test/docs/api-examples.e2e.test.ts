@@ -39,7 +39,14 @@ test('every example of the API reference and the home page prints the output tha
 
   const { stdout } = await promisify(execFile)(process.execPath, ['../all.js'], {
     cwd: join(FOLDER, 'home'),
-    env: { ...process.env, FORCE_COLOR: '0', NODE_ENV: 'test', KUBERNETES_SERVICE_HOST: '', SYNOD_OPERATOR: '127.0.0.1:0' },
+    env: {
+      ...process.env,
+      FORCE_COLOR: '0',
+      NODE_ENV: 'test',
+      KUBERNETES_SERVICE_HOST: '',
+      SYNOD_DATA: join(FOLDER, 'data'),
+      SYNOD_OPERATOR: '127.0.0.1:0',
+    },
     timeout: 5 * 60_000,
   });
   expect(stdout.replace(LOG_LINE, '')).toBe(examples.map(({ name, output }) => `# ${name}\n${output}`).join(''));

@@ -12,7 +12,7 @@ const open = async () => {
   const defaults = { HOST: '127.0.0.1', PORT: `${cluster.clientPort('a')}`, SYNOD_OPERATOR: '127.0.0.1:0', KUBERNETES_SERVICE_HOST: '' };
   const launch = (name: string, variables: NodeJS.ProcessEnv) => {
     const path = fileURLToPath(new URL(`run/${name}.mjs`, import.meta.url));
-    return cluster.spawn([process.execPath, path], { ...defaults, ...variables }, cluster.directory);
+    return cluster.spawn([process.execPath, path], { ...defaults, SYNOD_DATA: cluster.directory, ...variables }, cluster.directory);
   };
   const start = async (name: string, variables: NodeJS.ProcessEnv = {}) => {
     const program = launch(name, variables);

@@ -11,7 +11,7 @@ test.each([
     .spyOn(DnsResolver.prototype, 'addresses')
     .mockImplementation(async (host) => [host === 'kv-b' ? '10.0.0.2' : '127.0.1.1']);
   onTestFinished(() => lookup.mockRestore());
-  const config = await environmentConfig({ SYNOD_PEERS: 'a=kv-a:7101,b=kv-b:7101', SYNOD_REDIS }, 'a');
+  const config = await environmentConfig({ SYNOD_PEERS: 'a=kv-a:7101,b=kv-b:7101', SYNOD_DATA: '/data', SYNOD_REDIS }, 'a');
   const warn = vi.fn();
   await checkRedisHost(config, config.nodes[0]!, warn);
   expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining('"redis" or SYNOD_REDIS')]));

@@ -10,6 +10,7 @@ import { onlyPeersRequirePassword, remarkOf } from '../../packages/redis-store/s
 import { OperatorPort } from '../../packages/run/src/operator-port.js';
 
 const PEERS = 'a=kv-a:7101, b=kv-b:7101,c=tcp://10.0.0.3:7101,\r';
+const PLACED = { SYNOD_PEERS: PEERS, SYNOD_DATA: '/data' };
 
 const directories: string[] = [];
 afterAll(() => {
@@ -68,8 +69,7 @@ test('with SYNOD_PEERS, the environment describes a deployment as a file does', 
 });
 
 test('a node listens on its own address, unless that is a host name or a listen address is set', () => {
-  const listenOf = (id: string, more = {}) =>
-    environmentConfig({ SYNOD_PEERS: PEERS, ...more }, id).nodes.find((node) => node.id === id)?.listen;
+  const listenOf = (id: string, more = {}) => environmentConfig({ ...PLACED, ...more }, id).nodes.find((node) => node.id === id)?.listen;
   expect(listenOf('c')).toBe('tcp://10.0.0.3:7101');
   expect(listenOf('a')).toBe('tcp://*:7101');
   expect(listenOf('a', { SYNOD_LISTEN: '10.0.0.1:7101' })).toBe('tcp://10.0.0.1:7101');
@@ -78,7 +78,7 @@ test('a node listens on its own address, unless that is a host name or a listen 
 });
 
 test('a node that SYNOD_PEERS does not list joins those that it lists', () => {
-  expect(environmentConfig({ SYNOD_PEERS: PEERS, SYNOD_ADDRESS: 'kv-d:7101' }, 'd')).toMatchObject({
+  expect(environmentConfig({ ...PLACED, SYNOD_ADDRESS: 'kv-d:7101' }, 'd')).toMatchObject({
     join: ['tcp://kv-a:7101', 'tcp://kv-b:7101', 'tcp://10.0.0.3:7101'],
     nodes: [{ id: 'd', address: 'tcp://kv-d:7101', listen: 'tcp://*:7101' }],
   });
@@ -86,6 +86,7 @@ test('a node that SYNOD_PEERS does not list joins those that it lists', () => {
 
 test.each<[variables: Record<string, string>, problem: string]>([
   [{}, 'SYNOD_ADDRESS: not set, and SYNOD_PEERS does not list node d; to join these nodes, set it'],
+  [{ SYNOD_ADDRESS: 'd:1', SYNOD_DATA: '' }, 'SYNOD_DATA: not set, but required with SYNOD_PEERS'],
   [{ SYNOD_PEERS: 'a:7101' }, 'SYNOD_PEERS: found "a:7101"; expected ID=HOST:PORT for each node, separated by commas'],
   [{ SYNOD_PEERS: 'd=x:7101,a=x' }, 'SYNOD_PEERS: found "tcp://x"; expected an endpoint, "tcp://HOST:PORT"'],
   [{ SYNOD_PEERS: 'd=x:1,a=x:1' }, 'SYNOD_PEERS: found "x:1", which SYNOD_PEERS also has; expected a unique value'],
@@ -94,7 +95,7 @@ test.each<[variables: Record<string, string>, problem: string]>([
   [{ SYNOD_ADDRESS: 'd:1', SYNOD_TLS_KEY: 'k', SYNOD_TLS_CA: 'c' }, 'SYNOD_TLS_CERT: found nothing; expected the path of a PEM file'],
   [{ SYNOD_ADDRESS: 'd:1', SYNOD_REDIS_PASSWORD_FILE: '/nowhere' }, 'SYNOD_REDIS_PASSWORD_FILE: found "/nowhere", which cannot be read'],
 ])('an invalid value is reported with the name of its variable: %j', (variables, problem) => {
-  expect(() => configIn({ SYNOD_PEERS: PEERS, ...variables }, 'd')).toThrow(problem);
+  expect(() => configIn({ ...PLACED, ...variables }, 'd')).toThrow(problem);
 });
 
 describe('a security setting from the environment', () => {
@@ -163,7 +164,7 @@ test('an invalid token is refused without being printed', () => {
 
 test('the admin addresses of other nodes come from the configuration or, in containers, use the same port', () => {
   const placesFor = (SYNOD_OPERATOR: string) => {
-    const config = environmentConfig({ SYNOD_PEERS: PEERS, SYNOD_OPERATOR }, 'b');
+    const config = environmentConfig({ ...PLACED, SYNOD_OPERATOR }, 'b');
     return operatorAddresses(config, config.nodes[1]!);
   };
   expect(placesFor('0.0.0.0:7300')).toEqual({ a: 'kv-a:7300', b: 'kv-b:7300', c: '10.0.0.3:7300' });
@@ -177,7 +178,7 @@ test('the admin addresses of other nodes come from the configuration or, in cont
 });
 
 test('a joining node polls its peers until one requires a password, or all connected ones require none', async () => {
-  const joins: KvConfig = { ...environmentConfig({ SYNOD_PEERS: PEERS, SYNOD_ADDRESS: 'd:1' }, 'd') };
+  const joins: KvConfig = { ...environmentConfig({ ...PLACED, SYNOD_ADDRESS: 'd:1' }, 'd') };
   const guarded = { ...joins, redis: { requirepass: 'x' } };
   const answers = [
     new Map(),

@@ -3,6 +3,7 @@ import { defaultConfig } from '../../packages/redis-store/src/default-config.js'
 import { nodeDeployment } from '../../packages/redis-store/src/select-node-config.js';
 
 const SYNOD_PEERS = 'a=127.0.0.1:7101';
+const SYNOD_DATA = '/data';
 
 test('the built-in deployment is used only if nothing is configured', async () => {
   const unrelated = { SYNOD_AT: 'a:1', SYNOD_PORT: 'tcp://a:1', SYNOD_TESTS: 'long', SYNOD_REDIS_PASSWORD: 'secret', SYNOD_DATA: '' };
@@ -23,13 +24,13 @@ test.each<[Record<string, string>, string]>([
 test('options of a joining node are never ignored silently', async () => {
   const [flags, warn] = [{ node: 'a', data: '/data', redis: '127.0.0.1:1' }, vi.fn()];
   await expect(nodeDeployment(flags, {}, warn)).rejects.toThrow('--join is missing for --data, --redis');
-  await nodeDeployment(flags, { SYNOD_PEERS }, warn);
+  await nodeDeployment(flags, { SYNOD_PEERS, SYNOD_DATA }, warn);
   expect(warn.mock.calls).toEqual([['ignoring --data, --redis: the environment describes this node']]);
 });
 
 test('SYNOD_ROLES, which only runNode reads, is not ignored silently', async () => {
   const warn = vi.fn();
-  await nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_ROLES: 'a=acceptor' }, warn);
+  await nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_DATA, SYNOD_ROLES: 'a=acceptor' }, warn);
   expect(warn.mock.calls).toEqual([[expect.stringContaining('ignoring SYNOD_ROLES')]]);
 });
 
@@ -38,12 +39,12 @@ test('a quoted data path is refused, and a quoted password is reported', async (
   await expect(nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_DATA: '"/data"' }, warn)).rejects.toThrow(
     'SYNOD_DATA: the value has quotes',
   );
-  await nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_REDIS_PASSWORD: '"secret"' }, warn);
+  await nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_DATA, SYNOD_REDIS_PASSWORD: '"secret"' }, warn);
   expect(warn.mock.calls).toEqual([[expect.stringContaining('SYNOD_REDIS_PASSWORD: the value has quotes')]]);
 });
 
 test('unknown variables cause one warning', async () => {
   const warn = vi.fn();
-  await nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_TLS: 'true', SYNOD_PASSWORD: 'secret' }, warn);
+  await nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_DATA, SYNOD_TLS: 'true', SYNOD_PASSWORD: 'secret' }, warn);
   expect(warn.mock.calls).toEqual([['warning: Synod ignores the unknown variables SYNOD_PASSWORD, SYNOD_TLS']]);
 });

@@ -42,7 +42,7 @@ test('npm start keeps its data across restarts, and reports a second start, an o
   renameSync(`${data}.copy`, data);
   const withOldCopy = startStore(cluster);
   await withOldCopy.prints(
-    /OLD_DATA: the data of node b is an old copy.* Restore its newest data.*Restoring ends the cluster, which the other nodes may still be serving.* --node b --config .*kv\.json --restore .*copies\/a .*copies\/b /,
+    /OLD_DATA: the data of node b is an old copy.* Restore its newest data.*Restoring ends the cluster, which the other nodes may still be serving.* --node a --config .*kv\.json --restore .*copies\/a .*copies\/b /,
   );
   await withOldCopy.prints('leads; data');
   expect(await cluster.call('a', 'GET', 'run')).toBe('second');

@@ -3,6 +3,7 @@ import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { deploymentIn } from '../../packages/run/src/node-settings.js';
 import { checkedRead } from '../../packages/run/src/settings/checked-read.js';
+import { envMistakes } from '../../packages/run/src/settings/env-mistakes.js';
 import { type Environment, NODE_VARIABLES } from '../../packages/run/src/settings/variables.js';
 import { directory } from '../support/machine.js';
 
@@ -28,13 +29,7 @@ test.each<[Environment, string]>([
   [{ SYNOD_DATA: '/home/$USER/data' }, 'not expanded'],
   [{ SYNOD_DATA: '%APPDATA%\\shop' }, 'not expanded'],
   [{ SYNOD_DATA: '/data;' }, 'punctuation'],
-  [{ SYNOD_DATA: '/data\rSYNOD_CLUSTER=shop' }, 'line endings'],
-  [{ SYNOD_DATA: '/dataSYNOD_CLUSTER=shop' }, 'contains another variable'],
-  [{ '\ufffd\ufffdS': '' }, 'UTF-16'],
   [{ SYNOD_SEEDS: '$(HOST):7101' }, 'SYNOD_SEEDS: the value has a $ variable'],
-  [{ '\ufeffSYNOD_DATA': '/data' }, 'SYNOD_DATA: not set, because a byte order mark'],
-  [{ 'export SYNOD_TOKEN': 'a-long-secret' }, 'SYNOD_TOKEN: not set, because spaces or other text'],
-  [{ '[node]\nSYNOD_DATA': '/data' }, 'SYNOD_DATA: not set'],
 ])('%j is refused on a new node, and only reported on one with data', async (env, cause) => {
   const data = await directory();
   await expect(warningsFor(env, data)).rejects.toThrow(cause);
@@ -42,6 +37,33 @@ test.each<[Environment, string]>([
   const warnings = await warningsFor(env, data);
   expect(warnings).toContain(cause);
   expect(warnings).toContain(`keeps using ${data}`);
+});
+
+test.each<[Environment, string]>([
+  [{ SYNOD_DATA: '/data\rSYNOD_CLUSTER=shop' }, 'SYNOD_CLUSTER: not set, because it is part of the value of SYNOD_DATA'],
+  [{ LOG_LEVEL: 'infoSYNOD_NODE=b' }, 'SYNOD_NODE: not set, because it is part of the value of LOG_LEVEL'],
+  [{ SYNOD_TOKEN: 'a-long-secretSYNOD_NODE=b' }, 'line endings'],
+  [{ '\ufffd\ufffdS': '' }, 'UTF-16'],
+  [{ '\ufeffSYNOD_DATA': '/data' }, 'SYNOD_DATA: not set, because a byte order mark'],
+  [{ 'export SYNOD_TOKEN': 'a-long-secret' }, 'SYNOD_TOKEN: not set, because spaces or other text'],
+  [{ '[node]\nSYNOD_DATA': '/data' }, 'SYNOD_DATA: not set'],
+])('%j leaves a variable unset, which is also refused on a node with data', async (env, cause) => {
+  const data = await directory();
+  await expect(warningsFor(env, data)).rejects.toThrow(cause);
+  writeFileSync(join(data, 'log'), 'entries');
+  await expect(warningsFor(env, data)).rejects.toThrow(`Earlier starts have used ${data}`);
+});
+
+test('a file of --env-file is checked for variables that its CR line endings hide', async () => {
+  const file = join(await directory(), 'node.env');
+  const messagesFor = (ending: string, ...execArgv: string[]) => {
+    writeFileSync(file, ['# The node', 'SYNOD_NODE=b', '# SYNOD_DATA=/old', ''].join(ending));
+    return envMistakes({}, NODE_VARIABLES, execArgv).map(({ message }) => message);
+  };
+  const refusal = [`SYNOD_NODE: not set, although ${file} has it. Save that file with LF or CRLF line endings`];
+  expect(messagesFor('\r', '--import', 'tsx', `--env-file=${file}`)).toEqual(refusal);
+  expect(messagesFor('\r', '--env-file-if-exists', file, '--env-file-if-exists=/nowhere')).toEqual(refusal);
+  expect(messagesFor('\r\n', `--env-file=${file}`)).toEqual([]);
 });
 
 test('quoted peers get advice on the quotes instead of SYNOD_ADDRESS', async () => {
@@ -52,6 +74,7 @@ test.each<Environment>([
   { SYNOD_DATA: ' /data \r', SYNOD_CLUSTER: 'shop\r' },
   { SYNOD_DATA: "/home/o'neil/c#/my data" },
   { SYNOD_DATA: 'C:\\Users\\RUNNER~1\\c$\\data' },
+  { npm_lifecycle_script: 'SYNOD_NODE=a node a.js & env "SYNOD_DATA=b" MY_SYNOD_NODE=b node b.js' },
   { SYNOD_TOKEN: '~pa$sword#1;' },
   { '# SYNOD_DATA': '/old', OLD_SYNOD_DATA: '"/old"', SYNOD_PORT: '"80"' },
 ])('%j is accepted without a warning', async (env) => {

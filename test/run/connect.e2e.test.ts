@@ -2,13 +2,18 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { launcherIn } from '../support/launcher.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 
 const PROGRAM = fileURLToPath(new URL('./connecting-program.mjs', import.meta.url));
 
 const start = (processes: ProcessCluster, role: string, variables: NodeJS.ProcessEnv) =>
-  processes.spawn([process.execPath, PROGRAM, role], { SYNOD_OPERATOR: '127.0.0.1:0', ...variables }, processes.directory);
+  processes.spawn(
+    [process.execPath, launcherIn(processes.directory, PROGRAM), role],
+    { SYNOD_OPERATOR: '127.0.0.1:0', ...variables },
+    processes.directory,
+  );
 
 test.each(['tcp', 'zmq'])('over %s and without variables, a client finds a later server, and follows its restart', async (TRANSPORT) => {
   const processes = await ProcessCluster.open();
@@ -34,7 +39,13 @@ test.each(['tcp', 'zmq'])('over %s and without variables, a client finds a later
 test("during a swap to NATS, a client works with the server's own variables", async () => {
   const processes = await ProcessCluster.open();
   const NATS_URL = (await runningNatsServer()).url;
-  const variables = { TRANSPORT: 'swap', NATS_URL, SYNOD_NODE: 'a', SYNOD_PEERS: `a=127.0.0.1:${processes.peerPort('a')}` };
+  const variables = {
+    TRANSPORT: 'swap',
+    NATS_URL,
+    SYNOD_NODE: 'a',
+    SYNOD_DATA: 'data',
+    SYNOD_PEERS: `a=127.0.0.1:${processes.peerPort('a')}`,
+  };
   const client = start(processes, 'client', variables);
   await client.prints('UNAVAILABLE');
   await start(processes, 'server', variables).prints('has started');

@@ -49,7 +49,7 @@ const firstChange = async (counter: Counter, after?: string) => {
 test.each([
   [{}, true],
   [{ SYNOD_DATA: 'data' }, false],
-  [{ SYNOD_NODE: 'a', SYNOD_PEERS: 'a=127.0.0.1:7111' }, false],
+  [{ SYNOD_NODE: 'a', SYNOD_PEERS: 'a=127.0.0.1:7111', SYNOD_DATA: '/data' }, false],
 ])('with the variables %j, whether runNode writes extra snapshots is %s', (env, expected) => {
   const container = new Container();
   container.load(...defaultParts(deploymentIn(env), env, new TlsVariables(env, 'a')));

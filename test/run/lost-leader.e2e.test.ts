@@ -23,6 +23,7 @@ test.each(['tcp', 'zmq', 'nats'])(
       ...(TRANSPORT === 'nats' && { NATS_URL: (await runningNatsServer()).url }),
       KUBERNETES_SERVICE_HOST: '',
       SYNOD_OPERATOR: '127.0.0.1:0',
+      SYNOD_DATA: cluster.directory,
       SYNOD_ROLES: 'c=acceptor',
     };
     const spawn = (role: string, addressOf: (id: string) => string, variables: NodeJS.ProcessEnv = {}): Program => {

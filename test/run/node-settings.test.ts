@@ -107,12 +107,12 @@ test('a restore counts as done only for the same backup, and only until the node
   onTestFinished(() => removeTree(root));
   const node = { self: 'a', cluster: 'shop-2', directory: join(root, 'a'), initialNodes: ['a'] };
   const restore = vi.fn(async () => void mkdirSync(join(node.directory, 'log'), { recursive: true }));
-  const attemptsAfter = (SYNOD_RESTORE: string) => restoreIfRequested(SYNOD_RESTORE, node, restore).then(() => restore.mock.calls.length);
+  const attemptsAfter = (value?: string) => restoreIfRequested(value, node, restore).then(() => restore.mock.calls.length);
   writeFileSync(join(root, 'old.backup'), 'old');
   expect([await attemptsAfter(root), await attemptsAfter(root)]).toEqual([1, 1]);
   rmSync(join(root, 'old.backup'));
   writeFileSync(join(root, 'new.backup'), 'new');
-  expect([await attemptsAfter(root), await attemptsAfter(''), await attemptsAfter(root)]).toEqual([2, 2, 3]);
+  expect([await attemptsAfter(root), await attemptsAfter(), await attemptsAfter(root)]).toEqual([2, 2, 3]);
   rmSync(join(node.directory, 'log'), { recursive: true });
   expect(await attemptsAfter(root)).toBe(4);
 });

@@ -86,7 +86,7 @@ test('directories of other storages are refused with the name of restoreNode', a
   await expect(restore(['other'])).rejects.toThrow(/LevelDB.*restoreNode.*levelCopy/);
 });
 
-test('a single path keeps its meaning, even with a comma or in a data directory', async () => {
+test('a single path may have a comma, and is refused if it has both backups and data', async () => {
   const root = await directory();
   const [data, target] = [join(root, 'old,1/c'), join(root, 'new/c')];
   mkdirSync(data, { recursive: true });
@@ -97,11 +97,9 @@ test('a single path keeps its meaning, even with a comma or in a data directory'
   symlinkSync(data, join(root, 'link'));
   await expect(restoreSourcesOf(data, join(root, 'link/new/c'))).rejects.toThrow('SYNOD_DATA: the restore would write');
 
-  const warn = vi.spyOn(console, 'warn').mockReturnValue();
-  onTestFinished(() => warn.mockRestore());
   writeFileSync(join(data, 'shop.backup'), '');
-  expect(await restoreSourcesOf(data, target)).toEqual([join(data, 'shop.backup')]);
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining('only the backup is restored'));
+  await expect(restoreSourcesOf(data, target)).rejects.toThrow(`has both backups and data directories`);
+  expect(await restoreSourcesOf(join(data, 'shop.backup'), target)).toEqual([join(data, 'shop.backup')]);
 });
 
 test.each<[situation: string, variables: object, groups: string[], advice: string]>([
@@ -114,7 +112,7 @@ test.each<[situation: string, variables: object, groups: string[], advice: strin
   ['only the order is wrong', {}, ['bc'], 'SYNOD_NODE=b.*SYNOD_PEERS=b=b:1,c=c:1,a=a:1$'],
   ['the groups share no node', {}, ['abc', 'def'], 'call restoreNode with "otherNodes"'],
 ])('the advice on SYNOD_PEERS works if %s', (_, variables, groups, advice) => {
-  const env = { SYNOD_NODE: 'a', SYNOD_PEERS: 'a=a:1,b=b:1,c=c:1', ...variables };
+  const env = { SYNOD_DATA: '/data', SYNOD_NODE: 'a', SYNOD_PEERS: 'a=a:1,b=b:1,c=c:1', ...variables };
   const members = {
     initialMembers: new Map(groups.map((nodes) => [nodes, [...nodes]])),
     addresses: new Map([...'def'].map((node) => [node, `${node}:1`])),

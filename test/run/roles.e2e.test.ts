@@ -17,6 +17,7 @@ test('a cluster with a witness and a read replica is founded, joined, stopped an
     KUBERNETES_SERVICE_HOST: '',
     SYNOD_OPERATOR: '127.0.0.1:0',
     SYNOD_PEERS: cluster.ids.map((id) => `${id}=${at(id)}`).join(),
+    SYNOD_DATA: cluster.directory,
     SYNOD_ROLES: 'w=acceptor, r=learner+proposer',
   };
   const spawn = (id: string, variables: NodeJS.ProcessEnv) => {

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import type { NodeStatus } from '@synod/core';
 import { expect, test } from 'vitest';
 import { buildDriver } from '../sqlite/driver.js';
+import { launcherIn } from '../support/launcher.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { bundleOf, programCalled } from '../support/program.js';
@@ -17,10 +18,11 @@ const NO_DEPLOYMENT = { NODE_ENV: 'test', KUBERNETES_SERVICE_HOST: '', SYNOD_OPE
 
 const open = async () => {
   const cluster = await ProcessCluster.open();
+  const script = launcherIn(cluster.directory, PROGRAM);
   const spawn = (variant: string, variables: NodeJS.ProcessEnv = {}, id = 'a') =>
     cluster.spawn(
-      [process.execPath, PROGRAM, variant],
-      { ...NO_DEPLOYMENT, PORT: `${cluster.clientPort(id)}`, ...variables },
+      [process.execPath, script, variant],
+      { ...NO_DEPLOYMENT, ...(variables.SYNOD_PEERS && { SYNOD_DATA: '.synod' }), PORT: `${cluster.clientPort(id)}`, ...variables },
       cluster.directory,
     );
   const start = async (variant: string, variables: NodeJS.ProcessEnv = {}, id = 'a') => {
@@ -255,6 +257,7 @@ test('the store accepts two passwords and two tokens during a rotation, and rest
   const variables = {
     SYNOD_NODE: 'a',
     SYNOD_PEERS: `a=127.0.0.1:${cluster.peerPort('a')}`,
+    SYNOD_DATA: 'data',
     SYNOD_REDIS: `127.0.0.1:${cluster.clientPort('a')}`,
     SYNOD_OPERATOR: operator,
     SYNOD_REDIS_PASSWORD: 'old password',
@@ -263,7 +266,8 @@ test('the store accepts two passwords and two tokens during a rotation, and rest
     SYNOD_TOKEN_ALTERNATE: 'new-token',
   };
   const spawn = (more: NodeJS.ProcessEnv = {}) => cluster.spawn(programCalled('main.js'), { ...variables, ...more }, cluster.directory);
-  await spawn().prints('Redis on');
+  const store = spawn();
+  await store.prints('Redis on');
   const logins = ['"old password"', '"new password"', 'other', 'shop "new password"'];
   const socket = connect(cluster.clientAddress('a'));
   socket.write([...logins.map((login) => `AUTH ${login}`), 'QUIT', ''].join('\r\n'));
@@ -273,7 +277,9 @@ test('the store accepts two passwords and two tokens during a rotation, and rest
   const backup = await fetch(`http://${operator}/backup`, { headers: { authorization: 'Bearer new-token' } });
   writeFileSync(join(cluster.directory, 'kv.backup'), Buffer.from(await backup.arrayBuffer()));
 
-  const restore = spawn({ SYNOD_RESTORE: 'kv.backup', SYNOD_CLUSTER: 'kv-2', SYNOD_DATA: 'restored' });
-  expect(await restore.ending()).toEqual([0, expect.stringContaining('has the data of cluster "demo"')]);
+  const restore = () => spawn({ SYNOD_RESTORE: 'kv.backup', SYNOD_CLUSTER: 'kv-2', SYNOD_DATA: 'restored' }).ending();
+  expect(await restore()).toEqual([1, expect.stringContaining('OTHER_CLUSTER: node a seems to be running')]);
+  await store.kill('SIGTERM');
+  expect(await restore()).toEqual([0, expect.stringContaining('has the data of cluster "demo"')]);
   expect(readdirSync(join(cluster.directory, 'restored/a'))).not.toEqual([]);
 });

@@ -45,8 +45,8 @@ const sourceAt = async (path: string, isOnlySource: boolean): Promise<string> =>
   if (first !== undefined) {
     const backup = await latestBackup([first, ...others]);
     const unused = isOnlySource ? [path, ...entries].filter(isDataDirectory) : [];
-    if (unused.length > 0)
-      console.warn(`warning: only the backup is restored. To add the data beside it, set SYNOD_RESTORE=${[backup, ...unused].join()}`);
+    // The data may be newer than the backup.
+    if (unused.length > 0) throw wrongSource(path, 'has both backups and data directories', [backup, ...unused].join());
     return backup;
   }
   const inner = entries.filter(isDataDirectory);

@@ -1,4 +1,4 @@
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { colocated, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, type Node, startNode } from '@synod/core';
@@ -25,9 +25,9 @@ test('a new cluster is restored from copies of an old one, and the data of a sto
   const copy = join(cluster.directory, 'data', 'a');
   const restore = (file: string) => cluster.program('main.js', '--node', 'a', '--config', file, '--restore', copy).ending();
 
-  expect(await restore(cluster.configFile)).toEqual([
+  expect(await restore(cluster.write('same.json', { cluster: 'test', data: 'next', nodes }))).toEqual([
     2,
-    expect.stringMatching(/kv\.json: cluster: SAME_CLUSTER: .* give the new one another name/),
+    expect.stringMatching(/same\.json: cluster: SAME_CLUSTER: .* give the new one another name/),
   ]);
   const file = cluster.write('next.json', { cluster: 'next', data: 'next', nodes });
   expect(await restore(file)).toEqual([0, expect.stringContaining('node a of the new cluster "next" has the data of cluster "test"')]);
@@ -63,7 +63,7 @@ test('a backup of a running store bootstraps a new cluster, and can be read as R
   expect(await cluster.call('a', 'GET', 'order')).toBe('paid');
 });
 
-test('a restore from a backup and too few directories warns that later writes may be missing', async () => {
+test('a restore from a backup and too few directories needs a confirmation, and only the first node restores', async () => {
   const { nodes } = JSON.parse(readFileSync(cluster.configFile, 'utf8'));
   const [network, topology] = [new MemoryNetwork(), colocated(['a', 'b', 'c'])];
   const store = storeGroup({ protocol: 'multi-paxos' });
@@ -77,10 +77,38 @@ test('a restore from a backup and too few directories warns that later writes ma
   const file = join(cluster.directory, 'shop.backup');
   await writeFile(file, (running[0] as Node).backup());
   await Promise.all(running.map((node) => node.stop()));
-  const [code, output] = await cluster
-    .program('main.js', '--node', 'a', '--config', cluster.write('next.json', { nodes }), '--restore', file, directory)
-    .ending();
-  expect([code, output]).toEqual([0, expect.stringContaining('POSSIBLY MISSING: any or all writes acknowledged since then')]);
+  const config = cluster.write('next.json', { nodes });
+  const restore = (node: string, variables = {}) =>
+    cluster.programWith(variables, 'main.js', '--node', node, '--config', config, '--restore', file, directory).ending();
+  expect(await restore('b')).toEqual([2, expect.stringMatching(/^--restore: found on node b.*first in "nodes"/)]);
+  expect(await restore('a')).toEqual([2, expect.stringContaining('SYNOD_RESTORE_CONFIRM is not set')]);
+  expect(await restore('a', { SYNOD_RESTORE_CONFIRM: 'test' })).toEqual([
+    0,
+    expect.stringContaining('POSSIBLY MISSING: any or all writes acknowledged since then'),
+  ]);
+});
+
+test.each(['tcp', 'zmq'])('over %s, a restore refuses while other nodes run a cluster of its name', async (transport) => {
+  const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), storeGroup({ protocol: 'multi-paxos' })];
+  const old = await startNode({ self: 'a', cluster: colocated(['a']), name: 'shop' }, ...parts);
+  const file = join(cluster.directory, 'shop.backup');
+  await writeFile(file, old.backup());
+  await old.stop();
+  const { nodes } = JSON.parse(readFileSync(cluster.configFile, 'utf8'));
+  const config = cluster.write('next.json', { nodes, transport });
+  const run = (node: string, ...more: string[]) => cluster.program('main.js', '--node', node, '--config', config, ...more);
+  // Empty nodes that wait for the restored one are no cluster yet.
+  await Promise.all([run('b').prints('Redis on'), run('c').prints('Redis on')]);
+  expect(await run('a', '--restore', file).ending()).toEqual([0, expect.not.stringContaining('cannot be asked')]);
+  const a = run('a');
+  await a.prints('Redis on');
+  expect(await cluster.call('b', 'SET', 'order', 'paid')).toBe('OK');
+  await a.kill('SIGINT');
+
+  rmSync(cluster.dataOf('a'), { recursive: true });
+  expect(await run('a', '--restore', file).ending()).toEqual([1, expect.stringMatching(/OTHER_CLUSTER: node [bc] already runs a cluster/)]);
+  await run('a').prints('Redis on');
+  expect(await cluster.call('a', 'GET', 'order')).toBe('paid');
 });
 
 test('a restore needs the confirmation for an outdated directory, and refuses a target that has data', async () => {
@@ -113,6 +141,10 @@ test('a restore needs the confirmation for an outdated directory, and refuses a 
     0,
     expect.stringMatching(/early-b is an outdated copy of node b.*POSSIBLY MISSING/s),
   ]);
+  expect(await restore()).toEqual([0, expect.stringContaining('was already restored')]);
+  const started = cluster.program('main.js', ...args.slice(0, 4));
+  await started.prints('Redis on');
+  await started.kill('SIGINT');
   expect(await restore()).toEqual([1, expect.stringContaining('NOT_EMPTY')]);
 });
 
@@ -130,7 +162,8 @@ test('EPaxos data can be read, but not restored', async () => {
   expect(output).toContain('PEXPIREAT\r\n$5\r\norder\r\n$13\r\n9000000000000\r\n');
   expect(output).toContain('the state after 2 entries of the log; the last was written at ');
   expect(await cluster.program('main.js', '--read', data).ending()).toEqual([1, expect.stringContaining('add --protocol epaxos')]);
-  expect(await cluster.program('main.js', '--node', 'a', '--config', file, '--restore', data).ending()).toEqual([
+  const next = cluster.write('next.json', { nodes, protocol: 'epaxos', data: 'next' });
+  expect(await cluster.program('main.js', '--node', 'a', '--config', next, '--restore', data).ending()).toEqual([
     2,
     expect.stringContaining('found "epaxos", which cannot be restored from copies of data'),
   ]);

@@ -75,7 +75,7 @@ export const actorsExport: Command = {
   help: `It includes states, histories, messages, timers, tasks and dead letters. The nodes keep serving. The output is never encrypted, and is
 complete only if its last line has the type "end".
 
-  synod actors export > actors.jsonl
+  (umask 077; synod actors export > actors.jsonl)
   synod actors export --from shop.backup      needs no node
 
 ${KEY_HELP}`,
