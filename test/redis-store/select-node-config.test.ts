@@ -17,6 +17,11 @@ test.each<[Record<string, string>, string]>([
   [{ SYNOD_PEER: SYNOD_PEERS }, 'SYNOD_PEER is not a known variable, and SYNOD_PEERS is not set'],
   [{ SYNOD_PEERS, SYNOD_REDIS_PASWORD: 'secret' }, 'SYNOD_REDIS_PASSWORD is not set'],
   [{ SYNOD_PEERS, SYNOD_DAAT: '/data' }, 'SYNOD_DATA is not set'],
+  [{ SYNOD_PEERS, SYNOD_DATA, SYNOD_ROLES: 'a=acceptor' }, 'SYNOD_ROLES: the store does not read it'],
+  [
+    { SYNOD_PEERS, SYNOD_DATA, SYNOD_REDIS_PASSWORD: '$(PASSWORD)' },
+    'SYNOD_REDIS_PASSWORD: the value is a $ variable that was not expanded',
+  ],
 ])('a partial environment is refused: %j', async (env, message) => {
   await expect(nodeDeployment({ node: 'a' }, env, vi.fn())).rejects.toThrow(message);
 });
@@ -24,14 +29,7 @@ test.each<[Record<string, string>, string]>([
 test('options of a joining node are never ignored silently', async () => {
   const [flags, warn] = [{ node: 'a', data: '/data', redis: '127.0.0.1:1' }, vi.fn()];
   await expect(nodeDeployment(flags, {}, warn)).rejects.toThrow('--join is missing for --data, --redis');
-  await nodeDeployment(flags, { SYNOD_PEERS, SYNOD_DATA }, warn);
-  expect(warn.mock.calls).toEqual([['ignoring --data, --redis: the environment describes this node']]);
-});
-
-test('SYNOD_ROLES, which only runNode reads, is not ignored silently', async () => {
-  const warn = vi.fn();
-  await nodeDeployment({ node: 'a' }, { SYNOD_PEERS, SYNOD_DATA, SYNOD_ROLES: 'a=acceptor' }, warn);
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('ignoring SYNOD_ROLES')]]);
+  await expect(nodeDeployment(flags, { SYNOD_PEERS, SYNOD_DATA }, warn)).rejects.toThrow('--data, --redis would have no effect');
 });
 
 test('a quoted data path is refused, and a quoted password is reported', async () => {

@@ -12,7 +12,7 @@ const warningsFor = async (env: Environment, data?: string): Promise<string> => 
   const lines: string[] = [];
   await checkedRead(
     env,
-    NODE_VARIABLES,
+    [...NODE_VARIABLES, 'NODE_ENV'],
     () => deploymentIn(env),
     ({ settings }) => data ?? settings.directory,
     (line) => lines.push(line),
@@ -29,6 +29,7 @@ test.each<[Environment, string]>([
   [{ SYNOD_DATA: '/home/$USER/data' }, 'not expanded'],
   [{ SYNOD_DATA: '%APPDATA%\\shop' }, 'not expanded'],
   [{ SYNOD_DATA: '/data;' }, 'punctuation'],
+  [{ NODE_ENV: '"production"' }, 'NODE_ENV: the value has quotes'],
   [{ SYNOD_SEEDS: '$(HOST):7101' }, 'SYNOD_SEEDS: the value has a $ variable'],
 ])('%j is refused on a new node, and only reported on one with data', async (env, cause) => {
   const data = await directory();

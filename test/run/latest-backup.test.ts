@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { colocated } from '@synod/core';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { restoreIfRequested } from '../../packages/run/src/restore.js';
 import { counters } from '../support/counters.js';
 import { removeTree } from '../support/remove-tree.js';
@@ -58,13 +58,15 @@ test('a file must be named only if the newest backup has a namesake from another
 });
 
 test('a damaged file is ignored, unless it is the newest backup', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
   const folder = await new BackupFolder().addCluster('shop', { old: 1, intact: 2, new: 3 });
-  writeFileSync(folder.file('other'), 'some other file');
   truncateSync(folder.file('old'), readFileSync(folder.file('old')).length - 5);
   expect(await folder.chosen()).toBe('new');
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('other.backup')]]);
   appendFileSync(folder.file('new'), 'damage');
   expect(await folder.chosen()).toBe('new');
+});
+
+test('a file without a readable header is refused, because it may be the newest backup', async () => {
+  const folder = await new BackupFolder().addCluster('shop', { old: 1 });
+  writeFileSync(folder.file('encrypted'), 'some other bytes');
+  await expect(folder.chosen()).rejects.toThrow(/encrypted\.backup.*name the file to restore/);
 });

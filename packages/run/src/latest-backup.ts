@@ -42,15 +42,12 @@ const isAhead = (one: Candidate, other: Candidate): boolean => {
 
 const readAll = async (files: readonly string[], extent: 'header' | 'whole'): Promise<Candidate[]> => {
   const candidates: Candidate[] = [];
-  for (const file of files) {
-    const candidate = await read(file, extent);
-    if (candidate !== undefined) candidates.push(candidate);
-  }
+  for (const file of files) candidates.push(await read(file, extent));
   return candidates;
 };
 
-/** Returns undefined, with a warning, if not even the header is readable. */
-const read = async (file: string, extent: 'header' | 'whole'): Promise<Candidate | undefined> => {
+/** Throws `ConfigError` if not even the header is readable, since the file may be the latest backup. */
+const read = async (file: string, extent: 'header' | 'whole'): Promise<Candidate> => {
   let header: Candidate | undefined;
   const stream = createReadStream(file);
   const pieces = backupPieces(file, stream, ({ cluster, time }) => {
@@ -59,13 +56,15 @@ const read = async (file: string, extent: 'header' | 'whole'): Promise<Candidate
   try {
     for (;;) {
       const { done, value } = await pieces.next();
-      if (done) return header && { ...header, ...value };
-      if (extent === 'header') return header;
+      if (done) return { ...header!, ...value };
+      if (extent === 'header' && header !== undefined) return header;
     }
   } catch (error) {
     if (!(error instanceof StorageError) || error.code === 'BACKUP_VERSION') throw error;
-    if (header === undefined) console.warn(`skipping a file: ${error.message}`);
-    return header;
+    if (header !== undefined) return header;
+    throw new ConfigError(
+      `SYNOD_RESTORE: ${error.message}. It may be the latest backup, so name the file to restore, or move this one away`,
+    );
   } finally {
     stream.destroy();
   }

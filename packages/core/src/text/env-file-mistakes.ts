@@ -4,7 +4,7 @@ export interface EnvFileMistake {
   readonly name: string;
   /** Names the cause and the remedy. It never contains the value, which may be a secret. */
   readonly message: string;
-  /** True where any text may be intended: in a secret, the path of an input file, or NODE_ENV, which belongs to the program. */
+  /** True where any text may be intended: in a secret, the path of an input file, or a NODE_ENV that does not mean production. */
   readonly mayBeIntended: boolean;
   /** True if the mistake has left a variable unset, so that its default would apply. */
   readonly isUnset?: boolean;
@@ -29,7 +29,8 @@ const RULES: readonly Rule[] = [
   ],
 ];
 const SECRET_NAME = /^SYNOD_(SECRET|TOKEN|KEY|REDIS_PASSWORD)(_ALTERNATE)?$/;
-const LENIENT_NAME = /^NODE_ENV$|_(FILE|TLS_(KEY|CERT|CA)|RESTORE)$/;
+const UNEXPANDED = /^\$(\{\w+(:?[-?].*)?\}|\(\w+\))$/;
+const INPUT_FILE_NAME = /_(FILE|TLS_(KEY|CERT|CA)|RESTORE)$/;
 
 /** Finds the mistakes in the names and values of `variables`. Surrounding whitespace is none, because every value is trimmed. */
 export const envFileMistakes = (env: Readonly<Record<string, string | undefined>>, variables: readonly string[]): EnvFileMistake[] =>
@@ -42,10 +43,13 @@ export const envFileMistakes = (env: Readonly<Record<string, string | undefined>
     }
     if (variables.includes(name)) {
       const isSecret = SECRET_NAME.test(name);
+      if (isSecret && UNEXPANDED.test(value.trim())) {
+        const message = `${name}: the value is a $ variable that was not expanded, so anyone can guess it. Write it in full, or use ${name}_FILE`;
+        return { name, message, mayBeIntended: false, isUnset: true };
+      }
+      const isLenient = name === 'NODE_ENV' ? !value.includes('production') : isSecret || INPUT_FILE_NAME.test(name);
       const [, problem] = (isSecret ? SECRET_RULES : RULES).find(([pattern]) => pattern.test(value.trim())) ?? [];
-      return problem === undefined
-        ? []
-        : { name, message: `${name}: the value ${problem}`, mayBeIntended: isSecret || LENIENT_NAME.test(name) };
+      return problem === undefined ? [] : { name, message: `${name}: the value ${problem}`, mayBeIntended: isLenient };
     }
     // This is all that Node.js reads of a file from Windows PowerShell.
     if (name.startsWith('\ufffd\ufffd') && variables.some((each) => env[each] === undefined))
