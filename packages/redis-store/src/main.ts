@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, StorageError, SynodError } from '@synod/core';
+
 import { envFileMistakes, portAccessOf } from '@synod/core/text';
-import { OperatorPort, onStopSignal, PROGRESS_INTERVAL_MS, restoreIfRequested, stopAndExit } from '@synod/run';
+import { OperatorPort, onStopSignal, PROGRESS_INTERVAL_MS, stopAndExit } from '@synod/run';
+
 import { withProgress } from '@synod/run/settings';
 import { checkRedisHost } from './check-redis-host.js';
 import {
@@ -15,7 +17,7 @@ import {
   UsageError,
 } from './cli-helpers.js';
 import type { NodeMessage } from './cluster/node-process.js';
-import { ConfigError, dataDirectoryOf, dataLocationText, type KvConfig, type NodeConfig } from './config.js';
+import { ConfigError, dataLocationText, type KvConfig, type NodeConfig } from './config.js';
 import { writeTransportMarker, writeTransportMarkerIfNew } from './default-transport.js';
 import { ENVIRONMENT_HELP } from './environment-config.js';
 import { withSecuritySettings } from './environment-security.js';
@@ -27,7 +29,7 @@ import type { ListeningAddresses, StoreEvent } from './operator/store-event.js';
 import { onlyPeersRequirePassword } from './peer-password-check.js';
 import { PROTOCOLS } from './protocol-name.js';
 import { read } from './recovery/print-backup.js';
-import { restore } from './recovery/restore.js';
+import { restoreStoreIfRequested } from './recovery/restore.js';
 import { nodeDeployment } from './select-node-config.js';
 import { effectiveMaxClients } from './server/connection-limits.js';
 import { assertProtected } from './server/protected-mode.js';
@@ -51,9 +53,9 @@ const HELP = `Runs one node of the replicated store, and serves Redis clients.
                  --protocol fast-paxos if the store uses it, and --started-as with the value of its "startedAs". Or pass --config, if the
                  file lists the node. Restart the node with the same options; it does not need the member at ADDRESS again
   --json         logs one JSON object per line, instead of text
-  --restore FROM… bootstraps a new cluster: creates this node's data from a backup file, or from copies of an old cluster's data
-                 directories, one per node, as many as exist, taken at any time. FILE must give the new cluster a different name
-                 ("cluster"). The copies are not modified; the other nodes start with empty data
+  --restore FROM… another spelling of SYNOD_RESTORE. It creates the data of the first node of a new cluster from a backup file, or from
+                 copies of an old cluster's data directories, one per node, as many as exist. FILE must give the new cluster a different
+                 name ("cluster"). The copies are not modified; the other nodes start with empty data
   --read FROM    writes the contents of a backup file or of one node's data directory to stdout, as commands for "redis-cli --pipe", and
                  reports on stderr how complete they are. Starts no node, and does not modify FROM. Data written with epaxos needs
                  --protocol epaxos
@@ -224,12 +226,6 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   sendToParent('listening');
 };
 
-const restoreFromVariable = (config: KvConfig, self: NodeConfig): Promise<boolean> => {
-  const initialNodes = config.join === undefined ? config.nodes.map(({ id }) => id) : [];
-  const node = { self: self.id, cluster: config.cluster, directory: dataDirectoryOf(config, self), initialNodes };
-  return restoreIfRequested(process.env, node, (...from) => restore(config, self, from, process.env));
-};
-
 /**
  * Moves the backup files and data directories listed after `--restore` to the end of the command line, where positional arguments are read.
  * This lets the user type other options after that list.
@@ -279,8 +275,7 @@ try {
     if (isRestore && words.length === 0)
       throw new UsageError('--restore needs an argument: a backup file, or copies of data directories, one per node');
     ignoreOutputErrors();
-    if (isRestore) await restore(deployment, self, words);
-    else if (!(await restoreFromVariable(deployment, self))) await run(deployment, self, json);
+    if (!(await restoreStoreIfRequested(deployment, self, isRestore ? words : undefined))) await run(deployment, self, json);
   }
 } catch (error) {
   exitWithError(error instanceof SynodError && error.code.endsWith('_CREDENTIALS') ? new ConfigError(textOf(error)) : error);
