@@ -149,6 +149,18 @@ export const SYNC_SITES: Readonly<Record<string, SyncSite>> = {
     'an SQLite database whose WAL is reset',
   ),
   'the fdatasync of the WAL thread': site('sqlite/wal-checkpointer', 'fdatasyncSync(file)', '0', 'an SQLite database with a slow reader'),
+  'the sync of the WAL before its checksums': site(
+    'sqlite/page-checksums',
+    'files.fdatasyncSync(wal)',
+    '0',
+    'an SQLite database whose WAL is reset',
+  ),
+  'the sync of the page checksums': site(
+    'sqlite/page-checksums',
+    'files.fdatasyncSync(sums)',
+    '0',
+    'an SQLite database whose WAL is reset',
+  ),
   'the sync of the state directory after a restore': site(
     'core/operations/backup/staging-directory',
     'createDurableDirectory(parent, name)',

@@ -6,6 +6,7 @@ import { nodeSqlite } from '../../packages/sqlite/dist/node-sqlite.js';
 import { checksumsOfAllWrites } from './checksummed-writes.js';
 import { SCRIPTS } from './differential-scripts.js';
 import { buildDriver } from './driver.js';
+import { LARGE_INTEGERS, readLargeIntegers } from './large-integers.js';
 import { nodeWithSqlite } from './node-with-sqlite.js';
 import { databaseSuites } from './suites.js';
 import { transcript } from './transcript.js';
@@ -42,6 +43,13 @@ test('node:sqlite returns the same results and errors as better-sqlite3', async 
     const { transcript } = await import(${urlOf('transcript.ts')});
     console.log(JSON.stringify(transcript(connect)));`);
   expect(there).toEqual(transcript(connect));
+});
+
+test('neither driver rounds an integer, and safe integers are numbers', async () => {
+  const there = await runWithoutAddon(`
+    const { readLargeIntegers } = await import(${urlOf('large-integers.ts')});
+    console.log(JSON.stringify(await readLargeIntegers()));`);
+  expect([there, await readLargeIntegers()]).toEqual([LARGE_INTEGERS, LARGE_INTEGERS]);
 });
 
 test('both drivers compute the same checksums', async () => {

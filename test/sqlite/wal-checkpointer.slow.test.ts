@@ -5,6 +5,7 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { DatabaseFileHandles } from '../../packages/sqlite/dist/database-file-handles.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
+import { PageChecksums } from '../../packages/sqlite/dist/page-checksums.js';
 import { WalCheckpointer } from '../../packages/sqlite/dist/wal-checkpointer.js';
 import { directory } from '../support/machine.js';
 import { buildDriver } from './driver.js';
@@ -132,10 +133,15 @@ test('the WAL is kept if the file could not be synced, because it may hold the o
   const db = openerOf(SCHEMA)(path);
   const file = new DatabaseFileHandles(path);
   const noDescriptor = 2 ** 30;
-  const checkpointer = new WalCheckpointer(Object.create({ path, file: noDescriptor }, { frames: { get: () => file.frames } }), db);
+  const checkpointer = new WalCheckpointer(
+    Object.create({ path, file: noDescriptor }, { frames: { get: () => file.frames } }),
+    db,
+    new PageChecksums(file),
+  );
   execute(db, 0, (tables) => tables.prepare('INSERT INTO items VALUES (zeroblob(?))').run(MEGABYTES * 1e6));
   checkpointer.onCommit();
   await expect.poll(() => db.failure).toMatchObject({ code: 'EBADF' });
+  checkpointer.beforeClose();
   db.close();
   await new Promise<void>((closed) => checkpointer.close(closed));
   file.release();

@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import { StorageError } from '@synod/core';
 import { holdOpenLocks } from './duplicate-sqlite-locks.js';
 import type { IncomingFile } from './incoming-file.js';
+import { pageBytesOf } from './page-hasher.js';
 
 /** Promisified callback functions, because file handles from `node:fs/promises` cannot sync under Yarn Plug'n'Play. */
 const [openAsync, closeAsync, fsyncAsync, fdatasyncAsync] = [promisify(open), promisify(close), promisify(fsync), promisify(fdatasync)];
@@ -36,6 +37,10 @@ const INDEX_BLOCK_BYTES = 32_768;
 const PAGES_IN_BLOCK = 4096;
 /** Size of the WAL index header, counted in page-number entries. The first block of the index holds this many fewer entries. */
 const INDEX_HEADER_ENTRIES = 34;
+
+/** Header sizes in bytes of the WAL and of each WAL frame. (https://www.sqlite.org/fileformat2.html#walformat) */
+const WAL_HEADER_BYTES = 32;
+const FRAME_HEADER_BYTES = 24;
 
 const isLittleEndian = new Uint8Array(new Uint32Array([1]).buffer)[0] === 1;
 
@@ -112,8 +117,18 @@ export class DatabaseFileHandles {
     return this.#read(ATTEMPTED_COUNT_OFFSET, 4).getUint32(0) !== 0;
   }
 
+  /** Returns the WAL offset of the newest content of each page that is not yet checkpointed into the file. */
+  pendingPages(): ReadonlyMap<number, number> {
+    const { count, checkpointed } = this.frames;
+    const frameBytes = FRAME_HEADER_BYTES + pageBytesOf(this.file);
+    const offsets = new Map<number, number>();
+    for (const [frame, page] of this.#pagesOfFrames(checkpointed, count))
+      offsets.set(page, WAL_HEADER_BYTES + frame * frameBytes + FRAME_HEADER_BYTES);
+    return offsets;
+  }
+
   /** Yields the page number of each WAL frame from `first` (zero-based) up to, but excluding, `end`. */
-  *pagesOfFrames(first: number, end: number): Generator<readonly [frame: number, page: number]> {
+  *#pagesOfFrames(first: number, end: number): Generator<readonly [frame: number, page: number]> {
     for (let frame = first; frame < end; ) {
       const entryIndex = (frame + INDEX_HEADER_ENTRIES) % PAGES_IN_BLOCK;
       const count = Math.min(end - frame, PAGES_IN_BLOCK - entryIndex);

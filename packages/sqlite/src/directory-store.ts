@@ -9,6 +9,7 @@ import { CHECKPOINT_PREFIX, checkpointIn, type DatabaseStore, type Opener, type 
 import type { Connection } from './driver-types.js';
 import { IncomingFile, PARTIAL_FILE_SUFFIX } from './incoming-file.js';
 import { connect } from './load-driver.js';
+import { damageOf, PageChecksums } from './page-checksums.js';
 import { PageStream } from './page-stream.js';
 import { isCorruption } from './result-codes.js';
 import { isOlderThanWal, StaleFileDetector } from './stale-file-detector.js';
@@ -164,12 +165,14 @@ export class DirectoryStore implements DatabaseStore {
     if (!existsSync(path)) throw lostError('is missing');
     if (isOlderThanWal(path)) throw lostError('is an older copy than its WAL');
     let db: Db;
+    let damage: string | undefined;
     try {
+      damage = damageOf(path);
       db = this.#open(number, opener);
     } catch (cause) {
       if (cause instanceof ConfigurationError) throw cause;
       const { message } = cause as Error;
-      if (isCorruption(cause)) throw lostError(`is damaged (${message})`, cause);
+      if (damage !== undefined || isCorruption(cause)) throw lostError(`is damaged (${damage ?? message})`, cause);
       throw new StorageError(
         'STATE_NOT_KEPT',
         `this node cannot open ${path}: ${message}. Fix the cause and restart the node: nothing is lost. If the file is moved aside, the node fetches the database from another node, so do that only if another replica is intact`,
@@ -177,16 +180,18 @@ export class DirectoryStore implements DatabaseStore {
       );
     }
     const [pendingProgress] = /\{.*/s.exec(checkpoint) ?? [];
-    if (pendingProgress !== undefined) db.copier.applyPendingProgress(JSON.parse(pendingProgress), checkpointSlot);
+    if (pendingProgress !== undefined && damage === undefined) db.copier.applyPendingProgress(JSON.parse(pendingProgress), checkpointSlot);
     const { next, firstStoredSlot } = db.progress;
     db.progress.replayPosition = checkpointSlot;
-    if (next >= checkpointSlot && firstStoredSlot <= checkpointSlot && db.version >= version) {
+    const fitsLog = next >= checkpointSlot && firstStoredSlot <= checkpointSlot && db.version >= version;
+    if (fitsLog && damage === undefined) {
       this.#quarantine.unmark(number);
       // Delete newer files, which come from a transfer that was interrupted when this node stopped.
       this.#remove((other) => other > number);
       return db;
     }
     db.close();
+    if (fitsLog) throw lostError(`is damaged (${damage})`);
     if (db.version < version) throw lostError(`is an older copy than the log: it has version ${db.version}, and the log ${version}`);
     throw lostError(
       `is an ${next < checkpointSlot ? 'older' : 'later'} copy than the log: it has everything up to slot ${next}, and the log begins at ${checkpointSlot}`,
@@ -199,7 +204,8 @@ export class DirectoryStore implements DatabaseStore {
     const db = opener(path);
     const file = new DatabaseFileHandles(path, incoming);
     this.#files.set(db, file);
-    const checkpointer = new WalCheckpointer(file, db);
+    const checksums = new PageChecksums(file);
+    const checkpointer = new WalCheckpointer(file, db, checksums);
     const staleFileDetector = new StaleFileDetector(file);
     db.onCommit = () => {
       file.checkLinked();
@@ -208,12 +214,21 @@ export class DirectoryStore implements DatabaseStore {
       checkpointer.onCommit();
     };
     db.walResetGate = new WalResetGate(checkpointer);
-    db.beforeClose = file.releaseLocks;
+    db.beforeClose = () => {
+      checkpointer.beforeClose();
+      file.releaseLocks();
+    };
     db.afterClose = () =>
       checkpointer.close(() => {
         file.release();
         staleFileDetector.onClose();
       });
+    try {
+      checksums.createIfOutdated(incoming?.hasher);
+    } catch (error) {
+      db.close();
+      throw error;
+    }
     this.#fileNumber = number;
     return db;
   }

@@ -2,6 +2,7 @@ import { close, fdatasync, fsync, openSync, renameSync, rmSync, writeSync } from
 import { promisify } from 'node:util';
 import { StorageError } from '@synod/core';
 import { retryIfBlockedSync } from '@synod/core/storage';
+import { PageHasher } from './page-hasher.js';
 
 /** Bytes written between background syncs. One large sync at the end would delay any other sync at that time. */
 const SYNC_INTERVAL_BYTES = 16 * 1024 * 1024;
@@ -12,6 +13,9 @@ export const PARTIAL_FILE_SUFFIX = '.part';
 /** A database file that is received from another node and written chunk by chunk. */
 export class IncomingFile {
   readonly file: number;
+  /** Follows the chunks, so that no pass over the whole file blocks the node at the end. */
+  readonly hasher: PageHasher;
+  #bytes = 0;
   #unsyncedBytes = 0;
   #isSyncing = false;
   /** The chain of background syncs. It stays rejected after a failure, because a later sync would not report that failure. */
@@ -19,11 +23,13 @@ export class IncomingFile {
 
   constructor(private readonly path: string) {
     this.file = this.#withStorageError(() => openSync(path + PARTIAL_FILE_SUFFIX, 'w+'));
+    this.hasher = new PageHasher(this.file);
   }
 
   add(chunk: Uint8Array): void {
     this.#withStorageError(() => {
       for (let at = 0; at < chunk.length; ) at += writeSync(this.file, chunk, at);
+      this.hasher.advance((this.#bytes += chunk.length));
     });
     this.#unsyncedBytes += chunk.length;
     if (this.#unsyncedBytes < SYNC_INTERVAL_BYTES || this.#isSyncing) return;

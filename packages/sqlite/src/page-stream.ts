@@ -7,9 +7,6 @@ import { connect } from './load-driver.js';
 import { ReadAhead } from './read-ahead.js';
 
 const CHUNK_BYTES = 64 * 1024;
-/** Header sizes in bytes of the WAL and of each WAL frame. (https://www.sqlite.org/fileformat2.html#walformat) */
-const WAL_HEADER_BYTES = 32;
-const FRAME_HEADER_BYTES = 24;
 
 /**
  * Streams a consistent snapshot of a database's pages in chunks while writes continue. While `reader` holds its read transaction, SQLite
@@ -21,7 +18,7 @@ export class PageStream implements IterableIterator<Uint8Array> {
   readonly #pageBytes: number;
   readonly #pageCount: number;
   /** WAL offset of the newest content of each page that is not yet checkpointed into the file. */
-  readonly #walOffsets = new Map<number, number>();
+  readonly #walOffsets: ReadonlyMap<number, number>;
   readonly #readAhead: ReadAhead;
   #nextPage = 1;
 
@@ -38,10 +35,7 @@ export class PageStream implements IterableIterator<Uint8Array> {
     this.#pageCount = reader.pragma('page_count', { simple: true }) as number;
     // Read the WAL's frame counts only after the read transaction has pinned the snapshot. If they were read earlier and a WAL checkpoint
     // finished in between, the transaction would not protect those frames from being overwritten.
-    const { count, checkpointed } = handles.frames;
-    // Record the offsets of only those WAL frames that are not checkpointed yet. All other pages are read from the database file.
-    for (const [frame, page] of handles.pagesOfFrames(checkpointed, count))
-      this.#walOffsets.set(page, WAL_HEADER_BYTES + frame * (FRAME_HEADER_BYTES + this.#pageBytes) + FRAME_HEADER_BYTES);
+    this.#walOffsets = handles.pendingPages();
     handles.retain();
     this.#readAhead = new ReadAhead(handles, this.#pageCount * this.#pageBytes);
   }

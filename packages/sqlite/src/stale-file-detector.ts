@@ -1,12 +1,15 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import { retryIfBlockedSync } from '@synod/core/storage';
 import type { DatabaseFileHandles } from './database-file-handles.js';
+import { pageBytesOf } from './page-hasher.js';
 import { errorCodeOf } from './result-codes.js';
 
 // Detects a database file that was replaced by an older copy. SQLite applies a WAL to any file with the matching name, and an older file
 // then silently lacks the pages in between. So `N.sqlite-base` records the current WAL's salt, and the slot that the main file had reached
 // when that WAL started. (https://www.sqlite.org/fileformat2.html)
 
+/** The page that ends with the only row of `_synod`. */
+export const POSITION_PAGE = 2;
 const CELL_POINTER_OFFSET = 8;
 /** Max size of the row of `_synod`: 10 bytes of headers, and six integers. */
 const MAX_CELL_BYTES = 10 + 6 * 8;
@@ -14,13 +17,13 @@ const MAX_CELL_BYTES = 10 + 6 * 8;
 const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 3, 4: 4, 5: 6 };
 const SERIAL_TYPE_ONE = 9;
 
-const readAt = (fd: number, position: number, length: number): Buffer => {
+export const readAt = (fd: number, position: number, length: number): Buffer => {
   const bytes = Buffer.alloc(length);
   readSync(fd, bytes, 0, length, position);
   return bytes;
 };
 
-const withFile = <T>(path: string, read: (fd: number) => T): T => {
+export const withFile = <T>(path: string, read: (fd: number) => T): T => {
   const fd = openSync(path, 'r');
   try {
     return read(fd);
@@ -43,19 +46,16 @@ const nextSlotInCell = (bytes: Buffer): number => {
   return headerBytes + length > payloadBytes ? 0 : bytes.readUIntBE(2 + headerBytes, length);
 };
 
-/** Returns page 2 of the main database file, which ends with the only row of `_synod`. SQLite would also read the WAL. */
+/** Returns `POSITION_PAGE` of the main database file. SQLite would also read the WAL. */
 const positionPageOf = (file: number): Buffer => {
-  const header = readAt(file, 16, 5);
-  const [size, reservedBytes] = [header.readUInt16BE(), header.readUInt8(4)];
-  const pageBytes = size === 1 ? 65_536 : size;
+  const [pageBytes, reservedBytes] = [pageBytesOf(file), readAt(file, 20, 1).readUInt8()];
   return readAt(file, pageBytes, Math.max(pageBytes - reservedBytes, MAX_CELL_BYTES));
 };
 
+export const nextSlotInPage = (page: Buffer): number => nextSlotInCell(page.subarray(page.readUInt16BE(CELL_POINTER_OFFSET)));
+
 /** Returns the next log slot to apply, as stored in the main database file. */
-const nextSlotIn = (file: number): number => {
-  const page = positionPageOf(file);
-  return nextSlotInCell(page.subarray(page.readUInt16BE(CELL_POINTER_OFFSET)));
-};
+export const nextSlotIn = (file: number): number => nextSlotInPage(positionPageOf(file));
 
 /**
  * Returns an upper bound for `nextSlotIn` that also holds after a power failure. An interrupted WAL checkpoint can tear the page, so that

@@ -1,7 +1,10 @@
+import * as fs from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import type { Database } from './database.js';
 import type { DatabaseFileHandles } from './database-file-handles.js';
-import { driverModule } from './load-driver.js';
+import type { Connection } from './driver-types.js';
+import { connect, driverModule } from './load-driver.js';
+import { type ChecksumUpdate, type PageChecksums, writeChecksums } from './page-checksums.js';
 
 /** Number of pending WAL frames that triggers a checkpoint. A restart after a crash reads the whole WAL. */
 const CHECKPOINT_THRESHOLD_FRAMES = 4096;
@@ -33,11 +36,15 @@ type CheckpointReply = 'copied' | 'full' | { readonly message: string; readonly 
  * little to sync while calls are blocked. The first write after the final pass resets the WAL, syncs its header and truncates it, so the
  * worker performs that write too. On macOS, SQLite's syncs flush the drive only with `checkpoint_fullfsync`.
  *
+ * Each task first writes the checksums of the pages that it will copy.
+ *
  * After a failure, the WAL may hold the only copy of the pages, and the last connection to close would delete it. A read-only connection
  * does not delete the WAL, so the worker keeps one open instead.
  */
 const WORKER_SOURCE = `
-  const { fdatasyncSync } = require('node:fs');
+  const fs = require('node:fs');
+  const { fdatasyncSync } = fs;
+  const writeChecksums = (update) => update && (${writeChecksums})(fs, update);
   const { parentPort, workerData: { module, path, file, lent } } = require('node:worker_threads');
   const loaded = require(module);
   const open = (only) => (loaded.DatabaseSync ? new loaded.DatabaseSync(path, { readOnly: only }) : new loaded(path, { readonly: only }));
@@ -45,13 +52,15 @@ const WORKER_SOURCE = `
   db.exec('PRAGMA busy_timeout = ${READER_WAIT_MS.wait}; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 0');
   db.exec('PRAGMA checkpoint_fullfsync = ON');
   const tasks = {
-    copy: (reply) => {
+    copy: (update, reply) => {
+      writeChecksums(update);
       db.exec('PRAGMA wal_checkpoint(PASSIVE)');
       fdatasyncSync(file);
       reply('copied');
     },
-    'restart': () => {
+    'restart': (update) => {
       try {
+        writeChecksums(update);
         if (db.prepare('PRAGMA wal_checkpoint(RESTART)').get().busy === 0)
           db.exec('PRAGMA user_version = ' + db.prepare('PRAGMA user_version').get().user_version);
       } finally {
@@ -59,18 +68,19 @@ const WORKER_SOURCE = `
         Atomics.notify(lent, 0);
       }
     },
-    close: () => {
+    close: (update) => {
       parentPort.close();
+      writeChecksums(update);
       db.close();
     },
   };
-  parentPort.on('message', ({ taskId, task }) => {
+  parentPort.on('message', ({ taskId, task, update }) => {
     const reply = (outcome) => parentPort.postMessage({ taskId, outcome });
     try {
-      tasks[task](reply);
+      tasks[task](update, reply);
     } catch ({ message, code, errcode }) {
       // A write that did not fit leaves the WAL intact, and can be repeated.
-      if (code === 'SQLITE_FULL' || errcode === 13) return reply('full');
+      if (/^(SQLITE_FULL|ENOSPC|EDQUOT)$/.test(code) || errcode === 13) return reply('full');
       const writer = db;
       try {
         db = open(true);
@@ -97,10 +107,14 @@ export class WalCheckpointer {
   /** True if the final pass waits for the next commit, because it would have rolled back a draft. */
   #isFinalPassDue = false;
   #isStopped = false;
+  /** Holds a snapshot during a pass, which keeps the pass from copying later frames, whose checksums it has not written. */
+  #reader: Connection | undefined;
+  #closingUpdate: ChecksumUpdate | undefined;
 
   constructor(
     private readonly file: DatabaseFileHandles,
     private readonly db: Database,
+    private readonly checksums: PageChecksums,
   ) {
     db.connection.pragma('wal_autocheckpoint = 0');
   }
@@ -124,6 +138,20 @@ export class WalCheckpointer {
     else if (!this.#isCheckpointing && !this.#isStopped && !this.db.checkpointerLock.isLent) this.#startPass(this.file.frames);
   }
 
+  /** Call it before the database's connection closes, because the last connection checkpoints the WAL. */
+  beforeClose(): void {
+    this.#reader?.close();
+    this.#reader = undefined;
+    try {
+      if (this.#worker === undefined && this.db.failure === undefined) this.checksums.createIfOutdated();
+      // A worker may still be writing older checksums, so these are queued behind them.
+      this.#closingUpdate = this.checksums.update;
+      if (this.#worker === undefined && this.#closingUpdate !== undefined) writeChecksums(fs, this.#closingUpdate);
+    } catch {
+      // The checkpoint makes the checksums outdated, and the next start computes them again.
+    }
+  }
+
   /** Stops the worker, and calls `onClosed` once the worker has no files open. */
   close(onClosed: () => void): void {
     this.#isStopped = true;
@@ -141,7 +169,12 @@ export class WalCheckpointer {
     this.#isCheckpointing = task === 'copy';
     try {
       this.#worker ??= this.#startWorker();
-      this.#worker.postMessage({ taskId: ++this.#lastTaskId, task });
+      if (task === 'copy') {
+        this.#reader ??= connect(this.file.path, { readonly: true });
+        this.#reader.exec('BEGIN; SELECT next FROM _synod');
+      }
+      const update = task === 'close' ? this.#closingUpdate : this.checksums.update;
+      this.#worker.postMessage({ taskId: ++this.#lastTaskId, task, update });
     } catch {
       this.#fallBackToAutoCheckpoint();
     }
@@ -149,6 +182,7 @@ export class WalCheckpointer {
 
   #onReply(taskId: number, checkpointReply: CheckpointReply): void {
     if (this.#isStopped) return;
+    if (taskId === this.#lastTaskId) this.#endSnapshot();
     if (typeof checkpointReply === 'object') {
       // Do not retry: a second sync would not report that the first one lost pages. After a restart, the whole WAL is checkpointed again.
       this.db.failure ??= Object.assign(new Error(checkpointReply.message), { code: checkpointReply.code });
@@ -166,6 +200,10 @@ export class WalCheckpointer {
     } else if (pending > FINAL_PASS_THRESHOLDS.frames && pending <= pendingFrames(this.#framesAtPassStart) * FINAL_PASS_THRESHOLDS.shrinks)
       this.#startPass(frames);
     else this.#startFinalPass();
+  }
+
+  #endSnapshot(): void {
+    if (this.#reader?.inTransaction) this.#reader.exec('ROLLBACK');
   }
 
   #startFinalPass(): void {
@@ -195,7 +233,9 @@ export class WalCheckpointer {
   }
 
   #fallBackToAutoCheckpoint(): void {
+    void this.#worker?.terminate();
     this.#worker = undefined;
+    this.#endSnapshot();
     Atomics.store(this.db.checkpointerLock.flag, 0, 0);
     if (!this.#isStopped) this.db.connection.pragma('wal_autocheckpoint = 1000');
     this.#isStopped = true;

@@ -8,6 +8,7 @@ import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js
 import type { NamedWriteDatabase } from '../../../packages/sqlite/dist/legacy/named-write-database.js';
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-database-store.js';
+import { damageOf } from '../../../packages/sqlite/dist/page-checksums.js';
 import { isOlderThanWal } from '../../../packages/sqlite/dist/stale-file-detector.js';
 import { openerOf } from '../../sqlite/execute.js';
 import { done } from '../../support/storage.js';
@@ -36,6 +37,8 @@ const insert = (db: NamedWriteDatabase, rows: number): void => {
 
 export const rowsIn = (path: string): number | string => {
   if (isOlderThanWal(path)) return 'it counts as an older copy than its WAL';
+  const damage = damageOf(path);
+  if (damage !== undefined) return `it counts as damaged: ${damage}`;
   const db = connect(path);
   try {
     const verdict = db.pragma('integrity_check', { simple: true }) as string;

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { drizzleClient, type SqlClient, sqliteDatabase } from '@synod/sqlite';
-import { eq, sql } from 'drizzle-orm';
+import { eq, relations, sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/libsql';
 import { migrate } from 'drizzle-orm/libsql/migrator';
 import { alias, blob, integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
@@ -118,4 +118,31 @@ test('two migrations with the same time are each applied once', async () => {
   ]);
   for (const db of clients) await drizzleClient<{ migrate(all: readonly object[]): Promise<unknown> }>(db).migrate(statements);
   expect((await clients[0].execute('SELECT * FROM runs')).values).toEqual([[1], [2]]);
+});
+
+test('Drizzle gets large integers as bigints, and a relational query that would round one is refused', async () => {
+  const id = 1234567890123456789n;
+  const teams = sqliteTable('teams', { id: integer().primaryKey(), note: text() });
+  const players = sqliteTable('players', { id: integer().$type<bigint>().primaryKey(), team: integer(), name: text() });
+  const schema = {
+    teams,
+    players,
+    teamRelations: relations(teams, ({ many }) => ({ players: many(players) })),
+    playerRelations: relations(players, ({ one }) => ({ of: one(teams, { fields: [players.team], references: [teams.id] }) })),
+  };
+  const [db] = (await virtualClients(shop)).clients;
+  await db.batch(['CREATE TABLE teams (id INTEGER PRIMARY KEY, note)', 'CREATE TABLE players (id INTEGER PRIMARY KEY, team, name)']);
+  const orm = drizzle({ client: drizzleClient(db), schema });
+  await orm.insert(teams).values({ id: 1, note: `[${id}]` });
+  expect((await orm.insert(players).values({ id, team: 1, name: `"${id}` })).lastInsertRowid).toBe(id);
+  expect(await orm.select({ id: players.id, team: players.team }).from(players)).toEqual([{ id, team: 1 }]);
+  expect(await orm.query.teams.findMany({ with: { players: { columns: { name: true } } } })).toEqual([
+    { id: 1, note: `[${id}]`, players: [{ name: `"${id}` }] },
+  ]);
+  const rounding = () => orm.query.teams.findMany({ with: { players: true } });
+  const refusal = { code: 'SQLITE_MISUSE', message: expect.stringContaining('the relation "players"') };
+  await expect(rounding()).rejects.toMatchObject({ cause: refusal });
+  await expect(orm.batch([rounding()])).rejects.toMatchObject(refusal);
+  await expect(orm.batch([orm.insert(teams).values({ id: 2 }), rounding()])).rejects.toMatchObject(refusal);
+  expect(await orm.$count(teams)).toBe(1);
 });

@@ -54,3 +54,12 @@ test('Kysely migrates once from three nodes, introspects, and runs transactions 
   const read = b.transaction().setAccessMode('read only');
   expect(await read.execute((inner) => inner.selectFrom('users').select('name').execute())).toEqual([{ name: 'ada' }, { name: 'ben' }]);
 });
+
+test('Kysely gets large integers as bigints', async () => {
+  const id = 1234567890123456789n;
+  const [db] = (await virtualClients(shop)).clients;
+  await db.execute('CREATE TABLE users (id INTEGER PRIMARY KEY, age)');
+  const orm = new kysely.Kysely<{ users: { id: bigint; age: number } }>({ dialect: kyselyDialect(kysely, db) });
+  expect((await orm.insertInto('users').values({ id, age: 36 }).executeTakeFirstOrThrow()).insertId).toBe(id);
+  expect(await orm.selectFrom('users').selectAll().execute()).toEqual([{ id, age: 36 }]);
+});

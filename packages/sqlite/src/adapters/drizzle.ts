@@ -16,10 +16,31 @@ const resultSet = ({ columns, rows, values, rowsAffected, lastInsertRowid }: Sql
   lastInsertRowid: lastInsertRowid === undefined ? undefined : BigInt(lastInsertRowid),
 });
 
+const RELATIONAL_QUERY = /^select .*\bjsonb?_(array|object)\(/s;
+/** Matches the strings and numbers of a JSON text. */
+const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+const hasUnsafeInteger = (json: unknown): boolean =>
+  typeof json === 'string' &&
+  /\d{16}/.test(json) &&
+  (json.match(JSON_TOKEN) ?? []).some((token) => /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)));
+
+/** Drizzle's relational queries select the related rows as JSON, and parse that with `JSON.parse`, which would round large integers. */
+const checkRelations = (sql: string, result: SqlResult): SqlResult => {
+  if (!RELATIONAL_QUERY.test(sql)) return result;
+  for (const [i, column] of result.columns.entries())
+    if (sql.includes(`) as "${column}"`) && result.values.some((row) => hasUnsafeInteger(row[i])))
+      throw sqliteError(
+        'MISUSE',
+        `the relation "${column}" has an integer beyond 2^53, which Drizzle would round. Read it with select() and a join, or leave that column out`,
+      );
+  return result;
+};
+
 const executeOn =
   (target: SqlTransaction) =>
   async ({ sql, args }: SqlStatement) =>
-    resultSet(await target.execute(sql, args));
+    resultSet(checkRelations(sql, await target.execute(sql, args)));
 
 const clientOf = (target: SqlClient | SqlTransaction): SqlClient => {
   if ('begin' in target) return target;
@@ -43,6 +64,18 @@ export const drizzleClient = <Client = never>(db: SqlClient | SqlTransaction, mi
     const results = await clientOf(db).transaction((tx) => migrateOnce(tx, statements), options);
     return results.map(resultSet);
   };
+  const batch = async (statements: readonly SqlStatement[]) => {
+    const run = async (tx: SqlTransaction) => {
+      const results = [];
+      for (const statement of statements) results.push(await executeOn(tx)(statement));
+      return results;
+    };
+    // A refusal must precede the commit, so a batch with both relations and writes runs as a transaction.
+    if (statements.some(({ sql }) => RELATIONAL_QUERY.test(sql)) && statements.some(({ sql }) => !sql.startsWith('select ')))
+      return clientOf(db).transaction(run);
+    const results = await clientOf(db).batch(statements);
+    return results.map((result, i) => resultSet(checkRelations((statements[i] as SqlStatement).sql, result)));
+  };
   const begin = async (scope: TransactionScope) => {
     const tx = await clientOf(db).begin();
     const end = (how: 'commit' | 'rollback') => (): Promise<void> => {
@@ -53,8 +86,7 @@ export const drizzleClient = <Client = never>(db: SqlClient | SqlTransaction, mi
   };
   return {
     execute: executeOn(db),
-    batch: async (statements: readonly SqlStatement[]) =>
-      isBatchOfMigrations(statements) ? migrate(statements) : (await clientOf(db).batch(statements)).map(resultSet),
+    batch: async (statements: readonly SqlStatement[]) => (isBatchOfMigrations(statements) ? migrate(statements) : batch(statements)),
     migrate,
     transaction: () => {
       const scope = new TransactionScope(db);

@@ -3,7 +3,7 @@ import type { SqlArguments, SqlResult } from './values.js';
 
 /** Options of one statement. */
 export interface SqlStatementOptions {
-  /** If true, integers are returned as bigints. As numbers, integers above 2^53 are rounded. */
+  /** If true, all integers are returned as bigints. By default, only those beyond `Number.MAX_SAFE_INTEGER` are. */
   readonly bigints?: boolean;
 }
 

@@ -5,7 +5,7 @@ import { isSchemaChange, verbOf } from '../sql-text.js';
 import { preparedBytes } from '../statement-cache.js';
 import { collectRows, resultTooLargeError } from './result-limit.js';
 import { checkStatement, type StatementTraits } from './statement-checks.js';
-import { decodeArguments, type RawResult } from './values.js';
+import { decodeArguments, numberIfSafe, type RawResult } from './values.js';
 
 /** Size in bytes from which the garbage collector is made aware of a prepared statement. */
 const LARGE_STATEMENT_BYTES = 128 * 1024;
@@ -33,7 +33,6 @@ export class CompiledStatement {
   readonly #statement: DriverStatement;
   readonly #placeholders: ParameterBinder;
   readonly #columns: readonly string[];
-  #hasBigInts = false;
   #traits: StatementTraits | undefined;
 
   constructor(
@@ -44,6 +43,7 @@ export class CompiledStatement {
     this.verb = verbOf(sql);
     this.#limitedSql = this.isSchemaChange ? sql : withRecursionLimit(sql);
     const statement = db.prepare(this.#limitedSql);
+    statement.safeIntegers();
     if (statement.reader) statement.raw();
     this.#statement = statement;
     this.#placeholders = new ParameterBinder(sql);
@@ -72,9 +72,9 @@ export class CompiledStatement {
   /** Runs the statement. A replay counts the rows instead of keeping them, so that it cannot exceed the limit on results. */
   run(bound: readonly unknown[], bigints: boolean, kind: 'read' | 'write' | 'replay'): RawResult {
     const [statement, columns] = [this.#statement, this.#columns];
-    if (bigints !== this.#hasBigInts) statement.safeIntegers((this.#hasBigInts = bigints));
     if (!statement.reader) {
-      const { changes, lastInsertRowid } = statement.run(...bound);
+      const { changes, lastInsertRowid: rowid } = statement.run(...bound);
+      const lastInsertRowid = bigints ? rowid : numberIfSafe(rowid);
       return { columns, values: [], rowsAffected: this.isSchemaChange || kind === 'read' ? 0 : changes, lastInsertRowid };
     }
     const iterator = statement.iterate(...bound) as Iterable<unknown[]>;
@@ -85,6 +85,7 @@ export class CompiledStatement {
     }
     const values = collectRows(iterator);
     if (values === undefined) throw resultTooLargeError();
+    if (!bigints) for (const row of values) for (let i = 0; i < row.length; i++) row[i] = numberIfSafe(row[i]);
     return { columns, values, rowsAffected: kind === 'write' ? values.length : 0, lastInsertRowid: undefined };
   }
 }

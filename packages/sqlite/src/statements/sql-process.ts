@@ -9,7 +9,7 @@ import { codeOf, sqliteError } from '../result-codes.js';
 import { CHILD_REPLICA_URL, type ChildReplica } from './child-replica.js';
 import { RESULT_LIMIT } from './result-limit.js';
 import { COUNTERS_ADVICE } from './statement-checks.js';
-import { asTransactionError, type RawResult } from './values.js';
+import { asTransactionError, numberIfSafe, type RawResult } from './values.js';
 
 /** Max time in ms for a child to start and load the driver. Near the limit on processes, Node.js can hang at its start. */
 const START_TIMEOUT_MS = 10_000;
@@ -68,7 +68,7 @@ const childSource = (): string => `
       for (const row of statement.iterate(...values)) {
         maxBytes -= rowBytes;
         for (const value of row) maxBytes -= valueBytes + (value?.length ?? 0);
-        rows.push(bigints ? row : row.map((value) => (typeof value === 'bigint' ? Number(value) : value)));
+        rows.push(bigints ? row : row.map(${numberIfSafe}));
         if (maxBytes < 0) break;
       }
       return { columns: statement.columns().map(({ name }) => name), values: rows, isComplete: maxBytes >= 0 };

@@ -23,6 +23,10 @@ export interface SqlResult<Row = Record<string, unknown>> {
 
 export type RawResult = Omit<SqlResult, 'rows'>;
 
+/** Converts a bigint to a number if that is a safe integer. Child processes run the source text of this function. */
+export const numberIfSafe = <Value>(value: Value): Value | number =>
+  typeof value === 'bigint' && Number.isSafeInteger(Number(value)) ? Number(value) : value;
+
 export const emptyResult = (): RawResult => ({ columns: [], values: [], rowsAffected: 0, lastInsertRowid: undefined });
 
 export const withRows = <Row>({ columns, values, rowsAffected, lastInsertRowid }: RawResult): SqlResult<Row> => {
