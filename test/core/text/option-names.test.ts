@@ -52,12 +52,9 @@ test('a node warns about a misspelled option, and about no other field', () => {
   expect(warnings()).toEqual(['the node ignores the unknown option "foundwith". Did you mean "foundWith"?']);
 });
 
-test('replicated warns about a misspelled option, also of an earlier version', () => {
-  const first = replicated({ ...TOTAL, ...{ protocl: multiPaxos(), description: 'a total' } });
-  for (const value of [first, first.next({}).next({})])
-    expect(start([value]).warnings()).toEqual([
-      'group replicated: replicated({ … }) ignores the unknown option "protocl". Did you mean "protocol"?',
-    ]);
+test('replicated refuses an unknown option', () => {
+  expect(() => replicated({ ...TOTAL, ...{ protocl: multiPaxos() } })).toThrow('has no option "protocl". Did you mean "protocol"?');
+  expect(() => replicated({ ...TOTAL, ...{ validate: () => {} } })).toThrow('has no option "validate". The options are');
 });
 
 describe.each([

@@ -1,7 +1,8 @@
+import { IdempotencyTable, sizeOfKeyRecord } from '@synod/core/consensus';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { KeyRecord } from '../../../packages/durable-actors/src/encoding/idempotency-key.js';
 import { ActorStore } from '../../../packages/durable-actors/src/store/actor-store.js';
-import { IdempotencyTable, type KeyRecord, sizeOfKeyRecord } from '../../../packages/durable-actors/src/store/idempotency-table.js';
 
 const step = fc.record({ key: fc.nat(9), keptMs: fc.nat(60), outcome: fc.string(), waitMs: fc.nat(5), restores: fc.nat(9) });
 
@@ -29,7 +30,7 @@ test('records expire exactly on time, whatever their retentions are and whenever
 });
 
 test.each([3, 30, 90, 100])('the expiry of %d%% of a large table keeps the other records in their order', (percent) => {
-  const table = new IdempotencyTable();
+  const table = new IdempotencyTable<KeyRecord>();
   const records = Array.from({ length: 1000 }, (_, i) => ({
     id: `k${i}`,
     argsDigest: 'a',

@@ -28,4 +28,4 @@ export const consistencyOf = (given: (typeof CONSISTENCIES)[number]): (typeof CO
 export const ADMIN_OPTION_NAMES = ['deadline', 'consistency', 'atLeast'];
 
 /** The options of commands and reads. Programs share one object of options between both. */
-export const CALL_OPTION_NAMES = [...ADMIN_OPTION_NAMES, 'signal'];
+export const CALL_OPTION_NAMES = [...ADMIN_OPTION_NAMES, 'signal', 'idempotencyKey'];

@@ -1,7 +1,8 @@
 import { UNDECODABLE_COMMAND } from '../status/legacy-message-parsing.js';
 import type { CommandFailure } from './apply-errors.js';
 import type { CapturedResults } from './captured-results.js';
-import { encodeCombinedResults, encodeSeparateResults, type Outcome } from './log/batch-encoding.js';
+import { withheldInPlaceOf } from './idempotency/keyed-outcomes.js';
+import { encodeCombinedResults, encodeSeparateResults, type Outcome, WITHHELD } from './log/batch-encoding.js';
 import { indexesThatFit } from './select-by-size.js';
 import { outcomeWithin, sizeOfOutcome } from './values/lossless-results.js';
 
@@ -12,12 +13,6 @@ const utf8 = new TextEncoder();
  * part of the replicated state.
  */
 export const UNDECODABLE_RESULTS = encodeSeparateResults([{ ok: false, bytes: utf8.encode(UNDECODABLE_COMMAND) }]);
-
-/**
- * The outcome sent in place of a result that is too large for any message. Without a reply, the caller would request the result again and
- * again.
- */
-const WITHHELD: Outcome = { ok: false, bytes: utf8.encode('executed, but the result is too large to be told'), withheld: true };
 
 /** The commands of a batch that have no effect, by index, with the outcome to return to each caller. */
 export type Refusals = ReadonlyMap<number, Outcome>;
@@ -58,7 +53,7 @@ export const encodeResults = (
     // An oversized result may still fit without its second, lossy encoding, which is included only for callers on other Synod releases.
     const reduced = outcomeWithin(left, outcome);
     if (reduced !== undefined) left -= sizeOfOutcome(reduced);
-    return reduced ?? WITHHELD;
+    return reduced ?? withheldInPlaceOf(outcome);
   });
   return encodeSeparateResults(outcomes);
 };

@@ -1,7 +1,8 @@
 import type { BatchCodec, Codec } from './codec.js';
-import type { Outcome } from './log/batch-encoding.js';
+import { type Outcome, WITHHELD } from './log/batch-encoding.js';
 import { exactOutcome, isPreservedByCodec } from './values/lossless-results.js';
 import { simpleCopy } from './values/plain-data.js';
+import { OVERSIZED } from './values/result-limit.js';
 
 /**
  * Captures each result of a batch as it is right after its command has run. A result may be part of the state, which the next command can
@@ -30,10 +31,10 @@ export class CapturedResults {
     this.values[command] = result;
     // Fast path: most results are numbers.
     if (typeof result === 'number' && result !== 0) return;
+    if (result === OVERSIZED) return this.setOutcome(command, WITHHELD);
     const { nameOf } = this;
     if (nameOf !== undefined && !isPreservedByCodec(this.codec, result)) {
-      this.#exact ??= new Map();
-      this.#exact.set(
+      this.setOutcome(
         command,
         exactOutcome(result, () => nameOf(command), 'The command was executed', this.onlyExact),
       );
@@ -43,6 +44,11 @@ export class CapturedResults {
     const copy = this.batch.takesCopies ? simpleCopy(result) : undefined;
     if (copy === undefined) this.#encoded[command] = this.codec.encode(result);
     else this.#copies[command] = copy;
+  }
+
+  /** Gives a command an outcome that is already encoded. */
+  setOutcome(command: number, outcome: Outcome): void {
+    (this.#exact ??= new Map()).set(command, outcome);
   }
 
   /**

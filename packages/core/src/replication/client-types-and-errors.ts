@@ -17,6 +17,11 @@ export interface SubmitOptions {
   readonly deadline?: number;
   /** Aborting it ends a command or read as its deadline would: with `UNAVAILABLE` if it has had no effect, or else with `UNKNOWN_OUTCOME`. */
   readonly signal?: CallSignal | undefined;
+  /**
+   * Commands of a value with the same name and key run once, and get the same result or error, for `idempotencyRetention`. They must have
+   * equal arguments. A string of 1 to 256 characters, or undefined for no key. A read needs none, and ignores it.
+   */
+  readonly idempotencyKey?: string | undefined;
 }
 
 /** Options of queries and reads. */

@@ -3,7 +3,10 @@ import type { At } from './state-machine.js';
 
 /** The context that a command receives in addition to its argument. */
 export interface CommandContext extends At {
-  /** Like `Math.random`, but deterministic: every replica gets the same numbers. They are predictable for anyone who knows the log. */
+  /**
+   * Like `Math.random`, with the same numbers on every replica. A value in log format 11 draws them from its group's secret. Elsewhere they
+   * follow from the slot and the time, and so are predictable.
+   */
   random(): number;
 }
 
@@ -13,7 +16,7 @@ export interface CommandContext extends At {
  */
 const LAST_COMMAND = new WeakMap<object, { index: number; nth: number }>();
 
-/** Returns the context for the next command on `value`. Commands in the same slot get different random numbers. */
+/** Returns the context for the next command on `value`, below log format 11. Commands in the same slot get different random numbers. */
 export const nextContext = (value: object, at: At): CommandContext => {
   let last = LAST_COMMAND.get(value);
   if (last === undefined) LAST_COMMAND.set(value, (last = { index: at.index, nth: -1 }));

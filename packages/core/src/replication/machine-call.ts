@@ -1,3 +1,4 @@
+import type { Declaration } from './log/initial-state-assembler.js';
 import type { At } from './state-machine.js';
 
 /**
@@ -13,6 +14,8 @@ export interface MachineCall {
   readonly payload: Uint8Array | undefined;
   /** The state machine version that is active from this call on, if it changed. */
   readonly version?: number;
+  /** Present if the call only passed this declaration to a replicated value. */
+  readonly declaration?: Declaration;
   readonly at: At;
   /** The indexes of the batch's commands that are skipped, also in a replay, because the state machine threw on them. */
   readonly passedOver: ReadonlySet<number> | undefined;

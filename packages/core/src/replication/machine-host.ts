@@ -6,6 +6,7 @@ import type { StateArchive } from './divergence/state-archive.js';
 import type { StateRepair } from './divergence/state-repair.js';
 import { LogState } from './log/log-state.js';
 import type { At, ScratchSpace, StateMachine } from './state-machine.js';
+import type { EncodedFields } from './values/initial-fields.js';
 import { checkKnown, unwrapManagedState } from './versioned-machine.js';
 
 /** Delay in ms of log time before the state machine's `advance` is called again, if it left some of its due timed work unfinished. */
@@ -32,6 +33,11 @@ export abstract class MachineHost extends LogState {
   /** True if the state machine was defined with `replicated` or `state`. */
   get isValue(): boolean {
     return unwrapManagedState(this.machine) !== undefined;
+  }
+  /** Returns the fields of this program's `initial` that the log has not recorded, once it records any. */
+  newFields(maxBytes: number): EncodedFields | undefined {
+    const managed = unwrapManagedState(this.machine);
+    return managed?.idempotency && managed.newFields?.(maxBytes);
   }
   /** The newest version of the state machine that this program supports. */
   get newestVersion(): number {

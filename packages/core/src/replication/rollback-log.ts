@@ -161,6 +161,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
     const dependsOnFormat = call.version !== undefined || call.format !== undefined;
     if (dependsOnFormat) this.#applyFormat(call.format);
     if (call.payload !== undefined) this.replayCommands(call.payload, call);
+    else if (call.declaration !== undefined) unwrapManagedState(this.machine)?.declare?.(call.declaration, call.at.index);
     else if (call.version === undefined) this.machine.advance?.(call.at.time);
     else this.machine.versions?.switchTo(call.version, call.at);
     if (dependsOnFormat) this.#applyFormat();

@@ -1,7 +1,9 @@
+import { running } from '../replication/values/command-globals.js';
+
 /** The clock shift in ms: one day, hour, minute, second and millisecond, so that any value derived from the time changes. */
 const CLOCK_SHIFT_MS = 90_061_001;
 
-/** Calls `run` with this process's `Date` shifted into the future, and returns its result. */
+/** Calls `run` with this process's `Date` shifted into the future, and returns its result. The log time that a value's commands see stays as it is. */
 export const withShiftedClock = <Result>(run: () => Result): Result => {
   const RealDate = globalThis.Date;
   const { now } = RealDate;
@@ -11,7 +13,7 @@ export const withShiftedClock = <Result>(run: () => Result): Result => {
     apply: () => new ShiftedDate().toString(),
   });
   // Also patch the original class, for code that holds a reference to it.
-  RealDate.now = () => now.call(RealDate) + CLOCK_SHIFT_MS;
+  RealDate.now = () => now.call(RealDate) + (running.command === undefined ? CLOCK_SHIFT_MS : 0);
   RealDate.prototype.constructor = ShiftedDate;
   globalThis.Date = ShiftedDate;
   try {

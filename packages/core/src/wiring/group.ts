@@ -4,10 +4,12 @@ import { ConfigurationError } from '../errors.js';
 import type { LogClient } from '../replication/client-types-and-errors.js';
 import { type CommandContext, contextOf } from '../replication/command-context.js';
 import type { StateMachine } from '../replication/state-machine.js';
+import { replaceNamedImports } from '../replication/values/command-globals.js';
 import { Entries } from '../replication/values/entries.js';
+import type { ProgramInitial } from '../replication/values/initial-fields.js';
 import { type ApiStyle, checkInitialValue } from '../replication/values/initial-value.js';
 import type { OwnCopy } from '../replication/values/read-only-types.js';
-import { VALUE_CODECS } from '../replication/values/value-codecs.js';
+import { VALUE_CODECS, withKeys } from '../replication/values/value-codecs.js';
 import { managedStateOf, type ValueMachine, valueMachine } from '../replication/values/value-machine.js';
 import type { Migration } from '../replication/version-definition.js';
 import { checkFirst, checkVersion } from '../replication/versioned-machine.js';
@@ -47,6 +49,9 @@ type LogWarning = (message: string) => void;
 
 /** Maps each module created by `state` or `stateMachine` to all versions of its state machine, oldest first. */
 const MACHINE_CHAINS = sharedByCopies<MachineChain>('machine-chains');
+
+/** Maps each module created by `state` to the `initial` of its oldest version. */
+const PROGRAM_INITIALS = sharedByCopies<ProgramInitial>('program-initials');
 
 export const chainOf = (part: object): MachineChain | undefined => MACHINE_CHAINS.get(part);
 
@@ -131,7 +136,7 @@ export class StatePart<State, Command, Result, Query, Answer>
 export interface NextValue<Before, State, Command, Result, Query, Answer>
   extends Omit<ValueMachine<State, Command, Result, Query, Answer>, 'initial'>,
     NextVersion<HasState<Before>, Command> {
-  /** Returns the new version's state, given a copy of the old state. Must be deterministic: take time and randomness from `context`. */
+  /** Returns the new version's state, given a copy of the old state. It sees the time and the randomness of a command. */
   migrate(before: Before, context: CommandContext): State;
 }
 
@@ -205,7 +210,11 @@ export const valuePart = (
   refuseAsync(`state({ … }): ${readerName}`, query, 'read');
   const warning =
     next === undefined && machine.stateCodec === undefined ? checkInitialValue(`${maker}({ … }): initial`, machine.initial, apiStyle) : '';
-  const codecs = { ...VALUE_CODECS[apiStyle], ...machine.codecs };
+  const defaults = VALUE_CODECS[apiStyle];
+  const command = withKeys(defaults.command, machine, (call) => (maker === 'replicated' ? (call as readonly unknown[])[0] : undefined));
+  const codecs = { ...defaults, ...(machine.stateCodec === undefined && { command }), ...machine.codecs };
+  const programInitial = next === undefined ? { version: firstVersion, value: machine.initial } : PROGRAM_INITIALS.get(next.before);
+  replaceNamedImports();
   let isEntries: boolean | undefined;
   const create = (logWarning: LogWarning | undefined) => (migration: Migration | undefined) => {
     const isBlank = next !== undefined && migration === undefined;
@@ -214,6 +223,8 @@ export const valuePart = (
     const instance = valueMachine({ ...machine, query, initial, codecs }, warn, {
       before: migration && managedStateOf(migration.before),
       written: apiStyle,
+      programInitial,
+      hasDefaultResults: codecs.result === defaults.result && codecs.answer === defaults.answer,
       blank: isBlank ? { holdsEntries: () => (isEntries ??= holdsEntries(part)) } : undefined,
     }) as StateMachine;
     const answer = instance.query.bind(instance);
@@ -221,6 +232,7 @@ export const valuePart = (
     return instance;
   };
   const part: StatePart<unknown, unknown, unknown, unknown, unknown> = partOf(next ?? firstVersion, create, warning);
+  if (programInitial !== undefined) PROGRAM_INITIALS.set(part, programInitial);
   return part;
 };
 
@@ -242,9 +254,15 @@ const holdsEntries = (part: object): boolean => {
  * Runs the user's `migrate` function, which converts the state to a new version. Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if it
  * returns no usable state: an upgrade is never rolled back, so all data would be lost.
  */
-const runMigration = ({ migrate }: { migrate(before: unknown, context: CommandContext): unknown }, migration: Migration): unknown => {
-  const before = managedStateOf(migration.before)?.copy();
-  const newState = migrate(before, migration.context);
+const runMigration = (
+  { version, migrate }: { readonly version: number; migrate(before: unknown, context: CommandContext): unknown },
+  migration: Migration,
+): unknown => {
+  const managed = managedStateOf(migration.before);
+  const before = managed?.copy();
+  const run = (context: CommandContext): unknown => migrate(before, context);
+  const newState =
+    managed?.environment === undefined ? run(migration.context) : managed.environment.migrate(version, migration.context, run);
   const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
   if (isObject(newState) ? !(newState instanceof Promise) : !isObject(before)) return newState;
   const found = newState instanceof Promise ? 'a Promise, which is never awaited' : String(newState);

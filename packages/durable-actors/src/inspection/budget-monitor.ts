@@ -1,5 +1,5 @@
+import { KEY_RECORD_BYTES } from '@synod/core/consensus';
 import type { RuntimeContext } from '../context/runtime-context.js';
-import { KEY_RECORD_BYTES } from '../store/idempotency-table.js';
 
 /** The same thresholds as in `synod why`. Usage at a limit stays just below it, because the call that would exceed it is refused. */
 const NEARLY_FULL_FRACTION = 0.8;

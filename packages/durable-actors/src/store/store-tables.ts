@@ -1,5 +1,7 @@
+import { IdempotencyTable } from '@synod/core/consensus';
 import type { ActorId } from '../encoding/actor-id.js';
 import type { StoreVersion } from '../encoding/format.js';
+import type { KeyRecord } from '../encoding/idempotency-key.js';
 import { ActorTable, type ActorTotals } from './actor-table.js';
 import { CallOutcomeTable } from './call-outcome-table.js';
 import type { CallId, Commit, HistoryRange, OperationResult } from './commands.js';
@@ -7,7 +9,6 @@ import type { ScratchSpace } from './file/key-value-file.js';
 import { type CapturedChanges, joinChanges, type RowFile } from './file/row-file.js';
 import { HistoryTable, type HistoryTotals } from './history-table.js';
 import { HostTable } from './host-table.js';
-import { IdempotencyTable } from './idempotency-table.js';
 import { MessageQueues } from './message-queues.js';
 import type { TimerTotals } from './timer-table.js';
 
@@ -58,7 +59,7 @@ export class StoreTables {
   readonly histories = new HistoryTable(this);
   readonly calls = new CallOutcomeTable();
   /** Has a budget of its own, and stays in memory. */
-  readonly idempotency = new IdempotencyTable();
+  readonly idempotency = new IdempotencyTable<KeyRecord>();
   readonly queues = new MessageQueues(this, (actor) => this.observer?.onInboxChange(actor));
   hosts = this.newHostTable();
 

@@ -2,6 +2,7 @@ import { firstValueFrom, type Observable } from 'rxjs';
 import { errorFrom, MemoryFullError } from '../../errors.js';
 import { withLinkedFrames } from '../../replication/bug-stacks.js';
 import type { QueryOptions, ReplicatedClient, SubmitOptions } from '../../replication/client-types-and-errors.js';
+import { keysUnsupportedError } from '../../replication/idempotency/keyed-outcomes.js';
 import type { StateMachineCodecs } from '../../replication/state-machine.js';
 import { commandThrewError } from '../../replication/thrown-errors.js';
 import { checkCallOptions } from '../../text/typo-detector.js';
@@ -78,6 +79,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
   submit$(command: unknown, options?: SubmitOptions): Observable<unknown> {
     return outcome$((settle) => {
       checkCallOptions(options, CALL_OPTION_NAMES);
+      if (options?.idempotencyKey !== undefined) throw keysUnsupportedError();
       this.rules.validate(command);
       return this.#startCall(this.#encodeCall('command', command), settle, options, (call) => ({ kind: 'submit', call }));
     });

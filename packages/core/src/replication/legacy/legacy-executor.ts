@@ -184,8 +184,8 @@ export class LegacyExecutor implements Executor {
   }
 
   /** Returns true if the encoded commands or query need a newer format than the log has. */
-  #isTooNew({ olderLogs }: Codec<unknown>, bytes: Uint8Array): boolean {
-    return this.format < TRACKED_FORMAT && olderLogs?.cannotHold(bytes) === true;
+  #isTooNew({ olderLogs, keyed }: Codec<unknown>, bytes: Uint8Array): boolean {
+    return (this.format < TRACKED_FORMAT && olderLogs?.cannotHold(bytes) === true) || keyed?.keysIn(bytes) !== undefined;
   }
 
   /**

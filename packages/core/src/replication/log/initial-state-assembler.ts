@@ -7,6 +7,8 @@ import { type Entry, EntryType } from './entry.js';
 /*
  * The initial state of a replicated value is data in the log, because each program may compute a different `initial`. The leader of a new
  * log splits a snapshot of its own into parts, and appends one part to each of its first barriers. A small state needs only one barrier.
+ *
+ * From log format 11 on, a barrier of a value ends with a `Declaration`. If it holds no part, four zero bytes precede the declaration.
  */
 
 /** A snapshot of a replicated value that has executed no command. */
@@ -14,6 +16,14 @@ export interface InitialSnapshot {
   /** The state machine version that the snapshot has. */
   readonly version: number;
   readonly chunks: readonly Uint8Array[];
+}
+
+/** What a barrier declares about a replicated value. This encoding is persisted. */
+export interface Declaration {
+  /** Random bytes. Those of the first declaration become the group's secret. */
+  readonly secret: Uint8Array;
+  /** Fields of a program's `initial` (`../values/initial-fields.ts`), or no bytes. */
+  readonly fields: Uint8Array;
 }
 
 /** One part of an encoded `InitialSnapshot`. This encoding is persisted. */
@@ -30,6 +40,9 @@ interface Part {
 const BARRIER_HEADER_BYTES = 5;
 
 const partField = structure<Part>({ version: u32, digest: u32, index: u32, count: u32, bytes: blob });
+const declarationField = structure<Declaration>({ secret: blob, fields: blob });
+/** Takes the place of a part, whose first field is a version above 0. */
+const NO_PART = new Uint8Array(4);
 const partsField = list(partField, 20);
 const chunksField = list(blob, sizeOfBlob(new Uint8Array(0)));
 
@@ -50,10 +63,27 @@ export const initialStateEntries = (barrier: Entry, { version, chunks }: Initial
 };
 
 /** Returns the part of an initial state that the entry holds, if any. Throws `MalformedError`. */
-export const initialPartOf = ({ type, payload }: Entry): Part | undefined =>
-  type === EntryType.Barrier && payload.length > BARRIER_HEADER_BYTES
-    ? partField.read(new ByteReader(payload.subarray(BARRIER_HEADER_BYTES)))
-    : undefined;
+export const initialPartOf = (entry: Entry): Part | undefined => contentsOf(entry)?.part;
+
+/** Appends a declaration to a barrier that names a version, and may hold a part. */
+export const withDeclaration = (barrier: Entry, declaration: Declaration): Entry => {
+  const { payload } = barrier;
+  const start = payload.length > BARRIER_HEADER_BYTES ? [payload] : [payload, NO_PART];
+  return { ...barrier, payload: concatBytes([...start, encode(declarationField, declaration)]) };
+};
+
+/** Returns the declaration that the entry holds, if any. Throws `MalformedError`. */
+export const declarationOf = (entry: Entry): Declaration | undefined => {
+  const rest = contentsOf(entry)?.rest;
+  return rest === undefined || rest.remaining === 0 ? undefined : declarationField.read(rest);
+};
+
+const contentsOf = ({ type, payload }: Entry): { readonly part: Part | undefined; readonly rest: ByteReader } | undefined => {
+  if (type !== EntryType.Barrier || payload.length <= BARRIER_HEADER_BYTES) return undefined;
+  const contents = payload.subarray(BARRIER_HEADER_BYTES);
+  const [afterMark, afterPart] = [new ByteReader(contents), new ByteReader(contents)];
+  return afterMark.u32() === 0 ? { part: undefined, rest: afterMark } : { part: partField.read(afterPart), rest: afterPart };
+};
 
 /**
  * Collects the parts of the initial state while a replica executes the log. The first complete state wins. If a leader fails before all its

@@ -73,7 +73,7 @@ const encodeSingle = (payload: Uint8Array, partition: number): Uint8Array => {
 export const partitionCodec = (inner: Codec<unknown>): Codec<PartitionCall> => {
   const innerBatch = batchOf(inner);
   const joinTrimmed = TRIMMING_JOINS.get(innerBatch.join);
-  const { olderLogs } = inner;
+  const { olderLogs, keyed } = inner;
   const encode: Codec<PartitionCall>['encode'] = ({ partition, call }, maxBytes) => encodeSingle(inner.encode(call, maxBytes), partition);
   const join = (encoded: readonly Uint8Array[]): Uint8Array => {
     const payload = joinTrimmed?.(encoded, SINGLE_TRAILER_BYTES) ?? innerBatch.join(encoded.map(payloadOf));
@@ -97,6 +97,15 @@ export const partitionCodec = (inner: Codec<unknown>): Codec<PartitionCall> => {
         return calls.map((call, i) => ({ partition: u16(bytes, offset + i * PARTITION_BYTES), call }));
       },
     },
+    ...(keyed && {
+      keyed: {
+        encode(command, key, maxBytes) {
+          const { partition, call } = command as PartitionCall;
+          return encodeSingle(keyed.encode(call, key, maxBytes, partition), partition);
+        },
+        keysIn: (bytes) => keyed.keysIn(bytes.subarray(0, Math.max(0, findTrailer(bytes)))),
+      },
+    }),
     ...(olderLogs && {
       olderLogs: {
         codec: partitionCodec(olderLogs.codec) as Codec<unknown>,

@@ -1,4 +1,7 @@
 import { digestText, extendDigest } from '../../encoding/digest.js';
+import type { Declaration } from '../log/initial-state-assembler.js';
+import { secretOfPartition } from '../values/command-environment.js';
+import type { EncodedFields } from '../values/initial-fields.js';
 import type { ManagedState, SlotTransaction } from '../values/managed-state.js';
 
 /** Combines the state digests of all partitions of a log into one. Returns undefined or '' if any partition's digest is undefined or ''. */
@@ -79,6 +82,22 @@ export class SharedValues implements ManagedState<ByPartition> {
       for (const revert of reverts) revert();
       this.#isTracked = undefined;
     };
+  }
+
+  /** The first partition keeps the idempotency keys of all. */
+  get idempotency(): ManagedState<unknown>['idempotency'] {
+    return this.#first.idempotency;
+  }
+
+  declare({ secret, fields }: Declaration, slot: number): boolean {
+    const added = this.states.map((state, index) => state.declare?.({ secret: secretOfPartition(secret, index), fields }, slot));
+    // These writes bypass the machine's record of touched partitions, and would otherwise count for a later slot.
+    for (const state of this.states) state.takeWriteDigest();
+    return added.includes(true);
+  }
+
+  newFields(maxBytes: number): EncodedFields | undefined {
+    return this.#first.newFields?.(maxBytes);
   }
 
   prepareInitial(): boolean {

@@ -1,4 +1,5 @@
 import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './container-contents.js';
+import { hiddenFieldsOf } from './hidden-fields.js';
 import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
 import { ABSENT, digestOf, digestOfWrite, locationOf } from './mutation-digest.js';
 import { isForeign, isObject, OwnedObject, rawOf } from './owned-object.js';
@@ -24,6 +25,8 @@ export interface AdoptionPolicy {
    * and non-data values become `undefined`.
    */
   readonly locate?: (part: unknown) => string;
+  /** From log format 11 on: hidden fields of an instance and dropped properties count as non-data. Unless refused, the rest is kept. */
+  readonly isStrict?: boolean;
   /** Called for each non-data value that is replaced by `undefined`. */
   readonly onLoss?: (part: unknown, problem: string) => void;
   /** Called for each class instance, which loses its methods in the copy. */
@@ -107,8 +110,9 @@ export class Adopter {
       const toJSON: unknown = Reflect.get(value, 'toJSON');
       const hidden = typeof toJSON === 'function' ? undefined : hiddenContents(value);
       if (hidden !== undefined) return this.#drop(value, ` is ${hidden}`);
-      this.policy.onInstance?.(value);
-      if (typeof toJSON === 'function') {
+      if (typeof toJSON !== 'function') this.#reportInstance(value);
+      else {
+        this.policy.onInstance?.(value);
         checkDepth(depth);
         return this.#visit(toJSON.call(value), depth, id);
       }
@@ -128,17 +132,27 @@ export class Adopter {
 
   /** Reports the properties that a copy of this kind lacks, and the methods of a subclass of a collection or date. */
   #reportLosses(value: object, kind: Shape | 'leaf'): void {
-    const { onInstance, onDroppedKeys } = this.policy;
+    const { onDroppedKeys, isStrict } = this.policy;
     if (onDroppedKeys === undefined) return;
     let dropped: readonly (string | symbol)[] = Object.getOwnPropertySymbols(value);
     if (dropped.length > 0) dropped = dropped.filter((key) => Object.prototype.propertyIsEnumerable.call(value, key));
     if (kind !== Shape.Record && kind !== Shape.Dictionary) {
-      if (isSubclassInstance(value)) onInstance?.(value);
+      if (isSubclassInstance(value)) this.#reportInstance(value);
       const keys = kind === Shape.SparseArray ? [] : Object.keys(value);
       const items = kind === Shape.Array ? (value as unknown[]).length : 0;
       if (keys.length > items) dropped = [...keys.slice(items), ...dropped];
     }
-    if (dropped.length > 0) onDroppedKeys(value, dropped);
+    if (dropped.length === 0) return;
+    if (isStrict)
+      this.#drop(value, ` has the key ${String(dropped[0])} (symbol keys and the properties of a collection or date are not kept)`);
+    else onDroppedKeys(value, dropped);
+  }
+
+  /** Reports an instance that is copied as its enumerable properties or its items. */
+  #reportInstance(instance: object): void {
+    const hiddenFields = this.policy.isStrict ? hiddenFieldsOf(instance) : undefined;
+    if (hiddenFields === undefined) this.policy.onInstance?.(instance);
+    else this.#drop(instance, ` is ${hiddenFields}`);
   }
 
   /**

@@ -1,11 +1,15 @@
 import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './container-contents.js';
 import { Entries } from './entries.js';
+import { locate } from './find-path.js';
+import { hiddenFieldsOf } from './hidden-fields.js';
+import { GUARD, isStandIn, refuseMethod } from './inherited-members.js';
 import { imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
 import { isObject, OwnedObject, rawOf } from './owned-object.js';
 import { NotPlainError } from './plain-data.js';
 import { ANY_KEY, readTracking } from './read-set.js';
+import { OVERSIZED, resultLimit } from './result-limit.js';
 
-const PLAIN_PROTOTYPES = new Set<unknown>([Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]);
+const PLAIN_PROTOTYPES = new Set<unknown>([Object.prototype, Array.prototype, Map.prototype, Set.prototype, GUARD, null]);
 
 /**
  * Max nesting depth to which `detach` copies objects that are not part of the replicated state. Their getters may create objects endlessly.
@@ -19,20 +23,47 @@ const MAX_FOREIGN_DEPTH = 10_000;
 export const detach = (root: unknown, instances: 'keep' | 'copy' = 'keep'): unknown =>
   isObject(root) ? detachObject(root, instances) : root;
 
+/**
+ * Like `detach`, for a result that the default codec encodes. Returns `OVERSIZED` as soon as even its smallest encoding exceeds
+ * `resultLimit`. Throws `NotPlainError` for an instance that would lose data.
+ */
+export const detachResult = (root: unknown): unknown => {
+  if (isObject(root)) return detachObject(root, 'result', resultLimit.bytes);
+  if (typeof root === 'string') return root.length > resultLimit.bytes ? OVERSIZED : root;
+  return isStandIn(root) ? refuseMethod() : root;
+};
+
+/** Returns true for an instance that a codec would encode as its enumerable properties. */
+const isEncodedAsRecord = (value: object): boolean => classify(value) === 'instance' && !('toJSON' in value);
+
 /** Implements `detach` for objects. It is a separate function, so that `detach` allocates no closure context for a primitive. */
-const detachObject = (root: object, instances: 'keep' | 'copy'): unknown => {
+const detachObject = (root: object, instances: 'keep' | 'copy' | 'result', maxBytes = Number.POSITIVE_INFINITY): unknown => {
   const copies = new Map<object, object>();
   const unfilled: (readonly [copy: object, contents: Contents, foreignDepth: number])[] = [];
   let foreignDepth = 0;
+  /** A lower bound of the encoded size. A shared object counts once, as in the lossless encoding. */
+  let bytes = 0;
   const visit = (input: unknown): unknown => {
-    if (!isObject(input)) return input;
+    if (typeof input === 'string') bytes += input.length;
+    if (!isObject(input)) return instances === 'result' && isStandIn(input) ? refuseMethod() : input;
     const value = rawOf(input) as object;
     const isOwned = OwnedObject.has(value);
     if (isOwned) readTracking.recording?.add(value, ANY_KEY);
     const existing = copies.get(value);
     if (existing !== undefined) return existing;
     if (!isOwned && value instanceof Entries) return visit(new Map(value));
-    if (!isOwned && instances === 'keep' && !PLAIN_PROTOTYPES.has(Object.getPrototypeOf(value))) return value;
+    if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) {
+      bytes += value.byteLength;
+      if (!isOwned || bytes > maxBytes) {
+        copies.set(value, value);
+        return value;
+      }
+    }
+    if (!isOwned && instances !== 'copy' && !PLAIN_PROTOTYPES.has(Object.getPrototypeOf(value))) {
+      if (instances === 'keep' || !isEncodedAsRecord(value)) return value;
+      const hiddenFields = hiddenFieldsOf(value);
+      if (hiddenFields !== undefined) throw new NotPlainError(`${locate(root, value)} is ${hiddenFields}`, 'result');
+    }
     const kind = classify(value);
     if (kind === 'opaque') return value;
     let copy: object;
@@ -41,6 +72,7 @@ const detachObject = (root: object, instances: 'keep' | 'copy'): unknown => {
       if (foreignDepth > MAX_FOREIGN_DEPTH) throw new NotPlainError(` is nested more than ${MAX_FOREIGN_DEPTH} levels deep`);
       const contents = contentsOf(value, kind === 'instance' ? Shape.Record : kind);
       copy = emptyOf(contents.shape);
+      bytes += contents.values.length;
       unfilled.push([copy, contents, isOwned ? 0 : foreignDepth + 1]);
     }
     copies.set(value, copy);
@@ -50,7 +82,7 @@ const detachObject = (root: object, instances: 'keep' | 'copy'): unknown => {
   for (let next = unfilled.pop(); next !== undefined; next = unfilled.pop()) {
     const [copy, { shape, keys, values }, depth] = next;
     foreignDepth = depth;
-    for (let i = 0; i < values.length; i++) append(copy, shape, visit(keys?.[i]), visit(values[i]));
+    for (let i = 0; i < values.length && bytes <= maxBytes; i++) append(copy, shape, visit(keys?.[i]), visit(values[i]));
   }
-  return result;
+  return bytes > maxBytes ? OVERSIZED : result;
 };

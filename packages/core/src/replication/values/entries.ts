@@ -2,6 +2,9 @@ import { brandClass } from '../../duplicate-package-support.js';
 import { readPage, writePages } from './entry-pages.js';
 import type { NotPlainError } from './plain-data.js';
 
+/** All that `{ ...entries }` copies. A value refuses symbol keys, so a migration cannot lose its entries in that way. */
+const NOT_SPREADABLE = Symbol('of entries(), which { ...spread } does not copy. Modify and return the entries');
+
 /**
  * Values by string keys, in insertion order: a `Map` whose `set` returns the value. Use it as the `initial` of `replicated` or `state`. A command
  * may change a value in place.
@@ -14,6 +17,7 @@ export class Entries<Value> {
   readonly #map: Map<string, Value>;
 
   constructor(map = new Map<string, Value>()) {
+    Reflect.set(this, NOT_SPREADABLE, true);
     this.#map = map;
   }
 

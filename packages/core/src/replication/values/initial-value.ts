@@ -2,6 +2,7 @@ import { ConfigurationError } from '../../errors.js';
 import { Adopter } from './adopter.js';
 import { Entries } from './entries.js';
 import { locate } from './find-path.js';
+import { hiddenFieldsOf } from './hidden-fields.js';
 import { plainCopy } from './plain-copy.js';
 import { isNotPlain } from './plain-data.js';
 import { pathTo } from './property-paths.js';
@@ -22,6 +23,7 @@ const REMEDY = 'Keep data in the value, and functions in the program';
  * (`BAD_STATE_MACHINE`) if the value is refused.
  */
 export const checkInitialValue = (label: string, initial: unknown, apiStyle: ApiStyle): string => {
+  refuseHiddenFields(label, initial instanceof Entries ? new Map(initial) : initial);
   if (initial instanceof Entries) return unstorableWarning(label, new Map(initial));
   const { lost, instance } = plainCopy(initial);
   if (lost !== undefined) {
@@ -30,6 +32,15 @@ export const checkInitialValue = (label: string, initial: unknown, apiStyle: Api
     return message;
   }
   return (instance && instanceWarning(`${label}${pathTo(initial, instance) ?? ''}`, instance)) || unstorableWarning(label, initial);
+};
+
+const refuseHiddenFields = (label: string, initial: unknown): void => {
+  const onInstance = (instance: object): void => {
+    const hiddenFields = 'toJSON' in instance ? undefined : hiddenFieldsOf(instance);
+    if (hiddenFields !== undefined)
+      throw new ConfigurationError('BAD_STATE_MACHINE', `${label}${locate(initial, instance)} is ${hiddenFields}`);
+  };
+  new Adopter({ onInstance, onDroppedKeys: () => {} }).adopt(initial);
 };
 
 const instanceWarning = (label: string, instance: object): string => {

@@ -1,5 +1,10 @@
 import type { Codec } from '../codec.js';
+import type { IdempotencyTable } from '../idempotency/idempotency-table.js';
+import type { CommandRecord } from '../idempotency/keyed-batch.js';
+import type { Declaration } from '../log/initial-state-assembler.js';
 import type { Restoring } from '../state-machine.js';
+import type { CommandEnvironment } from './command-environment.js';
+import type { EncodedFields } from './initial-fields.js';
 import type { LegacyState } from './legacy-state.js';
 
 /** A transaction over all commands of one slot: their writes are committed or rolled back together. */
@@ -66,6 +71,17 @@ export interface ManagedState<State> {
   hasRolledBack(error: unknown): boolean;
   /** Returns a snapshot that is equal for equal values, however they were written. Undefined unless the value is the whole state. */
   contents?(): Iterable<Uint8Array> | undefined;
+  /**
+   * Executes the declaration of a barrier in `slot`. The first one starts the rules of log format 11, and only records its fields. Returns
+   * true if a field was added to the value.
+   */
+  declare?(declaration: Declaration, slot: number): boolean;
+  /** Returns the fields of this program's `initial` that the log has not recorded as far as this state knows, if any. */
+  newFields?(maxBytes: number): EncodedFields | undefined;
+  /** The outcomes of commands by idempotency key. Undefined before the first declaration. */
+  readonly idempotency?: IdempotencyTable<CommandRecord> | undefined;
+  /** The time and the randomness of commands and migrations. Undefined if they see the real globals. */
+  readonly environment?: CommandEnvironment | undefined;
   /** Returns a deep copy of the state. */
   copy(): State;
   /**

@@ -5,10 +5,13 @@ export class NotPlainError extends RefusedError {
   constructor(
     /** The path and the problem, such as `.users[3].greet is a function`. */
     readonly found: string,
+    subject: 'value' | 'result' = 'value',
   ) {
     super(
       'NOT_PLAIN_DATA',
-      `the value would have something that no snapshot keeps: value${found}. Keep data there, and functions in the program`,
+      subject === 'result'
+        ? `the result would lose data, so the call has no effect: result${found}`
+        : `the value would have something that no snapshot keeps: value${found}. Keep data there, and functions in the program`,
     );
   }
 }

@@ -1,3 +1,4 @@
+import { inheritedMember } from './inherited-members.js';
 import { RAW, rawOf, type Tracker } from './owned-object.js';
 import { NotPlainError } from './plain-data.js';
 import { ANY_KEY, readTracking } from './read-set.js';
@@ -73,7 +74,13 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
 
   get(target: object, key: string | symbol, receiver: unknown): unknown {
     if (key === RAW) return receiver === this.#proxy ? this.raw : undefined;
-    return target === this.#placeholder ? this.read(key) : Reflect.get(target, key);
+    const value = target === this.#placeholder ? this.read(key) : Reflect.get(target, key);
+    return typeof value === 'function' || key === '__proto__' ? this.#hideInherited(key, value) : value;
+  }
+
+  #hideInherited(key: string | symbol, value: unknown): unknown {
+    const isShown = typeof key === 'symbol' || activeTransaction()?.hidesInherited !== true || this.hasOwn(key);
+    return isShown ? value : inheritedMember(this.raw, key, value);
   }
 
   set(target: object, key: string | symbol, value: unknown, receiver: object): boolean {
@@ -95,6 +102,7 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
   }
 
   has(target: object, key: string | symbol): boolean {
+    if (activeTransaction()?.hidesInherited && !Array.isArray(this.raw)) return this.hasOwn(key);
     if (target !== this.#placeholder) return key in target;
     const prototype = this.getPrototypeOf();
     return this.hasOwn(key) || (prototype !== null && key in prototype);

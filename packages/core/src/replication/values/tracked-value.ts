@@ -1,6 +1,7 @@
 import { Adopter, type AdoptionPolicy } from './adopter.js';
+import { replaceGlobals, restoreGlobals } from './command-globals.js';
 import { numberObjects } from './container-contents.js';
-import { detach } from './detach.js';
+import { detach, detachResult } from './detach.js';
 import { expose, OwnedObject } from './owned-object.js';
 import { SnapshotWriter } from './snapshot.js';
 import { Transaction } from './transaction.js';
@@ -24,6 +25,18 @@ const wrapClone = (): Clone => {
   return before;
 };
 
+/** The rules that a value follows beyond those of log format 8. Its owner may change them between slots. */
+export interface ValueRules {
+  /** Inherited members are hidden, and data that a copy would lose is refused. From log format 11 on. */
+  isStrict: boolean;
+  /** Commands get log time through the globals. */
+  replacesGlobals: boolean;
+  /** The default codecs encode the results of commands and of reads, so their size and their losses are known. */
+  readonly hasDefaultResults: boolean;
+}
+
+const FORMAT_8_RULES: ValueRules = { isStrict: false, replacesGlobals: false, hasDefaultResults: false };
+
 /** A replicated value whose writes are tracked in an undo log, so that commands can be rolled back. Used from log format 8 on. */
 export class TrackedValue {
   #hasChanged = false;
@@ -33,6 +46,8 @@ export class TrackedValue {
   #snapshots: WeakRef<SnapshotWriter>[] = [];
   #writeDigest: number;
   #outerClone = nativeClone;
+  #hasReplacedGlobals = false;
+  readonly #strictPolicy: AdoptionPolicy;
 
   /** All objects in `root` must already be marked as `OwnedObject`. `policy` decides how the values that commands store are validated. */
   constructor(
@@ -40,7 +55,9 @@ export class TrackedValue {
     private readonly policy: AdoptionPolicy,
     /** The digest of the writes that created `root`. */
     writeDigest = 0,
+    private readonly rules = FORMAT_8_RULES,
   ) {
+    this.#strictPolicy = { ...policy, isStrict: true };
     this.#writeDigest = writeDigest;
     this.#root = root;
   }
@@ -78,8 +95,10 @@ export class TrackedValue {
   /** Starts a transaction for the slot at this log position. Follow it with any number of `run` calls, and then `commit` or `rollback`. */
   begin(slot?: number): void {
     if (slot !== undefined && !this.#hasIds) numberObjects(this.#root);
-    this.#slot = new Transaction(this.#openSnapshots(), slot);
+    this.#slot = new Transaction(this.#openSnapshots(), slot, this.rules.isStrict);
     this.#outerClone = wrapClone();
+    this.#hasReplacedGlobals = this.rules.replacesGlobals;
+    if (this.#hasReplacedGlobals) replaceGlobals();
   }
 
   commit(): void {
@@ -105,6 +124,7 @@ export class TrackedValue {
     const slot = this.#slot as Transaction;
     this.#slot = undefined;
     if (this.#outerClone !== cloneOfViews) globals.structuredClone = this.#outerClone;
+    if (this.#hasReplacedGlobals) restoreGlobals();
     return slot;
   }
 
@@ -119,9 +139,9 @@ export class TrackedValue {
     let isAdopted = false;
     try {
       const result = command(expose(this.#root));
-      if (slot.hasStored()) this.#adopt(slot, this.policy);
+      if (slot.hasStored()) this.#adopt(slot, this.rules.isStrict ? this.#strictPolicy : this.policy);
       isAdopted = true;
-      return detach(result);
+      return this.rules.isStrict && this.rules.hasDefaultResults ? detachResult(result) : detach(result);
     } finally {
       try {
         // Replace the outside objects that the command stored with tracked copies, even though it threw. A user's wrapper around the state
@@ -134,6 +154,7 @@ export class TrackedValue {
   }
 
   #adopt(slot: Transaction, policy: AdoptionPolicy): void {
+    slot.unguardStored();
     const adopter = new Adopter(policy, slot.slot !== undefined);
     slot.adoptStored((value, id) => adopter.adopt(value, id));
     slot.digest = (slot.digest + adopter.digest) | 0;
@@ -141,11 +162,12 @@ export class TrackedValue {
 
   /** Runs a read in a transaction that always rolls back. `onWrite` is called if it wrote anything, and may throw. */
   read(query: (value: unknown) => unknown, onWrite: () => void): unknown {
-    const transaction = new Transaction(NO_SNAPSHOTS);
+    const transaction = new Transaction(NO_SNAPSHOTS, undefined, this.rules.isStrict);
     const outer = transaction.enter();
     const outerClone = wrapClone();
     try {
-      const answer = detach(query(expose(this.#root)));
+      const found = query(expose(this.#root));
+      const answer = this.rules.hasDefaultResults ? detachResult(found) : detach(found);
       if (transaction.hasChanges) onWrite();
       return answer;
     } finally {

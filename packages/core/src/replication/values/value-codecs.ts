@@ -1,4 +1,5 @@
 import { type BatchCodec, type Codec, joinTrimmed, msgpack, TRIMMING_JOINS } from '../codec.js';
+import { type IdempotencyOptions, isKeyed, type KeyedCodec, keyedEncoder, readKeyed } from '../idempotency/keyed-commands.js';
 import { decodeCommands, encodeCommands } from '../log/batch-encoding.js';
 import type { StateMachineCodecs } from '../state-machine.js';
 import type { ApiStyle } from './initial-value.js';
@@ -31,7 +32,10 @@ const withTreeMark = (bytes: Uint8Array): Uint8Array => {
 /** Encodes data that plain MessagePack would alter, such as a `Map`: the byte `TREE_MARK`, followed by the data's lossless tree. */
 const encodeTree = (data: unknown): Uint8Array => withTreeMark(plain.encode(treeOf(plainCopy(data, { omitsMethods: true }).copy).root));
 
-const decode = (bytes: Uint8Array): unknown => (isMarked(bytes) ? dataOf(plain.decode(bytes.subarray(1))) : plain.decode(bytes));
+const decode = (bytes: Uint8Array): unknown => {
+  if (!isMarked(bytes)) return plain.decode(bytes);
+  return isKeyed(bytes) ? decode(readKeyed(bytes).command) : dataOf(plain.decode(bytes.subarray(1)));
+};
 
 const hasMarked = (encoded: readonly Uint8Array[]): boolean => {
   for (let i = 0; i < encoded.length; i++) if (isMarked(encoded[i]!)) return true;
@@ -68,6 +72,23 @@ export const argumentCodec = (subject: string, apiStyle: ApiStyle): Codec<unknow
     },
   };
 };
+
+const keysIn: KeyedCodec['keysIn'] = (batch) => {
+  if (!isMarked(batch)) return undefined;
+  try {
+    const keys = decodeCommands(batch.subarray(1)).map((command) => (isKeyed(command) ? readKeyed(command).key : undefined));
+    return keys.some((key) => key !== undefined) ? keys : undefined;
+  } catch {
+    // `decodeAll` refuses such a batch.
+    return undefined;
+  }
+};
+
+/** Adds idempotency keys to the result of `argumentCodec`. `nameOf` returns the name of a command, if it has one. */
+export const withKeys = (codec: Codec<unknown>, options: IdempotencyOptions, nameOf: (command: unknown) => unknown): Codec<unknown> => ({
+  ...codec,
+  keyed: { encode: keyedEncoder(codec, options, nameOf), keysIn },
+});
 
 /**
  * Returns a codec that preserves plain data exactly, including `Map`, `Set`, `ArrayBuffer`, `-0` and lone surrogates. It refuses other values

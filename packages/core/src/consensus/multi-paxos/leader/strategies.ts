@@ -81,6 +81,8 @@ export interface LeaderStrategies {
   readonly guard?: (leader: Phase2Context) => Guard;
   /** Returns the state to record at the start of a new log, if any. `replicatedLog` provides it, and a protocol only passes it on. */
   readonly initialState?: () => InitialSnapshot | undefined;
+  /** @internal Returns the fields of `initial` for a barrier, or undefined unless the state is a value. `replicatedLog` provides it. */
+  readonly newFields?: () => Uint8Array | undefined;
   /** Decodes the commands of an entry; none if it has none that this node can decode. `replicatedLog` provides it. */
   readonly commandsOf?: (entry: Entry) => readonly unknown[];
   /** @internal Returns true if an encoded batch contains a command that may grow the state. `replicatedLog` provides it. */
@@ -100,6 +102,7 @@ export const DEFAULT_STRATEGIES: ResolvedStrategies = {
   confirmation: () => 'lease',
   guard: () => ({ takes: () => true }),
   initialState: () => undefined,
+  newFields: () => undefined,
   commandsOf: () => [],
   addsData: () => true,
   suspendedTime: undefined,

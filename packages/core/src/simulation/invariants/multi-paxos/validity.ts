@@ -3,7 +3,7 @@ import type { Invariant, Observer, Report } from '../../../consensus/simulation-
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { digestBytes } from '../../../encoding/digest.js';
 import { type Entry, EntryType, versionOf } from '../../../replication/log/entry.js';
-import { initialPartOf } from '../../../replication/log/initial-state-assembler.js';
+import { declarationOf, initialPartOf } from '../../../replication/log/initial-state-assembler.js';
 import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
 import { describeEntry } from '../ballots/entry-digests.js';
 
@@ -48,7 +48,8 @@ class Validity implements Observer {
     if (type === EntryType.Open) return this.#nonces.has(digestBytes(payload));
     // A leader's first new entry (barrier) is valid if its payload is one byte, or if it also names a state machine version to activate, or
     // holds a part of the initial state.
-    if (type === EntryType.Barrier) return payload.length === 1 || (versionOf(entry) ?? 0) > 1 || initialPartOf(entry) !== undefined;
+    if (type === EntryType.Barrier)
+      return payload.length === 1 || (versionOf(entry) ?? 0) > 1 || (initialPartOf(entry) ?? declarationOf(entry)) !== undefined;
     // Accept any non-empty membership entry here, because the ConfigByLog and ReconfigurationCompletesSafely invariants check its content.
     if (type === EntryType.Members || type === EntryType.Settled) return payload.length > 0;
     if (type === EntryType.Tick && payload.length > 0) return skippedCommandsIn(entry) !== undefined;

@@ -1,3 +1,4 @@
+import { drawSecret } from '../../../../replication/initial-snapshot.js';
 import {
   barrierEntry,
   type Entry,
@@ -7,7 +8,12 @@ import {
   GIVEN_UP_FORMAT,
   VERSIONS_FORMAT,
 } from '../../../../replication/log/entry.js';
-import { type InitialSnapshot, initialPartOf, initialStateEntries } from '../../../../replication/log/initial-state-assembler.js';
+import {
+  type InitialSnapshot,
+  initialPartOf,
+  initialStateEntries,
+  withDeclaration,
+} from '../../../../replication/log/initial-state-assembler.js';
 import { impliesCapability } from '../../../../replication/peer-capabilities.js';
 import { ballotName } from '../../../ballot.js';
 import type { LearnerState } from '../../messages.js';
@@ -41,6 +47,10 @@ export class BarrierEntryProposer {
   readonly #foundOnlyInitialState: boolean;
   /** True while this leader's first entry waits until the recovered parts of the initial state are chosen. */
   #isDeferred = false;
+  /** True if the log has an entry of a format with declarations, which this leader's learner may not have executed yet. */
+  readonly #foundDeclarations: boolean;
+  /** The slot after the last barrier with a learner's fields; 0 if there is none. */
+  #fieldsEnd = 0;
 
   /**
    * `learner` is the local learner's state, and `found` holds the entries that phase 1 recovered. They determine the log format to start
@@ -54,7 +64,11 @@ export class BarrierEntryProposer {
     learner: LearnerState,
     found: readonly Entry[],
     private readonly initialState: () => InitialSnapshot | undefined = () => undefined,
+    private readonly newFields: () => Uint8Array | undefined = () => undefined,
   ) {
+    this.#foundDeclarations = found.some(
+      ({ type, payload }) => type === EntryType.Barrier && impliesCapability(payload[0] ?? 1, 'valueDeclarations'),
+    );
     // Avoid spreading into `Math.max`: after a long outage there may be more entries than a call takes arguments.
     this.#format = found.reduce((newest, entry) => Math.max(newest, formatFound(entry)), learner.format);
     this.#foundOnlyInitialState = found.length > 0 && found.every((entry) => initialPartOf(entry) !== undefined);
@@ -153,8 +167,18 @@ export class BarrierEntryProposer {
     const barrier = barrierEntry(this.leader.stamp(), ballotName(ballot), this.#format, this.#version);
     const entries = initialStateEntries(barrier, initial, Math.min(MESSAGE_CHUNK_BYTES, options.commandBytes + options.batchBytes));
     this.#initialStateEnd = this.phase2.next + entries.length;
-    this.#propose(entries);
+    // The initial state has its fields already. Its parts may be chosen in any order, so each needs a secret.
+    const hasSecret = this.#declares && this.newFields() !== undefined;
+    this.#propose(hasSecret ? entries.map((entry) => this.#withDeclaration(entry, new Uint8Array(0))) : entries);
     return true;
+  }
+
+  /** Proposes the fields that a learner's program has added to `initial`. The learner repeats its request until it has executed them. */
+  proposeFields(fields: Uint8Array): void {
+    const isPending = !this.isChosen || this.isWaiting || this.phase2.commit < this.#fieldsEnd;
+    if (isPending || !this.#declares || fields.length > this.leader.options.commandBytes) return;
+    this.#fieldsEnd = this.phase2.next + 1;
+    this.#propose([this.#entry(fields)]);
   }
 
   onHeartbeatAck(node: string): void {
@@ -168,10 +192,19 @@ export class BarrierEntryProposer {
     this.backlog.scheduleFlush();
   }
 
-  #entry(): Entry {
-    return this.#format === 1
-      ? emptyEntry(EntryType.Noop, this.leader.stamp())
-      : barrierEntry(this.leader.stamp(), ballotName(this.leader.ballot), this.#format, this.#version > 1 ? this.#version : undefined);
+  #entry(fields = this.#declares ? this.newFields() : undefined): Entry {
+    if (this.#format === 1) return emptyEntry(EntryType.Noop, this.leader.stamp());
+    const version = this.#version > 1 || fields !== undefined ? this.#version : undefined;
+    const barrier = barrierEntry(this.leader.stamp(), ballotName(this.leader.ballot), this.#format, version);
+    return fields === undefined ? barrier : this.#withDeclaration(barrier, fields);
+  }
+
+  get #declares(): boolean {
+    return this.#foundDeclarations || impliesCapability(this.#format, 'valueDeclarations');
+  }
+
+  #withDeclaration(barrier: Entry, fields: Uint8Array): Entry {
+    return withDeclaration(barrier, { secret: drawSecret(this.leader.context.random), fields });
   }
 }
 

@@ -1,10 +1,12 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
+import { ConfigurationError } from '../../../../errors.js';
 import { DeletedVersionError } from '../../../../replication/initial-snapshot.js';
 import type { Replica } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
+import { DEFAULTS } from '../../shared/options.js';
 import { withoutDownNodes } from '../../shared/peer-liveness.js';
 import type { CatchUpClient } from '../catch-up/catch-up-client.js';
 
@@ -12,7 +14,8 @@ const RETRY_INTERVAL_MS = 500;
 
 /**
  * Obtains a state to start from when the log does not provide one. If a leader failed while it recorded the initial state, the next leader
- * is asked for its own. If the log starts in a version that this program no longer contains, a peer's snapshot is fetched.
+ * is asked for its own. If the log starts in a version that this program no longer contains, a peer's snapshot is fetched. If this
+ * program's `initial` has fields that the log has not recorded, the leader is asked to add them.
  */
 export class InitialStateClient {
   /** The slot that this program cannot execute, if any. */
@@ -26,6 +29,8 @@ export class InitialStateClient {
     private readonly membershipView: MembershipView,
     private readonly replica: Replica,
     private readonly catchUpClient: Pick<CatchUpClient, 'commit' | 'isFetching' | 'fetchSnapshotFrom' | 'lostState'>,
+    /** Max size in bytes of the new fields, which share one log entry. */
+    private readonly maxFieldBytes = DEFAULTS.commandBytes,
   ) {}
 
   /** True while the replica of a value does not have the state that the log starts with, so that it must not answer linearizable reads. */
@@ -46,14 +51,33 @@ export class InitialStateClient {
     return true;
   }
 
-  /** Call after executing entries. */
+  /** Call at startup, and after executing entries. */
   executed(): void {
     if (this.replica.initial.isIncomplete) this.#startTimer();
+    else if (!this.#isTimerRunning) this.#requestFields();
   }
 
   onInitialStateRetryTimer(): void {
     this.#isTimerRunning = false;
     this.#request();
+    this.#requestFields();
+  }
+
+  /** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if the new fields are too large, because commands would run without them. */
+  #requestFields(): void {
+    const { context, replica } = this;
+    const fields = replica.newFields(this.maxFieldBytes);
+    if (fields === undefined) return;
+    this.#startTimer();
+    // The rest of the log may have the fields.
+    if (replica.next < this.catchUpClient.commit) return;
+    if (fields.omitted !== undefined)
+      throw new ConfigurationError(
+        'BAD_STATE_MACHINE',
+        `the new field "${fields.omitted}" of "initial" does not fit in commandBytes (${this.maxFieldBytes}). Add it in the "migrate" of a new version instead`,
+      );
+    for (const node of this.membershipView.mayLead)
+      this.effects.send(context.address('leader', node), { kind: Kind.initialStateRequest, fields: fields.bytes });
   }
 
   #request(): void {

@@ -1,15 +1,11 @@
 import TinyQueue from 'tinyqueue';
-import type { IdempotencyKey } from '../encoding/idempotency-key.js';
-import type { EncodedOutcome } from '../encoding/outcome.js';
 
-/** The store's record of an idempotency key: first a reservation, which has a `turnId`, and then the `outcome` of that turn. */
-export interface KeyRecord extends IdempotencyKey {
+/** The record of an idempotency key. */
+export interface ExpiringRecord {
+  readonly id: string;
   /** The log time from which the key is unknown again. */
   readonly expiresAt: number;
-  readonly turnId?: string;
-  /** Set on a reservation whose turn Synod has refused, so that a call with other arguments may take the key. */
-  readonly isRefused?: true;
-  readonly outcome?: EncodedOutcome;
+  readonly outcome?: string | Uint8Array;
 }
 
 /** The approximate memory that a record needs besides its outcome. */
@@ -19,12 +15,12 @@ const MAX_HEAP_GROWTH = 1.5;
 /** The fraction of the records whose removal from the heap costs about as much as a scan of the table. */
 const MAX_POPPED_FRACTION = 1 / 32;
 
-export const sizeOfKeyRecord = ({ outcome = '' }: KeyRecord): number => KEY_RECORD_BYTES + outcome.length;
+export const sizeOfKeyRecord = ({ outcome = '' }: ExpiringRecord): number => KEY_RECORD_BYTES + outcome.length;
 
-const byExpiry = (a: KeyRecord, b: KeyRecord): number => a.expiresAt - b.expiresAt;
+const byExpiry = (a: ExpiringRecord, b: ExpiringRecord): number => a.expiresAt - b.expiresAt;
 
 /** The records of idempotency keys. Only its expiry removes a record. */
-export class IdempotencyTable {
+export class IdempotencyTable<KeyRecord extends ExpiringRecord> {
   bytes = 0;
   /** The log time from which `expire` removes a record, or Infinity if there is none. */
   nextExpiry = Number.POSITIVE_INFINITY;
@@ -40,7 +36,7 @@ export class IdempotencyTable {
     return [...this.#records.values()];
   }
 
-  get({ id }: IdempotencyKey): KeyRecord | undefined {
+  get({ id }: Pick<ExpiringRecord, 'id'>): KeyRecord | undefined {
     return this.#records.get(id);
   }
 

@@ -1,0 +1,47 @@
+import { RefusedError } from '../../errors.js';
+import { kindOf } from '../values/plain-data.js';
+
+// The rules that the idempotency keys of values and of durable actors share.
+
+const MAX_KEY_CHARACTERS = 256;
+
+export const IDEMPOTENCY_DEFAULTS = { idempotencyRetention: 3_600_000, maxIdempotencyBytes: 256 * 1024 ** 2 };
+export const MAX_IDEMPOTENCY_RETENTION_MS = 365 * 86_400_000;
+
+/** Returns the option `idempotencyKey`. Throws `RefusedError` (`BAD_IDEMPOTENCY_KEY`). */
+export const checkIdempotencyKey = (key: unknown): string | undefined => {
+  if (key === undefined || (typeof key === 'string' && key.length > 0 && key.length <= MAX_KEY_CHARACTERS)) return key;
+  const problem = typeof key === 'string' ? `has ${key.length} characters` : key === null ? 'is null' : `is of type ${typeof key}`;
+  const remedy = `Pass a string of 1 to ${MAX_KEY_CHARACTERS} characters, or undefined for no key`;
+  throw new RefusedError('BAD_IDEMPOTENCY_KEY', `idempotencyKey ${problem}. ${remedy}`);
+};
+
+/** The replicas of the actor store keep this message, so its text is part of that store's version. */
+export const keyReusedError = (): RefusedError =>
+  new RefusedError('IDEMPOTENCY_KEY_REUSED', 'this idempotencyKey was used with other arguments. Repeat these arguments, or use a new key');
+
+/** Returns the same text for equal plain data, whatever the order of its properties, map entries and set items is. Its digests are stored. */
+export const canonicalText = (root: unknown, textOfBytes: (bytes: Uint8Array) => string): string => {
+  // The text repeats an object at each reference, so computing it each time would take exponential time.
+  const texts = new Map<object, string>();
+
+  const textOf = (value: unknown): string => {
+    if (typeof value === 'string') return JSON.stringify(value);
+    if (typeof value === 'bigint') return `${value}n`;
+    if (typeof value !== 'object' || value === null) return String(value);
+    let text = texts.get(value);
+    if (text === undefined) texts.set(value, (text = textOfObject(value)));
+    return text;
+  };
+  const unordered = (items: Iterable<unknown>): string => Array.from(items, textOf).sort().join();
+  const textOfObject = (value: object): string => {
+    if (Array.isArray(value)) return `[${Array.from(value, textOf).join()}]`;
+    const kind = kindOf(value);
+    if (kind === 'Map' || kind === 'Set') return `${kind}(${unordered(value as Iterable<unknown>)})`;
+    if (kind === 'Date') return `Date(${(value as Date).getTime()})`;
+    const view = kind.endsWith('ArrayBuffer') ? new DataView(value as ArrayBuffer) : value;
+    if (!ArrayBuffer.isView(view)) return `{${unordered(Object.entries(value))}}`;
+    return `[object ${kind}](${textOfBytes(new Uint8Array(view.buffer, view.byteOffset, view.byteLength))})`;
+  };
+  return textOf(root);
+};

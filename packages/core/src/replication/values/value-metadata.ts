@@ -1,0 +1,84 @@
+import { concatBytes } from '../../encoding/concat-bytes.js';
+import { IdempotencyTable } from '../idempotency/idempotency-table.js';
+import type { CommandRecord } from '../idempotency/keyed-batch.js';
+import { CommandEnvironment } from './command-environment.js';
+import { SnapshotReader, SnapshotWriter } from './snapshot.js';
+
+/** The first byte of a snapshot chunk that holds metadata. No chunk of the value itself, apart from the header, starts with it. */
+const METADATA_MARK = Uint8Array.of(0xc1);
+
+export const isMetadataChunk = (chunk: Uint8Array): boolean => chunk[0] === METADATA_MARK[0];
+
+/** The metadata as a snapshot holds it. This encoding is persisted. */
+interface Stored {
+  readonly secret: Uint8Array;
+  readonly fieldsVersion: number;
+  readonly fieldNames: readonly string[];
+  readonly records: readonly CommandRecord[];
+  /** The slot and the number of the last command, in a snapshot that is taken within that slot. */
+  readonly position?: readonly [index: number, nth: number];
+}
+
+/** The replicated state that a value has from log format 11 on, besides its data. It outlives migrations. */
+export class ValueMetadata {
+  readonly environment: CommandEnvironment;
+
+  constructor(
+    private readonly secret: Uint8Array,
+    /** The top-level keys that an `initial` or a migration has had. None of them is ever added again. */
+    readonly fieldNames: Set<string>,
+    /** The newest version whose `initial` was recorded. That of an earlier version may have keys that were migrated. */
+    public fieldsVersion: number,
+    readonly idempotency = new IdempotencyTable<CommandRecord>(),
+  ) {
+    this.environment = new CommandEnvironment(secret);
+  }
+
+  /** Returns the metadata of the next version, whose migration has created the top-level keys `names`. */
+  migrated(names: readonly string[]): ValueMetadata {
+    return new ValueMetadata(this.secret, new Set([...this.fieldNames, ...names]), this.fieldsVersion, this.idempotency);
+  }
+
+  /** Inserts the current metadata after the header of a value's snapshot. */
+  addTo(snapshot: Iterable<Uint8Array>, isInSlot: boolean): Iterable<Uint8Array> {
+    const { secret, fieldsVersion, fieldNames, idempotency, environment } = this;
+    const stored: Stored = {
+      secret,
+      fieldsVersion,
+      fieldNames: [...fieldNames],
+      records: idempotency.all(),
+      ...(isInSlot && { position: [environment.index, environment.nth] }),
+    };
+    return withMetadata(snapshot, stored);
+  }
+}
+
+function* withMetadata(snapshot: Iterable<Uint8Array>, stored: Stored): Generator<Uint8Array, void, undefined> {
+  let isHeader = true;
+  for (const chunk of snapshot) {
+    yield chunk;
+    if (!isHeader) continue;
+    isHeader = false;
+    const chunks = new SnapshotWriter(stored).chunks();
+    // Skip the writer's own header.
+    chunks.next();
+    for (const own of chunks) yield concatBytes([METADATA_MARK, own]);
+  }
+}
+
+/** Rebuilds the metadata from its chunks of a snapshot. Throws `MalformedError`. */
+export class MetadataReader {
+  readonly #reader = new SnapshotReader();
+
+  add(chunk: Uint8Array): void {
+    this.#reader.add(chunk.subarray(METADATA_MARK.length));
+  }
+
+  finish(): ValueMetadata {
+    const { secret, fieldsVersion, fieldNames, records, position = [-1, 0] } = this.#reader.finish() as Stored;
+    const metadata = new ValueMetadata(secret, new Set(fieldNames), fieldsVersion);
+    for (const record of records) metadata.idempotency.set(record);
+    [metadata.environment.index, metadata.environment.nth] = position;
+    return metadata;
+  }
+}

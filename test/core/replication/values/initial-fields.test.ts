@@ -1,0 +1,103 @@
+import { colocated, multiPaxos, replicated, watch$ } from '@synod/core';
+import { testValue } from '@synod/core/testing';
+import { fastPaxos } from '@synod/fast-paxos';
+import { expect, test } from 'vitest';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
+
+type Fields = Record<string, unknown>;
+
+const release = (initial: Fields, protocol = multiPaxos(), version = 1) =>
+  replicated({
+    initial,
+    version,
+    commands: { bump: (value, name: string) => ++(value[name] as number), drop: (value, name: string) => delete value[name] },
+    reads: { all: (value) => value },
+    protocol,
+  });
+type Release = ReturnType<typeof release>;
+
+const single = (first: Release) => {
+  const cluster = new VirtualCluster({ topology: colocated(['a']), parts: [first], mayFail: true }).startAll();
+  return { cluster, deploy: (next: Release) => cluster.restart('a', { parts: [next] }).of(next) };
+};
+
+test.each(['a kill', 'a graceful stop'])('a new field is there for the first command after %s', async (stop) => {
+  const first = release({ likes: 0 });
+  const { cluster, deploy } = single(first);
+  await cluster.settle(cluster.node('a').of(first).bump('likes'));
+  if (stop === 'a graceful stop') cluster.stopGracefully('a');
+  const second = release({ likes: 0, views: 0, tags: new Map([['a', new Date(1)]]) });
+  expect(await cluster.settle(deploy(second).bump('views'))).toBe(1);
+  expect(await cluster.settle(deploy(second).all())).toEqual({ likes: 1, views: 1, tags: new Map([['a', new Date(1)]]) });
+});
+
+test.each([
+  ['Multi-Paxos', multiPaxos],
+  ['Fast Paxos', fastPaxos],
+])('under %s, the first follower of a rolling deploy adds a field on all replicas, and watches see it', async (_, protocol) => {
+  const first = release({ likes: 0 }, protocol());
+  const cluster = new VirtualCluster({ parts: [first] }).startAll();
+  const [leader, follower] = [cluster.leader(), cluster.follower()];
+  const seen: unknown[] = [];
+  watch$(cluster.node(leader).of(first), 'all').subscribe((all) => seen.push(all));
+  cluster
+    .run(1000)
+    .stopGracefully(follower)
+    .start(follower, { parts: [release({ likes: 0, id: 'new' }, protocol())] });
+  cluster.run(3000);
+  expect(cluster.leader()).toBe(leader);
+  expect(seen).toEqual([{ likes: 0 }, { likes: 0, id: 'new' }]);
+  await cluster.settle(cluster.node(leader).of(first).all());
+  const { position } = cluster.node(leader).of(first);
+  cluster.run(10_000);
+  await cluster.settle(cluster.node(leader).of(first).all());
+  expect(cluster.node(leader).of(first).position).toBe(position);
+});
+
+test('a deleted field never returns, and a field that a command has created keeps its value', async () => {
+  const first = replicated({
+    initial: { gone: 1 } as Fields,
+    commands: { set: (value) => void (delete value.gone, (value.own = 5)) },
+    reads: {},
+  });
+  const { cluster, deploy } = single(first as never);
+  await cluster.settle(cluster.node('a').of(first).set());
+  cluster.stopGracefully('a');
+  const second = release({ gone: 1, own: 0, added: 0 });
+  await cluster.settle(deploy(second).drop('added'));
+  expect(await cluster.settle(deploy(second).all())).toEqual({ own: 5 });
+});
+
+test('a migrated field never returns, also once the earlier version is deleted', () => {
+  const first = release({ old: 1 });
+  const second = first.next({ migrate: ({ old }): Fields => ({ renamed: old }) });
+  const migrated = testValue(second, { from: testValue(first) });
+  expect(testValue(second, { from: migrated }).all()).toEqual({ renamed: 1 });
+  migrated.drop('renamed');
+  expect(testValue(release({ renamed: 0, added: 2 }, multiPaxos(), 2), { from: migrated }).all()).toEqual({ added: 2 });
+});
+
+test('a field is added to a later version too', () => {
+  const before = testValue(release({ a: 1 }).next({}));
+  expect(testValue(release({ a: 1, b: 2 }).next({}), { from: before }).all()).toEqual({ a: 1, b: 2 });
+});
+
+test('a group in log format 10 records its keys at the switch, and adds only later ones', async () => {
+  const first = release({ gone: 1, kept: 1 }, multiPaxos({ format: 10 }));
+  const { cluster, deploy } = single(first);
+  await cluster.settle(cluster.node('a').of(first).drop('gone'));
+  const client = deploy(release({ gone: 1, kept: 1 }));
+  cluster.run(3000);
+  await cluster.settle(client.upgrade());
+  expect(await cluster.settle(client.all())).toEqual({ kept: 1 });
+  expect(await cluster.settle(deploy(release({ gone: 1, kept: 1, added: 1 })).all())).toEqual({ kept: 1, added: 1 });
+});
+
+test('a large initial stays, but a node refuses a new field that exceeds commandBytes', async () => {
+  const [protocol, large] = [multiPaxos({ commandBytes: 10_000 }), 'x'.repeat(50_000)];
+  const { cluster, deploy } = single(release({ large }, protocol));
+  expect(await cluster.settle(deploy(release({ large, views: 0 }, protocol)).bump('views'))).toBe(1);
+  deploy(release({ large, views: 0, another: large }, protocol));
+  cluster.run(5000);
+  expect(cluster.failures.map(({ message }) => message)).toEqual([expect.stringMatching(/"another".*"migrate"/)]);
+});
