@@ -2,7 +2,7 @@ import { UNDECODABLE_COMMAND } from '../status/legacy-message-parsing.js';
 import type { CommandFailure } from './apply-errors.js';
 import type { CapturedResults } from './captured-results.js';
 import { withheldInPlaceOf } from './idempotency/keyed-outcomes.js';
-import { encodeCombinedResults, encodeSeparateResults, type Outcome, WITHHELD } from './log/batch-encoding.js';
+import { encodeCombinedResults, encodeSeparateResults, type Outcome } from './log/batch-encoding.js';
 import { indexesThatFit } from './select-by-size.js';
 import { outcomeWithin, sizeOfOutcome } from './values/lossless-results.js';
 

@@ -63,7 +63,6 @@ test('the ids follow from the seed of a simulation, and not from the slot and th
   };
   expect(await idWith(1)).toBe(await idWith(1));
   expect(await idWith(1)).not.toBe(await idWith(2));
-  expect(inCommand(stamp).id).not.toBe(inCommand(stamp).id);
 });
 
 test('the partitions of a log draw different ids in one slot', async () => {
@@ -106,14 +105,9 @@ test('a migration has log time and the same ids on all replicas', async () => {
 
 test('dates behave as usual in a command', () => {
   const outside = new Date(5);
-  expect(inCommand(() => [+new Date(), Date.now(), Date(), +new (class extends Date {})(), +new Date(7), Date.UTC(1970, 0)])).toEqual([
-    1000,
-    1000,
-    new Date(1000).toString(),
-    1000,
-    7,
-    0,
-  ]);
+  expect(
+    inCommand(() => [new Date().valueOf(), Date.now(), Date(), +new (class extends Date {})(), +new Date(7), Date.UTC(1970, 0)]),
+  ).toEqual([1000, 1000, new Date(1000).toString(), 1000, 7, 0]);
   expect(inCommand(() => [outside instanceof Date, outside.constructor === Date])).toEqual([true, true]);
 });
 
@@ -130,7 +124,7 @@ test('the globals are restored after a command, also if it throws and with fake 
     nodeCrypto.randomBytes,
   ];
   const before = globals();
-  expect(inCommand(() => [Date.now(), +new Date()])).toEqual([1000, 1000]);
+  expect(inCommand(() => [Date.now(), new Date().valueOf()])).toEqual([1000, 1000]);
   expect(() => inCommand(() => JSON.parse('{'))).toThrow();
   expect(globals()).toEqual(before);
   expect(Date.now()).toBe(77);

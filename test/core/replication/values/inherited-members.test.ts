@@ -20,8 +20,14 @@ const open = (initial: object = { map: {}, list: [] }) => {
   );
   return {
     echo: value.echo,
-    run: (given: typeof body): Untyped => ((body = given), value.run()),
-    read: (given: typeof body): Untyped => ((body = given), value.read()),
+    run(given: typeof body): Untyped {
+      body = given;
+      return value.run();
+    },
+    read(given: typeof body): Untyped {
+      body = given;
+      return value.read();
+    },
   };
 };
 
@@ -31,7 +37,7 @@ describe.each(['constructor', '__proto__', 'valueOf', '__defineGetter__', 'isPro
     expect(read(({ map }) => [map[key], key in map])).toEqual([undefined, false]);
     for (const count of [1, 2]) expect(run(({ map }) => (map[key] = (map[key] ?? 0) + 1))).toBe(count);
     expect(Object.entries(read(({ map }) => map))).toEqual([[key, 2]]);
-    expect(run(({ map }) => (delete map[key], map[key]))).toBeUndefined();
+    expect(run(({ map }) => delete map[key] && map[key])).toBeUndefined();
     expect(run(({ map }) => Object.freeze(map)[key])).toBeUndefined();
   });
 
@@ -53,7 +59,7 @@ test('toString and hasOwnProperty stay callable, and can be written', () => {
   const { run } = open({ map: { a: 1 } });
   const method = 'hasOwnProperty';
   expect(run(({ map }) => [map[method]('a'), map[method].call(map, 'b'), `${map}`])).toEqual([true, false, '[object Object]']);
-  expect(run(({ map }) => ((map.toString = 5), map.toString))).toBe(5);
+  expect(run(({ map }) => (map.toString = 5) && map.toString)).toBe(5);
 });
 
 test.each<[string, (value: Untyped) => unknown]>([
@@ -112,7 +118,7 @@ describe('an instance', () => {
     const { run, read, echo } = open();
     expect(() => echo({ price: instance })).toThrow(`.price is an instance of ${problem}`);
     expect(() => run(({ list }) => void list.push(instance))).toThrow(`value.list[0] is an instance of ${problem}`);
-    expect(() => run(({ list }) => (list.push(1), { price: instance }))).toThrow(`result.price is an instance of ${problem}`);
+    expect(() => run(({ list }) => list.push(1) && { price: instance })).toThrow(`result.price is an instance of ${problem}`);
     expect(() => read(() => [instance])).toThrow(`result[0] is an instance of ${problem}`);
     expect(() => open({ price: instance })).toThrow(`initial.price is an instance of ${problem}`);
     const migrating = replicated({ initial: {}, commands: {} }).next({ migrate: () => ({ price: instance }) });
@@ -141,12 +147,8 @@ describe('an instance', () => {
     expect(read(({ list }) => list)).toEqual([{ text: '#fff;' }, 5]);
   });
 
-  test.each([
-    [new Tags(), 'the accessor "first"'],
-    [{ [Symbol('tag')]: 1 }, 'has the key Symbol(tag)'],
-    [Object.assign([1], { total: 1 }), 'has the key total'],
-  ])('or object whose copy would lack a property is refused: %o', (stored, problem) => {
-    expect(() => open().run(({ list }) => void list.push(stored))).toThrow(problem);
+  test('of a subclass of Map with an accessor is refused', () => {
+    expect(() => open().run(({ list }) => void list.push(new Tags()))).toThrow('the accessor "first"');
   });
 });
 
@@ -160,8 +162,8 @@ test.each<[string, (list: unknown[]) => unknown]>([
   ['splice', (list) => list.splice(1).length],
 ])('a sparse array is cleared through %s, and rolled back, without visiting its holes', (_, clear) => {
   const { run, read } = open();
-  run(({ list }) => void ((list[0] = 'a'), (list[7] = 'b'), (list[4e9] = {})));
-  expect(() => run(({ list }) => (clear(list), JSON.parse('{')))).toThrow();
+  run(({ list }) => void Object.assign(list, { 0: 'a', 7: 'b', 4e9: {} }));
+  expect(() => run(({ list }) => [clear(list), JSON.parse('{')])).toThrow();
   expect(read(({ list }) => Object.keys(list))).toEqual(['0', '7', '4000000000']);
   run(({ list }) => clear(list));
   expect(read(({ list }) => list)).toEqual(['a']);

@@ -24,14 +24,23 @@ const warningsOf = (run: (options: Parameters<typeof testValue>[1]) => void): st
 };
 
 const LOSSES: readonly (readonly [string, () => unknown, string])[] = [
-  ['the field of a Map subclass', () => new Bounded(), 'without limit'],
   ['the method of an Array subclass', () => new Stack(), 'without top'],
   ['an inherited method', () => new Derived(), 'without greet'],
-  ['a symbol key', () => ({ [Symbol.for('owner')]: 'Ada' }), 'without Symbol(owner)'],
-  ['the property of an array', () => Object.assign([1, 2], { total: 3 }), 'without total'],
-  ['the property of a Set', () => Object.assign(new Set([1]), { name: 'x' }), 'without name'],
-  ['the property of a Date', () => Object.assign(new Date(0), { zone: 'UTC' }), 'without zone'],
 ];
+
+test.each<[string, () => unknown, string]>([
+  ['the field of a Map subclass', () => new Bounded(), 'limit'],
+  ['a symbol key', () => ({ [Symbol.for('owner')]: 'Ada' }), 'Symbol(owner)'],
+  ['the property of an array', () => Object.assign([1, 2], { total: 3 }), 'total'],
+  ['the property of a Set', () => Object.assign(new Set([1]), { name: 'x' }), 'name'],
+  ['the property of a Date', () => Object.assign(new Date(0), { zone: 'UTC' }), 'zone'],
+])('%s is refused in a command, in `initial` and in the result of `migrate`', (_, create, key) => {
+  const value = replicated({ initial: { part: {} as unknown }, commands: { store: (state) => void (state.part = create()) }, reads: {} });
+  const problem = `.part has the key ${key}`;
+  expect(() => testValue(value).store()).toThrow(problem);
+  expect(() => replicated({ initial: { part: create() }, commands: {}, reads: {} })).toThrow(problem);
+  expect(() => testValue(value.next({ migrate: () => ({ part: create() }) }))).toThrow(problem);
+});
 
 test.each(LOSSES)('%s is reported once if a command stores it', (_, create, expected) => {
   const value = replicated({ initial: { part: {} as unknown }, commands: { store: (state) => void (state.part = create()) }, reads: {} });

@@ -3,18 +3,8 @@ import type { CapturedResults } from '../captured-results.js';
 import { encodeOutcomes, type Outcome, WITHHELD } from '../log/batch-encoding.js';
 import { outcomeWithin } from '../values/lossless-results.js';
 import { type IdempotencyTable, KEY_RECORD_BYTES, sizeOfKeyRecord } from './idempotency-table.js';
-import type { CommandKey } from './keyed-commands.js';
+import type { CommandKey, CommandRecord } from './keyed-commands.js';
 import { KEY_REUSED, KEYS_FULL, repeatedOutcome } from './keyed-outcomes.js';
-
-/** The outcome of a command with an idempotency key. Snapshots hold these records. */
-export interface CommandRecord {
-  readonly id: string;
-  readonly argsDigest: string;
-  readonly expiresAt: number;
-  /** The output of `encodeOutcomes`, or of `encodeThrown` if the command threw. */
-  readonly outcome: Uint8Array;
-  readonly threw: boolean;
-}
 
 /** The part of an attempt to execute a batch that its keys affect. */
 interface Attempt {

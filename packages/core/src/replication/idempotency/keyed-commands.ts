@@ -23,6 +23,16 @@ export interface CommandKey {
   readonly maxBytes: number;
 }
 
+/** The outcome of a command with an idempotency key. Snapshots hold these records. */
+export interface CommandRecord {
+  readonly id: string;
+  readonly argsDigest: string;
+  readonly expiresAt: number;
+  /** The output of `encodeOutcomes`, or of `encodeThrown` if the command threw. */
+  readonly outcome: Uint8Array;
+  readonly threw: boolean;
+}
+
 /** How a command codec carries idempotency keys. Its `decode` skips them. */
 export interface KeyedCodec {
   encode(command: unknown, key: string, maxBytes: number, partition?: number): Uint8Array;

@@ -143,8 +143,7 @@ export class Adopter {
       if (keys.length > items) dropped = [...keys.slice(items), ...dropped];
     }
     if (dropped.length === 0) return;
-    if (isStrict)
-      this.#drop(value, ` has the key ${String(dropped[0])} (symbol keys and the properties of a collection or date are not kept)`);
+    if (isStrict) this.#drop(value, droppedKeyProblem(dropped));
     else onDroppedKeys(value, dropped);
   }
 
@@ -180,6 +179,9 @@ export class Adopter {
     if (this.policy.locate !== undefined) throw new NotPlainError(`${this.policy.locate(part)}${problem}`);
   }
 }
+
+export const droppedKeyProblem = ([key]: readonly (string | symbol)[]): string =>
+  ` has the key ${String(key)} (symbol keys and the properties of a collection or date are not kept)`;
 
 /** True if a collection or date has a prototype in addition to its built-in one and `Object.prototype`, in any realm. */
 const isSubclassInstance = (value: object): boolean => {

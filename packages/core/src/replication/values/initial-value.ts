@@ -1,5 +1,5 @@
 import { ConfigurationError } from '../../errors.js';
-import { Adopter } from './adopter.js';
+import { Adopter, droppedKeyProblem } from './adopter.js';
 import { Entries } from './entries.js';
 import { locate } from './find-path.js';
 import { hiddenFieldsOf } from './hidden-fields.js';
@@ -23,7 +23,7 @@ const REMEDY = 'Keep data in the value, and functions in the program';
  * (`BAD_STATE_MACHINE`) if the value is refused.
  */
 export const checkInitialValue = (label: string, initial: unknown, apiStyle: ApiStyle): string => {
-  refuseHiddenFields(label, initial instanceof Entries ? new Map(initial) : initial);
+  refuseLostData(label, initial instanceof Entries ? new Map(initial) : initial);
   if (initial instanceof Entries) return unstorableWarning(label, new Map(initial));
   const { lost, instance } = plainCopy(initial);
   if (lost !== undefined) {
@@ -34,13 +34,16 @@ export const checkInitialValue = (label: string, initial: unknown, apiStyle: Api
   return (instance && instanceWarning(`${label}${pathTo(initial, instance) ?? ''}`, instance)) || unstorableWarning(label, initial);
 };
 
-const refuseHiddenFields = (label: string, initial: unknown): void => {
+/** Refuses the hidden fields of an instance, and the properties that a copy drops. */
+const refuseLostData = (label: string, initial: unknown): void => {
+  const refuse = (part: object, problem: string): never => {
+    throw new ConfigurationError('BAD_STATE_MACHINE', `${label}${locate(initial, part)}${problem}`);
+  };
   const onInstance = (instance: object): void => {
     const hiddenFields = 'toJSON' in instance ? undefined : hiddenFieldsOf(instance);
-    if (hiddenFields !== undefined)
-      throw new ConfigurationError('BAD_STATE_MACHINE', `${label}${locate(initial, instance)} is ${hiddenFields}`);
+    if (hiddenFields !== undefined) refuse(instance, ` is ${hiddenFields}`);
   };
-  new Adopter({ onInstance, onDroppedKeys: () => {} }).adopt(initial);
+  new Adopter({ onInstance, onDroppedKeys: (owner, keys) => refuse(owner, droppedKeyProblem(keys)) }).adopt(initial);
 };
 
 const instanceWarning = (label: string, instance: object): string => {
@@ -52,7 +55,7 @@ const instanceWarning = (label: string, instance: object): string => {
 };
 
 /**
- * Returns a warning if the initial value has a part that commands may not store, such as a getter, or that its copy drops; otherwise
+ * Returns a warning if the initial value has a part that commands may not store, such as a getter, or a class whose methods it loses; otherwise
  * ''. Earlier releases accepted such parts in `initial`, so they are not refused.
  */
 const unstorableWarning = (label: string, initial: unknown): string => {

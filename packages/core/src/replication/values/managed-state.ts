@@ -1,6 +1,6 @@
 import type { Codec } from '../codec.js';
 import type { IdempotencyTable } from '../idempotency/idempotency-table.js';
-import type { CommandRecord } from '../idempotency/keyed-batch.js';
+import type { CommandRecord } from '../idempotency/keyed-commands.js';
 import type { Declaration } from '../log/initial-state-assembler.js';
 import type { Restoring } from '../state-machine.js';
 import type { CommandEnvironment } from './command-environment.js';

@@ -1,6 +1,6 @@
 import { concatBytes } from '../../encoding/concat-bytes.js';
 import { IdempotencyTable } from '../idempotency/idempotency-table.js';
-import type { CommandRecord } from '../idempotency/keyed-batch.js';
+import type { CommandRecord } from '../idempotency/keyed-commands.js';
 import { CommandEnvironment } from './command-environment.js';
 import { SnapshotReader, SnapshotWriter } from './snapshot.js';
 
