@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 
 /** Mutable state outside the replicated state. */
 let counted = 0;
+const now = (): number => performance.now();
 
 test('the determinism check rejects a nondeterministic command, and a deterministic command is executed once', async () => {
   const notes = replicated(
@@ -11,12 +12,12 @@ test('the determinism check rejects a nondeterministic command, and a determinis
       initial: { all: [] as unknown[] },
       commands: {
         add: (value, text: string) => value.all.push(text),
-        stamp: (value) => value.all.push(Math.random()),
+        stamp: (value) => value.all.push(++counted),
         collect: (value) => value.all.push(new Set([new Uint8Array([1])])),
         count: () => ++counted,
+        captured: () => now(),
         answer: () => Math.random(),
         now: () => Date.now(),
-        date: (value) => value.all.push(new Date()),
         day: () => new Date().toISOString().slice(0, 10),
         hour: () => Date().slice(0, 18),
         isDate: (value) => [new Date(5), ...value.all].map((each) => each instanceof Date && each.constructor === Date),
@@ -37,10 +38,11 @@ test('the determinism check rejects a nondeterministic command, and a determinis
   onTestFinished(() => node.stop());
   const client = node.of(notes);
   expect(await client.add('one')).toBe(1);
-  for (const name of ['stamp', 'count', 'answer', 'now', 'date', 'day', 'hour'] as const) {
+  for (const name of ['stamp', 'count', 'captured'] as const) {
     const reason = new RegExp(`the command \\["${name}"\\] (answers|leaves) .* (when it is executed again|after a restart)`);
     await expect(client[name]()).rejects.toMatchObject({ code: 'COMMAND_THREW', message: expect.stringMatching(reason) });
   }
+  for (const name of ['answer', 'now', 'day', 'hour'] as const) expect(await client[name]()).toBeDefined();
   expect(Math.abs(Date.now() - performance.timeOrigin - performance.now())).toBeLessThan(60_000);
   expect(await client.isDate()).toEqual([true, false]);
   expect(await client.add('two')).toBe(2);

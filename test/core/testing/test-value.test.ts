@@ -1,4 +1,4 @@
-import { replicated, silentLogger } from '@synod/core';
+import { replicated, type SubmitOptions, silentLogger } from '@synod/core';
 import { testValue } from '@synod/core/testing';
 import { expect, expectTypeOf, test } from 'vitest';
 
@@ -30,7 +30,7 @@ test('commands and reads are typed synchronous functions, whose results share no
   bank.all().clear();
   expect(bank.all()).toEqual(new Map([['ada', 5]]));
   expect(testValue(v1).all().size).toBe(0);
-  expectTypeOf(bank.add).toEqualTypeOf<(argument: { name: string; amount: number }) => number>();
+  expectTypeOf(bank.add).toEqualTypeOf<(argument: { name: string; amount: number }, options?: SubmitOptions) => number>();
 });
 
 test('a call fails with the code that a client would get, and is rolled back', () => {

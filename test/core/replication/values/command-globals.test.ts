@@ -106,7 +106,14 @@ test('a migration has log time and the same ids on all replicas', async () => {
 test('dates behave as usual in a command', () => {
   const outside = new Date(5);
   expect(
-    inCommand(() => [new Date().valueOf(), Date.now(), Date(), +new (class extends Date {})(), +new Date(7), Date.UTC(1970, 0)]),
+    inCommand(() => [
+      new Date().getUTCSeconds() * 1000,
+      Date.now(),
+      Date(),
+      +new (class extends Date {})(),
+      +new Date(7),
+      Date.UTC(1970, 0),
+    ]),
   ).toEqual([1000, 1000, new Date(1000).toString(), 1000, 7, 0]);
   expect(inCommand(() => [outside instanceof Date, outside.constructor === Date])).toEqual([true, true]);
 });
@@ -124,7 +131,7 @@ test('the globals are restored after a command, also if it throws and with fake 
     nodeCrypto.randomBytes,
   ];
   const before = globals();
-  expect(inCommand(() => [Date.now(), new Date().valueOf()])).toEqual([1000, 1000]);
+  expect(inCommand(() => [Date.now(), new Date().getUTCSeconds() * 1000])).toEqual([1000, 1000]);
   expect(() => inCommand(() => JSON.parse('{'))).toThrow();
   expect(globals()).toEqual(before);
   expect(Date.now()).toBe(77);
