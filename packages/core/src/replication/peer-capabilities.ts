@@ -32,6 +32,8 @@ const FIRST_FORMAT = {
   stateHashes: 10,
   /** A leader accepts `lagPermit` and `replicaAwaited`. */
   lagPermits: 10,
+  /** A replica executes the declaration at the end of a barrier, and a leader adds the fields that a learner announces. */
+  valueDeclarations: 11,
 } as const;
 
 export type PeerCapability = keyof typeof FIRST_FORMAT;

@@ -27,7 +27,7 @@ export const settleOf = <Value>(subscriber: Subscriber<Value>): Settle<Value> =>
 });
 
 /** Encodes a command or query. Throws `RefusedError` (`TOO_LARGE`) if it exceeds `maxBytes` bytes. */
-export const encodeWithinLimit = (codec: Codec<unknown>, value: unknown, maxBytes: number, what: string): Uint8Array => {
+export const encodeWithinLimit = (codec: Pick<Codec<unknown>, 'encode'>, value: unknown, maxBytes: number, what: string): Uint8Array => {
   const bytes = codec.encode(value, maxBytes);
   if (bytes.length <= maxBytes) return bytes;
   throw new RefusedError('TOO_LARGE', `a ${what} of ${bytes.length} bytes exceeds the limit of ${maxBytes}. Nothing was sent`);

@@ -1,6 +1,7 @@
 import { RefusedError } from '../../errors.js';
 import { type Codec, msgpack } from '../codec.js';
 import { hiddenContents } from './adopter.js';
+import { hiddenFieldsOf } from './hidden-fields.js';
 import { encodeFromAnyRealm, inThisRealm } from './other-realms.js';
 import { stepTo, stepToKey } from './property-paths.js';
 
@@ -201,16 +202,9 @@ const findLossInInstance = (value: object, byteBudget: ByteBudget): string | und
   // no evidence, because a user-defined class may have one and ordinary data.
   const hidden = data.length === 0 || Symbol.iterator in value ? hiddenContents(value) : undefined;
   if (hidden !== undefined) return ` is ${hidden} (send its contents instead)`;
-  if (data.length === 0 && inheritsGetter(value)) return ' has only getters, so it would arrive empty (send its contents instead)';
+  const hiddenFields = hiddenFieldsOf(value);
+  if (hiddenFields !== undefined) return ` is ${hiddenFields}`;
   return findLossInProperties(Object.fromEntries(data), byteBudget);
-};
-
-/** Returns true if the object inherits a getter. The root prototype is ignored, because it gives all objects the `__proto__` getter. */
-const inheritsGetter = (value: object): boolean => {
-  const prototype: object | null = Object.getPrototypeOf(value);
-  if (prototype === null || Object.getPrototypeOf(prototype) === null) return false;
-  const names = Object.getOwnPropertyNames(prototype);
-  return names.some((name) => Object.getOwnPropertyDescriptor(prototype, name)?.get !== undefined) || inheritsGetter(prototype);
 };
 
 const hasToJSON = (value: object): boolean => typeof (value as { readonly toJSON?: unknown }).toJSON === 'function';

@@ -31,12 +31,13 @@ export class VersionHandler {
     if (!versions.waitsForOperator) this.leader.activeLeader?.activateVersion();
   }
 
-  /** Proposes this node's initial state, unless its own learner may have moved on from it. */
-  onInitialStateRequest(_: InitialStateRequest, { node }: Address): void {
+  /** Proposes a learner's new fields, or else this node's initial state, unless its own learner may have moved on from it. */
+  onInitialStateRequest({ fields }: InitialStateRequest, { node }: Address): void {
     const own = this.context.self.node;
-    if (node !== own && this.hooks.membershipView().runsRole(own, 'learner')) return;
+    if (fields === undefined && node !== own && this.hooks.membershipView().runsRole(own, 'learner')) return;
     this.leader.activeLeader?.endQuiescence();
-    this.leader.activeLeader?.barrier.proposeInitialState();
+    if (fields === undefined) this.leader.activeLeader?.barrier.proposeInitialState();
+    else this.leader.activeLeader?.barrier.proposeFields(fields);
   }
 
   /** Handles a request to upgrade the log's format. Replies immediately; the proposer retries until the log has the format. */
