@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
-import { textOfFile } from '@synod/core/text';
+import { pemOfFile } from '@synod/core/text';
 import { type Certificate, certificatesOf } from '@synod/core/transport';
 import type { TlsOptions } from 'nats';
 
@@ -13,6 +13,8 @@ interface NodeTlsOptions extends TlsOptions {
   readonly checkServerIdentity?: typeof checkServerIdentity;
 }
 
+const pemText = (bytes: Uint8Array): string => Buffer.from(pemOfFile(bytes)).toString();
+
 /**
  * Returns the certificates that the node presents to servers and uses to verify them. Unreadable files are skipped; the next connection
  * attempt reports them.
@@ -20,7 +22,7 @@ interface NodeTlsOptions extends TlsOptions {
 export const certificatesIn = ({ cert, certFile, ca, caFile }: TlsOptions): readonly Certificate[] => {
   const readPem = (text: string | undefined, path: string | undefined): string | undefined => {
     try {
-      return path === undefined ? text : textOfFile(readFileSync(path));
+      return path === undefined ? text : pemText(readFileSync(path));
     } catch {
       return undefined;
     }
@@ -30,7 +32,7 @@ export const certificatesIn = ({ cert, certFile, ca, caFile }: TlsOptions): read
 
 const read = async (option: string, path: string): Promise<string> => {
   try {
-    return textOfFile(await readFile(path));
+    return pemText(await readFile(path));
   } catch (error) {
     throw Object.assign(new Error(`tls.${option}: ${(error as Error).message}`, { cause: error }), { code: 'TLS' });
   }

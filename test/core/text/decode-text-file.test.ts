@@ -26,6 +26,6 @@ test.each([
   );
 });
 
-test('a PEM file is converted to UTF-8 without a BOM', () => {
-  expect(pemOfFile(utf16('\ufeff-----BEGIN'))).toEqual(new TextEncoder().encode('-----BEGIN'));
+test('a PEM file is converted to UTF-8 without a BOM, and to LF', () => {
+  expect(pemOfFile(utf16('\ufeff-----BEGIN\ra\r\n'))).toEqual(new TextEncoder().encode('-----BEGIN\na\n'));
 });

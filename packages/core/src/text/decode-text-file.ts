@@ -11,5 +11,5 @@ export const textOfFile = (bytes: Uint8Array): string => {
   return text;
 };
 
-/** Re-encodes a PEM file as UTF-8 without a byte order mark, because OpenSSL does not recognize PEM after one. */
-export const pemOfFile = (bytes: Uint8Array): Uint8Array => new TextEncoder().encode(legacyHookDecode(bytes));
+/** Re-encodes a PEM file as UTF-8 without a byte order mark and with LF line endings, as OpenSSL expects it. */
+export const pemOfFile = (bytes: Uint8Array): Uint8Array => new TextEncoder().encode(legacyHookDecode(bytes).replaceAll(/\r\n?/g, '\n'));

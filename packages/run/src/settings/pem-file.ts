@@ -9,7 +9,9 @@ import { describeValue } from './describe-value.js';
 export const readPem = (path: string): Buffer => {
   if (path.includes('-----BEGIN')) throw new Error(`found ${describeValue(path)}; expected its path`);
   try {
-    return Buffer.from(pemOfFile(readFileSync(path)));
+    const pem = Buffer.from(pemOfFile(readFileSync(path)));
+    if (pem.length === 0) throw new Error('it is empty');
+    return pem;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENAMETOOLONG') throw new Error(`found ${path.length} characters; expected a path`);
     throw new Error(`found ${JSON.stringify(path)}, which cannot be read: ${(error as Error).message}`);

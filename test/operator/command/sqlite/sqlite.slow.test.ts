@@ -32,7 +32,7 @@ interface Setup {
 }
 
 interface Call {
-  readonly input?: string;
+  readonly input?: string | Buffer;
   readonly isTTY?: boolean;
   readonly env?: NodeJS.ProcessEnv;
 }
@@ -157,6 +157,9 @@ test('the shell runs scripts, queues transactions, and stops at the first error'
       errors: 'synod: line 2: no such table: missing',
     },
   );
+  const select = "SELECT 'Käse' AS v;";
+  expect((await synod(['shell'], { input: Buffer.from(`\ufeff${select}`) })).out).toEqual(['v', 'Käse']);
+  expect((await synod(['shell'], { input: Buffer.from(select, 'latin1') })).errors).toContain('not valid UTF-8');
   expect(await codeOf(['shell', 'BEGIN; DELETE FROM t'])).toBe('SQLITE_MISUSE');
   expect(await codeOf(['shell', 'SAVEPOINT a; DELETE FROM t; ROLLBACK TO a'])).toBe('SQLITE_MISUSE');
   expect(await codeOf(['shell', 'INSERT INTO t (id) VALUES (1)'])).toBe('SQLITE_CONSTRAINT_PRIMARYKEY');
