@@ -1,7 +1,6 @@
 import { createInterface } from 'node:readline';
-import { StringDecoder } from 'node:string_decoder';
 import { oneLine } from '@synod/core/text';
-import { CliError, EXIT } from '../../view/cli-error.js';
+import { CliError, EXIT, usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { RemoteDatabase } from './remote-database.js';
 import { DOT_COMMANDS_HELP, ShellSession } from './shell-session.js';
@@ -39,15 +38,22 @@ ${DOT_COMMANDS_HELP}`,
  * returns in SQL string literals.
  */
 async function* linesOf(chunks: AsyncIterable<string | Buffer> | Iterable<string>): AsyncGenerator<string> {
-  const decoder = new StringDecoder();
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  const decode = (chunk?: string | Buffer): string => {
+    try {
+      return typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: chunk !== undefined });
+    } catch {
+      throw usageError('the rest of the input was not run, because it is not valid UTF-8 text. Save it as UTF-8');
+    }
+  };
   let partialLine = '';
   for await (const chunk of chunks) {
-    const lines = decoder.write(chunk).split('\n');
+    const lines = decode(chunk).split('\n');
     lines[0] = partialLine + lines[0];
     partialLine = lines.pop() as string;
     yield* lines;
   }
-  partialLine += decoder.end();
+  partialLine += decode();
   if (partialLine !== '') yield partialLine;
 }
 
