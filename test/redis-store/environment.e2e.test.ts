@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
@@ -28,6 +28,7 @@ const start = (id: string, variables = {}): Program =>
       SYNOD_DATA: join(cluster.directory, 'data'),
       SYNOD_REDIS: '0.0.0.0:7001',
       SYNOD_OPERATOR: '0.0.0.0:7300',
+      SYNOD_INSECURE: '1',
       ...variables,
     },
     'main.js',
@@ -55,6 +56,12 @@ const change = async (wanted: object): Promise<string | undefined> => {
 };
 
 const leader = async (id: string): Promise<string> => (await (await operator(id, '/status')).json()).groups.kv.leader;
+
+test('a node whose Redis port is open to other machines needs a password, and stores nothing without one', async () => {
+  const refused = start('a', { SYNOD_INSECURE: 'peer,operator' });
+  expect(await refused.ending()).toEqual([2, expect.stringMatching(/SYNOD_REDIS_PASSWORD.*SYNOD_INSECURE=redis/)]);
+  expect(existsSync(cluster.dataOf('a'))).toBe(false);
+});
 
 test('nodes find each other by host name, also after the address of a name has changed', async () => {
   const nodes = new Map(IDS.map((id) => [id, start(id)]));

@@ -82,7 +82,10 @@ test('a Redis port that is in use exits with 1, and an address of another machin
   ]);
   expect(output).toContain(`change nodes[0].redis in ${cluster.configFile}`);
 
-  const file = cluster.writeConfig('foreign.json', { nodes: [{ id: 'a', address: cluster.peerUrl('a'), redis: '192.0.2.1:7001' }] });
+  const file = cluster.writeConfig('foreign.json', {
+    redis: { requirepass: 'password' },
+    nodes: [{ id: 'a', address: cluster.peerUrl('a'), redis: '192.0.2.1:7001' }],
+  });
   expect(await run(file)).toEqual([
     2,
     expect.stringContaining(
