@@ -3,7 +3,9 @@ import { connect, createServer, type Socket } from 'node:net';
 import { connect as connectSecurely, createServer as createSecureServer } from 'node:tls';
 import { colocated } from '@synod/core';
 import type { TransportNetwork, TransportSetting, TransportUnderTest } from '@synod/core/testing';
+import { portAccessOf } from '@synod/core/text';
 import { type TcpTls, TcpTransport } from '@synod/transport-tcp';
+import { PreSharedKeys } from '../../packages/transport-tcp/src/pre-shared-keys.js';
 import { prefix, prefixed, writeHello } from '../../packages/transport-tcp/src/wire.js';
 import { authority } from '../support/certificates.js';
 import { freePorts } from '../support/machine.js';
@@ -11,6 +13,7 @@ import { freePorts } from '../support/machine.js';
 const HOST = '127.0.0.1';
 /** Ids under which the suite starts joining nodes. */
 const NEWCOMERS = ['b', 'c', 'd', 'e'];
+const SECRET = { secret: '0123456789abcdef'.repeat(2) };
 const LIMITS = { maxFrameBytes: 1024 * 1024, queueBytes: 8 * 1024 * 1024 };
 
 /** Invalid input: other protocols, and hellos and frames that are wrong or truncated. */
@@ -54,11 +57,12 @@ const certificatesFor = async (names: readonly string[]): Promise<ReadonlyMap<st
 };
 
 const create =
-  (secure: 'plain' | 'tls') =>
+  (secure: 'plain' | 'tls' | 'secret') =>
   async (setting: TransportSetting): Promise<TransportNetwork> => {
     const { cluster, nodes, clients } = setting;
     const certificates = secure === 'tls' ? await certificatesFor([...nodes, ...clients, ...NEWCOMERS, 'stranger']) : undefined;
-    const tlsOf = (name: string) => certificates && { tls: certificates.get(name) as TcpTls };
+    const keys = secure === 'secret' ? new PreSharedKeys(portAccessOf('peer', SECRET).secret!, false) : undefined;
+    const tlsOf = (name: string) => (keys ? SECRET : certificates && { tls: certificates.get(name) as TcpTls });
     const ports = new Map((await freePorts(nodes.length)).map((port, i) => [nodes[i] as string, port]));
     const peers = Object.fromEntries([...ports].map(([node, port]) => [node, `${HOST}:${port}`]));
     return {
@@ -74,7 +78,7 @@ const create =
           sockets.add(socket.on('error', () => {}).pause());
           socket.write(prefixed(writeHello({ node, kind: 'node' }, cluster)));
         };
-        const tls = certificates?.get(node);
+        const tls = certificates?.get(node) ?? keys?.serverOptions;
         const server = tls === undefined ? createServer(stopReading) : createSecureServer(tls, stopReading);
         await once(server.listen(ports.get(node), HOST), 'listening');
         return async () => {
@@ -85,7 +89,7 @@ const create =
       },
       intrude: async (node) => {
         const port = ports.get(node) as number;
-        const tls = certificates?.get('stranger');
+        const tls = certificates?.get('stranger') ?? keys?.primary;
         for (const bytes of intrusions(node, nodes.at(-1) as string, cluster)) {
           await sendAndClose(connect(port, HOST), bytes);
           if (tls !== undefined)
@@ -105,3 +109,5 @@ export const tcpTransports: TransportUnderTest = {
 };
 
 export const tlsTransports: TransportUnderTest = { ...tcpTransports, name: 'TCP, with TLS', create: create('tls') };
+
+export const tcpSecretTransports: TransportUnderTest = { ...tcpTransports, name: 'TCP, with a secret', create: create('secret') };

@@ -4,8 +4,8 @@ import { describe, expect, it, test } from 'vitest';
 import { redisTransports, webSocketTransports as workedExample } from '../../examples/custom-transport/src/testing/index.js';
 import { memoryTransports } from './memory.js';
 import { natsTransports } from './nats.js';
-import { tcpTransports, tlsTransports } from './tcp.js';
-import { curveTransports, zmqTransports } from './zmq.js';
+import { tcpSecretTransports, tcpTransports, tlsTransports } from './tcp.js';
+import { curveTransports, zmqSecretTransports, zmqTransports } from './zmq.js';
 
 const transports: readonly TransportUnderTest[] = [
   memoryTransports,
@@ -16,6 +16,8 @@ const transports: readonly TransportUnderTest[] = [
   redisTransports,
   tlsTransports,
   curveTransports,
+  tcpSecretTransports,
+  zmqSecretTransports,
 ];
 
 for (const subject of transports) {

@@ -57,15 +57,19 @@ const keysOf = ({ nodes, clients }: TransportSetting) => {
   };
 };
 
-const create = (secure: 'plain' | 'curve') => async (setting: TransportSetting) => {
+/** With two secrets and the opt-out, every connection passes the proxy. The raw sockets of the suite then use plain text. */
+const TRANSITION = { secret: '0123456789abcdef'.repeat(2), alternateSecret: 'fedcba9876543210'.repeat(2), insecure: true };
+
+const create = (secure: 'plain' | 'curve' | 'transition') => async (setting: TransportSetting) => {
   const { cluster, nodes, clients } = setting;
   const keys = secure === 'curve' ? keysOf(setting) : undefined;
+  const securityOf = (node: string) => (secure === 'transition' ? TRANSITION : keys && { curve: keys.option(node) });
   const topology = colocated(nodes);
   const endpoints = await freeEndpoints(2 * nodes.length);
   const peers = Object.fromEntries(nodes.map((node, i) => [node, endpoints[i] as string]));
   const doors = Object.fromEntries(nodes.map((node, i) => [node, endpoints[nodes.length + i] as string]));
   const optionsOf = (node: string): ZmqOptions => {
-    const common = { maxFrameBytes: MAX_FRAME_BYTES, ...(keys && { curve: keys.option(node) }) };
+    const common = { maxFrameBytes: MAX_FRAME_BYTES, ...securityOf(node) };
     return clients.includes(node)
       ? ({ ...common, doors } as ZmqOptions)
       : { ...common, bind: peers[node] as string, peers, door: doors[node] as string };
@@ -75,7 +79,7 @@ const create = (secure: 'plain' | 'curve') => async (setting: TransportSetting) 
     newcomer: (self: string) =>
       new ZmqTransport(
         { self, cluster, topology: colocated([self]) },
-        { bind: 'tcp://127.0.0.1:*', door: 'tcp://127.0.0.1:*', maxFrameBytes: MAX_FRAME_BYTES, ...(keys && { curve: keys.option(self) }) },
+        { bind: 'tcp://127.0.0.1:*', door: 'tcp://127.0.0.1:*', maxFrameBytes: MAX_FRAME_BYTES, ...securityOf(self) },
       ),
     stall: async (node: string) => {
       const deaf = new Pull({ receiveHighWaterMark: 16, linger: 0, ...keys?.accepting(node) });
@@ -113,3 +117,9 @@ export const zmqTransports: TransportUnderTest = {
 };
 
 export const curveTransports: TransportUnderTest = { ...zmqTransports, name: 'ZeroMQ over TCP, with CURVE', create: create('curve') };
+
+export const zmqSecretTransports: TransportUnderTest = {
+  ...zmqTransports,
+  name: 'ZeroMQ, adopting a secret',
+  create: create('transition'),
+};

@@ -12,6 +12,7 @@ export const RELEASES = [
   'eec9f61d',
   '43ee0f5f',
   'ad6dedc4',
+  'be8dbbf7a',
 ] as const;
 
 export type Release = (typeof RELEASES)[number];

@@ -11,6 +11,7 @@ export const setup = (): void => {
     postgresql: findPostgresProgram('initdb') === undefined,
     pgbouncer: findProgram('pgbouncer') === undefined,
     procps: findProgram('ps') === undefined,
+    iproute2: findProgram('ip') === undefined,
     strace: findProgram('strace') === undefined,
     // The benchmark runs without etcd, but its etcd client would then be untested.
     'etcd-server': findProgram('etcd') === undefined,

@@ -26,7 +26,7 @@ const memoryConnection = (): NatsConnection => {
     async *status() {},
     closed: () => new Promise(() => {}),
     isClosed: () => false,
-    getServer: () => 'memory',
+    getServer: () => '127.0.0.1:4222',
     drain: async () => {},
     close: async () => {},
   };

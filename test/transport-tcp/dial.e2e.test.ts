@@ -25,7 +25,7 @@ test.runIf(process.platform === 'linux')(
     const queue = Array.from({ length: 4 }, () => connect(port, '127.0.0.1').on('error', () => {}));
     await Promise.all(queue.slice(0, 2).map((socket) => once(socket, 'connect')));
     let isResumed = false;
-    const far = dial({ host: 'far.test', port }, undefined);
+    const far = dial({ host: 'far.test', port }, 'plaintext');
     onTestFinished(() => void [far, ...queue].map((socket) => socket.destroy()));
     setTimeout(() => {
       isResumed = listener.kill('SIGCONT');

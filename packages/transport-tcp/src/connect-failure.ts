@@ -1,6 +1,5 @@
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import { describeDnsError } from '@synod/core/transport';
-import { CertificateReloader } from './certificate-reloader.js';
 import type { Credential } from './dial.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
 import { describeTlsError, isPlaintextPeerError, isTlsAlert, SECRET_MISMATCH_ADVICE, TLS_MISMATCH_ADVICE } from './tls-errors.js';
@@ -39,7 +38,7 @@ export const explainConnectFailure = (
       diagnosis: { code: 'HOST_NOT_FOUND', at },
       certain: true,
     };
-  const mismatch = credential === 'plaintext' || credential instanceof CertificateReloader ? undefined : error && secretMismatchOf(error);
+  const mismatch = credential !== 'plaintext' && 'pskCallback' in credential ? error && secretMismatchOf(error) : undefined;
   if (mismatch !== undefined)
     return { reason: `the peer at ${at} ${mismatch}: ${SECRET_MISMATCH_ADVICE}`, diagnosis: { code: 'SECRET_MISMATCH' }, certain: true };
   if (error !== undefined && isPlaintextPeerError(error))

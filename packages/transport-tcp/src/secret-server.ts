@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createSecureServer } from 'node:tls';
-import type { ListenerOptions } from './listener.js';
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { PreSharedKeys } from './pre-shared-keys.js';
 import { describeTlsError, SECRET_MISMATCH_ADVICE, startsTlsHandshake } from './tls-errors.js';
 import { writeRefusal } from './wire.js';
@@ -14,7 +14,11 @@ const SILENCE_MS = { admitted: 1_000, refused: 4_000 };
 const MISMATCH = { code: 'SECRET_MISMATCH' } as const;
 
 /** Creates the server of a node that has a secret. The first bytes of a connection show whether it uses TLS. */
-export const secretServer = (keys: PreSharedKeys, { patience, refused }: ListenerOptions, accept: (socket: Socket) => void): Server => {
+export const secretServer = (
+  keys: PreSharedKeys,
+  { patience, refused }: { readonly patience: number; readonly refused: (reason: string, diagnosis?: ConnectionDiagnosis) => void },
+  accept: (socket: Socket) => void,
+): Server => {
   const secure = createSecureServer({ ...keys.serverOptions, handshakeTimeout: patience }, accept);
   secure.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
     const from = `from ${socket.remoteAddress ?? 'an unknown address'}`;

@@ -54,6 +54,7 @@ export const PACKAGES_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
       before: [CORE, FILE, NATS_PLACES, COUNTERS, NATS_OTHERS].join('\n'),
       replace: {
         "['nats://10.0.0.1:4222', 'nats://10.0.0.2:4222', 'nats://10.0.0.3:4222'], creds": 'servers',
+        "name: 'shop', ": '',
         "'./data/a'": 'place.directory',
       },
       after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
@@ -61,7 +62,7 @@ export const PACKAGES_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     },
     {
       before: [CORE, FILE, NATS, "import { connect } from 'nats';", NATS_PLACES, COUNTERS, NATS_OTHERS].join('\n'),
-      replace: { "'./data/a'": 'place.directory' },
+      replace: { "'./data/a'": 'place.directory', "name: 'shop', ": '' },
       after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}\nawait connection.close();`,
       expected: 2,
     },

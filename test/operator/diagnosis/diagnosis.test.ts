@@ -54,6 +54,13 @@ test('a healthy cluster has no findings', () => {
   expect(foundIn(answer('a'), answer('b'), answer('c'))).toEqual([]);
 });
 
+test('nodes with a secret that still admit peers without one are a problem, which names those peers', () => {
+  const found = foundIn(answer('a', { openAccess: { peers: ['web'] } }), answer('b', { openAccess: { peers: [] } }), answer('c'));
+  expect(found).toMatchObject([{ code: 'PEERS_WITHOUT_SECRET', weight: 'may soon', nodes: ['a', 'b'] }]);
+  expect(found[0]?.text).toContain('Connected without it: web.');
+  expect(found[0]?.advice).toContain('restart a and b without SYNOD_INSECURE');
+});
+
 /** Returns the status of node a with further gauges. It has recently shed work of the given kinds. */
 const loaded = (gauges: object, kinds: readonly string[] = [], changed: Partial<OperatorStatus> = {}): StatusResult => {
   const verdict = nodeVerdict({ state: 'running', watchesQuorum: true, hasReplica: true });

@@ -121,7 +121,11 @@ describe('messages have a code, and keep the phrases that a released synod why m
     ['OTHER_CLUSTER', helloError('synod-tcp/2\nc\nnode\nbank')],
     ['OTHER_PROTOCOL', helloError('GET / HTTP/1.1')],
   ])('a failed TCP connection: %s', (code, error) => {
-    const { reason, diagnosis } = explainConnectFailure(error, { host: 'c', port: 7101 }, { taken: false, silent: false, secure: true });
+    const { reason, diagnosis } = explainConnectFailure(
+      error,
+      { host: 'c', port: 7101 },
+      { taken: false, silent: false, credential: 'plaintext' },
+    );
     expect(diagnosis?.code).toBe(code);
     expect(legacyText.disconnect(reason)).toEqual(diagnosis);
   });
