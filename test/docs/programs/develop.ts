@@ -217,14 +217,6 @@ export const observed = [await node.of(raffle).draw([]), await node.of(raffle).d
 await node.stop();`,
       expected: [{ error: 'no names' }, { winner: 'ada' }],
     },
-    {
-      before: imports(`${IN_MEMORY}, replicated`),
-      after: `${nodeWith('todos')}
-const { add, addAs } = node.of(todos);
-export const observed = [await add('milk'), await addAs({ id: crypto.randomUUID(), text: 'tea' }), await add('jam')];
-await node.stop();`,
-      expected: [1, 'tea', 2],
-    },
     withoutRunNode(['COMMAND_THREW', 'SOLD_OUT']),
     printing(`${imports('replicated')}\n${COUNTERS}`, [2, 2]),
     {

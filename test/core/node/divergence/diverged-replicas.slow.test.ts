@@ -3,6 +3,9 @@ import { expect, test } from 'vitest';
 import { showDataInMessages } from '../../../support/show-data.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
+/** A reference that is taken outside a command escapes the seeded generator. */
+const { random: realRandom } = Math;
+
 showDataInMessages();
 
 /** Long enough for the replicas to compare their states. */
@@ -76,7 +79,7 @@ test('a node that differs only in its results keeps running, and the slot and th
 });
 
 test('replicas without a matching majority keep running, and log why they differ', async () => {
-  const random = ledger((owners, { tenant }) => (owners[tenant] = String(Math.random())));
+  const random = ledger((owners, { tenant }) => (owners[tenant] = String(realRandom())));
   const { nodes, cluster } = await deployed(random, random, random);
   await submit(nodes[0], random, 'claim');
   await cluster.sleep(COMPARISON_MS);
@@ -149,7 +152,7 @@ test('if queries have changed most nodes, the last one is outvoted', async () =>
 });
 
 /** Differing results start a comparison of the states. The command of `sortAt` must not, or the comparison would race with the sort. */
-const randomAboveOne = (points: number): unknown => (points > 1 ? Math.random() : 'added');
+const randomAboveOne = (points: number): unknown => (points > 1 ? realRandom() : 'added');
 
 test('if results never match, the node whose state differs from the majority is still found', async () => {
   const { nodes, cluster, at } = await scoreboards(5000, randomAboveOne);
