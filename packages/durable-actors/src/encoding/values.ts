@@ -85,13 +85,18 @@ export const decodeValue = (encoded: EncodedValue): unknown => {
   return encoded[0] === LOSSLESS_PREFIX ? CODECS.state.decode(Buffer.from(encoded.slice(1), 'base64')) : JSON.parse(encoded);
 };
 
+const isJsonObject = (value: unknown): value is Record<string, unknown> => {
+  const prototype: unknown = typeof value === 'object' ? Object.getPrototypeOf(value) : null;
+  return prototype === Object.prototype || (prototype !== null && isPlainObject(value));
+};
+
 /** Returns a lower bound on the size of a value as JSON, or Infinity if JSON would alter it. Stops counting above `MAX_ENCODED_BYTES`. */
 const minJsonSize = (value: unknown, depth: number): number => {
   if (typeof value === 'string') return 1 + value.length;
   if (value === null || typeof value === 'boolean' || (Number.isFinite(value) && !Object.is(value, -0))) return 1;
   let size = depth < MAX_JSON_DEPTH ? 1 : Number.POSITIVE_INFINITY;
   if (Array.isArray(value)) for (let i = 0; i < value.length && size <= MAX_ENCODED_BYTES; i++) size += minJsonSize(value[i], depth + 1);
-  else if (!isPlainObject(value) || Object.getPrototypeOf(value) === null) return Number.POSITIVE_INFINITY;
+  else if (!isJsonObject(value)) return Number.POSITIVE_INFINITY;
   else
     for (const key in value) {
       if (size > MAX_ENCODED_BYTES) return Number.POSITIVE_INFINITY;
