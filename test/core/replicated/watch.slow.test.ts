@@ -246,7 +246,7 @@ describe('a watch follows', () => {
     cluster.run(100);
     expect([values, count(Kind.readStateFragment)]).toEqual([[7, 67, 70], 0]);
     // The public feed does fetch it.
-    await cluster.settle(at('web').changes().next());
+    await cluster.settle(at('web').changes({ states: true }).next());
     expect(count(Kind.readStateFragment)).toBeGreaterThan(0);
   });
 

@@ -8,6 +8,7 @@ type Exposed = User & { deleteSelf(): void; after(when: number | Date): { cleanU
 let body = (_: Exposed): unknown => undefined;
 
 class User extends DurableActor {
+  state = { name: '' };
   readonly events = history<string>(this, 'events', { maxAge: 5000 });
   readonly ctx = actorContext(this);
 
@@ -21,6 +22,7 @@ const STEPS = {
   deleteSelf: (user: Exposed) => user.deleteSelf(),
   startTask: ({ ctx }: User) => ctx.startTask('cleanup').cleanUp(),
   cancelTask: ({ ctx }: User) => ctx.cancelTask('cleanup'),
+  rename: ({ state }: User) => (state.name = 'new'),
   append: ({ events }: User) => events.append('entry'),
 };
 
@@ -37,7 +39,8 @@ const run = async (method: typeof body) => {
 test.each<[(keyof typeof STEPS)[], string, unknown]>([
   [['startTask', 'deleteSelf'], 'fails', expect.stringMatching(/^LOST_WRITE: User.run .* started a task before deleteSelf/)],
   [['deleteSelf', 'append'], 'fails', expect.stringMatching(/^LOST_WRITE: User.run .* appended to a history after deleteSelf/)],
-  [['append', 'deleteSelf', 'startTask'], 'commits', undefined],
+  [['deleteSelf', 'rename'], 'fails', expect.stringMatching(/^LOST_WRITE: User.run .* changed its state after deleteSelf/)],
+  [['rename', 'append', 'deleteSelf', 'startTask'], 'commits', undefined],
   [['startTask', 'cancelTask', 'deleteSelf'], 'commits', undefined],
 ])('a turn with the steps %j %s, and leaves no timer', async (steps, _, refusal) => {
   expect(await run((user) => steps.map((step) => STEPS[step](user)))).toEqual({ refusal, timers: 0 });

@@ -7,7 +7,8 @@ import { actorContext, DurableActor, durableActors } from '@synod/durable-actors
 import { testActors } from '@synod/durable-actors/testing';
 
 const emitter = new EventEmitter();
-const emit = () => emitter.emit('data');
+const target = new EventTarget();
+const emit = () => emitter.emit('data') && target.dispatchEvent(new Event('data'));
 class Chat extends DurableActor {
   ctx = actorContext(this);
   ask() {
@@ -21,6 +22,7 @@ class Chat extends DurableActor {
     emitter.on('data', async () => void (await this.ctx.call.add()));
     emitter.on('data', () => this.ctx.call.add().then(() => {}));
     emitter.on('data', () => this.ctx.call.add().then(() => {}).finally(() => {}).then(() => {}));
+    target.addEventListener('data', async () => void (await this.ctx.call.add()));
     await once(this.signal, 'abort');
     await this.ctx.call.add().catch(({ code }) => console.log(code));
   }

@@ -21,6 +21,8 @@ interface EffectSource {
   refuseEffect(): never;
   /** Fails the turn, and throws `RefusedError` (`LOST_WRITE`). `problem` describes what the method did. */
   refuseLoss(problem: string): never;
+  /** Makes each further change of the state fail the turn. */
+  closeState(problem: string): void;
 }
 
 /** Everything about a message, timer or task but its method and arguments. */
@@ -44,6 +46,7 @@ const UNUSED_SEND = 'called send(…) without a method, which sends nothing. Wri
 const UNUSED_AFTER = 'called this.after(…) without a method, which sets no timer. Write this.after(ms, name).method(…)';
 const UNUSED_TASK = 'called startTask(…) without a method, which starts nothing. Write this.ctx.startTask(name).method(…)';
 const TASK_BEFORE_DELETION = 'started a task before deleteSelf(), which discards it. Start it after deleteSelf(), or send a message';
+const STATE_AFTER_DELETION = 'changed its state after deleteSelf(), which discards the change. To reset a state, only assign it';
 const ENTRY_AFTER_DELETION = 'appended to a history after deleteSelf(), which discards the entry. To clear a history, use trim(…)';
 
 // The prefixes distinguish the kinds of names from each other, and from ids.
@@ -152,6 +155,7 @@ export class EffectCollector implements TurnEffectsAccess {
     if (this.#effects.outgoing?.some(({ timeoutMs }) => timeoutMs !== undefined)) this.source.refuseLoss(TASK_BEFORE_DELETION);
     this.#effects.outgoing = this.#effects.outgoing?.filter(({ delayMs }) => delayMs === undefined);
     this.#effects.deletes = true;
+    this.source.closeState(STATE_AFTER_DELETION);
   }
 
   /** Checks that the turn may append an entry of this size. */

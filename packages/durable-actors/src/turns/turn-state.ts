@@ -42,7 +42,7 @@ export class TurnState {
   readonly #guard: StateGuard;
   /** Holds the state without its view. */
   readonly #current: { state: unknown };
-  /** Defined once the method has ended. It returns a read-only copy, which also covers the objects that the method has added. */
+  /** Defined once the state is closed. `state` then returns a read-only copy, which also covers the objects that the method has added. */
   #refuseLateChange: (() => never) | undefined;
   #lateView: unknown;
   readonly #fields: InstanceFields;
