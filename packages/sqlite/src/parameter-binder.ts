@@ -1,4 +1,4 @@
-import { stripCommentsAndQuoted } from './sql-text.js';
+import { stripCommentsAndQuoted, withoutLiterals } from './sql-text.js';
 
 // The messages of this file become replicated results of named writes, so they must not change.
 
@@ -64,6 +64,6 @@ export class ParameterBinder {
   }
 
   #refuse(what: string): never {
-    throw new Error(`${what}, in: ${this.sql}`);
+    throw new Error(`${what}, in: ${withoutLiterals(this.sql)}`);
   }
 }

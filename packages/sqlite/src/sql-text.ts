@@ -36,6 +36,12 @@ export function* namesBeforeParenthesis(sql: string): Generator<{ readonly name:
   for (const { 1: token = '', 2: parenthesis, index } of sql.matchAll(TOKEN)) if (parenthesis) yield { name: withoutQuotes(token), index };
 }
 
+const LITERAL = new RegExp(`${QUOTED.source}|'[\\s\\S]*|(?<![\\w$?:@])\\d[\\w.]*`, 'g');
+
+/** Returns SQL for a message: without comments, and with `…` in place of its strings and numbers, which are user data. */
+export const withoutLiterals = (sql: string): string =>
+  sql.replace(LITERAL, (found) => (isComment(found) ? ' ' : /^['\d]/.test(found) ? '…' : found));
+
 /** Quotes a name as an SQL identifier. */
 export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 

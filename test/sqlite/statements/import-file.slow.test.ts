@@ -92,6 +92,21 @@ test('indexes are built after the rows, even one that a foreign key needs', asyn
   await expect(b.execute('DELETE FROM users')).rejects.toMatchObject({ code: 'SQLITE_CONSTRAINT_FOREIGNKEY' });
 });
 
+test('a full-text table refuses writes until its import has finished, because the next import would drop them', async () => {
+  const path = fileWith("CREATE VIRTUAL TABLE notes USING fts5(body); INSERT INTO notes VALUES ('imported')");
+  const [a, b] = (await virtualClients(shop)).clients;
+  const target = importTargetOf(a as unknown as ImportClient, 1_000_000);
+  const add = () => b.execute("INSERT INTO notes VALUES ('added')");
+  const send: typeof target.send = async (request) => {
+    if (request.kind === 'finish') await expect(add()).rejects.toThrow('an import has not finished');
+    return target.send(request);
+  };
+  await importFile(path, { ...target, send });
+  await add();
+  expect((await a.execute('SELECT body FROM notes')).values).toEqual([['imported'], ['added']]);
+  expect.assertions(2);
+});
+
 const UNIQUE_KEYS = `
   CREATE TABLE users (id INTEGER PRIMARY KEY AUTOINCREMENT, email TEXT COLLATE NOCASE UNIQUE, score REAL, doubled AS (score * 2), negated AS (-id) STORED UNIQUE);
   CREATE TABLE sessions (token TEXT PRIMARY KEY DESC, user ANY REFERENCES users, UNIQUE (user, token)) STRICT;

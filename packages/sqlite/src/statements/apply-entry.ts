@@ -1,13 +1,14 @@
 import type { At } from '@synod/core';
 import type { Database } from '../database.js';
 import { encodeReply } from '../encoded-reply.js';
+import { errorCodeOf } from '../result-codes.js';
 import type { EntryResult, SqlLogEntry } from './entry.js';
 import { replayEntry, type SkippedTransaction } from './entry-replay.js';
 import { vacuum } from './vacuum.js';
 import { advanceTurn, entryId, nodeOf } from './write-turn-state.js';
 
 const skipWarning = ({ writer }: SqlLogEntry, slot: number, { error }: SkippedTransaction): string =>
-  `skipped a transaction in slot ${slot} that succeeded on ${nodeOf(writer)} and fails here: ${error.message}. The two databases differ, and the one in the minority will be replaced. Check the disks of both nodes`;
+  `skipped a transaction in slot ${slot} that succeeded on ${nodeOf(writer)} and fails here with ${errorCodeOf(error)}. The two databases differ, and the one in the minority will be replaced. Check the disks of both nodes`;
 
 /** Makes the writes of an accepted entry. They are replayed, unless this node ran them itself and still has their uncommitted changes. */
 const write = (db: Database, entry: SqlLogEntry, isFirstInSlot: boolean): readonly SkippedTransaction[] => {

@@ -1,5 +1,5 @@
 import { sqliteError } from '../result-codes.js';
-import { isEmpty, stripComments, stripCommentsAndQuoted, usesRollback, verbOf } from '../sql-text.js';
+import { isEmpty, stripComments, stripCommentsAndQuoted, usesRollback, verbOf, withoutLiterals } from '../sql-text.js';
 import { StatementCache } from '../statement-cache.js';
 import { nonPortableSyntaxOf, refuseNonPortable } from './portable-sql.js';
 
@@ -24,7 +24,7 @@ const SAVEPOINT =
 const WRITE_VERB = /(?<![\w$:@\P{ASCII}])(insert|update|delete|replace\s+into)(?![\w$\P{ASCII}])/u;
 
 const refuse = (reason: string, sql: string): never => {
-  throw sqliteError('MISUSE', `${reason}: ${sql}`);
+  throw sqliteError('MISUSE', `${reason}: ${withoutLiterals(sql)}`);
 };
 
 const planPragma = (text: string): StatementKind => {
@@ -69,7 +69,7 @@ const plan = (sql: string): StatementKind => {
   if (/^(with|insert|replace|update|delete|create|drop|alter|analyze|reindex)$/.test(verb)) return planWrite(sql);
   if (/^(begin|commit|end|rollback)$/.test(verb)) return refuse('use transaction() or begin() instead of this statement', sql);
   if (/^(attach|detach|vacuum)$/.test(verb)) return refuse('a replicated database does not support this statement', sql);
-  throw sqliteError('ERROR', `syntax error at the start of: ${sql}`);
+  throw sqliteError('ERROR', `syntax error at the start of: ${withoutLiterals(sql)}`);
 };
 
 const plans = new StatementCache<StatementKind>();

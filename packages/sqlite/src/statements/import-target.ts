@@ -13,7 +13,7 @@ import type { SqlArguments } from './values.js';
 export const IMPORT_MARKER_TABLE = 'synod_import_in_progress';
 const GUARD_PREFIX = 'synod_import_guard_';
 const GUARDS = `sqlite_schema WHERE type = 'trigger' AND name GLOB '${GUARD_PREFIX}*'`;
-const GUARD_MESSAGE = 'an import has not finished; wait for it, or run it again';
+export const GUARD_MESSAGE = 'an import has not finished; wait for it, or run it again';
 const CHANGED_MESSAGE = 'a table was changed during its import; stop the application, and import again';
 /** Max time in ms for the replicas to build one index. */
 const INDEX_DEADLINE_MS = 3_600_000;
@@ -99,7 +99,7 @@ const begin = (db: ImportClient, { id, tables, steps }: Extract<ImportRequest, {
       },
       { sql: `INSERT INTO ${IMPORT_MARKER_TABLE} VALUES (?, 1, ?)`, args: [id, JSON.stringify(virtualTables)] },
       ...statementsOf(steps),
-      // SQLite allows no triggers on virtual tables.
+      // SQLite allows no triggers on virtual tables, so `OpenTransaction` guards those.
       ...tables.flatMap(({ name, isVirtual }, nth) => (isVirtual ? [] : guardsOf(name, nth))),
     ])
       await tx.execute(sql, args);

@@ -1,10 +1,11 @@
 import type { Database } from '../database.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
 import { sqliteError } from '../result-codes.js';
-import { hasDeferredKey } from '../sql-text.js';
+import { hasDeferredKey, withoutLiterals } from '../sql-text.js';
 import { classifyStatement, type StatementKind } from './classify-statement.js';
 import type { MayRunHere, StatementRequest } from './compiled-statement.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
+import { GUARD_MESSAGE, IMPORT_MARKER_TABLE } from './import-target.js';
 import { SWAP_SQL } from './staging-table.js';
 import { COUNTERS_ADVICE } from './statement-checks.js';
 import { type CheckedStatement, DEFAULT_SETTINGS } from './statement-executor.js';
@@ -104,7 +105,7 @@ export class OpenTransaction {
         state.changes ??= executor.counters[1];
       });
       const { traits, compiled } = statement;
-      if (traits.needsEarlierWrite && !state.hasWritten) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${request.sql}`);
+      if (traits.needsEarlierWrite && !state.hasWritten) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${withoutLiterals(request.sql)}`);
       if (!mayRunHere(traits.isRecursive)) return undefined;
       if (traits.usesCounters) this.#restoreChangeCounters(plan.kind);
       if (plan.kind === 'read') return executor.read(statement, state.time);
@@ -165,7 +166,13 @@ export class OpenTransaction {
     const { executor, runner } = this.db;
     const { request, compiled, traits } = statement;
     if (this.options.hasNamedWrites && hasDeferredKey(request.sql))
-      throw sqliteError('MISUSE', `named writes cannot check deferred foreign keys. Remove "from" before you run: ${request.sql}`);
+      throw sqliteError(
+        'MISUSE',
+        `named writes cannot check deferred foreign keys. Remove "from" before you run: ${withoutLiterals(request.sql)}`,
+      );
+    // An import locks its other tables with triggers, which a virtual table cannot have. The next import would drop this write.
+    if (traits.writesVirtualTable && !this.options.isImport && runner.schema.some(({ name }) => name === IMPORT_MARKER_TABLE))
+      throw sqliteError('MISUSE', GUARD_MESSAGE);
     state.sawDeferredKey ||= executor.deferredTables.length > 0;
     return this.#record(request, (environment) => {
       // A failed statement is not logged, so it must leave no trace. SQLite undoes it by itself, except under FAIL, or if its result turns
@@ -250,7 +257,7 @@ export class OpenTransaction {
     if (plan.kind === 'vacuum') throw sqliteError('MISUSE', 'VACUUM cannot run in a transaction or a batch; pass it to execute()');
     // SQLite would ignore this pragma, and the DROP TABLE that usually follows would delete the rows that reference that table.
     if (plan.kind === 'keys off' && !this.options.areKeysOff)
-      throw sqliteError('MISUSE', `pass { foreignKeys: false } to transaction() or batch() to run: ${sql}`);
+      throw sqliteError('MISUSE', `pass { foreignKeys: false } to transaction() or batch() to run: ${withoutLiterals(sql)}`);
     if (plan.kind === 'optimize') this.#runPragmaOptimize();
     if (plan.kind === 'legacy alter') state.usesLegacyAlter = plan.isOn;
     if (plan.kind === 'defer keys') {

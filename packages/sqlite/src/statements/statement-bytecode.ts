@@ -42,6 +42,10 @@ export class StatementBytecode {
     return this.#all.some(([, opcode, , isWrite]) => opcode === 'Transaction' && isWrite !== 0);
   }
 
+  get writesVirtualTable(): boolean {
+    return this.#all.some(([, opcode]) => opcode === 'VUpdate');
+  }
+
   get functions(): ReadonlySet<string> {
     return functionsIn(this.#all);
   }

@@ -4,7 +4,7 @@ import { termsAt } from '../guard-triggers.js';
 import { isError } from '../is-error.js';
 import { errorCodeOf, isLocalFailure, sqliteError } from '../result-codes.js';
 import { changedObjects, type Schema, type SchemaObject } from '../schema-catalog.js';
-import { blankCommentsAndQuoted, quoteIdentifier, stripComments, verbOf } from '../sql-text.js';
+import { blankCommentsAndQuoted, quoteIdentifier, stripComments, verbOf, withoutLiterals } from '../sql-text.js';
 import { nonPortableCallIn, nonPortablePartIn, refuseNonPortable } from './portable-sql.js';
 import { StatementBytecode } from './statement-bytecode.js';
 
@@ -26,12 +26,19 @@ export interface StatementTraits {
   /** True if SQLite may keep the statement's earlier changes when it fails. */
   readonly mayKeepRowsOnError: boolean;
   readonly isRecursive: boolean;
+  readonly writesVirtualTable: boolean;
 }
 
-const NO_TRAITS: StatementTraits = { usesCounters: false, needsEarlierWrite: false, mayKeepRowsOnError: false, isRecursive: false };
+const NO_TRAITS: StatementTraits = {
+  usesCounters: false,
+  needsEarlierWrite: false,
+  mayKeepRowsOnError: false,
+  isRecursive: false,
+  writesVirtualTable: false,
+};
 
 const refuse = (reason: string, sql: string): never => {
-  throw sqliteError('MISUSE', `${reason}: ${sql}`);
+  throw sqliteError('MISUSE', `${reason}: ${withoutLiterals(sql)}`);
 };
 
 export const COUNTERS_ADVICE =
@@ -65,6 +72,7 @@ export const checkStatement = (
     needsEarlierWrite: hasCounter(code.ownFunctions) && (kind === 'read' || /(last_insert_rowid|changes)\W*\(/i.test(beforeReturning)),
     mayKeepRowsOnError: code.mayKeepRowsOnError,
     isRecursive: code.isRecursive,
+    writesVirtualTable: code.writesVirtualTable,
   };
 };
 

@@ -2,6 +2,7 @@ import { ConfigurationError, type LogClient, type QueryOptions } from '@synod/co
 import { CHECK_OPTIONS } from '@synod/core/text';
 import { firstValueFrom, race, timer } from 'rxjs';
 import { sqliteError } from '../result-codes.js';
+import { withoutLiterals } from '../sql-text.js';
 import type {
   ManualSqlTransaction,
   SqlClient,
@@ -80,7 +81,7 @@ const limitsOf = (options: SqlTransactionOptions): Limits => {
 };
 
 const requireRead = (sql: string): void => {
-  if (classifyStatement(sql).kind !== 'read') throw sqliteError('MISUSE', `a read-only transaction cannot run: ${sql}`);
+  if (classifyStatement(sql).kind !== 'read') throw sqliteError('MISUSE', `a read-only transaction cannot run: ${withoutLiterals(sql)}`);
 };
 
 /** Controls an open transaction. `outcome` is the promise of its result, which rejects early if the transaction times out. */
@@ -111,7 +112,7 @@ export class StatementClient implements SqlClient {
     const request = requestOf(sql, args, options);
     if (kind === 'read') return withRows((await this.#read([request], options))[0] as RawResult);
     if ('name' in plan || kind === 'defer keys' || (kind === 'legacy alter' && plan.isOn))
-      throw sqliteError('MISUSE', `this statement needs a transaction: ${sql}`);
+      throw sqliteError('MISUSE', `this statement needs a transaction: ${withoutLiterals(sql)}`);
     const limits = limitsOf(options);
     const [result = emptyResult()] = await (kind === 'vacuum'
       ? this.#write([], { ...limits, isolation: kind })

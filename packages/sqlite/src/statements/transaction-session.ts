@@ -1,4 +1,5 @@
 import { sqliteError } from '../result-codes.js';
+import { withoutLiterals } from '../sql-text.js';
 import type { BatchOffloader } from './batch-offloader.js';
 import type { TransactionStep } from './child-replica.js';
 import type { MayRunHere, StatementRequest } from './compiled-statement.js';
@@ -75,7 +76,7 @@ export class TransactionSession implements Session {
     const sql = step === 'commit' ? 'COMMIT' : step.sql;
     return sqliteError(
       'ABORT',
-      `the transaction was stopped after its statements had run for over ${limitMs} ms, and nothing was written. Check the joins, add an index, or pass a longer timeout: ${sql}`,
+      `the transaction was stopped after its statements had run for over ${limitMs} ms, and nothing was written. Check the joins, add an index, or pass a longer timeout: ${withoutLiterals(sql)}`,
     );
   }
 

@@ -1,6 +1,6 @@
 import { group, initialMembers, multiPaxos, type Node, type Part, register } from '@synod/core';
 import { whyNotReady } from '@synod/operator';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { counterAt, counters } from '../../../support/counters.js';
 import { follow } from '../../../support/follow.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
@@ -127,8 +127,13 @@ test('a group added after a membership change starts with the members that it na
   expect(cluster.increment(cluster.node('a'), jobs)).toBe(2);
 });
 
-test('renaming a group logs that its data are kept under the old name', () => {
+test('a node refuses to start with a renamed group, until the old name is listed as retired', () => {
   const cluster = Rollout.started(jobsOf());
-  cluster.replace('a', group('tasks', multiPaxos(), counterAt('a')));
-  expect(cluster.log.join('\n')).toContain('this node has data of group jobs, which its program does not have, and none of group tasks');
+  const tasks = group('tasks', multiPaxos(), counterAt('a'));
+  for (let attempt = 0; attempt < 2; attempt++)
+    expect(() => cluster.replace('a', tasks)).toThrow(/has data of group jobs, .* none of group tasks, .* SYNOD_RETIRED_GROUPS=jobs$/);
+  vi.stubEnv('SYNOD_RETIRED_GROUPS', 'other, jobs');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  cluster.replace('a', tasks);
+  expect(cluster.node('a').status().groups.tasks).toMatchObject({ isNew: true });
 });

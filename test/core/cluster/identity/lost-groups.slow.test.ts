@@ -19,7 +19,7 @@ import { whyNotReady } from '@synod/operator';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import type { ContainerModule } from 'inversify';
 import { from, lastValueFrom, NEVER, type Observable, throwError, toArray } from 'rxjs';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { LOST_GROUPS_KEY } from '../../../../packages/core/src/cluster/identity/stored-identity.js';
 import { findingsOf } from '../../../../packages/operator/src/diagnosis/diagnosis.js';
 import { viewOf } from '../../../../packages/operator/src/view/cluster-view.js';
@@ -208,6 +208,8 @@ describe('a group whose members all start empty', () => {
     const cluster = serving();
     cluster.unmount(WEST);
     const renamed = counterOn('west-2', WEST);
+    vi.stubEnv('SYNOD_RETIRED_GROUPS', 'west');
+    onTestFinished(() => void vi.unstubAllEnvs());
     cluster.launch(WEST).groups = [east, renamed];
     expect([cluster.launch(ALL).add('d', renamed), cluster.findings]).toEqual([3, []]);
   });

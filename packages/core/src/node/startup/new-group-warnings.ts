@@ -3,6 +3,7 @@ import { dataAtFirstStart, storedBootstrapSet } from '../../cluster/identity/sto
 import type { GroupMembers } from '../../cluster/messages/directory.js';
 import { ConfigurationError } from '../../errors.js';
 import type { Recovered } from '../../storage/storage.js';
+import type { Environment } from '../../text/secret-variable.js';
 import { isPlainName } from '../../wiring/name-validation.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 
@@ -16,10 +17,9 @@ export const newGroupWarnings = (
   storedGroups: ReadonlySet<string>,
   changed: readonly GroupMembers[],
 ): readonly string[] => {
-  const added = groups.filter(({ group: { name } }) => !storedGroups.has(name) && !changed.some(({ group }) => group === name));
+  const added = addedGroupsOf(groups, storedGroups, changed);
   const followers = groups.filter(({ protocol }) => protocol.follows !== undefined);
   return [
-    ...renameWarnings(added, retiredGroupsOf(groups, storedGroups)),
     ...added.flatMap((group) => removedAcceptorWarnings(group, changed)),
     ...followers.flatMap((follower) => checkFollower(follower, groups, storedGroups, changed)),
   ];
@@ -75,12 +75,33 @@ const unlistedWarnings = (
   ];
 };
 
-const renameWarnings = (added: readonly ResolvedGroup[], orphaned: readonly string[]): readonly string[] =>
-  added.length === 0 || orphaned.length === 0
-    ? []
-    : [
-        `this node has data of ${formatGroups(orphaned)}, which its program does not have, and none of ${formatGroups(added.map(({ group }) => group.name))}, which starts empty. If the group was renamed, restore its old name: the data is still there`,
-      ];
+/**
+ * Throws `ConfigurationError` (`RENAMED_GROUP`) if this node would found an empty group while it has data of one that the program lacks,
+ * which is what a changed name looks like. `SYNOD_RETIRED_GROUPS` lists the groups that were removed on purpose.
+ */
+export const refuseRenamedGroups = (
+  self: string,
+  groups: readonly ResolvedGroup[],
+  storedGroups: ReadonlySet<string>,
+  changed: readonly GroupMembers[],
+  env: Environment,
+): void => {
+  const retired = (env.SYNOD_RETIRED_GROUPS ?? '').split(',').map((name) => name.trim());
+  const orphaned = retiredGroupsOf(groups, storedGroups).filter((name) => !retired.includes(name));
+  const empty = addedGroupsOf(groups, storedGroups, changed).filter(({ topology }) => topology.playing('acceptor').includes(self));
+  if (orphaned.length === 0 || empty.length === 0) return;
+  throw new ConfigurationError(
+    'RENAMED_GROUP',
+    `this node has data of ${formatGroups(orphaned)}, which its program does not have, and none of ${formatGroups(empty.map(({ group }) => group.name))}, which would start empty. If a group was renamed, restore its old name: the data is still there. If you no longer need that data, set SYNOD_RETIRED_GROUPS=${[...retired.filter(Boolean), ...orphaned].join()}`,
+  );
+};
+
+const addedGroupsOf = (
+  groups: readonly ResolvedGroup[],
+  storedGroups: ReadonlySet<string>,
+  changed: readonly GroupMembers[],
+): readonly ResolvedGroup[] =>
+  groups.filter(({ group: { name } }) => !storedGroups.has(name) && !changed.some(({ group }) => group === name));
 
 /**
  * Returns a warning if a newly added group lists initial acceptors that have since left the cluster. The group would wait for them forever.

@@ -93,7 +93,9 @@ export class VersionAnnouncer {
       this.#trialSucceeded = true;
     } catch (error) {
       const problem = `the state machine stays at version ${this.replica.version}, because "migrate" fails on a copy of the state:`;
-      emitEvent(this.effects, { event: 'migration failed', reason: `${problem} ${describeFailure(error)}` });
+      // The path to a value that is not data has keys of the state.
+      const summary = describeFailure(error).replace(/(?<= is not data): .*/s, '. The log has its path');
+      emitEvent(this.effects, { event: 'migration failed', reason: `${problem} ${summary}` });
       this.context.logger.warn(`${problem} ${formatThrown(error)}`);
     }
     const intervalMs = this.replica.isSmall ? TRIAL_MIGRATION_INTERVAL_MS.small : TRIAL_MIGRATION_INTERVAL_MS.large;
