@@ -74,7 +74,7 @@ test('a replica whose writes differ keeps its file, fetches the database and ser
   await repaired();
   await at('c').execute("INSERT INTO items SELECT 2, name || '!' FROM items", [], LONG_DEADLINE);
   await nodeOf('c').stop();
-  expect(readdirSync(folder).filter((name) => !/-(wal|shm|base)$/.test(name))).toEqual(['2.sqlite', 'replaced-1']);
+  expect(readdirSync(folder).filter((name) => !/-(wal|shm|base|sums)$/.test(name))).toEqual(['2.sqlite', 'replaced-1']);
   const kept = connect(join(folder, 'replaced-1/1.sqlite'));
   expect(kept.prepare('SELECT name FROM items').pluck().all()).toEqual(['inks']);
   kept.close();

@@ -139,7 +139,7 @@ test('an incoming snapshot stays a partial file until it is complete, and a new 
   for (const piece of source.pagesOf(db)) incoming.add(piece);
   expect(readdirSync(join(folder, 'other'))).toEqual(['2.sqlite.part']);
   incoming.open(openerOf(SCHEMA)).close();
-  expect(readdirSync(join(folder, 'other')).filter((name) => !/-(wal|shm)$/.test(name))).toEqual(['2.sqlite']);
+  expect(readdirSync(join(folder, 'other')).filter((name) => !/-(wal|shm|sums)$/.test(name))).toEqual(['2.sqlite']);
 });
 
 test('a failure to write an incoming snapshot is reported', async () => {
