@@ -265,7 +265,7 @@ const runMigration = (
     managed?.environment === undefined ? run(migration.context) : managed.environment.migrate(version, migration.context, run);
   const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
   if (isObject(newState) ? !(newState instanceof Promise) : !isObject(before)) return newState;
-  const found = newState instanceof Promise ? 'a Promise, which is never awaited' : String(newState);
+  const found = newState instanceof Promise ? 'a Promise, which is never awaited' : newState == null ? newState : `a ${typeof newState}`;
   throw new ConfigurationError(
     'BAD_STATE_MACHINE',
     `"migrate" returned ${found}. It must return the new state, even if it changed the old one in place`,
