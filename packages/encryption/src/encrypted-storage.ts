@@ -69,9 +69,15 @@ export class EncryptedStorage implements Storage {
   }
 
   append(records: readonly LogRecord[]): ObservableInput<unknown> {
-    return this.storage.append(
-      records.map(({ role, bytes }) => ({ role, bytes: this.#cipher.encrypt(bytes, recordAssociatedData(this.#owner, role)) })),
-    );
+    return this.storage.append(records.map((record) => this.#encrypted(record)));
+  }
+
+  keepUnsynced(record: LogRecord): boolean {
+    return this.storage.keepUnsynced?.(this.#encrypted(record)) ?? false;
+  }
+
+  #encrypted({ role, bytes }: LogRecord): LogRecord {
+    return { role, bytes: this.#cipher.encrypt(bytes, recordAssociatedData(this.#owner, role)) };
   }
 
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): ObservableInput<unknown> {

@@ -1,6 +1,6 @@
 import { StoppedError, StorageError } from '@synod/core';
 import { IS_NEW, type LogRecord, type Recovered, type Storage, type StorageCapabilities, type StorageIdentity } from '@synod/core/storage';
-import { type Attempt, DiskSpaceBudget, SMALL, sequence, wait } from '@synod/storage-file/log';
+import { type Attempt, DiskSpaceBudget, SMALL, type Steps, sequence, UnsyncedRecords, wait } from '@synod/storage-file/log';
 import { asyncScheduler, firstValueFrom, from, lastValueFrom, throwError, timeout } from 'rxjs';
 import { AckWatermark, progressOf } from './ack-watermark.js';
 import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, storageFailed } from './errors.js';
@@ -41,6 +41,8 @@ const COMPACTION_HEADROOM_BYTES = 8 << 20;
 /** Checkpoint chunks are written in batches of about this many bytes, and other work runs between batches. */
 const CHUNK_BATCH_BYTES = 256 << 10;
 
+const runSteps = (steps: () => Steps<unknown>): Promise<unknown> => lastValueFrom(sequence(steps), { defaultValue: undefined });
+
 /**
  * Stores records and checkpoints in LevelDB. One `append` is one batch, and one sync of LevelDB's log.
  *
@@ -66,6 +68,7 @@ export class LevelStorage implements Storage {
   #diskSpaceBudget: DiskSpaceBudget<{ check: () => void }> | undefined;
   #state: Omit<RecoveredState, 'roles' | 'sizes'> = { position: 0, counts: new Map(), heads: new Map(), nextNumber: 0 };
   readonly #compaction = new RangeCompactor(({ gte, lt }) => this.#run(() => this.#db.compactRange(gte, lt)));
+  #unsynced: UnsyncedRecords | undefined;
   #failure: Error | undefined;
   #closed: Promise<void> | undefined;
 
@@ -138,6 +141,10 @@ export class LevelStorage implements Storage {
     });
   }
 
+  keepUnsynced(record: LogRecord): boolean {
+    return (this.#failure ?? this.#closed) === undefined && this.#unsynced?.keep(record) === true;
+  }
+
   freeBytes(): number {
     return this.#diskSpaceBudget?.freeBytes() ?? Number.POSITIVE_INFINITY;
   }
@@ -191,12 +198,15 @@ export class LevelStorage implements Storage {
             await upgrade(db, identity, generation);
           };
         await this.#upgrade?.();
+        const unsynced = (this.#unsynced = new UnsyncedRecords(lockedDirectory.disk, generation));
+        await runSteps(() => unsynced.open());
         [this.#database, this.#directory, this.#diskSpaceBudget] = [db, lockedDirectory, budget];
-        return { generation, position: found.position, roles };
+        return { generation, position: found.position, roles: unsynced.addTo(roles) };
       } catch (error) {
         await db.close();
         if (error instanceof StorageError && error.code.startsWith('DAMAGED_')) await originalLogs.saveDeleted(logger);
         await this.#ackWatermark?.close();
+        await this.#closeUnsynced();
         this.#ackWatermark = undefined;
         throw error;
       }
@@ -269,10 +279,7 @@ export class LevelStorage implements Storage {
       yield* wait(db.clear({ gte, lt }));
       yield* wait(db.compactRange(gte, lt));
     };
-    await lastValueFrom(
-      sequence(() => budget.checkpoint(role, state, { write: write.bind(this), giveUp })),
-      { defaultValue: undefined },
-    );
+    await runSteps(() => budget.checkpoint(role, state, { write: write.bind(this), giveUp }));
     return pieces;
   }
 
@@ -319,7 +326,13 @@ export class LevelStorage implements Storage {
       await this.#ackWatermark?.save().catch(() => {});
     } finally {
       await this.#ackWatermark?.close();
+      await this.#closeUnsynced();
       await this.#directory?.release();
     }
+  }
+
+  async #closeUnsynced(): Promise<void> {
+    const unsynced = this.#unsynced;
+    if (unsynced !== undefined) await runSteps(() => unsynced.close());
   }
 }

@@ -55,7 +55,12 @@ export type Effect<Out extends Message = Message> =
    * Writes a side record (one that survives checkpoints) like `setAside`, but starts no disk write: the record joins the node's next
    * append, and is lost if there is none.
    */
-  | { readonly effect: 'setAsideLazily'; readonly record: Uint8Array }
+  | {
+      readonly effect: 'setAsideLazily';
+      readonly record: Uint8Array;
+      /** @internal Set if the record must survive a kill before the actor's later messages leave. Only the last such record does. */
+      readonly survivesKill?: true;
+    }
   /**
    * Atomically deletes the actor's side records (those written with `setAside`), and stores those in `retain` instead, if any. `retain` is
    * read incrementally, like a checkpoint's state.
@@ -108,6 +113,11 @@ export class Effects<Out extends Message = Message> {
 
   setAsideLazily(record: Uint8Array): void {
     this.emit({ effect: 'setAsideLazily', record });
+  }
+
+  /** @internal Like `setAsideLazily`, but the role's last such record survives a kill, before any later message leaves. */
+  setAsideUnsynced(record: Uint8Array): void {
+    this.emit({ effect: 'setAsideLazily', record, survivesKill: true });
   }
 
   clearAside(retain?: Iterable<Uint8Array>): void {

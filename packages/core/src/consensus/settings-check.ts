@@ -4,7 +4,7 @@ import { STANDARD_OPTION_NAMES } from './option-aliases.js';
 
 const joinPath = (path: string, name: string): string => (path === '' ? name : `${path}.${name}`);
 
-/** Validates a protocol's options against their defaults, which are numbers, strings, or nested objects of these. */
+/** Validates a protocol's options against their defaults, which are numbers, strings, booleans, or nested objects of these. */
 export class SettingsCheck {
   /**
    * - `protocol`: the protocol's name as written in code.
@@ -50,6 +50,8 @@ export class SettingsCheck {
         const own = (given as Readonly<Record<string, unknown>>)[used];
         const ownPath = joinPath(path, name);
         if (typeof value === 'string') return [name, this.#checkEnum(own, ownPath)];
+        if (typeof value === 'boolean')
+          return [name, typeof own === 'boolean' ? own : this.refuse(`${at(used)} is ${shown(own)}; it must be true or false`)];
         return [
           name,
           typeof value === 'object' ? this.withDefaults(own, value, ownPath, at(used)) : this.#checkNumber(own, ownPath, at(used)),

@@ -27,6 +27,8 @@ export interface BatchOutcome {
   readonly results: Uint8Array;
   /** The encoded results that the slot's digest covers. They omit thrown errors, whose messages differ between JavaScript engines. */
   readonly digested: Uint8Array;
+  /** For a tracked value: the running digest after each command, of what the commands wrote and of which ones threw. */
+  readonly writes?: readonly number[] | undefined;
   /** The commands whose result is the error that they threw. */
   readonly threw?: readonly CommandFailure[];
   /** Before log format 7, the encoded results that replicas compare, which include mutations by later commands of the batch. */

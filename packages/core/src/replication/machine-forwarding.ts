@@ -27,6 +27,7 @@ const KINDS = {
   commandName: 'rules',
   engine: 'rules',
   resultsAreOwn: 'rules',
+  confirmsResults: 'rules',
   codecs: 'rules',
 } as const satisfies Record<Capability, 'state' | 'rules'>;
 

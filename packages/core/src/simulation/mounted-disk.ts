@@ -180,6 +180,11 @@ class MountedFile implements DiskFile {
     );
   }
 
+  writeNow(position: number, bytes: Uint8Array): boolean {
+    if (this.mounted.alive) this.contents.write(position, bytes.slice());
+    return this.mounted.alive;
+  }
+
   sync(): Observable<void> {
     const { contents } = this;
     const point = contents.syncPoint();

@@ -1,5 +1,5 @@
 import type { NoVoteDiagnosis, ObstacleDiagnosis } from './diagnosis-codes.js';
-import type { QuarantinedBatch, ReplicaHealthStatus } from './replica-health.js';
+import type { DisputeStatus, QuarantinedBatch, ReplicaHealthStatus } from './replica-health.js';
 import type { Verdict, VerdictEvidence } from './verdict.js';
 
 /** The current status of one group on one node, derived from the gauges of its roles. The fields depend on the protocol. */
@@ -21,6 +21,8 @@ export interface GroupStatus {
    * The batch of commands at which this node has stopped executing the log, because the node repeatedly crashed or hung while executing it.
    */
   readonly quarantined?: QuarantinedBatch;
+  /** Present for ten minutes after the writes of the replicas have differed. */
+  readonly dispute?: DisputeStatus;
   /** The health of this node's replica. Absent if the node has none, or the protocol does not report it. */
   readonly health?: ReplicaHealthStatus;
   /** The reason why the replica cannot answer commands for now, such as a full disk or writes that no majority has verified. */

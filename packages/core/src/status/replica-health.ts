@@ -61,6 +61,29 @@ export interface SplitStatus {
   readonly difference: string;
 }
 
+/** A recent difference between the writes of replicas, which no caller has seen. */
+export interface DisputeStatus {
+  /**
+   * - `open`: it is undecided, or this replica has not copied the outcome yet;
+   * - `blocked`: all new commands are refused, because the `missing` replicas are needed to decide;
+   * - `refusing`: `command` is refused, because it has repeatedly differed on all replicas;
+   * - `resolved`: this replica has the state that the group has kept.
+   */
+  readonly state: 'open' | 'blocked' | 'refusing' | 'resolved';
+  /** The first slot that may differ. */
+  readonly slot: number;
+  /** The name of the command that differs, if it is known. */
+  readonly command?: string;
+  readonly missing: readonly string[];
+  /** This replica, and the others that have reported. `agrees` is false for those that are known to have made other writes than this one. */
+  readonly replicas: readonly {
+    readonly node: string;
+    readonly agrees: boolean;
+    readonly nodeVersion: string;
+    readonly timeZone: string;
+  }[];
+}
+
 /** The status of the write lock (write turn) of a state machine that lets one node write at a time: its holder and the waiting nodes. */
 export interface WriteTurnStatus {
   readonly holder: string;

@@ -2,6 +2,7 @@ import { defer, EMPTY, type Observable, of, throwError } from 'rxjs';
 import { errorFrom, StorageError } from '../errors.js';
 import { IS_NEW } from './is-new-key.js';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from './storage.js';
+import { withLastRecords } from './with-last-records.js';
 
 interface StoredRole {
   checkpoint?: Uint8Array[];
@@ -17,6 +18,7 @@ interface StoredRole {
 export class MemoryStorage implements Storage {
   readonly capabilities: StorageCapabilities = { durable: false };
   readonly #roles = new Map<string, StoredRole>();
+  readonly #unsynced = new Map<string, Uint8Array>();
   #identity: StorageIdentity | undefined;
   #position = 0;
   #open = false;
@@ -41,7 +43,7 @@ export class MemoryStorage implements Storage {
           { ...(checkpoint && { checkpoint }), records: records.map(({ bytes }) => bytes) },
         ]),
       );
-      return of({ generation, position: this.#position, roles });
+      return of({ generation, position: this.#position, roles: withLastRecords(roles, this.#unsynced) });
     });
   }
 
@@ -55,6 +57,12 @@ export class MemoryStorage implements Storage {
     if (writeError) return throwError(() => writeError);
     for (const { role, bytes } of records) this.#storedRole(role).records.push({ position: this.#position++, bytes });
     return EMPTY;
+  }
+
+  keepUnsynced({ role, bytes }: LogRecord): boolean {
+    if (this.#writeError()) return false;
+    this.#unsynced.set(role, bytes);
+    return true;
   }
 
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Observable<never> {

@@ -121,6 +121,8 @@ export interface ToThread {
   readonly durable?: number;
   /** Acknowledges the worker's checkpoint writes: the roles whose checkpoints the main thread has made durable. */
   readonly saved?: readonly string[];
+  /** Whether the storage has kept the last record in `FromThread.unsynced`, if that has changed. */
+  readonly keepsUnsynced?: boolean;
   readonly surroundings?: LivenessView;
   /** The memory of the node's other threads. The worker responds with its `load`. */
   readonly otherThreads?: ThreadUsage;
@@ -232,6 +234,8 @@ export interface FromThread {
    */
   readonly places?: readonly (readonly [place: number, covers: number])[];
   readonly pieces?: readonly CheckpointChunks[];
+  /** The last record of each role for `Storage.keepUnsynced`. */
+  readonly unsynced?: Map<string, Uint8Array>;
   /** Parts of saved states for the main thread to encrypt, because only it has the keys. */
   readonly plainParts?: readonly (readonly [part: Uint8Array, index: number])[];
   readonly told?: readonly RelayedEvent[];

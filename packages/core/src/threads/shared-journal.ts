@@ -78,6 +78,10 @@ export class SharedJournal {
     return this.journal.checkpoint(role, sharedPosition, state);
   }
 
+  keepUnsynced(record: JournalRecord): boolean {
+    return this.journal.keepUnsynced?.(record) ?? false;
+  }
+
   /** The storage's free space in bytes; see `ActorContext.freeBytes`. */
   get freeBytes(): number {
     return this.journal.freeBytes?.() ?? Number.POSITIVE_INFINITY;
@@ -90,6 +94,7 @@ export class SharedJournal {
     return {
       append,
       sharedPositionOf: placeOf,
+      keepUnsynced: (record) => this.keepUnsynced(record),
       checkpoint: (role, sharedPosition, state) => journal.checkpoint(role, sharedPosition, state),
       ...(journal.freeBytes !== undefined && { freeBytes: () => journal.freeBytes!() }),
     };

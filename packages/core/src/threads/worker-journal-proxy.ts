@@ -14,6 +14,8 @@ export class WorkerJournalProxy implements Journal {
   readonly #appends: (() => void)[] = [];
   readonly #checkpoints = new Map<string, () => void>();
   #nextPositionId = 0;
+  /** True if the main thread has kept the last unsynced record. Until then, such records are also synced. */
+  keepsUnsynced = false;
 
   constructor(
     private readonly portBatcher: PortBatcher<FromThread>,
@@ -30,6 +32,12 @@ export class WorkerJournalProxy implements Journal {
       this.portBatcher.add('records', packed);
       this.portBatcher.addTransferable(packed.bytes.bytes.buffer);
     });
+  }
+
+  /** The main thread keeps the record before it forwards the messages that follow it. */
+  keepUnsynced(record: JournalRecord): boolean {
+    (this.portBatcher.next.unsynced ??= new Map()).set(record.role, record.bytes.slice());
+    return this.keepsUnsynced;
   }
 
   /**

@@ -13,6 +13,9 @@ export class WorkerJournalWriter {
   /** The position in the node's shared log that each of the worker's checkpoints covers, keyed by the id that the worker assigned. */
   readonly #positions = new Map<number, number>();
 
+  /** The worker's `keepsUnsynced`. */
+  #keepsUnsynced = false;
+
   constructor(
     private readonly journal: SharedJournal,
     private readonly portBatcher: PortBatcher<ToThread>,
@@ -21,7 +24,11 @@ export class WorkerJournalWriter {
     this.#writer = journal.createWriter();
   }
 
-  write({ places = [], records = [], pieces = [] }: FromThread): void {
+  write({ places = [], records = [], pieces = [], unsynced = new Map() }: FromThread): void {
+    for (const [role, bytes] of unsynced) {
+      const isKept = this.journal.keepUnsynced({ role, bytes });
+      if (isKept !== this.#keepsUnsynced) this.portBatcher.next.keepsUnsynced = this.#keepsUnsynced = isKept;
+    }
     // Translate the checkpoints' log positions before appending, because the records in the same message were written after these
     // positions.
     for (const [place, covers] of places) this.#positions.set(place, this.#writer.sharedPositionOf(covers));

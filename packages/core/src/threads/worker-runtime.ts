@@ -120,6 +120,7 @@ class WorkerRuntime {
       if (frames !== undefined) for (const frame of unpack(frames)) actors.deliverFrame(frame, countDropped);
       for (const message of local) actors.system.deliverLocal(envelopeOf(actors.addresses, message));
       if (durable !== undefined) this.#journal.onDurable(durable);
+      this.#journal.keepsUnsynced = message.keepsUnsynced ?? this.#journal.keepsUnsynced;
       for (const role of saved) this.#journal.onCheckpointSaved(role);
       for (const part of message.encryptedParts ?? []) this.#encrypting.shift()?.(part);
       for (const request of questions) void this.#handleAdminRequest(request, actors);

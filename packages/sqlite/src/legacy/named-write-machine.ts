@@ -37,6 +37,7 @@ const isNamed = (command: Command): command is NamedCall => Array.isArray(comman
 export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command, NamedCall | typeof BARRIER> {
   /** SQL statements alone need no verification, because their replay runs no application code. */
   readonly verification: WriteVerification;
+  override readonly confirmsResults = false;
   #sqlEnvironment: SqlEnvironment = INITIAL_SCHEMA_ENVIRONMENT;
   #isCommitQueued = false;
   readonly #slowCallMonitor: SlowCallMonitor;

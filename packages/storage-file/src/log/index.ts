@@ -17,6 +17,8 @@ export { Manifest, type ManifestLocation } from './manifest.js';
 export { type Steps, sequence, wait } from './observable-coroutines.js';
 /** @internal */
 export { hasTooManyFiles } from './resource-errors.js';
+/** @internal */
+export { UnsyncedRecords } from './unsynced-records.js';
 
 // ── Deprecated.
 

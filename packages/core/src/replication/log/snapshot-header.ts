@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, sizeOfAscii, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
 import { StorageError } from '../../errors.js';
-import { MEMBERS_FORMAT, NEWEST_FORMAT } from './entry.js';
+import { CONFIRMED_FORMAT, MEMBERS_FORMAT, NEWEST_FORMAT } from './entry.js';
 import { decodeMembership, encodeMembership, type Membership } from './membership.js';
 
 /** The snapshot header, which precedes the state machine's state. */
@@ -14,6 +14,8 @@ export interface SnapshotHeader {
   readonly ballot: string | undefined;
   readonly membership: Membership | undefined;
   readonly sessions: Uint8Array;
+  /** The encoded `ChecksumChain`, from format 11 on. */
+  readonly chain?: Uint8Array | undefined;
   /** The encoded change log of recently executed batches, if it is retained. */
   readonly changes: Uint8Array | undefined;
   /**
@@ -40,6 +42,7 @@ const noChanges = (next: number): Uint8Array => {
 /** Encodes a snapshot header. */
 export const encodeSnapshotHeader = (header: SnapshotHeader): Uint8Array => {
   const { format, next, time, ballot = '', membership, sessions, passed, initial } = header;
+  const chain = format < CONFIRMED_FORMAT ? undefined : (header.chain ?? EMPTY_BYTES);
   const { since = initial && EMPTY_BYTES, changes = passed && noChanges(next) } = header;
   const members = membership === undefined ? EMPTY_BYTES : encodeMembership(membership);
   const formatFieldBytes = (format > 1 ? sizeOfAscii(ballot) : 0) + (format >= MEMBERS_FORMAT ? sizeOfBlob(members) : 0);
@@ -47,7 +50,7 @@ export const encodeSnapshotHeader = (header: SnapshotHeader): Uint8Array => {
     21 +
       sessions.length +
       formatFieldBytes +
-      [changes, passed, since, initial].reduce((size, blob) => size + (blob === undefined ? 0 : sizeOfBlob(blob)), 0),
+      [chain, changes, passed, since, initial].reduce((size, blob) => size + (blob === undefined ? 0 : sizeOfBlob(blob)), 0),
   );
   writer.u8(format);
   writer.f64(next);
@@ -55,6 +58,7 @@ export const encodeSnapshotHeader = (header: SnapshotHeader): Uint8Array => {
   if (format > 1) writer.ascii(ballot);
   if (format >= MEMBERS_FORMAT) writer.blob(members);
   writer.blob(sessions);
+  if (chain !== undefined) writer.blob(chain);
   // The optional fields come last, because older releases stop reading before them.
   if (changes !== undefined) writer.blob(changes);
   if (passed !== undefined) writer.blob(passed);
@@ -73,13 +77,14 @@ export const decodeSnapshotHeader = (chunk: Uint8Array): SnapshotHeader => {
   const ballot = format === 1 ? '' : reader.ascii();
   const members = format < MEMBERS_FORMAT ? EMPTY_BYTES : reader.blob();
   const sessions = reader.blob();
+  const chain = format < CONFIRMED_FORMAT ? undefined : reader.blob();
   const changes = reader.remaining > 0 ? reader.blob() : undefined;
   const passed = reader.remaining > 0 ? reader.blob() : undefined;
   const calls = reader.remaining > 0 ? reader.blob() : undefined;
   const initial = reader.remaining > 0 ? reader.blob() : undefined;
   const since = initial === undefined ? calls : undefined;
   const membership = members.length === 0 ? undefined : decodeMembership(members);
-  return { format, next, time, ballot: ballot || undefined, membership, sessions, changes, passed, since, initial };
+  return { format, next, time, ballot: ballot || undefined, membership, sessions, chain, changes, passed, since, initial };
 };
 
 /**

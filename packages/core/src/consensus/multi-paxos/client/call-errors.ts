@@ -34,6 +34,8 @@ export const refusalError = (
         'NO_ROOM',
         `the disks of ${failedSettlement.nodes.join(', ')} are nearly full, so new commands are refused; reads still work. Free disk space there, then try again. Nothing happened`,
       );
+    case 'unconfirmable':
+      return new RefusedError(failedSettlement.code, `${failedSettlement.reason}. Nothing happened`);
     case 'memory full':
       return new MemoryFullError(failedSettlement.nodes, failedSettlement.shortage);
     case 'beyond the log':

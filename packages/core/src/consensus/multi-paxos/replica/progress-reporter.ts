@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
+import type { ResultDigests } from '../../../replication/divergence/digest-log.js';
 import type { Membership } from '../../../replication/log/membership.js';
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
@@ -130,7 +131,7 @@ export class ProgressReporter {
     const repeats = hasChanged ? 0 : this.#lastReport.times + 1;
     this.#lastReport = { applied, snapshot, times: repeats };
     if (this.#mayBackOff && repeats > MAX_BACKOFF_STEPS && repeats % IDLE_REPORT_DIVISOR > 0) return;
-    const answers = hasChanged && impliesCapability(format, 'digestReports') ? this.replica.digestLog.takeReport(applied) : undefined;
+    const answers = hasChanged && impliesCapability(format, 'digestReports') ? this.#takeDigests(applied) : undefined;
     const digests = this.replica.health.current.isCopy ? { answers: undefined, ofCopy: answers } : { answers, writes: answers?.writes };
     for (const node of this.membershipView.mayLead) {
       const leader = this.context.address('leader', node);
@@ -139,6 +140,14 @@ export class ProgressReporter {
       if (!this.membershipView.runsRole(node, 'learner'))
         this.effects.send(leader, { kind: Kind.nextDeadlineReport, applied, deadline: this.#wantedTick });
     }
+  }
+
+  /** Where checksums confirm the writes, only a confirmed state is compared, to find changes that no command has made. */
+  #takeDigests(applied: number): ResultDigests | undefined {
+    const { chain, digestLog } = this.replica;
+    if (!chain.isConfirming) return digestLog.takeReport(applied);
+    digestLog.discard(applied);
+    return chain.isConfirmed ? digestLog.takeReport(applied) : undefined;
   }
 
   /** Sends this learner's progress report to one leader that requested it. `snapshotEnd` is the first slot not in a durable snapshot. */

@@ -18,6 +18,7 @@ interface RecoveryDependencies {
   readonly catchUp: CatchUpClient;
   readonly catchUpServer: CatchUpServer;
   readonly checkpoints: CheckpointScheduler;
+  readonly confirmer: { onLogRecovered(end: number): void };
   readonly guard: CrashGuard;
   readonly record: HealthRecord;
   readonly repair: ReplicaRepair;
@@ -50,6 +51,7 @@ export class ReplicaRecovery {
     const { applyLoop, guard, versionAnnouncer } = this.learner;
     for (const [slot, by] of marked) applyLoop.throws.onSkipMark(slot, by);
     guard.onLogRecovered(end);
+    this.learner.confirmer.onLogRecovered(end);
     versionAnnouncer.found(end);
   }
 

@@ -13,6 +13,7 @@ import type { HealthContext } from '../../replica/health/health-context.js';
 import type { RecentLog } from '../../replica/recent-log.js';
 import { DigestTable } from '../../shared/digest-table.js';
 import type { Vote } from '../../shared/learner-majority.js';
+import type { ConfirmationGate } from '../confirmation/confirmation-gate.js';
 import type { AuditSchedule } from './audit-schedule.js';
 import type { StateHasher } from './state-hasher.js';
 
@@ -61,6 +62,7 @@ export class DivergenceHandler {
     private readonly hasher: StateHasher,
     private readonly audits: Pick<AuditSchedule, 'restart' | 'onAllReported'>,
     private readonly mayBeOutvotedBy: (voters: readonly string[], at: number) => boolean,
+    private readonly gate: Pick<ConfirmationGate, 'whenConfirmed'>,
   ) {
     this.hashes = new DigestTable(healthContext.membershipView, MAX_HASHES_PER_LEARNER);
     this.#values = new DigestTable(healthContext.membershipView, 2);
@@ -111,7 +113,8 @@ export class DivergenceHandler {
     if (skippedCommandsIn(entry)?.slot !== MARK_REQUEST.slot) return;
     const { effects, replica, retryMs } = this.healthContext;
     const at = (this.#lastMarkAt = replica.next);
-    this.hasher.hash((digest, value) => this.publish(at, digest, value));
+    // A difference in unconfirmed writes is decided by their checksums.
+    this.hasher.hash((digest, value) => this.gate.whenConfirmed(() => this.publish(at, digest, value)));
     this.#noteProgress(at);
     effects.startTimer('comparison', retryMs, { kind: Kind.comparisonRetryTimer });
     if (this.#dispute !== undefined) this.suspendIfOutvoted(this.#dispute);

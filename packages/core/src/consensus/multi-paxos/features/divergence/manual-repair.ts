@@ -34,6 +34,7 @@ interface ManualRepairDependencies {
   readonly replicaRecovery: ReplicaRecovery;
   readonly divergence: DivergenceHandler;
   readonly auditor: StateAuditor;
+  readonly confirmer: { onChosen(): void };
 }
 
 /** An operator's command on the chosen replica. */
@@ -44,6 +45,7 @@ interface Command {
   /** The replica sends no request until it has executed the slots below this one, because a snapshot must not be older than its receiver. */
   readonly commit: number;
   next: number;
+  hasBegun: boolean;
   progressedAt: number;
 }
 
@@ -68,7 +70,14 @@ export class ManualRepair {
     if (refusal !== undefined) return this.#end('refused', refusal);
     const { allies } = divergence;
     const responses = new Map(healthContext.peers.filter((node) => !allies.includes(node)).map((node) => [node, undefined]));
-    this.#command = { id: context.random.uint32(), responses, commit: catchUp.commit, next: replica.next, progressedAt: context.now() };
+    this.#command = {
+      id: context.random.uint32(),
+      responses,
+      commit: catchUp.commit,
+      next: replica.next,
+      hasBegun: false,
+      progressedAt: context.now(),
+    };
     context.logger.warn(
       `the operator has chosen the state of this node, and ${[...responses.keys()].join(', ') || 'no node'} must copy it`,
     );
@@ -101,6 +110,8 @@ export class ManualRepair {
     const { context, effects, replica, retryMs } = healthContext;
     const isBehind = replica.next < command.commit;
     if (isBehind && replica.next > command.next) [command.next, command.progressedAt] = [replica.next, context.now()];
+    if (!isBehind && !command.hasBegun) this.learner.confirmer.onChosen();
+    command.hasBegun ||= !isBehind;
     const waiting = [...command.responses].flatMap(([node, response]) => (isFinal(response) ? [] : [node]));
     if (waiting.length === 0 || context.now() - command.progressedAt >= TIMEOUT_MS) return this.#finish(command, isBehind);
     if (!isBehind) healthContext.sendToLearners({ kind: Kind.copyRequest, id: command.id, time: Math.floor(replica.time) }, waiting);

@@ -14,6 +14,7 @@ interface AdmissionDependencies {
   readonly catchUpServer: CatchUpServer;
   readonly repair: ReplicaRepair;
   readonly reports: ProgressReporter;
+  readonly confirmer: { readonly forbidsCopy: boolean };
   readonly divergence: { wouldBreakTie(node: string): boolean };
 }
 
@@ -41,6 +42,7 @@ export class CatchUpRequestHandler {
 
   onSnapshotRequest(request: SnapshotRequest, sender: Address): void {
     if (!this.veto.maySendSnapshotTo(sender.node) || this.learner.divergence.wouldBreakTie(sender.node)) return;
+    if (this.learner.confirmer.forbidsCopy) return;
     // Serve no snapshot of a state that may be wrong. The check is needed here because a learner under repair requests a snapshot without
     // waiting for an offer. Older formats also compare states through this request.
     const { health, repair, format } = this.learner.replica;

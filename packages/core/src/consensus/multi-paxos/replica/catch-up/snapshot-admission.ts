@@ -2,8 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { StorageError } from '../../../../errors.js';
-import type { Replica } from '../../../../replication/replica.js';
-import type { Restoring } from '../../../../replication/state-machine.js';
+import type { Replica, ReplicaRestoring } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
 import { isMajority } from '../../shared/learner-majority.js';
@@ -69,7 +68,7 @@ export class SnapshotAdmission {
   }
 
   /** Passes a fragment to the transfer, or abandons that. Returns the restored state after the last fragment. */
-  receive(fragment: SnapshotFragment, peer: Address): Restoring | undefined {
+  receive(fragment: SnapshotFragment, peer: Address): ReplicaRestoring | undefined {
     const { context, catchUp } = this.learner;
     const bytes = catchUp.sizeAtStart(fragment, peer);
     if (bytes !== undefined && !(this.#makeRoom(bytes) && this.#pauseFor(fragment, peer))) return void catchUp.abandonSnapshot();

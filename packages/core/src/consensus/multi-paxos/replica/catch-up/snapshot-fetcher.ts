@@ -1,7 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { Replica } from '../../../../replication/replica.js';
-import type { Restoring } from '../../../../replication/state-machine.js';
+import type { Replica, ReplicaRestoring } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
 import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSizeOrGone } from '../../messages.js';
 import { transferAllowanceMs } from '../../shared/loss-detector.js';
@@ -32,14 +31,14 @@ const INTERVAL_DECAY = 15 / 16;
 
 /** A completely received snapshot of all slots below `next`, sent by node `donor`, which has not replaced this replica's state yet. */
 export interface FetchedState {
-  readonly state: Restoring;
+  readonly state: ReplicaRestoring;
   readonly donor: string;
   readonly next: number;
 }
 
 /** An incoming snapshot transfer. */
 interface Transfer {
-  readonly receiver: SnapshotReceiver;
+  readonly receiver: SnapshotReceiver<ReplicaRestoring>;
   /** The snapshot fragments below this number are acknowledged: the sender need not resend them, even if this node restarts. */
   ackedBelow: number;
   /**
@@ -146,7 +145,7 @@ export class SnapshotFetcher {
   }
 
   /** Handles a fragment. Returns the restored state if the fragment was the last one. */
-  onFragment(fragment: SnapshotFragment, donor: string): Restoring | undefined {
+  onFragment(fragment: SnapshotFragment, donor: string): ReplicaRestoring | undefined {
     const transfer = this.#transfer;
     if (transfer?.receiver.donor !== donor) return undefined;
     transfer.fragmentBytes = Math.max(transfer.fragmentBytes, fragment.bytes.length);
@@ -238,8 +237,8 @@ export class SnapshotFetcher {
    * Rebuilds a transfer from the fragments on disk. Returns undefined if there are none or they are unreadable; they can be fetched again,
    * so that must not prevent startup.
    */
-  #recovered(): { readonly receiver: SnapshotReceiver; readonly next: number; readonly last: boolean } | undefined {
-    let found: { readonly receiver: SnapshotReceiver; readonly next: number; readonly last: boolean } | undefined;
+  #recovered(): { readonly receiver: SnapshotReceiver<ReplicaRestoring>; readonly next: number; readonly last: boolean } | undefined {
+    let found: { readonly receiver: SnapshotReceiver<ReplicaRestoring>; readonly next: number; readonly last: boolean } | undefined;
     try {
       for (const { donor, fragment } of this.#store.recovered()) {
         const { transfer, next, last } = fragment;
@@ -257,7 +256,7 @@ export class SnapshotFetcher {
    * Starts tracking an incoming transfer. `minTimeoutMs` is the min time in ms for which the sender may be silent before the transfer is
    * abandoned.
    */
-  #start(receiver: SnapshotReceiver, minTimeoutMs = DONOR_TIMEOUT.retries * this.retryMs): void {
+  #start(receiver: SnapshotReceiver<ReplicaRestoring>, minTimeoutMs = DONOR_TIMEOUT.retries * this.retryMs): void {
     const now = this.context.now();
     this.#etaEstimator.reset();
     this.#transfer = {

@@ -1,10 +1,10 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { Replica } from '../../../../replication/replica.js';
-import type { Restoring } from '../../../../replication/state-machine.js';
+import type { Replica, ReplicaRestoring } from '../../../../replication/replica.js';
 import { emitEvent } from '../../../../status/events.js';
 import type { ConsensusEvent } from '../../../trace-events.js';
+import type { LocalVoter } from '../../features/confirmation/local-voter.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, SnapshotFragment, SnapshotOffer } from '../../messages.js';
 import type { ApplyLoop } from '../apply-loop.js';
@@ -26,6 +26,7 @@ interface InstallerDependencies {
   readonly replay: ReplayCheck;
   readonly catchUp: CatchUpClient;
   readonly admission: SnapshotAdmission;
+  readonly confirmer: { readonly voter: Pick<LocalVoter, 'accepts'> };
   readonly repair: ReplicaRepair;
   readonly reports: ProgressReporter;
   readonly saver: StateSaver;
@@ -49,10 +50,11 @@ export class SnapshotInstaller {
 
   /** Continues a transfer that a restart has interrupted. */
   resume(): void {
-    const { context, catchUp, repair, saver } = this.learner;
+    const { context, catchUp, confirmer, repair, saver } = this.learner;
     const fetched = catchUp.resumeSnapshot();
     if (fetched === undefined) return;
-    if (repair.accepts(fetched.next) && !saver.isPending) this.#install(fetched.state, context.address('learner', fetched.donor));
+    if (repair.accepts(fetched.next) && confirmer.voter.accepts(fetched.state.chain, fetched.next) && !saver.isPending)
+      this.#install(fetched.state, context.address('learner', fetched.donor));
     else catchUp.abandonSnapshot();
   }
 
@@ -72,6 +74,7 @@ export class SnapshotInstaller {
     if (!(health.isTrusted || health.needsSnapshot) || finalSnapshot.isFrozen) return;
     const state = this.learner.admission.receive(fragment, peer);
     if (state === undefined) return;
+    if (!this.learner.confirmer.voter.accepts(state.chain, fragment.next)) return catchUp.abandonSnapshot();
     // The state may have advanced, or have come into dispute, during the transfer.
     const mayReplace = (): boolean => !saver.isPending || saver.prepare();
     if (health.needsSnapshot) return repair.accepts(fragment.next) && mayReplace() ? this.#install(state, peer) : catchUp.abandonSnapshot();
@@ -84,7 +87,7 @@ export class SnapshotInstaller {
     catchUp.requestSoon();
   }
 
-  #install(state: Restoring, donor: Address): void {
+  #install(state: ReplicaRestoring, donor: Address): void {
     const { context, effects, replica, applyLoop, replay, catchUp, repair, reports, saver, snapshots } = this.learner;
     saver.beforeInstall();
     state.finish();

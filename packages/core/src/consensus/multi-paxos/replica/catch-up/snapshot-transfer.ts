@@ -270,7 +270,7 @@ export class SnapshotSender {
 }
 
 /** The receiver's side of a snapshot transfer. Reassembles fragments into chunks, and passes on each chunk as soon as it is complete. */
-export class SnapshotReceiver {
+export class SnapshotReceiver<Into extends Restoring = Restoring> {
   readonly #chunkAssembler = new ChunkAssembler();
   #expected = 0;
   /** The random id of the state view that the first fragment came from. Fragments of any other view are rejected. */
@@ -285,7 +285,7 @@ export class SnapshotReceiver {
   constructor(
     readonly donor: string,
     readonly transfer: number,
-    readonly into: Restoring,
+    readonly into: Into,
   ) {}
 
   /** The number of the next snapshot fragment that this receiver needs. Fragments are accepted only in order. */

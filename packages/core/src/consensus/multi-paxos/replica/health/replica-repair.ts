@@ -29,7 +29,7 @@ export class ReplicaRepair {
     private readonly healthContext: HealthContext,
     private readonly catchUp: Pick<CatchUpClient, 'isFetching' | 'fetchSnapshotFrom' | 'fetchedFragments' | 'abandonSnapshot'>,
     private readonly saver: Pick<StateSaver, 'prepare' | 'failure'>,
-    private readonly host: { abandoned(): void },
+    private readonly host: { abandoned(): void; donors(): readonly string[] | undefined },
   ) {}
 
   /** Human-readable description of the active repair. */
@@ -39,7 +39,7 @@ export class ReplicaRepair {
     if (this.#damage !== undefined) return 'its state is damaged, and it is waiting for a majority of intact replicas';
     if (this.saver.failure !== undefined) return `its state has diverged, and it cannot save that state first: ${this.saver.failure}`;
     const problem = health.current.status.cause === 'threw' ? 'it cannot execute a batch' : 'its state has diverged';
-    return `${problem}, and it needs a snapshot from ${this.#donors.join(' or ')}`;
+    return `${problem}, and it needs a snapshot from ${this.#donors.join(' or ') || 'a node that has the confirmed state'}`;
   }
 
   /** `isNew` is true if the state has just been found to be wrong. */
@@ -151,6 +151,8 @@ export class ReplicaRepair {
     const { source, status } = this.healthContext.replica.health.current;
     const donors = source?.donors ?? [];
     if (status.cause === 'tied') return donors;
+    const eligible = this.host.donors();
+    if (eligible !== undefined) return eligible;
     const remaining = this.healthContext.peers.filter((node) => donors.includes(node));
     return remaining.length > 0 ? remaining : [...donors, ...this.healthContext.peers];
   }
