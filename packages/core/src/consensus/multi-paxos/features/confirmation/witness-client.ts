@@ -46,7 +46,7 @@ export class WitnessClient {
     const { chain, electorates, healthContext, peers } = this.voter;
     const { current } = electorates;
     if (current.witnesses.length === 0 || !this.voter.mayVote) return;
-    const areEnough = current.isMajority((node) => current.replicas.includes(node) && this.#isPresent(node));
+    const areEnough = current.isMajority((node) => current.replicas.includes(node) && this.#isPresent(node) && !peers.differs(node));
     if ((areEnough && !this.#areReplicasSlow) || !this.mayAsk) return;
     for (const witness of current.witnesses) {
       const report = peers.get(witness)?.report;
