@@ -136,7 +136,7 @@ test('a node whose writes differ is repaired although the value is large, and re
     await nodes[0]?.of(right)[command]();
     await cluster.sleep(5000);
   }
-  expect(cluster.log.join('\n')).toMatch(/differently from a and b.*has replaced its state/s);
+  expect(cluster.log.join('\n')).toMatch(/differently from [ab].*has replaced its state/s);
 });
 
 test('the writes of a node from before it joined are compared', async () => {
@@ -154,7 +154,7 @@ test('the writes of a node from before it joined are compared', async () => {
   await cluster.startAsync('d', { parts: [program(2)], joins: true });
   await a?.of(right.group).changeMembers({ add: ['d'] });
   await cluster.sleep(10_000);
-  expect(cluster.log.join('\n')).toMatch(/charge.* differently from a and b.*has replaced its state/s);
+  expect(cluster.log.join('\n')).toMatch(/charge.* differently from [ab].*has replaced its state/s);
 });
 
 test('a node whose migration of a large value differs is repaired', async () => {
@@ -167,7 +167,7 @@ test('a node whose migration of a large value differs is repaired', async () => 
     cluster.startAsync(id, { parts: [v1.next({ migrate: (value) => ({ ...value, fee: id === 'c' ? 2 : 1 }) })] });
   await Promise.all(['a', 'b', 'c'].map(start));
   await cluster.sleep(10_000);
-  expect(cluster.log.join('\n')).toMatch(/value\.fee: it is 2 here, and 1 at [ab].*has replaced its state/s);
+  expect(cluster.log.join('\n')).toMatch(/slot \d+ differently from [ab].*has replaced its state/s);
 });
 
 test('a group in format 9 recommends the upgrade, after which its callers receive their errors', async () => {

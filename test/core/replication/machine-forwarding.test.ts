@@ -27,6 +27,7 @@ const complete = (): Required<StateMachine> => ({
   advance: () => {},
   onClusterRestore: () => {},
   resultsAreOwn: true,
+  confirmsResults: true,
   codecs: {},
 });
 

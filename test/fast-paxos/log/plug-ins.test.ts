@@ -38,7 +38,8 @@ test('a variant of Fast Paxos adds messages, and keeps the fast path and the str
   cluster.outcome(client.submit$({ add: 2 }));
   const before = cluster.run(100).scheduler.now();
   expect(cluster.outcome(client.submit$({ add: 3 }))).toBe(5);
-  expect(cluster.scheduler.now() - before).toBeLessThan(15);
+  // Two message delays choose the command, and one confirms its writes.
+  expect(cluster.scheduler.now() - before).toBeLessThan(20);
   expect(greeted).toContain(`${cluster.leader()} → ${cluster.follower()}`);
 });
 

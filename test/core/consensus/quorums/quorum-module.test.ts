@@ -1,4 +1,16 @@
-import { type ConfigurationError, colocated, counts, grid, majority, type Quorums, quorums, sets, weighted } from '@synod/core';
+import {
+  type ConfigurationError,
+  colocated,
+  counts,
+  grid,
+  group,
+  majority,
+  multiPaxos,
+  type Quorums,
+  quorums,
+  sets,
+  weighted,
+} from '@synod/core';
 import { type ActorContext, Effects } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import fc from 'fast-check';
@@ -12,7 +24,7 @@ import { placementOf } from '../../../../packages/core/src/consensus/multi-paxos
 import { meetsEveryPhase1 } from '../../../../packages/core/src/consensus/quorum.js';
 import { findDisjointQuorums } from '../../../../packages/core/src/consensus/quorums/intersection.js';
 import { quorumsOf } from '../../../../packages/core/src/consensus/quorums/quorum-module.js';
-import { counters } from '../../../support/counters.js';
+import { counter, counters } from '../../../support/counters.js';
 import { follow } from '../../../support/follow.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
@@ -197,14 +209,26 @@ describe('five acceptors, of which two choose and four elect', () => {
   const unstarted = (): VirtualCluster => new VirtualCluster({ topology: colocated(ids), parts: [counters, few] });
 
   /** Submits a command at this node, and returns its outcome after the deadline. */
-  const added = (cluster: VirtualCluster, id: string) => {
-    const answer = follow(cluster.node(id).of(counters).submit$({ add: 1 }, { deadline: 10_000 }));
+  const addedTo = (part: typeof counters, cluster: VirtualCluster, id: string) => {
+    const answer = follow(cluster.node(id).of(part).submit$({ add: 1 }, { deadline: 10_000 }));
     cluster.run(11_000);
     return answer;
   };
+  const added = (cluster: VirtualCluster, id: string) => addedTo(counters, cluster, id);
 
-  test('S5: writes and linearizable reads survive three crashes, but the loss of the leader then blocks the election', () => {
+  test('a write that two have chosen is not confirmed before a majority is up', () => {
     const cluster = unstarted().startAll();
+    const [left, ...lost] = ids.filter((id) => id !== cluster.leader()) as [string, string, string, string];
+    cluster.stop(...lost);
+    expect(added(cluster, left).error).toMatchObject({ code: 'UNKNOWN_OUTCOME' });
+    cluster.start(lost[0] as string);
+    expect(added(cluster, left).value).toBe(2);
+  });
+
+  test('S5: without confirmation, writes and reads survive three crashes, but the loss of the leader then blocks the election', () => {
+    const counters = group('counters', multiPaxos({ confirm: false }), counter);
+    const cluster = new VirtualCluster({ topology: colocated(ids), parts: [counters, few] }).startAll();
+    const added = (cluster: VirtualCluster, id: string) => addedTo(counters, cluster, id);
     const leader = cluster.leader();
     const [left, ...lost] = ids.filter((id) => id !== leader) as [string, string, string, string];
     cluster.stop(...lost);

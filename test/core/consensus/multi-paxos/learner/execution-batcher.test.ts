@@ -205,7 +205,7 @@ describe('a batcher in a sustained stream', () => {
   const streaming = (batchMs = 0, format = 10) => {
     const clock = { now: 0 };
     const sent: string[] = [];
-    const replica = { next: 0, format, changes: {}, verification: undefined as unknown };
+    const replica = { next: 0, format, changes: {}, chain: {}, verification: undefined as unknown };
     const batcher = new ExecutionBatcher(
       { self: { node: 'a' }, now: () => clock.now, address: (_: string, node: string) => ({ node }) } as Arguments[0],
       {

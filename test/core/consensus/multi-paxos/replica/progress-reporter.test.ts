@@ -15,6 +15,7 @@ const reportsOf = (placed?: Topology) => {
     ...{ next: 5, time: 9, format: NEWEST_FORMAT, barrier: '1.b' },
     ...{ deadline: undefined as number | undefined, membership: undefined as Membership | undefined },
     health: { current: { isCopy: false } },
+    chain: {},
     digestLog: { takeReport: vi.fn(() => 'digests'), discard: vi.fn() },
   };
   const catchUp = { behind: 0, transferProgress: 0, hasLargeResponses: false, isCopying: false };

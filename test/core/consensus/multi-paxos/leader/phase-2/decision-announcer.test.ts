@@ -116,7 +116,7 @@ const effectsAfter = (kind: string, ms: number): readonly string[] => {
   for (let run = 0; run < 2; run++) slowHandlers.record({ from: address('leader'), to: address('learner'), message: { kind } }, ms);
   const effects: Effect[] = [];
   const leader = {
-    context: { self: address('leader'), address, shared: () => slowHandlers },
+    context: { self: address('leader'), address, shared: (type: new () => unknown) => (type === SlowHandlers ? slowHandlers : new type()) },
     effects: new Effects((effect) => effects.push(effect)),
     placement: placementOf(colocated(['A', 'B', 'C'])),
     options: { commitDelay: 5 },

@@ -108,7 +108,7 @@ export class WriteConfirmer {
     return this.voter.hasReachedClaim || slot >= this.voter.record.confirmed.next || this.outvoted.byOwnRecord(mismatch);
   }
 
-  onReport(report: ConfirmationReport, { node }: Address): void {
+  onConfirmationReport(report: ConfirmationReport, { node }: Address): void {
     const { chain, peers, record } = this.voter;
     const peer = peers.add(node, report);
     const { promised } = record;
@@ -233,7 +233,7 @@ export class WriteConfirmer {
     this.healthContext.effects.startTimer('synod:confirmation', TICK_MS, { kind: Kind.confirmationTimer });
   }
 
-  onTimer(): void {
+  onConfirmationTimer(): void {
     const { context, retryMs } = this.healthContext;
     const { chain, peers, hasYielded } = this.voter;
     this.#isTimerRunning = false;

@@ -29,7 +29,7 @@ export class ReplicaRepair {
     private readonly healthContext: HealthContext,
     private readonly catchUp: Pick<CatchUpClient, 'isFetching' | 'fetchSnapshotFrom' | 'fetchedFragments' | 'abandonSnapshot'>,
     private readonly saver: Pick<StateSaver, 'prepare' | 'failure'>,
-    private readonly host: { abandoned(): void; donors(): readonly string[] | undefined },
+    private readonly host: { abandoned(): void; donors?(): readonly string[] | undefined },
   ) {}
 
   /** Human-readable description of the active repair. */
@@ -151,7 +151,7 @@ export class ReplicaRepair {
     const { source, status } = this.healthContext.replica.health.current;
     const donors = source?.donors ?? [];
     if (status.cause === 'tied') return donors;
-    const eligible = this.host.donors();
+    const eligible = this.host.donors?.();
     if (eligible !== undefined) return eligible;
     const remaining = this.healthContext.peers.filter((node) => donors.includes(node));
     return remaining.length > 0 ? remaining : [...donors, ...this.healthContext.peers];

@@ -66,7 +66,9 @@ export class SlotDigests extends DigestSeries<SlotDigest> {
 /** Describes a replay mismatch: the slot that `replica` has just replayed, its commands, and whether results or writes differ. */
 export const describeMismatch = (replica: Replica, entry: Entry, mismatch: 'results' | 'writes'): string => {
   const what = entry.type === EntryType.Batch ? replica.describe(entry.payload) : 'a migration, or work that was due at that time';
-  const how = mismatch === 'results' ? 'returns different results' : 'changes the state differently';
+  // In place of its results, a confirmed value has a digest of each command's writes.
+  const how =
+    mismatch === 'results' && !(replica.chain.isActive && replica.isValue) ? 'returns different results' : 'changes the state differently';
   return `replaying slot ${replica.next - 1} (${what}) ${how} than when it was first executed`;
 };
 
