@@ -63,7 +63,8 @@ export interface InternalLeaderGauges {
   hasLostData: boolean;
 }
 
-export interface ReportedLearnerGauges extends StatusGauges<'catchingUp' | 'isCopyingState' | 'health' | 'stallReason' | 'quarantined'> {
+export interface ReportedLearnerGauges
+  extends StatusGauges<'catchingUp' | 'isCopyingState' | 'health' | 'stallReason' | 'quarantined' | 'dispute'> {
   logTime: number;
   format: number;
   /** The state machine's active version. */

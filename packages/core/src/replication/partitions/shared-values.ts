@@ -114,14 +114,18 @@ export class SharedValues implements ManagedState<ByPartition> {
       this.#transactions = this.#sinceSavepoint = undefined;
       for (const transaction of [...transactions.values()].reverse()) transaction[how]();
     };
+    const touched = (): readonly SlotTransaction[] => this.#sinceSavepoint ?? [];
     return {
+      get digest() {
+        return touched().reduce((combined, { digest }) => extendDigest(combined, digest), 0);
+      },
       commit: end('commit'),
       rollback: end('rollback'),
       savepoint: () => {
         this.#sinceSavepoint = [];
       },
       rollbackToSavepoint: () => {
-        for (const transaction of this.#sinceSavepoint ?? []) transaction.rollbackToSavepoint();
+        for (const transaction of touched()) transaction.rollbackToSavepoint();
       },
     };
   }

@@ -51,6 +51,8 @@ export class Adopter {
    * A checksum of everything copied so far: the sum of `digestOfWrite` over all entries. Replicas compare such sums to detect divergence.
    */
   digest = 0;
+  /** A digest of the order of the entries, which the sum omits. */
+  order = 0;
   readonly #copies = new Map<object, unknown>();
   readonly #pendingCopies: PendingCopy[] = [];
 
@@ -81,6 +83,7 @@ export class Adopter {
 
   #record(key: unknown, value: unknown): void {
     this.digest = (this.digest + digestOfWrite(key, ABSENT, value)) | 0;
+    this.order = (Math.imul(this.order, 31) + this.digest) | 0;
   }
 
   #visit(input: unknown, depth: number, id: number): unknown {

@@ -9,6 +9,8 @@ import type { LegacyState } from './legacy-state.js';
 
 /** A transaction over all commands of one slot: their writes are committed or rolled back together. */
 export interface SlotTransaction {
+  /** A digest of the writes so far, and of the order in which the last command has added keys. */
+  readonly digest: number;
   commit(): void;
   rollback(): void;
   /** Marks the start of a command. */

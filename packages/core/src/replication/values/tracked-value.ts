@@ -72,6 +72,11 @@ export class TrackedValue {
     return this.#hasChanged || this.#slot?.hasWritten === true;
   }
 
+  /** See `SlotTransaction.digest`. */
+  get slotDigest(): number {
+    return this.#slot === undefined ? 0 : (this.#slot.digest + Math.imul(this.#slot.order, 31)) | 0;
+  }
+
   get isInSlot(): boolean {
     return this.#slot !== undefined;
   }
@@ -158,6 +163,7 @@ export class TrackedValue {
     const adopter = new Adopter(policy, slot.slot !== undefined);
     slot.adoptStored((value, id) => adopter.adopt(value, id));
     slot.digest = (slot.digest + adopter.digest) | 0;
+    slot.order = (Math.imul(slot.order, 31) + adopter.order) | 0;
   }
 
   /** Runs a read in a transaction that always rolls back. `onWrite` is called if it wrote anything, and may throw. */

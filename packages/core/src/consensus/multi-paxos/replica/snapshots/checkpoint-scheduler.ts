@@ -31,6 +31,7 @@ interface SchedulerDependencies {
   readonly supervisor: HealthSupervisor;
   /** Holds the entries whose execution is deferred. */
   readonly batcher: { flush(): void; markAwaited(): void };
+  readonly confirmer: { onStateSaved(): void };
   readonly hasAcceptor: boolean;
   readonly retained: Iterable<Uint8Array>;
 }
@@ -128,7 +129,10 @@ export class CheckpointScheduler {
     const { effects, replica, replay, snapshots, catchUp, reports, retained, supervisor } = this.learner;
     snapshots.onDurable();
     supervisor.recordRepair();
-    if (snapshots.hasSavedInstalled) replica.health.report({ kind: 'saved' });
+    if (snapshots.hasSavedInstalled) {
+      replica.health.report({ kind: 'saved' });
+      this.learner.confirmer.onStateSaved();
+    }
     // Delete the replay digests that the snapshot covers, unless fragments of an incoming snapshot are on disk. Both share the auxiliary
     // storage, so the digests are then deleted later, with the fragments.
     if (replay.compact(snapshots.next) && !catchUp.hasFragmentsOnDisk) effects.clearAside(retained);
