@@ -2,7 +2,7 @@ import { colocated, memoryStorage, startNode } from '@synod/core';
 import { portAccessOf } from '@synod/core/text';
 import { connect } from '@synod/run';
 import { type NatsConnection, type NatsOptions, natsTransport } from '@synod/transport-nats';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkOptions } from '../../packages/transport-nats/src/options.js';
 import { RemoteServers } from '../../packages/transport-nats/src/remote-servers.js';
 import { counters } from '../support/counters.js';
@@ -11,14 +11,10 @@ const SYNOD_SECRET = '0123456789abcdef'.repeat(2);
 /** No test connects to it. */
 const REMOTE = 'nats.invalid:4222';
 
-/** A connection that fails on any use. */
+/** A connection whose other methods do nothing. */
 const connectionTo = (server: string, info: object = {}): NatsConnection =>
   new Proxy({ info: { max_payload: 1024 * 1024, ...info }, getServer: () => server } as NatsConnection, {
-    get: (target, name) =>
-      Reflect.get(target, name) ??
-      (() => {
-        throw new Error('the connection was used');
-      }),
+    get: (target, name) => Reflect.get(target, name) ?? (async () => {}),
   });
 
 const outcomeOf = (options: NatsOptions, env: Record<string, string>, hasDefaultName = false): string => {
@@ -55,7 +51,9 @@ test('startNode and connect report an omitted name to the transport, and accept 
   const start = (name: object) => startNode({ self: 'a', cluster: colocated(['a']), ...name }, transport(), memoryStorage(), counters);
   const refusal = { code: 'NO_CLUSTER_NAME', message: expect.stringContaining('SYNOD_CLUSTER=synod') };
   await expect(start({})).rejects.toMatchObject(refusal);
-  await expect(start({ name: 'synod' })).rejects.toThrow('the connection was used');
+  vi.stubEnv('SYNOD_SECRET', SYNOD_SECRET);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(start({ name: 'synod' })).rejects.toMatchObject({ code: 'NO_CREDENTIALS' });
   await expect(connect([transport(), counters], { env: { SYNOD_PEERS: 'a' } })).rejects.toMatchObject(refusal);
   const env = { SYNOD_PEERS: 'a', SYNOD_CLUSTER: 'synod', SYNOD_SECRET };
   await expect(connect([transport(), counters], { env })).rejects.toMatchObject({ code: 'NO_CREDENTIALS' });
