@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
 import { expect, onTestFinished, test } from 'vitest';
+import { launcherIn } from '../support/launcher.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import type { Program } from '../support/program.js';
 import { blocksOf, withPackagesOfClone } from './blocks.js';
@@ -38,7 +39,7 @@ const openProject = async () => {
     await build({ input, external, tsconfig: join(sources, 'tsconfig.json'), output: { file: join(sources, `${name}.mjs`) } });
   };
   const run = (args: readonly string[], variables: NodeJS.ProcessEnv = {}): Program => {
-    const resolved = args.map((arg) => (arg.endsWith('.mjs') ? join(sources, arg) : arg));
+    const resolved = args.map((arg) => (arg.endsWith('.mjs') ? launcherIn(cluster.directory, join(sources, arg)) : arg));
     return cluster.spawn([process.execPath, ...resolved], { ...VARIABLES, ...variables }, cluster.directory);
   };
   return { cluster, pathOf, onFreePorts, save, run };

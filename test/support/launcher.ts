@@ -1,5 +1,5 @@
 import { existsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 /**
@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
  * its main script, which would otherwise be this repository.
  */
 export const launcherIn = (folder: string, program: string): string => {
-  const script = join(folder, 'main.mjs');
+  const script = join(folder, basename(program));
   // A running process may be about to read it.
   if (existsSync(script)) return script;
   writeFileSync(join(folder, 'package.json'), '{}');

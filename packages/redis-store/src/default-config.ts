@@ -1,4 +1,5 @@
-import { currentLaunch, defaultDataParent, type Launch } from '@synod/run/settings';
+import { fileURLToPath } from 'node:url';
+import { defaultDataParent, type Launch } from '@synod/run/settings';
 import { DEFAULT_FIRST_PORT, type PortRange, portsFrom } from './cluster/port-range.js';
 import { threeNodes } from './cluster/three-node-config.js';
 import { type KvConfig, parseConfig, type StorageName, type TransportName } from './config.js';
@@ -9,7 +10,7 @@ import { PROTOCOLS, type ProtocolName } from './protocol-name.js';
 export const LOCAL_NODES = ['a', 'b', 'c'] as const;
 
 /** Describes a start of the store's commands in the folder `cwd`. */
-export const storeLaunch = (cwd = process.cwd()): Launch => ({ ...currentLaunch(), cwd, isTool: true });
+export const storeLaunch = (cwd = process.cwd()): Launch => ({ cwd, script: fileURLToPath(import.meta.url), isTool: true });
 
 /** Returns the folder in which `npm start` keeps the data of all protocols and storages. Throws `ConfigError`. */
 export const localDataParent = (cwd?: string): string => defaultDataParent([...LOCAL_NODES, ...PROTOCOLS, 'level'], storeLaunch(cwd));

@@ -18,7 +18,7 @@ export interface Launch {
   readonly isTool?: boolean;
 }
 
-export const currentLaunch = (): Launch => ({ cwd: process.cwd(), script: process.argv[1] });
+const currentLaunch = (): Launch => ({ cwd: process.cwd(), script: process.argv[1] });
 
 export const hasEntries = (directory: string): boolean => existsSync(directory) && readdirSync(directory).length > 0;
 

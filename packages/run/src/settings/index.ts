@@ -7,7 +7,7 @@ export { ConfigError } from './config-error.js';
 /** @internal */
 export { contactsIn, joinContacts, seedsIn } from './contacts.js';
 /** @internal */
-export { currentLaunch, dataParentIn, defaultDataParent, hasEntries, type Launch } from './data-directory.js';
+export { dataParentIn, defaultDataParent, hasEntries, type Launch } from './data-directory.js';
 /** @internal */
 export { describeValue } from './describe-value.js';
 /** @internal */
