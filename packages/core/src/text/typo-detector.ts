@@ -50,13 +50,6 @@ export class TypoDetector {
 
   constructor(private readonly logger: { warn(message: string): void }) {}
 
-  /** Warns about every unknown option that has a value. */
-  checkAll(subject: string, options: object, known: readonly string[]): void {
-    for (const name in options)
-      if (!known.includes(name) && Reflect.get(options, name) !== undefined && this.#isNew(name))
-        this.#warn(subject, name, typoAdvice(name, options, known) ?? `The options are ${known.join(', ')}`);
-  }
-
   /** Warns about each unknown option that resembles one that is not set. A program may pass a larger object, so other names are fine. */
   check(subject: string, options: object, known: readonly string[]): void {
     for (const name in options) if (!known.includes(name) && this.#isNew(name)) this.#warn(subject, name, typoAdvice(name, options, known));

@@ -10,7 +10,7 @@ import type { ClientPort } from '../../wiring/protocol.js';
 import { withCallMetrics } from '../call-meter.js';
 import { CALL_OPTION_NAMES, callDeadline, consistencyOf, positionOf } from '../call-options.js';
 import { StopErrors } from '../stop-errors.js';
-import { AbortableSettle, withSignal } from './abort-signal.js';
+import { AbortableSettle, withSignal } from './abortable-settle.js';
 import type { CallTooLate } from './batched-calls.js';
 import { encodeWithinLimit, errorOf, outcome$, resolveAs, resolveWith, type Settle } from './call-completion.js';
 import type { Call, CallAnswer, CallSettled, LocalRead, RetryCall, SubmitCall } from './call-messages.js';

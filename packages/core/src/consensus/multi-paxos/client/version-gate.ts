@@ -2,7 +2,7 @@ import { catchError, map, type Observable, of } from 'rxjs';
 import { RefusedError } from '../../../errors.js';
 import { QueryError, type SubmitOptions } from '../../../replication/client-types-and-errors.js';
 import { VERSION_CODEC, VERSION_QUERY } from '../../../replication/versioned-machine.js';
-import { withSignal } from '../../calls/abort-signal.js';
+import { withSignal } from '../../calls/abortable-settle.js';
 import type { Settle } from '../../calls/call-completion.js';
 import type { CallDispatcher } from './call-dispatcher.js';
 
