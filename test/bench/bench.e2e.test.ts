@@ -64,6 +64,12 @@ test('npm run bench -- --watches compares calls with and without watches', async
   );
 });
 
+test('npm run bench -- --confirm compares the writes of a value with and without confirmation', async () => {
+  const bench = startBench('--confirm', '3', '--clients', '2', '--seconds', '0.2', '--warmup', '0.1');
+  expect(await bench.code, bench.output).toBe(0);
+  expect(bench.output).toMatch(/^\| multi-paxos \| 3 \| 2 \| \d+ \| \d+ \| \d+\.\d\d \(.*\) \| \d+ \| \d+ \|$/m);
+});
+
 test('npm run bench exits with 2 for an invalid option', async () => {
   expect(await startBench('--clients', '0').ending()).toEqual([2, '--clients: found "0"; expected a whole number from 1 to 65536\n']);
 });

@@ -13,6 +13,7 @@ import {
 import { switchSpecification } from '@synod/fast-paxos/specification';
 import { expect, test } from 'vitest';
 import { comparisonSpecification } from '../../../packages/core/src/specification/multi-paxos/comparison-specification.js';
+import { confirmationSpecification } from '../../../packages/core/src/specification/multi-paxos/confirmation-specification.js';
 import { healthSpecification } from '../../../packages/core/src/specification/multi-paxos/health-specification.js';
 import { repairSpecification } from '../../../packages/core/src/specification/multi-paxos/repair-specification.js';
 import { settlementSpecification } from '../../../packages/core/src/specification/multi-paxos/settlement-specification.js';
@@ -97,6 +98,7 @@ const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
     in: [`${MULTI_PAXOS}/features/quarantine`, `${MULTI_PAXOS}/replica/health/crash-guard.ts`],
   },
   'replica health': { rules: rulesOf(healthSpecification([])), in: [MULTI_PAXOS, 'core/src/replication/log'] },
+  confirmation: { rules: rulesOf(confirmationSpecification(0)), in: [`${MULTI_PAXOS}/features/confirmation`] },
   'comparing states': { rules: rulesOf(comparisonSpecification([])), in: [`${MULTI_PAXOS}/features/divergence`] },
   'repairing states': { rules: rulesOf(repairSpecification([])), in: [MULTI_PAXOS] },
   'forwarded register requests': {

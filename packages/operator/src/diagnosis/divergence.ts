@@ -2,12 +2,18 @@ import { formatList, groupsText } from '../text/format.js';
 import type { ClusterView, GroupView } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
 import { formatSplit, isSplit, saveFailuresOf, splitOf } from '../view/splits.js';
+import { disputes, isDisputed } from './disputes.js';
 import type { Check, Finding } from './finding.js';
 
 /**
  * Reports replica divergence: nodes that executed the same slots as the majority but have a different state, or returned different results.
  */
-export const divergedReplicas: Check = (view) => [...unsavedStates(view), ...splitGroups(view), ...differingDigests(view)];
+export const divergedReplicas: Check = (view) => [
+  ...unsavedStates(view),
+  ...disputes(view),
+  ...splitGroups(view),
+  ...differingDigests(view),
+];
 
 /** Reports the replicas that keep their state, because they cannot save it before it is replaced. */
 const unsavedStates: Check = ({ groups }) =>
@@ -47,7 +53,7 @@ const splitGroups: Check = ({ groups }) =>
 /** Reports differences in the digests of the nodes' statuses. Some protocols do not compare their replicas, and so do not repair them. */
 const differingDigests: Check = ({ nodes, groups }) => {
   const found = groups.flatMap((group): [string, string][] => {
-    if (isSplit(group)) return [];
+    if (isSplit(group) || isDisputed(group)) return [];
     const factions = partitionByDigest(group, nodes);
     return factions === undefined ? [] : [[group.name, JSON.stringify(factions)]];
   });

@@ -7,12 +7,12 @@ import type { LibraryNodeOptions } from './library-node.js';
 export type Deployment = Pick<LibraryNodeOptions, 'application' | 'transport' | 'isBare' | 'budgetBytes'> & {
   /** The NATS server of each node, in the order of their IDs. Default: all nodes share one new server. */
   readonly natsUrls?: readonly string[];
+  /** The number of nodes, up to nine. Default: 3. */
+  readonly size?: number;
 };
 type Setting = Deployment & Pick<LibraryNodeOptions, 'directory' | 'bytes'> & { readonly nodeFlags?: readonly string[] };
 
-const IDS = ['a', 'b', 'c'];
-
-/** Three library nodes, each in its own process. */
+/** Library nodes, each in its own process. */
 export class LibraryCluster {
   readonly #nodes = new Map<string, WorkerProcess>();
 
@@ -20,12 +20,13 @@ export class LibraryCluster {
 
   /** Starts a cluster, passes it to `measure` once it serves, and stops it. */
   static async use<T>(setting: Setting, measure: (cluster: LibraryCluster) => Promise<T>): Promise<T> {
-    const ports = await freePorts(IDS.length);
-    const peers = Object.fromEntries(IDS.map((id, i) => [id, `tcp://127.0.0.1:${ports[i]}`]));
+    const ids = [...'abcdefghi'.slice(0, setting.size ?? 3)];
+    const ports = await freePorts(ids.length);
+    const peers = Object.fromEntries(ids.map((id, i) => [id, `tcp://127.0.0.1:${ports[i]}`]));
     const nats = setting.transport === 'nats' && setting.natsUrls === undefined ? await NatsServer.start() : undefined;
-    const cluster = new LibraryCluster({ ...setting, peers, ...(nats && { natsUrls: IDS.map(() => nats.url) }) });
+    const cluster = new LibraryCluster({ ...setting, peers, ...(nats && { natsUrls: ids.map(() => nats.url) }) });
     try {
-      await Promise.all(IDS.map((id) => cluster.start(id)));
+      await Promise.all(ids.map((id) => cluster.start(id)));
       await cluster.awaitService();
       return await measure(cluster);
     } finally {
@@ -36,7 +37,7 @@ export class LibraryCluster {
 
   /** Starts a node. Over NATS, it connects to the server of the node `beside`. */
   async start(self: string, beside = self): Promise<void> {
-    const natsUrl = this.options.natsUrls?.[IDS.indexOf(beside)];
+    const natsUrl = this.options.natsUrls?.[this.ids.indexOf(beside)];
     const options = { ...this.options, self, directory: join(this.options.directory, self), ...(natsUrl && { natsUrl }) };
     this.#nodes.set(self, await WorkerProcess.start({ role: 'library node', options }, options.nodeFlags));
   }
@@ -44,6 +45,10 @@ export class LibraryCluster {
   /** Resolves once a write has succeeded at every node. */
   async awaitService(): Promise<void> {
     for (const node of this.#nodes.values()) await node.run({ clients: 1, commands: 1, seconds: 60, bytes: this.options.bytes, reads: 0 });
+  }
+
+  get ids(): readonly string[] {
+    return Object.keys(this.peers);
   }
 
   get peers(): LibraryNodeOptions['peers'] {
@@ -56,9 +61,9 @@ export class LibraryCluster {
 
   /** Returns the ids of the leader and of a follower. Without a leader, they are the first node and the last. */
   async roles(): Promise<{ readonly leader: string; readonly follower: string }> {
-    const leads = await Promise.all(IDS.map((id) => this.node(id).isLeader()));
-    const leader = IDS[Math.max(0, leads.indexOf(true))]!;
-    return { leader, follower: IDS.findLast((id) => id !== leader)! };
+    const leads = await Promise.all(this.ids.map((id) => this.node(id).isLeader()));
+    const leader = this.ids[Math.max(0, leads.indexOf(true))]!;
+    return { leader, follower: this.ids.findLast((id) => id !== leader)! };
   }
 
   async setDelay(delayMs: number): Promise<void> {

@@ -1,4 +1,16 @@
-import { colocated, group, logger, memoryBudget, type Node, type Part, replicated, silentLogger, startNode, state } from '@synod/core';
+import {
+  colocated,
+  group,
+  logger,
+  memoryBudget,
+  multiPaxos,
+  type Node,
+  type Part,
+  replicated,
+  silentLogger,
+  startNode,
+  state,
+} from '@synod/core';
 import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { DurableActor, durableActors } from '../../../../packages/durable-actors/dist/index.js';
@@ -71,7 +83,9 @@ const cells = (method: 'set' | 'setAsync'): Application => {
 
 const APPLICATIONS = {
   multiPaxos: () => replicatedMap(),
+  unconfirmedMultiPaxos: () => replicatedMap(multiPaxos({ confirm: false })),
   fastPaxos: () => replicatedMap(fastPaxos()),
+  unconfirmedFastPaxos: () => replicatedMap(fastPaxos({ confirm: false })),
   epaxos: () => stateMap('epaxos'),
   speculativePaxos: () => stateMap('speculative'),
   customers: (): Application => ({ part: customers, writerAt: (node) => (key) => node.of(customers).visit(key, LONG_DEADLINE) }),

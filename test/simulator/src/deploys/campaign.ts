@@ -25,11 +25,12 @@ export const runDeployCampaign = async (options: Options): Promise<number> => {
     const run = await runDeployHistory(seed, scenario, write);
     for (const [name, count] of Object.entries(run.counts)) totals.counts[name] = (totals.counts[name] ?? 0) + count;
     if (run.verdict.verdict !== 'violated') continue;
+    log(verdictIn(run));
     // Only the first failure is shrunk, since the others probably have the same cause.
     const shrinks = totals.failedSeeds.push(seed) === 1 && !options.trace;
     const set = JSON.stringify(shrinks ? await shrinkScenario(seed, scenario, run.verdict.invariant) : scenario);
     const mutant = options.mutant === undefined ? '' : ` --mutant ${options.mutant}`;
-    log(`${verdictIn(run)}\n  replay: npm run simulate -- --deploys --seed ${seed} --runs 1${mutant} --set '${set}' --trace\n`);
+    log(`  replay: npm run simulate -- --deploys --seed ${seed} --runs 1${mutant} --set '${set}' --trace\n`);
     if (options.mutant !== undefined) break;
   }
   const summary = `histories: ${totals.runs}, violations: ${totals.failedSeeds.length}\nanswers and events\n${formatCounts(totals.counts)}`;

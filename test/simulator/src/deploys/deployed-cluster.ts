@@ -89,7 +89,7 @@ export class DeployedCluster {
     const kill = (): void => void world.scheduler.schedule(() => ended.closed || world.crash(id, 'kill'));
     if (how === 'crash') host.crashAfter(world.random.between(1, MAX_CRASH_POINTS), 'kill');
     else if (how !== 'stop') world.crash(id, how);
-    else if (host.paused) kill();
+    else if (host.paused || !host.running) kill();
     else (host.node as Node & { stopGracefully$: Node['stop$'] }).stopGracefully$().subscribe({ error: kill, complete: kill });
   }
 

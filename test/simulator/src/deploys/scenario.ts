@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { nodesOf } from '../protocols.js';
 
 /** The time in ms from the first to the last step, apart from idle periods. */
-const STEPS_MS = 8000;
+const STEPS_MS = 5000;
 /** Longer than a group takes to become idle. */
 const IDLE_MS = 15_000;
 
@@ -71,7 +71,7 @@ export const drawScenario = (seed: number, overrides: Partial<Scenario> = {}): S
     difference: random.pick(['edit', 'edit', 'edit', 'setting', 'counter', 'coin', 'random'] as const),
     share: random.pick([50, 300, 1000]),
     confirm: true,
-    thinkMs: random.pick([300, 1000, 3000]),
+    thinkMs: random.pick([400, 1000, 2500]),
     isRough: random.chance(300),
     hasShortLog: random.chance(400),
     overlapsLoss: false,
@@ -84,7 +84,7 @@ export const drawScenario = (seed: number, overrides: Partial<Scenario> = {}): S
 const drawSteps = (setup: Setup, random: SeededRandom): Step[] => {
   const members = Object.keys(rolesOf(setup));
   const replicas = members.slice(0, setup.nodes - setup.witnesses);
-  const when = () => ({ at: random.below(STEPS_MS), ms: random.pick([20, 300, 1500, 3000]) + random.below(200) });
+  const when = () => ({ at: random.below(STEPS_MS), ms: random.pick([20, 300, 1200, 2500]) + random.below(200) });
   const some = (): string[] => random.shuffle(members).slice(0, random.pick([1, 1, 1, 2]));
   const repeat = (max: number, draw: (i: number) => Step | Step[]): Step[] =>
     Array.from({ length: random.between(0, max) }, (_, i) => draw(i)).flat();

@@ -1,0 +1,87 @@
+import type { DisputeStatus } from '@synod/core';
+import { formatList } from '../text/format.js';
+import type { GroupView } from '../view/cluster-view.js';
+import { groupByValue } from '../view/group-by-value.js';
+import type { Check, Finding } from './finding.js';
+
+const FIX_THE_COMMAND =
+  'If a deploy is in progress, finish it. Otherwise make the command depend only on the state and its argument: look for a variable outside the value, or a setting that differs between the nodes.';
+
+/** The finding for each state of a dispute, most severe first. */
+const STATES: Readonly<
+  Record<DisputeStatus['state'], Pick<Finding, 'code' | 'weight' | 'short'> & { effect(dispute: DisputeStatus): string }>
+> = {
+  blocked: {
+    ...{ code: 'REPLICAS_DISAGREE', weight: 'nothing commits', short: 'disagrees' },
+    effect: ({ missing }) => `No majority agrees without ${formatList(missing)}, so writes are refused.`,
+  },
+  refusing: {
+    ...{ code: 'NONDETERMINISTIC_COMMAND', weight: 'work fails', short: 'refuses a command' },
+    effect: () => 'No majority has agreed on it several times, so calls of that command are refused.',
+  },
+  open: {
+    ...{ code: 'WRITES_DISPUTED', weight: 'slow', short: 'disagrees' },
+    effect: () => 'A result is sent only once a majority agrees on it.',
+  },
+  resolved: {
+    ...{ code: 'WRITES_DISPUTED', weight: 'note', short: 'disagreed' },
+    effect: () => 'They agree again, and no acknowledged write was lost. Each such difference costs a copy of the state.',
+  },
+};
+
+const ORDER = Object.keys(STATES);
+
+/** Returns the reports of a group's nodes about a dispute, the most severe and then the latest first. */
+const disputesOf = ({ told }: GroupView): readonly DisputeStatus[] =>
+  [...told.values()]
+    .flatMap(({ dispute }) => dispute ?? [])
+    .sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || b.slot - a.slot);
+
+/** Returns true if the replicas of a group confirm their writes, and have recently computed different ones. */
+export const isDisputed = (group: GroupView): boolean => disputesOf(group).length > 0;
+
+/** Returns a sentence that lists the values of a property by node, or nothing if all are equal. */
+const differenceIn = (label: string, values: readonly (readonly [node: string, value: string])[]): readonly string[] => {
+  const nodesByValue = [...groupByValue(new Map(values))];
+  if (nodesByValue.length < 2) return [];
+  return [`The ${label} differs: ${nodesByValue.map(([value, nodes]) => `${value} on ${formatList(nodes)}`).join('; ')}.`];
+};
+
+/** Reports the groups whose replicas computed different writes, which confirmation has kept from callers. */
+export const disputes: Check = ({ groups }) =>
+  groups.flatMap((group): Finding[] => {
+    const reports = disputesOf(group);
+    const [dispute] = reports;
+    if (dispute === undefined) return [];
+    const { effect, ...kind } = STATES[dispute.state];
+    const { slot, missing, replicas } = dispute;
+    const command = dispute.command ?? reports.find((other) => other.slot === slot && other.command !== undefined)?.command;
+    const nodesThat = (agree: boolean): string[] => replicas.flatMap(({ node, agrees }) => (agrees === agree ? node : [])).sort();
+    const [agreeing, differing] = [nodesThat(true), nodesThat(false)];
+    const valuesOf = (key: 'nodeVersion' | 'timeZone') => replicas.map((replica) => [replica.node, replica[key]] as const);
+    const differences = [
+      ...differenceIn('version of Node.js', valuesOf('nodeVersion')),
+      ...differenceIn('time zone', valuesOf('timeZone')),
+    ];
+    const subject = command === undefined ? 'A command' : `The command ${JSON.stringify(command)}`;
+    const sides = differing.length === 0 ? 'some replicas' : `${formatList(differing)} than on ${formatList(agreeing)}`;
+    const advice = [
+      dispute.state === 'blocked' &&
+        `Start ${formatList(missing)}. If that is not possible, run "synod repair --group ${group.name} --from NODE".`,
+      differences.length > 0 && 'Run all nodes with the same version of Node.js and the same TZ.',
+      FIX_THE_COMMAND,
+    ];
+    return [
+      {
+        ...kind,
+        text: [
+          `${subject} wrote different data on ${sides}, in slot ${slot} of group ${group.name}.`,
+          effect(dispute),
+          ...differences,
+        ].join(' '),
+        advice: advice.filter(Boolean).join(' '),
+        nodes: [...agreeing, ...differing].sort(),
+        groups: [group.name],
+      },
+    ];
+  });
