@@ -1,4 +1,4 @@
-import { closeSync, existsSync, openSync, readdirSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { logger, memoryTransport, silentLogger } from '@synod/core';
 import { encrypted } from '@synod/encryption';
@@ -116,6 +116,8 @@ test.each(['a write', 'a read', 'the periodic comparison'])('a corrupt page is r
   const file = openSync(join(folder, '1.sqlite'), 'r+');
   writeSync(file, Buffer.alloc(4096, 0xaa), 0, 4096, (page - 1) * 4096);
   closeSync(file);
+  // With its checksums, the node would find the damage at its start.
+  rmSync(join(folder, '1.sqlite-sums'));
   await run('c');
   if (finder === 'a write') await at('a').execute('UPDATE items SET name = lower(name)', [], LONG_DEADLINE);
   if (finder === 'a read') {

@@ -110,8 +110,8 @@ test('a database that is unknown to the log is moved aside with a warning, and a
   const { path } = await stoppedNode();
   const logged: string[] = [];
   for (let run = 0; run < 2; run++) new DirectoryStore(path, (message) => logged.push(message)).create(opener).close();
-  const [, aside = ''] = readdirSync(path).toSorted();
-  expect(readdirSync(path).toSorted()).toEqual(['1.sqlite', aside]);
+  const [, , aside = ''] = readdirSync(path).toSorted();
+  expect(readdirSync(path).toSorted()).toEqual(['1.sqlite', '1.sqlite-sums', aside]);
   expect(logged).toEqual([expect.stringContaining(`moved to ${join(path, aside)}`)]);
   const kept = connect(join(path, aside, '1.sqlite'), { readonly: true });
   onTestFinished(() => void kept.close());
@@ -179,7 +179,7 @@ test('unread pages are released when the node stops, and are not mistaken for a 
   store.onDisk.close();
   db.close();
   // The last connection removes the WAL.
-  expect(readdirSync(path)).toEqual(['1.sqlite']);
+  expect(readdirSync(path).toSorted()).toEqual(['1.sqlite', '1.sqlite-sums']);
   expect(() => [...pages]).toThrow(/closed before all of it was read/);
 });
 
@@ -212,7 +212,7 @@ test('a database that is too new for the program is left closed', async () => {
   db.close();
   const machine = new NamedWriteMachine([{ version: 1, migrate: SCHEMA, write: {}, read: {} }], new DirectoryStore(path), () => {});
   expect(() => machine.restore([checkpoint])).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));
-  expect(readdirSync(path)).toEqual(['1.sqlite']);
+  expect(readdirSync(path).toSorted()).toEqual(['1.sqlite', '1.sqlite-sums']);
 });
 
 test.runIf(process.platform === 'linux')('a copy made in this process does not let a tool delete the WAL', async () => {

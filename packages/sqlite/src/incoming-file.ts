@@ -13,7 +13,7 @@ export const PARTIAL_FILE_SUFFIX = '.part';
 /** A database file that is received from another node and written chunk by chunk. */
 export class IncomingFile {
   readonly file: number;
-  /** Follows the chunks, so that no pass over the whole file blocks the node at the end. */
+  /** Follows the chunks, so that hashing the whole file does not block the node at the end. */
   readonly hasher: PageHasher;
   #bytes = 0;
   #unsyncedBytes = 0;

@@ -222,7 +222,7 @@ describe('partitions that share logs', () => {
     const cluster = startWith(whole);
     await cluster.node('a').of(whole).all[3]!.submit(null);
     cluster.run(10_000);
-    expect(cluster.log.join('\n')).toMatch(/diverged from each other at slot \d+ \(\{ partition: 3,/);
+    expect(cluster.log.join('\n')).toMatch(/diverged from each other at slot \d+ \(a command in partition 3,/);
   });
 });
 

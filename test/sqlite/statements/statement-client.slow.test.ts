@@ -274,12 +274,13 @@ test('a recursion that never ends does not reach the log', async () => {
   await expect(db.execute(endless)).rejects.toMatchObject(coded('SQLITE_INTERRUPT'));
 });
 
-test('each kind of call warns about an unknown option', async () => {
-  const { cluster, clients } = await virtualClients(sqliteDatabase());
-  const [sql] = clients;
+test('each kind of call refuses an unknown option', async () => {
+  const [sql] = (await virtualClients(sqliteDatabase())).clients;
   const known = { deadline: 9000, timeout: 4000, bigints: true, foreignKeys: true };
-  await sql.execute('CREATE TABLE t (id)', [], { ...known, ...{ idempotencyKey: 'request-17' } });
-  await sql.batch(['SELECT 1'], { ...known, ...{ retries: 3 } });
-  await sql.transaction(() => {}, { ...known, ...{ readonly: true } });
-  expect(cluster.log.flatMap((line) => /unknown option "(\w+)"/.exec(line)?.[1] ?? [])).toEqual(['idempotencyKey', 'retries', 'readonly']);
+  const refusalOf = (name: string) => ({ code: 'BAD_OPTION', message: expect.stringContaining(`no option "${name}"`) });
+  const withKey = { ...known, idempotencyKey: 'request-17' };
+  await expect(sql.execute('CREATE TABLE t (id)', [], withKey)).rejects.toMatchObject(refusalOf('idempotencyKey'));
+  await expect(sql.batch(['SELECT 1'], { ...known, ...{ retries: 3 } })).rejects.toMatchObject(refusalOf('retries'));
+  await expect(sql.transaction(() => {}, { ...known, ...{ readonly: true } })).rejects.toMatchObject(refusalOf('readonly'));
+  await sql.execute('CREATE TABLE t (id)', [], known);
 });

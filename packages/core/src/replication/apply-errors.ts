@@ -37,7 +37,7 @@ export const rollBackAfterThrow = (history: { rollback(): boolean }, where: () =
   try {
     isRolledBack = history.rollback();
   } catch (replayError) {
-    const threw = `the state machine threw at ${where()}: ${nameOfThrown(cause)}`;
+    const threw = `the state machine threw at ${where()}: ${formatThrown(cause)}`;
     const other = `It also threw while replaying earlier commands for the rollback: ${formatThrown(replayError)}`;
     const advice =
       'This means that "apply" depends on more than the command and the state. Keep all data in the state, and use no clock or randomness';
@@ -158,10 +158,13 @@ export const nameOfThrown = (thrown: unknown): string => {
 /** Describes an error for status and events: one of Synod's by its message, without those of the user's errors that caused it. */
 export const describeFailure = (error: unknown): string => {
   if (!(error instanceof SynodError)) return nameOfThrown(error);
-  let [text, cause] = [error.message, error.cause];
+  if (showsData()) return error.message;
+  // This message quotes two errors, of which only the second is its cause.
+  let text = error.code === 'NOT_REPEATABLE' ? error.message.replace(/: .*(?= It also threw while)/s, '.') : error.message;
+  let { cause } = error;
   while (cause instanceof SynodError) cause = cause.cause;
   // The errors of system calls describe a disk or a socket.
-  if (cause === undefined || showsData() || /^E[A-Z]+: .+, \w+( '|$)/.test(messageOf(cause))) return text;
+  if (cause === undefined || /^E[A-Z]+: .+, \w+( '|$)/.test(messageOf(cause))) return text;
   text = text.replaceAll(`: ${formatThrown(cause)}`, `: ${nameOfThrown(cause)}`);
   return text.replaceAll(` failed: ${messageOf(cause)}`, ` failed: ${nameOfThrown(cause).slice(0, -1)}`);
 };
