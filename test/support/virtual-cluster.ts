@@ -160,9 +160,18 @@ export class VirtualCluster {
 
   /** Cuts the power of nodes. May be called from code that a node is running. */
   crash(...ids: readonly string[]): this {
+    return this.#end('power cut', ids);
+  }
+
+  /** Kills the processes of nodes. Their unsynced writes survive. */
+  kill(...ids: readonly string[]): this {
+    return this.#end('kill', ids);
+  }
+
+  #end(how: 'kill' | 'power cut', ids: readonly string[]): this {
     for (const id of ids) {
       this.#processes.get(id)?.kill();
-      this.#disks.get(id)?.crash('power cut');
+      this.#disks.get(id)?.crash(how);
       // Releases the memory transport and storage for the next start.
       follow(this.node(id).stop$());
     }

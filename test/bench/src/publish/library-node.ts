@@ -65,8 +65,8 @@ const stateMap = (protocol: 'epaxos' | 'speculative'): Application => {
   const machine = { initial: new Map() as Values, apply: set, read: get };
   const part =
     protocol === 'epaxos'
-      ? group('map', epaxos(state(machine), { command: ([key]) => key, query: (key) => key }))
-      : group('map', speculativePaxos(state({ ...machine, undo })));
+      ? group('map', epaxos(state(machine), { command: ([key]) => key, query: (key) => key }, { confirm: false }))
+      : group('map', speculativePaxos(state({ ...machine, undo }), { confirm: false }));
   return {
     part,
     writerAt: (node, value) => {
