@@ -143,7 +143,8 @@ describe('commands on the pages', () => {
   };
 
   test.each(commands.filter(({ line }) => SYNOD.test(line)))('$name: $line has options that synod accepts', async ({ line }) => {
-    const [, args = ''] = line.split(SYNOD);
+    // In a command substitution, the arguments end at the parenthesis.
+    const [args = ''] = (line.split(SYNOD)[1] ?? '').split(')');
     const printed: string[] = [];
     const print = (text: string): void => void printed.push(text);
     expect(await runCli([...args.split(/\s+/), '--help'], {}, { print, printError: print }), printed.join('\n')).toBe(0);

@@ -7,6 +7,10 @@ test.each<[options: StartOptions, message: string]>([
   [{ transport: 'udp' }, '--transport: found "udp"; expected one of zmq, tcp, nats'],
   [{ servers: 'nats://127.0.0.1:4222' }, '--servers requires --transport nats'],
   [
+    { transport: 'nats', servers: 'nats://[::1]:4222,localhost:4222,tls://nats.invalid:4222' },
+    '--servers: tls://nats.invalid:4222 is not on loopback, and all stores named "demo" on one server would mix their data. Use --config with a "cluster" name of your own',
+  ],
+  [
     { config: 'kv.json', protocol: 'fast-paxos' },
     '--config cannot be combined with --protocol, which the file specifies. Use one or the other',
   ],

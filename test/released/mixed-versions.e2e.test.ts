@@ -63,7 +63,7 @@ const rollingUpgrade = async (release: Release, config: object): Promise<void> =
   });
   await underLoad('leader upgraded', () => upgrade(leader));
   await underLoad('log format switched', async () => {
-    expect(await reply('SYNOD', 'UPGRADE')).toBe('format 10');
+    expect(await reply('SYNOD', 'UPGRADE')).toBe('format 11');
     expect(await reply('EVAL', RANDOM_SCRIPT, '0')).toMatch(FRACTION);
     expect(await reply('HSET', 'hash', 'field', 'value')).toBe('1');
   });

@@ -7,7 +7,7 @@ import { WebSocket, WebSocketServer } from 'ws';
 export interface WebSocketOptions {
   /** The port on which this node listens. A client has none. */
   readonly port?: number;
-  /** The interface on which this node listens. Default: all. */
+  /** The interface on which this node listens. Default: loopback, because this driver admits anyone who can reach it. */
   readonly host?: string;
   /** Where each node of the topology listens, such as `ws://10.0.0.1:7101`. This node's own entry is ignored. */
   readonly peers: Readonly<Record<string, string>>;
@@ -80,7 +80,7 @@ class WebSocketDriver implements TransportDriver {
       if (!isAccepted) host.report({ status: 'refused', reason: `${from} looked for ${to} of the cluster ${cluster}` });
       answer(isAccepted, 403);
     };
-    const server = new WebSocketServer({ server: this.#server.listen(port, this.options.host), verifyClient, ...SETTINGS });
+    const server = new WebSocketServer({ server: this.#server.listen(port, this.options.host ?? '127.0.0.1'), verifyClient, ...SETTINGS });
     server.on('connection', (socket, { url }) => {
       const { from } = parseHandshake(url);
       // Frames to nodes use outbound connections. Frames to a client use its inbound connection: the newest, if it reconnects.

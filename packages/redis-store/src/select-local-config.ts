@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { isLoopback } from '@synod/core/text';
 import { choiceFrom, UsageError } from './cli-helpers.js';
 import { findPorts } from './cluster/choose-port-range.js';
 import { NatsServer } from './cluster/nats-server.js';
@@ -32,6 +33,11 @@ export const chosenDeployment = async (
   const requestedTransport = parts.transport === undefined ? undefined : choiceFrom('transport', parts.transport, TRANSPORTS);
   const storage = choiceFrom('storage', parts.storage ?? 'file', STORAGES);
   if (parts.servers !== undefined && requestedTransport !== 'nats') throw new UsageError('--servers requires --transport nats');
+  const remote = parts.servers?.split(',').find((server) => !isLoopback(hostOf(server)));
+  if (remote !== undefined)
+    throw new UsageError(
+      `--servers: ${remote} is not on loopback, and all stores named "demo" on one server would mix their data. Use --config with a "cluster" name of your own`,
+    );
   const ports = await portsFor(parts.port);
   const [first] = ports.redis;
   const areDefaultPorts = isDeepStrictEqual(ports, portsFrom(DEFAULT_FIRST_PORT));
@@ -49,6 +55,9 @@ export const chosenDeployment = async (
   console.log(`the deployment is in ${resolve(file)}`);
   return file;
 };
+
+/** Removes the scheme, the port, and the brackets of an IPv6 address. */
+const hostOf = (server: string): string => server.replaceAll(/^\w+:\/\/|:\d+$|[[\]]/g, '');
 
 const natsServer = async (): Promise<string> => {
   const server = await NatsServer.start();

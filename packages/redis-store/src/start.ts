@@ -20,7 +20,7 @@ const HELP = `Starts all nodes of the replicated store on this machine, and stay
   --protocol multi-paxos
                        consensus protocol: multi-paxos, fast-paxos or epaxos, each with its own data
   --transport tcp      transport between the three nodes: tcp, zmq or nats. Default: that of the last run, initially tcp
-  --servers URL,URL    NATS servers. Default: starts a nats-server on a free port
+  --servers URL,URL    NATS servers on loopback. Default: starts a nats-server on a free port
   --storage file       storage backend: file, level or memory
   --verbose            prints the nodes' logs
   --help               this text

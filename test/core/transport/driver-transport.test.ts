@@ -1,7 +1,7 @@
 import { colocated, logger, memoryStorage, replicated, SynodError, silentLogger, startNode } from '@synod/core';
 import { ControlFrames, defineTransport, type TransportDriver, type TransportHost, type TransportStatus } from '@synod/core/transport';
 import { firstValueFrom } from 'rxjs';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { DriverTransport } from '../../../packages/core/src/transport/driver-transport.js';
 
 const FRAME = Uint8Array.of(7, 8, 9);
@@ -209,6 +209,23 @@ test.each([
   const node = await startNode({ ...options, cluster: colocated(['a', 'b']) }, ...parts);
   await node.stop();
   expect(create).toHaveBeenCalledWith(expect.objectContaining({ isClient, nodes: ['a', 'b'] }));
+});
+
+test('a node with a secret needs a driver that authenticates its peers, or the opt-out', async () => {
+  vi.stubEnv('SYNOD_SECRET', '0123456789abcdef'.repeat(2));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const open = vi.fn();
+  const openAccessWith = async (driver: Partial<TransportDriver>) => {
+    const node = await start('a', ['a'], () => ({ ...IDLE, open, ...driver }));
+    const { openAccess } = node.status();
+    await node.stop();
+    return openAccess;
+  };
+  await expect(openAccessWith({})).rejects.toMatchObject({ code: 'NO_CREDENTIALS', message: expect.stringContaining('isAuthenticated') });
+  expect(open).not.toHaveBeenCalled();
+  expect(await openAccessWith({ isAuthenticated: true })).toBeUndefined();
+  vi.stubEnv('SYNOD_INSECURE', 'peer');
+  expect(await openAccessWith({})).toEqual({ peers: [] });
 });
 
 test('host.fail fails a running node, which closes the driver once', async () => {

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ConfigError, parseConfig } from '../../../packages/redis-store/src/config.js';
 import { startFailure } from '../../../packages/redis-store/src/operator/start-failure.js';
 import { type StoreNode, startStoreNode } from '../../../packages/redis-store/src/start-store-node.js';
@@ -59,6 +59,14 @@ test('a NATS URL that the transport refuses is reported without its password', a
   const message = await refusal({ transport: 'nats', servers: [`nats://user:secret@127.0.0.1:${ports[0]}`], nodes: [{ id: 'a' }] });
   expect(message).toContain('kv.json: servers: BAD_SERVER: natsTransport: servers holds');
   expect(message).not.toContain('secret');
+});
+
+test('a secret with a remote NATS server is refused with the remedies that the store has', async () => {
+  vi.stubEnv('SYNOD_SECRET', '0123456789abcdef'.repeat(2));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { refusal } = await deployment();
+  const message = await refusal({ transport: 'nats', servers: ['nats.invalid:4222'], nodes: [{ id: 'a' }] });
+  expect(message).toMatch(/^kv\.json: servers: NO_CREDENTIALS: .*the store has no NATS login.*SYNOD_INSECURE=peer$/);
 });
 
 test('data is refused under other acceptors, another protocol or another cluster name, and stays intact', async () => {

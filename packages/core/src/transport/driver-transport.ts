@@ -2,10 +2,12 @@ import { defer, firstValueFrom, type Observable, race, Subject, throwError, time
 import type { Logger } from '../actor/logger.js';
 import { ConfigurationError, messageOf, StoppedError, SynodError } from '../errors.js';
 import { logEvent } from '../status/events.js';
+import type { PortAccess } from '../text/port-access.js';
 import { badAddress, noResponseError } from './address-errors.js';
 import { DROP_REASONS, type DropReason } from './drop-reasons.js';
 import { senderOf } from './frame-codec.js';
 import { Lifecycle } from './lifecycle.js';
+import { OPEN_ACCESS, type OpenAccess } from './open-access.js';
 import type { Transport, TransportCapabilities, TransportStatus } from './transport.js';
 import type { SendResult, TransportDriver, TransportHost } from './transport-driver-interface.js';
 import { TransportStreams } from './transport-streams.js';
@@ -55,6 +57,7 @@ export class DriverTransport implements Transport {
     { cluster, self, isClient = false, nodes = [] }: Pick<TransportHost, 'cluster' | 'self' | 'isClient' | 'nodes'>,
     private readonly logger: Logger,
     create: (host: Required<TransportHost>) => TransportDriver,
+    private readonly access?: PortAccess,
   ) {
     this.self = self;
     this.#streams = new TransportStreams('defineTransport', logger);
@@ -122,7 +125,20 @@ export class DriverTransport implements Transport {
     return this.#driver;
   }
 
+  [OPEN_ACCESS](): OpenAccess | undefined {
+    return this.#ignoresSecret ? { peers: [] } : undefined;
+  }
+
+  get #ignoresSecret(): boolean {
+    return this.access?.secret !== undefined && this.#driver.isAuthenticated !== true;
+  }
+
   async #open(signal: AbortSignal): Promise<void> {
+    if (this.#ignoresSecret && !this.access?.isInsecure)
+      throw new ConfigurationError(
+        'NO_CREDENTIALS',
+        `the ${this.kind} transport does not use SYNOD_SECRET, so the cluster may admit anyone. If its driver or broker requires a login, set isAuthenticated: true in the driver. To leave it open, set SYNOD_INSECURE=peer`,
+      );
     try {
       await this.#driver.open(signal);
     } catch (cause) {

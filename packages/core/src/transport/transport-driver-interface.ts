@@ -38,6 +38,11 @@ export interface TransportDriver {
   /** Max size of a frame in bytes. Default: 2 MiB + 320 KiB, the smallest at which groups keep their default limits. */
   readonly maxFrameBytes?: number;
   /**
+   * True if the driver or its broker admits only peers with credentials. Synod does not apply `SYNOD_SECRET` to a driver, so a node that
+   * has a secret starts only with this, or with `SYNOD_INSECURE`.
+   */
+  readonly isAuthenticated?: boolean;
+  /**
    * Called at most once. Resolves once frames can be received, without waiting for peers. Rejects if a node of the same name is running.
    * `signal` aborts when the node stops. A pending call must then settle, because the stop waits for it.
    */

@@ -1,6 +1,10 @@
 import { ContainerModule } from 'inversify';
+import type { Logger } from '../actor/logger.js';
 import { ConfigurationError } from '../errors.js';
+import { portAccessOf } from '../text/port-access.js';
+import type { Environment } from '../text/secret-variable.js';
 import { DriverTransport } from '../transport/driver-transport.js';
+import { ENVIRONMENT } from '../transport/environment-token.js';
 import type { TransportDriver, TransportHost } from '../transport/transport-driver-interface.js';
 import { LOGGER, NODE_IDENTITY, type NodeIdentity, TRANSPORT } from './injection-tokens.js';
 import { isMemberOrJoining } from './resolved-group.js';
@@ -17,7 +21,11 @@ export const defineTransport = (create: (host: Required<TransportHost>) => Trans
     throw new ConfigurationError('BAD_PART', 'defineTransport: pass a function, such as (host) => ({ kind, open, send, close })');
   return new ContainerModule(({ bind }) => {
     bind(TRANSPORT)
-      .toResolvedValue((identity, logger) => new DriverTransport(describeNode(identity), logger, create), [NODE_IDENTITY, LOGGER])
+      .toResolvedValue(
+        (identity: NodeIdentity, logger: Logger, env: Environment | undefined) =>
+          new DriverTransport(describeNode(identity), logger, create, portAccessOf('peer', {}, env)),
+        [NODE_IDENTITY, LOGGER, { serviceIdentifier: ENVIRONMENT, optional: true }],
+      )
       .inSingletonScope();
   });
 };
