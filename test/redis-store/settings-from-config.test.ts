@@ -125,7 +125,8 @@ test('new clients get a renewed certificate, and unusable files are reported onc
 
   for (const [files, reason] of [
     [{ cert: renewed.files.cert }, 'do not match'],
-    [{ cert: '' }, 'not a certificate and its key'],
+    [{ cert: '' }, 'it is empty'],
+    [{ cert: 'truncated' }, 'not a certificate and its key'],
     [{ ...renewed.files, ca: '' }, 'redis.tls.ca: found a file without a certificate'],
   ] as const) {
     install(files);

@@ -32,7 +32,15 @@ const namesOf = (modules: Set<string>): string[] => [...modules].filter((module)
 
 test('@synod/storage-file/log imports no Node module, so it runs in a browser', () => {
   const reached = reachableFrom(source('storage-file/src/log/index.ts'));
-  expect(namesOf(reached)).toEqual(['@exodus/bytes/encoding-lite.js', 'inversify', 'msgpackr', 'rxjs']);
+  expect(namesOf(reached)).toEqual([
+    '@exodus/bytes/encoding-lite.js',
+    '@noble/hashes/blake3.js',
+    '@noble/hashes/utils.js',
+    'inversify',
+    'msgpackr',
+    'rxjs',
+    'tinyqueue',
+  ]);
   expect(reached).toContain(source('storage-file/src/log/recovery.ts'));
   expect(reached).toContain(source('core/src/storage/disk.ts'));
 });

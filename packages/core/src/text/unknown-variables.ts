@@ -4,18 +4,9 @@ const SECRETS = ['SECRET', 'SECRET_ALTERNATE', 'TOKEN', 'TOKEN_ALTERNATE', 'KEY'
 
 /** The variables of all of Synod's programs. A node, its clients and the `synod` command often share one environment. */
 const KNOWN_VARIABLES = [
-  ...['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUSTER', 'DATA', 'OPERATOR', 'ROLES', 'MAXMEMORY', 'HOLD_FORMAT', 'AT'],
-  ...[
-    'SEEDS',
-    'FOUND_WITH',
-    'AUTO_JOIN',
-    'REFUSE_AUTO_JOIN',
-    'RESTORE',
-    'RESTORE_CONFIRM',
-    'RESTORE_OWN_FILES',
-    'SHOW_DATA',
-    'RETIRED_GROUPS',
-  ],
+  ...['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUSTER', 'DATA', 'OPERATOR', 'ROLES', 'MAXMEMORY', 'AT'],
+  ...['SEEDS', 'FOUND_WITH', 'AUTO_JOIN', 'REFUSE_AUTO_JOIN', 'RESTORE', 'RESTORE_CONFIRM', 'RESTORE_OWN_FILES'],
+  ...['HOLD_FORMAT', 'SHOW_DATA', 'RETIRED_GROUPS'],
   ...['TLS_KEY', 'TLS_CERT', 'TLS_CA', 'TLS_WILDCARD', 'INSECURE'],
   ...['REDIS', 'ANNOUNCE', 'REDIS_MAXCLIENTS', 'REDIS_TLS_KEY', 'REDIS_TLS_CERT', 'REDIS_TLS_CA'],
   ...SECRETS.flatMap((name) => [name, `${name}_FILE`]),
