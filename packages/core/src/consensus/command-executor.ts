@@ -1,7 +1,7 @@
 import { ByteReader, MalformedError, sameBytes } from '../encoding/byte-reader-writer.js';
 import { concatBytes } from '../encoding/concat-bytes.js';
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
-import { MemoryFullError, messageOf, SynodError } from '../errors.js';
+import { ConfigurationError, MemoryFullError, messageOf, SynodError } from '../errors.js';
 import { applyFailedMessage } from '../replication/apply-errors.js';
 import { bugFramesOf, linkFrames } from '../replication/bug-stacks.js';
 import { type Codec, msgpack } from '../replication/codec.js';
@@ -53,6 +53,18 @@ export class ExecutionError extends SynodError {
  * changes.
  */
 export const isReplicatedValue = (machine: StateMachine): boolean => unwrapManagedState(machine) !== undefined;
+
+/**
+ * Throws `ConfigurationError` (`BAD_OPTION`) if a protocol that cannot confirm writes is given a value whose writes `multiPaxos` would
+ * confirm, unless its option `confirm` is false. `usage` is a call with that option.
+ */
+export const requireOptOutOfConfirmation = (machine: StateMachine, confirm: boolean, protocol: string, usage: string): void => {
+  if (!confirm || unwrapManagedState(machine)?.isTracked !== true) return;
+  throw new ConfigurationError(
+    'BAD_OPTION',
+    `${protocol} cannot have a majority confirm the writes of a value, so a command that differs between nodes can lose an acknowledged write. Use multiPaxos() or fastPaxos(), or accept that with ${usage}`,
+  );
+};
 
 /**
  * Returns true for the engine's own error about the stack or memory. Such an error stops the node, at each replay too, so the test must not
