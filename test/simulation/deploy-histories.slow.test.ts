@@ -1,20 +1,49 @@
 import { expect, test } from 'vitest';
 import { runDeployHistory } from '../simulator/src/deploys/history.js';
-import { drawScenario, type Scenario } from '../simulator/src/deploys/scenario.js';
+import { drawScenario, type Scenario, type Step } from '../simulator/src/deploys/scenario.js';
 import { seeds } from '../support/tier.js';
 
-const verdictOf = async (seed: number, overrides?: Partial<Scenario>) =>
-  (await runDeployHistory(seed, drawScenario(seed, overrides))).verdict;
+const run = (seed: number, overrides?: Partial<Scenario>) => runDeployHistory(seed, drawScenario(seed, overrides));
+
+const EDIT: Partial<Scenario> = {
+  ...{ protocol: 'index', nodes: 3, witnesses: 0, readReplicas: 0, isRough: false, hasShortLog: false },
+  ...{ difference: 'edit', share: 1000, thinkMs: 200 },
+};
+const ROLLING_DEPLOY = ['a', 'b', 'c'].map((node, i): Step => ({ do: 'stop', nodes: [node], release: 1, at: 1500 * i, ms: 200 }));
+
+/** Expects that a scenario passes, and returns the kinds of its answers and events. */
+const expectKept = async (overrides: Partial<Scenario>): Promise<readonly string[]> => {
+  const { verdict, counts } = await run(1, { ...EDIT, ...overrides });
+  expect(verdict).toEqual({ verdict: 'passed' });
+  return Object.keys(counts);
+};
 
 test.each(seeds(24, 1000))('nodes with different programs keep every state that a caller was shown (seed %i)', async (seed) => {
-  expect(await verdictOf(seed)).toEqual({ verdict: 'passed' });
+  expect((await run(seed)).verdict).toEqual({ verdict: 'passed' });
 });
 
 test.each(['index', 'fast'] as const)('without confirmation, a rolling deploy discards a shown state (protocol %s)', async (protocol) => {
-  const steps = ['a', 'b', 'c'].map((node, i) => ({ do: 'stop' as const, nodes: [node], release: 1, at: 1500 * i, ms: 200 }));
-  const deploy = { protocol, nodes: 3, witnesses: 0, readReplicas: 0, difference: 'edit', share: 1000, thinkMs: 300, steps } as const;
-  expect(await verdictOf(1, { ...deploy, confirm: false })).toMatchObject({ invariant: 'ShownStateKept' });
-  const { verdict, counts } = await runDeployHistory(1, drawScenario(1, deploy));
-  expect(verdict).toEqual({ verdict: 'passed' });
-  expect(Object.keys(counts)).toEqual(expect.arrayContaining(['reply', 'read', 'watch', 'feed', 'outvoted']));
+  expect((await run(1, { ...EDIT, protocol, steps: ROLLING_DEPLOY, confirm: false })).verdict).toMatchObject({
+    invariant: 'ShownStateKept',
+  });
+});
+
+test('a rolling deploy under Multi-Paxos shows only confirmed states', async () => {
+  expect(await expectKept({ steps: ROLLING_DEPLOY })).toEqual(expect.arrayContaining(['reply', 'read', 'watch', 'feed', 'outvoted']));
+});
+
+test('a rolling deploy under Fast Paxos shows only the states of a majority', async () => {
+  expect(await expectKept({ protocol: 'fast', steps: ROLLING_DEPLOY })).toContain('outvoted');
+});
+
+test('nodes that are all killed and edited stop, and the previous release recovers every write', async () => {
+  expect(await expectKept({ steps: [{ do: 'kill', nodes: ['a', 'b', 'c'], release: 1, at: 1000, ms: 50 }] })).toContain('REPLAY_DIFFERS');
+});
+
+test('an edited replica does not contradict the writes that the other made beside a witness', async () => {
+  const steps: Step[] = [
+    { do: 'stop', nodes: ['b'], release: 1, at: 0, ms: 3100 },
+    { do: 'isolate', nodes: ['a'], at: 3000, ms: 4000 },
+  ];
+  expect(await expectKept({ witnesses: 1, steps })).toContain('reply');
 });

@@ -9,6 +9,8 @@ const CLIENT = 'web';
 const MAX_EVENTS = 2_000_000;
 /** Max number of crash points that a node passes before a `crash` step kills it. */
 const MAX_CRASH_POINTS = 30;
+/** Max number of elections in a history. The faults explain far fewer. */
+const MAX_ELECTIONS = 150;
 const CHANGE_RETRY_MS = 1000;
 
 /** Receives a line about a node. */
@@ -127,13 +129,16 @@ export class DeployedCluster {
       // The error asks the operator for the program that wrote the log.
       if (releases.length > 1) releases.pop();
     });
+    node.trace$.pipe(filter(({ event }) => event === 'stand')).subscribe(() => {
+      if (this.#count('elections') > MAX_ELECTIONS) this.world.report('Restless', `there were more than ${MAX_ELECTIONS} elections`);
+    });
     // In other histories an outvoted replica is a bug, so the host stops it at this event.
     const isOutvoted = ({ event }: { readonly event: string }): boolean => event === 'outvoted';
     node.trace$.pipe(filter(isOutvoted)).subscribe(() => this.#count('outvoted'));
     return Object.assign(node, { trace$: node.trace$.pipe(filter((event) => !isOutvoted(event))) });
   }
 
-  #count(name: string): void {
-    this.counts[name] = (this.counts[name] ?? 0) + 1;
+  #count(name: string): number {
+    return (this.counts[name] = (this.counts[name] ?? 0) + 1);
   }
 }

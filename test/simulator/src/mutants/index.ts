@@ -7,6 +7,7 @@ import { ballotMutants } from './ballots.js';
 import { formationMutants } from './bootstrap.js';
 import { callOutcomeMutants } from './call-outcomes.js';
 import { clientMutants } from './client.js';
+import { confirmationMutants } from './confirmation.js';
 import { gateMutants } from './durability-gate.js';
 import { durableActorMutants } from './durable-actors.js';
 import { epaxosMutants } from './epaxos.js';
@@ -66,6 +67,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...protocolSwitchMutants,
   ...overloadMutants,
   ...watchMutants,
+  ...confirmationMutants,
 ];
 
 /** Throws a `UsageError` about `option` if there is no such mutant. */
