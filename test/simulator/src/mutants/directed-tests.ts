@@ -15,6 +15,7 @@ const WHY = 'operator/command/why.slow.test.ts';
 const LEASE_RULES = 'durable-actors/claims/lease-rules.test.ts';
 const CLAIM_RULES = 'durable-actors/store/claim-rules.test.ts';
 const BAD_BUILDS = 'simulation/bad-builds.slow.test.ts';
+const DEPLOYS = 'simulation/deploy-histories.slow.test.ts';
 const DAMAGED_FILES = 'durable-actors/store/damaged-files.slow.test.ts';
 const SCRUBBER = 'durable-actors/store/scrubber.slow.test.ts';
 const LEARNED = `${LOG}/acceptor/learned-entries.test.ts`;
@@ -112,6 +113,10 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['rollback-only-from-a-program', SWITCH, 'do not keep the rollback from starting'],
   ['rollback-to-the-initial-rule', SWITCH, 'are restored by a rollback, across several switches'],
   ['dropped-batch-runs-after-later-ones', `${LOG}/leader/admission/admission-control.test.ts`, 'after a later batch of its session'],
+  ['unconfirmed-state-shown', DEPLOYS, 'under Multi-Paxos shows only confirmed states'],
+  ['minority-confirms', DEPLOYS, 'under Fast Paxos shows only the states of a majority'],
+  ['confirmation-not-recorded', DEPLOYS, 'all killed and edited stop'],
+  ['witness-holds-nothing', DEPLOYS, 'the other made beside a witness'],
 ];
 
 /** The tests for the mutants that no simulated scenario is known to catch. */
