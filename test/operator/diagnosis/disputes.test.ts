@@ -14,7 +14,9 @@ const findingsFor = (...reports: readonly DisputeStatus[]) =>
     viewOf(
       reports.map((dispute, i) => {
         const node = 'abc'[i] as string;
-        const groups = { shop: { roles: ['learner'], leader: 'a', applied: 8, digests: [{ at: 8, digest: node }], dispute } };
+        const groups = {
+          shop: { roles: ['learner'], leader: 'a', applied: 8, digests: [{ at: 8, digest: node }], 'synod:dispute': dispute },
+        };
         const status = { node, state: 'running', groups, peers: {}, counters: {}, warnings: [] } as unknown as OperatorStatus;
         return { place: { host: node, port: 7300, text: `${node}:7300` }, clock: { least: 0, most: 0 }, status };
       }),

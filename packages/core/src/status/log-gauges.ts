@@ -64,7 +64,7 @@ export interface InternalLeaderGauges {
 }
 
 export interface ReportedLearnerGauges
-  extends StatusGauges<'catchingUp' | 'isCopyingState' | 'health' | 'stallReason' | 'quarantined' | 'dispute'> {
+  extends StatusGauges<'catchingUp' | 'isCopyingState' | 'health' | 'stallReason' | 'quarantined' | 'synod:dispute'> {
   logTime: number;
   format: number;
   /** The state machine's active version. */

@@ -34,7 +34,7 @@ const ORDER = Object.keys(STATES);
 /** Returns the reports of a group's nodes about a dispute, the most severe and then the latest first. */
 const disputesOf = ({ told }: GroupView): readonly DisputeStatus[] =>
   [...told.values()]
-    .flatMap(({ dispute }) => dispute ?? [])
+    .flatMap((report) => report['synod:dispute'] ?? [])
     .sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || b.slot - a.slot);
 
 /** Returns true if the replicas of a group confirm their writes, and have recently computed different ones. */
