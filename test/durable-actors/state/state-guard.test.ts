@@ -1,4 +1,4 @@
-import { inspect } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { testActors } from '@synod/durable-actors/testing';
 import { describe, expect, test } from 'vitest';
@@ -52,6 +52,33 @@ test('no path of keys leads a write out of the state', async () => {
   }
   const outside = [Object, Object.prototype, Array, Array.prototype, Function, {}.toString, {}.hasOwnProperty, [].map, [].push, Date.call];
   expect(outside.filter((each) => 'polluted' in each)).toEqual([]);
+});
+
+test.each(['constructor', '__proto__'])('%s is ordinary at every level of a path that one turn creates', async (key) => {
+  type Tree = { [key: string]: Tree };
+  const run = await actorWith((): Tree => ({}));
+  await run((state) => void ['a', 'b', key, 'polluted'].reduce((parent, each) => (parent[each] ??= {}), state));
+  expect(await run((state) => JSON.stringify(state))).toBe(`{"a":{"b":{"${key}":{"polluted":{}}}}}`);
+  expect('polluted' in Object).toBe(false);
+});
+
+test('an empty record in an array that the turn has assigned has ordinary keys', async () => {
+  const run = await actorWith(() => ({ rows: [] as Counts[] }));
+  expect(await run((state) => typeof (state.rows = [{}])[0]?.constructor)).toBe('undefined');
+});
+
+test('a property of a Map fails the turn that sets it', async () => {
+  const run = await actorWith(() => ({ byId: new Map<string, number>() }));
+  await expect(run(({ byId }) => void Object.assign(byId, { ada: 1 }))).rejects.toMatchObject({ code: 'LOST_WRITE' });
+});
+
+test('isDeepStrictEqual compares parts of the state with literals', async () => {
+  const literal = () => ({ tags: ['a'], empty: {} });
+  const run = await actorWith(() => ({ old: literal(), added: {} }));
+  const compare = (part: object) => [isDeepStrictEqual(part, literal()), isDeepStrictEqual(literal(), part), isDeepStrictEqual(part, {})];
+  expect(await run(({ old }) => compare(old))).toEqual([true, true, false]);
+  expect(await run((state) => compare((state.added = literal())))).toEqual([true, true, false]);
+  expect(await run((state) => (state.added = {}) instanceof Object)).toBe(true);
 });
 
 test('the methods of objects stay callable, and are refused as data', async () => {

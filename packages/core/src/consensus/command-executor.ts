@@ -79,6 +79,9 @@ const INITIAL_STATE_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('init
 /** The first payload of an upgrade command whose initial state is too large for it. The digest of that state follows. */
 const INITIAL_DIGEST_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('initial digest'));
 
+/** Precedes either mark in the upgrade command of a group that starts with the rules of log format 11 for keys, instances and fields. */
+const STRICT_RULES_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('strict rules'));
+
 const digestOfChunks = (chunks: readonly Uint8Array[]): Uint8Array => {
   const digest = chunks.reduce((sum, chunk) => extendDigest(sum, digestBytes(chunk)), 0);
   return Uint8Array.of(digest, digest >>> 8, digest >>> 16, digest >>> 24);
@@ -91,7 +94,7 @@ const digestOfChunks = (chunks: readonly Uint8Array[]): Uint8Array => {
 export const initialChunksOf = (machine: StateMachine, maxBytes: number): readonly Uint8Array[] => {
   const chunks = initialSnapshotOf(machine)?.chunks ?? [];
   const fits = chunks.reduce((bytes, { length }) => bytes + length, 0) <= maxBytes;
-  return fits ? [INITIAL_STATE_MARK, ...chunks] : [INITIAL_DIGEST_MARK, digestOfChunks(chunks)];
+  return [STRICT_RULES_MARK, ...(fits ? [INITIAL_STATE_MARK, ...chunks] : [INITIAL_DIGEST_MARK, digestOfChunks(chunks)])];
 };
 
 /** 32-bit hashes of what a batch of commands returned and of what it wrote to the state, used to detect a replay that differs. */
@@ -162,13 +165,15 @@ export class CommandExecutor {
    * If no command precedes the switch (`isFirst`), the state is replaced with the one in the upgrade command's payloads
    * (`initialChunksOf`), so that all replicas start from the same value. Throws `ExecutionError` if they hold the digest of another value.
    */
-  upgrade([mark, ...initial]: readonly Uint8Array[] = [], isFirst = this.#isPristine): () => void {
+  upgrade(payloads: readonly Uint8Array[] = [], isFirst = this.#isPristine): () => void {
     if (this.#isUpgraded) return () => {};
+    const isStrict = payloads[0] !== undefined && sameBytes(payloads[0], STRICT_RULES_MARK);
+    const [mark, ...initial] = payloads.slice(isStrict ? 1 : 0);
     if (isFirst && mark !== undefined && sameBytes(mark, INITIAL_STATE_MARK)) {
       this.machine.restore(initial.map((chunk) => new Uint8Array(chunk)));
       unwrapManagedState(this.machine)?.useLegacyRules();
     } else if (isFirst && mark !== undefined && sameBytes(mark, INITIAL_DIGEST_MARK)) this.#checkInitial(initial[0] as Uint8Array);
-    const revert = unwrapManagedState(this.machine)?.upgrade();
+    const revert = unwrapManagedState(this.machine)?.upgrade(isFirst && isStrict);
     this.#isUpgraded = revert !== undefined;
     return () => {
       revert?.();

@@ -1,6 +1,9 @@
-/** Recognizes the `Object.prototype` of any realm. Under Jest, `fetch` and `structuredClone` return objects of another one. */
+/**
+ * Recognizes the `Object.prototype` of any realm, and the temporary prototype of a record of a state. Under Jest, `fetch` and
+ * `structuredClone` return objects of another realm.
+ */
 const isObjectPrototype = (prototype: object): boolean =>
-  Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === 'Object';
+  Object.hasOwn(prototype, 'constructor') && prototype.constructor?.name === 'Object';
 
 /** Returns true for an object that inherits from `Object` alone, or inherits no members at all, like Fastify's `query` and `params`. */
 export const isPlainObject = (value: unknown): value is Record<string, unknown> => {

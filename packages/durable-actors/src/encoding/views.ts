@@ -1,4 +1,4 @@
-import { inThisRealm } from '@synod/core/consensus';
+import { convertForDeepEqual, inThisRealm } from '@synod/core/consensus';
 import { isPlainObject } from './plain-object.js';
 
 /** The key under which a view, which is a proxy for an object of a state, returns that object. */
@@ -20,16 +20,20 @@ export const setOwn = (object: object, key: PropertyKey, value: unknown): void =
  * Copies data, so that it contains no views, and objects that it shares stay shared. `isData` is false if it has a function or a class
  * instance. These and binary data are not copied.
  */
-export const copyWithoutViews = <Value>(root: Value): { copy: Value; isData: boolean } => {
+export const copyWithoutViews = <Value>(root: Value): { copy: Value; isData: boolean; hasViews: boolean } => {
   const copies = new Map<object, object>();
   let isData = true;
+  let hasViews = false;
   const visit = (given: unknown, depth: number): unknown => {
     if (typeof given === 'function') isData = false;
     if (typeof given !== 'object' || given === null) return given;
     const value = targetOf(given) ?? given;
+    hasViews ||= value !== given;
     if (copies.has(value) || depth > MAX_DEPTH) return copies.get(value) ?? value;
     if (Array.isArray(value) || (isPlainObject(value) && !(Symbol.iterator in value))) {
       const copy = Array.isArray(value) ? new Array(value.length) : Object.getPrototypeOf(value) === null ? Object.create(null) : {};
+      // Only a record with the temporary prototype is an `Object` without a constructor.
+      hasViews ||= value.constructor === undefined && value instanceof Object;
       copies.set(value, copy);
       for (const key of Object.keys(value)) setOwn(copy, key, visit((value as Record<string, unknown>)[key], depth + 1));
       return copy;
@@ -47,15 +51,19 @@ export const copyWithoutViews = <Value>(root: Value): { copy: Value; isData: boo
     else isData &&= local instanceof ArrayBuffer || ArrayBuffer.isView(value);
     return copies.get(value) ?? value;
   };
-  return { copy: visit(root, 0) as Value, isData };
+  return { copy: visit(root, 0) as Value, isData, hasViews };
 };
 
-let isCloneWrapped = false;
+let areBuiltInsWrapped = false;
 
-/** Wraps the global `structuredClone`, which refuses proxies, so that it accepts views. */
-export const makeViewsCloneable = (): void => {
-  if (isCloneWrapped) return;
-  isCloneWrapped = true;
+/** Wraps the global `structuredClone`, which refuses proxies, and `isDeepStrictEqual`, so that they accept views. */
+export const supportViewsInBuiltIns = (): void => {
+  if (areBuiltInsWrapped) return;
+  areBuiltInsWrapped = true;
+  convertForDeepEqual((data) => {
+    const { copy, hasViews } = copyWithoutViews(data);
+    return hasViews ? copy : data;
+  });
   const clone = globalThis.structuredClone;
   globalThis.structuredClone = (value, ...options) => {
     try {

@@ -1,7 +1,7 @@
 import { RefusedError } from '@synod/core';
+import { InheritedMembers } from '@synod/core/consensus';
 import { markPermanent } from '../encoding/permanent-error.js';
-import { copyWithoutViews, makeViewsCloneable, setOwn, targetOf, VIEW_TARGET } from '../encoding/views.js';
-import { callOnly, RECORD_MEMBERS, RECORD_PROTOTYPE } from './inherited-members.js';
+import { copyWithoutViews, setOwn, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
 import { type BuiltIn, disableMutators, isBuiltIn } from './read-only-objects.js';
 
 type Data = Record<PropertyKey, unknown>;
@@ -14,6 +14,15 @@ const MAX_ADOPTED_DEPTH = 4;
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 const isArrayKey = (key: PropertyKey): boolean => typeof key !== 'string' || key === 'length' || String(Number(key) >>> 0) === key;
+
+const refuseMethod = (): never => {
+  const problem = 'a key such as "toString" or "hasOwnProperty" names an inherited method, which was used as data of the state';
+  throw markPermanent(new RefusedError('BAD_KEY', `${problem}. Check for it with Object.hasOwn, or keep arbitrary keys in a Map`));
+};
+
+/** The guard of each record that has the temporary prototype. */
+const GUARDS = new WeakMap<object, StateGuard>();
+const MEMBERS = new InheritedMembers(refuseMethod, (record, value) => isObject(value) && GUARDS.get(record)?.protectEmptyRecords(value, 0));
 
 /**
  * Gives a method its access to a loaded state, through views that are created as it reaches each object. The views treat `constructor` and
@@ -34,21 +43,21 @@ export class StateGuard implements ProxyHandler<Data> {
         const result = method.apply(targetOf(this), args);
         return name === 'splice' ? (result as unknown[]).map((item) => guard.view(item)) : guard.view(result);
       };
-      return [name, callOnly(Object.defineProperty(direct, 'name', { value: name }))];
+      return [name, MEMBERS.standInFor(direct)];
     }),
   );
 
   /** What the method sees in place of each object that it has reached. An object that it has assigned maps to `undefined`. */
   readonly #views = new Map<object, object | undefined>();
   #builtIns: BuiltIn[] | undefined;
-  /** The assigned records that have `RECORD_PROTOTYPE` until the guard is closed. */
+  /** The assigned records that have the temporary prototype until the guard is closed. */
   #records: object[] | undefined;
   #refuseChange: (() => never) | undefined;
 
   /** With `refuseChange`, the guard is closed from the start. */
   constructor(refuseChange?: () => never) {
     this.#refuseChange = refuseChange;
-    makeViewsCloneable();
+    supportViewsInBuiltIns();
   }
 
   /** From now on, each change calls `refuseChange`. */
@@ -56,6 +65,15 @@ export class StateGuard implements ProxyHandler<Data> {
     this.#refuseChange = refuseChange;
     if (this.#builtIns !== undefined) for (const each of this.#builtIns) disableMutators(each, refuseChange, 'prototype');
     if (this.#records !== undefined) for (const each of this.#records) Reflect.setPrototypeOf(each, Object.prototype);
+  }
+
+  /** Throws `RefusedError` (`LOST_WRITE`) if the method has set a property of a collection or date, as in `map[key] = value`. */
+  checkBuiltIns(): void {
+    for (const builtIn of this.#builtIns ?? [])
+      for (const key of Object.keys(builtIn)) {
+        const problem = `a Map, Set or Date of the state stores no properties, so ${JSON.stringify(key)} would be lost`;
+        throw markPermanent(new RefusedError('LOST_WRITE', `${problem}. Use its methods, such as map.set(key, value)`));
+      }
   }
 
   /** Returns what the method sees in place of a value of the state. */
@@ -77,7 +95,7 @@ export class StateGuard implements ProxyHandler<Data> {
     if ((value as Data)[GUARD] === this) return targetOf(value);
     if (this.#views.get(value) !== undefined) return value;
     this.#views.set(value, undefined);
-    this.#protectEmptyRecords(value, 0);
+    this.protectEmptyRecords(value, 0);
     return value;
   }
 
@@ -85,8 +103,8 @@ export class StateGuard implements ProxyHandler<Data> {
     if (typeof key === 'symbol' && (key === VIEW_TARGET || key === GUARD)) return key === GUARD ? this : target;
     const value = target[key];
     if (typeof value === 'function' && !Object.hasOwn(target, key)) {
-      if (!Array.isArray(target)) return RECORD_MEMBERS.get(key);
-      return typeof key === 'symbol' ? value : (StateGuard.#ARRAY_MUTATORS.get(key) ?? callOnly(value as Method));
+      if (typeof key !== 'string') return value;
+      return (Array.isArray(target) && StateGuard.#ARRAY_MUTATORS.get(key)) || MEMBERS.get(target, key, value);
     }
     if (!isObject(value)) return value;
     if (key === '__proto__' && !Object.hasOwn(target, key)) return undefined;
@@ -152,14 +170,13 @@ export class StateGuard implements ProxyHandler<Data> {
   }
 
   /** An empty record is about to get keys, as in `(this.state.counts[user] ??= {})[tag] = 1`, where no view is in between. */
-  #protectEmptyRecords(object: object, depth: number): void {
-    if (Object.getPrototypeOf(object) !== Object.prototype || targetOf(object) !== undefined) return;
-    let isEmpty = true;
-    for (const key in object) {
-      isEmpty = false;
-      const item = (object as Data)[key];
-      if (isObject(item) && depth < MAX_ADOPTED_DEPTH) this.#protectEmptyRecords(item, depth + 1);
-    }
-    if (isEmpty && Reflect.setPrototypeOf(object, RECORD_PROTOTYPE)) (this.#records ??= []).push(object);
+  protectEmptyRecords(object: object, depth: number): void {
+    const isArray = Array.isArray(object);
+    if ((!isArray && Object.getPrototypeOf(object) !== Object.prototype) || targetOf(object) !== undefined) return;
+    const items = Object.values(object);
+    if (depth < MAX_ADOPTED_DEPTH) for (const item of items) if (isObject(item)) this.protectEmptyRecords(item, depth + 1);
+    if (isArray || items.length > 0 || !Reflect.setPrototypeOf(object, MEMBERS.recordPrototype)) return;
+    GUARDS.set(object, this);
+    (this.#records ??= []).push(object);
   }
 }

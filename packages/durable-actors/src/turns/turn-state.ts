@@ -94,6 +94,7 @@ export class TurnState {
     // Encoding reads every field.
     const needsCommit = hasOtherEffects || this.#mustStoreInitialState;
     const encoded = loaded.encode(state);
+    this.#guard.checkBuiltIns();
     this.#checkForLostWrites(state, method, wasAsync);
     this.#checkFields(state, method);
     if (!needsCommit && encoded === loaded.encoded && this.#isLoadRepeatable()) return undefined;

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { entries, replicated } from '@synod/core';
 import { testValue } from '@synod/core/testing';
 import { describe, expect, test } from 'vitest';
@@ -82,6 +83,20 @@ test('an array leads to no prototype, and its methods work', () => {
     [3, 1],
     2,
   ]);
+});
+
+test('isDeepStrictEqual compares parts of the value, also those that the command has just stored, with literals', () => {
+  const literal = () => ({ tags: ['a'], nested: { n: 1 } });
+  const { run, read } = open({ old: literal() });
+  const compare = (part: unknown) => [isDeepStrictEqual(part, literal()), isDeepStrictEqual(literal(), part), isDeepStrictEqual(part, {})];
+  expect(read(({ old }) => compare(old))).toEqual([true, true, false]);
+  expect(run((value) => compare((value.added = literal())))).toEqual([true, true, false]);
+});
+
+test('records and arrays pass the usual checks of their type', () => {
+  const { run } = open();
+  expect(run(({ map }) => [map, (map.added = { n: 1 })].map((each) => each instanceof Object))).toEqual([true, true]);
+  expect(run(({ list }) => [Array.isArray(list), list.constructor.name])).toEqual([true, 'Array']);
 });
 
 test('a stored constant gets its prototype back, also if the command throws', () => {

@@ -102,3 +102,18 @@ test('a large initial stays, but a node refuses a new field that exceeds command
   cluster.run(5000);
   expect(cluster.failures.map(({ message }) => message)).toEqual([expect.stringMatching(/"another".*"migrate"/)]);
 });
+
+test('a command that reaches the log before a new field stores no NaN in it', async () => {
+  const [first, second] = [release({ likes: 0 }), release({ likes: 0, views: 0 })];
+  const cluster = new VirtualCluster({ parts: [first] }).startAll();
+  const leader = cluster.leader();
+  const client = cluster.node(leader).of(first);
+  await cluster.settle(client.bump('likes'));
+  const followers = cluster.running.filter((id) => id !== leader);
+  cluster.crash(...followers);
+  const inFlight = client.bump('views', { deadline: 20_000 }).catch((error) => error.code);
+  await cluster.settle(cluster.sleep(10));
+  cluster.startAll(followers, { parts: [second] });
+  expect(await cluster.settle(inFlight)).toBe('COMMAND_THREW');
+  expect(await cluster.settle(cluster.node(followers[0]!).of(second).bump('views'))).toBe(1);
+});

@@ -75,8 +75,8 @@ export class SharedValues implements ManagedState<ByPartition> {
     this.#isTracked = undefined;
   }
 
-  upgrade(): () => void {
-    const reverts = this.states.map((state) => state.upgrade());
+  upgrade(isNewGroup?: boolean): () => void {
+    const reverts = this.states.map((state) => state.upgrade(isNewGroup));
     this.#isTracked = undefined;
     return () => {
       for (const revert of reverts) revert();

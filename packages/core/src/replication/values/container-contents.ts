@@ -4,6 +4,7 @@ import { type Leaf, LeafView } from './leaf-view.js';
 import { MAP, RECORD, SET } from './native-container-operations.js';
 import { isObject, OwnedObject, type TrackerFactory } from './owned-object.js';
 import { kindOf } from './plain-data.js';
+import { GUARD } from './record-guard.js';
 import { RecordView, recordKeys } from './record-view.js';
 
 /** The kinds of containers in a replicated value. The numbers are persisted in snapshots. */
@@ -32,7 +33,7 @@ export interface Contents {
  */
 export const classify = (value: object): Shape | 'leaf' | 'instance' | 'opaque' => {
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype) return Shape.Record;
+  if (prototype === Object.prototype || prototype === GUARD) return Shape.Record;
   if (Array.isArray(value)) return Shape.Array;
   if (ArrayBuffer.isView(value)) return 'leaf';
   switch (kindOf(value)) {

@@ -2,11 +2,11 @@ import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './c
 import { Entries } from './entries.js';
 import { locate } from './find-path.js';
 import { hiddenFieldsOf } from './hidden-fields.js';
-import { GUARD, isStandIn, refuseMethod } from './inherited-members.js';
 import { imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
 import { isObject, OwnedObject, rawOf } from './owned-object.js';
 import { NotPlainError } from './plain-data.js';
 import { ANY_KEY, readTracking } from './read-set.js';
+import { GUARD, refuseMethod, VALUE_MEMBERS } from './record-guard.js';
 import { OVERSIZED, resultLimit } from './result-limit.js';
 
 const PLAIN_PROTOTYPES = new Set<unknown>([Object.prototype, Array.prototype, Map.prototype, Set.prototype, GUARD, null]);
@@ -30,7 +30,7 @@ export const detach = (root: unknown, instances: 'keep' | 'copy' = 'keep'): unkn
 export const detachResult = (root: unknown): unknown => {
   if (isObject(root)) return detachObject(root, 'result', resultLimit.bytes);
   if (typeof root === 'string') return root.length > resultLimit.bytes ? OVERSIZED : root;
-  return isStandIn(root) ? refuseMethod() : root;
+  return VALUE_MEMBERS.isStandIn(root) ? refuseMethod() : root;
 };
 
 /** Returns true for an instance that a codec would encode as its enumerable properties. */
@@ -45,7 +45,7 @@ const detachObject = (root: object, instances: 'keep' | 'copy' | 'result', maxBy
   let bytes = 0;
   const visit = (input: unknown): unknown => {
     if (typeof input === 'string') bytes += input.length;
-    if (!isObject(input)) return instances === 'result' && isStandIn(input) ? refuseMethod() : input;
+    if (!isObject(input)) return instances === 'result' && VALUE_MEMBERS.isStandIn(input) ? refuseMethod() : input;
     const value = rawOf(input) as object;
     const isOwned = OwnedObject.has(value);
     if (isOwned) readTracking.recording?.add(value, ANY_KEY);

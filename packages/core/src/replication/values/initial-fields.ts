@@ -40,12 +40,17 @@ const sizeOf = (data: unknown, maxBytes: number): number => {
   return bytes;
 };
 
+/** Returns the top-level keys of `initial` that `recorded` lacks. */
+export const newFieldNames = ({ value }: ProgramInitial, recorded: ReadonlySet<string>): string[] => {
+  const hasFields =
+    isRecord(value) || (isObject(value) && classify(value) === 'instance' && !('toJSON' in value || value instanceof Entries));
+  return hasFields ? Object.keys(value).filter((name) => !recorded.has(name)) : [];
+};
+
 /** Encodes the fields of `initial` that `recorded` lacks, in at most `maxBytes` bytes. Returns undefined if there are none. */
 export const encodeNewFields = (initial: ProgramInitial, recorded: ReadonlySet<string>, maxBytes: number): EncodedFields | undefined => {
   const { version, value } = initial;
-  const hasFields =
-    isRecord(value) || (isObject(value) && classify(value) === 'instance' && !('toJSON' in value || value instanceof Entries));
-  const names = hasFields ? Object.keys(value).filter((name) => !recorded.has(name)) : [];
+  const names = newFieldNames(initial, recorded);
   if (names.length === 0) return undefined;
   const fields: InitialFields['fields'][number][] = [];
   let left = maxBytes - FRAMING_BYTES;

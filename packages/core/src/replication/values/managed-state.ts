@@ -54,9 +54,9 @@ export interface ManagedState<State> {
   useLegacyRules(): void;
   /**
    * Converts the state to log format 8, in which writes are tracked. Returns a function that undoes the conversion by reinstating the
-   * previous value, whose objects the conversion does not modify.
+   * previous value, whose objects the conversion does not modify. With `isNewGroup`, the rules of format 11 for keys and instances begin too.
    */
-  upgrade(): () => void;
+  upgrade(isNewGroup?: boolean): () => void;
   /**
    * Call before a log's first command. Each log format copies the user's `initial` value in its own way; returns true if the state had to
    * be replaced by the copy that this log's format requires.

@@ -1,7 +1,7 @@
-import { inheritedMember } from './inherited-members.js';
 import { RAW, rawOf, type Tracker } from './owned-object.js';
 import { NotPlainError } from './plain-data.js';
 import { ANY_KEY, readTracking } from './read-set.js';
+import { VALUE_MEMBERS } from './record-guard.js';
 import { activeTransaction } from './transaction.js';
 
 /** Node's custom inspection hook. `console.log` inspects a proxy's target, and calls this method on it with the proxy as `this`. */
@@ -80,7 +80,7 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
 
   #hideInherited(key: string | symbol, value: unknown): unknown {
     const isShown = typeof key === 'symbol' || activeTransaction()?.hidesInherited !== true || this.hasOwn(key);
-    return isShown ? value : inheritedMember(this.raw, key, value);
+    return isShown ? value : VALUE_MEMBERS.get(this.raw, key, value);
   }
 
   set(target: object, key: string | symbol, value: unknown, receiver: object): boolean {

@@ -1,10 +1,11 @@
 import { Adopter, type AdoptionPolicy } from './adopter.js';
 import { replaceGlobals, restoreGlobals } from './command-globals.js';
 import { numberObjects } from './container-contents.js';
+import { convertForDeepEqual } from './deep-equal-support.js';
 import { detach, detachResult } from './detach.js';
 import { expose, OwnedObject } from './owned-object.js';
 import { SnapshotWriter } from './snapshot.js';
-import { Transaction } from './transaction.js';
+import { activeTransaction, Transaction } from './transaction.js';
 
 const NO_SNAPSHOTS: readonly SnapshotWriter[] = [];
 
@@ -24,6 +25,8 @@ const wrapClone = (): Clone => {
   globals.structuredClone = cloneOfViews;
   return before;
 };
+
+const detachIfStrict = (data: unknown): unknown => (activeTransaction()?.hidesInherited ? detach(data) : data);
 
 /** The rules that a value follows beyond those of log format 8. Its owner may change them between slots. */
 export interface ValueRules {
@@ -58,6 +61,7 @@ export class TrackedValue {
     private readonly rules = FORMAT_8_RULES,
   ) {
     this.#strictPolicy = { ...policy, isStrict: true };
+    convertForDeepEqual(detachIfStrict);
     this.#writeDigest = writeDigest;
     this.#root = root;
   }

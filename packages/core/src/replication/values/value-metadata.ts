@@ -11,7 +11,7 @@ export const isMetadataChunk = (chunk: Uint8Array): boolean => chunk[0] === META
 
 /** The metadata as a snapshot holds it. This encoding is persisted. */
 interface Stored {
-  readonly secret: Uint8Array;
+  readonly secret: Uint8Array | undefined;
   readonly fieldsVersion: number;
   readonly fieldNames: readonly string[];
   readonly records: readonly CommandRecord[];
@@ -24,7 +24,8 @@ export class ValueMetadata {
   readonly environment: CommandEnvironment;
 
   constructor(
-    private readonly secret: Uint8Array,
+    /** Undefined under a protocol without log formats, which can add no fields either. */
+    readonly secret: Uint8Array | undefined,
     /** The top-level keys that an `initial` or a migration has had. None of them is ever added again. */
     readonly fieldNames: Set<string>,
     /** The newest version whose `initial` was recorded. That of an earlier version may have keys that were migrated. */

@@ -1,0 +1,24 @@
+import { replaceNamedImports } from './command-globals.js';
+
+interface NodeProcess {
+  getBuiltinModule?(name: 'node:util'): { isDeepStrictEqual(a: unknown, b: unknown, ...options: unknown[]): boolean };
+}
+
+const converters = new Set<(value: unknown) => unknown>();
+
+/**
+ * Makes `isDeepStrictEqual` of `node:util` compare what `toOrdinary` returns, which must leave other data as it is. Otherwise it would
+ * silently find records unequal to literals, because it checks their `constructor` or their prototype.
+ */
+export const convertForDeepEqual = (toOrdinary: (value: unknown) => unknown): void => {
+  const util = (globalThis as { readonly process?: NodeProcess }).process?.getBuiltinModule?.('node:util');
+  if (util === undefined || converters.has(toOrdinary)) return;
+  converters.add(toOrdinary);
+  const isEqual = util.isDeepStrictEqual;
+  util.isDeepStrictEqual = (a, b, ...options) => {
+    if (isEqual(a, b, ...options)) return true;
+    const [first, second] = [toOrdinary(a), toOrdinary(b)];
+    return (first !== a || second !== b) && isEqual(first, second, ...options);
+  };
+  replaceNamedImports();
+};
