@@ -15,7 +15,9 @@ const counting = (seed: number, sync: number, callers: number) => {
   const cluster = colocated(NODES);
   const served = group(
     'counter',
-    epaxos(state({ initial: { count: 0 }, apply: (all, by: number) => (all.count += by), query: (all) => all.count })),
+    epaxos(state({ initial: { count: 0 }, apply: (all, by: number) => (all.count += by), query: (all) => all.count }), undefined, {
+      confirm: false,
+    }),
   );
   const world: World = new World({
     seed,

@@ -152,7 +152,9 @@ describe.each(Object.entries(PRODUCTS))('%s', (name, create) => {
   test('is refused with a protocol that has no log, and with a value that is no protocol', () => {
     const startWith = (protocol: unknown) => () => new VirtualCluster({ parts: [create(protocol as Protocol).part] }).start('a');
     expect(startWith(register())).toThrow(/has no totally ordered log, .* Use multiPaxos\(\), fastPaxos\(\)/);
-    expect(startWith(epaxos())).toThrow(/(has no totally ordered log|EPaxos (has no log time|cannot switch)).* Use multiPaxos\(\)/);
+    expect(startWith(epaxos(undefined, { confirm: false }))).toThrow(
+      /(has no totally ordered log|EPaxos (has no log time|cannot switch)).* Use multiPaxos\(\)/,
+    );
     expect(startWith(fastPaxos)).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));
   });
 });

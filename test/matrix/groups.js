@@ -82,8 +82,8 @@ const SMALL_LOG = { snapshot: { slots: 8 }, tail: 2 };
 const PROTOCOLS = {
   multiPaxos: (machine) => [multiPaxos(SMALL_LOG), machine],
   fastPaxos: (machine) => [fastPaxos(SMALL_LOG), machine],
-  epaxos: (machine) => [epaxos(machine, undefined, { snapshot: 8 })],
-  speculativePaxos: (machine) => [speculativePaxos(machine, { tail: 2 })],
+  epaxos: (machine) => [epaxos(machine, undefined, { snapshot: 8, confirm: false })],
+  speculativePaxos: (machine) => [speculativePaxos(machine, { tail: 2, confirm: false })],
 };
 
 const announced = decorate('*', (actor) => (mailbox$, context) => {

@@ -83,7 +83,7 @@ class Card {
 
 test.each([
   ['Multi-Paxos', multiPaxos()],
-  ['EPaxos', epaxos()],
+  ['EPaxos', epaxos(undefined, { confirm: false })],
 ])('a value under %s shows no data', async (_, protocol) => {
   const accounts = replicated({
     name: 'accounts',

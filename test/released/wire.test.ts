@@ -50,11 +50,19 @@ test.each(records)('a new message kind has a `since` above all in %s, so that th
   expect(inOrder(kindsUpTo(released))).toEqual(inOrder(recorded));
 });
 
+const CONFIRMATION_TEST = {
+  file: 'core/consensus/multi-paxos/features/confirmation/write-confirmer.slow.test.ts',
+  title: 'the messages of confirmation are sent only in format 11, which every member supports',
+};
+
 /**
  * The kinds that were added after 0.12, as `PROTOCOL ROLE KIND`. Each names the test which shows that the kind goes only to a peer that
- * has advertised it in an appended field.
+ * has advertised it in an appended field, or by the log format that it supports.
  */
 const ADVERTISED_KINDS: Readonly<Record<string, { readonly file: string; readonly title: string }>> = {
+  'multiPaxos acceptor synod:witnessRequest': CONFIRMATION_TEST,
+  'multiPaxos learner synod:confirmationReport': CONFIRMATION_TEST,
+  'multiPaxos proposer synod:writeRefusal': CONFIRMATION_TEST,
   'multiPaxos proposer synod:watchResponse': {
     file: 'core/replicated/watch.slow.test.ts',
     title: 'a replica sends a watch response only to a reader that has appended a watch request',

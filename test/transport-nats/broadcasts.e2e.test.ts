@@ -18,6 +18,7 @@ const counters = (): Group<ReplicatedClient<number, number, string, number>> =>
         apply: (value, add: number) => (value.total += add),
         query: (value, _query: string) => value.total,
       }),
+      { confirm: false },
     ),
   );
 

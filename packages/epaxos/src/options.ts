@@ -26,6 +26,11 @@ export interface EPaxosOptions {
    * which earlier releases can run, unless it has been upgraded already.
    */
   readonly upgrade: 'automatic' | 'never';
+  /**
+   * This protocol cannot have a majority confirm each write, as `multiPaxos` does. A state machine defined with `replicated` or `state`
+   * therefore needs `false`, which accepts that a command that differs between nodes can lose an acknowledged write.
+   */
+  readonly confirm: boolean;
 }
 
 /** The options of `epaxos()`. All have a default. */
@@ -46,6 +51,7 @@ const DEFAULTS: EPaxosOptions = {
   logBytes: 16 * 1024 * 1024,
   changedReplay: 'refuse',
   upgrade: 'automatic',
+  confirm: true,
 };
 
 const check = new SettingsCheck('epaxos', ['retry', 'patience'], [], [], {

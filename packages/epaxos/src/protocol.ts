@@ -9,6 +9,7 @@ import {
   isReplicatedValue,
   machineProtocolPart,
   refuseDeadlines,
+  requireOptOutOfConfirmation,
   supportedFormatWire,
 } from '@synod/core/consensus';
 import { Acceptor } from './acceptor/acceptor.js';
@@ -71,6 +72,12 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
     },
     protocol({ quorum }, { commandBytes }, actors, replicated) {
       refuseDeadlines(replicated, 'EPaxos');
+      requireOptOutOfConfirmation(
+        replicated,
+        checked.confirm,
+        'EPaxos',
+        'epaxos(machine, keys, { confirm: false }), or in replicated with epaxos(keys, { confirm: false })',
+      );
       return {
         name: 'epaxos/1',
         entry: 'leader',

@@ -39,6 +39,11 @@ export interface SpeculativePaxosOptions {
    * which earlier releases can run, unless it has been upgraded already. `never` is the default for a state machine with `undo`.
    */
   readonly upgrade: 'automatic' | 'never';
+  /**
+   * This protocol cannot have a majority confirm each write, as `multiPaxos` does. A state machine defined with `replicated` or `state`
+   * therefore needs `false`, which accepts that a command that differs between nodes can lose an acknowledged write.
+   */
+  readonly confirm: boolean;
 }
 
 /** The options of `speculativePaxos()`. All have a default. */
@@ -71,6 +76,7 @@ const DEFAULTS: SpeculativePaxosOptions = {
   logBytes: 16 * 1024 * 1024,
   changedReplay: 'refuse',
   upgrade: 'automatic',
+  confirm: true,
 };
 
 const check = new SettingsCheck('speculativePaxos', ['retry', 'sync', 'patience', 'calm'], [], [], {

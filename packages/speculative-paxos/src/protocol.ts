@@ -8,6 +8,7 @@ import {
   codecsOf,
   machineProtocolPart,
   refuseDeadlines,
+  requireOptOutOfConfirmation,
 } from '@synod/core/consensus';
 import { Acceptor } from './acceptor/acceptor.js';
 import { statusOf } from './gauges.js';
@@ -50,6 +51,7 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
           'BAD_STATE_MACHINE',
           'the state machine has onDisk, and after a crash Speculative Paxos could not roll back the commands in its files. Use multiPaxos() or fastPaxos() for it',
         );
+      requireOptOutOfConfirmation(replicated, checked.confirm, 'Speculative Paxos', 'speculativePaxos(machine, { confirm: false })');
       return {
         name: 'speculative-paxos/1',
         entry: 'proposer',

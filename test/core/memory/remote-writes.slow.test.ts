@@ -38,8 +38,8 @@ const machine = () =>
 const PROTOCOLS = {
   'Multi-Paxos': () => group('data', multiPaxos(), machine()),
   'Fast Paxos': () => group('data', fastPaxos(), machine()),
-  EPaxos: () => group('data', epaxos(machine())),
-  'Speculative Paxos': () => group('data', speculativePaxos(machine())),
+  EPaxos: () => group('data', epaxos(machine(), undefined, { confirm: false })),
+  'Speculative Paxos': () => group('data', speculativePaxos(machine(), { confirm: false })),
 };
 
 const setUp = (create: () => Part = PROTOCOLS['Multi-Paxos'], options: VirtualClusterOptions = { network: calm }) => {

@@ -18,8 +18,12 @@ const withPhase2 = replicatedLog({ name: 'variant/1', base: fastPaxosLog(), phas
 
 test.each<[string, Part[], string]>([
   ['a strategy in a group without a log', [group('one', fastSynod(), recovery(mostVotes))], 'ignores recovery(…)'],
-  ['a strategy under EPaxos', [group('g', epaxos(counter), preferA)], 'group g: epaxos/1 ignores election(…)'],
-  ['a local replica under EPaxos', [group('g', epaxos(counter), localReplica())], 'ignores localReplica()'],
+  [
+    'a strategy under EPaxos',
+    [group('g', epaxos(counter, undefined, { confirm: false }), preferA)],
+    'group g: epaxos/1 ignores election(…)',
+  ],
+  ['a local replica under EPaxos', [group('g', epaxos(counter, undefined, { confirm: false }), localReplica())], 'ignores localReplica()'],
   ['a state machine in a register', [group('g', register(), counter)], 'ignores a state machine'],
   ['phase 2 of a variant whose base has its own', [group('g', withPhase2, counter)], 'ignores the option phase2'],
   ['handlers for a role that the variant replaces', [group('g', besidesOwnRole, counter)], 'ignores the option besides.learner'],
@@ -34,6 +38,14 @@ test.each<[string, Part[], string]>([
 });
 
 test('parts that take effect cause no warning, also if a group inherits them from its node', () => {
-  expect(warningsWith(counters, group('keys', register()), group('e', epaxos(counter)), preferA, tracing('rules'))).toEqual([]);
+  expect(
+    warningsWith(
+      counters,
+      group('keys', register()),
+      group('e', epaxos(counter, undefined, { confirm: false })),
+      preferA,
+      tracing('rules'),
+    ),
+  ).toEqual([]);
   expect(warningsWith(group('g', multiPaxos(), counter, preferA, localReplica(), initialMembers(['a', 'b', 'c'])))).toEqual([]);
 });

@@ -31,8 +31,8 @@ const machine = () =>
 
 test.each([
   ['Multi-Paxos', () => group('counter', multiPaxos(), machine())],
-  ['EPaxos', () => group('counter', epaxos(machine()))],
-  ['Speculative Paxos', () => group('counter', speculativePaxos(machine()))],
+  ['EPaxos', () => group('counter', epaxos(machine(), undefined, { confirm: false }))],
+  ['Speculative Paxos', () => group('counter', speculativePaxos(machine(), { confirm: false }))],
 ])('under %s, no value that a command or a read throws stops a node', async (_, createGroup) => {
   const counter = createGroup();
   const cluster = new VirtualCluster({ parts: () => [counter] }).startAll().autoAdvance();

@@ -35,7 +35,7 @@ const start = async (...parts: Part[]) => {
 
 describe.each([
   ['Multi-Paxos', multiPaxos()],
-  ['EPaxos', epaxos()],
+  ['EPaxos', epaxos(undefined, { confirm: false })],
 ])('under %s', (name, protocol) => {
   const shop = replicated({ ...DEFINITION, protocol });
 

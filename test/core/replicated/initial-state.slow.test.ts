@@ -38,7 +38,7 @@ const clusterOf = (protocol: () => Protocol = multiPaxos, padding = '', seed = 1
 describe.each([
   ['Multi-Paxos', multiPaxos],
   ['Fast Paxos', fastPaxos],
-  ['EPaxos', () => epaxos()],
+  ['EPaxos', () => epaxos(undefined, { confirm: false })],
   ['quorum reads', () => multiPaxos({ reads: 'quorum' })],
 ] as const)('with %s', (_, protocol) => {
   test.each([1, 2, 3])('all replicas start from one initial value, also after a crash without a snapshot (seed %i)', async (seed) => {
@@ -63,7 +63,9 @@ test.each([1, 2, 3, 4, 5])('with Speculative Paxos, all replicas start from one 
   const groupOf = (id: string) =>
     group(
       'visits',
-      speculativePaxos(state({ initial: { id, visits: 0 }, apply: (value) => `${value.id} ${++value.visits}`, read: () => 0 })),
+      speculativePaxos(state({ initial: { id, visits: 0 }, apply: (value) => `${value.id} ${++value.visits}`, read: () => 0 }), {
+        confirm: false,
+      }),
     );
   const groups = new Map<string, ReturnType<typeof groupOf>>();
   const parts = (id: string) => [groups.set(id, groupOf(`${id}${++starts}`)).get(id) as never];
@@ -155,8 +157,8 @@ test.each([
 });
 
 describe.each([
-  ['EPaxos', (machine: Machine) => epaxos(machine, undefined, { commandBytes: 4096 })],
-  ['Speculative Paxos', (machine: Machine) => speculativePaxos(machine, { commandBytes: 4096 })],
+  ['EPaxos', (machine: Machine) => epaxos(machine, undefined, { commandBytes: 4096, confirm: false })],
+  ['Speculative Paxos', (machine: Machine) => speculativePaxos(machine, { commandBytes: 4096, confirm: false })],
 ])('with %s, an initial value that exceeds commandBytes', (_, protocolOf) => {
   const groupOf = (id: string) => {
     const shared = { at: new Date(0), bytes: Uint8Array.of(1), nothing: undefined };

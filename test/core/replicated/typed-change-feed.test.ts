@@ -46,12 +46,15 @@ test('a replicated value can run on EPaxos, with conflict keys taken from its ca
     initial: {} as Record<string, number>,
     commands: { add: (value, [article, count]: readonly [string, number]) => (value[article] = (value[article] ?? 0) + count) },
     reads: { count: (value, article: string) => value[article] ?? 0 },
-    protocol: epaxos({
-      command: ([, argument]) => (argument as readonly [string])[0],
-      query: ([, article]) => article as string,
-    }),
+    protocol: epaxos(
+      {
+        command: ([, argument]) => (argument as readonly [string])[0],
+        query: ([, article]) => article as string,
+      },
+      { confirm: false },
+    ),
   });
-  const plain = replicated({ ...ledger, name: 'plain', protocol: epaxos() });
+  const plain = replicated({ ...ledger, name: 'plain', protocol: epaxos(undefined, { confirm: false }) });
   const cluster = new VirtualCluster({ topology: colocated(['a', 'b']), parts: [shop, plain] }).autoAdvance();
   const [a, b] = await Promise.all([cluster.startAsync('a'), cluster.startAsync('b')]);
   expect(await a.of(shop).add(['tea', 2])).toBe(2);

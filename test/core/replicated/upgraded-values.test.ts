@@ -47,8 +47,9 @@ const machine = ({ fee = 0, known = (_name: string): boolean => true } = {}) =>
 
 type Machine = StateMachinePart<Command, unknown, Command, unknown>;
 type Settings = Pick<EPaxosSettings, 'upgrade' | 'changedReplay'>;
-const byEPaxos = (value: Machine, settings?: Settings) => group('value', epaxos(value, undefined, settings));
-const bySpeculativePaxos = (value: Machine, settings?: Settings) => group('value', speculativePaxos(value, settings));
+const byEPaxos = (value: Machine, settings?: Settings) => group('value', epaxos(value, undefined, { ...settings, confirm: false }));
+const bySpeculativePaxos = (value: Machine, settings?: Settings) =>
+  group('value', speculativePaxos(value, { ...settings, confirm: false }));
 const WITHOUT_FORMATS = [
   ['epaxos', byEPaxos],
   ['speculativePaxos', bySpeculativePaxos],
@@ -120,7 +121,7 @@ test.each([
     undo: (items: string[], _item: string) => () => void items.pop(),
     read: (items: readonly string[]) => items.length,
   });
-  const program = group('value', speculativePaxos(list, settings));
+  const program = group('value', speculativePaxos(list, { ...settings, confirm: false }));
   const node = await deployed(['a']).start('a', program);
   for (const item of ['x', 'y']) await node.of(program).submit(item);
   expect(formatOf(node)).toBe(format);
@@ -203,7 +204,7 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
 test('under epaxos, the commands of a batch get different random numbers though one of them throws', async () => {
   const draws = replicated({
     name: 'value',
-    protocol: epaxos(),
+    protocol: epaxos(undefined, { confirm: false }),
     initial: {},
     commands: {
       draw: (_, throws: boolean, { random }) => {

@@ -51,7 +51,9 @@ const withReplicated = (protocol: () => unknown) => (isOlder: boolean) =>
 const withSpeculativeState = (isOlder: boolean) =>
   group(
     'value',
-    speculativePaxos(state({ initial, apply: byName(commands), [isOlder ? 'query' : 'read']: byName(readers) } as never)),
+    speculativePaxos(state({ initial, apply: byName(commands), [isOlder ? 'query' : 'read']: byName(readers) } as never), {
+      confirm: false,
+    }),
   ) as unknown as Calls;
 
 const deployed = (part: Calls) => {
@@ -91,8 +93,14 @@ describe.each([
 });
 
 describe.each([
-  ['epaxos', (machine: StateMachinePart<unknown, unknown, unknown, unknown>) => epaxos(machine, undefined, { upgrade: 'never' })],
-  ['speculativePaxos', (machine: StateMachinePart<unknown, unknown, unknown, unknown>) => speculativePaxos(machine, { upgrade: 'never' })],
+  [
+    'epaxos',
+    (machine: StateMachinePart<unknown, unknown, unknown, unknown>) => epaxos(machine, undefined, { upgrade: 'never', confirm: false }),
+  ],
+  [
+    'speculativePaxos',
+    (machine: StateMachinePart<unknown, unknown, unknown, unknown>) => speculativePaxos(machine, { upgrade: 'never', confirm: false }),
+  ],
 ] as const)('under %s, before the upgrade', (_, protocol) => {
   const started = (options: object) => deployed(group('value', protocol(state(options as never))) as unknown as Calls);
 

@@ -408,7 +408,7 @@ describe('the end of a watch', () => {
   });
 
   test('is a typed error at subscription if the protocol has no change feed', () => {
-    const value = countersOn(epaxos());
+    const value = countersOn(epaxos(undefined, { confirm: false }));
     const { end } = record(watch$(new VirtualCluster({ parts: [value] }).start('a').of(value), 'total'));
     expect(end).toBeInstanceOf(ConfigurationError);
     expect(end).toMatchObject({ code: 'NO_CHANGE_FEED' });

@@ -59,7 +59,7 @@ test('replicated refuses an unknown option', () => {
 
 describe.each([
   ['Multi-Paxos', multiPaxos()],
-  ['EPaxos', epaxos()],
+  ['EPaxos', epaxos(undefined, { confirm: false })],
 ])('under %s', (_, protocol) => {
   const value = replicated({ ...TOTAL, protocol, reads: { total: ({ total }) => total } });
 
@@ -91,7 +91,7 @@ describe('a call with an unknown option is refused:', () => {
   }
   type Node = ReturnType<typeof start>['node'];
   const value = replicated(TOTAL);
-  const [log, leaderless] = [group('log', multiPaxos(), counter), group('log', epaxos(), counter)];
+  const [log, leaderless] = [group('log', multiPaxos(), counter), group('log', epaxos(undefined, { confirm: false }), counter)];
   const [settings, decree] = [group('settings', register()), group('decree', synod<string>())];
   const [locks, actors] = [coordination(), durableActors({ actors: { Tally } })];
   const echo = actor<Message, Message>({

@@ -20,7 +20,7 @@ const startWithWorker = async <Value extends Part>(value: Value) => {
 };
 
 test('a learner of EPaxos in a worker answers local reads, whose deadlines hold while it is blocked', async () => {
-  const value = group('value', epaxos(box()));
+  const value = group('value', epaxos(box(), undefined, { confirm: false }));
   const { worker, cluster, node } = await startWithWorker(value);
   const client = node.of(value);
   await cluster.settle(client.submit('kept'));
@@ -36,8 +36,8 @@ test('a learner of EPaxos in a worker answers local reads, whose deadlines hold 
 });
 
 test.each([
-  ['epaxos', () => group('value', epaxos(box()))],
-  ['speculativePaxos', () => group('value', speculativePaxos(box()))],
+  ['epaxos', () => group('value', epaxos(box(), undefined, { confirm: false }))],
+  ['speculativePaxos', () => group('value', speculativePaxos(box(), { confirm: false }))],
 ])('under %s, a value in a worker is upgraded to format 8', async (_, create) => {
   const value = create();
   const cluster = new VirtualCluster();
@@ -65,7 +65,7 @@ test('a message that cannot be passed to a worker fails the node, which then sto
         ),
       ),
   );
-  const value = group('value', epaxos(box()), withCallback);
+  const value = group('value', epaxos(box(), undefined, { confirm: false }), withCallback);
   const { worker, cluster, node } = await startWithWorker(value);
   await cluster.settle(node.of(value).submit('kept'));
   const failure = firstValueFrom(node.failure$);

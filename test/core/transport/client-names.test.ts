@@ -29,7 +29,9 @@ const startClient = (cluster: VirtualCluster, self: string, parts: readonly Part
 test.each(['web.4711', 'web:4711', '@web/pod 7', `wéb.${'x'.repeat(200)}`])(
   'a client that its transport names %s is served',
   async (self) => {
-    const logs = [multiPaxos(), fastPaxos(), epaxos()].map((protocol, i) => group(`log-${i}`, protocol, counter));
+    const logs = [multiPaxos(), fastPaxos(), epaxos(undefined, { confirm: false })].map((protocol, i) =>
+      group(`log-${i}`, protocol, counter),
+    );
     const settings = group('settings', register({ membersOf: 'log-0' }));
     const locks = coordination();
     const actors = durableActors({ actors: { Tally } });

@@ -271,7 +271,7 @@ describe('the layout of partitions', () => {
       'BAD_VERSION',
       () => partitioned('p', LAYOUT, multiPaxos(), (i) => (i === 2 ? secondVersion : stateMachine(Counter))),
     ],
-    ['a protocol without a log', 'BAD_OPTION', () => partitioned('p', LAYOUT, epaxos(), counter)],
+    ['a protocol without a log', 'BAD_OPTION', () => partitioned('p', LAYOUT, epaxos(undefined, { confirm: false }), counter)],
   ])('with shared logs and %s is refused at startup', (_, code, create) => {
     expect(() => new VirtualCluster().start('a', { parts: [create()] })).toThrow(refusal(code));
   });

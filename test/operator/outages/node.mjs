@@ -69,7 +69,7 @@ const PROGRAMS = {
   'short log': async () => [replicated({ ...COUNTER, protocol: multiPaxos({ snapshot: { bytes: 2000 }, logBytes: LOG_BYTES }) })],
   epaxos: async () => {
     const { epaxos } = await import('@synod/epaxos');
-    return [replicated({ ...COUNTER, protocol: epaxos({ command: () => 'total', query: () => 'total' }) })];
+    return [replicated({ ...COUNTER, protocol: epaxos({ command: () => 'total', query: () => 'total' }, { confirm: false }) })];
   },
   register: async () => [group('counter', register())],
 };

@@ -23,7 +23,7 @@ const withoutBroadcast = (transport: Transport): Transport => ({
 /** A cluster with a broker. The nodes in `old` do not receive its broadcasts. */
 class Cluster extends TotalsCluster {
   constructor(readonly old: Set<string>) {
-    super(speculativePaxos(totals), colocated(NODES), {
+    super(speculativePaxos(totals, { confirm: false }), colocated(NODES), {
       broker: true,
       parts: (id) =>
         old.has(id)

@@ -22,7 +22,7 @@ export interface GroupStatus {
    */
   readonly quarantined?: QuarantinedBatch;
   /** Present for ten minutes after the writes of the replicas have differed. */
-  readonly dispute?: DisputeStatus;
+  readonly 'synod:dispute'?: DisputeStatus;
   /** The health of this node's replica. Absent if the node has none, or the protocol does not report it. */
   readonly health?: ReplicaHealthStatus;
   /** The reason why the replica cannot answer commands for now, such as a full disk or writes that no majority has verified. */

@@ -29,19 +29,22 @@ const counters = () =>
     read: (all, key: string) => all[key] ?? 0,
   });
 
+/** Not all protocols can confirm writes, so none does, to keep them comparable. */
+const UNCONFIRMED = { confirm: false };
+
 const electionParts = ({ leaders }: Led) => (leaders === undefined ? [] : [election(() => leaders)]);
 
 export const groupOf = (choice: Choice): Counters => {
   switch (choice.protocol) {
     case 'multiPaxos': {
       const parts = choice.quorums === undefined ? [] : [quorums(counts(choice.quorums))];
-      return group('counters', multiPaxos(), counters(), ...electionParts(choice), ...parts);
+      return group('counters', multiPaxos(UNCONFIRMED), counters(), ...electionParts(choice), ...parts);
     }
     case 'fastPaxos':
-      return group('counters', fastPaxos(), counters(), ...electionParts(choice));
+      return group('counters', fastPaxos(UNCONFIRMED), counters(), ...electionParts(choice));
     case 'epaxos':
-      return group('counters', epaxos(counters(), { command: (key) => key, query: (key) => key }));
+      return group('counters', epaxos(counters(), { command: (key) => key, query: (key) => key }, UNCONFIRMED));
     case 'speculativePaxos':
-      return group('counters', speculativePaxos(counters()));
+      return group('counters', speculativePaxos(counters(), UNCONFIRMED));
   }
 };

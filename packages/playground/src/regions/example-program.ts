@@ -21,18 +21,18 @@ const partsOf = (choice: Choice): { readonly lines: readonly string[]; readonly 
       return {
         lines: [
           '// These functions return the key that a command or query accesses.',
-          'epaxos(counter, { command: (key) => key, query: (key) => key }),',
+          'epaxos(counter, { command: (key) => key, query: (key) => key }, { confirm: false }),',
         ],
         imported,
       };
     case 'speculativePaxos':
-      return { lines: ['speculativePaxos(counter),'], imported };
+      return { lines: ['speculativePaxos(counter, { confirm: false }),'], imported };
   }
   const { leaders } = choice;
   const quorums = 'quorums' in choice ? choice.quorums : undefined;
   return {
     lines: [
-      `${choice.protocol}(),`,
+      `${choice.protocol}({ confirm: false }),`,
       'counter,',
       ...(leaders ? ['// Elections prefer these nodes as the leader, in this order.', `election(() => ${list(leaders)}),`] : []),
       ...(quorums ? [`quorums(counts({ phase1: ${quorums.phase1}, phase2: ${quorums.phase2} })),`] : []),

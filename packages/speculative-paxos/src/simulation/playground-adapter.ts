@@ -81,5 +81,5 @@ export const speculativePaxosStage: ProtocolAdapter = {
     return { votes, fast, told: `${fast} of ${nodes} decide by executing the same in one order; if a leader gives the order, ${votes} do` };
   },
   invariants: () => speculativePaxosInvariants,
-  stage: () => stagedLog(group('texts', speculativePaxos(texts()))),
+  stage: () => stagedLog(group('texts', speculativePaxos(texts(), { confirm: false }))),
 };

@@ -99,8 +99,8 @@ test('the log, the calls and synod why print the line that repairs a group that 
 
 const KINDS: Record<string, (...parts: ContainerModule[]) => Part> = {
   'Fast Paxos': (...parts) => group('jobs', fastPaxos(), counter, ...parts),
-  EPaxos: (...parts) => group('jobs', epaxos(counter), ...parts),
-  'Speculative Paxos': (...parts) => group('jobs', speculativePaxos(counter), ...parts),
+  EPaxos: (...parts) => group('jobs', epaxos(counter, undefined, { confirm: false }), ...parts),
+  'Speculative Paxos': (...parts) => group('jobs', speculativePaxos(counter, { confirm: false }), ...parts),
   register: (...parts) => group('jobs', register(), ...parts),
   synod: (...parts) => group('jobs', synod(), ...parts),
   'fast synod': (...parts) => group('jobs', fastSynod(), ...parts),

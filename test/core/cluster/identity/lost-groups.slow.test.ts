@@ -254,8 +254,8 @@ describe('a group whose members all start empty', () => {
 
   test.each<[string, (placement: ContainerModule) => Part]>([
     ['Fast Paxos', (placement) => group('west', fastPaxos(), counter, placement)],
-    ['EPaxos', (placement) => group('west', epaxos(counter), placement)],
-    ['Speculative Paxos', (placement) => group('west', speculativePaxos(counter), placement)],
+    ['EPaxos', (placement) => group('west', epaxos(counter, undefined, { confirm: false }), placement)],
+    ['Speculative Paxos', (placement) => group('west', speculativePaxos(counter, { confirm: false }), placement)],
     ['a register', (placement) => group('west', register(), placement)],
     ['a synod', (placement) => group('west', synod(), placement)],
     ['a fast synod', (placement) => group('west', fastSynod(), placement)],

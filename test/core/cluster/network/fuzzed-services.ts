@@ -82,11 +82,15 @@ export const PROTOCOLS: Services = {
   'Multi-Paxos': (probe) => log(multiPaxos, probe),
   'Fast Paxos': (probe) => log(fastPaxos, probe),
   EPaxos(probe) {
-    const part = group('fuzzed', epaxos(table, { command: ({ set }) => set.key, query: ({ key }) => key }), probe('fuzzed'));
+    const part = group(
+      'fuzzed',
+      epaxos(table, { command: ({ set }) => set.key, query: ({ key }) => key }, { confirm: false }),
+      probe('fuzzed'),
+    );
     return tableOf(part, (node) => node.of(part));
   },
   'Speculative Paxos'(probe) {
-    const part = group('fuzzed', speculativePaxos(table), probe('fuzzed'));
+    const part = group('fuzzed', speculativePaxos(table, { confirm: false }), probe('fuzzed'));
     return tableOf(part, (node) => node.of(part));
   },
   registers(probe) {

@@ -31,7 +31,7 @@ const abortSoon = async (cluster: VirtualCluster, call: (signal: AbortSignal) =>
 describe.each([
   ['Multi-Paxos', multiPaxos],
   ['Fast Paxos', fastPaxos],
-  ['EPaxos', epaxos],
+  ['EPaxos', () => epaxos(undefined, { confirm: false })],
 ])('under %s', (_, protocol) => {
   test('a call whose signal is already aborted is refused', async () => {
     const { cluster, client } = start(protocol());

@@ -15,8 +15,8 @@ const MAX_QUEUED_MESSAGES = 262_144;
 const sink = actor<{ kind: 'filler' }, never>({ name: 'sink', behavior: (mailbox$) => mailbox$.pipe(ignoreElements()) });
 
 test.each<[string, () => ProtocolPart<ReplicatedClient<Add, number, string, number>>]>([
-  ['epaxos', () => epaxos(totals)],
-  ['speculativePaxos', () => speculativePaxos(totals)],
+  ['epaxos', () => epaxos(totals, undefined, { confirm: false })],
+  ['speculativePaxos', () => speculativePaxos(totals, { confirm: false })],
 ])('%s: a retry at an overloaded node reports an unknown outcome again, and a later retry returns the result', (_, protocol) => {
   const handle = group('totals', protocol());
   const cluster = new VirtualCluster({ parts: [handle, sink], network: { ...calm, delay: always(5) } }).startAll();

@@ -82,7 +82,7 @@ test('a program that throws at a command that its predecessor executed stops the
   await lastValueFrom(second.start$(), { defaultValue: undefined });
   expect(await failure).toMatchObject({
     code: 'REPLAY_DIFFERS',
-    message: expect.stringMatching(/returns different results than when it was first executed/),
+    message: expect.stringMatching(/replaying slot 3 .* than when it was first executed/),
   });
   const third = await cluster.startAsync('a', { parts: [repaired] });
   expect(await third.of(repaired).query('total')).toBe(9);
@@ -93,8 +93,8 @@ test('a program that throws at a command that its predecessor executed stops the
 });
 
 test.each([
-  ['epaxos', group('counters', epaxos(counter, undefined, { upgrade: 'never' }))],
-  ['speculativePaxos', group('counters', speculativePaxos(counter, { upgrade: 'never' }))],
+  ['epaxos', group('counters', epaxos(counter, undefined, { upgrade: 'never', confirm: false }))],
+  ['speculativePaxos', group('counters', speculativePaxos(counter, { upgrade: 'never', confirm: false }))],
 ])('under %s in format 7, a throw stops the node, and the error gives the position, the cause and the remedy', async (_, counters) => {
   const node = await startSingleNode(counters);
   const client = node.of(counters);

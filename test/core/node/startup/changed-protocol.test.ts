@@ -11,8 +11,8 @@ type Counters = ReturnType<typeof group<ReplicatedClient<Command, number, 'total
 
 const counter = counterAt('a');
 const changes: readonly (readonly [from: string, to: string, before: Counters, after: Part])[] = [
-  ['multiPaxos', 'epaxos', group('x', multiPaxos(), counter), group('x', epaxos(counter))],
-  ['epaxos', 'multiPaxos', group('x', epaxos(counter)), group('x', multiPaxos(), counter)],
+  ['multiPaxos', 'epaxos', group('x', multiPaxos(), counter), group('x', epaxos(counter, undefined, { confirm: false }))],
+  ['epaxos', 'multiPaxos', group('x', epaxos(counter, undefined, { confirm: false })), group('x', multiPaxos(), counter)],
   ['multiPaxos', 'fastPaxos', group('x', multiPaxos(), counter), group('x', fastPaxos(), counter)],
   ['multiPaxos', 'register', group('x', multiPaxos(), counter), group('x', register())],
 ];

@@ -136,8 +136,8 @@ test.each([
   ['from fixed peers', FIXED_PEERS, {}, undefined],
   ['to fixed peers', {}, FIXED_PEERS, undefined],
   ['between fixed peers', FIXED_PEERS, FIXED_PEERS, undefined],
-  ['from broadcasts', {}, NO_BROADCASTS, [speculativePaxos(counter)]],
-  ['to broadcasts', NO_BROADCASTS, {}, [speculativePaxos(counter)]],
+  ['from broadcasts', {}, NO_BROADCASTS, [speculativePaxos(counter, { confirm: false })]],
+  ['to broadcasts', NO_BROADCASTS, {}, [speculativePaxos(counter, { confirm: false })]],
   ['with Fast Paxos', NO_BROADCASTS, {}, [fastPaxos(), counter]],
 ])('a swap %s serves at every step', (_, old, next, parts) => {
   const { roll } = setUp(old, next, parts);

@@ -64,7 +64,7 @@ const start = async ({ written = counters, others = () => [], roles }: Setup = {
 };
 
 const FAST_PAXOS: Setup = { written: group('counters', fastPaxos(), counter) };
-const EPAXOS: Setup = { written: group('counters', epaxos(counter)) };
+const EPAXOS: Setup = { written: group('counters', epaxos(counter, undefined, { confirm: false })) };
 const HEALTHY = { notReady: undefined, findings: [], sample: { labels: {}, value: 0 } };
 const follower = (cluster: VirtualCluster): string => cluster.follower('counters');
 

@@ -168,7 +168,7 @@ test('a command that refills a pool fails, and leaves the pool intact', () => {
 });
 
 test('under EPaxos, a command has log time, and randomness is refused', async () => {
-  const value = stamps(epaxos());
+  const value = stamps(epaxos(undefined, { confirm: false }));
   const cluster = new VirtualCluster({ parts: [value] }).startAll();
   expect(await cluster.settle(cluster.node('a').of(value).now())).toBeLessThan(1);
   await expect(cluster.settle(cluster.node('a').of(value).add())).rejects.toThrow('needs multiPaxos() or fastPaxos()');

@@ -61,7 +61,7 @@ const countUpTo = (links: readonly ChecksumAt[], position: number): number => {
 
 /**
  * A running checksum of all writes of a replica, and its history since the last confirmed position. Two replicas with the same checksum at
- * a position have made the same writes below it. (`RULES.md` §4.10)
+ * a position have made the same writes below it. (`RULES.md` §4.13)
  */
 export class ChecksumChain implements ChainState {
   /** True if the log format and the state machine call for confirmation. Only then does the replica extend the chain. */

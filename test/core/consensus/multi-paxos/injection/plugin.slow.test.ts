@@ -459,7 +459,7 @@ describe('a node refuses to start with', () => {
     ['a local kind', [countersWith(replicatedLog(pingsVariant()), declaring('learner', 'pingDue'))], 'BAD_OPTION', 'the kind "pingDue"'],
     ["another plug-in's kind", [countersWith(fastPaxos(), pings(), declaring('learner', 'ping'))], 'BAD_OPTION', 'the kind "ping"'],
     ['a register', [group('keys', register(), pings())], 'UNKNOWN_ROLE', 'has the plug-in pings/1'],
-    ['EPaxos', [group('counters', epaxos(counter), pings())], 'UNKNOWN_ROLE', 'has the plug-in pings/1'],
+    ['EPaxos', [group('counters', epaxos(counter, undefined, { confirm: false }), pings())], 'UNKNOWN_ROLE', 'has the plug-in pings/1'],
     ['a plug-in outside a group', [countersWith(), pings()], 'BAD_PART', 'plug-in pings/1 is a part of the node'],
     ['a strategy of another protocol', [countersWith(multiPaxos(), recovering('p/1'))], 'OVERLAPPING_PARTS', 'does not accept recovery'],
     ['one strategy in two plug-ins', [countersWith(fastPaxos(), recovering('p/1'), recovering('q/1'))], 'OVERLAPPING_PARTS', 'recovery'],

@@ -15,7 +15,7 @@ const clusterWithClient = (protocol: ProtocolPart<ReplicatedClient<Add, number, 
 };
 
 test('speculativePaxos: a query completes although another query of its batch timed out and a command overtakes it', () => {
-  const { cluster, client } = clusterWithClient(speculativePaxos(totals));
+  const { cluster, client } = clusterWithClient(speculativePaxos(totals, { confirm: false }));
   follow(client.submit$({ to: 'x', add: 1 }));
   cluster.run(1000);
   cluster.isolate('client');
@@ -30,7 +30,7 @@ test('speculativePaxos: a query completes although another query of its batch ti
 });
 
 test('epaxos: a command is executed although another command of its batch timed out while no member was reachable', () => {
-  const { cluster, client } = clusterWithClient(epaxos(totals));
+  const { cluster, client } = clusterWithClient(epaxos(totals, undefined, { confirm: false }));
   cluster.isolate('client');
   const short = follow(client.submit$({ to: 'x', add: 1 }, { deadline: 500 }));
   const long = follow(client.submit$({ to: 'x', add: 10 }, { deadline: 20_000 }));

@@ -56,7 +56,7 @@ describe('a node that is not a member', () => {
   test.each([
     ['Multi-Paxos', multiPaxos()],
     ['Fast Paxos', fastPaxos()],
-    ['EPaxos', epaxos()],
+    ['EPaxos', epaxos(undefined, { confirm: false })],
   ])('calls a group of %s at every consistency, but keeps no replica', async (_, protocol) => {
     const { cluster, client, add, applied } = start(counterOn(['a', 'b', 'c'], protocol));
     for (let total = 1; total <= 3; total++) expect(await add('e')).toBe(total);

@@ -3,7 +3,7 @@ import { type ChecksumAt, checksumAt } from '../../../replication/divergence/che
 import type { KindOnly } from './any-role.js';
 import { Kind } from './kinds.js';
 
-// The messages by which replicas confirm their writes. (`RULES.md` §4.10) They are sent only in log format 11 and later.
+// The messages by which replicas confirm their writes. (`RULES.md` §4.13) They are sent only in log format 11 and later.
 
 /**
  * - `agreeing`: it knows of no replica with other unconfirmed writes.
@@ -27,7 +27,7 @@ export interface DisputeEvidence {
 export interface ConfirmationReport {
   readonly kind: 'synod:confirmationReport';
   readonly standing: ConfirmationStanding;
-  /** The highest tie-break round that the sender has heard of. It confirms nothing in a lower one. */
+  /** The highest tie-break round that the sender knows of. It confirms nothing in a lower one. */
   readonly promised: number;
   /** The round to which `votes` and `confirmed` belong. */
   readonly round: number;

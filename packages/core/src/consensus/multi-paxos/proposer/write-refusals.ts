@@ -2,12 +2,11 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Role } from '../../../actor/role.js';
 import type { WriteRefusal } from '../messages/confirmation.js';
 import { Kind } from '../messages/kinds.js';
-import { ReplicaProbes } from '../shared/replica-probes.js';
-import type { CommandDispatcher } from './command-dispatcher.js';
+import { type RefusableQueue, ReplicaProbes } from '../shared/replica-probes.js';
 
 /**
  * Refuses new commands while the replicas cannot confirm them. Only a proposer knows that a command was never sent, and can fail it with a
- * definite error. The learners therefore notify it. (`RULES.md` §4.10, rule 9)
+ * definite error. The learners therefore notify it. (`RULES.md` §4.13, rule 9)
  */
 export class WriteRefusals implements Role<WriteRefusal> {
   /** By the name of the refused command, or undefined for all commands. */
@@ -25,7 +24,7 @@ export class WriteRefusals implements Role<WriteRefusal> {
     this.#refusals.set(command, { reason, until: this.context.now() + ms });
   }
 
-  #refuseIn(queue: Pick<CommandDispatcher, 'refuse'>): void {
+  #refuseIn(queue: RefusableQueue): void {
     if (this.#refusals.size === 0) return;
     for (const [command, { reason, until }] of this.#refusals)
       if (until <= this.context.now()) this.#refusals.delete(command);

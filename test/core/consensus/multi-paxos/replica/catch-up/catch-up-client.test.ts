@@ -4,6 +4,7 @@ import { NO_BALLOT } from '../../../../../../packages/core/src/consensus/ballot.
 import type { SnapshotRequest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { CatchUpClient } from '../../../../../../packages/core/src/consensus/multi-paxos/replica/catch-up/catch-up-client.js';
 import { DEFAULTS } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
+import { decodeChain } from '../../../../../../packages/core/src/replication/divergence/checksum-chain.js';
 import { Replica } from '../../../../../../packages/core/src/replication/replica.js';
 import { addressOf } from '../../../fixtures.js';
 import { ListMachine } from '../../../list-machine.js';
@@ -214,7 +215,7 @@ describe('a catch-up client', () => {
   /** Returns a client on node a that has executed nothing, and knows that the slots below `commit` are chosen. */
   const clientOf = (commit: number, nodes = ['a', 'b', 'c']) => {
     const t = new RoleBench('learner');
-    const replica = { next: 0, restoring: () => ({ add: () => {}, finish: () => {} }) };
+    const replica = { next: 0, restoring: () => ({ add: () => {}, finish: () => {}, chain: decodeChain(undefined) }) };
     const client = new CatchUpClient(t.context, t.effects, { catchUpSources: { learners: nodes, acceptors: nodes } }, RETRY_MS, replica);
     t.role = { catchUpTimer: () => client.onTimer() };
     client.learnCommit(commit);

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { SnapshotFragment } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { SnapshotFetcher } from '../../../../../../packages/core/src/consensus/multi-paxos/replica/catch-up/snapshot-fetcher.js';
+import { decodeChain } from '../../../../../../packages/core/src/replication/divergence/checksum-chain.js';
 import { RoleBench } from '../../../role-bench.js';
 
 const MIB = 1024 * 1024;
@@ -13,7 +14,7 @@ const fetcherOf = (aside: Uint8Array[] = [], next = 0) => {
   const disk = { freeBytes: Number.POSITIVE_INFINITY };
   /** The delays of the retries that the fetcher has scheduled. */
   const waits: number[] = [];
-  const replica = { next, restoring: () => ({ add: () => {}, finish: () => {} }) };
+  const replica = { next, restoring: () => ({ add: () => {}, finish: () => {}, chain: decodeChain(undefined) }) };
   const context = { ...t.context, freeBytes: () => disk.freeBytes };
   const fetcher = new SnapshotFetcher(context, t.effects, replica, RETRY_MS, 0, (ms) => waits.push(ms));
   /** Delivers a fragment of a snapshot of the slots below 5. */

@@ -215,8 +215,8 @@ describe('a graceful stop leaves nothing to replay', () => {
   test.each([
     ['multiPaxos', (program: Program) => bank(program)],
     ['fastPaxos', (program: Program) => bank(program, fastPaxos())],
-    ['epaxos', (program: Program) => group('bank', epaxos(account(program))) as Bank],
-    ['speculativePaxos', (program: Program) => group('bank', speculativePaxos(account(program))) as Bank],
+    ['epaxos', (program: Program) => group('bank', epaxos(account(program), undefined, { confirm: false })) as Bank],
+    ['speculativePaxos', (program: Program) => group('bank', speculativePaxos(account(program), { confirm: false })) as Bank],
   ])('under %s, with a large state', async (_, bankOf) => {
     const deployment = new Deployment(['a', 'b', 'c']);
     const before: Command[] = [];

@@ -17,7 +17,7 @@ interface Withheld {
   release(): void;
 }
 
-/** Withholds everything that would show a state to a caller, until that state is confirmed. (`RULES.md` §4.10, rule 3) */
+/** Withholds everything that would show a state to a caller, until that state is confirmed. (`RULES.md` §4.13, rule 3) */
 export class ConfirmationGate {
   #withheld: Withheld[] = [];
   #bytes = 0;

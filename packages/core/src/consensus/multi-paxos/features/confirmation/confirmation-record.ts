@@ -13,7 +13,7 @@ type Fields = Pick<ConfirmationRecord, 'sequence' | 'promised' | 'round' | 'vote
 const recordField = structure<Fields>({ sequence: index, promised: index, round: index, vote: checksumAt, confirmed: checksumAt });
 
 /**
- * What a replica or witness has told others about its writes. It outlives a kill without a sync, and a power cut from the next log write
+ * What a replica or witness has reported about its writes. It outlives a kill without a sync, and a power cut from the next log write
  * on. See `ConfirmationReport` for the fields.
  */
 export class ConfirmationRecord {

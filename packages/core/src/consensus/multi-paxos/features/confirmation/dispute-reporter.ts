@@ -143,7 +143,7 @@ export class DisputeReporter {
     return `the replicas have made different writes, and cannot decide between them without ${nodes}, so new commands are refused. Start ${nodes}. If that is impossible, run "synod repair --from NODE" with the node whose state should be kept`;
   }
 
-  /** Call before replying to a request, so that a new client hears of a refusal before it sends a command. */
+  /** Call before replying to a request, so that a new client receives a refusal before it sends a command. */
   onRequestFrom(origin: string): void {
     if (this.#recent === undefined) return;
     this.#origins.delete(origin);

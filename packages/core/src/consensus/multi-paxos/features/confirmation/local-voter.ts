@@ -9,8 +9,8 @@ const covers = (chain: ChainState, next: number, checksum: ChecksumAt): boolean 
   checksum.next <= chain.confirmed.next || (checksum.next <= next && checksumIn(chain, checksum.next) === checksum.checksum);
 
 /**
- * A replica as a voter on checksums: what it has promised and voted for, and what it has heard. It decides when the replica may vote, and
- * which state may replace its own, so that it never takes back a vote that could still count. (`RULES.md` §4.10, rules 1, 4 and 5)
+ * A replica as a voter on checksums: what it has promised and voted for, and what it has received. It decides when the replica may vote, and
+ * which state may replace its own, so that it never retracts a vote that could still count. (`RULES.md` §4.13, rules 1, 4 and 5)
  */
 export class LocalVoter {
   readonly chain: ChecksumChain;
@@ -21,7 +21,7 @@ export class LocalVoter {
   isUnsaved = false;
   /** True after a restart that may have lost the last records, until the replica has checked what the other voters remember. */
   mayHaveForgotten: boolean;
-  /** The position that each voter had confirmed when it was first heard. */
+  /** The position that each voter had confirmed in its first report. */
   readonly #firstClaims = new Map<string, number>();
 
   constructor(readonly healthContext: HealthContext) {

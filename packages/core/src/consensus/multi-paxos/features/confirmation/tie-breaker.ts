@@ -11,7 +11,7 @@ const MAX_COPY_WAIT_MS = 5000;
 
 /**
  * Chooses one state when none can get a majority, in rounds like the ballots of Paxos. Every replica must promise to confirm nothing more,
- * and report what it has confirmed. So the winner provably holds everything that a caller has seen. (`RULES.md` §4.10, rule 6)
+ * and report what it has confirmed. So the winner provably holds everything that a caller has seen. (`RULES.md` §4.13, rule 6)
  */
 export class TieBreaker {
   /** The last round that this replica has started, and when. */

@@ -6,7 +6,7 @@ import type { LocalVoter } from './local-voter.js';
 
 /**
  * Asks the witnesses to vote for this replica's checksum, while the replicas are too few or too slow to confirm it. A witness checks
- * nothing, so it is never asked to side against as many replicas as agree. (`RULES.md` §4.10, rule 7)
+ * nothing, so it is never asked to side against as many replicas as agree. (`RULES.md` §4.13, rule 7)
  */
 export class WitnessClient {
   /** The witnesses that have not responded. Each gets one request at a time, because a request names the checksum that it holds. */

@@ -13,7 +13,7 @@ const RECORDS_PER_COMPACTION = 4096;
 
 /**
  * The acceptor's part in confirming writes, on a node without a replica. It cannot compute a checksum, so it votes for that of a replica,
- * and afterwards only for checksums that continue it. (`RULES.md` §4.10, rule 7)
+ * and afterwards only for checksums that continue it. (`RULES.md` §4.13, rule 7)
  */
 export class Witness implements Role<WitnessRequest> {
   readonly #record: ConfirmationRecord;

@@ -35,7 +35,7 @@ export interface ConfirmerHost extends ReplayPolicy {
 
 /**
  * Confirms a replica's writes: finds the position up to which a majority has computed the same checksum, and releases what was withheld
- * below it. If the majority has computed another, it has the replica repaired. (`RULES.md` §4.10)
+ * below it. If the majority has computed another, it has the replica repaired. (`RULES.md` §4.13)
  */
 export class WriteConfirmer {
   readonly voter: LocalVoter;
@@ -108,6 +108,11 @@ export class WriteConfirmer {
     return this.voter.hasReachedClaim || slot >= this.voter.record.confirmed.next || this.outvoted.byOwnRecord(mismatch);
   }
 
+  /** True until the state has arrived at the one that was confirmed before the restart. */
+  get isReplayUnproven(): boolean {
+    return this.voter.chain.isEnforced && !this.voter.hasReachedClaim;
+  }
+
   onConfirmationReport(report: ConfirmationReport, { node }: Address): void {
     const { chain, peers, record } = this.voter;
     const peer = peers.add(node, report);
@@ -145,6 +150,8 @@ export class WriteConfirmer {
     if (rival !== undefined) this.disputes.onDifference([rival.node], rival.differsAt);
     const { confirmed } = chain;
     if (!this.host.isChosen() && !this.#adoptClaims()) return;
+    // A claim narrows the slots in which the difference can lie.
+    if (rival !== undefined && chain.confirmed !== confirmed) this.disputes.onDifference([rival.node], rival.differsAt);
     if (voter.mayHaveForgotten) voter.recall();
     if (!chain.isConfirmed && voter.mayCount) {
       const [{ self }, ownEnd] = [this.healthContext, voter.mayVote ? chain.head.next : 0];

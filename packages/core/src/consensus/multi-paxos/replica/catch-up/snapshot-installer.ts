@@ -1,10 +1,10 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
+import type { ChainState } from '../../../../replication/divergence/checksum-chain.js';
 import type { Replica, ReplicaRestoring } from '../../../../replication/replica.js';
 import { emitEvent } from '../../../../status/events.js';
 import type { ConsensusEvent } from '../../../trace-events.js';
-import type { LocalVoter } from '../../features/confirmation/local-voter.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, SnapshotFragment, SnapshotOffer } from '../../messages.js';
 import type { ApplyLoop } from '../apply-loop.js';
@@ -26,7 +26,7 @@ interface InstallerDependencies {
   readonly replay: ReplayCheck;
   readonly catchUp: CatchUpClient;
   readonly admission: SnapshotAdmission;
-  readonly confirmer: { readonly voter: Pick<LocalVoter, 'accepts'> };
+  readonly confirmer: { readonly voter: { accepts(chain: ChainState, next: number): boolean } };
   readonly repair: ReplicaRepair;
   readonly reports: ProgressReporter;
   readonly saver: StateSaver;
