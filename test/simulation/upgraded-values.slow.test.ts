@@ -60,10 +60,18 @@ type Upgrade = 'automatic' | 'never';
 const SMALL = { retry: 30, patience: 100, logBytes: 4096 };
 const keys = { command: ({ key }: Add) => key, query: (key: string) => key };
 const speculative = (hasUndo: boolean) => (upgrade: Upgrade) =>
-  speculativePaxos(counters(hasUndo), { ...SMALL, sync: 20, tail: 20, upgrade });
+  speculativePaxos(counters(hasUndo), { ...SMALL, sync: 20, tail: 20, upgrade, confirm: false });
 const PROTOCOLS = [
-  ['epaxos', (upgrade: Upgrade) => epaxos(counters(false), undefined, { ...SMALL, snapshot: 40, upgrade }), epaxosInvariants],
-  ['epaxos with keys', (upgrade: Upgrade) => epaxos(counters(false), keys, { ...SMALL, snapshot: 40, upgrade }), epaxosInvariants],
+  [
+    'epaxos',
+    (upgrade: Upgrade) => epaxos(counters(false), undefined, { ...SMALL, snapshot: 40, upgrade, confirm: false }),
+    epaxosInvariants,
+  ],
+  [
+    'epaxos with keys',
+    (upgrade: Upgrade) => epaxos(counters(false), keys, { ...SMALL, snapshot: 40, upgrade, confirm: false }),
+    epaxosInvariants,
+  ],
   ['speculativePaxos', speculative(false), speculativePaxosInvariants],
   ['speculativePaxos with undo', speculative(true), speculativePaxosInvariants],
 ] as const;

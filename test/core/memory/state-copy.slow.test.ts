@@ -15,8 +15,8 @@ const SHORT_LOG = { snapshot: { slots: 5, bytes: 2 ** 20 }, tail: 1 };
 const PROTOCOLS = {
   'Multi-Paxos': () => group('data', multiPaxos(SHORT_LOG), machine()),
   'Fast Paxos': () => group('data', fastPaxos(SHORT_LOG), machine()),
-  EPaxos: () => group('data', epaxos(machine(), undefined, { snapshot: 5 })),
-  'Speculative Paxos': () => group('data', speculativePaxos(machine(), { tail: 1, logBytes: 2 ** 17 })),
+  EPaxos: () => group('data', epaxos(machine(), undefined, { snapshot: 5, confirm: false })),
+  'Speculative Paxos': () => group('data', speculativePaxos(machine(), { tail: 1, logBytes: 2 ** 17, confirm: false })),
 };
 
 describe.each([

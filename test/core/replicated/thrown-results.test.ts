@@ -42,8 +42,8 @@ const outcomeOf = (call: Promise<unknown>): Promise<unknown> => call.catch(({ co
 test.each([
   ['multiPaxos', group('bank', multiPaxos(), bank())],
   ['fastPaxos', group('bank', fastPaxos(), bank())],
-  ['epaxos', group('bank', epaxos(bank()))],
-  ['speculativePaxos', group('bank', speculativePaxos(bank()))],
+  ['epaxos', group('bank', epaxos(bank(), undefined, { confirm: false }))],
+  ['speculativePaxos', group('bank', speculativePaxos(bank(), { confirm: false }))],
 ])('under %s, the caller receives the name, message, code and plain properties of the error', async (_, accounts) => {
   const client = (await startSingleNode(accounts)).of(accounts);
   await client.submit(2);

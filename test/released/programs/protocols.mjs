@@ -16,11 +16,25 @@ const digits = () =>
     },
     read: (value) => value.number,
   });
+/** Releases up to 0.13 refuse the option that later ones require. */
+const unconfirmed = (create) => {
+  try {
+    return create({ confirm: false });
+  } catch {
+    return create({});
+  }
+};
 const groups = {
   'Multi-Paxos': group('multi', multiPaxos(), digits()),
   'Fast Paxos': group('fast', fastPaxos(), digits()),
-  EPaxos: group('egalitarian', epaxos(digits(), { command: () => 'number', query: () => 'number' })),
-  'Speculative Paxos': group('speculative', speculativePaxos(digits())),
+  EPaxos: group(
+    'egalitarian',
+    unconfirmed((settings) => epaxos(digits(), { command: () => 'number', query: () => 'number' }, settings)),
+  ),
+  'Speculative Paxos': group(
+    'speculative',
+    unconfirmed((settings) => speculativePaxos(digits(), settings)),
+  ),
 };
 const shards = partitioned('shards', 4, multiPaxos(), digits());
 

@@ -132,7 +132,7 @@ test.each([7, 9, 10])('log format %i refuses a key with the remedy, and runs the
 test('EPaxos and a value with its own codec refuse a key', async () => {
   const stateCodec = { encode: () => new Uint8Array(1), decode: () => ({}) };
   const [leaderless, coded] = [
-    wallet({ protocol: epaxos() }),
+    wallet({ protocol: epaxos(undefined, { confirm: false }) }),
     group('g', multiPaxos(), state({ initial: {}, apply: () => 0, read: () => 0, stateCodec })),
   ];
   const node = new VirtualCluster({ parts: [leaderless, coded] }).startAll().node('a');

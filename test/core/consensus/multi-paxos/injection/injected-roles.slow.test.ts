@@ -213,7 +213,7 @@ describe('a node refuses to start with', () => {
   test('a role that the protocol lacks', () => {
     const role = constantPart(LEADER, handlers);
     expect(refusalOf(group('keys', register(), role))).toMatchObject({ code: 'UNKNOWN_ROLE' });
-    expect(refusalOf(group('counters', epaxos(counter), role))).toMatchObject({ code: 'UNKNOWN_ROLE' });
+    expect(refusalOf(group('counters', epaxos(counter, undefined, { confirm: false }), role))).toMatchObject({ code: 'UNKNOWN_ROLE' });
   });
 
   test('a role that is bound for the whole node', () => {

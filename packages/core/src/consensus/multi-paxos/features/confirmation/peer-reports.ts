@@ -108,7 +108,7 @@ export class PeerReports {
     return found;
   }
 
-  /** Compares the last reports anew, because this replica has another state or round. */
+  /** Compares the last reports again, because this replica has another state or round. */
   restart(): void {
     for (const peer of this.#peers.values()) {
       Object.assign(peer, { agreedEnd: 0, differsAt: 0, pendingVotes: [], pendingClaim: undefined });
