@@ -14,8 +14,8 @@ class Money {
 type Machine = StateMachinePart<string, number | undefined, null, null>;
 
 describe.each([
-  ['EPaxos', (machine: Machine) => epaxos(machine)],
-  ['Speculative Paxos', (machine: Machine) => speculativePaxos(machine)],
+  ['EPaxos', (machine: Machine) => epaxos(machine, undefined, { confirm: false })],
+  ['Speculative Paxos', (machine: Machine) => speculativePaxos(machine, { confirm: false })],
 ])('a new group under %s', (_, protocol) => {
   const release = (added = {}) =>
     group(
