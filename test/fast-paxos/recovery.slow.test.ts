@@ -57,7 +57,12 @@ const copyOf = (cluster: RollingCluster, label: string) => ({ label, read: async
 const restore = async (cluster: RollingCluster, nodes: string, program: Program) => {
   const storage = new MemoryStorage();
   const copies = [...nodes].map((id) => copyOf(cluster, id));
-  const { groups } = await restoreNode({ self: 'a', name: 'new', cluster: cluster.topology }, copies, memoryStorage(storage), program);
+  const { groups } = await restoreNode(
+    { self: 'a', name: 'new', cluster: cluster.topology, confirm: () => true },
+    copies,
+    memoryStorage(storage),
+    program,
+  );
   const restored = new VirtualCluster({ parts: [program], seed: 2 });
   restored.storages.set('a', storage);
   restored.startAll(undefined, { name: 'new' });

@@ -95,7 +95,7 @@ const restoreCluster = async (week: OperatorWeek, copies: readonly DataCopy[]): 
   const [self, ...others] = targets.keys();
   const otherNodes = Object.fromEntries(others.map((node) => [node, memoryStorage(targets.get(node))]));
   const name = `${cluster.name}2`;
-  const options = { self: self!, name, cluster: initial, otherNodes };
+  const options = { self: self!, name, cluster: initial, otherNodes, confirm: () => true };
   const restoreWith = (lines: Machine['lines']): Promise<Restored> =>
     restoreNode(options, copies, memoryStorage(targets.get(self!)), ...cluster.program({ lines }).values());
   const report = await restoreWith(cluster.lines).catch((error: unknown) => {

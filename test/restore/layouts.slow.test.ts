@@ -95,7 +95,7 @@ class Disaster {
     const [self = '', ...others] = nodes;
     const otherNodes = Object.fromEntries(others.map((node) => [node, storageOf(node)]));
     const parts = counters.map(({ part }) => part);
-    return restoreNode({ self, name: 'new', cluster, otherNodes, ...options }, copies, storageOf(self), ...parts);
+    return restoreNode({ self, name: 'new', cluster, otherNodes, confirm: () => true, ...options }, copies, storageOf(self), ...parts);
   }
 
   /** Starts the new cluster, the `late` nodes last, and returns the distinct totals after one more increment. */
@@ -206,6 +206,18 @@ describe('a restore of groups on different nodes', () => {
     next.storages.clear();
     await disaster.restore('ad', copies);
     expect(await disaster.totals('ad')).toEqual([2]);
+  });
+
+  test('stops a node that meets one from another restore, and works once that is emptied', async () => {
+    const disaster = new Disaster(SIX, [east], true);
+    await disaster.restore('b', [await disaster.backup('a')]);
+    await disaster.restore('a', [await disaster.backup('a')]);
+    const { next } = disaster;
+    next.startAll(SIX.nodes, { name: 'new' }).run(5000);
+    expect(next.failures[0]).toMatchObject({ code: 'OTHER_CLUSTER', message: expect.stringContaining('restored separately') });
+    next.stop(...next.running);
+    next.storages.delete('b');
+    expect(await disaster.totals('a')).toEqual([3]);
   });
 
   test('leaves no node that starts if it is interrupted, and can be repeated', async () => {

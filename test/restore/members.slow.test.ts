@@ -38,7 +38,7 @@ test('after membership changes, only the directories of current members count as
   const restored = async (copies: readonly DataCopy[], among = cluster) => {
     const target = join(place, `new-${++made}`);
     const { groups } = await restoreNode(
-      { self: 'a', cluster: among, name: 'shop-2' },
+      { self: 'a', cluster: among, name: 'shop-2', confirm: () => true },
       copies,
       fileStorage({ directory: target }),
       counters,
@@ -70,7 +70,12 @@ test('a restore finds the initial topology in a later directory, if the first is
   const target = { directory: join(place, 'new') };
   const restore = (ids: string) => {
     const copies = [...ids].map((node) => fileCopy({ directory: join(place, node) }));
-    return restoreNode({ self: 'b', cluster: colocated(['b', 'c', 'd']), name: 'shop-2' }, copies, fileStorage(target), counters);
+    return restoreNode(
+      { self: 'b', cluster: colocated(['b', 'c', 'd']), name: 'shop-2', confirm: () => true },
+      copies,
+      fileStorage(target),
+      counters,
+    );
   };
   await expect(restore('a')).rejects.toMatchObject({ code: 'CHANGED_ACCEPTORS' });
   const report = await restore('abc');

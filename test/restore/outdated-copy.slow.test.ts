@@ -41,7 +41,11 @@ const setUp = async (groups: readonly ReturnType<typeof countersOf>[], ids = ['a
   const reportsOf = async (...names: readonly string[]) => {
     const copies = names.map((name) => fileCopy({ directory: join(place, name) }));
     const target = fileStorage({ directory: join(place, `new-${++restores}`) });
-    return [...(await restoreNode({ self: 'c', name: 'shop-2', cluster: colocated(ids) }, copies, target, ...groups)).groups.values()];
+    return [
+      ...(
+        await restoreNode({ self: 'c', name: 'shop-2', cluster: colocated(ids), confirm: () => true }, copies, target, ...groups)
+      ).groups.values(),
+    ];
   };
   return { place, reportsOf, outdatedCopies: [{ label: join(place, 'early-c'), node: 'c' }] };
 };

@@ -55,7 +55,7 @@ class Machines extends RealTimeNodes {
   restore(stage: Stage, copies: readonly DataCopy[]) {
     const storage = fileStorage({ directory: join(this.place, this.name, 'a') });
     return restoreNode(
-      { self: 'a', name: this.name, cluster: colocated(IDS) },
+      { self: 'a', name: this.name, cluster: colocated(IDS), confirm: () => true },
       copies,
       storage,
       ...productsAt(stage).map(({ part }) => part),

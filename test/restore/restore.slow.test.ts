@@ -207,7 +207,12 @@ describe('a restore', () => {
     await machines.stopOneByOne();
     const copies = NODES.map((node) => fileCopy({ directory: join(place, node) }));
     const target = file.storage({ directory: join(place, 'restored') });
-    const { groups } = await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, target, machines.counters);
+    const options = { self: 'a', name: 'shop-2', cluster };
+    await expect(restoreNode(options, copies, target, machines.counters)).rejects.toMatchObject({
+      code: 'NOT_CONFIRMED',
+      message: expect.stringContaining('may lack acknowledged writes'),
+    });
+    const { groups } = await restoreNode({ ...options, confirm: (_, mayLackWrites) => mayLackWrites }, copies, target, machines.counters);
     expect(groups.get('counters')).toMatchObject({ isQuorum: false });
   });
 

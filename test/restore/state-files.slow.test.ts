@@ -35,7 +35,7 @@ const setUp = async (isRelocatable: boolean, ids = ['a', 'b', 'c'], members = id
   };
   const copyOf = (self: string) => fileCopy({ directory: join(place, 'old', self) });
   const restore = (copies: Parameters<typeof restoreNode>[1], options = {}) =>
-    restoreNode({ self: 'a', name: 'new', cluster: colocated(ids), ...options }, copies, storageOf('new', 'a'), files);
+    restoreNode({ self: 'a', name: 'new', cluster: colocated(ids), confirm: () => true, ...options }, copies, storageOf('new', 'a'), files);
   return { place, files, old, next, add, copyOf, restore, storageOf };
 };
 

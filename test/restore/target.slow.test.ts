@@ -147,7 +147,7 @@ describe('a state machine with its own path', () => {
 
   test('needs no files for a backup that the caller has wrapped', async () => {
     const { files, backup, restore, next } = await setUp();
-    await restore({}, [{ label: 'wrapped', read: () => backup.read() }]);
+    await restore({ confirm: () => true }, [{ label: 'wrapped', read: () => backup.read() }]);
     expect(await (await next.start('a')).of(files).query(undefined, LONG_DEADLINE)).toBe(3);
   });
 });

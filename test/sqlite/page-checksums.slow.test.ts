@@ -57,7 +57,7 @@ const created = async () => {
       return error;
     }
   };
-  return { store, db, path: join(folder, '1.sqlite'), copy, restart };
+  return { store, db, path: join(folder, '1.sqlite'), record, copy, restart };
 };
 
 const DAMAGED = expect.objectContaining({ code: 'STATE_LOST', message: expect.stringContaining('is damaged') });
@@ -88,6 +88,20 @@ describe('after a graceful stop', () => {
     expect(restart(path)).toBe(2);
     flip(path, MARKER);
     expect(restart(path)).toEqual(DAMAGED);
+  });
+
+  test('a page that is damaged while the database is open is not copied, and fails the database', async () => {
+    const { db, path, record } = await created();
+    db.close();
+    const store = new DirectoryStore(join(path, '..'));
+    const receiver = store.receiveSnapshot();
+    receiver.add(record);
+    const running = receiver.open(opener);
+    onTestFinished(() => running.close());
+    expect([...store.pagesOf(running)]).toHaveLength(1);
+    flip(path, MARKER);
+    expect(() => [...store.pagesOf(running)]).toThrow('does not match its checksum');
+    expect(running.failure).toMatchObject({ code: 'SQLITE_CORRUPT' });
   });
 
   test('a file that VACUUM has shrunk is intact', async () => {

@@ -101,6 +101,8 @@ test.each<[string, (db: Db) => unknown]>([
   ['value 1 is a boolean: give Number', (db) => naming(db).run(true)],
   ['value 1 is a Date: give its toISOString', (db) => naming(db).run(new Date(0))],
   ['has 1 of "?", and was given 0 values', (db) => naming(db).run()],
+  // A write's result is replicated, so it keeps its literals, as in earlier releases.
+  ['in: DELETE FROM items WHERE id > 7 + ?', (db) => db.prepare('DELETE FROM items WHERE id > 7 + ?').run()],
   ['no value was given for the name id', (db) => db.prepare('DELETE FROM items WHERE id = @id').run({ ID: 1 })],
   ['it has run(), and no get()', (db) => naming(db).get('x')],
   ['prepare takes one statement', (db) => db.prepare('SELECT 1; SELECT 2')],

@@ -116,7 +116,12 @@ export class DirectoryStore implements DatabaseStore {
 
   pagesOf(db: Database): Iterable<Uint8Array> {
     const overlay = db.copier.prepareFile();
-    const pages: PageStream = new PageStream(this.#files.get(db) as DatabaseFileHandles, overlay, () => this.#pageStreams.delete(pages));
+    const pages: PageStream = new PageStream(
+      this.#files.get(db) as DatabaseFileHandles,
+      overlay,
+      () => this.#pageStreams.delete(pages),
+      (error) => db.fail(error),
+    );
     this.#pageStreams.add(pages);
     return pages;
   }

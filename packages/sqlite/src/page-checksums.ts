@@ -77,12 +77,29 @@ export class PageChecksums {
     if (recordedSlot === undefined) return undefined;
     if (nextSlot < recordedSlot) return `it has everything up to slot ${nextSlot}, but has had slot ${recordedSlot - 1}`;
     const size = pageCount * CHECKSUM_BYTES;
-    const recorded = withFile(this.#path, (sums) => readAt(sums, HEADER_BYTES, size));
+    const recorded = this.#read(pageCount);
     const found = Buffer.concat([new PageHasher(this.handles.file).finish()], size);
     for (let page = 1, at = 0; page <= pageCount; page++, at += CHECKSUM_BYTES)
-      if (found.readUInt32BE(at) !== recorded.readUInt32BE(at) && !pagesInWal.has(page))
-        return `page ${page} does not match its checksum in ${this.#path}`;
+      if (found.readUInt32BE(at) !== recorded.readUInt32BE(at) && !pagesInWal.has(page)) return this.#mismatchText(page);
     return undefined;
+  }
+
+  /** Returns a function that describes the damage of a page, if it has any. It is valid for the pages that are not in the WAL now. */
+  verifier(pageCount: number): (page: number, bytes: Uint8Array) => string | undefined {
+    if (this.#recordedSlot === undefined) return () => undefined;
+    const recorded = this.#read(pageCount);
+    return (page, bytes) =>
+      checksumOfPage(page, page === 1 ? Uint8Array.from(bytes) : bytes) === recorded.readUInt32BE((page - 1) * CHECKSUM_BYTES)
+        ? undefined
+        : this.#mismatchText(page);
+  }
+
+  #read(pageCount: number): Buffer {
+    return withFile(this.#path, (sums) => readAt(sums, HEADER_BYTES, pageCount * CHECKSUM_BYTES));
+  }
+
+  #mismatchText(page: number): string {
+    return `page ${page} does not match its checksum in ${this.#path}`;
   }
 
   /** Computes the checksums of the whole file if they are missing or outdated. No WAL checkpoint may be running. */

@@ -4,6 +4,7 @@ import type { PageOverlay } from './database-copier.js';
 import type { DatabaseFileHandles } from './database-file-handles.js';
 import type { Connection } from './driver-types.js';
 import { connect } from './load-driver.js';
+import { PageChecksums } from './page-checksums.js';
 import { ReadAhead } from './read-ahead.js';
 
 const CHUNK_BYTES = 64 * 1024;
@@ -20,12 +21,14 @@ export class PageStream implements IterableIterator<Uint8Array> {
   /** WAL offset of the newest content of each page that is not yet checkpointed into the file. */
   readonly #walOffsets: ReadonlyMap<number, number>;
   readonly #readAhead: ReadAhead;
+  readonly #damageOf: ReturnType<PageChecksums['verifier']>;
   #nextPage = 1;
 
   constructor(
     private readonly handles: DatabaseFileHandles,
     private readonly overlay: PageOverlay,
     private readonly onEnd: () => void,
+    private readonly onCorruption: (error: Error) => void,
   ) {
     const reader = connect(handles.path, { readonly: true });
     this.#reader = reader;
@@ -36,6 +39,7 @@ export class PageStream implements IterableIterator<Uint8Array> {
     // Read the WAL's frame counts only after the read transaction has pinned the snapshot. If they were read earlier and a WAL checkpoint
     // finished in between, the transaction would not protect those frames from being overwritten.
     this.#walOffsets = handles.pendingPages();
+    this.#damageOf = new PageChecksums(handles).verifier(this.#pageCount);
     handles.retain();
     this.#readAhead = new ReadAhead(handles, this.#pageCount * this.#pageBytes);
   }
@@ -56,9 +60,19 @@ export class PageStream implements IterableIterator<Uint8Array> {
       const replacement = this.overlay.get(first + i);
       if (replacement !== undefined) chunk.set(replacement, i * size);
       else if (at !== undefined) readSync(this.handles.wal, chunk, i * size, size, at);
+      else this.#verify(first + i, chunk.subarray(i * size, (i + 1) * size));
     }
     this.#nextPage += pages;
     return { done: false, value: chunk };
+  }
+
+  /** The receiver computes new checksums, which would hide the damage. */
+  #verify(page: number, bytes: Uint8Array): void {
+    const damage = this.#damageOf(page, bytes);
+    if (damage === undefined) return;
+    this.return();
+    this.onCorruption(Object.assign(new Error(damage), { code: 'SQLITE_CORRUPT' }));
+    throw new RefusedError('STATE_GONE', `the database is damaged: ${damage}`);
   }
 
   return(): IteratorResult<Uint8Array> {

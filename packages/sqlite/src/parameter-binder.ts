@@ -26,7 +26,11 @@ export class ParameterBinder {
   readonly #count: number;
   readonly #names: readonly string[];
 
-  constructor(private readonly sql: string) {
+  /** `describe` returns the SQL as messages show it. */
+  constructor(
+    private readonly sql: string,
+    private readonly describe = withoutLiterals,
+  ) {
     const parameters: (string | undefined)[] = [];
     for (const [, number, name = number || undefined] of stripCommentsAndQuoted(sql).matchAll(PARAMETER)) {
       if (number) parameters[Number(number) - 1] = number;
@@ -64,6 +68,6 @@ export class ParameterBinder {
   }
 
   #refuse(what: string): never {
-    throw new Error(`${what}, in: ${withoutLiterals(this.sql)}`);
+    throw new Error(`${what}, in: ${this.describe(this.sql)}`);
   }
 }

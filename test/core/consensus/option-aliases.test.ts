@@ -1,4 +1,14 @@
-import { backupCopy, colocated, group, memoryStorage, multiPaxos as multiPaxosProtocol, replicated, restoreNode, state } from '@synod/core';
+import {
+  backupCopy,
+  colocated,
+  group,
+  memoryStorage,
+  multiPaxos as multiPaxosProtocol,
+  replicated,
+  restoreNode,
+  state,
+  stateMachine,
+} from '@synod/core';
 import { listWorkload, SimulatedCluster } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { withDefaults as multiPaxos } from '../../../packages/core/src/consensus/multi-paxos/shared/options.js';
@@ -69,6 +79,8 @@ describe('the activation of a later version', () => {
 
   test('is refused if it is unknown or given under both names', () => {
     expect(() => next({ activation: 'by call' })).toThrow('activation is "by call"');
+    const misspelled = { version: 3, before: next({}).machine, migrate: () => {}, activate: 'manual' };
+    expect(() => stateMachine(() => expect.unreachable(), misspelled)).toThrow('a version has no option "activate"');
     expect(() => next({ activation: 'manual', inForce: 'by call' })).toThrow('inForce is the deprecated name of activation');
   });
 });

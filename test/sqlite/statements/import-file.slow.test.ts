@@ -107,6 +107,28 @@ test('a full-text table refuses writes until its import has finished, because th
   expect.assertions(2);
 });
 
+test.each([false, true])('imported tables cannot be read until the import has finished (on disk: %s)', async (onDisk) => {
+  const path = fileWith(`
+    CREATE TABLE t (n UNIQUE); INSERT INTO t VALUES (1);
+    CREATE VIRTUAL TABLE notes USING fts5(body); INSERT INTO notes VALUES ('imported')`);
+  const [a, b] = (await virtualClients(shop, { onDisk })).clients;
+  const target = importTargetOf(a as unknown as ImportClient, 1_000_000);
+  const reads = ['SELECT count(*) FROM t', "SELECT count(*) FROM notes('imported')"].flatMap((sql) => [
+    () => b.execute(sql),
+    () => b.transaction((tx) => tx.execute(sql)),
+    () => b.transaction((tx) => tx.execute(sql), { readOnly: true }),
+  ]);
+  const send: typeof target.send = async (request) => {
+    await target.send(request);
+    if (request.kind !== 'begin') return;
+    for (const read of reads) await expect(read()).rejects.toThrow('an import has not finished');
+    expect((await b.execute("SELECT value FROM json_each('[7]')")).values).toEqual([[7]]);
+  };
+  await importFile(path, { ...target, send });
+  for (const read of reads.slice(0, 2)) expect((await read()).values).toEqual([[1]]);
+  expect.assertions(9);
+});
+
 const UNIQUE_KEYS = `
   CREATE TABLE users (id INTEGER PRIMARY KEY AUTOINCREMENT, email TEXT COLLATE NOCASE UNIQUE, score REAL, doubled AS (score * 2), negated AS (-id) STORED UNIQUE);
   CREATE TABLE sessions (token TEXT PRIMARY KEY DESC, user ANY REFERENCES users, UNIQUE (user, token)) STRICT;
@@ -208,7 +230,7 @@ test('an unfinished import refuses other writes, and a later import replaces it'
   // A table of the application is not dropped, even under the name of an imported one, and neither is anything else while it exists.
   await b.batch(['ALTER TABLE t RENAME TO imported', 'CREATE TABLE t (mine)']);
   await expect(b.importFile(tableOf('u', 2))).rejects.toThrow('this one has t.');
-  expect((await b.execute('SELECT count(*) FROM imported')).values).toEqual([[1]]);
+  await expect(b.execute('SELECT count(*) FROM imported')).rejects.toThrow('an import has not finished');
   await b.execute('DROP TABLE t');
   await b.importFile(tableOf('u', 2));
   expect((await a.execute("SELECT name FROM sqlite_schema WHERE name NOT GLOB '[_]*'")).values).toEqual([['u']]);

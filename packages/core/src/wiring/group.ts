@@ -344,7 +344,11 @@ export function group(name: string, ...parts: ContainerModule[]): Group<unknown>
  * Returns true if a new state machine version becomes active only when an operator calls `upgrade`. Throws `ConfigurationError`
  * (`BAD_OPTION`).
  */
-const isActivatedManually = ({ activation, inForce }: Pick<NextVersion<unknown, never>, 'activation' | 'inForce'>): boolean => {
+const isActivatedManually = (next: Pick<NextVersion<unknown, never>, 'activation' | 'inForce'>): boolean => {
+  const { activation, inForce } = next;
+  const misspelled = Object.keys(next).find((name) => Reflect.get(next, name) === 'manual');
+  if (misspelled !== undefined && activation === undefined && inForce === undefined)
+    throw new ConfigurationError('BAD_OPTION', `a version has no option "${misspelled}". Did you mean activation: "manual"?`);
   if (activation !== undefined && inForce !== undefined)
     throw new ConfigurationError('BAD_OPTION', 'inForce is the deprecated name of activation, and both are given. Remove inForce');
   if (activation !== undefined && activation !== 'automatic' && activation !== 'manual')

@@ -58,7 +58,7 @@ const dataLost = (nodes: readonly string[], names: readonly string[]): Finding =
   code: 'GROUP_DATA_LOST',
   weight: 'nothing commits',
   text: `Nothing can be decided in ${groupsText(names)}. ${formatList(nodes)} started with an empty data directory, and no voting node that responds has the previous data.`,
-  advice: `Bring the data back: check that the volumes are mounted, and restart these nodes on their previous data. If it is permanently lost, restore it from a backup: ${RECOVERY_STEPS} If the data is not needed, or the group has never served, rename the group in the program instead: it then starts empty.`,
+  advice: `Bring the data back: check that the volumes are mounted, and restart these nodes on their previous data. If it is permanently lost, restore it from a backup: ${RECOVERY_STEPS} If the data is not needed, or the group has never served, rename the group in the program instead, and list its old name in SYNOD_RETIRED_GROUPS: it then starts empty.`,
   step: 'RETURN_DATA',
   short: 'lost its data',
   nodes,

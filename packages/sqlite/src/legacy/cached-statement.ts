@@ -25,7 +25,8 @@ export class CachedStatement {
     /** Present from log format 9 on. */
     readonly checksum?: CallChecksum,
   ) {
-    this.placeholders = new ParameterBinder(sql);
+    // The message becomes the result of the write, which must be the same in every release.
+    this.placeholders = new ParameterBinder(sql, (text) => text);
     this.digest = digestText(sql);
     this.reader = statement.reader;
     this.changesSchema = isSchemaChange(sql);

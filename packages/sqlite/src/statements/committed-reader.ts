@@ -7,6 +7,7 @@ import { withoutLiterals } from '../sql-text.js';
 import { StatementCache } from '../statement-cache.js';
 import type { StatementRunner } from '../statement-runner.js';
 import { CompiledStatement, type MayRunHere, type StatementRequest } from './compiled-statement.js';
+import { GUARD_MESSAGE } from './import-target.js';
 import { COUNTERS_ADVICE } from './statement-checks.js';
 import type { CheckedStatement, StatementExecutor } from './statement-executor.js';
 import type { RawResult } from './values.js';
@@ -66,8 +67,10 @@ class ReadConnection implements Reads {
 
 const runReads = (reads: Reads, requests: readonly StatementRequest[], mayRunHere: MayRunHere): RawResult[] | undefined => {
   const statements = requests.map((request) => reads.check(request, 'read'));
-  for (const { traits, request } of statements)
+  for (const { traits, request } of statements) {
     if (traits.needsEarlierWrite) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${withoutLiterals(request.sql)}`);
+    if (traits.usesImportedTable) throw sqliteError('MISUSE', GUARD_MESSAGE);
+  }
   if (!mayRunHere(statements.some(({ traits }) => traits.isRecursive))) return undefined;
   return statements.map((statement) => reads.read(statement));
 };

@@ -13,6 +13,8 @@ import type { SqlArguments } from './values.js';
 export const IMPORT_MARKER_TABLE = 'synod_import_in_progress';
 const GUARD_PREFIX = 'synod_import_guard_';
 const GUARDS = `sqlite_schema WHERE type = 'trigger' AND name GLOB '${GUARD_PREFIX}*'`;
+/** A condition on `sqlite_schema` that selects the ordinary tables of an unfinished import, and their indexes. */
+export const IMPORTED_TABLES = `tbl_name IN (SELECT tbl_name FROM main.${GUARDS})`;
 export const GUARD_MESSAGE = 'an import has not finished; wait for it, or run it again';
 const CHANGED_MESSAGE = 'a table was changed during its import; stop the application, and import again';
 /** Max time in ms for the replicas to build one index. */

@@ -5,7 +5,7 @@ import { hasDeferredKey, withoutLiterals } from '../sql-text.js';
 import { classifyStatement, type StatementKind } from './classify-statement.js';
 import type { MayRunHere, StatementRequest } from './compiled-statement.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
-import { GUARD_MESSAGE, IMPORT_MARKER_TABLE } from './import-target.js';
+import { GUARD_MESSAGE } from './import-target.js';
 import { SWAP_SQL } from './staging-table.js';
 import { COUNTERS_ADVICE } from './statement-checks.js';
 import { type CheckedStatement, DEFAULT_SETTINGS } from './statement-executor.js';
@@ -106,6 +106,8 @@ export class OpenTransaction {
       });
       const { traits, compiled } = statement;
       if (traits.needsEarlierWrite && !state.hasWritten) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${withoutLiterals(request.sql)}`);
+      // The triggers of an import guard neither reads nor virtual tables.
+      if (traits.usesImportedTable && !this.options.isImport) throw sqliteError('MISUSE', GUARD_MESSAGE);
       if (!mayRunHere(traits.isRecursive)) return undefined;
       if (traits.usesCounters) this.#restoreChangeCounters(plan.kind);
       if (plan.kind === 'read') return executor.read(statement, state.time);
@@ -170,9 +172,6 @@ export class OpenTransaction {
         'MISUSE',
         `named writes cannot check deferred foreign keys. Remove "from" before you run: ${withoutLiterals(request.sql)}`,
       );
-    // An import locks its other tables with triggers, which a virtual table cannot have. The next import would drop this write.
-    if (traits.writesVirtualTable && !this.options.isImport && runner.schema.some(({ name }) => name === IMPORT_MARKER_TABLE))
-      throw sqliteError('MISUSE', GUARD_MESSAGE);
     state.sawDeferredKey ||= executor.deferredTables.length > 0;
     return this.#record(request, (environment) => {
       // A failed statement is not logged, so it must leave no trace. SQLite undoes it by itself, except under FAIL, or if its result turns

@@ -42,8 +42,12 @@ export class StatementBytecode {
     return this.#all.some(([, opcode, , isWrite]) => opcode === 'Transaction' && isWrite !== 0);
   }
 
-  get writesVirtualTable(): boolean {
-    return this.#all.some(([, opcode]) => opcode === 'VUpdate');
+  /** True if the statement reads or writes a virtual table of the schema, as opposed to a built-in one such as `json_each`. */
+  get usesVirtualTable(): boolean {
+    if (this.#all.some(([, opcode]) => opcode === 'VUpdate')) return true;
+    const opened = this.#virtualTables;
+    const tables = this.db.prepare("SELECT name FROM main.sqlite_schema WHERE type = 'table' AND rootpage = 0").pluck().all();
+    return (tables as string[]).some((name) => this.#isAmong(name, opened));
   }
 
   get functions(): ReadonlySet<string> {
@@ -95,11 +99,12 @@ export class StatementBytecode {
     // The bytecode has only the address of a virtual table, so compare it with that of each candidate. The list of modules includes every
     // `pragma_…` table that this connection has used.
     const modules = this.db.prepare('SELECT name FROM pragma_module_list EXCEPT SELECT lower(name) FROM main.sqlite_schema').pluck().all();
-    return (modules as string[])
-      .filter((name) => pattern.test(name))
-      .find((name) =>
-        new StatementBytecode(this.db, `SELECT * FROM ${quoteIdentifier(name)}`).#virtualTables.some((at) => opened.includes(at)),
-      );
+    return (modules as string[]).find((name) => pattern.test(name) && this.#isAmong(name, opened));
+  }
+
+  #isAmong(virtualTable: string, addresses: readonly (string | null)[]): boolean {
+    const code = new StatementBytecode(this.db, `SELECT * FROM ${quoteIdentifier(virtualTable)}`);
+    return code.#virtualTables.some((at) => addresses.includes(at));
   }
 
   get #virtualTables(): readonly (string | null)[] {

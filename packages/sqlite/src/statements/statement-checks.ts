@@ -5,6 +5,7 @@ import { isError } from '../is-error.js';
 import { errorCodeOf, isLocalFailure, sqliteError } from '../result-codes.js';
 import { changedObjects, type Schema, type SchemaObject } from '../schema-catalog.js';
 import { blankCommentsAndQuoted, quoteIdentifier, stripComments, verbOf, withoutLiterals } from '../sql-text.js';
+import { IMPORT_MARKER_TABLE, IMPORTED_TABLES } from './import-target.js';
 import { nonPortableCallIn, nonPortablePartIn, refuseNonPortable } from './portable-sql.js';
 import { StatementBytecode } from './statement-bytecode.js';
 
@@ -26,7 +27,8 @@ export interface StatementTraits {
   /** True if SQLite may keep the statement's earlier changes when it fails. */
   readonly mayKeepRowsOnError: boolean;
   readonly isRecursive: boolean;
-  readonly writesVirtualTable: boolean;
+  /** True if the statement reads or writes a table of an unfinished import, or any virtual table during one. */
+  readonly usesImportedTable: boolean;
 }
 
 const NO_TRAITS: StatementTraits = {
@@ -34,7 +36,7 @@ const NO_TRAITS: StatementTraits = {
   needsEarlierWrite: false,
   mayKeepRowsOnError: false,
   isRecursive: false,
-  writesVirtualTable: false,
+  usesImportedTable: false,
 };
 
 const refuse = (reason: string, sql: string): never => {
@@ -43,6 +45,9 @@ const refuse = (reason: string, sql: string): never => {
 
 export const COUNTERS_ADVICE =
   'last_insert_rowid() and changes() describe only earlier writes of the same transaction. Use lastInsertRowid and rowsAffected of the result, or RETURNING';
+
+const isImporting = (db: Connection): boolean =>
+  db.prepare(`SELECT 1 FROM main.sqlite_schema WHERE name = '${IMPORT_MARKER_TABLE}'`).get() !== undefined;
 
 const hasCounter = (functions: ReadonlySet<string>): boolean => functions.has('last_insert_rowid') || functions.has('changes');
 
@@ -72,7 +77,7 @@ export const checkStatement = (
     needsEarlierWrite: hasCounter(code.ownFunctions) && (kind === 'read' || /(last_insert_rowid|changes)\W*\(/i.test(beforeReturning)),
     mayKeepRowsOnError: code.mayKeepRowsOnError,
     isRecursive: code.isRecursive,
-    writesVirtualTable: code.writesVirtualTable,
+    usesImportedTable: isImporting(db) && (code.findTable(IMPORTED_TABLES) !== undefined || code.usesVirtualTable),
   };
 };
 

@@ -18,7 +18,7 @@ import type { StatementRequest } from './compiled-statement.js';
 import { withTransactionErrors } from './convert-driver-errors.js';
 import type { BARRIER, SqlLogEntry } from './entry.js';
 import { importFile } from './import-file.js';
-import { importTargetOf } from './import-target.js';
+import { IMPORT_MARKER_TABLE, importTargetOf } from './import-target.js';
 import { awaitLocalReplica } from './read-barrier.js';
 import type { ResultLimit } from './result-limit.js';
 import { SnapshotTransaction } from './snapshot-transaction.js';
@@ -273,7 +273,14 @@ export class StatementClient implements SqlClient {
       // Read from a WAL snapshot if the database is a file. An in-memory one has no WAL, so its read-only transactions take the write turn.
       const { processes } = replica;
       if (processes instanceof SqlProcessPool) {
-        const open = async () => (await processes.openSnapshot(limits.deadlineMs)) ?? replica.database().reader.openSnapshot();
+        // A child process does not check its statements, so it must not see an unfinished import.
+        const isImporting = (): boolean => replica.database().runner.schema.some(({ name }) => name === IMPORT_MARKER_TABLE);
+        const open = async () => {
+          const inChild = isImporting() ? undefined : await processes.openSnapshot(limits.deadlineMs);
+          if (inChild !== undefined && !isImporting()) return inChild;
+          inChild?.close();
+          return replica.database().reader.openSnapshot();
+        };
         return handleOf(new SnapshotTransaction(await withTransactionErrors(open), limits.timeoutMs));
       }
     }

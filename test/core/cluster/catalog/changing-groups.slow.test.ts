@@ -137,3 +137,9 @@ test('a node refuses to start with a renamed group, until the old name is listed
   cluster.replace('a', tasks);
   expect(cluster.node('a').status().groups.tasks).toMatchObject({ isNew: true });
 });
+
+test('a release that added a group is rolled back, beside a group that was never used', () => {
+  const [cluster, keys] = [Rollout.started(), group('keys', register())];
+  for (const groups of [[keys], [keys, jobsOf()], [keys]]) for (const node of ['a', 'b', 'c']) cluster.replace(node, ...groups);
+  expect(cluster.unready).toEqual([]);
+});

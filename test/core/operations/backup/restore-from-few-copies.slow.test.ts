@@ -29,7 +29,7 @@ test.each([
     };
     const restoreFrom = async (nodes: string) => {
       const storage = new MemoryStorage();
-      await restoreNode({ self: 'a', name: 'next', cluster }, [...nodes].map(copyOf), memoryStorage(storage), part);
+      await restoreNode({ self: 'a', name: 'next', cluster, confirm: () => true }, [...nodes].map(copyOf), memoryStorage(storage), part);
       const restored = new VirtualCluster({ topology: cluster, parts: [part], seed: 2 });
       restored.storages.set('a', storage);
       const total = await restored.settle(

@@ -122,7 +122,12 @@ const restore = async (subject: Subject<unknown>, copies: readonly DataCopy[]): 
   const group = subject.group({ recorder, life: 2 } as NodeParts);
   const storage = new MemoryStorage();
   const [self] = subject.topology.nodes as [string];
-  const { groups } = await restoreNode({ self, name: 'restored', cluster: subject.topology }, copies, memoryStorage(storage), group);
+  const { groups } = await restoreNode(
+    { self, name: 'restored', cluster: subject.topology, confirm: () => true },
+    copies,
+    memoryStorage(storage),
+    group,
+  );
   const told = commands;
   commands = [];
   const identity = { cluster: 'restored', node: self };

@@ -1,4 +1,4 @@
-import { ascii, type Field, flag, structure } from '../../encoding/field-codecs.js';
+import { ascii, type Field, flag, structure, trailing } from '../../encoding/field-codecs.js';
 import { type BootstrapSet, bootstrapSetField, decodeField, encodeField } from './founding-nodes.js';
 
 /**
@@ -17,9 +17,16 @@ interface HeaderDetails {
   readonly isKnown: boolean;
   /** The nodes that had met when the cluster got its id or, while the sender has no id, the voting nodes that it has met so far. */
   readonly founding: BootstrapSet;
+  /** True if the sender has restored data, and no id yet. Releases up to 0.13 neither send nor read it. */
+  readonly isRestored?: boolean | undefined;
 }
 
-const detailsField = structure<HeaderDetails>({ generation: ascii, isKnown: flag, founding: bootstrapSetField });
+const detailsField = structure<HeaderDetails>({
+  generation: ascii,
+  isKnown: flag,
+  founding: bootstrapSetField,
+  isRestored: trailing(flag),
+});
 
 const field: Field<ClusterIdHeader> = {
   size: ({ identity, more }) => ascii.size(identity) + (more === undefined ? 0 : detailsField.size(more)),

@@ -55,3 +55,10 @@ export const missingRestoredDataError = (node: string): StorageError =>
     'HALF_RESTORED',
     `node ${node} was restored together with this node, but runs without its restored data, so its groups may have started empty. Stop all nodes and restore again into empty directories, all in place before any node starts. If the data was in place and has been lost since, first take a new backup, and restore that`,
   );
+
+/** The error of a restored node that meets `other`, which another restore has written. Their states may differ at the same slots. */
+export const separateRestoresError = (self: string, other: string): StorageError =>
+  new StorageError(
+    'OTHER_CLUSTER',
+    `nodes ${self} and ${other} were restored separately, so their data may differ. Keep the restored data of one node, move that of the others aside, and start all nodes again: the empty ones catch up`,
+  );

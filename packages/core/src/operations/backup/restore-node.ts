@@ -44,9 +44,10 @@ export interface RestoreOptions extends NodeOptions {
   readonly tell?: (progress: { readonly reading: string } | { readonly writing: string }) => void;
   /**
    * Called with the recovered state's summary before anything is written, so that an operator can decide whether it is sufficient. If it
-   * returns false, `restoreNode` rejects with `ConfigurationError` (`NOT_CONFIRMED`).
+   * returns false, `restoreNode` rejects with `ConfigurationError` (`NOT_CONFIRMED`). `mayLackWrites` is true if data
+   * directories are among the copies, and do not prove that every acknowledged write is restored. By default, that is refused.
    */
-  readonly confirm?: (summary: Restored) => boolean | Promise<boolean>;
+  readonly confirm?: (summary: Restored, mayLackWrites: boolean) => boolean | Promise<boolean>;
   /**
    * Names groups whose state machines keep files at their own paths, and confirms that these files are in place or that the state is empty.
    * Otherwise a restore from data directories rejects with `STATE_LOST` if `bytes()` returns 0, whatever `confirm` returns.
@@ -150,7 +151,7 @@ const restore = async (
   parts: readonly Part[],
   stored: StoredDirectory | undefined,
 ): Promise<Restored> => {
-  const { self, name, cluster, otherNodes = {}, tell = () => {}, onProgress = tell, confirm = () => true, checkMembers } = options;
+  const { self, name, cluster, otherNodes = {}, tell = () => {}, onProgress = tell, confirm = confirmIfComplete, checkMembers } = options;
   checkOtherNodes(Object.keys(otherNodes), self, cluster);
   const identity = { self, cluster: name, topology: cluster };
   let addresses: ReadonlyMap<string, string> = new Map();
@@ -188,10 +189,23 @@ const restore = async (
   for (const [group, recovered] of groups) refuseLostGroup(group, recovered);
   for (const [group, recovered] of groups) assignGroup(group, recovered, targets, cluster);
   const summary: Restored = { ...origin, groups: new Map([...groups].map(([group, recovered]) => [group, reportOf(recovered)])) };
-  if (!(await confirm(summary))) throw new ConfigurationError('NOT_CONFIRMED', 'the restore was not confirmed. Nothing was written');
+  const mayLackWrites = copies.some((copy) => streamOf(copy) === undefined) && [...summary.groups.values()].some(isIncomplete);
+  if (!(await confirm(summary, mayLackWrites)))
+    throw new ConfigurationError('NOT_CONFIRMED', 'the restore was not confirmed. Nothing was written');
   const restoredGroups = [...groups].flatMap(([group, { hasData }]) => (hasData ? [group] : []));
   await write(targets, restoredGroups, (writing) => onProgress({ writing }));
   return summary;
+};
+
+const isIncomplete = ({ isQuorum, missing, onlyUntilBackup, outdatedCopies }: SalvageReport): boolean =>
+  !isQuorum || missing > 0 || onlyUntilBackup === true || outdatedCopies !== undefined;
+
+const confirmIfComplete = (_: Restored, mayLackWrites: boolean): true => {
+  if (!mayLackWrites) return true;
+  throw new ConfigurationError(
+    'NOT_CONFIRMED',
+    'the copies may lack acknowledged writes. Add the directories of other nodes. Only if none is left, accept the loss with the option "confirm", which gets the report. Nothing was written',
+  );
 };
 
 const checkPeers = async (options: RestoreOptions): Promise<void> => {
