@@ -66,7 +66,12 @@ test('a cluster is restored from the schemas of two surviving nodes', async () =
   await old.node('a').of(account).deposit(7, LONG_DEADLINE);
   await old.stopAll();
   const copies = ['b', 'c'].map((node) => postgresStorage({ url, schema: `old ${node}` }).copy(node));
-  await restoreNode({ self: 'a', name: 'new', cluster: colocated(ids) }, copies, postgresStorage({ url, schema: 'new a' }), account);
+  await restoreNode(
+    { self: 'a', name: 'new', cluster: colocated(ids), confirm: () => true },
+    copies,
+    postgresStorage({ url, schema: 'new a' }),
+    account,
+  );
   const restored = nodesOn('new', ids);
   await restored.startAll();
   expect(await restored.node('c').of(account).deposit(1, LONG_DEADLINE)).toBe(8);

@@ -81,7 +81,7 @@ test('commands committed after a backup are restored too, if the nodes’ direct
   for (const node of nodes) await node.stop();
   const copies = [backupCopy('the backup', () => bytes), ...['a', 'b'].map((self) => fileCopy({ directory: join(place, self) }))];
   const into = new MemoryStorage();
-  await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, memoryStorage(into), counters);
+  await restoreNode({ self: 'a', name: 'shop-2', cluster, confirm: () => true }, copies, memoryStorage(into), counters);
   const identity = { cluster: 'shop-2', node: 'a', newGeneration: '' };
   const left = { label: 'a', read: () => into.open(identity).pipe(map((recovered) => ({ ...recovered, cluster: 'shop-2', node: 'a' }))) };
   expect((await readData(left, counters)).queryOf(counters)('total')).toBe(25);

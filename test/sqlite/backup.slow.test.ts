@@ -61,7 +61,12 @@ test('a new cluster starts from the data directories of a majority, which were c
   for (const node of old.running.values()) await lastValueFrom(node.stop$(), { defaultValue: undefined });
 
   const copies = ['b', 'c'].map((self) => fileCopy({ directory: join(folder, 'shop', self) }));
-  await restoreNode({ self: 'a', name: 'shop-2', cluster: colocated(['a', 'b', 'c']) }, copies, storageOf('shop-2', 'a'), shop);
+  await restoreNode(
+    { self: 'a', name: 'shop-2', cluster: colocated(['a', 'b', 'c']), confirm: () => true },
+    copies,
+    storageOf('shop-2', 'a'),
+    shop,
+  );
   await next.startAll();
   await execute(next.node('b'), 'UPDATE t SET n = n + 1');
   await next.stopAll();

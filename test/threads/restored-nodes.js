@@ -26,7 +26,8 @@ const run = async (name) => {
   await Promise.all(nodes.map((node) => node.stop()));
   return backupCopy('backup', () => chunks);
 };
-const restore = (name, copies) => restoreNode({ self: 'a', name, cluster }, copies, fileStorage(placeOf(name, 'a')), orders, notes);
+const restore = (name, copies) =>
+  restoreNode({ self: 'a', name, cluster, confirm: () => true }, copies, fileStorage(placeOf(name, 'a')), orders, notes);
 
 await restore('second', [await run('first')]);
 await run('second');

@@ -169,12 +169,14 @@ test.each([
   await expect(b.execute(SWAP_SQL, { a: 'users', b: 'tags' })).rejects.toThrow('may not be modified');
 });
 
-test('an import fails instead of leaving an index empty that was added meanwhile', async () => {
+test('an import refuses a new index, and fails if a table was altered meanwhile', async () => {
   const db = (await startVirtual([shop])).node('a').of(shop);
   const target = importTargetOf(db as unknown as ImportClient, 1_000_000);
   const send: typeof target.send = async (request) => {
     await target.send(request);
-    if (request.kind === 'begin') await db.execute('CREATE INDEX by_score ON users (score)');
+    if (request.kind !== 'begin') return;
+    await expect(db.execute('CREATE INDEX by_score ON users (score)')).rejects.toThrow('an import has not finished');
+    await db.execute('ALTER TABLE users ADD COLUMN added');
   };
   await expect(importFile(fileWith(UNIQUE_KEYS), { ...target, send })).rejects.toThrow('a table was changed during its import');
   await db.importFile(fileWith('CREATE TABLE t (x)'));
