@@ -88,7 +88,12 @@ test('Multi-Paxos neither opens nor restores the data of Fast Paxos, of founding
         map((data) => ({ ...data, ...identity })),
         tap(() => follow(storage.close())),
       );
-    return restoreNode({ self: 'a', name: 'new', cluster: cluster.topology }, [{ label: node, read }], memoryStorage(), part);
+    return restoreNode(
+      { self: 'a', name: 'new', cluster: cluster.topology, confirm: () => true },
+      [{ label: node, read }],
+      memoryStorage(),
+      part,
+    );
   };
   await expect(restore('a', classic)).rejects.toMatchObject({ code: 'CHANGED_ACCEPTORS' });
   await expect(restore('d', classic)).rejects.toMatchObject({ code: 'CHANGED_PROTOCOL' });
