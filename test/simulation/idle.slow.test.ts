@@ -2,6 +2,8 @@ import { colocated, createNode, group, multiPaxos, type NodeEvent, state } from 
 import { type NodeParts, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { expect, test } from 'vitest';
+import { runIdleHistory } from '../simulator/src/idle/history.js';
+import { drawIdleScenario } from '../simulator/src/idle/scenario.js';
 import { byTier } from '../support/tier.js';
 
 /** The length of a pause in ms, as on a busy machine. */
@@ -30,4 +32,10 @@ test('an idle cluster whose nodes occasionally pause for 200 ms keeps its leader
   }
   expect(before).toBeGreaterThan(0);
   expect(changes.slice(before)).toEqual([]);
+});
+
+test.each(Array.from({ length: byTier(4, 200) }, (_, i) => i + 1))('idle replicas are current in idle history %i', (seed) => {
+  const { verdict, counts } = runIdleHistory(seed, drawIdleScenario(seed));
+  expect(verdict).toEqual({ verdict: 'passed' });
+  expect(counts['checks of replicas']).toBeGreaterThan(0);
 });

@@ -154,20 +154,18 @@ test('sockets to a suspended server do not accumulate, and stop closes the last 
   server.resume();
 });
 
-test('after the server’s max_payload is lowered, larger frames are dropped and reported', async () => {
+test('after the server’s max_payload is lowered, larger frames are split', async () => {
   const server = await runningNatsServer();
-  const a = await started('a', { servers: server.url });
+  const [a, b] = [await started('a', { servers: server.url }), await started('b', { servers: server.url })];
   await server.kill();
   await reported(a, 'unreachable');
   await server.start('max_payload: 4096');
-  const b = await started('b', { servers: server.url, maxFrameBytes: 4096 });
   await resendUntil(() => a.transport.send('b', bytes('small')), received(b, 'small'));
-  expect(a.transport.send('b', new Uint8Array(4097))).toBe(false);
-  expect(await reported(a, 'dropped', ({ reason }) => reason !== 'not connected')).toMatchObject({
-    reason: 'frame too large for the server',
-  });
-  a.transport.send('b', bytes('still connected'));
-  await received(b, 'still connected');
+  for (const length of [4096, 4097, 8192, 200_000]) {
+    const text = Array.from({ length }, (_, i) => i % 7).join('');
+    expect(a.transport.send('b', bytes(text))).toBe(true);
+    await received(b, text);
+  }
 });
 
 test('a slow server that accepts new connections is reported as slow, and its connection is kept', async () => {

@@ -200,13 +200,12 @@ test('frames sent just before stop arrive', async () => {
   await received(b, 'the last');
 });
 
-test('a max_payload below maxFrameBytes is an error that includes the remedy', async () => {
-  const server = await runningNatsServer('max_payload: 4096');
-  const a = probe('a', { servers: server.url, maxFrameBytes: 8192 });
-  await expect(a.transport.start()).rejects.toMatchObject({
-    code: 'MAX_PAYLOAD',
-    message: expect.stringMatching(/up to 4096 bytes, but maxFrameBytes is 8192\. Raise max_payload/),
-  });
+test('a node starts on a server whose max_payload is below maxFrameBytes, and sends frames of that size', async () => {
+  const options = { servers: (await runningNatsServer('max_payload: 4096')).url, maxFrameBytes: 8192 };
+  const [a, b] = [await started('a', options), await started('b', options)];
+  const text = 'x'.repeat(8192);
+  a.transport.send('b', bytes(text));
+  await received(b, text);
 });
 
 test('unwrap returns the NATS connection only while the transport runs', async () => {

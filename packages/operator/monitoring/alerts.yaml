@@ -46,9 +46,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Group {{ $labels.group }} refuses writes, because the {{ $labels.check }} is full
+          summary: Group {{ $labels.group }} refuses writes, because its {{ $labels.check }} check fails
           description: >-
-            Reads still work. Run "synod why" for the remedy. Writes resume as soon as there is space, without a restart.
+            Reads still work. Run "synod why" for the remedy. Writes resume as soon as the cause is gone, without a restart.
 
       # Fires if no node both runs and has a quorum, so it also covers crash loops. A cluster is known if it has reported within a day, or has
       # a target that is down. The last line covers a Prometheus that knows no node at all.

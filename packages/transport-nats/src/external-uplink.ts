@@ -5,15 +5,7 @@ import { Subscription } from 'rxjs';
 import { knowsOtherServers, type NatsConnection, reconnectsByItself, socketOf, tryCurrentServerLast } from './nats-client-api.js';
 import { type LinkStateChange, NodeConnection } from './node-connection.js';
 import { MAX_SILENT_TICKS, REPORT_AFTER_TICKS, silentTicks$ } from './server-silence.js';
-import {
-  checkPayload,
-  duplicateNodeError,
-  listeningStatus,
-  type Uplink,
-  type UplinkContext,
-  warnOfDuplicate,
-  warnOfPayload,
-} from './uplink.js';
+import { duplicateNodeError, listeningStatus, type Uplink, type UplinkContext, warnOfDuplicate, warnOfPayload } from './uplink.js';
 
 /** Interval in ms for checking whether the application's disconnected NATS connection has reached a server. */
 const POLL_INTERVAL_MS = 50;
@@ -38,15 +30,14 @@ export class ExternalUplink implements Uplink {
   }
 
   /**
-   * Waits until the connection has a server. Rejects if it is closed, its payload limit is too small for the frames, or another node with
-   * this id is running.
+   * Waits until the connection has a server. Rejects if it is closed, or another node with this id is running.
    */
   async start(): Promise<void> {
     const { link } = this;
     const { signal, self, reportStatus } = this.#context;
     try {
       await this.#flushWithRetry();
-      checkPayload(this.#context, link);
+      warnOfPayload(this.#context, link);
       if (await link.isIdTaken()) throw duplicateNodeError(self, link);
       link.answerPresenceRequests();
       link.listen();

@@ -36,23 +36,12 @@ export const duplicateNodeError = (self: string, link: NodeConnection): SynodErr
     `a node ${JSON.stringify(self)} is already connected to the NATS server ${link.connection.getServer()}. Stop it first, or choose another id`,
   );
 
-/** Throws `SynodError` `MAX_PAYLOAD` if the server's payload limit is below the max frame size. */
-export const checkPayload = ({ limits }: LinkContext, link: NodeConnection): void => {
-  const { connection, maxPayload } = link;
+/** Logs a warning if frames may exceed the server's payload limit. */
+export const warnOfPayload = ({ limits, logger }: UplinkContext, { connection, maxPayload }: NodeConnection): void => {
   if (maxPayload < limits.maxFrameBytes)
-    throw new SynodError(
-      'MAX_PAYLOAD',
-      `the NATS server ${connection.getServer()} accepts messages of up to ${maxPayload} bytes, but maxFrameBytes is ${limits.maxFrameBytes}. Raise max_payload in its configuration, or lower maxFrameBytes`,
+    logger.warn(
+      `transport-nats: the NATS server ${connection.getServer()} accepts messages of up to ${maxPayload} bytes, but maxFrameBytes is ${limits.maxFrameBytes}. Larger frames are split, and nodes and clients of 0.13 cannot receive them. If there are any, raise the server's max_payload`,
     );
-};
-
-/** Logs a warning if a server connected after startup has too small a payload limit. Frames above that limit are dropped. */
-export const warnOfPayload = (context: UplinkContext, link: NodeConnection): void => {
-  try {
-    checkPayload(context, link);
-  } catch (error) {
-    context.logger.warn(`transport-nats: ${(error as Error).message}; larger frames are dropped`);
-  }
 };
 
 /** Logs an error if another node with this id started while this one was disconnected, since it is too late to stop it from starting. */

@@ -20,6 +20,7 @@ test.each<[Partial<VerdictEvidence>, OutageCause, reads: boolean]>([
   [{ hasReplica: false, unreachableReplicas: ['d'] }, 'NO_REPLICA', false],
   [{ fullDisks: ['b', 'c'] }, 'DISKS_FULL', true],
   [{ isLogFull: true }, 'LOG_FULL', true],
+  [{ isLogFull: false, unchosenAt: 7 }, 'PROPOSAL_STALLED', true],
   [{ fullDisks: [], isMemoryFull: true }, 'MEMORY_FULL', true],
 ])('a node with %j reports %s', (evidence, cause, reads) => {
   expect(nodeVerdict({ ...MEMBER, ...evidence })).toMatchObject({ writes: false, reads, cause, reason: expect.any(String) });

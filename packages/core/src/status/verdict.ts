@@ -30,6 +30,7 @@ export type OutageCause =
   | 'DISKS_FULL'
   | 'LOG_FULL'
   | 'WITNESS_FULL'
+  | 'PROPOSAL_STALLED'
   | 'MEMORY_FULL';
 
 /** Whether a group can serve writes and reads now, and if not, why. */
@@ -68,6 +69,8 @@ export interface VerdictEvidence {
   readonly isSplit?: boolean | undefined;
   /** A chosen slot that the replica has not executed for several seconds. */
   readonly stalledAt?: number | undefined;
+  /** A proposed slot that has not been chosen for several seconds. Only the leader knows it. */
+  readonly unchosenAt?: number | undefined;
   /** The nodes whose full disks block new commands. Only the leader knows them. */
   readonly fullDisks?: readonly string[] | undefined;
   /** True if the log that cannot be truncated has reached its limit. Only the leader knows that. */
@@ -119,8 +122,10 @@ const PERFORM: Readonly<Record<OutageCheck, (evidence: VerdictEvidence) => Check
     if (fullDisks === undefined) return false;
     return fullDisks.length === 0 || ['DISKS_FULL', `the disks of ${fullDisks.join(', ')} are nearly full, so new commands are refused`];
   },
-  log: ({ isLogFull, witnessShortage }) => {
+  log: ({ isLogFull, witnessShortage, unchosenAt }) => {
     if (isLogFull === undefined) return false;
+    if (unchosenAt !== undefined)
+      return ['PROPOSAL_STALLED', `no quorum has accepted slot ${unchosenAt} for several seconds, so no later command can be executed`];
     if (witnessShortage !== undefined && !isLogFull)
       return ['WITNESS_FULL', `${describeShortage(witnessShortage)}, so commands that add data are refused`];
     return !isLogFull || ['LOG_FULL', 'the log is full, because too few replicas have saved a snapshot, so new commands time out'];

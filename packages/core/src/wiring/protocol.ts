@@ -40,6 +40,8 @@ export interface RoleDefinition {
    * `ConnectionLost` when a connection breaks.
    */
   readonly hearsOfNodes?: boolean;
+  /** @internal True if the local failure detector also sends the role `NodeReturned`. */
+  readonly hearsOfReturns?: boolean;
   /** True if the role can lead its group, and accepts the local leadership transfer message `TransferLeadership`. */
   readonly handsOver?: boolean;
   /** True if the role assigns the timestamps of log entries (log time) while it leads, and accepts the local message `ResyncLogTime`. */
@@ -76,6 +78,14 @@ export interface NodeHeartbeatTimeout {
   readonly kind: 'nodeSilent';
   readonly node: string;
   readonly at: number;
+}
+
+/** @internal Local message to roles with `hearsOfReturns`: the heartbeats of `node` have begun, or resumed after a timeout. */
+export interface NodeReturned {
+  readonly kind: 'synod:nodeReturned';
+  readonly node: string;
+  /** True if they come from another process than the previous ones. */
+  readonly hasRestarted: boolean;
 }
 
 /**

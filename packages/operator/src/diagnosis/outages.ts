@@ -335,5 +335,8 @@ const EXPLAIN: Readonly<Record<OutageCause, Explainer>> = {
     'Start the replicas that are down, or remove them from the members if they are permanently lost. If all are up, check why their snapshots fail.',
   ),
   WITNESS_FULL: fullWitnesses,
+  PROPOSAL_STALLED: advise(
+    "Heartbeats reach the voting nodes, but this proposal does not, or they cannot store it. Check their disks, and whether the network drops large messages, as after a change of its MTU. With NATS and nodes of 0.13, restore the servers' max_payload and restart the servers.",
+  ),
   MEMORY_FULL: fullMemory,
 };

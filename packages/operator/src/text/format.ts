@@ -24,6 +24,7 @@ export const CAUSE_LABELS: Readonly<Record<OutageCause, string>> = {
   DISKS_FULL: 'disk full',
   LOG_FULL: 'log full',
   WITNESS_FULL: 'witness full',
+  PROPOSAL_STALLED: 'proposal stalled',
   MEMORY_FULL: 'memory full',
 };
 

@@ -139,7 +139,8 @@ export const isBlocked = ({ verdict }: GroupView): boolean => verdict.cause === 
 
 /** Returns true if the group has an outage that affects all nodes. Nodes that were not queried may still have a replica, and memory. */
 export const isGroupWide = ({ verdict: { cause } }: GroupView, view: ClusterView): boolean =>
-  cause !== undefined && (['NO_QUORUM', 'DISKS_FULL', 'LOG_FULL', 'WITNESS_FULL'].includes(cause) || unqueriedNodes(view).length === 0);
+  cause !== undefined &&
+  (['NO_QUORUM', 'DISKS_FULL', 'LOG_FULL', 'WITNESS_FULL', 'PROPOSAL_STALLED'].includes(cause) || unqueriedNodes(view).length === 0);
 
 /** Returns true if the node appears to be up: it responded, or another node is in contact with it. */
 export const isUp = ({ status, heardBy }: NodeView): boolean => status !== undefined || heardBy.length > 0;

@@ -48,6 +48,8 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['promise-by-a-commit-index', `${LOG}/acceptor/acceptor.test.ts`, 'does not persist it under a ballot that it has not promised'],
   ['slots-counted-again', `${LOG}/leader/log-truncation-policy.test.ts`, 'counts a slot once'],
   ['nobody-told-of-silent-nodes', `${LOG}/leader/election/quiescence.slow.test.ts`, 'soon after the leader crashes'],
+  ['quiesced-without-a-live-replica', `${LOG}/leader/election/quiescence.slow.test.ts`, 'receives nothing while its node stays alive'],
+  ['returned-replica-ignored', `${LOG}/leader/election/quiescence.slow.test.ts`, 'was cut off for 700 ms'],
   ['older-snapshot-installed', `${LOG}/replica/catch-up/catch-up-client.test.ts`, 'if a fetched snapshot is older than its state'],
   ['silent-donor-kept', 'simulation/snapshot-transfer.slow.test.ts', 'switches to another donor'],
   ['any-reply-postpones-resend', `${LOG}/proposer/client-session.test.ts`, 'replies to later batches do not postpone'],

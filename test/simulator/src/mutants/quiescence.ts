@@ -1,10 +1,6 @@
 import type { Mutant } from './mutant.js';
 
-/*
- * These guards have no mutant: the conditions for quiescence, waiting for all acceptors before it, and the events that wake a leader. A
- * node without a leader asks the acceptors, and the next election repairs any mistake. The quiescence tests in
- * test/core/consensus/multi-paxos/leader check how soon.
- */
+const ELECTION = 'packages/core/src/consensus/multi-paxos/leader/election';
 
 export const restMutants: readonly Mutant[] = [
   {
@@ -13,5 +9,19 @@ export const restMutants: readonly Mutant[] = [
     find: 'for (const listener of this.listeners)',
     replace: 'for (const listener of [])',
     breaks: 'a quiescent group is notified when the node of its leader is silent or has restarted',
+  },
+  {
+    name: 'quiesced-without-a-live-replica',
+    file: `${ELECTION}/quiescence.ts`,
+    find: 'return this.isUnconfirmed(node) && isNodeAlive(this.context, node);',
+    replace: 'return false;',
+    breaks: 'a leader quiesces only once every live replica has confirmed its commit index',
+  },
+  {
+    name: 'returned-replica-ignored',
+    file: `${ELECTION}/heartbeat-sender.ts`,
+    find: 'this.isQuiesced && this.#quiescence.isUnconfirmed(node)',
+    replace: 'false',
+    breaks: 'a quiesced leader wakes when a replica returns that may lack its commit index',
   },
 ];

@@ -2,7 +2,7 @@ import type { ActorContext, NodeHeartbeat } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Role } from '../../actor/role.js';
-import type { NodeHeartbeatTimeout } from '../../wiring/protocol.js';
+import type { NodeHeartbeatTimeout, NodeReturned } from '../../wiring/protocol.js';
 import { type BusyState, FAILURE_DETECTOR, type HeartbeatMessage, type HeartbeatTimer } from '../messages/heartbeat.js';
 import type { ReadReplicas } from '../peers/read-replicas.js';
 
@@ -72,12 +72,13 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   /** Time when the cluster last went from idle to busy, as this node sees it: it got work, or learned that another node has some. */
   #busySince = 0;
 
-  /** `peers` are the initial peers. `listeners` are the local roles to notify when a peer falls silent. */
+  /** `peers` are the initial peers. `listeners` are the local roles to notify when a peer falls silent, and `returnListeners` when it returns. */
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<HeartbeatMessage | HeartbeatTimer | NodeHeartbeatTimeout>,
+    private readonly effects: Effects<HeartbeatMessage | HeartbeatTimer | NodeHeartbeatTimeout | NodeReturned>,
     peers: readonly string[],
     private readonly listeners: readonly Address[],
+    private readonly returnListeners: readonly Address[],
     /** The nodes that founded a group alone. After losing its data, such a node listens only briefly for calls (`FoundingGuard`). */
     private readonly loneFounders: ReadonlySet<string>,
     private readonly readReplicas: ReadReplicas,
@@ -159,6 +160,10 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     // The peer has just started or become reachable again, so reply at once to show that this node is alive.
     if (before === undefined || wasSilent || before.life !== incarnation) this.#send(node, peer, at);
     if (aliveUntil !== undefined && before?.life !== incarnation && !wasSilent) this.#notifySilent(node, aliveUntil);
+    const hasRestarted = before !== undefined && before.life !== incarnation;
+    // A role may have found the peer silent before the timer has.
+    if (aliveUntil === undefined || wasSilent || hasRestarted || at - aliveUntil >= SUSPECT_AFTER_MS)
+      for (const listener of this.returnListeners) this.effects.send(listener, { kind: 'synod:nodeReturned', node, hasRestarted });
     // Both nodes are awake now, so send this node's heartbeats early if they are due soon. All nodes thus come to send at the same moment,
     // and their CPUs sleep in between.
     if (at >= this.#nextHeartbeatAt - this.#intervalMs / 2 || (busy !== 'nobody' && this.#intervalMs > HEARTBEAT_INTERVAL_MS))

@@ -18,6 +18,6 @@ export interface GroupStatusInputs {
   isMemoryFull(): boolean;
   /** Returns the full replicas for which clients of the group are refused. */
   clientsRefusedBy(group: string): readonly string[];
-  /** Returns the slot at which the health monitor last found the group's replica stalled, if it did. */
-  stalledSlot(group: string): number | undefined;
+  /** Returns `slot` if it has been the group's first unexecuted or unchosen one for several seconds. */
+  ifStalled(wait: 'unexecuted' | 'unchosen', group: string, slot: number | undefined): number | undefined;
 }

@@ -5,6 +5,7 @@ import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import type { DiskMonitor } from './disk-monitor.js';
 import type { EventReporter } from './event-reporter.js';
 import type { MetricsRegistry } from './metrics-registry.js';
+import { StallDetector } from './stall-detector.js';
 
 /** Interval in ms between measurements of event-loop lag. */
 const LAG_SAMPLE_INTERVAL_MS = 250;
@@ -14,11 +15,6 @@ const SAMPLES_PER_CHECK = 4;
  * Max number of groups whose availability one periodic health check examines. With a thousand groups, each is examined every ten seconds.
  */
 const MAX_GROUPS_PER_CHECK = 100;
-/**
- * Number of consecutive checks that must find the same chosen slot unexecuted before the replica counts as stalled. Checks are counted
- * instead of time, so that a suspended process does not blame its replica.
- */
-const CHECKS_UNTIL_STALLED = 5;
 
 /**
  * The health monitor of a running node. Measures event-loop lag, and polls for each group's verdict, stalled replicas, membership
@@ -29,8 +25,7 @@ export class HealthMonitor {
   #nextGroupIndex = 0;
   /** Names of the unavailable groups, in which nothing can be decided. */
   readonly #unavailable = new Set<string>();
-  /** For each group whose replica is behind: its next slot, and the number of checks that have found it there. */
-  readonly #unexecuted = new Map<string, { readonly slot: number; readonly checks: number }>();
+  readonly stalls = { unexecuted: new StallDetector(), unchosen: new StallDetector() };
 
   constructor(
     private readonly scheduler: SchedulerLike,
@@ -46,12 +41,6 @@ export class HealthMonitor {
   /** The last measured event-loop lag, in ms. */
   get lag(): number {
     return this.#lag;
-  }
-
-  /** Returns the chosen slot that the group's replica has failed to execute during the last checks, if there is one. */
-  stalledSlot(group: string): number | undefined {
-    const { slot, checks = 0 } = this.#unexecuted.get(group) ?? {};
-    return checks >= CHECKS_UNTIL_STALLED ? slot : undefined;
   }
 
   start(groups: readonly ResolvedGroup[]): Subscription {
@@ -75,7 +64,8 @@ export class HealthMonitor {
       this.#nextGroupIndex = (this.#nextGroupIndex + 1) % groups.length;
       const each = groups[this.#nextGroupIndex] as ResolvedGroup;
       const status = this.statusOf(each);
-      this.#trackExecution(each.group.name, status.unexecutedSlot);
+      this.stalls.unexecuted.check(each.group.name, status.unexecutedSlot);
+      this.stalls.unchosen.check(each.group.name, status.unchosenSlot);
       this.eventReporter.trackVerdict(each.group.name, status.verdict, now);
       this.metricsRegistry.updateMembershipGauges(each.group.name, status);
       if (status.obstacle === undefined) this.#unavailable.delete(each.group.name);
@@ -83,11 +73,5 @@ export class HealthMonitor {
     }
     if (before + this.#unavailable.size > 0) this.onUnavailable([...this.#unavailable].slice(0, MAX_GROUPS_PER_CHECK));
     this.eventReporter.flushLog();
-  }
-
-  #trackExecution(group: string, slot: number | undefined): void {
-    const before = this.#unexecuted.get(group);
-    if (slot === undefined) this.#unexecuted.delete(group);
-    else this.#unexecuted.set(group, { slot, checks: before?.slot === slot ? before.checks + 1 : 1 });
   }
 }

@@ -21,6 +21,9 @@ const OVERLOADED = {
   isShed: true,
 } as const;
 
+/** Like `OVERLOADED`, for a command that an outage has delayed. Later ones may have been sent in its place. */
+const SHED_AFTER_OUTAGE = { ...TOO_LATE, isShed: true } as const;
+
 /** Sends a new batch. `mayWait` is true if the batch should pass through the leader's queue. */
 export type SendBatch = (batch: Batch, mayWait: boolean) => void;
 
@@ -129,8 +132,7 @@ export class CommandDispatcher {
   giveUp(now: number): void {
     const isDue = ({ deadline }: CommandCall): boolean => deadline <= now;
     this.#refuseLate(this.#queue.remove(isDue), now);
-    const skipped = this.#skipped.remove(isDue);
-    if (skipped.length > 0) this.settle(skipped, OVERLOADED);
+    this.#shed(this.#skipped.remove(isDue));
   }
 
   /**
@@ -150,6 +152,14 @@ export class CommandDispatcher {
     const isOverloaded = this.overload.onMissed(calls, now) || this.overload.isOverloaded(now);
     const early = calls.filter(({ deadline }) => deadline > now);
     const due = [...calls.filter(({ deadline }) => deadline <= now), ...early.slice(this.#skipped.add(early))];
-    if (due.length > 0) this.settle(due, isOverloaded ? OVERLOADED : TOO_LATE);
+    if (isOverloaded) this.#shed(due);
+    else if (due.length > 0) this.settle(due, TOO_LATE);
+  }
+
+  #shed(calls: readonly CommandCall[]): void {
+    const delayed = calls.filter((call) => this.overload.isDelayedByOutage(call));
+    const others = calls.filter((call) => !this.overload.isDelayedByOutage(call));
+    if (delayed.length > 0) this.settle(delayed, SHED_AFTER_OUTAGE);
+    if (others.length > 0) this.settle(others, OVERLOADED);
   }
 }

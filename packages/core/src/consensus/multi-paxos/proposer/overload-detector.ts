@@ -20,6 +20,8 @@ export class OverloadDetector {
   #overloadedUntil = Number.NEGATIVE_INFINITY;
   /** The longest timeout in ms that was not enough. No estimate applies to calls with a longer one. */
   #missedTimeoutMs = 0;
+  /** When a call last expired while the group was silent. */
+  #silentAt = Number.NEGATIVE_INFINITY;
 
   /** `repliedAt` returns the time of the group's last reply. */
   constructor(private readonly repliedAt: () => number) {}
@@ -40,7 +42,10 @@ export class OverloadDetector {
 
   /** Records calls that have failed for lack of time. Returns false if the group has been silent, and so is unavailable instead. */
   onMissed(calls: readonly CommandCall[], now: number): boolean {
-    if (now >= Math.max(this.repliedAt(), this.#statusAt) + STATUS_TTL_MS) return false;
+    if (now >= Math.max(this.repliedAt(), this.#statusAt) + STATUS_TTL_MS) {
+      this.#silentAt = now;
+      return false;
+    }
     if (!this.isOverloaded(now)) this.#missedTimeoutMs = 0;
     for (const call of calls) {
       if (timeoutOf(call) < this.#missedTimeoutMs) continue;
@@ -48,6 +53,11 @@ export class OverloadDetector {
       this.#overloadedUntil = now + OVERLOADED_MS;
     }
     return true;
+  }
+
+  /** True if the call began before the end of an outage, and so lost its time there rather than in a queue. */
+  isDelayedByOutage({ begun }: CommandCall): boolean {
+    return begun < this.#silentAt + STATUS_TTL_MS;
   }
 
   /** True if a call with at least as much time as this one has recently missed its deadline. */

@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Role } from '../../../actor/role.js';
 import { addRoutedMethods, COMPONENTS } from '../../../actor/routes.js';
-import type { ConnectionLost, NodeHeartbeatTimeout, ResyncLogTime, TransferLeadership } from '../../../wiring/protocol.js';
+import type { ConnectionLost, NodeHeartbeatTimeout, NodeReturned, ResyncLogTime, TransferLeadership } from '../../../wiring/protocol.js';
 import type { Ballot } from '../../ballot.js';
 import type { DataDirectoryRecorded } from '../../enrolment/messages.js';
 import type { GroupMigrationResponse } from '../../membership/dependent-groups.js';
@@ -131,6 +131,8 @@ export interface LeaderRole {
   noRoom(message: M.DiskFull, from: Address): void;
   nodeLost(message: ConnectionLost): void;
   nodeSilent(message: NodeHeartbeatTimeout): void;
+  /** @internal */
+  'synod:nodeReturned'(message: NodeReturned): void;
   passOver(message: M.SkipThrowingCommandsRequest, from: Address): void;
   probed(message: M.PreVoteResponse, from: Address): void;
   progress(message: M.ProgressReport, from: Address): void;

@@ -83,6 +83,7 @@ export const briefLogStatus = (gauges: LogGauges, maxLogBytes: number): BriefSta
     fullDisks: leader.phase === 'active' ? leader.fullDisks : undefined,
     isLogFull: leader.phase === 'active' ? Number(leader.unforgettableBytes) > maxLogBytes : undefined,
     witnessShortage: leader.witnessShortage,
+    unchosenSlot: leader.phase === 'active' && Number(leader.open) > 0 ? leader.chosen : undefined,
     unexecutedSlot: Number(chosen) > Number(applied) ? applied : undefined,
     quarantined,
     health,

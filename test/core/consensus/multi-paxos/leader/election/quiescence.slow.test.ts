@@ -1,6 +1,7 @@
-import { decorate, group, multiPaxos, type NodeEvent, TRACING } from '@synod/core';
+import { decorate, group, multiPaxos, type NodeEvent, TRACING, topology } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { election } from '@synod/core/multi-paxos';
+import { fastPaxos } from '@synod/fast-paxos';
 import { filter } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { hash32 } from '../../../../../../packages/core/src/encoding/hash32.js';
@@ -204,6 +205,49 @@ describe('an idle group', () => {
     cluster.run(10_000);
     expect(messages.filter((kind) => kind === 'heartbeatTimer').length).toBeGreaterThan(150);
     expect(elections).toEqual([]);
+  });
+});
+
+describe.each([
+  ['follower', multiPaxos()],
+  ['read replica', multiPaxos()],
+  ['read replica under Fast Paxos', fastPaxos()],
+] as const)('an idle %s catches up within seconds', (kind, protocol) => {
+  const idleCluster = (offsetMs: number) => {
+    const log = group('log', protocol, counter);
+    const placed = topology({ a: ['*'], b: ['*'], c: ['*'], r: ['proposer', 'learner'] });
+    const cluster = new VirtualCluster({ topology: placed, parts: [log] }).startAll();
+    const write = (): unknown => cluster.outcome(cluster.node(cluster.leader()).of(log).submit$({ add: 1 }));
+    write();
+    cluster.run(50_000 + offsetMs);
+    const replica = kind === 'follower' ? cluster.follower() : 'r';
+    const appliedOn = (node: string): number => cluster.node(node).status().groups.log?.applied as number;
+    return { cluster, write, replica, lag: () => appliedOn(cluster.leader()) - appliedOn(replica) };
+  };
+
+  test('if it was cut off for 700 ms', () => {
+    for (const offsetMs of [0, 250, 500, 750]) {
+      const { cluster, write, replica, lag } = idleCluster(offsetMs);
+      const reconnect = cluster.isolate(replica);
+      write();
+      cluster.run(700);
+      expect(lag()).toBeGreaterThan(0);
+      reconnect();
+      cluster.run(3000);
+      expect(lag()).toBe(0);
+    }
+  });
+
+  test('if it receives nothing while its node stays alive', () => {
+    const { cluster, write, replica, lag } = idleCluster(0);
+    const transport = cluster.memoryNetwork.find(cluster.leader())!;
+    const { send } = transport;
+    transport.send = (node, frame) => (node === replica && !isNodeHeartbeat(frame)) || send.call(transport, node, frame);
+    write();
+    cluster.run(2000);
+    transport.send = send;
+    cluster.run(2000);
+    expect(lag()).toBe(0);
   });
 });
 

@@ -26,14 +26,31 @@ test('invitations start after eight heartbeat intervals without work or new slot
   expect([1450, 1849, 1850].map((now) => idleAt(now, 'abc', 1).announcesIdleTo('b'))).toEqual([undefined, undefined, true]);
 });
 
-test('quiescence needs every responsive acceptor to acknowledge a heartbeat with an invitation', () => {
-  const { idleAt, acknowledge } = quiescenceOf();
+test('quiescence needs every live acceptor to acknowledge a heartbeat with an invitation', () => {
+  const { t, idleAt, acknowledge } = quiescenceOf();
   acknowledge('abc', 9);
   idleAt(1400).announcesIdleTo('b', 10);
   idleAt(1450).announcesIdleTo('b', 11);
   acknowledge('ab', 10);
   acknowledge('c', 9);
-  expect([idleAt(1500).isQuiesced, idleAt(1500, 'ab').isQuiesced]).toEqual([false, true]);
+  expect([idleAt(1500).isQuiesced, idleAt(1500, 'ab').isQuiesced]).toEqual([false, false]);
+  t.alive = ['b'];
+  expect(idleAt(1500, 'ab').isQuiesced).toBe(true);
+});
+
+test('a read replica is polled until it reports the commit index, and again after its restart', () => {
+  const { t, quiescence, idleAt, acknowledge } = quiescenceOf(topology({ a: ['*'], b: ['*'], c: ['*'], r: ['learner'] }));
+  t.alive = ['b', 'c', 'r'];
+  const polledAt = (now: number): readonly string[] => idleAt(now, 'abc', 5).takeReplicasToPoll();
+  expect([1000, 1399, 1400, 1450].map(polledAt)).toEqual([[], [], ['r'], []]);
+  quiescence.announcesIdleTo('b', 10);
+  acknowledge('abc', 10);
+  quiescence.onProgressReport('r', 4);
+  expect([polledAt(1800), quiescence.isQuiesced]).toEqual([['r'], false]);
+  quiescence.onProgressReport('r', 5);
+  expect([polledAt(2200), quiescence.isQuiesced]).toEqual([[], true]);
+  quiescence.onRestart('r');
+  expect(polledAt(2600)).toEqual(['r']);
 });
 
 test('work ends quiescence and its invitations, and discards the acknowledgments', () => {

@@ -1,8 +1,9 @@
 import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { NodeHeartbeatTimeout } from '../../../../wiring/protocol.js';
+import type { NodeHeartbeatTimeout, NodeReturned } from '../../../../wiring/protocol.js';
 import { Kind } from '../../messages/kinds.js';
-import type { MultiPaxosMessage } from '../../messages.js';
+import type { MultiPaxosMessage, ProgressReport } from '../../messages.js';
 import type { Leader } from '../leader.js';
 
 /** Handles the events that end a group's quiescence, the idle period in which node heartbeats replace the leader's heartbeats. */
@@ -16,6 +17,14 @@ export class QuiescenceHandler {
   /** Ends quiescence, because another role doubts that there is a leader. */
   onEndQuiescence(): void {
     (this.leader.activeLeader ?? this.leader.follower)?.endQuiescence();
+  }
+
+  onNodeReturned(message: NodeReturned): void {
+    this.leader.activeLeader?.heartbeats.onNodeReturned(message);
+  }
+
+  onProgressReport({ applied }: ProgressReport, { node }: Address): void {
+    this.leader.activeLeader?.heartbeats.onProgressReport(node, applied);
   }
 
   /** Ends quiescence if the silent node is the leader, or if the leader has no quorum without it. */

@@ -17,11 +17,12 @@ const MAX_QUIESCE_MS = 300_000;
 export const MAX_FOLLOWER_QUIESCE_MS = 2.5 * MAX_QUIESCE_MS;
 
 /**
- * Quiescence: decides when the active leader of an idle group stops sending heartbeats. Its heartbeats first invite the others to quiesce.
- * Once all acceptors have replied, and so know the commit index, it sends no more. Safety does not depend on this, only on ballots.
+ * Quiescence: decides when the active leader of an idle group stops sending heartbeats. Safety does not depend on this, only on ballots.
  *
- * A group quiesces only if its nodes send node heartbeats, because older versions wait for the leader's heartbeats. Nodes that are down do
- * not prevent it: when they return they see no leader and ask the acceptors, which wake it.
+ * The rule: **a leader is quiesced only while every member has confirmed its commit index, or its node is silent.** An acceptor confirms by
+ * replying to a heartbeat that invites it to quiesce, and any other replica by its progress report. (`RULES.md` §14)
+ *
+ * A group quiesces only if its nodes send node heartbeats, because older versions wait for the leader's heartbeats.
  */
 export class Quiescence {
   #busyAt: number;
@@ -36,13 +37,17 @@ export class Quiescence {
   #isQuiesced = false;
   /** The slot after the leader's last proposal, as of the previous heartbeat. A change shows that the group is not idle. */
   #next = 0;
+  /** When `#next` last changed, or the read replicas were last polled. */
+  #polledAt: number;
+  /** By node, the slot below which its current process has reported to have executed everything. */
+  readonly #executed = new Map<string, number>();
 
   constructor(
     private readonly context: ActorContext,
-    private readonly placement: Pick<Placement, 'acceptors' | 'leaders' | 'learners'>,
+    private readonly placement: Pick<Placement, 'acceptors' | 'leaders' | 'learners' | 'remoteLearners'>,
     private readonly options: Pick<MultiPaxosOptions, 'heartbeat'>,
   ) {
-    this.#busyAt = context.now();
+    this.#busyAt = this.#polledAt = context.now();
   }
 
   /** True while the leader is quiesced and sends no heartbeats. */
@@ -85,16 +90,48 @@ export class Quiescence {
    */
   quiesceIfIdle(isIdle: boolean, next: number, isResponsive: (node: string) => boolean): void {
     if (!isIdle || next !== this.#next) this.recordActivity();
-    this.#next = next;
     const { context, options, placement } = this;
+    if (next !== this.#next) this.#polledAt = context.now();
+    this.#next = next;
     this.#isInviting = context.now() - this.#busyAt >= QUIESCE_AFTER_HEARTBEATS * options.heartbeat && this.#mayQuiesce(isResponsive);
     if (!this.#isInviting) {
       // The next heartbeat withdraws the invitation, so the acceptors must agree again.
       this.resume();
       context.watchNodes?.();
     }
+    const isSettled = (node: string): boolean =>
+      placement.acceptors.includes(node) && isResponsive(node) ? this.#agreed.has(node) : !this.#isAwaited(node);
     this.#isQuiesced =
-      this.#isInviting && this.#round !== undefined && placement.acceptors.every((node) => this.#agreed.has(node) || !isResponsive(node));
+      this.#isInviting && this.#round !== undefined && placement.acceptors.every(isSettled) && placement.remoteLearners.every(isSettled);
+  }
+
+  /**
+   * Returns the live read replicas that must now be sent the commit index and asked for their progress, because they get each decision only
+   * once. This applies whenever the log has stopped growing, even if the leader cannot quiesce.
+   */
+  takeReplicasToPoll(): readonly string[] {
+    const now = this.context.now();
+    if (now - this.#polledAt < QUIESCE_AFTER_HEARTBEATS * this.options.heartbeat) return [];
+    this.#polledAt = now;
+    return this.placement.remoteLearners.filter((node) => this.#isAwaited(node));
+  }
+
+  /** Returns true if the node is a member that is not known to have the commit index. */
+  isUnconfirmed(node: string): boolean {
+    const { acceptors, learners } = this.placement;
+    return (
+      (acceptors.includes(node) || learners.includes(node)) && !this.#agreed.has(node) && (this.#executed.get(node) ?? -1) < this.#next
+    );
+  }
+
+  onProgressReport(node: string, applied: number): void {
+    this.#executed.set(node, applied);
+  }
+
+  /** Discards the confirmations of a node, which may not have been durable. */
+  onRestart(node: string): void {
+    this.#agreed.delete(node);
+    this.#executed.delete(node);
   }
 
   /**
@@ -110,6 +147,10 @@ export class Quiescence {
   /** Records an acceptor's reply to a heartbeat. */
   onHeartbeatAck(node: string, round: number): void {
     if (this.#round !== undefined && round >= this.#round) this.#agreed.add(node);
+  }
+
+  #isAwaited(node: string): boolean {
+    return this.isUnconfirmed(node) && isNodeAlive(this.context, node);
   }
 
   #mayQuiesce(isResponsive: (node: string) => boolean): boolean {
