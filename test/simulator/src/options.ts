@@ -12,6 +12,7 @@ export const OPTIONS = {
   mutant: { type: 'string' },
   liveness: { type: 'boolean' },
   deploys: { type: 'boolean' },
+  idle: { type: 'boolean' },
   set: { type: 'string' },
   minutes: { type: 'string' },
   trace: { type: 'boolean' },
@@ -43,8 +44,8 @@ Runs whole clusters in virtual time, with faults, and checks all invariants. A s
   --list            prints the protocols, faults, invariants, counted situations and mutants
 
 With --liveness, a fault never ends, and callers must be served while it lasts. With --deploys, the nodes run programs that differ, and no
-state that a caller was shown may be discarded. In both, the seed also draws the protocol and the cluster.
---seed, --runs, --mutant NAME and --json apply, and so do:
+state that a caller was shown may be discarded. With --idle, the cluster idles for minutes between faults, and no replica may
+lag. In these modes, the seed also draws the protocol and the cluster. --seed, --runs, --mutant NAME and --json apply, and so do:
 
   --minutes N       runs histories until this time has passed, or until --runs if that is given
   --set JSON        replaces drawn values, as in '{"protocol":"fast","nodes":5}'
@@ -81,12 +82,14 @@ export interface SimulateOptions extends CampaignOptions {
   readonly liveness: DrawnCampaignOptions | undefined;
   /** The options of a campaign of deploy histories, if one is selected. */
   readonly deploys: DrawnCampaignOptions | undefined;
+  /** The options of a campaign of idle histories, if one is selected. */
+  readonly idle: DrawnCampaignOptions | undefined;
   readonly list: boolean;
   readonly help: boolean;
 }
 
 /** The options of a campaign whose seeds also draw the cluster. */
-interface DrawnCampaignOptions {
+export interface DrawnCampaignOptions {
   /** The values that replace drawn ones, as JSON. */
   readonly set: string | undefined;
   readonly minutes: number;
@@ -106,8 +109,8 @@ export const readOptionsOf = (args?: readonly string[]): SimulateOptions => {
     const text = given[name];
     return typeof text === 'string' ? wholeNumberFrom(name, text, least, most) : unless;
   };
-  const [mode, otherMode] = (['liveness', 'deploys'] as const).filter((name) => given[name]);
-  const conflict = mode === undefined ? 'needs --liveness or --deploys' : `does not apply to --${mode}`;
+  const [mode, otherMode] = (['liveness', 'deploys', 'idle'] as const).filter((name) => given[name]);
+  const conflict = mode === undefined ? 'needs --liveness, --deploys or --idle' : `does not apply to --${mode}`;
   const misplaced = otherMode ?? (mode === undefined ? ONLY_IF_DRAWN : NOT_IF_DRAWN).find((name) => given[name] !== undefined);
   if (misplaced !== undefined) throw new UsageError(`--${misplaced}: ${conflict}`);
   const minutes = given.minutes === undefined ? Number.POSITIVE_INFINITY : numberFrom('minutes', given.minutes, 0, 100_000);
@@ -115,6 +118,7 @@ export const readOptionsOf = (args?: readonly string[]): SimulateOptions => {
   return {
     liveness: given.liveness ? drawn : undefined,
     deploys: given.deploys ? drawn : undefined,
+    idle: given.idle ? drawn : undefined,
     protocol: given.protocol ?? (given.mutant === undefined ? 'multi-paxos-values' : 'multi-paxos'),
     sizes: (given.nodes ?? '3').split(',').map((text) => wholeNumberFrom('nodes', text, 1, MAX_NODES)),
     seed: whole('seed', 1, 0, LARGEST_SEED),

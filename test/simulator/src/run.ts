@@ -3,6 +3,7 @@ import { Campaign } from './campaign.js';
 import { runDeployCampaign } from './deploys/campaign.js';
 import { replaySchedule } from './explore/replay-schedule.js';
 import { reportFailure } from './failure.js';
+import { runIdleCampaign } from './idle/campaign.js';
 import { INTERRUPTED } from './interrupted.js';
 import { listing } from './list.js';
 import { runLivenessCampaign } from './liveness/campaign.js';
@@ -27,6 +28,7 @@ export const run = async (options: SimulateOptions, saved: Saved | undefined): P
   }
   if (options.liveness !== undefined) return runLivenessCampaign({ ...options, ...options.liveness });
   if (options.deploys !== undefined) return runDeployCampaign({ ...options, ...options.deploys });
+  if (options.idle !== undefined) return runIdleCampaign({ ...options, ...options.idle });
   if (saved !== undefined) return replay(saved, options);
   if (options.mutant === 'all') return runAllMutants(options);
   return simulateAll(options);

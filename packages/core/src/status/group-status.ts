@@ -126,4 +126,6 @@ export interface BriefStatus
   readonly mayLead?: boolean | undefined;
   /** The first chosen slot that this node's replica has not executed, if there is one. */
   readonly unexecutedSlot?: number | undefined;
+  /** The first proposed slot that is not chosen, if this node leads and there is one. */
+  readonly unchosenSlot?: number | undefined;
 }

@@ -56,7 +56,11 @@ type Setup = z.infer<typeof SETUP>;
 export type Scenario = z.infer<typeof SCENARIO>;
 
 /** Returns the roles of the initial members. */
-export const rolesOf = ({ nodes: voters, witnesses, readReplicas }: Setup): Record<string, readonly string[]> => {
+export const rolesOf = ({
+  nodes: voters,
+  witnesses,
+  readReplicas,
+}: Pick<Setup, 'nodes' | 'witnesses' | 'readReplicas'>): Record<string, readonly string[]> => {
   const rolesAt = (i: number): readonly string[] => (i >= voters ? ['proposer', 'learner'] : i < voters - witnesses ? ['*'] : ['acceptor']);
   return Object.fromEntries(nodesOf(voters + readReplicas).map((node, i) => [node, rolesAt(i)]));
 };
