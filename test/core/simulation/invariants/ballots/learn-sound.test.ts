@@ -48,7 +48,7 @@ describe('LearnSound', () => {
     accepted('b', '2.b', 0);
     apply('c', 0, 'x');
     expect(violations).toEqual([
-      'c executed batch 120 of session 1 at log time 1 in slot 0, where it was not chosen: no leader had received a quorum of votes for it',
+      'c executed batch 120 of session 1 at log time 1 in slot 0, where it was not chosen: no leader or learner had received a quorum of votes for it',
     ]);
   });
 
