@@ -104,7 +104,7 @@ describe.each([
     const before = copies.map(stateOf);
     const next = new Machines('shop-2', join(place, 'new'), kind, old.counters);
     const restored = await restoreNode(
-      { self: 'a', name: next.name, cluster },
+      { self: 'a', name: next.name, cluster, confirm: () => true },
       copies.map((copy) => kind.copy({ directory: copy })),
       kind.storage({ directory: join(next.place, 'a') }),
       old.counters,
