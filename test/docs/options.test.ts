@@ -7,8 +7,9 @@ import { textOf } from './blocks.js';
 
 const UNITS: Readonly<Record<string, number>> = { ms: 1, KiB: 1024, MiB: 1024 ** 2 };
 
-/** Parses the default in a table cell: a number with its unit, a string literal, or else the cell's text. */
+/** Parses the default in a table cell: a number with its unit, a literal, or else the cell's text. */
 const valueIn = (cell: string): unknown => {
+  if (cell === '`true`') return true;
   const [, number, unit = 'ms'] = /^([\d,.]+)(?: (ms|KiB|MiB))?$/.exec(cell) ?? [];
   return number === undefined ? (/^`'(\w+)'`$/.exec(cell)?.[1] ?? cell) : Number(number.replaceAll(',', '')) * (UNITS[unit] as number);
 };

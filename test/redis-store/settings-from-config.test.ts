@@ -127,7 +127,7 @@ test('new clients get a renewed certificate, and unusable files are reported onc
     [{ cert: renewed.files.cert }, 'do not match'],
     [{ cert: '' }, 'it is empty'],
     [{ cert: 'truncated' }, 'not a certificate and its key'],
-    [{ ...renewed.files, ca: '' }, 'redis.tls.ca: found a file without a certificate'],
+    [{ ...renewed.files, ca: 'truncated' }, 'redis.tls.ca: found a file without a certificate'],
   ] as const) {
     install(files);
     expect(await pingBy(port, old.client)).toBe('+PONG\r\n');

@@ -79,7 +79,12 @@ describe('the activation of a later version', () => {
 
   test('is refused if it is unknown or given under both names', () => {
     expect(() => next({ activation: 'by call' })).toThrow('activation is "by call"');
-    const misspelled = { version: 3, before: next({}).machine, migrate: () => {}, activate: 'manual' };
+    const misspelled = {
+      version: 3,
+      before: stateMachine<unknown, unknown, unknown, unknown>(() => expect.unreachable()),
+      migrate: () => {},
+      activate: 'manual',
+    };
     expect(() => stateMachine(() => expect.unreachable(), misspelled)).toThrow('a version has no option "activate"');
     expect(() => next({ activation: 'manual', inForce: 'by call' })).toThrow('inForce is the deprecated name of activation');
   });

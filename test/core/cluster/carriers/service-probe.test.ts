@@ -44,18 +44,18 @@ test('a client polls all members while one is silent', () => {
 });
 
 test.each([0, 1000, 2000])('a client is ready for five unanswered polls and no longer, %i ms into a rotation', (offsetMs) => {
-  const jobs = group('jobs', multiPaxos(), counter);
-  const cluster = new VirtualCluster({ parts: [counters, jobs] })
-    .startAll()
-    .startAll(['web'], { parts: [counters] })
-    .run(1500 + offsetMs);
+  const cluster = withIdleClient().run(offsetMs);
   for (const node of cluster.topology.nodes) cluster.pause(node, 60_000);
   for (let elapsed = 0; elapsed < 5000; elapsed += 250) expect(problemOf(cluster.run(250))).toBeUndefined();
   expect(problemOf(cluster.run(1000))).toMatch(/no member answers/);
 });
 
 test.each([0, 1000, 2000])('one poll reveals a problem that all members report, %i ms into a rotation', (offsetMs) => {
-  const cluster = withIdleClient().run(offsetMs);
+  const jobs = group('jobs', multiPaxos(), counter);
+  const cluster = new VirtualCluster({ parts: [counters, jobs] })
+    .startAll()
+    .startAll(['web'], { parts: [counters] })
+    .run(1500 + offsetMs);
   for (const node of cluster.topology.nodes) cluster.restart(node, { parts: [jobs] });
   expect(problemOf(cluster.run(1000))).toMatch(/does not have this group/);
 });
