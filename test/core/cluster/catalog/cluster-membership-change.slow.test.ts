@@ -11,7 +11,7 @@ import {
   register,
 } from '@synod/core';
 import type { Observable } from 'rxjs';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { counterAt } from '../../../support/counters.js';
 import { type Followed, follow } from '../../../support/follow.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
@@ -261,6 +261,9 @@ describe('a register', () => {
     ['with another log', [orders, later, group('flags', register({ membersOf: 'later' }))]],
   ])('does not start %s', (_, program) => {
     const cluster = afterOneChange();
+    // Otherwise, the node refuses `later` as a new name of `orders`.
+    vi.stubEnv('SYNOD_RETIRED_GROUPS', 'orders');
+    onTestFinished(() => void vi.unstubAllEnvs());
     expect(() => cluster.deploy(['a'], ...program)).toThrow(expect.objectContaining({ code: 'CANNOT_FOLLOW' }));
     expect(owner(cluster.deploy(['a'], orders, flags), 'a')).toMatchObject({ value: 'ada' });
   });

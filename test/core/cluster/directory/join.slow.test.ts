@@ -44,9 +44,13 @@ class Growing extends VirtualCluster {
   readonly events: NodeEvent[] = [];
   readonly #groups = new Map<string, typeof counters>();
 
+  constructor(private readonly protocol = multiPaxos()) {
+    super();
+  }
+
   /** Creates a node with the data of its previous run. The caller starts it. */
   configure(self: string, { cluster = ['a', 'b', 'c'], join, name, at, rule = majority }: Program, ...more: Part[]): Node {
-    const handle = group('counters', multiPaxos(), counter, quorums(rule));
+    const handle = group('counters', this.protocol, counter, quorums(rule));
     this.#groups.set(self, handle);
     const parts = [handle, constantPart(TRANSPORT, new MemoryTransport(self, this.memoryNetwork, this.scheduler, at)), ...more];
     const node = this.create(self, {
@@ -75,8 +79,7 @@ class Growing extends VirtualCluster {
   }
 }
 
-const three = (): Growing => {
-  const cluster = new Growing();
+const three = (cluster = new Growing()): Growing => {
   for (const self of ['a', 'b', 'c']) follow(cluster.configure(self, {}).start$());
   cluster.run(3000);
   return cluster;
@@ -150,7 +153,8 @@ describe('a cluster of three', () => {
   });
 
   test('keeps changed quorums, regardless of the configuration', () => {
-    const cluster = three();
+    // Confirmation needs a majority, whatever the quorums are.
+    const cluster = three(new Growing(multiPaxos({ confirm: false })));
     expect(cluster.submit('a', 1)).toBe(1);
     cluster.change('a', { quorums: counts({ phase1: 3, phase2: 1 }) });
     cluster.stop('a', 'b', 'c');

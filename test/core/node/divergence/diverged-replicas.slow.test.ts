@@ -11,13 +11,16 @@ showDataInMessages();
 /** Long enough for the replicas to compare their states. */
 const COMPARISON_MS = 10_000;
 
+/** Replicas that do not confirm their writes compare them afterwards. */
+const unconfirmed = multiPaxos({ confirm: false });
+
 type Claim = { readonly kind: string; readonly tenant: string; readonly owner: string };
 
 /** `rule` applies a command to the owners and returns its result. */
 const ledger = (rule: (owners: Record<string, string>, command: Claim) => unknown) =>
   group(
     'ledger',
-    multiPaxos(),
+    unconfirmed,
     state({
       initial: { owners: {} as Record<string, string> },
       apply: (value, command: Claim) => rule(value.owners, command),
@@ -212,6 +215,7 @@ test('a clock that affects only results stops no node, and each node warns once'
 /** A value of more than 1 MiB, with equal orders. */
 const orders = (pay: (all: { paid: boolean }[], id: number) => unknown) =>
   replicated({
+    protocol: unconfirmed,
     initial: { ballast: 'x'.repeat(2 << 20), all: [{ paid: false }, { paid: false }] },
     commands: { pay: ({ all }, id: number) => pay(all, id) },
     reads: {},
