@@ -215,14 +215,17 @@ describe('partitions that share logs', () => {
     expect(await callEach(cluster.node('b').of(whole).all, (each) => each.query('total'))).toEqual(PARTITIONS);
   });
 
-  test('report a replica whose writes diverge', async () => {
+  test.each([
+    [true, /executed slot \d+ \(a command in partition 3\) differently from/],
+    [false, /diverged from each other at slot \d+ \(a command in partition 3,/],
+  ])('report a replica whose writes diverge, with confirm: %s', async (confirm, report) => {
     let applied = 0;
     const unsteady = state({ initial: { n: 0 }, apply: (value, _: null) => void (value.n = applied++), read: () => 0 });
-    const whole = partitioned('p', LAYOUT, multiPaxos(), unsteady);
+    const whole = partitioned('p', LAYOUT, multiPaxos({ confirm }), unsteady);
     const cluster = startWith(whole);
     await cluster.node('a').of(whole).all[3]!.submit(null);
     cluster.run(10_000);
-    expect(cluster.log.join('\n')).toMatch(/diverged from each other at slot \d+ \(a command in partition 3,/);
+    expect(cluster.log.join('\n')).toMatch(report);
   });
 });
 

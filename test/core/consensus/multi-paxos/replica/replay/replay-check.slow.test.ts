@@ -18,7 +18,10 @@ import { speculativePaxos } from '@synod/speculative-paxos';
 import { concat, firstValueFrom, from, ignoreElements, lastValueFrom, type Observable, timer } from 'rxjs';
 import { describe, expect, test, vi } from 'vitest';
 import { follow } from '../../../../../support/follow.js';
+import { showDataInMessages } from '../../../../../support/show-data.js';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
+
+showDataInMessages();
 
 type Command = { readonly pay: number } | { readonly deposit: number };
 
