@@ -35,9 +35,9 @@ describe.each([
     for (let i = 0; i < COMMANDS; i++) write(COMMAND);
     for (const id of NODES) cluster.restart(id);
     cluster.run(5000);
-    // A replica reports its memory to the clients that have contacted it since its start. A new client contacts all.
+    // A replica reports its memory to the clients that have contacted it since its start. This network has no periodic polls.
     cluster.restart('web');
-    cluster.run(1000);
+    cluster.outcome(cluster.node('web').of(data).query$(undefined));
     const nodes = NODES.filter((id) => filled === 'all nodes' || id !== statusOf('a').leader);
 
     fillWhileLogIsLong(nodes);
