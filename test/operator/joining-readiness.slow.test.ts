@@ -1,7 +1,7 @@
 import { autoJoin, colocated, group, initialMembers, multiPaxos, register, topology } from '@synod/core';
 import { calm } from '@synod/core/simulation';
 import { whyNotReady } from '@synod/operator';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { counter, counters } from '../support/counters.js';
 import { follow } from '../support/follow.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
@@ -77,6 +77,8 @@ test('a node that has added itself stays ready if it is taken out of one group',
 });
 
 test('a rolling update that replaces the only group finds each node ready', () => {
+  vi.stubEnv('SYNOD_RETIRED_GROUPS', 'counters');
+  onTestFinished(() => void vi.unstubAllEnvs());
   const cluster = new Cluster({ parts: [counters] }).startAll();
   for (const id of 'abc') {
     cluster.restart(id, { parts: [second] });

@@ -57,7 +57,8 @@ test('a client leaves a follower that keeps falling behind', () => {
 });
 
 test('a watch does not go back when it moves to a replica that is behind', () => {
-  const table = startTable({ clients: 0 });
+  // Both followers stay behind, so neither could confirm the write.
+  const table = startTable({ clients: 0, settings: { confirm: false } });
   const { cluster, put, taps, count } = table;
   const leader = cluster.leader();
   const { values } = watchAt(table, leader);
@@ -227,11 +228,10 @@ describe('the option timeout', () => {
     expect(timed).toMatchObject({ values: [], end: { code: 'UNAVAILABLE' } });
   });
 
-  test('must be a whole number of ms, and a misspelled name is reported', () => {
-    const { cluster, watch } = startTable();
+  test('must be a whole number of ms, and a misspelled name is refused', () => {
+    const { watch } = startTable();
     for (const timeout of [0, -1, 1.5, Number.NaN, 2 ** 31, '300' as never])
       expect(() => watch('web0', 0, { timeout })).toThrow(ConfigurationError);
-    watch('web0', 0, { timeuot: 300 } as never);
-    expect(cluster.log).toEqual([expect.stringContaining('timeuot')]);
+    expect(() => watch('web0', 0, { timeuot: 300 } as never)).toThrow('has no option "timeuot". Did you mean "timeout"?');
   });
 });

@@ -16,7 +16,8 @@ describe('after a write', () => {
   test('the affected read runs first, and only its result is sent', () => {
     const { cluster, watch, put, outside, received, msUntil } = startTable();
     const watches = range(300).map((key) => watch('web0', key));
-    cluster.run(1000);
+    // The write comes between two ticks, so that no slice of the sweep is due before its own.
+    cluster.run(1100);
     [outside.runs.length, received.length, outside.readMs] = [0, 0, 0.01];
     put(250, 9);
     expect(msUntil(() => watches[250]?.values.length === 2)).toBeLessThan(15);
@@ -195,6 +196,8 @@ test('a result above resultBytes fails the read and the watch with its size and 
   const watch = record(watch$(at('web0'), 'page', 6000));
   for (const error of [cluster.outcome(at('web0').query$(['page', 6000])), cluster.run(10) && watch.end]) {
     expect(error).toBeInstanceOf(QueryError);
-    expect(String(error)).toMatch(/larger than resultBytes: it has 60\d\d bytes, and the limit is 5000\. Return less.*raise .*resultBytes/);
+    expect(String(error)).toMatch(
+      /larger than resultBytes: it has more than 5000 bytes, and the limit is 5000\. Return less.*raise .*resultBytes/,
+    );
   }
 });
