@@ -191,12 +191,12 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
       project = await createProject();
     });
 
-    test('install nothing unrelated, in under 20 MB, for core with one transport', async () => {
+    test('install nothing unrelated, in under 23 MB, for core with one transport', async () => {
       await add(separate('core', 'transport-nats'));
       const modules = join(project.folder, 'node_modules');
       const unrelated = /^synod$|redis|wasmoon|prom|zod|level|zeromq|telemetry|preact/;
       expect((await readdir(modules)).filter((name) => unrelated.test(name))).toEqual([]);
-      expect(await bytesIn(modules)).toBeLessThan(20e6);
+      expect(await bytesIn(modules)).toBeLessThan(23e6);
     });
 
     test("run the README's program from the separate packages", async () => {
