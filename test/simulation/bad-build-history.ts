@@ -30,7 +30,7 @@ const isCorrect = ({ deposits, balance }: Ledger): boolean => balance === deposi
 export const ledgerOf = (build: Build, observe: (state: Ledger) => void = () => {}) =>
   replicated({
     name: 'ledger',
-    protocol: multiPaxos({ tail: 4, snapshot: { slots: 8 }, changedReplay: 'accept' }),
+    protocol: multiPaxos({ tail: 4, snapshot: { slots: 8 }, changedReplay: 'accept', confirm: false }),
     initial: { deposits: 0, balance: 0, owner: SECRET },
     commands: {
       deposit: (value) => {
@@ -55,7 +55,7 @@ export interface HistoryOptions {
 
 /**
  * A cluster in virtual time on which an operator deploys good and bad builds. The log is in memory, and saved states are real files.
- * Every step checks these invariants:
+ * The replicas compare their states afterwards, instead of confirming their writes. Every step checks these invariants:
  *
  * - `CorrectCopySurvives`: a correct state that a snapshot has replaced with a wrong one is in a file, and stays there.
  * - `MinorityReplacesNothing`: no repair of a correct state starts by itself unless a majority of the replicas has run the bad build.
