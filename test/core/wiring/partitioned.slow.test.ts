@@ -94,11 +94,11 @@ describe('partitioned groups', () => {
     expect(leaderCounts.map((count) => count())).toEqual(IDS.map(() => GROUPS / IDS.length));
   });
 
-  test('refuse to start with another number of groups', () => {
+  test('refuse to start with another number of groups, or another name', () => {
     const { cluster } = setUp();
     cluster.stop('c');
     expect(() => cluster.start('c', { parts: [orders(GROUPS + 1)] })).toThrow(expect.objectContaining({ code: 'CHANGED_PARTITIONS' }));
-    expect(cluster.start('c', { parts: [orders(GROUPS, 'other')] }).status().state).toBe('running');
+    expect(() => cluster.start('c', { parts: [orders(GROUPS, 'other')] })).toThrow(expect.objectContaining({ code: 'RENAMED_GROUP' }));
   });
 
   test('refuse an invalid number of groups', () => {

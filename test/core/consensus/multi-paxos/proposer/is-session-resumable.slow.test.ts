@@ -9,7 +9,12 @@ describe.each([
 ] as const)('an idle session in %s', (_, protocol) => {
   /** Starts a cluster whose leader and first follower have each written once, ten seconds ago. */
   const start = async (settings: Pick<MultiPaxosSettings, 'sessions'> = {}, nodes = ['a', 'b', 'c']) => {
-    const counter = replicated({ protocol: protocol(settings), initial: { total: 0 }, commands: { add: (state) => ++state.total } });
+    // Without confirmation, a write takes two delays at the leader under either protocol, and with any number of nodes.
+    const counter = replicated({
+      protocol: protocol({ ...settings, confirm: false }),
+      initial: { total: 0 },
+      commands: { add: (state) => ++state.total },
+    });
     const cluster = new DistantCluster({ topology: colocated(nodes), parts: [counter] }).startAll();
     const add = (id: string) => cluster.node(id).of(counter).add();
     const [leader, follower] = [cluster.leader(), cluster.follower()];
