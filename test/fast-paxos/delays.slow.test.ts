@@ -13,12 +13,12 @@ type Adder = Group<ReplicatedClient<number, number>>;
 
 const PROTOCOLS = { 'multi-paxos': multiPaxos, 'fast-paxos': fastPaxos };
 
-/** Starts a cluster, and runs it until its leader is established. */
+/** Starts a cluster, and runs it until its leader is established. Writes are not confirmed, so only the delays of consensus count. */
 const start = (protocol: keyof typeof PROTOCOLS, placed: Topology, from?: string, oneWay = ONE_WAY_MS) => {
   const sum = { total: 0 };
   const adder = group(
     'adder',
-    PROTOCOLS[protocol](),
+    PROTOCOLS[protocol]({ confirm: false }),
     state({ initial: sum, apply: (sum, add: number) => (sum.total += add), query: ({ total }) => total }),
   ) as Adder;
   const nodes = from === undefined || placed.nodes.includes(from) ? placed.nodes : [...placed.nodes, from];

@@ -102,6 +102,8 @@ const runSlowCalls = async (protocolOf: (id: string) => Part, pluginsOf: (id: st
     cluster.settle(Promise.all(clients.flatMap((client) => Array.from({ length: 10 }, () => call(client)))));
   for (const _ of [1, 2]) await calls((client) => client.add(undefined, { deadline: 60_000 }));
   expect(await calls((client) => client.total(undefined, { deadline: 60_000 }))).toEqual(Array(30).fill(60));
+  // An acceptor of Fast Paxos persists its learned entries after a second.
+  cluster.run(1500);
   expect(cluster.log.filter((line) => /refused/.test(line))).toEqual([]);
   return builtIn;
 };

@@ -8,9 +8,11 @@ showDataInMessages();
 
 const MINUTE_MS = 60_000;
 const ALL = ['a', 'b', 'c'];
+/** Replicas that do not confirm their writes compare them afterwards. */
+const UNCONFIRMED = { confirm: false };
 
 /** The value is too large for a digest of the whole state in every report. */
-const fees = (feeOf: () => number, protocol = multiPaxos()) =>
+const fees = (feeOf: () => number, protocol = multiPaxos(UNCONFIRMED)) =>
   replicated({
     name: 'fees',
     protocol,
@@ -36,7 +38,7 @@ const started = (programOf: (id: string) => typeof right, options: { topology?: 
 
 /** Returns a function that gives each node one program, so that a client finds the node's own group. */
 const programsWith = (feeOf: (id: string) => number, protocol = multiPaxos) => {
-  const programs = new Map(ALL.map((id) => [id, fees(() => feeOf(id), protocol())]));
+  const programs = new Map(ALL.map((id) => [id, fees(() => feeOf(id), protocol(UNCONFIRMED))]));
   return (id: string) => programs.get(id) as typeof right;
 };
 
