@@ -43,16 +43,16 @@ test('the timeout shrinks only for intervals in which the commit index rose', ()
 describe('the first campaign is postponed', () => {
   const postponements = (timer: ElectionTimer): number => Array.from({ length: 20 }, () => timer.shouldPostpone()).filter(Boolean).length;
 
-  test('three times for a live node of higher preference', () => {
+  test('three times for a live node of higher preference, and the other candidates are woken', () => {
     const { t, timer } = timerOf('b', 'a', 'c');
     t.alive = ['c'];
     expect(timer.shouldPostpone()).toBe(false);
     t.alive = ['b'];
-    expect([timer.shouldPostpone(), t.timers.election]).toEqual([true, 500]);
+    expect([timer.shouldPostpone(), t.receiversOf('wake'), t.timers.election]).toEqual([true, ['leader@b', 'leader@c'], 500]);
     expect(postponements(timer)).toBe(2);
   });
 
-  test('ten times while this node lags by more than 50 ms', () => {
+  test('ten times while this node lags by more than 50 ms, without waking other nodes', () => {
     const { t, timer } = timerOf('a', 'b');
     t.lagMs = 50;
     expect(timer.shouldPostpone()).toBe(false);

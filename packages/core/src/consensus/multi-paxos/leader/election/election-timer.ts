@@ -135,6 +135,7 @@ export class ElectionTimer {
     if (!isLagging && !defersToPreferred) return false;
     this.#postponements++;
     if (defersToPreferred) this.restart();
+    if (!isLagging) this.wakePreferred();
     return true;
   }
 
