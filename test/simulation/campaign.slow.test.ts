@@ -119,7 +119,7 @@ describe('under every fault, in all cluster sizes', () => {
 
   // This is rare, so the seed is pinned: the proposer and every node that received the command must be down.
   test('a command that no node knows any more becomes a no-op, and blocks no other command', async () => {
-    const { totals, failures } = await runCampaign('epaxos-any-key', 1, 2000, { seed: 1010, sizes: [5] });
+    const { totals, failures } = await runCampaign('epaxos-any-key', 8, 2000, { seed: 17, sizes: [3, 5] });
     expect(failures).toEqual([]);
     expect(totals.coverage['recovery as a no-op']).toBeGreaterThan(0);
     addTo(all, totals);

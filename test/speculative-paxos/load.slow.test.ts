@@ -74,13 +74,13 @@ test('without reordering, nothing is rolled back, and a command takes two or thr
 });
 
 test.each([
-  { through: 'an acceptor', reordering: 1, percent: 0.6, lastView: 15, delays: [2, 3, 3] },
-  { through: 'an acceptor', reordering: 10, percent: 0.79, lastView: 18, delays: [2, 2, 2] },
-  { through: 'an acceptor', reordering: 100, percent: 0.62, lastView: 18, delays: [2, 2, 2] },
+  { through: 'an acceptor', reordering: 1, percent: 0.2, lastView: 6, delays: [2, 3, 3] },
+  { through: 'an acceptor', reordering: 10, percent: 0.72, lastView: 18, delays: [2, 2, 2] },
+  { through: 'an acceptor', reordering: 100, percent: 0.55, lastView: 18, delays: [2, 2, 2] },
   { through: 'a broker', reordering: 0, percent: 0, lastView: 0, delays: [2, 2, 2] },
   { through: 'a broker', reordering: 1, percent: 0.61, lastView: 18, delays: [3, 2, 2] },
-  { through: 'a broker', reordering: 10, percent: 0.62, lastView: 18, delays: [3, 2, 2] },
-  { through: 'a broker', reordering: 100, percent: 0.67, lastView: 18, delays: [3, 2, 2] },
+  { through: 'a broker', reordering: 10, percent: 0.61, lastView: 18, delays: [3, 2, 2] },
+  { through: 'a broker', reordering: 100, percent: 0.91, lastView: 21, delays: [3, 2, 2] },
 ] as const)(
   'through $through, with $reordering of 1000 frames reordered, $percent % are rolled back, and every command takes effect once',
   (expected) => {

@@ -199,7 +199,8 @@ export class LevelStorage implements Storage {
           };
         await this.#upgrade?.();
         const unsynced = (this.#unsynced = new UnsyncedRecords(lockedDirectory.disk, generation));
-        await runSteps(() => unsynced.open());
+        const names = await firstValueFrom(from(lockedDirectory.disk.list()));
+        await runSteps(() => unsynced.open(names));
         [this.#database, this.#directory, this.#diskSpaceBudget] = [db, lockedDirectory, budget];
         return { generation, position: found.position, roles: unsynced.addTo(roles) };
       } catch (error) {

@@ -31,9 +31,9 @@ export class UnsyncedRecords {
     this.#salt = crc32(new TextEncoder().encode(generation));
   }
 
-  /** Reads the file, if there is one. A damaged slot counts as lost in a power cut. */
-  *open(): Steps<void> {
-    if (!(yield* wait(this.disk.list())).includes(UNSYNCED_FILE)) return;
+  /** Reads the file, if the directory's `names` include it. A damaged slot counts as lost in a power cut. */
+  *open(names: readonly string[]): Steps<void> {
+    if (!names.includes(UNSYNCED_FILE)) return;
     const file = (this.#file = yield* wait(this.disk.open(UNSYNCED_FILE, 'existing')));
     const bytes = yield* wait(file.read(0, file.size));
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
