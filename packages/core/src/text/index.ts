@@ -30,8 +30,9 @@ export { nearest, unknownOptions } from './option-names.js';
 export { ACCESS_VARIABLES, isLoopback, openPortError, type PortAccess, portAccessOf } from './port-access.js';
 /** @internal */
 export { oneLine } from './sanitize-line.js';
+export type { Environment } from './secret-variable.js';
 /** @internal */
-export { type Environment, secretIn } from './secret-variable.js';
+export { secretIn } from './secret-variable.js';
 /** @internal */
 export { stackLinesOf } from './stack-lines.js';
 /** @internal */

@@ -3,6 +3,7 @@
  * `node:` module. Applications do not need this entry point.
  */
 
+/** @internal */
 export type { ActorReport, DeadLetterReport, DurableActorsStatus, TurnReport } from '@synod/durable-actors';
 /** @internal */
 export { findingsOf, hasProblems } from '../diagnosis/diagnosis.js';
