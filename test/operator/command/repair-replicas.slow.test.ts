@@ -1,4 +1,4 @@
-import { memoryStorage, memoryTransport, replicated } from '@synod/core';
+import { memoryStorage, memoryTransport, multiPaxos, replicated } from '@synod/core';
 import { operator } from '@synod/operator';
 import { expect, test } from 'vitest';
 import { freePorts } from '../../support/machine.js';
@@ -14,6 +14,8 @@ const TOKEN = 'a-token-for-the-repair-test';
 const fees = (fee: number) =>
   replicated({
     name: 'fees',
+    // Confirmation would end the tie by itself.
+    protocol: multiPaxos({ confirm: false }),
     initial: { total: 0 },
     commands: { charge: (value) => void (value.total += fee) },
     reads: { total: (value) => value.total },
