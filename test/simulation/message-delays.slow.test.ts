@@ -25,6 +25,7 @@ describe.each([
     name: 'Multi-Paxos',
     protocol: multiPaxos,
     value: { leader: [2, 2], follower: [4, 4], client: [4, 8] },
+    confirmedValue: { leader: [2, 2], follower: [4, 4], client: [4, 8] },
     lock: { leader: [4, 4], follower: [8, 10], client: [8, 12] },
     actor: { leader: [2, 2], follower: [4, 4], client: [4, 4] },
   },
@@ -32,14 +33,15 @@ describe.each([
     name: 'Fast Paxos',
     protocol: fastPaxos,
     value: { leader: [2, 2], follower: [2, 4], client: [3, 7] },
+    confirmedValue: { leader: [3, 3], follower: [3, 5], client: [4, 8] },
     lock: { leader: [4, 4], follower: [4, 8], client: [6, 10] },
     actor: { leader: [2, 2], follower: [3, 3], client: [4, 4] },
   },
-])('message delays in $name', ({ protocol, value, lock, actor }) => {
-  test('of a write to a replicated value', async () => {
-    const part = replicated({ protocol: protocol(), initial: { total: 0 }, commands: { add: (state) => ++state.total } });
+])('message delays in $name', ({ protocol, value, confirmedValue, lock, actor }) => {
+  test.each([true, false])('of a write to a replicated value, with confirm: %s', async (confirm) => {
+    const part = replicated({ protocol: protocol({ confirm }), initial: { total: 0 }, commands: { add: (state) => ++state.total } });
     const cluster = await start(part);
-    expect(await cluster.busyAndIdleDelaysOf((id) => cluster.node(id).of(part).add(), 'client')).toEqual(value);
+    expect(await cluster.busyAndIdleDelaysOf((id) => cluster.node(id).of(part).add(), 'client')).toEqual(confirm ? confirmedValue : value);
   });
 
   test('of acquiring and releasing a lock', async () => {
