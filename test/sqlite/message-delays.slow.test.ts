@@ -11,7 +11,7 @@ test.each([
   { name: 'Multi-Paxos', protocol: multiPaxos, busy: 4, idle: 4 },
   { name: 'Fast Paxos', protocol: fastPaxos, busy: 2, idle: 4 },
 ])('a write in $name waits neither for a new session nor for commitDelay', async ({ protocol, busy, idle }) => {
-  const database = sqliteDatabase({ protocol: protocol() });
+  const database = sqliteDatabase({ protocol: protocol({ confirm: false }) });
   const cluster = new DistantCluster({ parts: [database] }).startAll().run(3000);
   onTestFinished(() => void cluster.stop(...cluster.running));
   const at = (id: string) => cluster.node(id).of(database);
