@@ -26,9 +26,9 @@ const SCHEMA = [
   "INSERT INTO notes VALUES ('blue pen')",
 ];
 
-const start = async ({ compareInterval = 3_600_000, isEncrypted = false } = {}) => {
+const start = async ({ compareInterval = 3_600_000, isEncrypted = false, confirm = true } = {}) => {
   const root = await directory();
-  const database = sqliteDatabase({ settings: { compareInterval } });
+  const database = sqliteDatabase({ settings: { compareInterval, confirm } });
   const logged: string[] = [];
   const nodes = new RealTimeNodes({
     parts: (self, network) => {
@@ -85,8 +85,8 @@ test('a replica whose writes differ keeps its file, fetches the database and ser
 test.each([
   ['on disk', false, 'replaced-1'],
   ['in memory', true, '../sqlite@replaced'],
-])('databases %s that all differ are kept until the operator chooses one', async (_, isEncrypted, kept) => {
-  const { at, edit, values, folder, nodeOf } = await start({ isEncrypted });
+])('databases %s that all differ are kept without confirmation, until the operator chooses one', async (_, isEncrypted, kept) => {
+  const { at, edit, values, folder, nodeOf } = await start({ isEncrypted, confirm: false });
   for (const id of ['b', 'c']) await edit(`UPDATE items SET name = '${id}'`, id);
   await at('a').execute("UPDATE items SET name = name || 's'", [], LONG_DEADLINE);
   const names = async () => (await Promise.all(IDS.map((id) => values(id, 'SELECT name FROM items')))).flat();
@@ -145,10 +145,10 @@ test('a full disk does not count as corruption, with either driver', () => {
   expect(damageAfter(new Error('a logged statement failed', { cause: sqliteError('SQLITE_CONSTRAINT_UNIQUE') }))).toBeDefined();
 });
 
-describe.each(['a', 'c'])('in virtual time, while %s leads', (leader) => {
+describe.each(['a', 'c'])('without confirmation, while %s leads', (leader) => {
   /** Starts three nodes, and runs `damage` directly on the database of `c`. */
   const startDamaged = async (damage: string) => {
-    const database = sqliteDatabase();
+    const database = sqliteDatabase({ settings: { confirm: false } });
     const { cluster, clients } = await virtualClients(database);
     await clients[0].batch(SCHEMA);
     if (cluster.leader() !== leader) await cluster.node(cluster.leader()).transferLeadership({ to: leader });
