@@ -39,8 +39,10 @@ test.each(seeds(2, 10))('nodes that were rolled back do not lead on fast votes (
 });
 
 test.each(seeds(2, 10))('the first classic ballot keeps a value that the last fast ballot chose (seed %i)', (seed) => {
-  const classic = switching(majority, SETTINGS);
-  const cluster = new RollingCluster('abcde', HOME, { seed }).untilActive('fastSets').roll('abcd', classic);
+  // The schedule ends before the leader has learned the value, which a confirmed reply would outlast.
+  const settings = { ...SETTINGS, confirm: false };
+  const classic = switching(majority, settings);
+  const cluster = new RollingCluster('abcde', switching(home('abc'), settings), { seed }).untilActive('fastSets').roll('abcd', classic);
   lead(cluster, 'd');
   // The log has chosen the classic quorums, but the fast ballot is still open.
   cluster.deploy('e', classic).runUntil(() => cluster.status('d').membersVersion === 2, 10_000, 1);

@@ -242,7 +242,14 @@ describe.each([
     const { cluster, write, replica, lag } = idleCluster(0);
     const transport = cluster.memoryNetwork.find(cluster.leader())!;
     const { send } = transport;
-    transport.send = (node, frame) => (node === replica && !isNodeHeartbeat(frame)) || send.call(transport, node, frame);
+    // An idle node sends only node heartbeats. A longer frame would also carry messages of the group.
+    let heartbeatBytes: number | undefined;
+    transport.send = (node, frame) => {
+      if (node !== replica) return send.call(transport, node, frame);
+      heartbeatBytes ??= frame.length;
+      return frame.length > heartbeatBytes || !isNodeHeartbeat(frame) || send.call(transport, node, frame);
+    };
+    cluster.run(2000);
     write();
     cluster.run(2000);
     transport.send = send;
