@@ -7,6 +7,7 @@ import type { FastQuorums } from '../quorums.js';
 /** The playground adapter for Fast Paxos. */
 export const fastPaxosStage: ProtocolAdapter = logStage(
   { name: 'fast-paxos', title: 'Fast Paxos', place: 3, phrasebook: fastPaxosPhrases, changesMembers: true },
-  () => fastPaxos(),
+  // The playground shows how entries are chosen, and leaves out the confirmation of their writes.
+  () => fastPaxos({ confirm: false }),
   (topology, rule) => fastPaxosInvariants({ topology, changing: true, ...(rule && { quorums: rule as FastQuorums }) }),
 );

@@ -8,6 +8,7 @@ import type { ProtocolAdapter } from './protocol-adapter.js';
 /** The playground adapter for Multi-Paxos. */
 export const multiPaxosStage: ProtocolAdapter = logStage(
   { name: 'multi-paxos', title: 'Multi-Paxos', place: 2, phrasebook: multiPaxosPhrases, changesMembers: true },
-  () => multiPaxos(),
+  // The playground shows how entries are chosen, and leaves out the confirmation of their writes.
+  () => multiPaxos({ confirm: false }),
   (topology, rule) => multiPaxosInvariants({ topology, changing: true, ...(rule && { quorums: rule }) }),
 );
