@@ -100,12 +100,13 @@ const programOf = ({ code, ...where }: Block, { before = '', replace = {}, after
 describe('commands on the pages', () => {
   const { scripts } = JSON.parse(textOf('package.json')) as { scripts: Record<string, string> };
   /** Third-party programs, and the commands that `test/packaging` runs. */
-  const ELSEWHERE = /^(export|git|redis-cli|curl|docker|kubectl|helm|sudo|for|((npm|pnpm|yarn|bun) (install|add|pack|--prefix)))\b/;
+  const ELSEWHERE = /^(\(umask|export|git|redis-cli|curl|docker|kubectl|helm|sudo|for|((npm|pnpm|yarn|bun) (install|add|pack|--prefix)))\b/;
   /** The admin command, also when it runs through a container or a package manager. */
   const SYNOD = /(?:^|[ /])synod (?=[a-z])/;
 
   const commands = written('sh').flatMap((block) =>
     block.code
+      .replaceAll(/\\\n\s*/g, '')
       .split('\n')
       .map((line) => line.replace(/\s+#.*$/, '').trim())
       .filter((line) => line !== '' && (SYNOD.test(line) || !ELSEWHERE.test(line)))
