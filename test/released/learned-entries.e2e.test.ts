@@ -44,7 +44,7 @@ test('Fast Paxos nodes of 0.11 and of this version run together, and replay the 
   const [peers, data]: [Record<string, string>, string] = [await freePeers(), await directory()];
   const start = async (self: string, synod: Synod) => {
     const counter = synod.replicated(
-      { name: 'counter', protocol: synod.fastPaxos(), initial: { count: 0 }, commands: { add: (value) => ++value.count } },
+      { name: 'counter', protocol: synod.fastPaxos({ format: 10 }), initial: { count: 0 }, commands: { add: (value) => ++value.count } },
       synod.fastMode(() => ({ reasonToClose: () => undefined, decided() {}, closed() {} })),
     );
     const parts = [synod.tcpTransport({ peers, listen: peers[self]! }), synod.fileStorage({ directory: join(data, self) })];
