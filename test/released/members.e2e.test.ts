@@ -22,6 +22,15 @@ const REMOVED: Readonly<Record<string, readonly string[]>> = {
   '529466f9': ['Transport.swap'],
 };
 
+/** These warned about unknown call options, which are now refused. No manual has shown them. */
+const OPTION_WARNINGS = [
+  'CallDoor.checkOptions',
+  'ClientPort.checkOptions',
+  'NodePort.checkOptions',
+  'TypoDetector.checkAll',
+  'TypoDetector.checkCall',
+];
+
 const current = new Set(publicMembersOf(fileURLToPath(new URL('../../', import.meta.url))));
 
 /** Returns true for the constant of a message kind that the manual does not list, which may be renamed. */
@@ -31,7 +40,9 @@ test.each(byTier(FIRST_AND_LAST_RELEASE, RELEASES))('every export of %s still ha
   const released = publicMembersOf(fileURLToPath(ReleasedBuild.of(commit).url('.')));
   expect(released).toContain('core Node.status');
   const missing = released.filter((line) => !current.has(line)).map((line) => line.split(' ')[1]);
-  expect([...new Set(missing)].filter((name) => !isInternalKind(name)).sort()).toEqual(REMOVED[commit] ?? []);
+  expect([...new Set(missing)].filter((name = '') => !isInternalKind(name) && !OPTION_WARNINGS.includes(name)).sort()).toEqual(
+    REMOVED[commit] ?? [],
+  );
 });
 
 test('a renamed member works under its former name', () => {
