@@ -72,7 +72,7 @@ const deployed = (part: Calls) => {
 describe.each([
   ['multiPaxos', withReplicated(multiPaxos)],
   ['fastPaxos', withReplicated(fastPaxos)],
-  ['epaxos', withReplicated(epaxos)],
+  ['epaxos', withReplicated(() => epaxos(undefined, { confirm: false }))],
   ['speculativePaxos', withSpeculativeState],
 ])('under %s', (_, groupOf) => {
   test.each(['reads', 'queries'])('a value with "%s" follows the same rules', (kind) => {
