@@ -45,7 +45,7 @@ const start = async (partsOf: (self: string) => readonly Part[]) => {
   });
   for (const node of await nodes.startAll()) node.events$.subscribe((event) => events.push(text(event)));
 
-  /** Expects each call to fail, one after the other. */
+  /** Expects each call to fail, in sequence. */
   const fail = async (...calls: readonly (() => unknown)[]): Promise<void> => {
     for (const each of calls) {
       const error = await (async () => each())().then(() => expect.fail(`${each} has succeeded`), String);

@@ -6,7 +6,7 @@ import { CertificateReloader } from './certificate-reloader.js';
 import type { Endpoint } from './endpoint.js';
 import type { PreSharedKey } from './pre-shared-keys.js';
 
-/** What an outbound connection authenticates with. */
+/** The credentials of an outbound connection. */
 export type Credential = CertificateReloader | PreSharedKey | 'plaintext';
 
 export const hostNames = new DnsResolver(async (host) => (await lookUp(host, { all: true })).map(({ address }) => address));

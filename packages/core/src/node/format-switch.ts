@@ -60,7 +60,7 @@ export class FormatSwitch {
     runtime.components.peers.isReadyToSwitchFormat = () => this.#isReady;
   }
 
-  /** What the automatic switch waits for on this node. */
+  /** The conditions on this node for which the automatic switch waits. */
   get status(): FormatSwitchStatus {
     const { scheduler, peers } = this.runtime.components;
     const now = scheduler.now();

@@ -9,7 +9,7 @@ export interface AdminAddress {
   readonly text: string;
   /** True if the output is for programs (`--json`), so responses from this address are not sanitized for the terminal. */
   readonly forPrograms?: boolean;
-  /** What the client presents to this port. */
+  /** The credentials that the client presents to this port. */
   readonly credentials?: Credentials;
 }
 

@@ -18,7 +18,7 @@ export interface InitialSnapshot {
   readonly chunks: readonly Uint8Array[];
 }
 
-/** What a barrier declares about a replicated value. This encoding is persisted. */
+/** A barrier's declarations about a replicated value. This encoding is persisted. */
 export interface Declaration {
   /** Random bytes. Those of the first declaration become the group's secret. */
   readonly secret: Uint8Array;

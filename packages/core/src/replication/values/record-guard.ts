@@ -11,7 +11,7 @@ export const refuseMethod = (): never => {
 /** The objects that have `GUARD` as their prototype, for the running command. */
 let guarded: object[] | undefined;
 
-/** What the records and arrays of a value inherit, from log format 11 on. */
+/** The members that the records and arrays of a value inherit, from log format 11 on. */
 export const VALUE_MEMBERS = new InheritedMembers(refuseMethod, (_, value) => guarded && guard(value, guarded));
 
 /** The prototype of the plain objects that the running command has stored. They get their proxies only when it ends. */
