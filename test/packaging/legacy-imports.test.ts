@@ -5,7 +5,7 @@ import { ROOT } from './checkout.js';
 
 /** The files through which current code reaches the behaviour of older formats and releases. This list may only shrink. */
 const LEGACY_IMPORTERS = [
-  'core/src/consensus/multi-paxos/roles/learner-components.ts',
+  'core/src/consensus/multi-paxos/learner/learner-components.ts',
   'core/src/replication/replica.ts',
   'core/src/replication/values/value-state.ts',
   'sqlite/src/statements/sqlite-database.ts',

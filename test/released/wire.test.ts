@@ -51,7 +51,7 @@ test.each(records)('a new message kind has a `since` above all in %s, so that th
 });
 
 const CONFIRMATION_TEST = {
-  file: 'core/consensus/multi-paxos/features/confirmation/write-confirmer.slow.test.ts',
+  file: 'core/consensus/multi-paxos/learner/confirmation/write-confirmer.slow.test.ts',
   title: 'the messages of confirmation are sent only in format 11, which every member supports',
 };
 

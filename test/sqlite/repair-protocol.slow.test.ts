@@ -2,7 +2,7 @@ import { colocated, createNode, group, multiPaxos, type StateMachine, stateMachi
 import { calm, quickDisk, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { SnapshotFetcher } from '../../packages/core/src/consensus/multi-paxos/replica/catch-up/snapshot-fetcher.js';
+import { SnapshotFetcher } from '../../packages/core/src/consensus/multi-paxos/learner/catch-up/snapshot-fetcher.js';
 import { follow } from '../support/follow.js';
 
 // The repair protocol in virtual time, on simulated disks, with a stand-in for the database.

@@ -1,9 +1,9 @@
 import { colocated, type Node } from '@synod/core';
 import { always, type NetworkConditions } from '@synod/core/simulation';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { DivergenceDetector } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-detector.js';
-import { DivergenceHandler } from '../../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-handler.js';
-import { CatchUpServer } from '../../../../packages/core/src/consensus/multi-paxos/replica/catch-up/catch-up-server.js';
+import { DivergenceDetector } from '../../../../packages/core/src/consensus/multi-paxos/leader/divergence-detector.js';
+import { CatchUpServer } from '../../../../packages/core/src/consensus/multi-paxos/learner/catch-up/catch-up-server.js';
+import { DivergenceHandler } from '../../../../packages/core/src/consensus/multi-paxos/learner/divergence/divergence-handler.js';
 import { follow } from '../../../support/follow.js';
 import { seeds } from '../../../support/tier.js';
 import { Deployment, IDS } from './verified-deployment.js';

@@ -1,8 +1,8 @@
 import { colocated, topology, weighted } from '@synod/core';
 import { calm, SeededRandom } from '@synod/core/simulation';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { MAX_CHECKSUMS } from '../../../../packages/core/src/consensus/multi-paxos/features/verification/checksum-log.js';
-import { CatchUpClient } from '../../../../packages/core/src/consensus/multi-paxos/replica/catch-up/catch-up-client.js';
+import { CatchUpClient } from '../../../../packages/core/src/consensus/multi-paxos/learner/catch-up/catch-up-client.js';
+import { MAX_CHECKSUMS } from '../../../../packages/core/src/consensus/multi-paxos/learner/verification/checksum-log.js';
 import { follow } from '../../../support/follow.js';
 import { seeds } from '../../../support/tier.js';
 import { Deployment, IDS } from './verified-deployment.js';

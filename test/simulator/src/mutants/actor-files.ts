@@ -1,7 +1,7 @@
 import type { Mutant } from './mutant.js';
 
 const FILES = 'packages/durable-actors/src/store/file';
-const CATCH_UP = 'packages/core/src/consensus/multi-paxos/replica/catch-up';
+const CATCH_UP = 'packages/core/src/consensus/multi-paxos/learner/catch-up';
 
 /** Bugs in the handling of damaged files and of full disks. The first six restore the behaviour of release 0.7. */
 export const actorFileMutants: readonly Mutant[] = [

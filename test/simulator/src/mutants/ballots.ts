@@ -15,7 +15,7 @@ const rounds = 'packages/core/src/consensus/round-log.ts';
 
 /** Before it campaigns, a candidate learns the promised rounds from other nodes, including its own earlier rounds. */
 const PROBED = {
-  file: 'packages/core/src/consensus/multi-paxos/leader/leader.ts',
+  file: 'packages/core/src/consensus/multi-paxos/leader/leadership.ts',
   find: 'if (this.observeBallot(promised) && ',
   replace: 'if (',
 };

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.js';
 
-const CONFIRMATION = 'packages/core/src/consensus/multi-paxos/features/confirmation';
+const CONFIRMATION = 'packages/core/src/consensus/multi-paxos/learner/confirmation';
 
 /** Bugs in the confirmation of writes. Deploy histories catch them. */
 export const confirmationMutants: readonly Mutant[] = [

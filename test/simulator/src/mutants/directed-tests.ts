@@ -50,7 +50,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['nobody-told-of-silent-nodes', `${LOG}/leader/election/quiescence.slow.test.ts`, 'soon after the leader crashes'],
   ['quiesced-without-a-live-replica', `${LOG}/leader/election/quiescence.slow.test.ts`, 'receives nothing while its node stays alive'],
   ['returned-replica-ignored', `${LOG}/leader/election/quiescence.slow.test.ts`, 'was cut off for 700 ms'],
-  ['older-snapshot-installed', `${LOG}/replica/catch-up/catch-up-client.test.ts`, 'if a fetched snapshot is older than its state'],
+  ['older-snapshot-installed', `${LOG}/learner/catch-up/catch-up-client.test.ts`, 'if a fetched snapshot is older than its state'],
   ['silent-donor-kept', 'simulation/snapshot-transfer.slow.test.ts', 'switches to another donor'],
   ['any-reply-postpones-resend', `${LOG}/proposer/client-session.test.ts`, 'replies to later batches do not postpone'],
   ['snapshot-of-what-comes-later', 'core/replication/replica.test.ts', 'later slots do not change'],

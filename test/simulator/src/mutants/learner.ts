@@ -15,13 +15,13 @@ import type { Mutant } from './mutant.js';
  * - The limits of EarlyEntries, LogTail, Queries and SnapshotSender: they save memory.
  */
 
-const installer = 'packages/core/src/consensus/multi-paxos/replica/catch-up/snapshot-installer.ts';
-const execution = 'packages/core/src/consensus/multi-paxos/replica/apply-loop.ts';
-const catchingUp = 'packages/core/src/consensus/multi-paxos/replica/catch-up/catch-up-client.ts';
-const fetching = 'packages/core/src/consensus/multi-paxos/replica/catch-up/snapshot-fetcher.ts';
+const installer = 'packages/core/src/consensus/multi-paxos/learner/catch-up/snapshot-installer.ts';
+const execution = 'packages/core/src/consensus/multi-paxos/learner/apply-loop.ts';
+const catchingUp = 'packages/core/src/consensus/multi-paxos/learner/catch-up/catch-up-client.ts';
+const fetching = 'packages/core/src/consensus/multi-paxos/learner/catch-up/snapshot-fetcher.ts';
 const logState = 'packages/core/src/replication/log/log-state.ts';
-const transfer = 'packages/core/src/consensus/multi-paxos/replica/catch-up/snapshot-transfer.ts';
-const writer = 'packages/core/src/consensus/multi-paxos/replica/snapshots/snapshot-writer.ts';
+const transfer = 'packages/core/src/consensus/multi-paxos/learner/catch-up/snapshot-transfer.ts';
+const writer = 'packages/core/src/consensus/multi-paxos/learner/snapshots/snapshot-writer.ts';
 
 export const learnerMutants: readonly Mutant[] = [
   {
@@ -76,21 +76,21 @@ export const learnerMutants: readonly Mutant[] = [
   },
   {
     name: 'tail-without-its-front',
-    file: 'packages/core/src/consensus/multi-paxos/replica/catch-up/log-tail.ts',
+    file: 'packages/core/src/consensus/multi-paxos/learner/catch-up/log-tail.ts',
     find: 'if (slot < this.#first)',
     replace: 'if (false)',
     breaks: 'a learner that is behind the log tail is offered a snapshot',
   },
   {
     name: 'snapshot-not-restored',
-    file: 'packages/core/src/consensus/multi-paxos/roles/learner-components.ts',
+    file: 'packages/core/src/consensus/multi-paxos/learner/learner-components.ts',
     find: 'checkpoint && this.#restore(',
     replace: 'undefined && this.#restore(',
     breaks: 'a learner restores its snapshot after a restart, since its slots may be truncated everywhere',
   },
   {
     name: 'query-answered-at-once',
-    file: 'packages/core/src/consensus/multi-paxos/replica/query-executor.ts',
+    file: 'packages/core/src/consensus/multi-paxos/learner/query-executor.ts',
     find: 'index > this.replica.next',
     replace: 'false',
     breaks: 'a query waits until all below its index is executed',

@@ -21,7 +21,7 @@ const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts
 const standing = 'packages/core/src/consensus/membership/voting-eligibility.ts';
 const settling = 'packages/core/src/consensus/multi-paxos/leader/members/reconfiguration-finalizer.ts';
 const memberChanges = 'packages/core/src/consensus/multi-paxos/leader/members/reconfiguration-coordinator.ts';
-const state = 'packages/core/src/consensus/multi-paxos/leader/leader.ts';
+const state = 'packages/core/src/consensus/multi-paxos/leader/leadership.ts';
 const salvage = 'packages/core/src/consensus/multi-paxos/offline/log-salvage.ts';
 const phase1 = 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.ts';
 
@@ -195,7 +195,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'snapshot-of-another-machine',
     protocol,
-    file: 'packages/core/src/consensus/multi-paxos/replica/progress-reporter.ts',
+    file: 'packages/core/src/consensus/multi-paxos/learner/progress-reporter.ts',
     find: 'const snapshot = this.#isAdmitted',
     replace: 'const snapshot = true',
     breaks: 'only snapshots of members count for settling and truncation, not those of other machines with their names',

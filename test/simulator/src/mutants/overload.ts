@@ -31,7 +31,7 @@ export const overloadMutants: readonly Mutant[] = [
   },
   {
     name: 'late-reads-executed',
-    file: `${MULTI_PAXOS}/replica/query-queue.ts`,
+    file: `${MULTI_PAXOS}/learner/query-queue.ts`,
     find: 'const leftMs = receivedAt + timeoutMs - now;',
     replace: 'const leftMs = Infinity;',
     breaks: 'a replica does not execute a read after its deadline',

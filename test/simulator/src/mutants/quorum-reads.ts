@@ -10,7 +10,7 @@ import type { Mutant } from './mutant.js';
  */
 
 const read = 'packages/core/src/consensus/multi-paxos/proposer/reads/quorum-read.ts';
-const queries = 'packages/core/src/consensus/multi-paxos/replica/query-executor.ts';
+const queries = 'packages/core/src/consensus/multi-paxos/learner/query-executor.ts';
 const protocol = 'multi-paxos-quorum-reads';
 
 export const quorumReadMutants: readonly Mutant[] = [

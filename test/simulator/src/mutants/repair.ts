@@ -2,7 +2,7 @@ import type { Mutant } from './mutant.js';
 
 const CORE = 'packages/core/src';
 const LOG = `${CORE}/consensus/multi-paxos`;
-const SAVER = `${LOG}/replica/health/state-saver.ts`;
+const SAVER = `${LOG}/learner/health/state-saver.ts`;
 
 /** Bugs in the repair of diverged replicas. All but `copy-forgotten-at-restart` and `saved-as-plaintext` restore the behaviour of 0.7. */
 export const repairMutants: readonly Mutant[] = [
@@ -15,21 +15,21 @@ export const repairMutants: readonly Mutant[] = [
   },
   {
     name: 'copy-forgotten-at-restart',
-    file: `${LOG}/replica/health/health-supervisor.ts`,
+    file: `${LOG}/learner/health/health-supervisor.ts`,
     find: "health.report({ kind: 'restarted', split, isCopy });",
     replace: "health.report({ kind: 'restarted', split, isCopy: false });",
     breaks: 'a state is still a copy after a restart',
   },
   {
     name: 'copy-not-compared',
-    file: `${LOG}/features/divergence/state-auditor.ts`,
+    file: `${LOG}/learner/divergence/state-auditor.ts`,
     find: 'if (this.learner.replica.digestLog.canCompareCopies)',
     replace: 'if (false)',
     breaks: 'the states are compared after each installation of a snapshot',
   },
   {
     name: 'tie-broken-automatically',
-    file: `${LOG}/features/divergence/divergence-handler.ts`,
+    file: `${LOG}/learner/divergence/divergence-handler.ts`,
     find: 'this.split = { at, states, copies, missing, difference };',
     replace: "if (self !== voters[0]) this.healthContext.replica.health.report({ kind: 'overruled', donor: voters[0] });",
     breaks: 'a tie replaces nothing',

@@ -14,7 +14,7 @@ export const watchMutants: readonly Mutant[] = [
   },
   {
     name: 'watch-misses-a-change-between-polls',
-    file: `${MULTI_PAXOS}/features/watches/replica-session.ts`,
+    file: `${MULTI_PAXOS}/learner/watches/replica-session.ts`,
     find: 'this.#changed.add(subscription);',
     replace: 'if (this.isPolling) this.#changed.add(subscription);',
     breaks: 'a replica keeps a changed result until the client polls again',

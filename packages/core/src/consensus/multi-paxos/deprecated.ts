@@ -10,14 +10,14 @@ import { VotedLog } from './acceptor/voted-log.js';
 import { VotingState } from './acceptor/voting-state.js';
 import { LogTruncationPolicy } from './leader/log-truncation-policy.js';
 import { Commander } from './leader/phase-2/commander.js';
+import { CatchUpClient } from './learner/catch-up/catch-up-client.js';
+import { CatchUpServer } from './learner/catch-up/catch-up-server.js';
+import { HealthContext } from './learner/health/health-context.js';
+import { LearnerComponents } from './learner/learner-components.js';
+import { CheckpointScheduler } from './learner/snapshots/checkpoint-scheduler.js';
+import { InitialStateClient } from './learner/versions/initial-state-client.js';
 import { ClientSession } from './proposer/client-session.js';
 import { LeaderHint } from './proposer/leader-hint.js';
-import { CatchUpClient } from './replica/catch-up/catch-up-client.js';
-import { CatchUpServer } from './replica/catch-up/catch-up-server.js';
-import { HealthContext } from './replica/health/health-context.js';
-import { CheckpointScheduler } from './replica/snapshots/checkpoint-scheduler.js';
-import { InitialStateClient } from './replica/versions/initial-state-client.js';
-import { LearnerComponents } from './roles/learner-components.js';
 import { DiskHeadroom } from './shared/disk-headroom.js';
 import { MembershipView } from './shared/membership-view.js';
 
@@ -260,7 +260,7 @@ export {
   MembershipView as Roster,
 } from './shared/membership-view.js';
 
-declare module './replica/catch-up/catch-up-server.js' {
+declare module './learner/catch-up/catch-up-server.js' {
   interface CatchUpServer {
     /** @deprecated */ allow: this['updateSendWindow'];
     /** @deprecated */ letGo: this['releaseIdle'];
@@ -277,28 +277,28 @@ aliasMembers(CatchUpServer, {
   sendAhead: 'onSendNextFragment',
 });
 
-declare module './replica/catch-up/catch-up-client.js' {
+declare module './learner/catch-up/catch-up-client.js' {
   interface CatchUpClient {
     /** @deprecated */ snapshotSize: this['onSnapshotSizeOrGone'];
   }
 }
 aliasMembers(CatchUpClient, { snapshotSize: 'onSnapshotSizeOrGone' });
 
-declare module './replica/snapshots/checkpoint-scheduler.js' {
+declare module './learner/snapshots/checkpoint-scheduler.js' {
   interface CheckpointScheduler {
     /** @deprecated */ written: this['onCheckpointDurable'];
   }
 }
 aliasMembers(CheckpointScheduler, { written: 'onCheckpointDurable' });
 
-declare module './replica/versions/initial-state-client.js' {
+declare module './learner/versions/initial-state-client.js' {
   interface InitialStateClient {
     /** @deprecated */ onTimer: this['onInitialStateRetryTimer'];
   }
 }
 aliasMembers(InitialStateClient, { onTimer: 'onInitialStateRetryTimer' });
 
-declare module './roles/learner-components.js' {
+declare module './learner/learner-components.js' {
   interface LearnerComponents {
     /** @deprecated */ readonly donor: this['catchUpServer'];
     /** @deprecated */ readonly roster: this['membershipView'];
@@ -306,7 +306,7 @@ declare module './roles/learner-components.js' {
 }
 aliasMembers(LearnerComponents, { donor: 'catchUpServer', roster: 'membershipView' });
 
-declare module './replica/health/health-context.js' {
+declare module './learner/health/health-context.js' {
   interface HealthContext {
     /** @deprecated */ readonly roster: this['membershipView'];
   }

@@ -1,6 +1,6 @@
 import type { StateMachine, Topology } from '@synod/core';
 import { Learner } from '@synod/core/multi-paxos';
-import { HealthRecord } from '../../../../../packages/core/src/consensus/multi-paxos/replica/health/health-record.js';
+import { HealthRecord } from '../../../../../packages/core/src/consensus/multi-paxos/learner/health/health-record.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';

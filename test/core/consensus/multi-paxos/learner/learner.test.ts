@@ -1,95 +1,110 @@
-import { describe, expect, test } from 'vitest';
-import type { MultiPaxosMessage } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { ANNOUNCEMENT_TTL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/report-intervals.js';
-import { MIN_STREAM_SLOTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/stream-limits.js';
-import { dormantLearner, feed, LOG, outvote, RepairableMachine, startLearner, storedAttempt, upToDate } from './learner-bench.js';
-import { batchOf, NOOP, replicaOf } from './log-fixtures.js';
+import { type Address, msgpack } from '@synod/core';
+import { Learner, type Reply } from '@synod/core/multi-paxos';
+import { expect, test } from 'vitest';
+import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
+import { LOG, outvote, RepairableMachine, transfer, upToDate } from './learner-bench.js';
+import { begun, command, learning, opened } from './learner-fixtures.js';
+import { replicaOf } from './log-fixtures.js';
 
-/** A stream of single commands from slot 2 on is detected at the slot before this one. */
-const END = 2 + MIN_STREAM_SLOTS;
+test('a subclass can withhold results and delay queries', () => {
+  const withheld: Reply[] = [];
+  let isOpen = false;
+  class GatedLearner extends Learner {
+    protected override sendResults(_proposer: Address, reply: Reply): void {
+      withheld.push(reply);
+    }
 
-const commandAt = (slot: number) => ({ first: slot, entries: [batchOf('x', slot - 1, { floor: slot - 1 })] });
+    protected override isReadable(index: number): boolean {
+      return isOpen && super.isReadable(index);
+    }
+  }
+  const { learner, sent } = learning({ learnerClass: GatedLearner });
+  learner.decided({ kind: 'decided', first: 0, entries: [begun('1.a'), opened, command('x')], answer: true });
+  expect(withheld).toMatchObject([{ status: 'executed', seq: 1 }]);
+  expect(sent).not.toContainEqual(withheld[0]);
 
-test('a stream of commands is not deferred while the acceptor reports later chosen slots', () => {
-  const t = feed(startLearner(), 0, 2);
-  for (let slot = 2; slot < END; slot++) t.receive({ kind: 'chosen', ...commandAt(slot), commit: slot + 2 });
-  expect(t.gauges).toMatchObject({ applied: END, behind: 1 });
+  learner.query({ kind: 'query', origin: 'b', id: 1, index: 3, queries: [msgpack().encode('all')] });
+  expect(sent.map(({ kind }) => kind)).not.toContain('answers');
+  isOpen = true;
+  learner.proceed();
+  expect(sent.map(({ kind }) => kind)).toContain('answers');
 });
 
-test.each([
-  ['at the batch timer on the learner that replies', true, 0],
-  ['at once on any other learner', false, 1],
-])('during a stream of commands from a leader, a due snapshot starts %s', (_, answer, atOnce) => {
-  const t = startLearner().receive({ kind: 'saveBelow', below: END });
-  t.receive({ kind: 'decided', first: 0, entries: LOG.slice(0, 2), answer });
-  for (let slot = 2; slot < END; slot++) t.receive({ kind: 'decided', ...commandAt(slot), answer });
-  expect([t.checkpoints.length, t.receive({ kind: 'batchTimer' }).checkpoints.length]).toEqual([atOnce, 1]);
+test('the learner calls the overrides of a subclass when it starts, executes and is repaired', () => {
+  const calls: string[] = [];
+  class ObservingLearner extends Learner {
+    override versionTimer(): void {
+      calls.push('versionTimer');
+      super.versionTimer();
+    }
+
+    override proceed(): void {
+      calls.push('proceed');
+      super.proceed();
+    }
+
+    protected override afterSlot(entry?: Entry): void {
+      calls.push('afterSlot');
+      super.afterSlot(entry);
+    }
+
+    protected override afterExecution(): void {
+      calls.push('afterExecution');
+      super.afterExecution();
+    }
+
+    protected override onRepairStart(isWrong?: boolean): void {
+      calls.push('onRepairStart');
+      super.onRepairStart(isWrong);
+    }
+
+    protected override afterInstall(): void {
+      calls.push('afterInstall');
+      super.afterInstall();
+    }
+  }
+  const replica = replicaOf(new RepairableMachine());
+  const t = upToDate({ replica, learnerClass: ObservingLearner });
+  expect(calls.splice(0)).toEqual(['versionTimer', ...LOG.map(() => 'afterSlot'), 'proceed', 'afterExecution']);
+  outvote(replica);
+  transfer(upToDate(), t);
+  expect(calls).toEqual(['onRepairStart', 'afterInstall', 'proceed', 'afterExecution']);
 });
 
-describe('a slot whose execution is deferred', () => {
-  test.each<MultiPaxosMessage>([
-    { kind: 'batchTimer' },
-    { kind: 'catchUpTimer' },
-    { kind: 'decided', first: END, entries: [], answer: false },
-    { kind: 'chosen', first: END, entries: [], commit: END + 1 },
-    { kind: 'caughtUp', first: END, entries: [], commit: END },
-    { kind: 'leaderChose', commit: END },
-    { kind: 'query', origin: 'b', id: 1, index: END, queries: [] },
-    { kind: 'howFar' },
-    { kind: 'saveBelow', below: END },
-    { kind: 'saveState' },
-  ])('is executed before the learner handles $kind', (message) => {
-    const t = feed(startLearner(), 0, 2);
-    for (let slot = 2; slot < END; slot++) t.receive({ kind: 'chosen', ...commandAt(slot), commit: slot + 1 });
-    expect([t.gauges.applied, t.receive(message, 'leader@b').gauges.applied]).toEqual([END - 1, END]);
-  });
+test('a learner without write verification proceeds after a message of that feature', () => {
+  let calls = 0;
+  class ObservingLearner extends Learner {
+    override proceed(): void {
+      calls++;
+      super.proceed();
+    }
+  }
+  const t = upToDate({ learnerClass: ObservingLearner });
+  calls = 0;
+  t.receive({ kind: 'checksumRequest' }).receive({ kind: 'verificationTimer' });
+  expect(calls).toBe(2);
 });
 
-describe('a dormant learner', () => {
-  test('ignores entries, unless they keep arriving for longer than an announcement lasts', () => {
-    const t = dormantLearner();
-    const appliedAt = (now: number): unknown => feed(Object.assign(t, { now }), 0, 4).gauges.applied;
-    expect([0, ANNOUNCEMENT_TTL_MS, ANNOUNCEMENT_TTL_MS + 1].map(appliedAt)).toEqual([0, 0, 4]);
-  });
+test('a subclass can prevent snapshots, and add records to those that the learner retains', () => {
+  const record = Uint8Array.of(255);
+  class DisputedLearner extends Learner {
+    protected override get isDisputed(): boolean {
+      return true;
+    }
 
-  test('executes the entries that the leader on its own node has decided', () => {
-    const appliedFrom = (leader: string): unknown =>
-      dormantLearner().receive({ kind: 'decided', first: 0, entries: LOG, answer: false }, leader).gauges.applied;
-    expect(['leader@b', 'leader@a'].map(appliedFrom)).toEqual([0, 4]);
-  });
+    protected override get featureRecords(): readonly Uint8Array[] {
+      return [record];
+    }
+
+    get retained(): readonly Uint8Array[] {
+      return [...this.parts.retained];
+    }
+  }
+  const t = upToDate({ learnerClass: DisputedLearner }).receive({ kind: 'saveBelow', below: LOG.length });
+  expect(t.checkpoints).toEqual([]);
+  expect((t.role as DisputedLearner).retained).toContain(record);
 });
 
-describe('a catch-up response', () => {
-  const firstAfterStart = () =>
-    feed(startLearner(), 0, 2).receive({ kind: 'caughtUp', first: 2, entries: LOG.slice(2), commit: 4 }, 'learner@b');
-
-  test('that is the first since the start is executed under a durable crash record, which is then cleared', () => {
-    const t = firstAfterStart();
-    expect([t.gauges.applied, storedAttempt(t)]).toEqual([2, 'replaying']);
-    expect([t.receive({ kind: 'progressRecorded' }).gauges.applied, storedAttempt(t)]).toEqual([4, 'idle']);
-  });
-
-  test('leads to a snapshot even if its execution is delayed, because the local log lacks its entries', () => {
-    expect(firstAfterStart().receive({ kind: 'progressRecorded' }).checkpoints).toHaveLength(1);
-  });
-
-  test('is followed by another request while a skip entry is awaited, unless it is a duplicate or reaches the commit index', () => {
-    const t = feed(startLearner().receive({ kind: 'found', end: 0, marked: new Map([[2, 9]]) }), 0, 4);
-    const requestsAfter = (first: number): number[] =>
-      t
-        .receive({ kind: 'caughtUp', first, entries: [NOOP], commit: 6 }, 'learner@b')
-        .take('catchUp')
-        .map(({ next }) => next);
-    expect([4, 4, 5].map(requestsAfter)).toEqual([[5], [], []]);
-  });
-
-  test('from a donor that is far enough ahead starts the transfer of a repair', () => {
-    const replica = replicaOf(new RepairableMachine());
-    const t = upToDate({ replica });
-    outvote(replica);
-    const donorsAfter = (commit: number, from: string): string[] =>
-      t.receive({ kind: 'caughtUp', first: 3, entries: [], commit }, from).receiversOf('snapshotRequest');
-    expect([donorsAfter(3, 'learner@b'), donorsAfter(4, 'acceptor@b'), donorsAfter(4, 'learner@c')]).toEqual([[], [], []]);
-    expect([donorsAfter(4, 'learner@b'), donorsAfter(4, 'learner@b')]).toEqual([['learner@b'], []]);
-  });
+test('the class has its exported name', () => {
+  expect(Learner.name).toBe('Learner');
 });

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { LEADER_ROUTES } from '../../../../../packages/core/src/consensus/multi-paxos/leader/leader-routes.js';
+import { LEARNER_ROUTES } from '../../../../../packages/core/src/consensus/multi-paxos/learner/learner-routes.js';
 import { Kind } from '../../../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
-import { LEADER_ROUTES } from '../../../../../packages/core/src/consensus/multi-paxos/roles/leader-routes.js';
-import { LEARNER_ROUTES } from '../../../../../packages/core/src/consensus/multi-paxos/roles/learner-routes.js';
 
 const FOLDER = new URL('../../../../../packages/core/src/consensus/multi-paxos/', import.meta.url);
 const textOf = (path: string): string => readFileSync(new URL(path, FOLDER), 'utf8');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { LogTruncationPolicy } from '../../../../../packages/core/src/consensus/multi-paxos/leader/log-truncation-policy.js';
-import { logTailFor } from '../../../../../packages/core/src/consensus/multi-paxos/replica/catch-up/log-tail.js';
+import { logTailFor } from '../../../../../packages/core/src/consensus/multi-paxos/learner/catch-up/log-tail.js';
 import {
   LogMemory,
   logShareBytes,

@@ -9,7 +9,7 @@ import type { LogTruncationPolicy } from './log-truncation-policy.js';
 
 /*
  * The interface between an active leader and its features. The leader knows no specific feature: it calls the hooks below on its
- * features, in the order in which `roles/leader-components.ts` lists them. Messages to a feature are routed directly to it.
+ * features, in the order in which `leader/leader-components.ts` lists them. Messages to a feature are routed directly to it.
  */
 
 /** The services that an active leader provides to its features (`LeaderFeature`), such as disk backpressure. */

@@ -3,11 +3,11 @@ import type { Entry } from '../../../replication/log/entry.js';
 import type { Reply } from '../messages.js';
 
 /**
- * The learner's calls to its own role, [`LearnerRole`](../roles/learner-role.ts). The role passes them on to its features, and a subclass
+ * The learner's calls to its own role, [`Learner`](./learner.ts). The role passes them on to its features, and a subclass
  * can intercept them.
  */
 export interface LearnerHooks {
-  /** Executes buffered entries, and runs the checks that follow execution, in [`Learner.onContinueExecution`](./learner.ts). */
+  /** Executes buffered entries, and runs the checks that follow execution, in [`Learner.onContinueExecution`](./entry-receiver.ts). */
   proceed(): void;
   afterSlot(entry: Entry): void;
   /** Called after a run of entries has been executed, before waiting queries are answered. */

@@ -5,16 +5,16 @@ import type { Replica } from '../../../replication/replica.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
 import type { LearnerStateRequest, MultiPaxosMessage, ProgressReportRequest } from '../messages.js';
-import type { CatchUpClient } from '../replica/catch-up/catch-up-client.js';
-import type { CatchUpServer } from '../replica/catch-up/catch-up-server.js';
-import type { HealthContext } from '../replica/health/health-context.js';
-import type { ProgressReporter } from '../replica/progress-reporter.js';
-import type { ReplayCheck } from '../replica/replay/replay-check.js';
-import type { ReplicaRetentionPolicy } from '../replica/replica-retention-policy.js';
-import type { CheckpointScheduler } from '../replica/snapshots/checkpoint-scheduler.js';
-import type { SnapshotWriter } from '../replica/snapshots/snapshot-writer.js';
 import type { MembershipView } from '../shared/membership-view.js';
+import type { CatchUpClient } from './catch-up/catch-up-client.js';
+import type { CatchUpServer } from './catch-up/catch-up-server.js';
 import type { ExecutionBatcher } from './execution-batcher.js';
+import type { HealthContext } from './health/health-context.js';
+import type { ProgressReporter } from './progress-reporter.js';
+import type { ReplayCheck } from './replay/replay-check.js';
+import type { ReplicaRetentionPolicy } from './replica-retention-policy.js';
+import type { CheckpointScheduler } from './snapshots/checkpoint-scheduler.js';
+import type { SnapshotWriter } from './snapshots/snapshot-writer.js';
 
 /** Interval in ms at which a dormant learner releases the snapshots that it served before. */
 const DORMANT_CLEANUP_INTERVAL_MS = 60_000;

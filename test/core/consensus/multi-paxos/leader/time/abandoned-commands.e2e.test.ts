@@ -3,12 +3,12 @@ import { runInNewContext } from 'node:vm';
 import type { Message } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
-import { ChangePageFetcher } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-page-fetcher.js';
-import { StateStreamFetcher } from '../../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-fetcher.js';
 import { CommandCall } from '../../../../../../packages/core/src/consensus/multi-paxos/messages/calls.js';
 import { ChangeFeedCursor, StateCursor } from '../../../../../../packages/core/src/consensus/multi-paxos/messages/cursors.js';
 import type { ChangePageRequest, StateRequest } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { InFlightBatches } from '../../../../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
+import { ChangePageFetcher } from '../../../../../../packages/core/src/consensus/multi-paxos/proposer/reads/change-page-fetcher.js';
+import { StateStreamFetcher } from '../../../../../../packages/core/src/consensus/multi-paxos/proposer/reads/state-stream-fetcher.js';
 import { encodeCommands } from '../../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { addressOf } from '../../../fixtures.js';
 

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Ballot } from '../../../ballot.js';
 import { Kind } from '../../messages/kinds.js';
 import type { LearnerState } from '../../messages.js';
-import type { LeaderHooks } from '../leader.js';
+import type { LeaderHooks } from '../leadership.js';
 
 /** Max time in ms that the leader waits for a successor to catch up. */
 const TRANSFER_TIMEOUT_MS = 10_000;

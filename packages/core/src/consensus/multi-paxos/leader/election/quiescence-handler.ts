@@ -4,14 +4,14 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { NodeHeartbeatTimeout, NodeReturned } from '../../../../wiring/protocol.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, ProgressReport } from '../../messages.js';
-import type { Leader } from '../leader.js';
+import type { Leadership } from '../leadership.js';
 
 /** Handles the events that end a group's quiescence, the idle period in which node heartbeats replace the leader's heartbeats. */
 export class QuiescenceHandler {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly leader: Pick<Leader, 'activeLeader' | 'follower'>,
+    private readonly leader: Pick<Leadership, 'activeLeader' | 'follower'>,
   ) {}
 
   /** Ends quiescence, because another role doubts that there is a leader. */

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { ExecutionReport, LearnerState, NextDeadlineReport, ProgressReport } from '../../messages.js';
-import type { Leader } from '../leader.js';
+import type { Leadership } from '../leadership.js';
 import type { PeerTracker } from '../peer-tracker.js';
 
 /** Handles the learners' reports of how far they have executed. Truncation, the log's format, ticks and campaigns depend on them. */
@@ -11,7 +11,7 @@ export class LearnerReportHandler {
 
   constructor(
     private readonly context: ActorContext,
-    private readonly leader: Leader,
+    private readonly leader: Leadership,
     private readonly peers: PeerTracker,
   ) {}
 

@@ -4,7 +4,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import { Kind } from '../../messages/kinds.js';
 import type { InitialStateRequest, MultiPaxosMessage, NodeInfoResponse, SwitchFormat, VersionSupported } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
-import type { Leader, LeaderHooks } from '../leader.js';
+import type { LeaderHooks, Leadership } from '../leadership.js';
 import type { PeerTracker } from '../peer-tracker.js';
 
 /** Handles the leader role's messages about the log's format, and about the state machine's version and initial state. */
@@ -13,7 +13,7 @@ export class VersionHandler {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly options: Pick<MultiPaxosOptions, 'format'>,
-    private readonly leader: Leader,
+    private readonly leader: Leadership,
     private readonly peers: PeerTracker,
     private readonly hooks: Pick<LeaderHooks, 'membershipView'>,
   ) {}

@@ -1,0 +1,186 @@
+import type { Address } from '../../../../actor/address.js';
+import { type BuiltInEvent, emitEvent } from '../../../../status/events.js';
+import { Kind } from '../../messages/kinds.js';
+import type { CopyRequest, CopyResponse } from '../../messages.js';
+import type { CatchUpClient } from '../catch-up/catch-up-client.js';
+import type { HealthContext } from '../health/health-context.js';
+import type { HealthRecord } from '../health/health-record.js';
+import type { ReplicaRepair } from '../health/replica-repair.js';
+import type { StateSaver } from '../health/state-saver.js';
+import type { ReplicaRecovery } from '../replica-recovery.js';
+import type { DivergenceHandler } from './divergence-handler.js';
+import type { StateAuditor } from './state-auditor.js';
+
+/** Time in ms without progress on any replica after which the command ends. */
+const TIMEOUT_MS = 10_000;
+/** Log time in ms after which a request is obsolete. A delayed message must not replace a state. */
+const REQUEST_TTL_MS = 60_000;
+
+/** Why a replica has not copied the state, by its last response. */
+const OBSTACLES: Readonly<Record<Exclude<CopyResponse['stage'], 'copied'> | 'silent', string>> = {
+  silent: 'has not responded. Start it, or upgrade it if it runs Synod 0.7 or earlier',
+  copying: 'has not received the state in time',
+  unsaved: 'cannot save its own state first. Make room on its disk, because the next repair replaces that state without saving it',
+  busy: 'cannot copy a state now. See "synod why"',
+};
+
+/** The learner's components that a manual repair uses. */
+interface ManualRepairDependencies {
+  readonly healthContext: HealthContext;
+  readonly record: HealthRecord;
+  readonly catchUp: CatchUpClient;
+  readonly saver: StateSaver;
+  readonly repair: ReplicaRepair;
+  readonly replicaRecovery: ReplicaRecovery;
+  readonly divergence: DivergenceHandler;
+  readonly auditor: StateAuditor;
+  readonly confirmer: { onChosen(): void };
+}
+
+/** An operator's command on the chosen replica. */
+interface Command {
+  readonly id: number;
+  /** The last response of each replica that must copy the state. */
+  readonly responses: Map<string, CopyResponse | undefined>;
+  /** The replica sends no request until it has executed the slots below this one, because a snapshot must not be older than its receiver. */
+  readonly commit: number;
+  next: number;
+  hasBegun: boolean;
+  progressedAt: number;
+}
+
+/** The operator's command that makes the other replicas copy one replica's state, on that replica and on the others. (`RULES.md` §13) */
+export class ManualRepair {
+  #command: Command | undefined;
+  /** The last command of another replica. */
+  #request: { readonly id: number; readonly donor: string; isCopied: boolean } | undefined;
+
+  constructor(private readonly learner: ManualRepairDependencies) {}
+
+  /** True while the others are asked to copy this replica's state, which therefore cannot be outvoted. */
+  get isChosen(): boolean {
+    return this.#command !== undefined;
+  }
+
+  onRepairOthers(): void {
+    if (this.isChosen) return;
+    const { healthContext, catchUp, saver, divergence, auditor, replicaRecovery } = this.learner;
+    const { context, replica } = healthContext;
+    const refusal = this.#refusal;
+    if (refusal !== undefined) return this.#end('refused', refusal);
+    const { allies } = divergence;
+    const responses = new Map(healthContext.peers.filter((node) => !allies.includes(node)).map((node) => [node, undefined]));
+    this.#command = {
+      id: context.random.uint32(),
+      responses,
+      commit: catchUp.commit,
+      next: replica.next,
+      hasBegun: false,
+      progressedAt: context.now(),
+    };
+    context.logger.warn(
+      `the operator has chosen the state of this node, and ${[...responses.keys()].join(', ') || 'no node'} must copy it`,
+    );
+    auditor.cancel();
+    if (!replica.health.isServing) {
+      catchUp.abandonSnapshot();
+      saver.reset();
+      replica.health.report({ kind: 'chosen' });
+      replicaRecovery.resumeServing();
+    }
+    this.onCopyRequestTimer();
+  }
+
+  get #refusal(): string | undefined {
+    const { replica, membershipView, self } = this.learner.healthContext;
+    const { status, record, source } = replica.health.current;
+    if (!membershipView.learners.includes(self) || replica.next === 0) return `${self} has no state of this group. Choose another node`;
+    if (status.state === 'serving' || status.cause === 'tied' || (status.state === 'checking' && status.cause === 'outvoted'))
+      return undefined;
+    // The hooks cannot be reverted, and after a restart the state may be only an older checkpoint.
+    const isIntact = (replica.repair ?? replica.verification) === undefined && replica.next >= ((record ?? source)?.next ?? 0);
+    if (status.state === 'repairing' && status.cause === 'outvoted' && isIntact) return undefined;
+    return `the replica of ${self} is ${status.state}: ${status.reason}. Choose another node`;
+  }
+
+  onCopyRequestTimer(): void {
+    const command = this.#command;
+    if (command === undefined) return;
+    const { healthContext } = this.learner;
+    const { context, effects, replica, retryMs } = healthContext;
+    const isBehind = replica.next < command.commit;
+    if (isBehind && replica.next > command.next) [command.next, command.progressedAt] = [replica.next, context.now()];
+    if (!isBehind && !command.hasBegun) this.learner.confirmer.onChosen();
+    command.hasBegun ||= !isBehind;
+    const waiting = [...command.responses].flatMap(([node, response]) => (isFinal(response) ? [] : [node]));
+    if (waiting.length === 0 || context.now() - command.progressedAt >= TIMEOUT_MS) return this.#finish(command, isBehind);
+    if (!isBehind) healthContext.sendToLearners({ kind: Kind.copyRequest, id: command.id, time: Math.floor(replica.time) }, waiting);
+    effects.startTimer('copyRequest', retryMs, { kind: Kind.copyRequestTimer });
+  }
+
+  onCopyResponse(response: CopyResponse, { node }: Address): void {
+    const command = this.#command;
+    const last = command?.responses.get(node);
+    if (command?.id !== response.id || !command.responses.has(node) || isFinal(last)) return;
+    if (response.progress !== last?.progress) command.progressedAt = this.learner.healthContext.context.now();
+    command.responses.set(node, response);
+  }
+
+  #finish({ responses }: Command, isBehind: boolean): void {
+    const { self } = this.learner.healthContext;
+    if (isBehind)
+      return this.#end('refused', `${self} cannot catch up with the log, so the others cannot copy its state. ${RESTORE_ADVICE}`);
+    const obstacles = [...responses].flatMap(([node, response]) =>
+      response?.stage === 'copied' ? [] : [`Node ${node} ${OBSTACLES[response?.stage ?? 'silent']}`],
+    );
+    if (obstacles.length === 0) this.#end('repaired');
+    else this.#end('incomplete', `not every replica has copied the state of ${self}. ${obstacles.join('. ')}. Then repeat the repair`);
+  }
+
+  #end(outcome: BuiltInEvent<'repair ended'>['outcome'], reason?: string): void {
+    const { healthContext, auditor } = this.learner;
+    const copied = [...(this.#command?.responses ?? [])].flatMap(([node, response]) => (response?.stage === 'copied' ? [node] : []));
+    const hasRun = this.isChosen;
+    this.#command = undefined;
+    emitEvent(healthContext.effects, { event: 'repair ended', outcome, copied, ...(reason && { reason }) });
+    if (hasRun) auditor.compareAgain();
+  }
+
+  onCopyRequest({ id, time }: CopyRequest, { node: donor }: Address): void {
+    const { healthContext, catchUp, saver, repair, record, auditor } = this.learner;
+    const { health } = healthContext.replica;
+    if (!healthContext.peers.includes(donor) || healthContext.replica.time > time + REQUEST_TTL_MS) return;
+    const respond = (stage: CopyResponse['stage']): void =>
+      healthContext.sendToLearners({ kind: Kind.copyResponse, id, stage, progress: saver.progress + catchUp.fetchedFragments }, [donor]);
+    if (this.isChosen) return respond('busy');
+    const isNew = this.#request?.id !== id;
+    if (isNew) this.#request = { id, donor, isCopied: false };
+    // The operator was warned only of a failure that preceded the command.
+    if (isNew) saver.allowDiscard();
+    if (this.#request?.isCopied) return respond(record.isWriting ? 'copying' : 'copied');
+    if (!this.#isCopyingFrom(donor)) {
+      health.report({ kind: 'overruled', donor });
+      if (!this.#isCopyingFrom(donor)) return respond('busy');
+      auditor.cancel();
+      catchUp.abandonSnapshot();
+    }
+    repair.noteProgress();
+    respond(saver.prepare() || !saver.isWaitingToRetry ? 'copying' : 'unsaved');
+  }
+
+  /** Call when a snapshot has replaced the state, before the replica serves again. */
+  afterInstall(): void {
+    if (this.#request !== undefined && this.#isCopyingFrom(this.#request.donor)) this.#request.isCopied = true;
+    if (this.isChosen)
+      this.#end('incomplete', `${this.learner.healthContext.self} has replaced its own state to catch up. ${RESTORE_ADVICE}`);
+  }
+
+  #isCopyingFrom(donor: string): boolean {
+    return this.learner.healthContext.replica.health.current.source?.donors.join() === donor;
+  }
+}
+
+const RESTORE_ADVICE =
+  'Restore its saved state instead, after making room if it could not save that (docs/troubleshooting.md#undo-a-repair)';
+
+const isFinal = (response: CopyResponse | undefined): boolean => response?.stage === 'copied' || response?.stage === 'unsaved';

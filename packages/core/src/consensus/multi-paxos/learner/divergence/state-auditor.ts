@@ -1,0 +1,111 @@
+import type { Address } from '../../../../actor/address.js';
+import { impliesCapability } from '../../../../replication/peer-capabilities.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { DigestMismatch, LegacyStateDigest, StateDigest } from '../../messages.js';
+import type { HealthContext } from '../health/health-context.js';
+import type { ReplicaRepair } from '../health/replica-repair.js';
+import type { ReplicaRetentionPolicy } from '../replica-retention-policy.js';
+import type { AuditSchedule } from './audit-schedule.js';
+import type { DivergenceHandler } from './divergence-handler.js';
+import type { StateHasher } from './state-hasher.js';
+
+/** The learner's components that the auditor uses. */
+interface AuditorDependencies {
+  readonly healthContext: HealthContext;
+  readonly replica: Replica;
+  readonly retention: ReplicaRetentionPolicy;
+  readonly repair: ReplicaRepair;
+  readonly audits: AuditSchedule;
+  readonly divergence: DivergenceHandler;
+  readonly hasher: StateHasher;
+}
+
+/** The comparisons that replace the hashes at marks in log formats 1 to 9, which have no marks. */
+export interface UnmarkedComparisons {
+  /** Present if the state machine is audited periodically. `onTimer` returns false in a later format. */
+  readonly audit: { afterSlot(): void; startPeriod(): void; onTimer(): boolean } | undefined;
+  compare(dispute: DigestMismatch): void;
+  cancel(): void;
+}
+
+/** Decides when the learners compare their states: after their digests have differed, after a snapshot was installed, and periodically. */
+export class StateAuditor {
+  constructor(
+    private readonly learner: AuditorDependencies,
+    readonly unmarked: UnmarkedComparisons,
+    private readonly mayBeOutvotedBy: (voters: readonly string[], at: number) => boolean,
+  ) {}
+
+  /** Repeats the comparisons whose outcome was open when the node stopped. */
+  start(): void {
+    const { replica, audits } = this.learner;
+    const { current } = replica.health;
+    audits.restart();
+    if (current.isCopy) audits.watchCopy();
+    if (current.isCopy || current.split.isOpen) this.compareAgain();
+  }
+
+  compareAgain(): void {
+    if (this.learner.replica.health.isServing && this.#canCompare) this.learner.divergence.compare();
+  }
+
+  /** Abandons the comparisons of the previous state, and compares the copy. Call after a snapshot was installed. */
+  afterInstall(): void {
+    this.cancel();
+    this.unmarked.audit?.startPeriod();
+    if (this.learner.replica.digestLog.canCompareCopies) this.#compareCopy();
+  }
+
+  /** Call after a change of the members, since the state of a new member is often a copy, and only members are compared. */
+  afterMembersChanged(): void {
+    if (this.learner.replica.health.current.isCopy) this.#compareCopy();
+  }
+
+  #compareCopy(): void {
+    this.learner.audits.watchCopy();
+    if (this.#canCompare) this.learner.divergence.compare();
+  }
+
+  /** Abandons the comparisons, because the state is replaced. */
+  cancel(): void {
+    this.learner.divergence.reset();
+    this.unmarked.cancel();
+  }
+
+  /** Handles the local leader role's finding that the learners' digests differ. */
+  onDigestMismatch(dispute: DigestMismatch): void {
+    const { replica, repair, divergence } = this.learner;
+    const { status, repairs } = replica.health.current;
+    if (repair.checkDamage() || status.cause === 'tied' || dispute.to < repairs.next) return;
+    if (dispute.most === 'hold the same') return divergence.conclude('majority', dispute);
+    if (dispute.most !== 'differed earlier' && !this.mayBeOutvotedBy(dispute.others, dispute.to + 1)) return;
+    if (this.#hasMarks) divergence.compare(dispute);
+    else this.unmarked.compare(dispute);
+  }
+
+  onAuditTimer(): void {
+    const { healthContext, replica, retention, audits, divergence, hasher } = this.learner;
+    audits.onTimer();
+    if (this.unmarked.audit?.onTimer() || hasher.isBusy || retention.isDormant) return;
+    const { isServing, current } = replica.health;
+    const isUseful = current.split.isOpen || current.isCopy || healthContext.peers.length > 0;
+    if (isServing && isUseful && audits.isActive && this.#canCompare) divergence.compare();
+  }
+
+  onStateDigest(hash: StateDigest, { node }: Address): void {
+    this.learner.divergence.onHash(hash, node);
+  }
+
+  onLegacyStateDigest(hash: LegacyStateDigest, { node }: Address): void {
+    this.learner.divergence.onHash({ ...hash, isCopy: false }, node);
+  }
+
+  get #canCompare(): boolean {
+    const { membershipView, self } = this.learner.healthContext;
+    return this.#hasMarks && membershipView.learners.includes(self);
+  }
+
+  get #hasMarks(): boolean {
+    return impliesCapability(this.learner.replica.format, 'stateHashes');
+  }
+}

@@ -1,0 +1,208 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Entry } from '../../../replication/log/entry.js';
+import { impliesCapability } from '../../../replication/peer-capabilities.js';
+import type { Replica } from '../../../replication/replica.js';
+import { Kind } from '../messages/kinds.js';
+import type { CatchUpResponse, Chosen, Decided, MembershipUpdate, MultiPaxosMessage, NewLeaderCommitIndex } from '../messages.js';
+import type { MembershipView } from '../shared/membership-view.js';
+import { ReplicaProbes } from '../shared/replica-probes.js';
+import { PROGRESS_REPORT_INTERVAL_MS } from '../shared/report-intervals.js';
+import type { ApplyLoop } from './apply-loop.js';
+import type { CatchUpClient } from './catch-up/catch-up-client.js';
+import type { CatchUpServer } from './catch-up/catch-up-server.js';
+import { ExecutionBatcher } from './execution-batcher.js';
+import type { CrashGuard } from './health/crash-guard.js';
+import type { ReplicaRepair } from './health/replica-repair.js';
+import type { LearnerHooks } from './learner-hooks.js';
+import type { ProgressReporter } from './progress-reporter.js';
+import type { QueryExecutor } from './query-executor.js';
+import type { ReplayCheck } from './replay/replay-check.js';
+import type { ReplicaRetentionPolicy } from './replica-retention-policy.js';
+import type { CheckpointScheduler } from './snapshots/checkpoint-scheduler.js';
+import type { SnapshotWriter } from './snapshots/snapshot-writer.js';
+import type { InitialStateClient } from './versions/initial-state-client.js';
+import type { SwitchSnapshotTrigger } from './versions/switch-snapshot-trigger.js';
+
+/** The components that the learner drives. */
+interface LearnerDependencies {
+  readonly context: ActorContext;
+  readonly effects: Effects<MultiPaxosMessage>;
+  readonly membershipView: MembershipView;
+  readonly replica: Replica;
+  readonly applyLoop: ApplyLoop;
+  readonly catchUp: CatchUpClient;
+  readonly retention: ReplicaRetentionPolicy;
+  readonly repair: ReplicaRepair;
+  readonly guard: CrashGuard;
+  readonly snapshots: SnapshotWriter;
+  readonly reports: ProgressReporter;
+  readonly replay: ReplayCheck;
+  readonly queries: QueryExecutor;
+  readonly catchUpServer: CatchUpServer;
+  readonly checkpoints: CheckpointScheduler;
+  readonly initialState: InitialStateClient;
+  readonly switchSnapshots: SwitchSnapshotTrigger;
+  readonly hasAcceptor: boolean;
+}
+
+/**
+ * Receives chosen entries, and has the `ApplyLoop` execute them in slot order. The entries come from a leader, the
+ * local acceptor or a peer's catch-up response, all of which send only chosen ones. (Paxos Made Simple §2.3)
+ *
+ * This class is a component of [`Learner`](./learner.ts).
+ * [`react`](../../../actor/react.ts) turns that role into an RxJS actor, and [`LEARNER_ROUTES`](./learner-routes.ts) passes each
+ * message in its mailbox to a component.
+ */
+export class EntryReceiver {
+  readonly batcher: ExecutionBatcher;
+
+  constructor(
+    private readonly components: LearnerDependencies,
+    private readonly hooks: Pick<LearnerHooks, 'proceed' | 'afterExecution'>,
+  ) {
+    this.batcher = new ExecutionBatcher(components.context, components.effects, components.membershipView, components.replica, {
+      execute: (first, entries) => this.#receiveChosen(first, entries, first + entries.length),
+      check: () => hooks.proceed(),
+    });
+    const { context, replica } = components;
+    // A leader without a replica does not know that results wait for this one.
+    const votesUnprompted = (): boolean => replica.chain.isConfirming && components.membershipView.namesLearner;
+    const isAwaited = (): boolean =>
+      (replica.changes.hasWaitingReader || replica.awaitedOn !== 'no node' || votesUnprompted()) &&
+      impliesCapability(replica.format, 'lagPermits');
+    const probes = context.shared?.(ReplicaProbes);
+    probes?.isAwaited.set(context.self, isAwaited);
+    probes?.nextSlot.set(context.self, () => replica.next);
+    probes?.keepsSession.set(context.self, (session) => components.catchUp.behind === 0 && replica.keepsSession(session));
+  }
+
+  /** Handles chosen entries from the leader. */
+  onDecided({ first, entries, answer }: Decided, leader?: Address): void {
+    const { context, effects, replica, retention, applyLoop, catchUp } = this.components;
+    const end = first + entries.length;
+    this.batcher.flush();
+    const isLocal = leader?.node === context.self.node;
+    if (isLocal) retention.decidedLocally(end);
+    if (answer) applyLoop.replyBelow(end);
+    if (entries.length > 0) catchUp.onLeaderEntries(end, !isLocal);
+    if (!this.#receive(first, entries, end, answer)) catchUp.onBufferFull(first);
+    // The followers cannot know that these entries hold work for them until they have executed them.
+    if (answer && leader !== undefined && replica.awaitedOn === 'all nodes') effects.send(leader, { kind: Kind.announceCommit });
+  }
+
+  /** Handles chosen entries from the local acceptor. */
+  onChosen({ first, entries, commit }: Chosen): void {
+    const { replica, catchUp, applyLoop } = this.components;
+    const end = first + entries.length;
+    catchUp.onLeaderEntries(commit);
+    // On the leader's node, the entries have been executed already, and are only compared.
+    if (Math.max(end, commit) <= replica.next && catchUp.behind === 0) return void applyLoop.take(first, entries);
+    if (end === commit && this.batcher.defers(first, entries)) return;
+    this.batcher.flush();
+    this.#receiveChosen(first, entries, commit, replica.chain.isConfirming);
+  }
+
+  /** Handles chosen entries from another learner or an acceptor, which this learner has requested. */
+  onCatchUpResponse({ first, entries, commit }: CatchUpResponse, peer: Address): void {
+    const { context, replica, applyLoop, catchUp, repair, guard, snapshots, reports } = this.components;
+    this.batcher.flush();
+    const before = replica.next;
+    const { missing } = applyLoop;
+    catchUp.onResponse(first, entries);
+    repair.peerReached(commit, peer);
+    guard.caughtUp(commit);
+    this.#receive(first, entries, commit);
+    // Execution is blocked until a skip mark (an entry that cancels commands) is found in a later slot, so keep fetching the log.
+    if (applyLoop.awaitsMark && applyLoop.missing > missing && applyLoop.missing < commit) catchUp.continueFrom(peer);
+    // Entries fetched from a peer are missing from the local acceptor's log. Record that gap even if the crash guard delays their
+    // execution.
+    const hasExecuted = replica.next !== before;
+    const isNew = hasExecuted || applyLoop.missing > missing;
+    if (isNew && this.components.hasAcceptor && peer.node !== context.self.node) snapshots.recordGap();
+    if (hasExecuted) reports.resumeAcceptor();
+    if (catchUp.behind === 0) return;
+    // A busy replica fetches until its buffer is full. It then keeps this source, because another peer might offer only a snapshot.
+    const fillsBuffer = isNew && applyLoop.missing < commit && !applyLoop.awaitsMark && replica.isBusy;
+    if (hasExecuted || fillsBuffer) catchUp.continueFrom(peer);
+    else if (first >= before) catchUp.preferSource(peer);
+  }
+
+  /** Fetches the slots below a commit index. No built-in role sends this message, but a released plug-in may. */
+  onNewLeaderCommitIndex({ commit }: NewLeaderCommitIndex): void {
+    const { catchUp } = this.components;
+    this.batcher.flush();
+    catchUp.learnCommit(commit);
+    catchUp.requestSoon();
+  }
+
+  onCatchUpTimer(): void {
+    this.batcher.flush();
+    this.components.catchUp.onTimer();
+  }
+
+  /**
+   * Handles a membership update, which may be ahead of this learner's log. Until the learner reaches it in the log, the update determines
+   * which nodes it fetches from and reports to.
+   */
+  onMembershipUpdate({ membership }: MembershipUpdate, { node }: Address): void {
+    const { context, retention, reports, snapshots } = this.components;
+    const isFromLeader = node !== context.self.node;
+    retention.adoptMembership(membership, isFromLeader);
+    if (isFromLeader) reports.broadcastProgress(snapshots.next);
+  }
+
+  /** Executes buffered entries, publishes their effects, and checks for lag, version switches and due snapshots. */
+  onContinueExecution(): void {
+    const { effects, membershipView, applyLoop, catchUp, initialState, switchSnapshots, catchUpServer, reports, checkpoints } =
+      this.components;
+    applyLoop.proceed();
+    catchUp.executed();
+    initialState.executed();
+    switchSnapshots.executed();
+    this.#publishExecuted();
+    catchUpServer.throttleLeaders(membershipView);
+    if (reports.isOverdue) effects.startTimer('report', PROGRESS_REPORT_INTERVAL_MS, { kind: Kind.progressReportTimer });
+    checkpoints.writeIfDue();
+  }
+
+  onResumeExecution(): void {
+    this.components.applyLoop.resume();
+    this.hooks.proceed();
+  }
+
+  /** Records the executed slots for a restart, and handles the queries and reports that were waiting for them. */
+  #publishExecuted(): void {
+    const { applyLoop, replay, guard, queries, reports } = this.components;
+    replay.flush();
+    guard.flush();
+    this.hooks.afterExecution();
+    queries.answerQueued();
+    reports.reportChanges();
+    applyLoop.execution.report();
+  }
+
+  #receiveChosen(first: number, entries: readonly Entry[], commit: number, isAwaited = false): void {
+    // The acceptor delivers each entry only once, and after a restart faster than the learner executes. Request any that did not fit.
+    if (!this.#receive(first, entries, commit, isAwaited))
+      this.components.catchUp.preferSource(this.components.context.address('acceptor'));
+  }
+
+  /**
+   * Buffers and executes decided entries; all slots below `commit` are chosen. Returns false if some entries did not fit in the buffer and
+   * must be fetched again. `isAwaited` is true if callers wait for this learner's results or checksum.
+   */
+  #receive(first: number, entries: readonly Entry[], commit: number, isAwaited = false): boolean {
+    const { retention, catchUp, applyLoop } = this.components;
+    if (!retention.acceptsEntries()) return true;
+    catchUp.beforeExecution(commit);
+    const hasAll = applyLoop.take(first, entries);
+    if (isAwaited && catchUp.behind === 0 && this.batcher.defersChecks(entries)) this.#publishExecuted();
+    else {
+      this.hooks.proceed();
+      catchUp.requestSoon();
+    }
+    return hasAll;
+  }
+}

@@ -1,0 +1,69 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Effects } from '../../../actor/effect.js';
+import { index, structure } from '../../../encoding/field-codecs.js';
+import { type ChecksumAt, checksumAt, NO_CHECKSUM } from '../../../replication/divergence/checksum-chain.js';
+import { recordOf, recordsIn } from '../../storage-records.js';
+import type { MultiPaxosMessage } from '../messages.js';
+
+/** The first byte of the record, which distinguishes it from the role's other auxiliary (`setAside`) storage records. */
+const CONFIRMATION_RECORD_TAG = 9;
+
+type Fields = Pick<ConfirmationRecord, 'sequence' | 'promised' | 'round' | 'vote' | 'confirmed'>;
+
+const recordField = structure<Fields>({ sequence: index, promised: index, round: index, vote: checksumAt, confirmed: checksumAt });
+
+/**
+ * What a replica or witness has reported about its writes. It outlives a kill without a sync, and a power cut from the next log write
+ * on. See `ConfirmationReport` for the fields.
+ */
+export class ConfirmationRecord {
+  /** Counts the writes, because recovery may find the newest record in either of two places. */
+  sequence = 0;
+  promised = 0;
+  round = 0;
+  vote = NO_CHECKSUM;
+  confirmed = NO_CHECKSUM;
+  #isChanged = false;
+
+  /** Throws `MalformedError`. */
+  constructor(
+    context: Pick<ActorContext, 'recovered'>,
+    private readonly effects: Effects<MultiPaxosMessage>,
+  ) {
+    for (const fields of recordsIn(context.recovered.aside, CONFIRMATION_RECORD_TAG, recordField))
+      if (fields.sequence > this.sequence) Object.assign(this, fields);
+  }
+
+  promise(round: number): void {
+    if (round > this.promised) [this.promised, this.#isChanged] = [round, true];
+  }
+
+  /** Starts a round, in which the earlier votes do not count. */
+  enter(round: number, confirmed: ChecksumAt): void {
+    this.promise(round);
+    [this.round, this.vote, this.confirmed, this.#isChanged] = [round, NO_CHECKSUM, confirmed, true];
+  }
+
+  setVote(vote: ChecksumAt): void {
+    this.#isChanged ||= vote !== this.vote;
+    this.vote = vote;
+  }
+
+  setConfirmed(confirmed: ChecksumAt): void {
+    this.#isChanged ||= confirmed !== this.confirmed;
+    this.confirmed = confirmed;
+  }
+
+  /** Call before sending any message that relies on the changes. */
+  write(): void {
+    if (!this.#isChanged) return;
+    this.#isChanged = false;
+    this.sequence++;
+    this.effects.setAsideUnsynced(recordOf(CONFIRMATION_RECORD_TAG, recordField, this));
+  }
+
+  /** The storage records that must be kept when `clearAside` deletes the others. */
+  get retained(): readonly Uint8Array[] {
+    return this.sequence === 0 ? [] : [recordOf(CONFIRMATION_RECORD_TAG, recordField, this)];
+  }
+}

@@ -1,0 +1,79 @@
+import { topology } from '@synod/core';
+import { describe, expect, test } from 'vitest';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
+import type { RoleBench } from '../../role-bench.js';
+import { feed, LOG, startLearner, upToDate } from './learner-bench.js';
+
+const ALL = ['proposer', 'leader', 'acceptor', 'learner'];
+const UNANSWERED = expect.stringContaining('no other node has reported');
+
+/** Starts a learner that has executed two slots, and has repeated its first requests since. */
+const probing = (): { t: RoleBench; nonce: number } => {
+  const t = feed(startLearner({ isProbeAnswered: false }), 0, 2).clear();
+  const requests = t.fire('commitIndexProbe').take('catchUp');
+  expect(requests).toMatchObject([
+    { next: 0, to: 'learner@b' },
+    { next: 0, to: 'learner@c' },
+  ]);
+  return { t, nonce: requests[0]?.nonce as number };
+};
+
+describe('a learner that has started', () => {
+  test('asks the other learners and the witnesses, unless it is the only learner', () => {
+    const asked = (b: readonly string[]) => {
+      const t = startLearner({ placed: topology({ a: ALL, b, c: ['acceptor'] }), isProbeAnswered: false });
+      return [t.take('catchUp').map(({ to }) => to), t.gauges.catchingUp];
+    };
+    expect([asked(ALL), asked(['acceptor'])]).toEqual([
+      [['learner@b', 'acceptor@c'], UNANSWERED],
+      [[], undefined],
+    ]);
+  });
+
+  test('is catching up until it has reached the highest answer with its nonce, and then stops asking', () => {
+    const { t, nonce } = probing();
+    const answer = { kind: 'caughtUp', first: 0, entries: [] } as const;
+    expect(t.receive({ ...answer, commit: 2, nonce: nonce + 1 }, 'learner@b').gauges.catchingUp).toEqual(UNANSWERED);
+    expect(t.receive({ kind: 'caughtUp', first: 1, entries: LOG.slice(1, 2), commit: 2 }, 'learner@b').gauges.catchingUp).toEqual(
+      UNANSWERED,
+    );
+    expect(t.timers.commitIndexProbe).toBe(DEFAULTS.retry);
+    t.receive({ ...answer, commit: 4, nonce }, 'learner@b').receive({ ...answer, commit: 2, nonce }, 'learner@c');
+    expect(t.gauges.catchingUp).toBe('it lacks 2 slots of the log');
+    expect(feed(t, 2, 4).gauges.catchingUp).toBeUndefined();
+    expect([t.fire('commitIndexProbe').take('catchUp'), t.timers.commitIndexProbe]).toEqual([[], undefined]);
+  });
+
+  test.each([
+    ['entries', { kind: 'caughtUp', first: 0, entries: LOG, commit: 4 }],
+    ['a snapshot offer', { kind: 'snapshotOffer', next: 4 }],
+  ] as const)('takes only the commit index from %s with which a peer of 0.12 answers', (_, answer) => {
+    const { t } = probing();
+    t.receive(answer, 'learner@b');
+    expect([t.gauges.catchingUp, t.take('snapshotRequest')]).toEqual(['it lacks 2 slots of the log', []]);
+    expect(feed(t, 2, 4).gauges.catchingUp).toBeUndefined();
+  });
+
+  test('accepts the answer of a peer of 0.12 that takes longer than a retry, while the log grows', () => {
+    const t = startLearner({ isProbeAnswered: false });
+    const first = t.take('catchUp')[0]?.next as number;
+    feed(t, 0, 2).fire('commitIndexProbe');
+    expect(t.receive({ kind: 'caughtUp', first, entries: LOG.slice(0, 1), commit: 1 }, 'learner@b').gauges.catchingUp).toBeUndefined();
+  });
+
+  test('asks a witness for the newest slot, because one of 0.12 ignores a request for a truncated slot', () => {
+    const t = startLearner({ placed: topology({ a: ALL, b: ALL, c: ['acceptor'] }), isProbeAnswered: false });
+    expect(feed(t, 0, 2).clear().fire('commitIndexProbe').take('catchUp')).toMatchObject([{ next: 0 }, { next: 1, to: 'acceptor@c' }]);
+  });
+
+  test('asks a peer at once that has started later', () => {
+    const { t, nonce } = probing();
+    expect(t.receive({ kind: 'catchUp', next: 0, nonce: 77 }, 'learner@c').take('catchUp')).toMatchObject([{ nonce, to: 'learner@c' }]);
+  });
+});
+
+test('a learner answers a probe without entries, even if the sender is ahead', () => {
+  expect(upToDate().receive({ kind: 'catchUp', next: 9, nonce: 77 }, 'learner@b').take()).toEqual([
+    { kind: 'caughtUp', first: 9, entries: [], commit: 4, nonce: 77, to: 'learner@b' },
+  ]);
+});
