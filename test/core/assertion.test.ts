@@ -25,7 +25,7 @@ describe('a failed assertion stops', () => {
 
   test('a learner that receives another entry for an executed slot', () => {
     const cluster = ScriptedCluster.withLeader('A');
-    const caughtUp = { kind: 'caughtUp', first: 1, entries: [entryOf('y')], commit: 2 } as Message;
+    const caughtUp = { kind: 'synod:catchUpResponse', first: 1, entries: [entryOf('y')], commit: 2 } as Message;
     expect(() => cluster.send('A→B', 'learner', 'learner', caughtUp).deliverAll()).toThrow(
       failure('a chosen slot never changes its value'),
     );

@@ -54,13 +54,13 @@ const start = async (synod: Synod, self: string, ...parts: readonly core.Part[])
     query: (value: { total: number }, _: null) => value.total,
   };
   const groups = [synod.multiPaxos(), synod.fastPaxos()].map((protocol, i) => synod.group(`g${i}`, protocol, synod.state(definition)));
-  const echo = synod.actor<{ kind: 'ask' }, { kind: 'sender'; node: string }>({
+  const echo = synod.actor<{ kind: 'synod:submitQueries' }, { kind: 'sender'; node: string }>({
     name: 'echo',
     behavior: (mailbox$) => mailbox$.pipe(map(({ from }) => ({ effect: 'send', to: from, message: { kind: 'sender', node: from.node } }))),
   });
   const node = await synod.startNode({ self, cluster: synod.colocated(['a', 'b']) }, ...parts, ...groups, echo);
   onTestFinished(() => node.stop());
-  const nameAt = async (server: string) => (await node.of(echo).ask({ kind: 'ask' }, { node: server })).node;
+  const nameAt = async (server: string) => (await node.of(echo).ask({ kind: 'synod:submitQueries' }, { node: server })).node;
   return { node, counters: groups.map((group) => node.of(group)), nameAt };
 };
 

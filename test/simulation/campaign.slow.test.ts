@@ -153,7 +153,14 @@ describe('under every fault, in all cluster sizes', () => {
   });
 
   test('the counted situations occurred', async () => {
-    const common = ['leader change', 'torn tail', 'snapshot install', 'session retry executed once', 'batchTimer', 'lagPermit'];
+    const common = [
+      'leader change',
+      'torn tail',
+      'snapshot install',
+      'session retry executed once',
+      'synod:deferredExecutionTimer',
+      'synod:followerPermitsLag',
+    ];
     for (const [protocol, deep] of deepRuns)
       while (common.some((situation) => !all.coverage[situation]) && mayRunMore(protocol, deep)) await runNextHistory(protocol);
     // Rare situations need all histories of the deep tier.

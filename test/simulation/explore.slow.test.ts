@@ -171,7 +171,7 @@ test('walks reach the timers for batching commands and for sparing acceptors', (
     { do: 'call', node: 'a', what: 'command', times: 45, apart: 0.05, deadline: 5000 },
   ];
   const { seen } = walk(subjectOf('multi-paxos', 3), 1, steps).moments;
-  expect([...seen]).toEqual(expect.arrayContaining(['take gatherTimer', 'take spareTimer']));
+  expect([...seen]).toEqual(expect.arrayContaining(['take synod:lingerTimer', 'take synod:spareAcceptorFlushTimer']));
 });
 
 test.each([

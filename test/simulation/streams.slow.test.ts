@@ -54,9 +54,19 @@ const runStream = (subject: Subject<unknown>, seed: number, reads: number) => {
 };
 
 test.each([
-  ['three nodes', () => listOn(colocated(nodesOf(3)), SETTINGS), 0, [spared.name, 'batchTimer', 'lagPermit']],
-  ['five nodes and rare reads', () => listOn(colocated(nodesOf(5)), SETTINGS), 3, [spared.name, 'batchTimer', 'replicaAwaited']],
-  ['changing members', () => changingListOn(colocated(nodesOf(3)), majority, SETTINGS), 0, [spared.name, 'batchTimer']],
+  [
+    'three nodes',
+    () => listOn(colocated(nodesOf(3)), SETTINGS),
+    0,
+    [spared.name, 'synod:deferredExecutionTimer', 'synod:followerPermitsLag'],
+  ],
+  [
+    'five nodes and rare reads',
+    () => listOn(colocated(nodesOf(5)), SETTINGS),
+    3,
+    [spared.name, 'synod:deferredExecutionTimer', 'synod:followerMustKeepUp'],
+  ],
+  ['changing members', () => changingListOn(colocated(nodesOf(3)), majority, SETTINGS), 0, [spared.name, 'synod:deferredExecutionTimer']],
   ['Fast Paxos', () => fastListOn(colocated(nodesOf(3))), 0, []],
 ])('a sustained stream of lone commands keeps all invariants under faults, with %s', (_, subject, reads, reached) => {
   const runs = seeds(1, 20).map((seed) => runStream(subject() as Subject<unknown>, seed, reads));

@@ -59,7 +59,7 @@ export class AcceptorBench {
     this.sent = [];
     const handlers = this.#acceptor as unknown as Record<string, (message: Message, from: Address) => void>;
     handlers[message.kind]?.(message, from);
-    return this.sent.map(({ message: answer }) => answer).filter(({ kind }) => kind !== 'timeReckoned');
+    return this.sent.map(({ message: answer }) => answer).filter(({ kind }) => kind !== 'synod:logTimeEstimateReport');
   }
 
   prepare(ballot: string, from = 0): MultiPaxosMessage[] {

@@ -199,7 +199,7 @@ export class ScriptedCluster extends ScriptedWire {
   elect(node: string, ...others: string[]): this {
     const nodes = others.length > 0 ? [node, ...others] : this.#topology.nodes;
     this.trigger(node, 'leader', { kind: 'electionTimer' });
-    for (const kind of ['askNode', 'tellNode', 'probe', 'probed', 'prepare', 'promise'])
+    for (const kind of ['synod:nodeInfoRequest', 'synod:nodeInfoResponse', 'probe', 'probed', 'prepare', 'promise'])
       this.wire.take(`${nodes}→${nodes}`, [kind]).forEach((envelope) => {
         this.deliverNow(envelope);
       });
@@ -319,7 +319,7 @@ export class ScriptedCluster extends ScriptedWire {
   #transmit(envelope: Envelope): void {
     if (this.#protocol === undefined) expectDecodable(envelope);
     const link = `${envelope.from.node}→${envelope.to.node}`;
-    if (envelope.message.kind === 'timeReckoned') this.#timeEstimates.set(link, envelope);
+    if (envelope.message.kind === 'synod:logTimeEstimateReport') this.#timeEstimates.set(link, envelope);
     else {
       const estimate = this.#timeEstimates.get(link);
       if (envelope.message.kind === 'promise' && estimate !== undefined) this.#precedingEstimate.set(envelope, estimate);

@@ -8,8 +8,10 @@ test('a message that its receiver would reject fails the test when it is sent', 
     expectDecodable({
       from: addresses.of('A', 'log', 'learner'),
       to: addresses.of('B', 'log', 'leader'),
-      message: { kind: 'slower', bytes } as Message,
+      message: { kind: 'synod:throttleForSnapshotTransfer', bytes } as Message,
     });
   expect(send(4_075_729)).not.toThrow();
-  expect(send(4_075_729.23)).toThrow('B would refuse slower of A: malformed: a slower from A: expected a whole number');
+  expect(send(4_075_729.23)).toThrow(
+    'B would refuse synod:throttleForSnapshotTransfer of A: malformed: a slower from A: expected a whole number',
+  );
 });

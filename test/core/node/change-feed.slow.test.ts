@@ -257,7 +257,7 @@ describe('changes', () => {
     const cluster = new VirtualCluster();
     const older = decorate(
       'learner',
-      (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter(({ message }) => message.kind !== 'executedRequest')), context),
+      (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter(({ message }) => message.kind !== 'synod:changePageRequest')), context),
     );
     for (const self of ['a', 'b', 'c']) cluster.start(self, { parts: [handle, older] });
     cluster.start('client', { parts: [handle] });

@@ -21,6 +21,6 @@ test('observers see the recovered state and the incoming messages of observed ac
   world.restart('a');
   world.runFor(1000);
   expect(begun).toEqual(['a leader anew', 'a acceptor anew', 'a leader anew', 'a acceptor again']);
-  for (const one of ['leader promise', 'leader accepted', 'leader heard', 'acceptor prepare', 'acceptor accept'])
+  for (const one of ['leader promise', 'leader accepted', 'leader synod:heartbeatAck', 'acceptor prepare', 'acceptor accept'])
     expect(heard).toContain(one);
 });

@@ -153,7 +153,7 @@ describe('a node refuses', () => {
       ...group,
       roles: roles.map(({ later = [], ...role }) => ({ ...role, later: later.filter(([, { since = 1 }]) => since < 2) })),
     };
-    const askLease = { kind: 'askLease', ballot: { round: 7, node: 'a' }, asked: 1, lasts: 400 } as Message;
+    const askLease = { kind: 'synod:leaseRequest', ballot: { round: 7, node: 'a' }, asked: 1, lasts: 400 } as Message;
     const known = {
       kind: 'members',
       membership: { newest: { version: 1, era: 1, members: [] }, settled: { era: 0, floor: 0 } },

@@ -47,7 +47,7 @@ describe('the window of a coordinator', () => {
     const ahead = { kind: 'fastPropose', ballot: BALLOT, first: chosen(t) + WINDOW + 2, entries: [emptyEntry(EntryType.Noop, 0)] };
     t.send('C→D', 'proposer', 'acceptor', ahead as never);
     // Mute B and C, so that D confirms the read.
-    const read = t.lose('*→*').mute('B,C→A', 'heard').query('C');
+    const read = t.lose('*→*').mute('B,C→A', 'synod:heartbeatAck').query('C');
     t.runFor(300);
     expect(t.outcome(read)).toEqual(['hello from B']);
   });
@@ -61,7 +61,7 @@ describe('the window of a coordinator', () => {
     expect(open()).toBe(0);
     t.lose('*→*').query('A');
     t.deliver('A→C,D', 'heartbeat');
-    for (const { from, message } of t.hold('C,D→A', 'heard'))
+    for (const { from, message } of t.hold('C,D→A', 'synod:heartbeatAck'))
       t.send(`${from.node}→A`, 'acceptor', 'leader', { ...message, end: 90 } as Message);
     expect(open()).toBe(WINDOW);
   });
@@ -70,9 +70,9 @@ describe('the window of a coordinator', () => {
 test('a linearizable read waits for a classic quorum, because a majority may follow another leader', () => {
   const t = opened();
   const read = t.query('A');
-  t.deliver('A→B', 'heartbeat').deliver('B→A', 'heard');
+  t.deliver('A→B', 'heartbeat').deliver('B→A', 'synod:heartbeatAck');
   expect(t.outcome(read)).toBeUndefined();
-  t.deliver('A→C', 'heartbeat').deliver('C→A', 'heard');
+  t.deliver('A→C', 'heartbeat').deliver('C→A', 'synod:heartbeatAck');
   expect(t.outcome(read)).toHaveLength(3);
 });
 

@@ -193,7 +193,7 @@ describe('a linearizable read', () => {
     expect(t.outcome(x)).toBe(3);
     t.lose('*→*').wait(51).deliver('L→C,D', 'any').lose('*→*');
     const read = t.query('Q');
-    t.deliver('Q→L', 'read').deliver('L→C,D', 'heartbeat').deliver('C,D→L', 'heard').deliver('L→Q', 'readIndex');
+    t.deliver('Q→L', 'read').deliver('L→C,D', 'heartbeat').deliver('C,D→L', 'synod:heartbeatAck').deliver('L→Q', 'readIndex');
     expect(t.outcome(read)).toBeUndefined();
     t.runFor(500);
     expect(t.outcome(read)).toEqual(expect.arrayContaining(['x']));

@@ -67,7 +67,7 @@ describe('in a membership change of Fast Paxos', () => {
     t.deliver('D→B,C', 'fastPropose').lose('D→A', 'A→*').deliver('B,C→D', 'fastAccepted').lose('*→A');
     expect([t.outcome(x), t.outcome(y)]).toEqual([expect.any(Number), undefined]);
     // A learns of votes only in phase 1: from A, B and C of the old era, and from A, B and E of the new one.
-    t.heal().cut('D→*', '*→D', 'F→*').mute('*→A', 'fastAccepted').mute('*→*', 'caughtUp', 'snapshotOffer');
+    t.heal().cut('D→*', '*→D', 'F→*').mute('*→A', 'fastAccepted').mute('*→*', 'synod:catchUpResponse', 'snapshotOffer');
     for (let ms = 0; eraLed(t, 'A') !== 1 && ms < 2000; ms += 5) t.runFor(5);
     expect(eraLed(t, 'A')).toBe(1);
     t.heal().runFor(3000);

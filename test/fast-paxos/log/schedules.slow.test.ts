@@ -38,7 +38,8 @@ describe('the fast path', () => {
     expect(t.outcome(x)).toBe(4);
     const votes = t.hold('*→*', 'fastAccepted');
     const read = t.query('C');
-    for (let i = 0; i < 4; i++) t.deliverPending('*→*', 'read', 'heartbeat', 'heard', 'readIndex', 'query', 'answers');
+    for (let i = 0; i < 4; i++)
+      t.deliverPending('*→*', 'read', 'heartbeat', 'synod:heartbeatAck', 'readIndex', 'query', 'synod:queryResults');
     expect(t.outcome(read)).toBeUndefined();
     t.release(votes).runFor(300);
     expect(t.outcome(read)).toEqual(expect.arrayContaining(['x']));

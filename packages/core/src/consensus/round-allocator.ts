@@ -27,7 +27,7 @@ export class RoundAllocator {
   }
 
   start(): void {
-    this.enrolTimer();
+    this.onRetryTimer();
   }
 
   /**
@@ -74,7 +74,7 @@ export class RoundAllocator {
     if (this.#enrolment.granted) this.#log.initialize();
   }
 
-  enrolTimer(): void {
+  onRetryTimer(): void {
     if (!this.canAllocate) this.#enrolment.requestFromAcceptors();
   }
 

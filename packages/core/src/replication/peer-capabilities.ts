@@ -20,7 +20,7 @@ const FIRST_FORMAT = {
   leaderClockDeadlines: 7,
   /** An acceptor reads the records of its clock's offset from log time. */
   clockOffsetRecords: 7,
-  /** A learner sends its live state for a comparison (`stateToCompare`). */
+  /** A learner sends its live state for a comparison (`comparisonStateRequest`). */
   stateComparison: 7,
   /** A value can be upgraded to tracked writes under a protocol without log formats. */
   trackedValues: 8,
@@ -30,7 +30,7 @@ const FIRST_FORMAT = {
   recordedInitialState: 10,
   /** A learner hashes its state at a mark in the log, for a comparison. */
   stateHashes: 10,
-  /** A leader accepts `lagPermit` and `replicaAwaited`. */
+  /** A leader accepts `followerPermitsLag` and `followerMustKeepUp`. */
   lagPermits: 10,
   /** A replica executes the declaration at the end of a barrier, and a leader adds the fields that a learner announces. */
   valueDeclarations: 11,

@@ -125,7 +125,7 @@ export type TransferBlockedReason = (request: TransferLeadership) => string | un
  * clocks, it steps them forward immediately. It then emits the event `clocks believed`.
  */
 export interface ResyncLogTime {
-  readonly kind: 'believeClocks';
+  readonly kind: 'synod:resyncLogTime';
 }
 
 /**

@@ -92,12 +92,12 @@ test('a member’s role may send a kind of another role, as a plug-in that relay
 test('an error of a handler still stops the node', async () => {
   const faulty = decorate('acceptor', (actor) => (mailbox$, context) => {
     const fail = ({ message }: Envelope): void => {
-      if (message.kind === 'askEnd') throw new Error('a bug in the acceptor');
+      if (message.kind === 'synod:logEndRequest') throw new Error('a bug in the acceptor');
     };
     return actor(mailbox$.pipe(tap(fail)), context);
   });
   const { send } = await start(multiPaxos, faulty);
-  expect(() => send('proposer', 'acceptor', { kind: 'askEnd', id: 4, era: 0, silence: 500 })).toThrow('a bug in the acceptor');
+  expect(() => send('proposer', 'acceptor', { kind: 'synod:logEndRequest', id: 4, era: 0, silence: 500 })).toThrow('a bug in the acceptor');
 });
 
 test('a proposer opens a new session after a damaged request has raised the floor of its own', async () => {
@@ -225,7 +225,7 @@ test('a decorated proposer receives the messages that a peer relays, but no requ
     decorate('proposer', (actor) => actor),
   );
   send('proposer', 'proposer', { kind: 'busy', session: 77, seq: 3 });
-  send('proposer', 'leader', { kind: 'wake' });
+  send('proposer', 'leader', { kind: 'synod:endQuiescence' });
   expect(refused('role')).toBe(0);
   send('proposer', 'acceptor', { kind: 'prepare', ballot: BALLOT, nonce: 7, from: 3 });
   expect(refused('role')).toBe(1);

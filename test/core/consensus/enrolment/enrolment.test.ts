@@ -32,7 +32,7 @@ describe('a restarted node', () => {
     expect(t.gauges('C', 'acceptor')).toMatchObject({ formed: true, admitted: true, epoch: 2 });
     for (const message of [prepare, accept, heartbeat, probe]) t.send('A→C', 'leader', 'acceptor', message);
     // The learner may now report its progress.
-    expect(replies()).toEqual(['C→A progress', 'C→A promise', 'C→A accepted', 'C→A heard', 'C→A probed']);
+    expect(replies()).toEqual(['C→A progress', 'C→A promise', 'C→A accepted', 'C→A synod:heartbeatAck', 'C→A probed']);
   });
 
   test('learns the commit index before it is admitted', () => {

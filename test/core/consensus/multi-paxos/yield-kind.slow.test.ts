@@ -11,10 +11,10 @@ type Marked = Message & { readonly mark?: number };
 
 /** The kinds that 0.12 added, by the role that receives them. */
 const KINDS: Readonly<Record<RoleName, readonly string[]>> = {
-  proposer: ['queueStatus'],
-  leader: ['executionReport'],
-  acceptor: ['persistLearnedTimer'],
-  learner: ['resumeExecution', 'querySliceTimer', 'fetchVotesTimer'],
+  proposer: ['synod:queueStatus'],
+  leader: ['synod:executionReport'],
+  acceptor: ['synod:persistLearnedTimer'],
+  learner: ['synod:resumeExecution', 'synod:querySliceTimer', 'synod:fetchVotesTimer'],
 };
 const ROLES = Object.keys(KINDS) as RoleName[];
 const ALL = Object.values(KINDS).flat();
@@ -127,7 +127,9 @@ describe.each([
       const withPlugin = [...(builtIn.get('a') ?? []), ...(builtIn.get('b') ?? [])];
       expect(withPlugin.filter((kind) => ALL.includes(kind))).toEqual([]);
       expect(withPlugin).toEqual(expect.arrayContaining(OF_MULTI_PAXOS.map((kind) => `synod:${kind}`)));
-      expect([...(builtIn.get('c') ?? [])]).toEqual(expect.arrayContaining(['queueStatus', 'resumeExecution', 'querySliceTimer']));
+      expect([...(builtIn.get('c') ?? [])]).toEqual(
+        expect.arrayContaining(['synod:queueStatus', 'synod:resumeExecution', 'synod:querySliceTimer']),
+      );
       if (base !== undefined) expect(withPlugin).toContain('synod:persistLearnedTimer');
     },
   );
@@ -155,6 +157,6 @@ test('a plug-in that does not declare such a kind handles the built-in message',
 test('a variant cannot replace a role of such a plug-in', () => {
   const replacing: LogVariant = { name: 'own/1', base: variant(() => {}), proposer: fastPaxosLog().proposer };
   expect(() => replicatedLog(replacing)).toThrow(
-    expect.objectContaining({ code: 'BAD_OPTION', message: expect.stringContaining('"queueStatus"') }),
+    expect.objectContaining({ code: 'BAD_OPTION', message: expect.stringContaining('"synod:queueStatus"') }),
   );
 });

@@ -146,7 +146,7 @@ export class ScriptedRegisters {
   /** Asks a proposer to migrate the keys, as the log's leader does. Returns what the migration is waiting for, if anything. */
   requestMigration(proposer: string): string | undefined {
     this.send(proposer, { kind: 'takeStates', membership: this.#membership }, proposer);
-    const [answer] = this.wire.take(`${proposer}→${proposer}`, ['statesTaken']);
+    const [answer] = this.wire.take(`${proposer}→${proposer}`, ['synod:groupMigrationResponse']);
     return (answer as { readonly message: Message } as { readonly message: GroupMigrationResponse }).message.waitsFor;
   }
 

@@ -69,7 +69,7 @@ describe('a backup of a running node', () => {
   test('waits until the node has executed the commands that other nodes acknowledged', async () => {
     const cluster = new VirtualCluster({ parts: [counters] });
     for (const node of ['a', 'b']) cluster.start(node);
-    const isLate = ({ message }: Envelope): boolean => ['chosen', 'decided', 'caughtUp'].includes(message.kind);
+    const isLate = ({ message }: Envelope): boolean => ['chosen', 'decided', 'synod:catchUpResponse'].includes(message.kind);
     const late = (envelope: Envelope) => (isLate(envelope) ? timer(100, cluster.scheduler).pipe(map(() => envelope)) : of(envelope));
     cluster.start('c', {
       parts: [counters, decorate('learner', (actor) => (mailbox$, context) => actor(mailbox$.pipe(mergeMap(late)), context))],

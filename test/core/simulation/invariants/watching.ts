@@ -67,7 +67,7 @@ export const watching = (invariant: Invariant | string, settings: MultiPaxosSett
     truncate: (node: string, below: number) => trace(node, { event: 'truncate', below }),
     snapshotted: (node: string, next: number) => trace(node, { event: 'snapshotted', next }),
     promised: (node: string, at: string) => hear(node, { kind: 'promise', ballot: ballot(at) }),
-    confirmed: (node: string, at: string) => hear(node, { kind: 'heard', ballot: ballot(at), round: 1 }),
+    confirmed: (node: string, at: string) => hear(node, { kind: 'synod:heartbeatAck', ballot: ballot(at), round: 1 }),
     accepted: (node: string, at: string, first: number, count = 1) => hear(node, { kind: 'accepted', ballot: ballot(at), first, count }),
     wipe: (node: string) => observer.wiped?.(node),
     converge: () => observer.converged?.(),

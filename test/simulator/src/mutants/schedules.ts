@@ -50,7 +50,7 @@ const deaf = (to: string): NarrowLink => ({ from: '*', to, frames: 0, beyond: 'l
 const SETTLED_WITHOUT_B: readonly Step[] = [
   connect('acx'),
   until('choose settled', 1500),
-  connect('bc', ...['leading', 'heartbeat', 'accept', 'reignIs'].map((kind) => lost('c', 'b', kind))),
+  connect('bc', ...['synod:leaderHeartbeat', 'heartbeat', 'accept', 'synod:leaderTimeInOffice'].map((kind) => lost('c', 'b', kind))),
   until('take members', 2000, 'b'),
   release('*', 'b'),
 ];
@@ -215,7 +215,7 @@ const ROWS: readonly Row[] = [
     'multi-paxos',
     2,
     1,
-    [connect('ab', held('b', 'a', 'leading')), campaign('b'), campaign('a'), crash('a')],
+    [connect('ab', held('b', 'a', 'synod:leaderHeartbeat')), campaign('b'), campaign('a'), crash('a')],
   ],
   // The proposals that only a has voted for are recovered when a leads again.
   [

@@ -9,10 +9,10 @@ const timed = (name: string, role: string, kind: string): Coverage => ({
 });
 
 /** A node has enough callers to delay commands for batching. */
-export const gathered: Coverage = timed('commands gather', 'proposer', 'gatherTimer');
+export const gathered: Coverage = timed('commands gather', 'proposer', 'synod:lingerTimer');
 
 /** Acceptors that no quorum needed received their proposals later, in a batch. */
-export const spared: Coverage = timed('proposals gather for spare acceptors', 'leader', 'spareTimer');
+export const spared: Coverage = timed('proposals gather for spare acceptors', 'leader', 'synod:spareAcceptorFlushTimer');
 
 /** A node leads again, and recovers proposals for which only it had voted. */
 export const unheardVotes: Coverage = {

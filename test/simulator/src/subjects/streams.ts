@@ -21,9 +21,9 @@ const received = (role: string, kind: string): Coverage => ({
 /** The situations of spare acceptors and of batched execution. */
 export const streamCoverage: readonly Coverage[] = [
   spared,
-  received('learner', 'batchTimer'),
-  received('leader', 'lagPermit'),
-  received('leader', 'replicaAwaited'),
+  received('learner', 'synod:deferredExecutionTimer'),
+  received('leader', 'synod:followerPermitsLag'),
+  received('leader', 'synod:followerMustKeepUp'),
 ];
 
 /** Makes the leader of a subject delay lone proposals for spare acceptors, and its followers batch their execution, at any load. */

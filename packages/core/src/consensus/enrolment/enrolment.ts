@@ -260,7 +260,7 @@ export class Enrolment {
   #scheduleRetry(delayMs: number): void {
     this.#retryDelayMs = delayMs;
     // Back off further while the node lags: with a thousand groups, retries would only add to the lag.
-    this.effects.startTimer(this.timer, delayMs + 2 * lagAllowanceMs(this.context), { kind: 'enrolTimer' });
+    this.effects.startTimer(this.timer, delayMs + 2 * lagAllowanceMs(this.context), { kind: 'synod:recordDataDirectoryRetryTimer' });
   }
 
   #refuseVote(node: string, generation: string): void {

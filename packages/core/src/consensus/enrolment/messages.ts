@@ -50,7 +50,7 @@ export interface DataDirectoryRecorded {
 
 /** Local timer: resend `RecordDataDirectory` to the acceptors that have not replied. */
 export interface RecordDataDirectoryRetryTimer {
-  readonly kind: 'enrolTimer';
+  readonly kind: 'synod:recordDataDirectoryRetryTimer';
 }
 
 /**

@@ -46,7 +46,7 @@ export interface GroupMigrationRequest {
  * describes what remains, and is undefined once the previous acceptors are no longer needed.
  */
 export interface GroupMigrationResponse {
-  readonly kind: 'statesTaken';
+  readonly kind: 'synod:groupMigrationResponse';
   readonly group: string;
   readonly era: number;
   readonly waitsFor: string | undefined;

@@ -26,7 +26,8 @@ export const registerPhrases: Phrasebook = {
     listed: ({ keys, from, all }) => `${(keys as readonly string[]).length} keys from ${from} on, of ${all}`,
     members: 'the members have changed',
     takeStates: 'migrate the state from the previous members',
-    statesTaken: ({ waitsFor }) => (waitsFor === undefined ? 'the previous members are no longer needed' : `not yet: ${waitsFor}`),
+    'synod:groupMigrationResponse': ({ waitsFor }) =>
+      waitsFor === undefined ? 'the previous members are no longer needed' : `not yet: ${waitsFor}`,
     forget: 'forget {key}, whose tombstone has {ballot}',
     forgotten: 'forgot {key}; the deletion counter is {age}',
     erase: 'erase {key} if it is the tombstone of {ballot}',

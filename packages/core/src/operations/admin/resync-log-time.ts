@@ -47,7 +47,7 @@ const stepForward$ = (node: AdminContext, group: ResolvedGroup): Observable<numb
         if (roles.includes(from) && event.event === 'clocks believed') subscriber.next(event.by);
       }),
     );
-    const message: ResyncLogTime = { kind: 'believeClocks' };
+    const message: ResyncLogTime = { kind: 'synod:resyncLogTime' };
     for (const role of roles) system.deliver({ from: role, to: role, message });
   });
 

@@ -45,7 +45,7 @@ describe('an acceptor', () => {
     const acceptor = new AcceptorBench('a1');
     acceptor.accept('3.A', 0, ['x']);
     expect(acceptor.prepare('2.B')).toMatchObject([{ kind: 'nack', promised: ballotOf('3.A') }]);
-    expect(acceptor.heartbeat('5.C', { round: 7 })).toEqual([{ kind: 'heard', ballot: ballotOf('5.C'), round: 7, end: 0 }]);
+    expect(acceptor.heartbeat('5.C', { round: 7 })).toEqual([{ kind: 'synod:heartbeatAck', ballot: ballotOf('5.C'), round: 7, end: 0 }]);
     expect(acceptor.gauges.promised).toBe('5.C');
     expect(acceptor.traced.filter(({ event }) => event === 'promise')).toEqual([{ event: 'promise', ballot: ballotOf('5.C') }]);
     expect(acceptor.accept('3.A', 1, ['y'])).toMatchObject([{ kind: 'nack', promised: ballotOf('5.C') }]);
@@ -218,7 +218,7 @@ describe('the reply of an acceptor to a leader', () => {
     acceptor.accept('2.B', 1, ['y']);
     acceptor.accept('2.B', 2, ['z']);
     acceptor.accept('2.B', 0, ['v']);
-    const end = [{ kind: 'heard', end: 3 }];
+    const end = [{ kind: 'synod:heartbeatAck', end: 3 }];
     expect(acceptor.heartbeat('2.B')).toMatchObject(end);
     acceptor.restart();
     expect(acceptor.heartbeat('2.B')).toMatchObject(end);
@@ -239,7 +239,7 @@ describe('the reply of an acceptor to a leader', () => {
   test('grants no lease until the acceptor is admitted after a restart', () => {
     const acceptor = new AcceptorBench('a1');
     acceptor.prepare('1.A');
-    const ask = { kind: 'askLease', ballot: ballotOf('1.A'), asked: 0, lasts: 100 } as const;
+    const ask = { kind: 'synod:leaseRequest', ballot: ballotOf('1.A'), asked: 0, lasts: 100 } as const;
     expect(kindsOf(acceptor.receive(ask))).toEqual(['leaseGranted']);
     acceptor.start();
     expect(kindsOf(acceptor.receive(ask))).toEqual([]);
@@ -250,7 +250,7 @@ test('an admitted acceptor reports the end of its log to a quorum read, includin
   const options = { ...DEFAULTS, snapshot: { slots: 1000, bytes: 400 } };
   const acceptor = new AcceptorBench('a1', ['a1'], 'without a learner', options);
   const ends = (): unknown[] => {
-    const answers = acceptor.receive({ kind: 'askEnd', id: 1, era: 0, silence: 500 }, addressOf('B', 'proposer'));
+    const answers = acceptor.receive({ kind: 'synod:logEndRequest', id: 1, era: 0, silence: 500 }, addressOf('B', 'proposer'));
     return answers.map((answer) => 'end' in answer && answer.end);
   };
   acceptor.accept('1.A', 4, [...'wxyz']);
@@ -355,7 +355,11 @@ describe('a promise', () => {
     acceptor.receive({ ...acceptAt(ballotOf('1.A')), entries: [barrierEntry(9000, '1.A', 2)] });
     acceptor.now = 40;
     acceptor.prepare('2.B');
-    expect(acceptor.sent[0]?.message).toEqual({ kind: 'timeReckoned', time: 9040, source: { ballot: ballotOf('1.A'), end: 1 } });
+    expect(acceptor.sent[0]?.message).toEqual({
+      kind: 'synod:logTimeEstimateReport',
+      time: 9040,
+      source: { ballot: ballotOf('1.A'), end: 1 },
+    });
     expect(acceptor.receive({ kind: 'askTime' })).toEqual([{ kind: 'timeVoted', time: 9000 }]);
   });
 });
@@ -402,7 +406,7 @@ describe('a probe', () => {
       addressOf('A', 'leader'),
     );
     acceptor.receive(probeOf());
-    expect(acceptor.sent[0]).toEqual({ to: addressOf('A', 'leader'), message: { kind: 'wake' } });
+    expect(acceptor.sent[0]).toEqual({ to: addressOf('A', 'leader'), message: { kind: 'synod:endQuiescence' } });
     expect(kindsOf(acceptor.receive(probeOf()))).toEqual(['probed']);
   });
 });
@@ -439,8 +443,8 @@ describe('an acceptor that a change removes', () => {
     expect(kindsOf(acceptor.receive({ kind: 'members', membership: settledAt(0, CHANGE) }))).toEqual(['members']);
     expect(acceptor.gauges.noVote).toEqual(expect.any(String));
     const started = kindsOf(acceptor.start());
-    expect([started.includes('members'), started.includes('newcomer')]).toEqual([true, false]);
-    expect(kindsOf(acceptor.receive({ kind: 'newcomerTimer' }))).toEqual(['newcomer']);
+    expect([started.includes('members'), started.includes('synod:nonMemberAvailable')]).toEqual([true, false]);
+    expect(kindsOf(acceptor.receive({ kind: 'synod:joinTimer' }))).toEqual(['synod:nonMemberAvailable']);
   });
 });
 
@@ -451,8 +455,8 @@ test('an acceptor ignores a leap of rounds within its era', () => {
 test('an acceptor reports the end of its votes to its learner on request, and to a quorum read', () => {
   const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner');
   for (const slot of [6, 2]) acceptor.accept('1.A', slot, ['x']);
-  expect(acceptor.receive({ kind: 'resume', next: 0, wantsVotedEnd: true }).at(-1)).toEqual({ kind: 'votedEnd', end: 7 });
-  expect(acceptor.receive({ kind: 'askEnd', id: 3, era: 0, silence: 1 })).toEqual([
-    { kind: 'endIs', id: 3, end: 7, promised: ballotOf('1.A') },
+  expect(acceptor.receive({ kind: 'resume', next: 0, wantsVotedEnd: true }).at(-1)).toEqual({ kind: 'synod:votedEndAtShutdown', end: 7 });
+  expect(acceptor.receive({ kind: 'synod:logEndRequest', id: 3, era: 0, silence: 1 })).toEqual([
+    { kind: 'synod:logEndResponse', id: 3, end: 7, promised: ballotOf('1.A') },
   ]);
 });

@@ -110,7 +110,7 @@ describe('learned entries', () => {
     recorder.learn(4, skippedCommandsEntry(71, '2.L', { slot: 2, commands: [0] }));
     recorder.persistLearned();
     new LearnerFeed(bench.effects, addressOf('a', 'learner'), recoverAcceptor({ records }).log).resume(0);
-    expect(bench.take('found')).toMatchObject([{ end: 5, marked: new Map([[2, 4]]) }]);
+    expect(bench.take('synod:logRecovered')).toMatchObject([{ end: 5, marked: new Map([[2, 4]]) }]);
   });
 
   test('appear in the dump of the log', () => {

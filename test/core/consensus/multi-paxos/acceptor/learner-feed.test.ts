@@ -18,7 +18,7 @@ describe('a learner', () => {
     acceptor.accept('1.A', 0, ['v', 'w'], { commit: 2 });
     acceptor.restart();
     expect(acceptor.receive({ kind: 'resume', next: 0 }, learner)).toMatchObject([
-      { kind: 'found', end: 4 },
+      { kind: 'synod:logRecovered', end: 4 },
       { kind: 'chosen', first: 0 },
     ]);
     expect(acceptor.receive({ kind: 'resume', next: 1 }, learner)).toEqual([]);
@@ -39,7 +39,7 @@ describe('a learner', () => {
     expect(handed()).toBe(0);
     let all = first;
     for (let pieces = 0; pieces < 10 && all < 10; pieces++) {
-      acceptor.receive({ kind: 'handTimer' }, learner);
+      acceptor.receive({ kind: 'synod:feedTimer' }, learner);
       all += handed();
     }
     expect(all).toBe(10);
@@ -52,7 +52,9 @@ describe('a learner', () => {
       acceptor.receive({ kind: 'accept', ballot: ballotOf('1.A'), first: slot, entries, commit: 0, truncate: 0 });
     }
     acceptor.restart();
-    expect(acceptor.receive({ kind: 'resume', next: 0 }, learner)).toMatchObject([{ kind: 'found', end: 10, marked: new Map([[5, 9]]) }]);
+    expect(acceptor.receive({ kind: 'resume', next: 0 }, learner)).toMatchObject([
+      { kind: 'synod:logRecovered', end: 10, marked: new Map([[5, 9]]) },
+    ]);
   });
 
   test.each(['with a learner', 'without a learner'] as const)('is notified when the local acceptor is admitted: %s', (learns) => {
@@ -64,7 +66,7 @@ describe('a learner', () => {
     const acceptor = new AcceptorBench('a1');
     acceptor.accept('1.A', 0, ['v', 'w'], { commit: 2 });
     const replies = [0, 2].map((next) => acceptor.receive({ kind: 'catchUp', next }, addressOf('b', 'learner')));
-    expect(replies).toMatchObject([[{ kind: 'caughtUp', first: 0, commit: 2 }], []]);
+    expect(replies).toMatchObject([[{ kind: 'synod:catchUpResponse', first: 0, commit: 2 }], []]);
   });
 });
 
@@ -74,7 +76,7 @@ test('the feed skips to the position that the learner has reached by other means
   for (const slot of [1, 2]) log.vote(ballotOf('1.A'), slot, { ...entryOf('x'), payload: new Uint8Array(MESSAGE_CHUNK_BYTES) });
   log.learnCommit(ballotOf('1.A'), 3);
   const feed = new LearnerFeed(t.effects, t.context.address('learner'), log);
-  t.role = { handTimer: () => feed.resumeAfterPause() };
+  t.role = { 'synod:feedTimer': () => feed.resumeAfterPause() };
   for (const next of [0, 1]) feed.resume(next);
   expect(
     t

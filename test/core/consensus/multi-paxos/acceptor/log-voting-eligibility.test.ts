@@ -37,7 +37,7 @@ describe('an acceptor that has learned of a membership change', () => {
   test('sends the membership only to leaders of an earlier era', () => {
     const acceptor = informed(after(1, { a1: FOUNDER_GENERATION, a2: FOUNDER_GENERATION }));
     expect(kindsOf(acceptor.receive(heartbeat(0)))).toEqual(['members', 'nack']);
-    expect(kindsOf(acceptor.receive(heartbeat(1)))).toEqual(['heard']);
+    expect(kindsOf(acceptor.receive(heartbeat(1)))).toEqual(['synod:heartbeatAck']);
     expect(kindsOf(acceptor.receive(probe(1)))).toEqual(['probed']);
     acceptor.start();
     expect(kindsOf(acceptor.receive(heartbeat(1)))).toEqual([]);
@@ -86,7 +86,7 @@ describe('the voting eligibility of an acceptor in a cluster founded by a, b and
     );
     return { rights, sent: () => sent.splice(0) };
   };
-  const announced = ['newcomer → a', 'newcomer → b', 'newcomer → c'];
+  const announced = ['synod:nonMemberAvailable → a', 'synod:nonMemberAvailable → b', 'synod:nonMemberAvailable → c'];
 
   test('needs no announcement while it is a member', () => {
     const { rights, sent } = rightsOf('a');

@@ -86,7 +86,7 @@ describe('the commit index is persisted', () => {
 test.each<[string, (acceptor: AcceptorBench) => unknown]>([
   ['a promise', (acceptor) => acceptor.prepare('2.A')],
   ['a vote', (acceptor) => acceptor.accept('1.A', 0, ['x'])],
-  ['a first lease', (acceptor) => acceptor.receive({ kind: 'askLease', ballot: ballotOf('1.A'), asked: 0, lasts: 100 })],
+  ['a first lease', (acceptor) => acceptor.receive({ kind: 'synod:leaseRequest', ballot: ballotOf('1.A'), asked: 0, lasts: 100 })],
 ])('%s starts the timer for the next data epoch, by which an old copy is detected', (_, act) => {
   const acceptor = new AcceptorBench('a1');
   acceptor.prepare('1.A');
@@ -101,7 +101,7 @@ test.each([
   [500, 100],
 ])('after leases of %i and %i ms, a restarted acceptor honours the longer one', (...durations) => {
   const acceptor = new AcceptorBench('a1');
-  for (const lasts of durations) acceptor.receive({ kind: 'askLease', ballot: ballotOf('1.A'), asked: 0, lasts });
+  for (const lasts of durations) acceptor.receive({ kind: 'synod:leaseRequest', ballot: ballotOf('1.A'), asked: 0, lasts });
   acceptor.restart();
   const repliesAt = (now: number) => kindsOf(Object.assign(acceptor, { now }).prepare('2.B'));
   expect([499, 500].map(repliesAt)).toEqual([[], ['promise']]);
@@ -238,7 +238,7 @@ test('a member keeps its records of other nodes through later membership changes
 test('a lease blocks the ballots of other nodes from the moment it is granted until it expires', () => {
   const acceptor = new AcceptorBench('a1');
   acceptor.now = 9000;
-  acceptor.receive({ kind: 'askLease', ballot: ballotOf('1.A'), asked: 0, lasts: 100 });
+  acceptor.receive({ kind: 'synod:leaseRequest', ballot: ballotOf('1.A'), asked: 0, lasts: 100 });
   const repliesAt = (now: number) => kindsOf(Object.assign(acceptor, { now }).prepare('2.B'));
   expect([9099, 9100].map(repliesAt)).toEqual([[], ['promise']]);
 });

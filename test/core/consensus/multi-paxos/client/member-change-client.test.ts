@@ -31,7 +31,7 @@ test('a second change at one node is refused as busy until the first completes',
   const calls = new MemberChangeClient({ now: () => 0, send: () => {} });
   expect(outcomeOf(calls, { add: ['d'] })).toBeUndefined();
   expect(outcomeOf(calls, { add: ['e'] })).toMatchObject({ code: 'BUSY' });
-  calls.onResponse({ kind: 'changeTold', call: 1, status: 'done', reason: '' });
+  calls.onResponse({ kind: 'synod:memberChangeUpdate', call: 1, status: 'done', reason: '' });
   expect(outcomeOf(calls, { add: ['e'] })).toBeUndefined();
 });
 
@@ -41,8 +41,8 @@ test('the result of an abandoned change does not complete the next one', () => {
   const add = (node: string) => calls.change$({ add: [node] }).subscribe({ complete: () => completed.push(node) });
   add('d').unsubscribe();
   add('e');
-  calls.onResponse({ kind: 'changeTold', call: 1, status: 'done', reason: '' });
+  calls.onResponse({ kind: 'synod:memberChangeUpdate', call: 1, status: 'done', reason: '' });
   expect(completed).toEqual([]);
-  calls.onResponse({ kind: 'changeTold', call: 2, status: 'done', reason: '' });
+  calls.onResponse({ kind: 'synod:memberChangeUpdate', call: 2, status: 'done', reason: '' });
   expect(completed).toEqual(['e']);
 });

@@ -13,8 +13,10 @@ describe('a new leader', () => {
     const t = new LeaderBench().elect({ votes: [{ slot: 11, ballot: ballotOf('0.b'), entry: entryOf('x') }] });
     expect(t.proposed()).toMatchObject([{ type: EntryType.Noop }, entryOf('x'), { type: EntryType.Barrier, firstBallot: '1.a' }]);
     expect(t.receiversOf('heartbeat')).toEqual(ALL_ACCEPTORS);
-    expect(t.take('leading')).toEqual(['leader@b', 'leader@c'].map((to) => ({ kind: 'leading', ballot: t.ballot, commit: 10, to })));
-    expect(t.receiversOf('reignIs')).toEqual(['leader@b', 'leader@c', 'proposer@a', 'proposer@b', 'proposer@c']);
+    expect(t.take('synod:leaderHeartbeat')).toEqual(
+      ['leader@b', 'leader@c'].map((to) => ({ kind: 'synod:leaderHeartbeat', ballot: t.ballot, commit: 10, to })),
+    );
+    expect(t.receiversOf('synod:leaderTimeInOffice')).toEqual(['leader@b', 'leader@c', 'proposer@a', 'proposer@b', 'proposer@c']);
   });
 
   test('serves no read and allows no truncation until its barrier is chosen, even if all recovered entries are', () => {
@@ -30,7 +32,7 @@ describe('a new leader', () => {
   test('continues from the log time that the acceptors estimate', () => {
     const t = new LeaderBench();
     const prepare = t.campaign();
-    for (const node of 'bc') t.receive({ kind: 'timeReckoned', time: 70_000 }, `acceptor@${node}`);
+    for (const node of 'bc') t.receive({ kind: 'synod:logTimeEstimateReport', time: 70_000 }, `acceptor@${node}`);
     t.now += 30;
     expect(t.promise(prepare, 'bc').proposed()).toMatchObject([{ time: 70_030 }]);
     expect(t.clear().beat(1).notices).toMatchObject([{ event: 'log time ahead' }]);
@@ -40,7 +42,7 @@ describe('a new leader', () => {
     const waiting = () => new LeaderBench({ learner: { next: 0, format: 1 } }).elect().receive(requestOf(1));
 
     test('proposes nothing until the nodes have reported their formats', () => {
-      const t = waiting().receive({ kind: 'extendLog', slot: 3 });
+      const t = waiting().receive({ kind: 'synod:noopFillRequest', slot: 3 });
       expect(t.proposed()).toEqual([]);
       expect(t.supportFormat(NEWEST_FORMAT).proposed()).toMatchObject([{ payload: Uint8Array.of(NEWEST_FORMAT) }, { seq: 1 }]);
     });
@@ -129,7 +131,7 @@ describe('a request', () => {
   });
 
   test('that a learner has throttled is proposed at a later heartbeat', () => {
-    const t = LeaderBench.active().receive({ kind: 'slower', bytes: 10_000 }).receive(requestOf(1));
+    const t = LeaderBench.active().receive({ kind: 'synod:throttleForSnapshotTransfer', bytes: 10_000 }).receive(requestOf(1));
     expect([t.proposed().length, t.beat(1).proposed().length]).toEqual([0, 1]);
   });
 });
@@ -172,7 +174,7 @@ describe('log time', () => {
     const early = LeaderBench.active({ learner: { deadline: 130 } });
     const late = LeaderBench.active().receive(learnerStateOf({ deadline: 130 }));
     for (const t of [early, late])
-      expect(ticks(t.fire('tick').receive({ kind: 'tickTimer' }))).toMatchObject([{ time: 130, firstBallot: '1.a' }]);
+      expect(ticks(t.fire('tick').receive({ kind: 'synod:logTimeTickTimer' }))).toMatchObject([{ time: 130, firstBallot: '1.a' }]);
   });
 
   test('follows the deadline of the furthest remote learner only on a node without a learner', () => {
@@ -183,16 +185,17 @@ describe('log time', () => {
         [5, 20],
         [4, 30],
       ] as const)
-        t.receive({ kind: 'wantsTick', applied, deadline: t.now + ms });
+        t.receive({ kind: 'synod:nextDeadlineReport', applied, deadline: t.now + ms });
       return t.timers.tick;
     });
     expect(timers).toEqual([20, undefined]);
   });
 
   test('steps forward to fresh clock readings on request, and reports that once the entry is chosen', () => {
-    const t = LeaderBench.active().receive({ kind: 'believeClocks' });
-    expect(t.receiversOf('askNode')).toEqual(ALL_ACCEPTORS);
-    for (const node of 'abc') t.receive({ kind: 'tellNode', format: NEWEST_FORMAT, clock: t.now + 60_000 }, `acceptor@${node}`);
+    const t = LeaderBench.active().receive({ kind: 'synod:resyncLogTime' });
+    expect(t.receiversOf('synod:nodeInfoRequest')).toEqual(ALL_ACCEPTORS);
+    for (const node of 'abc')
+      t.receive({ kind: 'synod:nodeInfoResponse', format: NEWEST_FORMAT, clock: t.now + 60_000 }, `acceptor@${node}`);
     expect([ticks(t.beat(1)), t.notices]).toMatchObject([[{ time: t.now + 60_000 }], []]);
     expect(t.vote().beat(1).notices).toMatchObject([{ event: 'clocks believed' }]);
   });
@@ -203,7 +206,7 @@ describe('an idle leader', () => {
 
   test('invites quiescence after eight heartbeats, and stops its heartbeats once the acceptors have acknowledged that', () => {
     const t = idle().beat(8).clear().fire('heartbeat');
-    expect(t.take('leading')).toMatchObject([{ rests: true }, { rests: true }]);
+    expect(t.take('synod:leaderHeartbeat')).toMatchObject([{ rests: true }, { rests: true }]);
     expect([t.isQuiescent, t.acknowledge().clear().fire('heartbeat').isQuiescent, t.take('heartbeat')]).toEqual([false, true, []]);
   });
 
@@ -216,16 +219,16 @@ describe('an idle leader', () => {
   test.each<MultiPaxosMessage>([
     requestOf(1),
     readOf(1),
-    { kind: 'wake' },
-    { kind: 'believeClocks' },
-    { kind: 'extendLog', slot: 12 },
-    { kind: 'newcomer', generation: 'x' },
+    { kind: 'synod:endQuiescence' },
+    { kind: 'synod:resyncLogTime' },
+    { kind: 'synod:noopFillRequest', slot: 12 },
+    { kind: 'synod:nonMemberAvailable', generation: 'x' },
     { kind: 'changeMembers', origin: 'p', hops: 0, id: 1, add: ['d'], remove: [], replace: [], force: false },
   ])('resumes its heartbeats on $kind, and does not count the pause as silence', (message) => {
     const t = idle().quiesce();
     t.now += 10_000;
     t.receive(message, 'acceptor@c');
-    expect([t.isQuiescent, t.receiversOf('leading')]).toEqual([false, ['leader@b', 'leader@c']]);
+    expect([t.isQuiescent, t.receiversOf('synod:leaderHeartbeat')]).toEqual([false, ['leader@b', 'leader@c']]);
     expect(t.beat(3, '').gauges.phase).toBe('active');
   });
 
@@ -252,7 +255,7 @@ describe('an idle leader', () => {
     const t = LeaderBench.active({ options: { reads: 'lease' } });
     expect(t.gauges.lease).toBe(false);
     for (const node of 'abc') t.receive({ kind: 'leaseGranted', ballot: t.ballot, asked: t.now }, `acceptor@${node}`);
-    expect([t.gauges.lease, t.follow('2.b').receiversOf('endLease')]).toEqual([true, ALL_ACCEPTORS]);
+    expect([t.gauges.lease, t.follow('2.b').receiversOf('synod:leaseRelease')]).toEqual([true, ALL_ACCEPTORS]);
   });
 });
 
@@ -260,7 +263,7 @@ describe('an idle leader stays active', () => {
   const idle = () => Object.assign(LeaderBench.active(), { alive: ['b', 'c'] });
 
   test('while it waits for clock readings', () => {
-    expect(idle().receive({ kind: 'believeClocks' }).beat(20).isQuiescent).toBe(false);
+    expect(idle().receive({ kind: 'synod:resyncLogTime' }).beat(20).isQuiescent).toBe(false);
   });
 
   test('while an acceptor replies to it but sends no node heartbeats', () => {

@@ -33,7 +33,7 @@ test.each([
   const { notified, report } = comparing('c');
   const others = [2, ofC[1] === '' ? '' : 'same'] as const;
   report(0, others, others, ofC);
-  expect(notified).toMatchObject([{ kind: 'contradicted', from: 0, to: 0, most }]);
+  expect(notified).toMatchObject([{ kind: 'synod:digestMismatch', from: 0, to: 0, most }]);
 });
 
 test("a learner with a minority result but the majority's state is not notified", () => {
@@ -65,7 +65,7 @@ test('a node no longer counts as diverged once its state matches, or once it rep
   answers.onDigests('a', { first: 0, digests: [2], state: 's' });
   answers.onDigests('c', { first: 0, digests: [1], state: '' });
   expect(gauges.alone).toEqual({ c: 'slot 0' });
-  answers.onSuspectedLearnerResumed({ kind: 'goesOn' }, { group: 'g', role: 'learner', node: 'c' });
+  answers.onSuspectedLearnerResumed({ kind: 'synod:suspectedLearnerResumed' }, { group: 'g', role: 'learner', node: 'c' });
   expect(gauges.alone).toBeUndefined();
   const other = comparing('a');
   other.answers.onDigests('a', { first: 0, digests: [2], state: '' });

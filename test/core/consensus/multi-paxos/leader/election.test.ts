@@ -31,7 +31,10 @@ describe('an election', () => {
   test('persists its round before sending the first Prepare', () => {
     const t = new ScriptedCluster().form();
     t.disk('A').stuck = true;
-    t.trigger('A', 'leader', { kind: 'electionTimer' }).lose('A→*', 'askNode').deliver('A→B,C', 'probe').deliver('B,C→A', 'probed');
+    t.trigger('A', 'leader', { kind: 'electionTimer' })
+      .lose('A→*', 'synod:nodeInfoRequest')
+      .deliver('A→B,C', 'probe')
+      .deliver('B,C→A', 'probed');
     expect(t.onWire('A→*')).toEqual([]);
     t.disk('A').sync();
     t.wait(0);
@@ -127,7 +130,10 @@ describe('pre-vote', () => {
 
   test('does not count a reply that was received long ago', () => {
     const t = new ScriptedCluster({ topology: colocated(nodes) }).form();
-    t.trigger('A', 'leader', { kind: 'electionTimer' }).lose('A→*', 'askNode').deliver('A→B,C', 'probe').deliver('B→A', 'probed');
+    t.trigger('A', 'leader', { kind: 'electionTimer' })
+      .lose('A→*', 'synod:nodeInfoRequest')
+      .deliver('A→B,C', 'probe')
+      .deliver('B→A', 'probed');
     const late = t.hold('C→A', 'probed');
     t.wait(1000).lose('*→*');
     t.release(late);

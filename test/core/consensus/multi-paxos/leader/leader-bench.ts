@@ -101,7 +101,7 @@ export class LeaderBench extends RoleBench {
   acknowledge(nodes = 'abc'): this {
     const round = this.take('heartbeat').at(-1)?.round;
     if (round !== undefined)
-      for (const node of nodes) this.receive({ kind: 'heard', ballot: this.ballot, round, end: 0 }, `acceptor@${node}`);
+      for (const node of nodes) this.receive({ kind: 'synod:heartbeatAck', ballot: this.ballot, round, end: 0 }, `acceptor@${node}`);
     return this;
   }
 
@@ -129,7 +129,7 @@ export class LeaderBench extends RoleBench {
 
   /** Delivers a heartbeat of another leader. */
   follow(ballot: string, commit = 0, rests?: true): this {
-    return this.receive({ kind: 'leading', ballot: ballotOf(ballot), commit, rests });
+    return this.receive({ kind: 'synod:leaderHeartbeat', ballot: ballotOf(ballot), commit, rests });
   }
 
   progress(node: string, applied: number, fields: Partial<ProgressReport> = {}): this {
@@ -138,7 +138,7 @@ export class LeaderBench extends RoleBench {
 
   /** Reports the newest format that these nodes support. */
   supportFormat(format: number, nodes = 'abc'): this {
-    for (const node of nodes) this.receive({ kind: 'tellNode', format, clock: this.now }, `acceptor@${node}`);
+    for (const node of nodes) this.receive({ kind: 'synod:nodeInfoResponse', format, clock: this.now }, `acceptor@${node}`);
     return this;
   }
 }

@@ -15,7 +15,10 @@ describe('the format of the log', () => {
       .supportFormat(NEWEST_FORMAT, 'ab')
       .supportFormat(NEWEST_FORMAT - 1, 'c')
       .receive(SWITCH_FORMAT);
-    expect([t.proposed(), t.take('formatIs')]).toEqual([[], [{ kind: 'formatIs', format: 4, missing: ['c'], to: 'proposer@p' }]]);
+    expect([t.proposed(), t.take('synod:formatStatus')]).toEqual([
+      [],
+      [{ kind: 'synod:formatStatus', format: 4, missing: ['c'], to: 'proposer@p' }],
+    ]);
     t.supportFormat(NEWEST_FORMAT).receive(SWITCH_FORMAT).receive(SWITCH_FORMAT);
     expect(t.proposed().map(formatOf)).toEqual([NEWEST_FORMAT]);
   });
@@ -35,7 +38,7 @@ describe('the format of the log', () => {
 
 describe('a new version of the state machine', () => {
   const announce = (t: LeaderBench, nodes: string, waits = false) => {
-    for (const node of nodes) t.receive({ kind: 'canExecute', version: 2, waits }, `learner@${node}`);
+    for (const node of nodes) t.receive({ kind: 'synod:versionSupported', version: 2, waits }, `learner@${node}`);
     return t;
   };
 
@@ -69,13 +72,13 @@ test('a leader sends the membership to the acceptor of a non-member whose learne
 
 test('a leader keeps polling the nodes for their formats and clocks', () => {
   const t = LeaderBench.active().supportFormat(NEWEST_FORMAT);
-  expect([t.beat(49).receiversOf('askNode'), t.beat(1).receiversOf('askNode')]).toEqual([[], ALL_ACCEPTORS]);
+  expect([t.beat(49).receiversOf('synod:nodeInfoRequest'), t.beat(1).receiversOf('synod:nodeInfoRequest')]).toEqual([[], ALL_ACCEPTORS]);
 });
 
 test("a follower passes the leader's clock to proposers, also before their requests seem to have expired", () => {
-  const t = new LeaderBench().follow('3.b').receive({ kind: 'reignIs', ballot: '3.b', time: 50, format: NEWEST_FORMAT });
+  const t = new LeaderBench().follow('3.b').receive({ kind: 'synod:leaderTimeInOffice', ballot: '3.b', time: 50, format: NEWEST_FORMAT });
   const isSent = (ballot: string, until: number) =>
-    t.receive(requestOf(1, { ballot, until })).receiversOf('reignIs').includes('proposer@p');
+    t.receive(requestOf(1, { ballot, until })).receiversOf('synod:leaderTimeInOffice').includes('proposer@p');
   expect([isSent('3.b', 50), isSent('3.b', 49), isSent('2.c', 50)]).toEqual([true, true, true]);
 });
 
@@ -92,7 +95,7 @@ test('a removed node forwards requests to a member, and sends the proposer the m
 test('a follower wakes a quiescent leader whose node falls silent, and campaigns early if the connection is lost', () => {
   const t = Object.assign(new LeaderBench(), { alive: ['b'] }).follow('1.b', 0, true);
   for (const node of 'cb') t.receive({ kind: 'nodeSilent', node, at: 0 });
-  expect([t.receiversOf('wake'), t.receive({ kind: 'nodeLost', node: 'b' }).timers.election]).toEqual([['leader@b'], 50]);
+  expect([t.receiversOf('synod:endQuiescence'), t.receive({ kind: 'nodeLost', node: 'b' }).timers.election]).toEqual([['leader@b'], 50]);
 });
 
 test('a node with new data enrols until it is confirmed, or until the log lists that data', () => {
@@ -100,7 +103,10 @@ test('a node with new data enrols until it is confirmed, or until the log lists 
   const leader = new Leader(t.context, t.effects, membershipViewOf(), DEFAULTS);
   t.role = leader;
   leader.start();
-  expect([t.receiversOf('enrol'), t.receive({ kind: 'enrolTimer' }).receiversOf('enrol')]).toEqual([ALL_ACCEPTORS, ALL_ACCEPTORS]);
+  expect([t.receiversOf('enrol'), t.receive({ kind: 'synod:recordDataDirectoryRetryTimer' }).receiversOf('enrol')]).toEqual([
+    ALL_ACCEPTORS,
+    ALL_ACCEPTORS,
+  ]);
   t.receive({ kind: 'members', membership: changingTo(['a', 'b']) });
   expect(t.records).toEqual([]);
   t.receive({ kind: 'members', membership: { ...settledAt(0, changingTo([])), newest: configurationOf(2, 'a/first', 'b') } });
@@ -115,7 +121,7 @@ test('a leader ignores the obsolete messages about log time', () => {
 });
 
 test('a leader fills the log up to the slot that a learner awaits, and a follower does not', () => {
-  const proposedBy = (t: LeaderBench): number => t.receive({ kind: 'extendLog', slot: 12 }, 'learner@b').proposed().length;
+  const proposedBy = (t: LeaderBench): number => t.receive({ kind: 'synod:noopFillRequest', slot: 12 }, 'learner@b').proposed().length;
   expect([LeaderBench.active(), new LeaderBench()].map(proposedBy)).toEqual([2, 0]);
 });
 
@@ -132,7 +138,7 @@ test('a leader sends a new commit index at once if its learner asks for that, bu
 test("a leader passes a learner's lag permit and its withdrawal to phase 2", () => {
   const spies = { onLagPermit: vi.fn(), onReplicaAwaited: vi.fn() };
   const t = LeaderBench.active({ strategies: { phase2: (leader) => Object.assign(new Proposals(leader), spies) } });
-  t.receive({ kind: 'lagPermit' }, 'learner@b').receive({ kind: 'replicaAwaited' }, 'learner@c');
+  t.receive({ kind: 'synod:followerPermitsLag' }, 'learner@b').receive({ kind: 'synod:followerMustKeepUp' }, 'learner@c');
   expect([spies.onLagPermit.mock.calls, spies.onReplicaAwaited.mock.calls]).toEqual([[['b']], [['c']]]);
 });
 
@@ -140,8 +146,8 @@ test('a leader with a learner looks for the initial state only at the request of
   const initialState = vi.fn(() => undefined);
   const t = LeaderBench.active({ strategies: { initialState } });
   initialState.mockClear();
-  t.receive({ kind: 'needsInitialState' }, 'learner@b');
+  t.receive({ kind: 'synod:initialStateRequest' }, 'learner@b');
   expect(initialState).not.toHaveBeenCalled();
-  t.receive({ kind: 'needsInitialState' }, 'learner@a');
+  t.receive({ kind: 'synod:initialStateRequest' }, 'learner@a');
   expect(initialState).toHaveBeenCalledOnce();
 });

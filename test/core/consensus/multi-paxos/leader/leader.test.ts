@@ -73,7 +73,7 @@ test('a message for a feature goes to the component that a subclass returns from
     }
   }
   const proposedBy = (leaderClass: typeof Leader): number =>
-    LeaderBench.active({ leaderClass }).receive({ kind: 'extendLog', slot: 12 }, 'learner@b').proposed().length;
+    LeaderBench.active({ leaderClass }).receive({ kind: 'synod:noopFillRequest', slot: 12 }, 'learner@b').proposed().length;
   expect([Leader, FeaturelessLeader].map(proposedBy)).toEqual([2, 0]);
 });
 
@@ -91,14 +91,15 @@ describe('a subclass that overrides roster', () => {
       const leader = new leaderClass(t.context, t.effects, membershipViewOf(), DEFAULTS);
       t.role = leader;
       leader.start();
-      return t.clear().receive({ kind: 'enrolTimer' }).take('enrol').length;
+      return t.clear().receive({ kind: 'synod:recordDataDirectoryRetryTimer' }).take('enrol').length;
     };
     expect([Leader, OutsideLeader].map(retriesOf)).toEqual([3, 0]);
   });
 
   test('decides whether a joining node ends quiescence', () => {
     const staysQuiescent = (leaderClass: typeof Leader): boolean =>
-      LeaderBench.active({ leaderClass }).quiesce().receive({ kind: 'newcomer', generation: 'new' }, 'acceptor@x').isQuiescent;
+      LeaderBench.active({ leaderClass }).quiesce().receive({ kind: 'synod:nonMemberAvailable', generation: 'new' }, 'acceptor@x')
+        .isQuiescent;
     expect([Leader, OutsideLeader].map(staysQuiescent)).toEqual([true, false]);
   });
 
@@ -112,7 +113,7 @@ describe('a subclass that overrides roster', () => {
       const initialState = vi.fn(() => undefined);
       const t = LeaderBench.active({ leaderClass, strategies: { initialState } });
       initialState.mockClear();
-      t.receive({ kind: 'needsInitialState' }, 'learner@b');
+      t.receive({ kind: 'synod:initialStateRequest' }, 'learner@b');
       return initialState.mock.calls.length;
     };
     expect([Leader, LearnerlessLeader].map(lookupsOf)).toEqual([0, 1]);

@@ -55,7 +55,11 @@ describe('a follower', () => {
 describe('a candidate', () => {
   test('probes the acceptors, polls the nodes and locates its learner, and then prepares from the executed slot', () => {
     const t = new LeaderBench().fire('election');
-    expect([t.gauges.phase, t.receiversOf('askNode'), t.receiversOf('locate')]).toEqual(['probing', ALL_ACCEPTORS, ['learner@a']]);
+    expect([t.gauges.phase, t.receiversOf('synod:nodeInfoRequest'), t.receiversOf('synod:learnerStateRequest')]).toEqual([
+      'probing',
+      ALL_ACCEPTORS,
+      ['learner@a'],
+    ]);
     expect(t.support(ballotOf('6.c')).take('prepare')).toMatchObject(
       ALL_ACCEPTORS.map((to) => ({ to, ballot: ballotOf('7.a'), from: 10 })),
     );
@@ -178,7 +182,7 @@ describe('a leader', () => {
       .receive(requestOf(2));
     const truncated = (ballot: string, below: number) => t.receive({ kind: 'truncated', ballot: ballotOf(ballot), below }).gauges.phase;
     expect([truncated('1.a', 11), truncated('1.b', 12), truncated('1.a', 12)]).toEqual(['active', 'active', 'probing']);
-    expect([t.receiversOf('locate'), t.take('prepare'), t.gauges.waiting]).toEqual([['learner@a'], [], 1]);
+    expect([t.receiversOf('synod:learnerStateRequest'), t.take('prepare'), t.gauges.waiting]).toEqual([['learner@a'], [], 1]);
     expect(t.receive(learnerStateOf({ next: 11 })).take('prepare')[0]).toMatchObject({ ballot: ballotOf('2.a'), from: 11 });
   });
 
@@ -186,7 +190,7 @@ describe('a leader', () => {
     const t = LeaderBench.active();
     const phaseAfterRefusal = (ms: number) => {
       t.now += ms;
-      return t.receive({ kind: 'snapshotRefused', node: 'b', next: 7 }).gauges.phase;
+      return t.receive({ kind: 'synod:localLearnerRequestsReproposal', node: 'b', next: 7 }).gauges.phase;
     };
     expect([0, 2000].map(phaseAfterRefusal)).toEqual(['active', 'probing']);
     const prepare = t.receive(learnerStateOf({ next: 11 })).take('prepare')[0] as Prepare;
@@ -205,11 +209,11 @@ describe('a leader', () => {
 });
 
 describe('a request to take over', () => {
-  const takeOver = (t: LeaderBench, ballot: string) => t.clear().receive({ kind: 'takeOver', ballot: ballotOf(ballot) });
+  const takeOver = (t: LeaderBench, ballot: string) => t.clear().receive({ kind: 'synod:timeoutNow', ballot: ballotOf(ballot) });
 
   test('starts a pre-vote that needs no silence of the leader', () => {
     const t = takeOver(new LeaderBench().follow('3.b'), '3.b');
-    expect([t.take('probe').map(({ silence }) => silence), t.receiversOf('locate')]).toEqual([[0, 0, 0], ['learner@a']]);
+    expect([t.take('probe').map(({ silence }) => silence), t.receiversOf('synod:learnerStateRequest')]).toEqual([[0, 0, 0], ['learner@a']]);
   });
 
   test('is ignored if it is outdated, or if this node leads, is in phase 1, or may not lead', () => {
@@ -234,5 +238,5 @@ test('a candidate ignores the replies to its previous pre-vote', () => {
 test("a follower ignores the timers of phase 1 and of a leader, and does not announce the leader to other nodes' proposers", () => {
   const t = new LeaderBench({ topology: topology({ a: ['*'], b: ['*'], c: ['*'], p: ['proposer'] }) }).follow('1.b');
   expect(t.receiversOf('leaderIs')).toEqual(['proposer@a']);
-  expect(t.receive({ kind: 'scoutTimer' }).receive({ kind: 'heartbeatTimer' }).take()).toEqual([]);
+  expect(t.receive({ kind: 'synod:prepareRetryTimer' }).receive({ kind: 'heartbeatTimer' }).take()).toEqual([]);
 });

@@ -30,7 +30,7 @@ const executionOf = (commandMs = 0) => {
     execution.resume();
     proceed();
   };
-  t.role = { proceed, resumeExecution };
+  t.role = { 'synod:continueExecution': proceed, 'synod:resumeExecution': resumeExecution };
   execution.take(0, LOG_START);
   for (const spy of [snapshots.executed, replay.executed, host.executed]) spy.mockClear();
   return { t, machine, replica, execution, snapshots, replay, guard, host, proceed };
@@ -75,7 +75,7 @@ test('execution yields after 5 ms, and schedules another turn only while the nex
   expect(replica.next).toBe(5);
   execution.proceed();
   expect(replica.next).toBe(8);
-  t.receive({ kind: 'proceed' });
+  t.receive({ kind: 'synod:continueExecution' });
   expect([replica.next, proceed.mock.calls.length]).toEqual([9, 2]);
 });
 
@@ -212,8 +212,8 @@ describe('an error', () => {
 
 describe('a peer at which an executed batch throws learns whether this learner has replied to it', () => {
   const answeredAt = ({ t, execution }: ReturnType<typeof executionOf>, slot: number): boolean | undefined => {
-    execution.throws.onThrowReport({ kind: 'throwsAt', slot, commands: [0], found: false }, { node: 'b' });
-    return t.take('hasExecuted')[0]?.answered;
+    execution.throws.onThrowReport({ kind: 'synod:throwReport', slot, commands: [0], found: false }, { node: 'b' });
+    return t.take('synod:peerExecutedBatch')[0]?.answered;
   };
 
   test('from the entry, while that is retained', () => {
@@ -257,10 +257,10 @@ describe('a reply', () => {
     const kindsAfter = (fields: Partial<Entry>): string[] => {
       const { t, execution } = executionOf();
       execution.take(2, [batchOf('x', 1, { learner: 'a', time: 9, ...fields })]);
-      return kindsOf(t.take('lateAt', 'reply'));
+      return kindsOf(t.take('synod:deadlineMissed', 'reply'));
     };
     expect([{ until: 0 }, { until: 5 }, { until: 0, firstBallot: '2.z' }, {}].map(kindsAfter)).toEqual([
-      ['lateAt', 'reply'],
+      ['synod:deadlineMissed', 'reply'],
       ['reply'],
       ['reply'],
       [],

@@ -32,11 +32,11 @@ describe('a learner that has started', () => {
 
   test('is catching up until it has reached the highest answer with its nonce, and then stops asking', () => {
     const { t, nonce } = probing();
-    const answer = { kind: 'caughtUp', first: 0, entries: [] } as const;
+    const answer = { kind: 'synod:catchUpResponse', first: 0, entries: [] } as const;
     expect(t.receive({ ...answer, commit: 2, nonce: nonce + 1 }, 'learner@b').gauges.catchingUp).toEqual(UNANSWERED);
-    expect(t.receive({ kind: 'caughtUp', first: 1, entries: LOG.slice(1, 2), commit: 2 }, 'learner@b').gauges.catchingUp).toEqual(
-      UNANSWERED,
-    );
+    expect(
+      t.receive({ kind: 'synod:catchUpResponse', first: 1, entries: LOG.slice(1, 2), commit: 2 }, 'learner@b').gauges.catchingUp,
+    ).toEqual(UNANSWERED);
     expect(t.timers.commitIndexProbe).toBe(DEFAULTS.retry);
     t.receive({ ...answer, commit: 4, nonce }, 'learner@b').receive({ ...answer, commit: 2, nonce }, 'learner@c');
     expect(t.gauges.catchingUp).toBe('it lacks 2 slots of the log');
@@ -45,7 +45,7 @@ describe('a learner that has started', () => {
   });
 
   test.each([
-    ['entries', { kind: 'caughtUp', first: 0, entries: LOG, commit: 4 }],
+    ['entries', { kind: 'synod:catchUpResponse', first: 0, entries: LOG, commit: 4 }],
     ['a snapshot offer', { kind: 'snapshotOffer', next: 4 }],
   ] as const)('takes only the commit index from %s with which a peer of 0.12 answers', (_, answer) => {
     const { t } = probing();
@@ -58,7 +58,9 @@ describe('a learner that has started', () => {
     const t = startLearner({ isProbeAnswered: false });
     const first = t.take('catchUp')[0]?.next as number;
     feed(t, 0, 2).fire('commitIndexProbe');
-    expect(t.receive({ kind: 'caughtUp', first, entries: LOG.slice(0, 1), commit: 1 }, 'learner@b').gauges.catchingUp).toBeUndefined();
+    expect(
+      t.receive({ kind: 'synod:catchUpResponse', first, entries: LOG.slice(0, 1), commit: 1 }, 'learner@b').gauges.catchingUp,
+    ).toBeUndefined();
   });
 
   test('asks a witness for the newest slot, because one of 0.12 ignores a request for a truncated slot', () => {
@@ -74,6 +76,6 @@ describe('a learner that has started', () => {
 
 test('a learner answers a probe without entries, even if the sender is ahead', () => {
   expect(upToDate().receive({ kind: 'catchUp', next: 9, nonce: 77 }, 'learner@b').take()).toEqual([
-    { kind: 'caughtUp', first: 9, entries: [], commit: 4, nonce: 77, to: 'learner@b' },
+    { kind: 'synod:catchUpResponse', first: 9, entries: [], commit: 4, nonce: 77, to: 'learner@b' },
   ]);
 });

@@ -20,23 +20,23 @@ test.each([
   ['at the batch timer on the learner that replies', true, 0],
   ['at once on any other learner', false, 1],
 ])('during a stream of commands from a leader, a due snapshot starts %s', (_, answer, atOnce) => {
-  const t = startLearner().receive({ kind: 'saveBelow', below: END });
+  const t = startLearner().receive({ kind: 'synod:reconfigurationSnapshotRequest', below: END });
   t.receive({ kind: 'decided', first: 0, entries: LOG.slice(0, 2), answer });
   for (let slot = 2; slot < END; slot++) t.receive({ kind: 'decided', ...commandAt(slot), answer });
-  expect([t.checkpoints.length, t.receive({ kind: 'batchTimer' }).checkpoints.length]).toEqual([atOnce, 1]);
+  expect([t.checkpoints.length, t.receive({ kind: 'synod:deferredExecutionTimer' }).checkpoints.length]).toEqual([atOnce, 1]);
 });
 
 describe('a slot whose execution is deferred', () => {
   test.each<MultiPaxosMessage>([
-    { kind: 'batchTimer' },
+    { kind: 'synod:deferredExecutionTimer' },
     { kind: 'catchUpTimer' },
     { kind: 'decided', first: END, entries: [], answer: false },
     { kind: 'chosen', first: END, entries: [], commit: END + 1 },
-    { kind: 'caughtUp', first: END, entries: [], commit: END },
-    { kind: 'leaderChose', commit: END },
+    { kind: 'synod:catchUpResponse', first: END, entries: [], commit: END },
+    { kind: 'synod:newLeaderCommitIndex', commit: END },
     { kind: 'query', origin: 'b', id: 1, index: END, queries: [] },
-    { kind: 'howFar' },
-    { kind: 'saveBelow', below: END },
+    { kind: 'synod:progressReportRequest' },
+    { kind: 'synod:reconfigurationSnapshotRequest', below: END },
     { kind: 'saveState' },
   ])('is executed before the learner handles $kind', (message) => {
     const t = feed(startLearner(), 0, 2);
@@ -61,23 +61,23 @@ describe('a dormant learner', () => {
 
 describe('a catch-up response', () => {
   const firstAfterStart = () =>
-    feed(startLearner(), 0, 2).receive({ kind: 'caughtUp', first: 2, entries: LOG.slice(2), commit: 4 }, 'learner@b');
+    feed(startLearner(), 0, 2).receive({ kind: 'synod:catchUpResponse', first: 2, entries: LOG.slice(2), commit: 4 }, 'learner@b');
 
   test('that is the first since the start is executed under a durable crash record, which is then cleared', () => {
     const t = firstAfterStart();
     expect([t.gauges.applied, storedAttempt(t)]).toEqual([2, 'replaying']);
-    expect([t.receive({ kind: 'progressRecorded' }).gauges.applied, storedAttempt(t)]).toEqual([4, 'idle']);
+    expect([t.receive({ kind: 'synod:healthRecordDurable' }).gauges.applied, storedAttempt(t)]).toEqual([4, 'idle']);
   });
 
   test('leads to a snapshot even if its execution is delayed, because the local log lacks its entries', () => {
-    expect(firstAfterStart().receive({ kind: 'progressRecorded' }).checkpoints).toHaveLength(1);
+    expect(firstAfterStart().receive({ kind: 'synod:healthRecordDurable' }).checkpoints).toHaveLength(1);
   });
 
   test('is followed by another request while a skip entry is awaited, unless it is a duplicate or reaches the commit index', () => {
-    const t = feed(startLearner().receive({ kind: 'found', end: 0, marked: new Map([[2, 9]]) }), 0, 4);
+    const t = feed(startLearner().receive({ kind: 'synod:logRecovered', end: 0, marked: new Map([[2, 9]]) }), 0, 4);
     const requestsAfter = (first: number): number[] =>
       t
-        .receive({ kind: 'caughtUp', first, entries: [NOOP], commit: 6 }, 'learner@b')
+        .receive({ kind: 'synod:catchUpResponse', first, entries: [NOOP], commit: 6 }, 'learner@b')
         .take('catchUp')
         .map(({ next }) => next);
     expect([4, 4, 5].map(requestsAfter)).toEqual([[5], [], []]);
@@ -88,7 +88,7 @@ describe('a catch-up response', () => {
     const t = upToDate({ replica });
     outvote(replica);
     const donorsAfter = (commit: number, from: string): string[] =>
-      t.receive({ kind: 'caughtUp', first: 3, entries: [], commit }, from).receiversOf('snapshotRequest');
+      t.receive({ kind: 'synod:catchUpResponse', first: 3, entries: [], commit }, from).receiversOf('snapshotRequest');
     expect([donorsAfter(3, 'learner@b'), donorsAfter(4, 'acceptor@b'), donorsAfter(4, 'learner@c')]).toEqual([[], [], []]);
     expect([donorsAfter(4, 'learner@b'), donorsAfter(4, 'learner@b')]).toEqual([['learner@b'], []]);
   });

@@ -243,7 +243,7 @@ describe('a batcher in a sustained stream', () => {
     batcher.markAwaited();
     batcher.markAwaited();
     batcher.defers(replica.next, [entryOf('x')]);
-    expect(sent).toEqual(['lagPermit to b', 'lagPermit to b', 'replicaAwaited to b']);
+    expect(sent).toEqual(['synod:followerPermitsLag to b', 'synod:followerPermitsLag to b', 'synod:followerMustKeepUp to b']);
   });
 
   test('revokes its permit even if the slot that finds the replica awaited is late', () => {
@@ -251,7 +251,7 @@ describe('a batcher in a sustained stream', () => {
     clock.now += 100;
     replica.verification = {};
     batcher.defers(replica.next + 1, [entryOf('x')]);
-    expect(sent.at(-1)).toBe('replicaAwaited to b');
+    expect(sent.at(-1)).toBe('synod:followerMustKeepUp to b');
   });
 
   test('sends no permit in a log that older releases may lead', () => {

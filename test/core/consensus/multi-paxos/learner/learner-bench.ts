@@ -25,7 +25,8 @@ export interface LearnerSetup {
 }
 
 const answerProbe = (t: RoleBench): void => {
-  for (const { next, nonce, to } of t.take('catchUp')) t.receive({ kind: 'caughtUp', first: next, entries: [], commit: 0, nonce }, to);
+  for (const { next, nonce, to } of t.take('catchUp'))
+    t.receive({ kind: 'synod:catchUpResponse', first: next, entries: [], commit: 0, nonce }, to);
   t.fire('commitIndexProbe').now = 0;
 };
 
@@ -45,7 +46,7 @@ export const startLearner = ({
   t.role = learner;
   learner.start();
   if (isProbeAnswered) answerProbe(t);
-  return t.receive({ kind: 'found', end: logEnd, marked: new Map() }, 'acceptor@a');
+  return t.receive({ kind: 'synod:logRecovered', end: logEnd, marked: new Map() }, 'acceptor@a');
 };
 
 /** Delivers the slots of `LOG` from `first` to `end`, as the local acceptor does. */
@@ -62,7 +63,7 @@ export const transfer = (donor: RoleBench, t: RoleBench, { hasStalledDisk = fals
     for (const request of requests) donor.receive(request, 'learner@c');
     for (const fragment of donor.take('snapshotFragment')) {
       t.receive(fragment, 'learner@b');
-      if (!hasStalledDisk) t.receive({ kind: 'fragmentKept', transfer: fragment.transfer, fragment: fragment.fragment });
+      if (!hasStalledDisk) t.receive({ kind: 'synod:fragmentDurable', transfer: fragment.transfer, fragment: fragment.fragment });
     }
   }
   return t;

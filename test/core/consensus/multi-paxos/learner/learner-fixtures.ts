@@ -63,7 +63,10 @@ export const learning = ({
   learner.start();
   // The peers answer the request for their commit index.
   for (const node of placed.learners)
-    learner.caughtUp({ kind: 'caughtUp', first: 0, entries: [], commit: 0, nonce: 0 }, addressOf(node, 'learner'));
+    learner['synod:catchUpResponse'](
+      { kind: 'synod:catchUpResponse', first: 0, entries: [], commit: 0, nonce: 0 },
+      addressOf(node, 'learner'),
+    );
   sent.splice(0, sent.length, ...sent.filter(({ kind }) => kind !== 'catchUp'));
   return { learner, sent, timers, traced, gauges, machine, snapshots };
 };

@@ -80,11 +80,11 @@ describe('a learner whose log has skip entries for a command', () => {
 
   test('waits for the last skip entry, regardless of earlier leaders and other learners', () => {
     const { learner, machine, gauges } = learning();
-    learner.found({ kind: 'found', end: 6, marked: new Map([[2, 5]]) });
+    learner['synod:logRecovered']({ kind: 'synod:logRecovered', end: 6, marked: new Map([[2, 5]]) });
     const entries = [begun('1.a'), opened, command('x'), begun('2.b'), without('1.a')];
     learner.chosen({ kind: 'chosen', first: 0, entries, commit: 6 });
-    learner.throwsAt({ kind: 'throwsAt', slot: 2, commands: [0], found: true }, addressOf('b', 'learner'));
-    learner.hasExecuted({ kind: 'hasExecuted', slot: 2, answered: true }, addressOf('c', 'learner'));
+    learner['synod:throwReport']({ kind: 'synod:throwReport', slot: 2, commands: [0], found: true }, addressOf('b', 'learner'));
+    learner['synod:peerExecutedBatch']({ kind: 'synod:peerExecutedBatch', slot: 2, answered: true }, addressOf('c', 'learner'));
     expect([gauges.applied, machine.applied]).toEqual([2, []]);
     learner.chosen({ kind: 'chosen', first: 5, entries: [without('2.b')], commit: 6 });
     expect([gauges.applied, machine.applied]).toEqual([6, []]);
@@ -93,7 +93,7 @@ describe('a learner whose log has skip entries for a command', () => {
   test('in format 9, stops immediately if another command of that batch throws, which the other learners have executed', () => {
     const { learner } = learning({ isBad: (word) => word === 'y' });
     const entries = [begun('1.a', 9), opened, command('x y'), without('1.a')];
-    learner.found({ kind: 'found', end: 4, marked: new Map([[2, 3]]) });
+    learner['synod:logRecovered']({ kind: 'synod:logRecovered', end: 4, marked: new Map([[2, 3]]) });
     expect(() => learner.chosen({ kind: 'chosen', first: 0, entries, commit: 4 })).toThrow(
       expect.objectContaining({ code: 'THREW_ALONE', message: expect.stringMatching(/slot 2, command 1/) }),
     );
@@ -105,31 +105,31 @@ describe('a learner whose log has skip entries for a command', () => {
     learner.chosen({ kind: 'chosen', first: 0, entries, commit: 5 });
     expect([gauges.applied, machine.applied]).toEqual([5, ['x']]);
     learner.chosen({ kind: 'chosen', first: 5, entries: [without('2.b')], commit: 6 });
-    learner.saveBelow({ kind: 'saveBelow', below: 5 }, addressOf('b', 'leader'));
+    learner['synod:reconfigurationSnapshotRequest']({ kind: 'synod:reconfigurationSnapshotRequest', below: 5 }, addressOf('b', 'leader'));
     expect([gauges.applied, snapshots.begun]).toEqual([5, 0]);
-    expect(() => learner.progressRecorded()).toThrow(expect.objectContaining({ code: 'EXECUTED_ALONE' }));
+    expect(() => learner['synod:healthRecordDurable']()).toThrow(expect.objectContaining({ code: 'EXECUTED_ALONE' }));
   });
 });
 
 test('in format 9, a learner that throws stops once too few others could still throw, even if one that reported success has crashed', () => {
   const { learner } = learning({ isBad: (word) => word === 'x' });
-  learner.found({ kind: 'found', end: 0, marked: new Map() });
+  learner['synod:logRecovered']({ kind: 'synod:logRecovered', end: 0, marked: new Map() });
   learner.chosen({ kind: 'chosen', first: 0, entries: [begun('1.a', 9), opened, command('x')], commit: 3 });
   const executed = (node: string): void =>
-    learner.hasExecuted({ kind: 'hasExecuted', slot: 2, answered: false }, addressOf(node, 'learner'));
+    learner['synod:peerExecutedBatch']({ kind: 'synod:peerExecutedBatch', slot: 2, answered: false }, addressOf(node, 'learner'));
   executed('b');
-  learner.throwsTimer();
+  learner['synod:throwReportTimer']();
   executed('c');
   // It has recorded the throw, and stops once the withdrawal of that record is durable.
-  learner.progressRecorded();
-  expect(() => learner.progressRecorded()).toThrow(expect.objectContaining({ code: 'THREW_ALONE' }));
+  learner['synod:healthRecordDurable']();
+  expect(() => learner['synod:healthRecordDurable']()).toThrow(expect.objectContaining({ code: 'THREW_ALONE' }));
 });
 
 describe('the progress reports of a learner', () => {
   test('back off while it is idle, return to their interval with the next entry, and are not postponed by further entries', () => {
     const { learner, timers } = learning();
     const pauses = Array.from({ length: 6 }, () => {
-      learner.reportTimer();
+      learner['synod:progressReportTimer']();
       return (timers.get('report') as number) / PROGRESS_REPORT_INTERVAL_MS;
     });
     expect(pauses).toEqual([1, 4, 16, 64, 64, 64]);
@@ -147,7 +147,7 @@ describe('the progress reports of a learner', () => {
   ])('keep their interval if %s', (_, placed, commit) => {
     const { learner, timers } = learning({ placed: placementOf(placed) });
     learner.chosen({ kind: 'chosen', first: 0, entries: [], commit });
-    for (let i = 0; i < 6; i++) learner.reportTimer();
+    for (let i = 0; i < 6; i++) learner['synod:progressReportTimer']();
     expect(timers.get('report')).toBe(PROGRESS_REPORT_INTERVAL_MS);
   });
 
@@ -155,7 +155,7 @@ describe('the progress reports of a learner', () => {
     for (const format of [VERSIONS_FORMAT - 1, VERSIONS_FORMAT]) {
       const { learner, sent } = learning();
       learner.chosen({ kind: 'chosen', first: 0, entries: [barrierEntry(0, '1.a', format), opened, command('x')], commit: 3 });
-      learner.reportTimer();
+      learner['synod:progressReportTimer']();
       const { answers } = sent.findLast(({ kind }) => kind === 'progress') as ProgressReport;
       expect([format, answers !== undefined]).toEqual([format, format === VERSIONS_FORMAT]);
     }
@@ -170,7 +170,7 @@ describe('a learner', () => {
   test('writes a requested snapshot, and reports it to its acceptor and the leaders only once it is durable', () => {
     const t = upToDate().receive({ kind: 'admitted' });
     expect(t.take('progress')).toMatchObject(['a', 'b', 'c'].map((node) => ({ to: `leader@${node}`, applied: 4, snapshot: 0 })));
-    t.receive({ kind: 'saveBelow', below: 4 }, 'leader@x');
+    t.receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 4 }, 'leader@x');
     expect([t.checkpoints.length, t.take('saved', 'progress')]).toMatchObject([1, [{ to: 'leader@x', snapshot: 0 }]]);
     t.receive({ kind: 'checkpointed' });
     expect([t.take('saved'), t.take('progress')[0]]).toMatchObject([[{ next: 4 }], { snapshot: 4 }]);
@@ -178,7 +178,10 @@ describe('a learner', () => {
 
   test('writes a snapshot after the configured number of bytes, and the next one once that is durable', () => {
     const t = startLearner({ options: { snapshot: { slots: 1e6, bytes: 1 } } });
-    expect([feed(t, 0, 2).checkpoints.length, feed(t, 2, 4).receive({ kind: 'saveBelow', below: 4 }).checkpoints.length]).toEqual([1, 1]);
+    expect([
+      feed(t, 0, 2).checkpoints.length,
+      feed(t, 2, 4).receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 4 }).checkpoints.length,
+    ]).toEqual([1, 1]);
     expect(t.receive({ kind: 'checkpointed' }).checkpoints).toHaveLength(2);
   });
 
@@ -186,14 +189,14 @@ describe('a learner', () => {
     const replica = replicaOf();
     const t = upToDate({ replica });
     replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 4, reason: '' });
-    expect(t.receive({ kind: 'saveBelow', below: 4 }).checkpoints).toEqual([]);
+    expect(t.receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 4 }).checkpoints).toEqual([]);
     expect(t.receive({ kind: 'snapshotOffer', next: 9 }, 'learner@b').take('snapshotRequest')).toEqual([]);
     replica.health.report({ kind: 'cleared', cause: 'outvoted' });
     expect(t.fire('report').checkpoints).toHaveLength(1);
   });
 
   test('restarts from its snapshot, and reports that position', () => {
-    const [checkpoint] = upToDate().receive({ kind: 'saveBelow', below: 4 }).checkpoints as [Uint8Array[]];
+    const [checkpoint] = upToDate().receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 4 }).checkpoints as [Uint8Array[]];
     const machine = new ListMachine();
     const t = startLearner({ checkpoint, replica: replicaOf(machine) });
     expect([machine.applied, t.timers.report, t.gauges.catchingUp]).toEqual([['x', 'y'], DEFAULTS.retry, undefined]);
@@ -216,8 +219,8 @@ describe('a learner', () => {
 
   test('reports its position on request, to a remote leader with its membership, and to the local one when it falls behind', () => {
     const t = upToDate();
-    expect(t.receive({ kind: 'locate' }).take('learnerState')).toMatchObject([{ next: 4, behind: 0 }]);
-    expect(t.receive({ kind: 'howFar' }, 'leader@b').take('progress')).toMatchObject([{ to: 'leader@b', applied: 4 }]);
+    expect(t.receive({ kind: 'synod:learnerStateRequest' }).take('learnerState')).toMatchObject([{ next: 4, behind: 0 }]);
+    expect(t.receive({ kind: 'synod:progressReportRequest' }, 'leader@b').take('progress')).toMatchObject([{ to: 'leader@b', applied: 4 }]);
     const membership = changingTo(['a', 'b']);
     expect(['leader@a', 'leader@b'].map((from) => t.receive({ kind: 'members', membership }, from).take('progress').length)).toEqual([
       0, 3,
@@ -226,7 +229,7 @@ describe('a learner', () => {
   });
 
   test.each<MultiPaxosMessage>([
-    { kind: 'leaderChose', commit: 3 },
+    { kind: 'synod:newLeaderCommitIndex', commit: 3 },
     { kind: 'chosen', first: 0, entries: [], commit: 3 },
     { kind: 'query', origin: 'b', id: 1, index: 3, queries: [] },
   ])('requests the missing entries after $kind reveals a higher commit index', (message) => {
@@ -242,9 +245,9 @@ describe('a learner', () => {
     const caughtUp = (from: string, placed?: Topology) =>
       startLearner(placed && { placed })
         .clear()
-        .receive({ kind: 'caughtUp', first: 0, entries: [NOOP, NOOP], commit: 2 }, from);
+        .receive({ kind: 'synod:catchUpResponse', first: 0, entries: [NOOP, NOOP], commit: 2 }, from);
     expect(caughtUp('learner@b').take('resume', 'catchUp')).toEqual([{ kind: 'resume', next: 2, format: 1, to: 'acceptor@a' }]);
-    const duplicate = upToDate().receive({ kind: 'caughtUp', first: 0, entries: LOG, commit: 4 }, 'learner@b');
+    const duplicate = upToDate().receive({ kind: 'synod:catchUpResponse', first: 0, entries: LOG, commit: 4 }, 'learner@b');
     const benches = [
       caughtUp('learner@b'),
       caughtUp('acceptor@a'),
@@ -256,8 +259,10 @@ describe('a learner', () => {
 
   test('serves executed entries to a peer, and answers a held query once its index is executed', () => {
     const t = startLearner().receive({ kind: 'query', origin: 'b', id: 1, index: 4, queries: [msgpack().encode(0)] });
-    expect([feed(t, 0, 3).take('answers').length, feed(t, 3, 4).take('answers').length]).toEqual([0, 1]);
-    expect(t.receive({ kind: 'catchUp', next: 2 }, 'learner@b').take('caughtUp')).toMatchObject([{ first: 2, entries: LOG.slice(2) }]);
+    expect([feed(t, 0, 3).take('synod:queryResults').length, feed(t, 3, 4).take('synod:queryResults').length]).toEqual([0, 1]);
+    expect(t.receive({ kind: 'catchUp', next: 2 }, 'learner@b').take('synod:catchUpResponse')).toMatchObject([
+      { first: 2, entries: LOG.slice(2) },
+    ]);
   });
 
   test('installs a snapshot, saves it, executes the buffered entries after it, and continues from the donor', () => {
@@ -322,18 +327,18 @@ describe('a learner', () => {
     test.each<[string, MultiPaxosMessage, LearnerSetup, number[]]>([
       [
         'at its next report, if no local acceptor writes',
-        { kind: 'reportTimer' },
+        { kind: 'synod:progressReportTimer' },
         { placed: topology({ a: ['learner'], b: ['*'] }) },
         [2, 3],
       ],
-      ['without a write of their own, if a local acceptor writes', { kind: 'reportTimer' }, {}, []],
+      ['without a write of their own, if a local acceptor writes', { kind: 'synod:progressReportTimer' }, {}, []],
       ['before its final snapshot is durable', { kind: 'saveState' }, {}, [2, 3]],
     ])('%s', (_, message, setup, slots) => {
       expect(slotsIn(upToDate(setup).receive(message).aside)).toEqual(slots);
     });
 
     test('only for the slots after its last durable snapshot', () => {
-      const t = feed(startLearner(), 0, 3).receive({ kind: 'saveBelow', below: 3 });
+      const t = feed(startLearner(), 0, 3).receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 3 });
       feed(t, 3, 4).receive({ kind: 'checkpointed' });
       expect(slotsIn(t.aside)).toEqual([3]);
     });
@@ -344,9 +349,9 @@ describe('a learner', () => {
       const machine = new ListMachine();
       const t = transfer(feed(startLearner(), 0, 3), startLearner({ aside, replica: replicaOf(machine) }));
       expect(slotsIn(t.aside)).toEqual([2]);
-      feed(t, 3, 4).receive({ kind: 'saveBelow', below: 4 });
+      feed(t, 3, 4).receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 4 });
       expect([machine.applied, t.checkpoints.length]).toEqual([['x', 'y'], 0]);
-      expect(t.receive({ kind: 'digestsDiscarded' }).checkpoints).toHaveLength(1);
+      expect(t.receive({ kind: 'synod:divergedDigestsDiscarded' }).checkpoints).toHaveLength(1);
     });
   });
 
@@ -358,7 +363,7 @@ describe('a learner', () => {
     /** Returns a learner that writes its own snapshot of 3 slots, while its transfer waits for a fragment to become durable. */
     const fetching = () => {
       const replica = replicaOf(new RepairableMachine());
-      const t = feed(startLearner({ replica }), 0, 3, 4).receive({ kind: 'saveBelow', below: 3 });
+      const t = feed(startLearner({ replica }), 0, 3, 4).receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 3 });
       transfer(largeDonor(), t, { hasStalledDisk: true });
       const resumedAt = () => startLearner({ aside: t.aside }).take('snapshotRequest')[0]?.fragment;
       return { t, replica, resumedAt };
@@ -395,16 +400,16 @@ describe('a learner', () => {
   });
 
   test.each<MultiPaxosMessage>([
-    { kind: 'saveBelow', below: 4 },
+    { kind: 'synod:reconfigurationSnapshotRequest', below: 4 },
     { kind: 'query', origin: 'b', id: 1, index: 4, queries: [msgpack().encode(0)] },
     { kind: 'snapshotRequest', transfer: 1, fragment: 0 },
-    { kind: 'stateToCompare', transfer: 1, fragment: 0 },
+    { kind: 'synod:comparisonStateRequest', transfer: 1, fragment: 0 },
   ])('checks its state for damage before it handles $kind', (message) => {
     const readsOfState = (error?: Error): number => {
       const machine = new RepairableMachine();
       const t = upToDate({ replica: replicaOf(machine) });
       machine.damage = error;
-      return t.receive(message, 'learner@c').take('answers', 'snapshotFragment').length + t.checkpoints.length;
+      return t.receive(message, 'learner@c').take('synod:queryResults', 'snapshotFragment').length + t.checkpoints.length;
     };
     expect([readsOfState(), readsOfState(new Error('a corrupt page'))]).toEqual([1, 0]);
   });
@@ -424,13 +429,13 @@ describe('a learner', () => {
     const isGone = (t: RoleBench): boolean =>
       t
         .clear()
-        .receive({ kind: 'snapshotAhead', transfer: 1, from: 1, end: 2 }, 'learner@c')
-        .take('snapshotSize')
+        .receive({ kind: 'synod:snapshotWindow', transfer: 1, from: 1, end: 2 }, 'learner@c')
+        .take('synod:snapshotSizeOrGone')
         .some(({ bytes }) => bytes === 0);
 
-    test.each<[string, 'snapshotRequest' | 'stateToCompare', (replica: Replica) => void, (replica: Replica) => void]>([
+    test.each<[string, 'snapshotRequest' | 'synod:comparisonStateRequest', (replica: Replica) => void, (replica: Replica) => void]>([
       ['is suspected', 'snapshotRequest', () => {}, suspect],
-      ['turns out to be wrong', 'stateToCompare', suspect, confirmWrong],
+      ['turns out to be wrong', 'synod:comparisonStateRequest', suspect, confirmWrong],
     ])('aborts its transfers when its state %s', (_, kind, before, change) => {
       const replica = replicaOf(new RepairableMachine());
       const t = upToDate({ replica });
@@ -444,7 +449,10 @@ describe('a learner', () => {
       const replica = replicaOf();
       const t = upToDate({ replica }).receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c');
       replica.health.report({ kind: 'confirmed', cause: 'threw', slot: 4, reason: '', donors: ['b'], next: 5 });
-      expect([isGone(t), t.receive({ kind: 'catchUp', next: 2 }, 'learner@c').receiversOf('caughtUp')]).toEqual([false, ['learner@c']]);
+      expect([isGone(t), t.receive({ kind: 'catchUp', next: 2 }, 'learner@c').receiversOf('synod:catchUpResponse')]).toEqual([
+        false,
+        ['learner@c'],
+      ]);
     });
 
     // Below format 7, state machines without repair support compare their states through snapshot requests.
@@ -487,9 +495,9 @@ describe('a learner', () => {
       const served = [() => {}, suspect, confirmWrong].map((change) => {
         change(replica);
         t.receive({ kind: 'catchUp', next: 2 }, 'learner@c').receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c');
-        return kindsOf(t.take('caughtUp', 'snapshotFragment'));
+        return kindsOf(t.take('synod:catchUpResponse', 'snapshotFragment'));
       });
-      expect(served).toEqual([['caughtUp', 'snapshotFragment'], ['caughtUp'], []]);
+      expect(served).toEqual([['synod:catchUpResponse', 'snapshotFragment'], ['synod:catchUpResponse'], []]);
     });
   });
 });
@@ -497,17 +505,24 @@ describe('a learner', () => {
 describe('a dormant learner', () => {
   test('sends the membership to a proposer that queries it, but answers at a read index from a leader', () => {
     const responsesTo = (sender: string): string[] =>
-      kindsOf(dormantLearner().receive({ kind: 'query', origin: 'b', id: 1, index: 0, queries: [] }, sender).take('members', 'answers'));
-    expect(['proposer@b', 'leader@b'].map(responsesTo)).toEqual([['members'], ['answers']]);
+      kindsOf(
+        dormantLearner()
+          .receive({ kind: 'query', origin: 'b', id: 1, index: 0, queries: [] }, sender)
+          .take('members', 'synod:queryResults'),
+      );
+    expect(['proposer@b', 'leader@b'].map(responsesTo)).toEqual([['members'], ['synod:queryResults']]);
   });
 
   test('sends no reports, and does not count as lagging', () => {
-    const t = dormantLearner().receive({ kind: 'leaderChose', commit: 9 }).receive({ kind: 'versionTimer' }).fire('report');
+    const t = dormantLearner()
+      .receive({ kind: 'synod:newLeaderCommitIndex', commit: 9 })
+      .receive({ kind: 'synod:versionAnnouncementTimer' })
+      .fire('report');
     expect([t.take(), t.gauges.behind, t.timers]).toMatchObject([[], 0, { report: 60_000 }]);
   });
 
   test('starts to catch up, and reports early, when a leader requests a snapshot from it', () => {
-    const t = dormantLearner().receive({ kind: 'saveBelow', below: 4 }, 'leader@b');
+    const t = dormantLearner().receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 4 }, 'leader@b');
     expect([t.gauges.isDormant, t.receiversOf('catchUp'), t.timers.report]).toEqual([false, ['learner@b'], DEFAULTS.retry / 3]);
   });
 });
@@ -515,7 +530,7 @@ describe('a dormant learner', () => {
 describe('a stopping learner', () => {
   test('starts its final snapshot as soon as its acceptor reports that all votes are executed', () => {
     const t = upToDate().receive({ kind: 'saveState' });
-    expect([t.checkpoints.length, t.receive({ kind: 'votedEnd', end: 4 }).checkpoints.length]).toEqual([0, 1]);
+    expect([t.checkpoints.length, t.receive({ kind: 'synod:votedEndAtShutdown', end: 4 }).checkpoints.length]).toEqual([0, 1]);
   });
 
   test('does not wait for its health record on a nearly full disk', () => {
@@ -531,8 +546,11 @@ describe('a stopping learner', () => {
     const t = upToDate({ replica });
     outvote(replica);
     // The replica has recorded both its repair and the loss of its vote.
-    t.receive({ kind: 'progressRecorded' });
-    expect([t.receive({ kind: 'saveState' }).gauges.saving, t.receive({ kind: 'progressRecorded' }).gauges.saving]).toEqual([true, false]);
+    t.receive({ kind: 'synod:healthRecordDurable' });
+    expect([t.receive({ kind: 'saveState' }).gauges.saving, t.receive({ kind: 'synod:healthRecordDurable' }).gauges.saving]).toEqual([
+      true,
+      false,
+    ]);
   });
 });
 
@@ -548,7 +566,7 @@ test('a learner whose damaged state throws is repaired instead of stopping its n
 });
 
 test('a learner that has caught up counts its probation from its last entry, however late its status is read', () => {
-  const t = startLearner().receive({ kind: 'leaderChose', commit: 20 });
+  const t = startLearner().receive({ kind: 'synod:newLeaderCommitIndex', commit: 20 });
   t.now = 100;
   t.receive({ kind: 'chosen', first: 0, entries: new Array<Entry>(20).fill(NOOP), commit: 20 });
   t.now = 200;
@@ -560,5 +578,5 @@ test('a failed learner stops only once the digests of its wrong state are durabl
   const t = upToDate({ replica });
   replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 2, reason: '' });
   replica.health.report({ kind: 'fatal', cause: 'outvoted', slot: 2, reason: '', error: new Error('diverged') });
-  expect(() => t.receive({ kind: 'digestsDiscarded' })).toThrow('diverged');
+  expect(() => t.receive({ kind: 'synod:divergedDigestsDiscarded' })).toThrow('diverged');
 });

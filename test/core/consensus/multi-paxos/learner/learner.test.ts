@@ -1,6 +1,7 @@
 import { type Address, msgpack } from '@synod/core';
 import { Learner, type Reply } from '@synod/core/multi-paxos';
 import { expect, test } from 'vitest';
+import { Kind } from '../../../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
 import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
 import { LOG, outvote, RepairableMachine, transfer, upToDate } from './learner-bench.js';
 import { begun, command, learning, opened } from './learner-fixtures.js';
@@ -24,23 +25,23 @@ test('a subclass can withhold results and delay queries', () => {
   expect(sent).not.toContainEqual(withheld[0]);
 
   learner.query({ kind: 'query', origin: 'b', id: 1, index: 3, queries: [msgpack().encode('all')] });
-  expect(sent.map(({ kind }) => kind)).not.toContain('answers');
+  expect(sent.map(({ kind }) => kind)).not.toContain('synod:queryResults');
   isOpen = true;
-  learner.proceed();
-  expect(sent.map(({ kind }) => kind)).toContain('answers');
+  learner['synod:continueExecution']();
+  expect(sent.map(({ kind }) => kind)).toContain('synod:queryResults');
 });
 
 test('the learner calls the overrides of a subclass when it starts, executes and is repaired', () => {
   const calls: string[] = [];
   class ObservingLearner extends Learner {
-    override versionTimer(): void {
-      calls.push('versionTimer');
-      super.versionTimer();
+    override [Kind.versionAnnouncementTimer](): void {
+      calls.push('synod:versionAnnouncementTimer');
+      super['synod:versionAnnouncementTimer']();
     }
 
-    override proceed(): void {
+    override [Kind.continueExecution](): void {
       calls.push('proceed');
-      super.proceed();
+      super['synod:continueExecution']();
     }
 
     protected override afterSlot(entry?: Entry): void {
@@ -65,7 +66,7 @@ test('the learner calls the overrides of a subclass when it starts, executes and
   }
   const replica = replicaOf(new RepairableMachine());
   const t = upToDate({ replica, learnerClass: ObservingLearner });
-  expect(calls.splice(0)).toEqual(['versionTimer', ...LOG.map(() => 'afterSlot'), 'proceed', 'afterExecution']);
+  expect(calls.splice(0)).toEqual(['synod:versionAnnouncementTimer', ...LOG.map(() => 'afterSlot'), 'proceed', 'afterExecution']);
   outvote(replica);
   transfer(upToDate(), t);
   expect(calls).toEqual(['onRepairStart', 'afterInstall', 'proceed', 'afterExecution']);
@@ -74,14 +75,14 @@ test('the learner calls the overrides of a subclass when it starts, executes and
 test('a learner without write verification proceeds after a message of that feature', () => {
   let calls = 0;
   class ObservingLearner extends Learner {
-    override proceed(): void {
+    override [Kind.continueExecution](): void {
       calls++;
-      super.proceed();
+      super['synod:continueExecution']();
     }
   }
   const t = upToDate({ learnerClass: ObservingLearner });
   calls = 0;
-  t.receive({ kind: 'checksumRequest' }).receive({ kind: 'verificationTimer' });
+  t.receive({ kind: 'checksumRequest' }).receive({ kind: 'synod:checksumRetryTimer' });
   expect(calls).toBe(2);
 });
 
@@ -100,7 +101,7 @@ test('a subclass can prevent snapshots, and add records to those that the learne
       return [...this.parts.retained];
     }
   }
-  const t = upToDate({ learnerClass: DisputedLearner }).receive({ kind: 'saveBelow', below: LOG.length });
+  const t = upToDate({ learnerClass: DisputedLearner }).receive({ kind: 'synod:reconfigurationSnapshotRequest', below: LOG.length });
   expect(t.checkpoints).toEqual([]);
   expect((t.role as DisputedLearner).retained).toContain(record);
 });

@@ -83,7 +83,7 @@ test('leaders without a learner receive the deadline, rounded up', () => {
   const { t, replica, progress } = reportsOf(LEARNER_ONLY);
   replica.deadline = 7.2;
   progress();
-  expect(t.take('wantsTick')).toEqual([{ kind: 'wantsTick', applied: 5, deadline: 8, to: 'leader@c' }]);
+  expect(t.take('synod:nextDeadlineReport')).toEqual([{ kind: 'synod:nextDeadlineReport', applied: 5, deadline: 8, to: 'leader@c' }]);
 });
 
 test('only a leader that is no longer a member gets a direct reply', () => {

@@ -20,7 +20,7 @@ const setUp = () => {
   /** Runs all time slices, and returns the results and refusals. */
   const drain = (): string[] => {
     while ('querySlice' in t.timers) t.fire('querySlice');
-    return t.take('answers').flatMap(({ id, status = 'ok' }) => (status === 'queued' ? [] : `${id} ${status}`));
+    return t.take('synod:queryResults').flatMap(({ id, status = 'ok' }) => (status === 'queued' ? [] : `${id} ${status}`));
   };
   return { t, replica, runs, send, drain };
 };
@@ -73,9 +73,9 @@ describe('a read of an older release, which has no timeout,', () => {
   test('gets its results together and last to first, however long they take', () => {
     const { t, send } = setUp();
     send(1, { timeoutMs: undefined, queries: [QUERY, QUERY, QUERY] });
-    expect(t.fire('querySlice').take('answers')).toEqual([]);
+    expect(t.fire('querySlice').take('synod:queryResults')).toEqual([]);
     t.now += 9000;
-    expect(t.fire('querySlice').take('answers')).toMatchObject([{ first: 2 }, { first: 1 }, { first: 0 }]);
+    expect(t.fire('querySlice').take('synod:queryResults')).toMatchObject([{ first: 2 }, { first: 1 }, { first: 0 }]);
   });
 
   test('is dropped without a notice after the default timeout, and runs if its proposer still resends it', () => {

@@ -35,14 +35,14 @@ describe('a learner that is asked for slots that only a client reports', () => {
   const lagging = () => feed(startLearner(), 0, LOG.length - 1).clear();
   const answered = (t: ReturnType<typeof lagging>): number[] =>
     feed(t, LOG.length - 1, LOG.length)
-      .take('answers')
+      .take('synod:queryResults')
       .map(({ id }) => id);
 
   test('asks its peers in turn, and counts them as chosen only once a peer has confirmed that', () => {
     const t = lagging().receive(query(7), 'proposer@web');
     expect(t.fire('catchUp').fire('catchUp').receiversOf('catchUp')).toEqual(['learner@b', 'learner@c']);
     expect(t.gauges.chosen).toBe(LOG.length - 1);
-    t.receive({ kind: 'caughtUp', first: LOG.length - 1, entries: LOG.slice(-1), commit: LOG.length }, 'learner@c');
+    t.receive({ kind: 'synod:catchUpResponse', first: LOG.length - 1, entries: LOG.slice(-1), commit: LOG.length }, 'learner@c');
     expect(t.gauges.chosen).toBe(LOG.length);
   });
 

@@ -136,10 +136,10 @@ describe('copies of data directories after a membership change', () => {
     const change = t.changeMembers('A', { add: ['D', 'E'], remove: ['C'], force: true });
     for (let i = 0; i < 2000 && t.outcome(change) === undefined; i++) {
       t.wait(5).deliverAll('A', 'B', 'D', 'E');
-      t.deliverPending('A→C', 'members', 'askNode').deliverPending('C→A', 'tellNode').lose('*→*');
+      t.deliverPending('A→C', 'members', 'synod:nodeInfoRequest').deliverPending('C→A', 'synod:nodeInfoResponse').lose('*→*');
     }
     expect(t.outcome(change)).toBe('done');
-    t.trigger('C', 'learner', { kind: 'reportTimer' }).deliverPending('C→A', 'progress').deliverPending('A→C', 'members');
+    t.trigger('C', 'learner', { kind: 'synod:progressReportTimer' }).deliverPending('C→A', 'progress').deliverPending('A→C', 'members');
     expect(of(t, 'C')).toMatchObject({ isQuorum: false, isWhole: false });
     expect(of(t, 'C').applied.filter((command) => command.startsWith('w'))).toEqual([]);
   });
@@ -161,7 +161,7 @@ test('copies leave out a snapshot with the effect of a command that only its nod
     .configure({ snapshot: { slots: 1, bytes: 1_000_000 } })
     .restart('C');
   for (const node of 'AB') t.failingCommands[node] = ['bad'];
-  t.mute('A,B→*', 'throwsAt', 'passOver').submit('A', 'bad');
+  t.mute('A,B→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest').submit('A', 'bad');
   t.runFor(1000);
   expect(t.applied('C')).toContain('bad');
   expect(() => t.heal().runFor(1000)).toThrow(expect.objectContaining({ code: 'EXECUTED_ALONE' }));
@@ -173,7 +173,7 @@ test('copies are refused if the newest snapshot has such an effect, and its node
     .configure({ snapshot: { slots: 1, bytes: 1_000_000 } })
     .restart('C');
   for (const node of 'AB') t.failingCommands[node] = ['bad'];
-  t.mute('A,B→*', 'throwsAt', 'passOver').submit('A', 'bad');
+  t.mute('A,B→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest').submit('A', 'bad');
   t.runFor(1000);
   const disk = t.disk('C').copy();
   t.crash('C').heal().runFor(1000);

@@ -124,7 +124,7 @@ describe('the queue', () => {
       true,
       [[8]],
     ]);
-    const refused = two(new ProposerBench(LIMITED)).receive({ kind: 'noRoom', nodes: ['a'] });
+    const refused = two(new ProposerBench(LIMITED)).receive({ kind: 'synod:diskFull', nodes: ['a'] });
     expect([refused.outcomes(), isEmpty(refused), refused.opened(5).batches()]).toEqual([['1: no room', '2: no room'], true, [[8]]]);
   });
 
@@ -146,12 +146,12 @@ describe('the queue', () => {
 
   test('sends nothing after a refusal for full disks until the session is confirmed again', () => {
     const t = ProposerBench.open()
-      .receive({ kind: 'noRoom', nodes: ['a'] })
+      .receive({ kind: 'synod:diskFull', nodes: ['a'] })
       .submit(command(1));
     expect(t.opened(5).batches()).toEqual([[1]]);
     expect(
       ProposerBench.open()
-        .receive({ kind: 'noRoom', nodes: ['a'] })
+        .receive({ kind: 'synod:diskFull', nodes: ['a'] })
         .submit(command(1))
         .batches(),
     ).toEqual(['open']);
@@ -183,7 +183,7 @@ describe('a batch in flight', () => {
   });
 
   test('names the ballot and the earliest deadline of its commands, and is resent only when a later ballot is reported', () => {
-    const clock = (ballot: string): LeaderTimeInOffice => ({ kind: 'reignIs', ballot, time: 10, format: NEWEST_FORMAT });
+    const clock = (ballot: string): LeaderTimeInOffice => ({ kind: 'synod:leaderTimeInOffice', ballot, time: 10, format: NEWEST_FORMAT });
     const t = ProposerBench.open({ clockDrift: 0 }).receive(clock('2.a')).submit(command(1, 900), command(2, 500), command(3, 700));
     expect(t.take('request')).toMatchObject([{ ballot: '2.a', until: 510 }]);
     expect(['2.a', '1.c', '3.a'].map((ballot) => t.receive(clock(ballot)).take('request').length)).toEqual([0, 0, 1]);
@@ -223,10 +223,14 @@ describe('a batch in flight', () => {
   });
 
   test('that named a ballot counts as expired only after its own session reports it late at that ballot', () => {
-    const t = ProposerBench.open().receive({ kind: 'reignIs', ballot: '2.a', time: 10, format: NEWEST_FORMAT }).submit(command(1)).clear();
-    const afterLateAt = (session: number) => t.receive({ kind: 'lateAt', session, seq: 2, ballot: '2.a' }).reply(2, 'late').batches();
+    const t = ProposerBench.open()
+      .receive({ kind: 'synod:leaderTimeInOffice', ballot: '2.a', time: 10, format: NEWEST_FORMAT })
+      .submit(command(1))
+      .clear();
+    const afterLateAt = (session: number) =>
+      t.receive({ kind: 'synod:deadlineMissed', session, seq: 2, ballot: '2.a' }).reply(2, 'late').batches();
     expect([4, 5].map(afterLateAt)).toEqual([[], [[1]]]);
-    expect(t.receive({ kind: 'lateAt', session: 5, seq: 2, ballot: '2.a' }).take()).toEqual([]);
+    expect(t.receive({ kind: 'synod:deadlineMissed', session: 5, seq: 2, ballot: '2.a' }).take()).toEqual([]);
   });
 });
 

@@ -207,10 +207,10 @@ test('a relay forwards only the new answers of a read to the requesting node', (
     () => 7,
   );
   const query = new Uint8Array(1);
-  const [, second] = reads.proxiedCallsOf({ kind: 'readFor', id: 5, queries: [query, query] }, addressOf('B', 'proposer'));
+  const [, second] = reads.proxiedCallsOf({ kind: 'synod:proxyReadRequest', id: 5, queries: [query, query] }, addressOf('B', 'proposer'));
   const outcomes = [1, 2].map((byte) => ({ ok: true, bytes: Uint8Array.of(byte) }) as const) as [Outcome, Outcome];
   reads.settle([undefined, second], { outcomes });
-  expect(sent).toEqual([{ kind: 'answers', id: 5, index: 7, first: 1, outcomes: encodeOutcomes([outcomes[1]]) }]);
+  expect(sent).toEqual([{ kind: 'synod:queryResults', id: 5, index: 7, first: 1, outcomes: encodeOutcomes([outcomes[1]]) }]);
 });
 
 test('a relayed read is not relayed again, so that it cannot loop between two nodes without a leader', () => {
@@ -219,7 +219,7 @@ test('a relayed read is not relayed again, so that it cannot loop between two no
     reads[ask]([call()]);
     return sent.map(([node, { kind }]) => `${kind} to ${node}`);
   };
-  expect(passedOn('start')).toEqual(['read to C', 'readFor to C']);
+  expect(passedOn('start')).toEqual(['read to C', 'synod:proxyReadRequest to C']);
   expect(passedOn('startProxied')).toEqual(['read to C']);
 });
 

@@ -48,7 +48,7 @@ describe('S4.4: a duplicate of a command that is chosen, but known only from vot
   test('a retry that arrives after the new leader has executed the command takes another slot, and returns the first result', () => {
     const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = chosenUnannounced(t, 'C');
-    silence(t).elect('C', 'B').lose('C→B', 'leading').deliver('C→B', 'accept').deliver('B→C', 'accepted');
+    silence(t).elect('C', 'B').lose('C→B', 'synod:leaderHeartbeat').deliver('C→B', 'accept').deliver('B→C', 'accepted');
     expect([5, 6, 7].map((slot) => t.slot(slot))).toEqual(['x', 'barrier', undefined]);
     // The reply is lost a second time.
     expect(t.onWire('C→B')).toContain('C→B reply');

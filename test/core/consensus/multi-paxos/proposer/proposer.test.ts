@@ -27,7 +27,7 @@ describe('a command', () => {
     for (const lost of ['request', 'accept', 'accepted', 'reply']) {
       const t = ScriptedCluster.withLeader('A', ['A', 'B']);
       const x = t.submit('B', 'x');
-      for (const kind of ['request', 'accept', 'accepted', 'heartbeat', 'heard', 'reply'])
+      for (const kind of ['request', 'accept', 'accepted', 'heartbeat', 'synod:heartbeatAck', 'reply'])
         t[kind === lost ? 'lose' : 'deliverPending']('*→*', kind);
       t.runFor(3000);
       expect([lost, t.outcome(x)]).toEqual([lost, 3]);

@@ -50,7 +50,7 @@ export class LeaderComponents {
     this.versions = new VersionHandler(context, effects, options, leader, peers, hooks);
     this.learnerReports = new LearnerReportHandler(context, leader, peers);
     this.leadershipTransferForRepair = new LeadershipTransferForRepair(context, hooks);
-    this.divergenceDetector = new DivergenceDetector(context, effects, hooks.membershipView(), () => hooks.cancelBatch(MARK_REQUEST));
+    this.divergenceDetector = new DivergenceDetector(context, effects, hooks.membershipView(), () => hooks.writeSkipMark(MARK_REQUEST));
     exposeLeaderGauges(context, leader, peers, options.format);
     context.shared?.(ReplicaProbes).leaderContact.set(context.self, () => {
       const { activeLeader, follower, commit } = leader;

@@ -46,7 +46,7 @@ import { DEFAULT_STRATEGIES, type LeaderStrategies, type ResolvedStrategies } fr
 export interface LeaderHooks {
   campaignAgain(reason: string): void;
   transferLeadership(request: TransferLeadership): void;
-  cancelBatch(request: WriteSkipMark): void;
+  writeSkipMark(request: WriteSkipMark): void;
   membershipView(): MembershipView;
   leadingBallot(): Ballot | undefined;
   componentOf<Feature extends LeaderFeature>(kind: LeaderFeatureClass<Feature>): Feature | undefined;

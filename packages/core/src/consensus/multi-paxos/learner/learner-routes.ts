@@ -8,7 +8,7 @@ import type { LearnerComponents } from './learner-components.js';
  * [`Learner`](./learner.ts), which [`react`](../../../actor/react.ts) turns into an RxJS actor. Only that class handles
  * `wentAstray`, which is no longer sent.
  */
-export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, { readonly kind: 'wentAstray' }>> = {
+export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, { readonly kind: 'synod:divergenceRecorded' }>> = {
   // Chosen entries and their execution
   [Kind.decided]: (role, message, from) => role.learner.onDecided(message, from),
   [Kind.chosen]: (role, message) => role.learner.onChosen(message),

@@ -9,8 +9,8 @@ export const YIELDING_KINDS: readonly string[] = [
   Kind.executionReport,
   Kind.resumeExecution,
   Kind.querySliceTimer,
-  'fetchVotesTimer',
-  'persistLearnedTimer',
+  'synod:fetchVotesTimer',
+  'synod:persistLearnedTimer',
 ];
 
 /** Returns the kind of a built-in message in a group whose plug-in has declared its usual kind. */

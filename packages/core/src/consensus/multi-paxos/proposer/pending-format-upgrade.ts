@@ -27,7 +27,7 @@ export class PendingFormatUpgrade {
   }
 
   /** Handles a report of the log's current format from the leader on `node`, and ends the request if that is the newest format. */
-  formatIs({ format, missing }: FormatStatus, node: string): void {
+  onFormatStatus({ format, missing }: FormatStatus, node: string): void {
     // Ignore a response that arrives when no upgrade is pending. The log's format may have changed by the time of the next request.
     if (!this.request.isBusy) return;
     this.request.onLeaderResponse(node);

@@ -105,7 +105,7 @@ export class KeyMigration {
    */
   onMigrateRequest({ membership }: GroupMigrationRequest, leader: Address): void {
     const { group } = this.context.self;
-    this.effects.send(leader, { kind: 'statesTaken', group, era: membership.newest.era, waitsFor: this.#advance() });
+    this.effects.send(leader, { kind: 'synod:groupMigrationResponse', group, era: membership.newest.era, waitsFor: this.#advance() });
   }
 
   onSurveyReply(node: string, { nonce, by }: HighestRoundResponse): void {

@@ -120,8 +120,8 @@ export class BallotAllocator implements Role<BallotMessage> {
     if (!couldTake && this.mayTake) this.onReady();
   }
 
-  enrolTimer(): void {
-    this.#rounds.enrolTimer();
+  'synod:recordDataDirectoryRetryTimer'(): void {
+    this.#rounds.onRetryTimer();
   }
 
   probed({ nonce, promised, by }: PromisedBallotResponse, { node }: Address): void {

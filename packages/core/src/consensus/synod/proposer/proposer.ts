@@ -84,7 +84,7 @@ export class Proposer<Own extends BallotSource = BallotAllocator> implements Rol
     }
     if (!isDone) this.#startIfRequested();
     const waitsFor = isDone ? undefined : 'the decision is being migrated to the new acceptors';
-    this.effects.send(leader, { kind: 'statesTaken', group: this.context.self.group, era: newest.era, waitsFor });
+    this.effects.send(leader, { kind: 'synod:groupMigrationResponse', group: this.context.self.group, era: newest.era, waitsFor });
   }
 
   /** Called when the proposer may start to take ballots: for the first time since startup, or in a new term (reconfiguration phase). */

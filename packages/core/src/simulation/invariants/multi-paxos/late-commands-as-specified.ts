@@ -57,7 +57,7 @@ interface LeaderTenure {
 
 class LateCommandsAsSpecified implements Observer {
   readonly traces = ['lead', 'send batch', 'ask outcome', 'propose', 'choose', 'never happened'];
-  readonly hears = ['reignIs', 'lateAt'];
+  readonly hears = ['synod:leaderTimeInOffice', 'synod:deadlineMissed'];
   readonly #ballots = new BallotNumbers();
   readonly #tenures = new Map<string, LeaderTenure>();
   /**
@@ -82,8 +82,8 @@ class LateCommandsAsSpecified implements Observer {
   received({ from, to: { node, role }, message }: Envelope): void {
     if (role !== PROPOSER) return;
     const typed = message as MultiPaxosMessage;
-    if (typed.kind === 'reignIs') this.#onLeaderTimeInOffice(node, from.node, typed.ballot, typed.time);
-    if (typed.kind !== 'lateAt') return;
+    if (typed.kind === 'synod:leaderTimeInOffice') this.#onLeaderTimeInOffice(node, from.node, typed.ballot, typed.time);
+    if (typed.kind !== 'synod:deadlineMissed') return;
     const batch = this.#batches.get(`${typed.session} ${typed.seq}`);
     if (batch === undefined) return;
     const tells = this.#ballots.numberOf(typed.ballot);

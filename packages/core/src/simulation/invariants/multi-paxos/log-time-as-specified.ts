@@ -134,7 +134,7 @@ interface LeaderTenure {
 
 class LogTimeAsSpecified implements Observer {
   readonly traces = ['promise', 'lead', 'propose', 'vote', 'choose'];
-  readonly hears = ['believeClocks', 'prepare'];
+  readonly hears = ['synod:resyncLogTime', 'prepare'];
   readonly #acceptors = new Map<string, ObservedAcceptor>();
   /** The promises that the checker has observed, with their clock readings, by ballot and then by acceptor. */
   readonly #promises = new Map<string, Map<string, ObservedPromise>>();
@@ -158,7 +158,7 @@ class LogTimeAsSpecified implements Observer {
   ) {}
 
   received({ to, message }: Envelope): void {
-    if (message.kind === 'believeClocks') this.#areClocksConfirmed = true;
+    if (message.kind === 'synod:resyncLogTime') this.#areClocksConfirmed = true;
     else if (to.role === this.evidence.acceptor) this.#onPrepare(to.node, (message as Prepare).ballot);
   }
 

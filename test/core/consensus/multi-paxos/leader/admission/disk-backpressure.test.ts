@@ -50,7 +50,7 @@ describe('when the disks of a majority are nearly full', () => {
     const before = t.applied('A').length;
     for (let i = 0; i < 20; i++) {
       t.submit('B', `${i} ${'x'.repeat(200)}`);
-      t.wait(6).deliver('B→A', 'request').lose('A→B', 'noRoom').deliverAll();
+      t.wait(6).deliver('B→A', 'request').lose('A→B', 'synod:diskFull').deliverAll();
     }
     expect(t.applied('A')).toHaveLength(before + 4);
   });
@@ -102,7 +102,7 @@ describe('when disk space is low', () => {
 test('while disks are full, no session is opened, and a proposer that has not been refused yet may send one command', () => {
   const { context } = new Phase2Bench('a');
   const disks = new DiskBackpressure(context);
-  for (const node of ['b', 'c']) disks.onDiskFull({ kind: 'noRoom', nodes: [node] }, { group: 'g', role: 'acceptor', node });
+  for (const node of ['b', 'c']) disks.onDiskFull({ kind: 'synod:diskFull', nodes: [node] }, { group: 'g', role: 'acceptor', node });
   disks.onHeartbeat(new Set(['a', 'b', 'c']));
   expect([disks.acceptsRequest(batchRequest(0)), disks.acceptsRequest(batchRequest(1))]).toEqual([false, true]);
 });

@@ -48,7 +48,11 @@ describe('the first campaign is postponed', () => {
     t.alive = ['c'];
     expect(timer.shouldPostpone()).toBe(false);
     t.alive = ['b'];
-    expect([timer.shouldPostpone(), t.receiversOf('wake'), t.timers.election]).toEqual([true, ['leader@b', 'leader@c'], 500]);
+    expect([timer.shouldPostpone(), t.receiversOf('synod:endQuiescence'), t.timers.election]).toEqual([
+      true,
+      ['leader@b', 'leader@c'],
+      500,
+    ]);
     expect(postponements(timer)).toBe(2);
   });
 

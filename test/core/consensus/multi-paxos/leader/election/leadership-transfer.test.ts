@@ -26,26 +26,31 @@ const blockedReason = (t: LeaderBench, request: TransferLeadership): unknown =>
 describe('a requested transfer', () => {
   test('polls the named node until it has caught up, and then passes on the ballot and the queued requests', () => {
     const t = transferring(transferTo('c'), ['b', 'c'], { options: { window: { slots: 1, bytes: 1000 } } });
-    expect([t.receiversOf('howFar'), t.beat(1).receiversOf('howFar')]).toEqual([['learner@c'], ['learner@c']]);
+    expect([t.receiversOf('synod:progressReportRequest'), t.beat(1).receiversOf('synod:progressReportRequest')]).toEqual([
+      ['learner@c'],
+      ['learner@c'],
+    ]);
     expect(t.receive(requestOf(1)).receive(requestOf(2)).progress('b', 11).progress('c', 10).clear().gauges.phase).toBe('active');
     expect(t.progress('c', 11).take()).toEqual([
-      { kind: 'takeOver', ballot: t.ballot, to: 'leader@c' },
+      { kind: 'synod:timeoutNow', ballot: t.ballot, to: 'leader@c' },
       { ...requestOf(2), hops: 1, to: 'leader@c' },
     ]);
     expect(t.gauges.phase).toBe('passive');
   });
 
   test('polls every other live node that the election rule allows', () => {
-    expect(transferring(transferTo(undefined)).receiversOf('howFar')).toEqual(['learner@b', 'learner@c']);
-    expect(transferring(transferTo(undefined), ['c']).receiversOf('howFar')).toEqual(['learner@c']);
-    expect(transferring(transferTo(undefined), ['b', 'c'], { strategies: { election: () => ['a', 'c'] } }).receiversOf('howFar')).toEqual([
-      'learner@c',
-    ]);
+    expect(transferring(transferTo(undefined)).receiversOf('synod:progressReportRequest')).toEqual(['learner@b', 'learner@c']);
+    expect(transferring(transferTo(undefined), ['c']).receiversOf('synod:progressReportRequest')).toEqual(['learner@c']);
+    expect(
+      transferring(transferTo(undefined), ['b', 'c'], { strategies: { election: () => ['a', 'c'] } }).receiversOf(
+        'synod:progressReportRequest',
+      ),
+    ).toEqual(['learner@c']);
   });
 
   test('goes immediately to a node without a learner', () => {
     const placed = topology({ a: ['*'], b: ['leader', 'acceptor'], c: ['*'] });
-    expect(transferring(transferTo('b'), ['b'], { topology: placed }).receiversOf('takeOver')).toEqual(['leader@b']);
+    expect(transferring(transferTo('b'), ['b'], { topology: placed }).receiversOf('synod:timeoutNow')).toEqual(['leader@b']);
   });
 
   test.each([
@@ -53,7 +58,7 @@ describe('a requested transfer', () => {
     [8, 9, 'leader@c'],
   ])('that must leave goes to the furthest node at its deadline: of %i and %i slots, %s', (b, c, successor) => {
     const t = transferring(transferTo(undefined, 'leave')).progress('b', b).progress('c', c);
-    expect([t.beat(3).receiversOf('takeOver'), t.beat(1).receiversOf('takeOver')]).toEqual([[], [successor]]);
+    expect([t.beat(3).receiversOf('synod:timeoutNow'), t.beat(1).receiversOf('synod:timeoutNow')]).toEqual([[], [successor]]);
   });
 
   test('that may stay ends at its deadline, and reports how far the node lags', () => {
@@ -98,15 +103,15 @@ describe('rebalancing', () => {
 
   test('moves an idle group to the preferred node once that has caught up, unless this node lags', () => {
     const t = preferring('b', 'a').quiesce();
-    expect(t.progress('b', 10).take('takeOver')).toEqual([]);
-    expect(Object.assign(t, { lagMs: 50 }).progress('b', 11).take('takeOver')).toEqual([]);
-    expect(Object.assign(t, { lagMs: 49 }).progress('b', 11).receiversOf('takeOver')).toEqual(['leader@b']);
+    expect(t.progress('b', 10).take('synod:timeoutNow')).toEqual([]);
+    expect(Object.assign(t, { lagMs: 50 }).progress('b', 11).take('synod:timeoutNow')).toEqual([]);
+    expect(Object.assign(t, { lagMs: 49 }).progress('b', 11).receiversOf('synod:timeoutNow')).toEqual(['leader@b']);
   });
 
   test('waits until the group is idle, and leaves a preferred leader in place', () => {
     const t = Object.assign(preferring('b', 'a'), { alive: ['b', 'c'] }).progress('b', 11);
-    expect([t.beat(5).receiversOf('takeOver'), t.beat(10).receiversOf('takeOver')]).toEqual([[], ['leader@b']]);
-    expect(preferring('a', 'b').quiesce().progress('a', 11).take('takeOver')).toEqual([]);
+    expect([t.beat(5).receiversOf('synod:timeoutNow'), t.beat(10).receiversOf('synod:timeoutNow')]).toEqual([[], ['leader@b']]);
+    expect(preferring('a', 'b').quiesce().progress('a', 11).take('synod:timeoutNow')).toEqual([]);
   });
 
   test('is not repeated within a minute if leadership returns', () => {
@@ -116,7 +121,7 @@ describe('rebalancing', () => {
     const after = (ms: number) =>
       Object.assign(t, { now: transferredAt + ms })
         .progress('b', 11)
-        .receiversOf('takeOver');
+        .receiversOf('synod:timeoutNow');
     expect([after(59_999), after(60_000)]).toEqual([[], ['leader@b']]);
   });
 });
@@ -154,7 +159,7 @@ test('a retiring leader passes leadership to the furthest other node that the el
       new LeaderPreference(t.context, peers.membershipView, () => preferred),
       () => {},
     ).transferAfterRemoval(leading);
-    return [t.receiversOf('takeOver'), t.take('leaderIs')[0]?.node];
+    return [t.receiversOf('synod:timeoutNow'), t.take('leaderIs')[0]?.node];
   };
   expect([retire(), retire('a', 'b'), retire('a')]).toEqual([
     [['leader@c'], 'c'],

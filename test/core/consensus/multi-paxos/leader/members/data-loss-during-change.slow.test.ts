@@ -11,7 +11,7 @@ const besideWitness = (): ScriptedCluster => {
 
 /** Runs until the new era has a leader, and then empties `node` before it has saved the snapshot that the change needs. */
 const loseDataDuringChange = (t: ScriptedCluster, node: string): void => {
-  t.mute(`A→${node}`, 'saveBelow');
+  t.mute(`A→${node}`, 'synod:reconfigurationSnapshotRequest');
   repeatUntil(
     () => lastEra(t, 'A', 'lead') === 1,
     () => t.runFor(20),

@@ -60,11 +60,11 @@ describe('among the machines that have had one name', () => {
       () => lastEra(t, 'A', 'stand') === 1,
       () => t.runFor(5),
     );
-    t.heal().mute('A→B,C', 'saveBelow').mute('B,C→A', 'progress').runFor(5000);
+    t.heal().mute('A→B,C', 'synod:reconfigurationSnapshotRequest').mute('B,C→A', 'progress').runFor(5000);
     expect(t.leads('A')).toBe(true);
     expect(t.outcome(change)).toBeUndefined();
     const last = t.crash('C').disk('C').copy();
-    t.heal().mute('A→B', 'saveBelow').mute('B→A', 'progress').restoreDisk('C', first).runFor(20_000);
+    t.heal().mute('A→B', 'synod:reconfigurationSnapshotRequest').mute('B→A', 'progress').restoreDisk('C', first).runFor(20_000);
     expect(t.applied('C')).toEqual(t.applied('A'));
     expect(t.outcome(change)).toBeUndefined();
     t.heal().restoreDisk('C', last).runFor(20_000);
@@ -79,12 +79,12 @@ test('a node with an empty disk is not admitted before it has caught up, althoug
     t.runFor(20);
   }
   t.runFor(3000);
-  const late = t.trigger('C', 'learner', { kind: 'reportTimer' }).hold('C→*', 'progress');
+  const late = t.trigger('C', 'learner', { kind: 'synod:progressReportTimer' }).hold('C→*', 'progress');
   t.crash('C');
   // The operator requests the change and then starts the machine, which receives no state yet.
   const change = t.changeMembers('A', { replace: ['C'] });
   t.runFor(500)
-    .mute('*→C', 'caughtUp', 'snapshotOffer', 'snapshotFragment', 'decided', 'chosen')
+    .mute('*→C', 'synod:catchUpResponse', 'snapshotOffer', 'snapshotFragment', 'decided', 'chosen')
     .restoreDisk('C', new Disk('C#2'))
     .runFor(2000);
   // The progress report of the previous machine arrives late.
@@ -124,7 +124,7 @@ test('a learner reports its durable progress to a leader that does not yet know 
   const change = t.changeMembers('A', { remove: ['D'] });
   t.runFor(8000);
   expect(t.outcome(change)).toBe('done');
-  t.lose('*→*').send('D→B', 'leader', 'learner', { kind: 'saveBelow', below: 1 } as Message);
+  t.lose('*→*').send('D→B', 'leader', 'learner', { kind: 'synod:reconfigurationSnapshotRequest', below: 1 } as Message);
   const snapshots = t.hold('B→D', 'progress').map(({ message }) => (message as ProgressReport).snapshot);
   expect(snapshots).toEqual([expect.any(Number)]);
   expect(snapshots[0]).toBeGreaterThan(0);

@@ -7,7 +7,7 @@ import { fastPaxosLog } from '../../../../../../packages/fast-paxos/src/log/prot
 import { lastEra, repeatUntil } from '../../../membership-helpers.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';
 
-const ELECTION = ['probe', 'probed', 'askNode', 'tellNode'];
+const ELECTION = ['probe', 'probed', 'synod:nodeInfoRequest', 'synod:nodeInfoResponse'];
 
 describe('a candidate whose era ends during its phase 1', () => {
   test.each<[string, LogProtocol | undefined]>([
@@ -33,7 +33,7 @@ describe('a candidate whose era ends during its phase 1', () => {
     const run = (ms: number): void => {
       for (let i = 0; i < ms; i += 5) {
         t.wait(5).deliverAll('A', 'E', 'F', 'G');
-        t.deliverPending('A→B,C', 'askNode').deliverPending('B,C→A', 'tellNode').lose('*→*');
+        t.deliverPending('A→B,C', 'synod:nodeInfoRequest').deliverPending('B,C→A', 'synod:nodeInfoResponse').lose('*→*');
       }
     };
     run(100);
@@ -54,7 +54,10 @@ describe('a candidate whose era ends during its phase 1', () => {
     );
     expect(t.outcome(x)).toEqual(expect.any(Number));
     // A sends the members to D, and then the late promise arrives.
-    t.trigger('D', 'learner', { kind: 'reportTimer' }).deliverPending('D→A', 'progress').deliverPending('A→D', 'members').release(late);
+    t.trigger('D', 'learner', { kind: 'synod:progressReportTimer' })
+      .deliverPending('D→A', 'progress')
+      .deliverPending('A→D', 'members')
+      .release(late);
     expect(t.leads('D')).toBe(false);
     t.submit('B', 'y');
     t.runFor(1000, 'B', 'C', 'D').runFor(10_000);
@@ -125,8 +128,8 @@ describe('a node that used ballots in an era that it has since forgotten', () =>
         .lose('*→L', 'members');
       t.deliverPending('L→B,D', 'prepare').deliverPending('B,D→L', 'nack', 'members', 'promise');
       if (others === 'B,D') break;
-      t.lose('*→*').trigger('L', 'learner', { kind: 'reportTimer' });
-      for (let i = 0; i < 20; i++) t.wait(10).deliverPending('L→B,D', 'catchUp').deliverPending('B,D→L', 'caughtUp');
+      t.lose('*→*').trigger('L', 'learner', { kind: 'synod:progressReportTimer' });
+      for (let i = 0; i < 20; i++) t.wait(10).deliverPending('L→B,D', 'catchUp').deliverPending('B,D→L', 'synod:catchUpResponse');
     }
     t.submit('D', 'y');
     for (let i = 0; i < 80; i++) t.wait(5).deliverAll('D', 'L');
@@ -140,7 +143,7 @@ describe('a node that used ballots in an era that it has since forgotten', () =>
   test('does not campaign with the quorums of the previous era', () => {
     const t = square();
     // L learns of the next era from acceptors, and not from the log.
-    t.mute('*→L', 'decided', 'caughtUp', 'snapshotOffer');
+    t.mute('*→L', 'decided', 'synod:catchUpResponse', 'snapshotOffer');
     leadNextEra(t);
     const before = ballotsOfL(t).length;
     t.mute('*→L', 'members').start('L');
@@ -166,7 +169,7 @@ describe('a node that used ballots in an era that it has since forgotten', () =>
       () => t.runFor(5),
     );
     const before = ballotsOfL(t).length;
-    t.crash('L').heal().mute('*→L', 'members', 'caughtUp', 'snapshotOffer').start('L');
+    t.crash('L').heal().mute('*→L', 'members', 'synod:catchUpResponse', 'snapshotOffer').start('L');
     for (let i = 0; i < 3; i++) t.wait(600).lose('*→*').elect('L');
     expect(ballotsOfL(t)).toHaveLength(before);
     t.heal().runFor(20_000);

@@ -33,7 +33,7 @@ describe('a change of members', () => {
   test('is not completed by a late reply to an earlier change', () => {
     const t = clusterOf('ABC', 'D');
     const change = t.changeMembers('B', { add: ['D'] });
-    const late: MemberChangeStatus = { kind: 'membersAre', id: 1, status: 'done', reason: '', version: 1 };
+    const late: MemberChangeStatus = { kind: 'synod:memberChangeStatus', id: 1, status: 'done', reason: '', version: 1 };
     t.send('A→B', 'leader', 'proposer', late);
     expect(t.outcome(change)).toBeUndefined();
     t.runFor(5000);
@@ -94,7 +94,7 @@ describe('a change of members', () => {
 
   test('node info requests that were lost in an election do not delay the next change', () => {
     const t = clusterOf('ABC', '');
-    t.crash('A').mute('*→*', 'askNode');
+    t.crash('A').mute('*→*', 'synod:nodeInfoRequest');
     repeatUntil(
       () => leaders(t, 'B', 'C').length > 0,
       () => t.runFor(5),
@@ -137,7 +137,12 @@ describe('a change of members', () => {
     const written = t.submit('A', 'x');
     t.deliverAll('A', 'B');
     expect(t.outcome(written)).toBe(2);
-    t.heal().mute('*→*', 'progress').mute('A→B', 'prepare').mute('A→C', 'accept').mute('*→A', 'promise').mute('*→C', 'caughtUp');
+    t.heal()
+      .mute('*→*', 'progress')
+      .mute('A→B', 'prepare')
+      .mute('A→C', 'accept')
+      .mute('*→A', 'promise')
+      .mute('*→C', 'synod:catchUpResponse');
     repeatUntil(
       () => lastEra(t, 'C', 'promise') === 1,
       () => t.runFor(5),
@@ -155,7 +160,7 @@ describe('a change of members', () => {
     t.runFor(500);
     const change = t.changeMembers('A', { add: ['D', 'E', 'F'], remove: ['A', 'B', 'C'], force: true });
     // D votes, but learns no entry for which it did not vote.
-    t.mute('*→D', 'decided', 'caughtUp', 'snapshotOffer', 'snapshotFragment').runFor(8000);
+    t.mute('*→D', 'decided', 'synod:catchUpResponse', 'snapshotOffer', 'snapshotFragment').runFor(8000);
     expect(t.outcome(change)).toBe('done');
     for (const node of ['A', 'B', 'C', 'E']) t.crash(node);
     t.heal();
@@ -166,9 +171,9 @@ describe('a change of members', () => {
     const t = clusterOf('ABC', '');
     // Chosen by A and B; C never learns of it.
     const written = t.submit('A', 'x');
-    t.deliverAll('A', 'B').mute('A,B→C', 'caughtUp', 'decided');
+    t.deliverAll('A', 'B').mute('A,B→C', 'synod:catchUpResponse', 'decided');
     expect(t.outcome(written)).toBe(2);
-    t.wipe('B').mute('A,B→C', 'caughtUp', 'snapshotOffer').mute('*→A', 'promise');
+    t.wipe('B').mute('A,B→C', 'synod:catchUpResponse', 'snapshotOffer').mute('*→A', 'promise');
     t.changeMembers('A', { replace: ['B'] });
     for (let ms = 0; lastEra(t, 'B', 'promise') !== 1 && ms < 10_000; ms += 5) t.runFor(5);
     expect(lastEra(t, 'B', 'promise')).toBe(1);
@@ -290,7 +295,7 @@ describe('a change of members', () => {
   test('a node that is asked to take over first probes for the rounds that it has used: its data may be an old copy', () => {
     const t = clusterOf('ABC', '');
     const { ballot } = t.traced.findLast(({ event }) => event === 'lead') as unknown as { ballot: Ballot };
-    t.send('A→B', 'leader', 'leader', { kind: 'takeOver', ballot } as Message);
+    t.send('A→B', 'leader', 'leader', { kind: 'synod:timeoutNow', ballot } as Message);
     expect(t.onWire('B→C')).toEqual(['B→C probe']);
     expect(t.deliverAll().leads('B')).toBe(true);
   });

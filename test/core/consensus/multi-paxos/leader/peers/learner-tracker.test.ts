@@ -40,7 +40,7 @@ test('only a local learner is asked for its state', () => {
     return [tracker.requestLocalState(), t.take().map(({ kind }) => kind)];
   });
   expect(sent).toEqual([
-    [true, ['locate']],
+    [true, ['synod:learnerStateRequest']],
     [false, []],
   ]);
 });

@@ -18,7 +18,7 @@ test('a node is polled every 2.5 s, and every 500 ms while it does not reply', (
   const { t, at } = pollerOf();
   const polledAt = (now: number): string[] => {
     at(now).pollStaleNodes();
-    return t.receiversOf('askNode');
+    return t.receiversOf('synod:nodeInfoRequest');
   };
   expect(polledAt(0)).toEqual(['acceptor@b', 'learner@c']);
   at(1).onNodeInfo('b', { format: 7, clock: 0 });
@@ -28,7 +28,7 @@ test('a node is polled every 2.5 s, and every 500 ms while it does not reply', (
 test('a reported format is valid for 5 s, and nodes without a valid report are polled', () => {
   const { t, at } = pollerOf();
   at(0).onNodeInfo('b', { format: 7, clock: 0 });
-  expect([at(5000).nodesWithoutFormat(['b', 'c'], 7), t.receiversOf('askNode'), at(5000).commonFormat(['b'])]).toEqual([
+  expect([at(5000).nodesWithoutFormat(['b', 'c'], 7), t.receiversOf('synod:nodeInfoRequest'), at(5000).commonFormat(['b'])]).toEqual([
     ['c'],
     ['learner@c'],
     7,
@@ -49,6 +49,6 @@ test.each([
 test('a node reports its format and its wall clock in whole, non-negative ms', () => {
   const t = new RoleBench('acceptor');
   t.role = new NodeInfoResponder(t.context, t.effects, 7);
-  for (const now of [12.7, -5]) Object.assign(t, { now }).receive({ kind: 'askNode' }, 'leader@b');
-  expect(t.take()).toEqual([12, 0].map((clock) => ({ kind: 'tellNode', format: 7, clock, to: 'leader@b' })));
+  for (const now of [12.7, -5]) Object.assign(t, { now }).receive({ kind: 'synod:nodeInfoRequest' }, 'leader@b');
+  expect(t.take()).toEqual([12, 0].map((clock) => ({ kind: 'synod:nodeInfoResponse', format: 7, clock, to: 'leader@b' })));
 });

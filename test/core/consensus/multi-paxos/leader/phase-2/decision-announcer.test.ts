@@ -98,7 +98,7 @@ describe('a leader announces chosen entries', () => {
   test('at once to a waiting follower: the next slot, and its own commands for a limited number of slots', () => {
     const { leader, phase2, decisions } = decisionsOf('a');
     Object.assign(phase2, { next: 7, carried: 5 });
-    decisions.onFollowerMustKeepUp({ kind: 'replicaAwaited' }, leader.context.context.address('acceptor', 'b'));
+    decisions.onFollowerMustKeepUp({ kind: 'synod:followerMustKeepUp' }, leader.context.context.address('acceptor', 'b'));
     const isAnnounced = (slot: number, origin: string): boolean => {
       phase2.commit = slot + 1;
       decisions.chosen(slot, [{ ...entryOf('x'), origin }]);

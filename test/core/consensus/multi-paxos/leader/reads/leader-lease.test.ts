@@ -47,10 +47,10 @@ describe('a lease', () => {
       lease.renew();
       return sent.splice(0);
     };
-    expect(asks(1000)).toEqual(['askLease a', 'askLease b', 'askLease c']);
+    expect(asks(1000)).toEqual(['synod:leaseRequest a', 'synod:leaseRequest b', 'synod:leaseRequest c']);
     lease.onGranted('a', 1000);
-    expect(asks(1001)).toEqual(['askLease a']);
-    expect(asks(1000 + options.retry)).toEqual(['askLease a', 'askLease b', 'askLease c']);
+    expect(asks(1001)).toEqual(['synod:leaseRequest a']);
+    expect(asks(1000 + options.retry)).toEqual(['synod:leaseRequest a', 'synod:leaseRequest b', 'synod:leaseRequest c']);
     const none = leased('index');
     none.lease.renew();
     expect(none.sent).toEqual([]);

@@ -12,8 +12,11 @@ const GRANTED_MS = 400;
 const HELD_MS = (400 * 0.95) / 1.05;
 
 const askLease = (acceptor: AcceptorBench, ballot: string, asked = 0) =>
-  acceptor.receive({ kind: 'askLease', ballot: ballotOf(ballot), asked, lasts: GRANTED_MS }, addressOf(ballotOf(ballot).node, 'leader'));
-const endLease = (acceptor: AcceptorBench, ballot: string) => acceptor.receive({ kind: 'endLease', ballot: ballotOf(ballot) });
+  acceptor.receive(
+    { kind: 'synod:leaseRequest', ballot: ballotOf(ballot), asked, lasts: GRANTED_MS },
+    addressOf(ballotOf(ballot).node, 'leader'),
+  );
+const endLease = (acceptor: AcceptorBench, ballot: string) => acceptor.receive({ kind: 'synod:leaseRelease', ballot: ballotOf(ballot) });
 const supports = (acceptor: AcceptorBench, node: string): unknown => {
   const [answer] = acceptor.receive({ kind: 'probe', nonce: 0, silence: 0 }, addressOf(node, 'leader'));
   return answer && 'silent' in answer && answer.silent;
@@ -92,8 +95,8 @@ describe('a leader with a lease', () => {
   /** Runs the cluster until a lease request of A is pending. */
   const untilAsked = (t: ScriptedCluster): ScriptedCluster => {
     t.deliverAll();
-    for (let ms = 0; ms < 1000 && !t.onWire().includes('A→B askLease'); ms++) t.deliverAll().wait(1);
-    expect(t.onWire()).toContain('A→B askLease');
+    for (let ms = 0; ms < 1000 && !t.onWire().includes('A→B synod:leaseRequest'); ms++) t.deliverAll().wait(1);
+    expect(t.onWire()).toContain('A→B synod:leaseRequest');
     return t;
   };
   /** Returns a cluster whose leader A has just renewed its lease. */
@@ -117,7 +120,7 @@ describe('a leader with a lease', () => {
   test('measures the lease from its request, however long the reply took', () => {
     const t = ScriptedCluster.withLeader('A', ['A'], { options: LEASE }).mute('*→A', 'leaseGranted').runFor(GRANTED_MS);
     expect(t.outcome(t.query('A'))).toBeUndefined();
-    const granted = untilAsked(t.deliverAll().heal()).deliver('A→B', 'askLease').hold('B→A', 'leaseGranted');
+    const granted = untilAsked(t.deliverAll().heal()).deliver('A→B', 'synod:leaseRequest').hold('B→A', 'leaseGranted');
     t.cut('A→*', '*→A').lose('*→*').wait(200).release(granted);
     expect(t.outcome(t.query('A'))).toEqual(['hello from A']);
     t.wait(HELD_MS - 200);
@@ -136,7 +139,7 @@ describe('a leader with a lease', () => {
   });
 
   test('confirms each read with a quorum if the acceptors do not support leases', () => {
-    const t = ScriptedCluster.withLeader('A', ['A'], { options: LEASE }).mute('*→*', 'askLease', 'leaseGranted');
+    const t = ScriptedCluster.withLeader('A', ['A'], { options: LEASE }).mute('*→*', 'synod:leaseRequest', 'leaseGranted');
     t.wait(GRANTED_MS).deliverAll().wait(60).deliverAll();
     const read = t.query('A');
     expect(t.outcome(read)).toBeUndefined();
@@ -150,7 +153,7 @@ describe('a leader with a lease', () => {
     let released = false;
     for (let i = 0; i < 400 && !(t.leads('B') || t.leads('C')); i++) {
       t.wait(5);
-      released ||= t.onWire().includes('A→B endLease');
+      released ||= t.onWire().includes('A→B synod:leaseRelease');
       t.deliverAll();
     }
     expect(released).toBe(true);

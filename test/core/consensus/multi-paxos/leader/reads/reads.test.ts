@@ -13,11 +13,11 @@ describe('a linearizable read', () => {
     t.wait(50);
     // A delayed reply to an earlier heartbeat does not confirm a later read.
     t.deliver('A→B,C', 'heartbeat');
-    const early = t.hold('B,C→A', 'heard');
+    const early = t.hold('B,C→A', 'synod:heartbeatAck');
     const read = t.query('A');
     t.release(early);
     expect(t.outcome(read)).toBeUndefined();
-    t.deliver('A→B', 'heartbeat').deliver('B→A', 'heard');
+    t.deliver('A→B', 'heartbeat').deliver('B→A', 'synod:heartbeatAck');
     expect(t.outcome(read)).toEqual(['hello from A']);
   });
 
@@ -25,10 +25,10 @@ describe('a linearizable read', () => {
     const t = ScriptedCluster.withLeader('A', ['A'], { topology: colocated(['A', 'B', 'C', 'D', 'E']) });
     const read = t.query('A');
     t.deliver('A→B', 'heartbeat');
-    const heard = t.hold('B→A', 'heard');
+    const heard = t.hold('B→A', 'synod:heartbeatAck');
     for (let i = 0; i < 3; i++) t.release(heard);
     expect(t.outcome(read)).toBeUndefined();
-    t.deliver('A→C', 'heartbeat').deliver('C→A', 'heard');
+    t.deliver('A→C', 'heartbeat').deliver('C→A', 'synod:heartbeatAck');
     expect(t.outcome(read)).toEqual(['hello from A']);
   });
 
@@ -53,7 +53,7 @@ describe('a linearizable read', () => {
     const read = t.query('B');
     t.deliver('B→A', 'read');
     const commits = t.hold('A→B', 'heartbeat');
-    t.deliver('A→C', 'heartbeat').deliver('C→A', 'heard').deliver('A→B', 'readIndex');
+    t.deliver('A→C', 'heartbeat').deliver('C→A', 'synod:heartbeatAck').deliver('A→B', 'readIndex');
     expect(t.applied('B')).not.toContain('x');
     expect(t.outcome(read)).toBeUndefined();
     t.release(commits);
@@ -110,7 +110,7 @@ describe('the other reads', () => {
     t.deliver('B→A', 'request').deliver('A→C', 'accept').deliver('C→A', 'accepted').deliver('A→B', 'reply');
     expect(t.outcome(x)).toBe(3);
     const [sequential, local] = [t.query('B', 'sequential'), t.query('B', 'local')];
-    expect(t.onWire('B→*')).toEqual(['B→A replicaAwaited', 'B→C replicaAwaited']);
+    expect(t.onWire('B→*')).toEqual(['B→A synod:followerMustKeepUp', 'B→C synod:followerMustKeepUp']);
     expect(t.outcome(local)).toEqual(['hello from A', 'hello from B']);
     expect(t.outcome(sequential)).toBeUndefined();
     t.deliverAll();

@@ -54,13 +54,13 @@ test('a proposer retains nothing for readers that leave without notice after the
   };
   const readState = (): WeakRef<object> => {
     const reading = new StateCursor(0);
-    states.readOn({ kind: 'readOn', reading, fragment: 0 });
+    states['synod:readStateFragment']({ kind: 'synod:readStateFragment', reading, fragment: 0 });
     const { transfer } = sent as StateRequest;
     states.snapshotFragment({ kind: 'snapshotFragment', transfer, cut: 7, fragment: 0, next: 5, ends: false, last: false, bytes }, learner);
     return new WeakRef(reading);
   };
   const left = [readChanges(), readState()];
-  expect(sent).toMatchObject({ kind: 'readSoFar' });
+  expect(sent).toMatchObject({ kind: 'synod:stateFragmentRead' });
   sent = undefined;
   expect(await held(left)).toEqual([]);
   // This keeps the fetchers alive until here, so the cursors were not collected merely along with them.

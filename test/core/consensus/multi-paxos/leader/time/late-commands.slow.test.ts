@@ -294,7 +294,13 @@ test.each([
   t.runFor(50);
   expect(t.outcome(read)).not.toContain('x');
   // B has restarted when A crashes. The promise of C takes 300 ms, so B extends its timeout for C.
-  t.restart('B').lose('*→*').crash('A').wait(1000).deliverPending('B→C', 'askNode').deliverPending('C→B', 'tellNode').lose('*→*');
+  t.restart('B')
+    .lose('*→*')
+    .crash('A')
+    .wait(1000)
+    .deliverPending('B→C', 'synod:nodeInfoRequest')
+    .deliverPending('C→B', 'synod:nodeInfoResponse')
+    .lose('*→*');
   t.trigger('B', 'leader', { kind: 'electionTimer' }).deliverPending('B→C', 'probe').deliverPending('C→B', 'probed');
   t.wait(300).deliverPending('B→C', 'prepare').deliverPending('C→B', 'promise');
   expect(t.leads('B')).toBe(true);

@@ -15,7 +15,7 @@ const write = (t: ScriptedCluster, node: string): ScriptedCluster => {
 
 /** Confirms at the leader, as an operator would, that the clocks are correct. */
 const confirmClocks = (t: ScriptedCluster, leader: string): ScriptedCluster =>
-  t.trigger(leader, 'leader', { kind: 'believeClocks' }).runFor(1000);
+  t.trigger(leader, 'leader', { kind: 'synod:resyncLogTime' }).runFor(1000);
 
 /** Crashes the leader, and elects `next` with the vote of `other`. */
 const succeed = (t: ScriptedCluster, leader: string, next: string, other: string): ScriptedCluster =>
@@ -84,7 +84,7 @@ describe('log time', () => {
     const late: Envelope[] = [];
     for (let i = 0; i < 700; i++) {
       t.wait(5);
-      late.push(...t.deliverPending('A→C', 'askNode').hold('C→A', 'tellNode'));
+      late.push(...t.deliverPending('A→C', 'synod:nodeInfoRequest').hold('C→A', 'synod:nodeInfoResponse'));
       t.deliverAll();
     }
     expect(late).not.toEqual([]);
@@ -188,9 +188,9 @@ describe('log time', () => {
     // Setting `newcomers` enables all invariants.
     const t = write(ScriptedCluster.withLeader('A', ['A'], { newcomers: [] }).runFor(1000), 'A');
     for (const node of ['A', 'B', 'C']) t.clocks[node] = HOUR_MS;
-    t.trigger('A', 'leader', { kind: 'believeClocks' });
+    t.trigger('A', 'leader', { kind: 'synod:resyncLogTime' });
     // The clock requests are lost, and the leader still has the earlier readings.
-    for (let i = 0; i < 200; i++) t.wait(5).lose('A→*', 'askNode').deliverAll();
+    for (let i = 0; i < 200; i++) t.wait(5).lose('A→*', 'synod:nodeInfoRequest').deliverAll();
     expect(t.leads('A')).toBe(true);
     expect(t.events.filter(({ event }) => event === 'clocks believed')).toEqual([]);
     t.runFor(1000);
@@ -215,10 +215,10 @@ test('log time resumes from the correct clocks after two of three nodes were dow
 
 /** The orders in which a new leader may receive the clock, the last vote time and the promise of another node after a power cut. */
 const ORDERS = [
-  ['tellNode', 'timeVoted', 'promise'],
-  ['timeVoted', 'tellNode', 'promise'],
-  ['timeVoted', 'promise', 'tellNode'],
-  ['promise', 'tellNode', 'timeVoted'],
+  ['synod:nodeInfoResponse', 'timeVoted', 'promise'],
+  ['timeVoted', 'synod:nodeInfoResponse', 'promise'],
+  ['timeVoted', 'promise', 'synod:nodeInfoResponse'],
+  ['promise', 'synod:nodeInfoResponse', 'timeVoted'],
 ] as const;
 
 test.each(ORDERS)('log time starts from the clocks after a power cut if a leader receives %s, %s and %s', (...kinds) => {
@@ -229,14 +229,14 @@ test.each(ORDERS)('log time starts from the clocks after a power cut if a leader
   for (const node of ['A', 'B', 'C']) t.crash(node);
   t.wait(60_000);
   for (const node of ['A', 'B', 'C']) t.start(node);
-  const clock = t.deliverAll().wait(1000).deliverPending('C→B', 'askNode').hold('B→C', 'tellNode');
+  const clock = t.deliverAll().wait(1000).deliverPending('C→B', 'synod:nodeInfoRequest').hold('B→C', 'synod:nodeInfoResponse');
   expect(clock).not.toEqual([]);
   t.lose('*→*').trigger('C', 'leader', { kind: 'electionTimer' });
   t.deliverPending('C→B', 'probe').deliverPending('B→C', 'probed').deliverPending('C→B', 'prepare');
   for (const kind of kinds) {
     // Acceptors of an earlier version send this message; the promise no longer carries the time.
     if (kind === 'timeVoted') t.send('B→C', 'acceptor', 'leader', { kind, time: last } as Message);
-    else if (kind === 'tellNode') t.release(clock);
+    else if (kind === 'synod:nodeInfoResponse') t.release(clock);
     else t.deliver('B→C', kind);
   }
   expect(t.leads('C')).toBe(true);
@@ -375,7 +375,7 @@ test('one wrong clock does not move log time after a full restart, even if the n
     .deliverPending('C→B', 'enrol', 'enrolled')
     .deliverPending('B→C', 'enrolled');
   t.wait(1000).lose('*→*');
-  t.mute('C→B', 'tellNode');
+  t.mute('C→B', 'synod:nodeInfoResponse');
   t.elect('B', 'C').deliverAll();
   expect(t.leads('B')).toBe(true);
   t.heal().runFor(1500);

@@ -25,7 +25,7 @@ describe('the format of a log', () => {
   });
 
   test('is 1 if a voter replies to heartbeats but not to format requests, as the first release does', () => {
-    const t = new ScriptedCluster().form().mute('*→C', 'askNode').elect('A', 'B');
+    const t = new ScriptedCluster().form().mute('*→C', 'synod:nodeInfoRequest').elect('A', 'B');
     const x = t.submit('A', 'x');
     t.runFor(1000);
     expect(t.outcome(x)).toBe(1);
@@ -131,8 +131,8 @@ test('an upgrade call ends when its last caller gives up, and a later call ignor
   expect(replies()).toEqual([]);
   upgrade.request.giveUp(1000);
   expect(replies()).toEqual([{ kind: 'upgraded', isDone: false, known: undefined }]);
-  upgrade.formatIs({ kind: 'formatIs', format: NEWEST_FORMAT, missing: [] }, 'A');
-  upgrade.formatIs({ kind: 'formatIs', format: 1, missing: ['C'] }, 'A');
+  upgrade.onFormatStatus({ kind: 'synod:formatStatus', format: NEWEST_FORMAT, missing: [] }, 'A');
+  upgrade.onFormatStatus({ kind: 'synod:formatStatus', format: 1, missing: ['C'] }, 'A');
   upgrade.start({ kind: 'upgrade', deadline: 2000 });
   upgrade.request.giveUp(2000);
   expect(replies()).toEqual([{ kind: 'upgraded', isDone: false, known: undefined }]);

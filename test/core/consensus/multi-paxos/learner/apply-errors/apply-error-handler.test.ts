@@ -39,7 +39,7 @@ test('the log is extended once, and only up to the slot of the skip entry', () =
 });
 
 test('such a node also catches up if its requests to extend the log are lost at first', () => {
-  const t = abandonMark(3).mute('A→B,C', 'extendLog').start('A').runFor(2000);
+  const t = abandonMark(3).mute('A→B,C', 'synod:noopFillRequest').start('A').runFor(2000);
   expect(t.applied('A')).not.toContain('bad');
   expect(t.heal().runFor(2000).applied('A')).toEqual(t.applied('B'));
 });
@@ -48,21 +48,26 @@ describe('a learner at which a batch throws', () => {
   const PEERS = ['learner@b', 'learner@c'];
   const throwing = (): RoleBench => feed(startLearner({ replica: replicaOf(new ListMachine(() => true)) }), 0, 3);
   const throwAt = (t: RoleBench, peers: readonly string[], found = false): RoleBench =>
-    peers.reduce((_, peer) => t.receive({ kind: 'throwsAt', slot: 2, commands: [0], found }, peer), t);
+    peers.reduce((_, peer) => t.receive({ kind: 'synod:throwReport', slot: 2, commands: [0], found }, peer), t);
 
   test('reports that to its peers, and repeats the report', () => {
     const t = throwing();
-    expect([t.receiversOf('throwsAt'), t.fire('throws').receiversOf('throwsAt')]).toEqual([PEERS, PEERS]);
+    expect([t.receiversOf('synod:throwReport'), t.fire('throws').receiversOf('synod:throwReport')]).toEqual([PEERS, PEERS]);
   });
 
   test('asks the leaders to skip the command once its peers throw too', () => {
     const t = throwing();
-    expect(PEERS.map((peer) => throwAt(t, [peer]).take('passOver')[0])).toMatchObject([undefined, { slot: 2, commands: [0] }]);
+    expect(PEERS.map((peer) => throwAt(t, [peer]).take('synod:skipThrowingCommandsRequest')[0])).toMatchObject([
+      undefined,
+      { slot: 2, commands: [0] },
+    ]);
   });
 
   test('asks the leaders to let the batch stand if a peer has executed it', () => {
     const t = throwing();
-    const requests = [1, 2].map((slot) => t.receive({ kind: 'hasExecuted', slot, answered: false }, 'learner@b').take('cancelBatch')[0]);
+    const requests = [1, 2].map(
+      (slot) => t.receive({ kind: 'synod:peerExecutedBatch', slot, answered: false }, 'learner@b').take('synod:writeSkipMark')[0],
+    );
     expect(requests).toMatchObject([undefined, { slot: 2, commands: [] }]);
   });
 
@@ -70,7 +75,7 @@ describe('a learner at which a batch throws', () => {
     const verdict = skippedCommandsEntry(0, '1.a', { slot: 2, commands: [] });
     const t = throwing().receive({ kind: 'chosen', first: 3, entries: [verdict], commit: 4 }, 'acceptor@a');
     const pollAt = (now: number, peers: readonly string[]) => () =>
-      throwAt(Object.assign(t, { now }), peers, true).fire('repair').receive({ kind: 'progressRecorded' });
+      throwAt(Object.assign(t, { now }), peers, true).fire('repair').receive({ kind: 'synod:healthRecordDurable' });
     expect(pollAt(9000, PEERS)).not.toThrow();
     expect(pollAt(10_000, ['learner@b'])).not.toThrow();
     expect(pollAt(11_000, PEERS)).toThrow('bad x');

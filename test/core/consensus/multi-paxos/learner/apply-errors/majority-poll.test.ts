@@ -39,7 +39,7 @@ describe('a batch that throws on a majority', () => {
 
   test('is skipped without an operator if all nodes are killed before the verdict', () => {
     const t = throwingOn(...ALL);
-    t.mute('*→*', 'throwsAt', 'passOver').submit('A', 'bad');
+    t.mute('*→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest').submit('A', 'bad');
     expect(healthOf(t.runFor(200), 'A')).toMatchObject({ state: 'checking', cause: 'threw' });
     restartAll(t, ...ALL);
     t.runFor(5000).submit('A', 'y');
@@ -55,10 +55,10 @@ describe('a batch that throws on a majority', () => {
     const batch = { cause: 'threw', slot: 2, reason: '', where: '', size: 3, threw: [{ command: 0, cause: 'overflow' }] } as const;
     const poll = new MajorityPoll(healthContext, batch, false);
     poll.send();
-    poll.onThrowReport({ kind: 'throwsAt', slot: 2, commands: atB, found: false }, 'b');
-    expect(t.take('passOver')).toEqual([]);
-    poll.onThrowReport({ kind: 'throwsAt', slot: 2, commands: atC, found: false }, 'c');
-    expect(t.take('passOver')[0]).toMatchObject({ slot: 2, commands: skipped });
+    poll.onThrowReport({ kind: 'synod:throwReport', slot: 2, commands: atB, found: false }, 'b');
+    expect(t.take('synod:skipThrowingCommandsRequest')).toEqual([]);
+    poll.onThrowReport({ kind: 'synod:throwReport', slot: 2, commands: atC, found: false }, 'c');
+    expect(t.take('synod:skipThrowingCommandsRequest')[0]).toMatchObject({ slot: 2, commands: skipped });
   });
 
   test('is skipped where learners are not acceptors', () => {
@@ -69,7 +69,7 @@ describe('a batch that throws on a majority', () => {
   });
 
   test('stops a replica that executed it unnoticed, which skips it after a restart', () => {
-    const t = throwingOn('A', 'B').mute('C→A,B', 'hasExecuted');
+    const t = throwingOn('A', 'B').mute('C→A,B', 'synod:peerExecutedBatch');
     t.submit('A', 'bad');
     expect(() => t.runFor(2000)).toThrow(expect.objectContaining({ code: 'EXECUTED_ALONE' }));
     t.crash('C').start('C').submit('A', 'y');
@@ -118,7 +118,7 @@ describe('a batch that one replica has executed', () => {
     t.submit('A', 'bad');
     t.runFor(2000)
       .restart('C')
-      .send('B→A', 'learner', 'leader', { kind: 'cancelBatch', slot, commands: [0] } as Message);
+      .send('B→A', 'learner', 'leader', { kind: 'synod:writeSkipMark', slot, commands: [0] } as Message);
     t.runFor(1000).submit('A', 'y');
     expect(listed(t.runFor(1000), ...ALL)).toEqual(['bad y', 'bad y', 'bad y']);
   });
@@ -155,7 +155,7 @@ describe('a batch that one replica has executed', () => {
 });
 
 test('a replica that throws and reaches no other waits, and does not reply', () => {
-  const t = throwingOn('A').mute('*→*', 'throwsAt', 'hasExecuted');
+  const t = throwingOn('A').mute('*→*', 'synod:throwReport', 'synod:peerExecutedBatch');
   const bad = t.submit('A', 'bad');
   t.runFor(3000);
   expect([t.outcomeOf(bad), healthOf(t, 'A'), healthOf(t, 'B')]).toMatchObject([undefined, { state: 'checking' }, { state: 'serving' }]);

@@ -28,8 +28,8 @@ describe('a lagging learner', () => {
     learner.chosen({ kind: 'chosen', first: 1, entries: Array.from({ length: 1000 }, () => noop), commit: 1001 });
     learner.chosen({ kind: 'chosen', first: 0, entries: [noop], commit: 1001 });
     const steps = [gauges.applied as number];
-    while (sent.splice(0).some(({ kind }) => kind === 'proceed')) {
-      learner.proceed();
+    while (sent.splice(0).some(({ kind }) => kind === 'synod:continueExecution')) {
+      learner['synod:continueExecution']();
       steps.push(gauges.applied as number);
     }
     expect(steps.at(-1)).toBe(1001);
@@ -59,12 +59,13 @@ describe('a lagging learner', () => {
   test('requests more entries from the peer that sent some, once per distinct reply', () => {
     const { learner, sent } = learning();
     learner.chosen({ kind: 'chosen', first: 0, entries: [noop], commit: 10 });
-    for (let i = 0; i < 2; i++) learner.caughtUp({ kind: 'caughtUp', first: 1, entries: [noop], commit: 10 }, addressOf('b', 'learner'));
+    for (let i = 0; i < 2; i++)
+      learner['synod:catchUpResponse']({ kind: 'synod:catchUpResponse', first: 1, entries: [noop], commit: 10 }, addressOf('b', 'learner'));
     expect(sent.filter(({ kind }) => kind === 'catchUp')).toEqual([{ kind: 'catchUp', next: 2 }]);
   });
 
   test('asks the peer that sent the last entries once more, and then every learner and acceptor in turn', () => {
-    const t = startLearner().receive({ kind: 'caughtUp', first: 0, entries: [noop], commit: 10 }, 'learner@c');
+    const t = startLearner().receive({ kind: 'synod:catchUpResponse', first: 0, entries: [noop], commit: 10 }, 'learner@c');
     for (let retry = 0; retry < 6; retry++) t.fire('catchUp');
     expect(t.receiversOf('catchUp')).toEqual(['learner@c', 'learner@c', 'learner@b', 'learner@c', 'acceptor@b', 'acceptor@c', 'learner@b']);
   });
@@ -79,7 +80,7 @@ describe('a lagging learner', () => {
         disk,
         replica,
         t: startLearner({ replica })
-          .receive({ kind: 'caughtUp', first: 0, entries: [noop], commit: 10 }, 'learner@c')
+          .receive({ kind: 'synod:catchUpResponse', first: 0, entries: [noop], commit: 10 }, 'learner@c')
           .clear(),
       };
     };
@@ -87,14 +88,15 @@ describe('a lagging learner', () => {
     test('fetches the next entries at once while its state machine is busy', () => {
       const { disk, t } = startOnDisk();
       disk.isBusy = true;
-      for (const first of [1, 2, 2]) t.receive({ kind: 'caughtUp', first, entries: [noop], commit: 10 }, 'learner@c');
+      for (const first of [1, 2, 2]) t.receive({ kind: 'synod:catchUpResponse', first, entries: [noop], commit: 10 }, 'learner@c');
       expect(t.take('catchUp')).toMatchObject([{ next: 2 }, { next: 3 }]);
     });
 
     test('keeps asking the peer that has the entries while it can take no more', () => {
       const { disk, t } = startOnDisk();
       disk.isBusy = true;
-      for (let i = 0; i < 4; i++) t.receive({ kind: 'caughtUp', first: 1, entries: [noop], commit: 10 }, 'learner@c').fire('catchUp');
+      for (let i = 0; i < 4; i++)
+        t.receive({ kind: 'synod:catchUpResponse', first: 1, entries: [noop], commit: 10 }, 'learner@c').fire('catchUp');
       expect(new Set(t.receiversOf('catchUp'))).toEqual(new Set(['learner@c']));
     });
 
@@ -149,7 +151,10 @@ describe('a lagging learner', () => {
     learner.chosen({ kind: 'chosen', first: 0, entries: [], commit: 10 });
     learner.snapshotOffer({ kind: 'snapshotOffer', next: 2 }, addressOf('b', 'learner'));
     const { transfer } = sent.at(-1) as SnapshotRequest;
-    learner.caughtUp({ kind: 'caughtUp', first: 0, entries: [noop, noop, noop], commit: 3 }, addressOf('c', 'learner'));
+    learner['synod:catchUpResponse'](
+      { kind: 'synod:catchUpResponse', first: 0, entries: [noop, noop, noop], commit: 3 },
+      addressOf('c', 'learner'),
+    );
     const [bytes] = new Replica(new ListMachine() as StateMachine, CODECS, DEFAULTS.sessions).snapshot();
     const last = {
       kind: 'snapshotFragment',
@@ -169,23 +174,23 @@ describe('a lagging learner', () => {
   test('requests each snapshot fragment separately, until the donor shows that it can stream them', () => {
     const { learner, sent } = learning();
     const donor = addressOf('b', 'learner');
-    const asked = () => sent.splice(0).filter(({ kind }) => kind.startsWith('snapshot'));
+    const asked = () => sent.splice(0).filter(({ kind }) => kind.includes('snapshot'));
     learner.chosen({ kind: 'chosen', first: 0, entries: [], commit: 10 });
     learner.snapshotOffer({ kind: 'snapshotOffer', next: 2 }, donor);
     const { transfer } = sent.find(({ kind }) => kind === 'snapshotRequest') as SnapshotRequest;
-    expect(asked()).toMatchObject([{ kind: 'snapshotAhead' }, { kind: 'snapshotRequest', fragment: 0 }]);
+    expect(asked()).toMatchObject([{ kind: 'synod:snapshotWindow' }, { kind: 'snapshotRequest', fragment: 0 }]);
     const bytes = new Uint8Array(1 << 18);
     const take = (fragment: number): void =>
       learner.snapshotFragment({ kind: 'snapshotFragment', transfer, cut: 1, next: 2, ends: false, last: false, bytes, fragment }, donor);
     take(0);
     expect(asked()).toMatchObject([{ kind: 'snapshotRequest', fragment: 1 }]);
-    learner.snapshotSize({ kind: 'snapshotSize', transfer, bytes: 1 << 24 }, donor);
+    learner['synod:snapshotSizeOrGone']({ kind: 'synod:snapshotSizeOrGone', transfer, bytes: 1 << 24 }, donor);
     take(1);
-    expect(asked()).toMatchObject([{ kind: 'snapshotAhead', transfer, from: 2, end: 9 }]);
+    expect(asked()).toMatchObject([{ kind: 'synod:snapshotWindow', transfer, from: 2, end: 9 }]);
     // From here on the learner persists the fragments, and allows up to 16 MiB that are not yet durable.
     for (let i = 2; i < 70; i++) take(i);
     expect(asked().at(-1)).toMatchObject({ from: 8, end: 71 });
-    learner.fragmentKept({ kind: 'fragmentKept', transfer, fragment: 30 });
+    learner['synod:fragmentDurable']({ kind: 'synod:fragmentDurable', transfer, fragment: 30 });
     expect(asked()).toMatchObject([{ from: 31, end: 77 }]);
   });
 
@@ -196,7 +201,7 @@ describe('a lagging learner', () => {
     const { learner, sent } = learning();
     const ask = (id: number, index: number): void =>
       learner.query({ kind: 'query', origin: 'b', id, index, queries: [new Uint8Array(bytes)] });
-    const answered = (): number => sent.filter(({ kind }) => kind === 'answers').length;
+    const answered = (): number => sent.filter(({ kind }) => kind === 'synod:queryResults').length;
     for (let id = 0; id < most + 10; id++) ask(id, 1);
     expect(answered()).toBe(0);
     learner.chosen({ kind: 'chosen', first: 0, entries: [noop], commit: 1 });
@@ -261,7 +266,7 @@ describe('a catch-up client', () => {
     const { t, client } = bench;
     const transfer = fetchFromB(bench);
     expect([client.isCopying, t.timers.report]).toEqual([false, undefined]);
-    client.onSnapshotSizeOrGone({ kind: 'snapshotSize', transfer, bytes: 5000 }, B);
+    client.onSnapshotSizeOrGone({ kind: 'synod:snapshotSizeOrGone', transfer, bytes: 5000 }, B);
     expect([client.isCopying, t.timers.report]).toEqual([true, 0]);
     t.effects.stopTimer('report');
     t.fire('catchUp').now = 10 * RETRY_MS;
@@ -336,7 +341,7 @@ describe('a catch-up client', () => {
     const copying = clientOf(9);
     const transfer = fetchFromB(copying);
     expect(copying.client.isInTransit).toBe(false);
-    copying.client.onSnapshotSizeOrGone({ kind: 'snapshotSize', transfer, bytes: 5000 }, B);
+    copying.client.onSnapshotSizeOrGone({ kind: 'synod:snapshotSizeOrGone', transfer, bytes: 5000 }, B);
     expect(copying.client.isInTransit).toBe(true);
 
     const { client, advance } = installedClient(200_000);
@@ -396,7 +401,7 @@ describe('a catch-up client', () => {
   test('resumes its requests without waiting for a timeout if the donor has lost the snapshot', () => {
     const { t, client } = clientOf(9);
     client.onSnapshotOffer(9, C);
-    client.snapshotSize({ kind: 'snapshotSize', transfer: 1, bytes: 0 }, C);
+    client.onSnapshotSizeOrGone({ kind: 'synod:snapshotSizeOrGone', transfer: 1, bytes: 0 }, C);
     expect(t.timers.catchUp).toBe(RETRY_MS / 6);
   });
 

@@ -20,9 +20,9 @@ const donorOf = () => {
     replica,
     execute: (...entries: Entry[]) => t.receive({ kind: 'decided', first: replica.next, entries, answer: false }, 'leader@b'),
     /** Returns the kinds of the responses to a request for the entries from slot `next` on. */
-    catchUp: (next: number) => kindsOf(t.receive({ kind: 'catchUp', next }, 'learner@c').take('caughtUp', 'snapshotOffer')),
+    catchUp: (next: number) => kindsOf(t.receive({ kind: 'catchUp', next }, 'learner@c').take('synod:catchUpResponse', 'snapshotOffer')),
     request: (fragment: number) => t.receive({ kind: 'snapshotRequest', transfer: 1, fragment }, 'learner@c'),
-    allow: (from: number, end: number) => t.receive({ kind: 'snapshotAhead', transfer: 1, from, end }, 'learner@c'),
+    allow: (from: number, end: number) => t.receive({ kind: 'synod:snapshotWindow', transfer: 1, from, end }, 'learner@c'),
     sentFragments: () => t.take('snapshotFragment').map(({ fragment }) => fragment),
   };
 };
@@ -31,7 +31,7 @@ const stall = (replica: Replica): unknown => vi.spyOn(replica, 'stallReason', 'g
 
 describe('a catch-up request', () => {
   test('is answered with the retained entries, with a snapshot offer if they are gone, and not at all if the requester is level', () => {
-    expect([3, 2, 4].map(donorOf().catchUp)).toEqual([['caughtUp'], ['snapshotOffer'], []]);
+    expect([3, 2, 4].map(donorOf().catchUp)).toEqual([['synod:catchUpResponse'], ['snapshotOffer'], []]);
   });
 
   test('for the whole log gets a snapshot offer only if the state is a value whose initial state the log does not record', () => {
@@ -39,7 +39,11 @@ describe('a catch-up request', () => {
       const t = upToDate({ replica: Object.defineProperty(replicaOf(), 'isValue', { value: isValue }) });
       return kindsOf(t.receive({ kind: 'catchUp', next }, 'learner@c').take());
     };
-    expect([responseTo(0, true), responseTo(1, true), responseTo(0, false)]).toEqual([['snapshotOffer'], ['caughtUp'], ['caughtUp']]);
+    expect([responseTo(0, true), responseTo(1, true), responseTo(0, false)]).toEqual([
+      ['snapshotOffer'],
+      ['synod:catchUpResponse'],
+      ['synod:catchUpResponse'],
+    ]);
   });
 
   test.each<[string, (replica: Replica) => unknown]>([
@@ -48,7 +52,7 @@ describe('a catch-up request', () => {
   ])('is answered with entries but no snapshot offer while the replica %s', (_, change) => {
     const { replica, catchUp } = donorOf();
     change(replica);
-    expect([3, 2].map(catchUp)).toEqual([['caughtUp'], []]);
+    expect([3, 2].map(catchUp)).toEqual([['synod:catchUpResponse'], []]);
   });
 });
 
@@ -88,10 +92,10 @@ describe('a donor', () => {
   });
 
   test('reports a size above 0 even before its first snapshot is measured, because 0 means that the snapshot is gone', () => {
-    const empty = startLearner().receive({ kind: 'snapshotAhead', transfer: 1, from: 0, end: 1 }, 'learner@c');
-    expect(empty.receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c').take('snapshotSize')).toMatchObject([
-      { bytes: 1 },
-    ]);
+    const empty = startLearner().receive({ kind: 'synod:snapshotWindow', transfer: 1, from: 0, end: 1 }, 'learner@c');
+    expect(
+      empty.receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c').take('synod:snapshotSizeOrGone'),
+    ).toMatchObject([{ bytes: 1 }]);
   });
 });
 
@@ -100,7 +104,7 @@ describe('the entries after a snapshot', () => {
     const { request, execute, catchUp } = donorOf();
     request(0);
     execute(NOOP, NOOP, NOOP);
-    expect(catchUp(4)).toEqual(['caughtUp']);
+    expect(catchUp(4)).toEqual(['synod:catchUpResponse']);
     execute(NOOP);
     expect(catchUp(4)).toEqual(['snapshotOffer']);
   });
@@ -117,7 +121,7 @@ describe('the entries after a snapshot', () => {
       execute(NOOP, NOOP);
       return catchUp(4);
     };
-    expect([220_000, 220_001].map(answerAt)).toEqual([['caughtUp'], ['snapshotOffer']]);
+    expect([220_000, 220_001].map(answerAt)).toEqual([['synod:catchUpResponse'], ['snapshotOffer']]);
   });
 
   test('make the donor throttle every leader once they fill half of their limit, at most every 250 ms', () => {
@@ -125,7 +129,7 @@ describe('the entries after a snapshot', () => {
     request(0);
     const throttledAt = (now: number, bytes: number): string[] => {
       t.now = now;
-      return execute({ ...NOOP, payload: new Uint8Array(bytes) }).receiversOf('slower');
+      return execute({ ...NOOP, payload: new Uint8Array(bytes) }).receiversOf('synod:throttleForSnapshotTransfer');
     };
     const leaders = ['leader@a', 'leader@b', 'leader@c'];
     expect([throttledAt(0, MIB), throttledAt(0, MIB), throttledAt(249, 0), throttledAt(250, 0)]).toEqual([[], leaders, [], leaders]);
@@ -138,7 +142,7 @@ describe('the entries after a snapshot', () => {
       allow(0, 2);
       t.now = 5000;
       allow(from, from + 2);
-      return execute({ ...NOOP, payload: new Uint8Array(2 * MIB) }).receiversOf('slower').length > 0;
+      return execute({ ...NOOP, payload: new Uint8Array(2 * MIB) }).receiversOf('synod:throttleForSnapshotTransfer').length > 0;
     };
     expect([0, 1].map(isThrottledAfter)).toEqual([false, true]);
   });

@@ -81,7 +81,8 @@ describe('a snapshot transfer', () => {
 
   test('is abandoned when its donor reports the snapshot as gone, but not on a report about another transfer', () => {
     const { t, fetcher } = waitingForDisk();
-    const isGone = (transfer: number, bytes: number, donor: string) => fetcher.isGone({ kind: 'snapshotSize', transfer, bytes }, donor);
+    const isGone = (transfer: number, bytes: number, donor: string) =>
+      fetcher.isGone({ kind: 'synod:snapshotSizeOrGone', transfer, bytes }, donor);
     expect([isGone(2, 0, 'b'), isGone(1, 0, 'c'), isGone(1, 9, 'b'), fetcher.isActive]).toEqual([false, false, false, true]);
     expect([isGone(1, 0, 'b'), fetcher.isActive, t.aside.length]).toEqual([true, false, 0]);
   });
@@ -97,9 +98,9 @@ describe('a snapshot transfer', () => {
     ['at most 256 fragments, however small', new Uint8Array(1), 257],
   ])('allows the donor to send ahead %s', (_, bytes, end) => {
     const { t, fetcher, deliver } = fetching();
-    fetcher.isGone({ kind: 'snapshotSize', transfer: 1, bytes: 9 * MIB }, 'b');
+    fetcher.isGone({ kind: 'synod:snapshotSizeOrGone', transfer: 1, bytes: 9 * MIB }, 'b');
     deliver(0, { bytes });
-    expect(t.take('snapshotAhead')).toMatchObject([
+    expect(t.take('synod:snapshotWindow')).toMatchObject([
       { from: 0, end: 1 },
       { from: 1, end },
     ]);
@@ -110,7 +111,7 @@ describe('a fragment that waits for the disk', () => {
   test('is acknowledged only by its own confirmation, and a late confirmation does not move the window back', () => {
     const { fetcher, requested, continuesAt } = waitingForDisk();
     const confirm = (transfer: number, fragment: number): number[] => {
-      fetcher.onFragmentDurable({ kind: 'fragmentKept', transfer, fragment });
+      fetcher.onFragmentDurable({ kind: 'synod:fragmentDurable', transfer, fragment });
       return requested();
     };
     expect([confirm(1, 0), confirm(2, 1), confirm(1, 1), confirm(1, 0)]).toEqual([[], [], [2], []]);
@@ -126,9 +127,9 @@ describe('a fragment that waits for the disk', () => {
 
   test('is deleted with the others if the disk can no longer hold the whole snapshot twice, and the transfer continues', () => {
     const { t, disk, fetcher, continuesAt } = waitingForDisk();
-    fetcher.isGone({ kind: 'snapshotSize', transfer: 1, bytes: 50 * MIB }, 'b');
+    fetcher.isGone({ kind: 'synod:snapshotSizeOrGone', transfer: 1, bytes: 50 * MIB }, 'b');
     disk.freeBytes = 99 * MIB;
-    expect([continuesAt(0), t.aside.length, t.take('snapshotAhead')]).toMatchObject([true, 0, [{ from: 2 }]]);
+    expect([continuesAt(0), t.aside.length, t.take('synod:snapshotWindow')]).toMatchObject([true, 0, [{ from: 2 }]]);
   });
 });
 
@@ -137,7 +138,7 @@ test.each([
   ['the bytes received from a donor that reports no size', undefined, 3 * MIB],
 ])('no fragment is stored on a disk that cannot hold twice %s', (_, bytes, freeBytes) => {
   const { t, disk, fetcher, deliver } = fetching();
-  if (bytes !== undefined) fetcher.isGone({ kind: 'snapshotSize', transfer: 1, bytes }, 'b');
+  if (bytes !== undefined) fetcher.isGone({ kind: 'synod:snapshotSizeOrGone', transfer: 1, bytes }, 'b');
   disk.freeBytes = freeBytes;
   deliver(0, { bytes: LARGE });
   expect(t.aside).toHaveLength(0);
@@ -152,7 +153,7 @@ describe('after a restart, a transfer', () => {
 
   test('continues after the stored fragments, and stores the next ones for a further restart', () => {
     const { t, deliver, requested } = resumed(waitingForDisk().t.aside);
-    expect([requested(), t.take('snapshotAhead')]).toMatchObject([[2], [{ from: 2 }]]);
+    expect([requested(), t.take('synod:snapshotWindow')]).toMatchObject([[2], [{ from: 2 }]]);
     deliver(2);
     expect(resumed(t.aside).requested()).toEqual([3]);
   });

@@ -20,7 +20,7 @@ describe('a complete snapshot that a learner finds on disk at startup', () => {
   });
 
   test('is deleted if the local snapshot is ahead of it', () => {
-    const [checkpoint] = upToDate().receive({ kind: 'saveBelow', below: 4 }).checkpoints as [Uint8Array[]];
+    const [checkpoint] = upToDate().receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 4 }).checkpoints as [Uint8Array[]];
     const t = startLearner({ checkpoint, aside: stored() });
     // Only the record that the state may be a copy remains.
     expect([t.gauges.applied, t.aside]).toEqual([4, [Uint8Array.of(8, 1)]]);

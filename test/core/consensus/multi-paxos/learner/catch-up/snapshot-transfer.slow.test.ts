@@ -181,8 +181,8 @@ describe('a snapshot transfer', () => {
   });
 
   test.each([
-    ['the donor does not stream fragments', 'snapshotAhead'],
-    ['the message with the snapshot size is lost', 'snapshotSize'],
+    ['the donor does not stream fragments', 'synod:snapshotWindow'],
+    ['the message with the snapshot size is lost', 'synod:snapshotSizeOrGone'],
   ])('completes if %s', (_, kind) => {
     const t = behind().mute('*→*', kind);
     t.runFor(8000);

@@ -21,7 +21,7 @@ describe('a client that follows the change feed', () => {
       server.moreExecuted();
     };
     const ask = (slot: number): void => {
-      server.executedRequest({ kind: 'executedRequest', reader: slot, slot, at: 0 }, addressOf('client', 'proposer'));
+      server['synod:changePageRequest']({ kind: 'synod:changePageRequest', reader: slot, slot, at: 0 }, addressOf('client', 'proposer'));
     };
     const replies = (): readonly ChangePageChunk[] => sent.splice(0);
     return { node, server, execute, ask, replies };
@@ -38,7 +38,7 @@ describe('a client that follows the change feed', () => {
     execute(5);
     expect(replies()).toMatchObject([{ slot: 4, next: 6 }]);
     node.now = 1000;
-    server.nothingTimer();
+    server['synod:longPollTimer']();
     expect(replies()).toMatchObject([{ slot: 9, next: 9 }]);
   });
 

@@ -14,10 +14,10 @@ describe('a learner that others contradict', () => {
     const bench = learning({ now: () => clock.now });
     const { learner, sent } = bench;
     learner.chosen({ kind: 'chosen', first: 0, entries: [begun('1.a'), opened, command('x')], commit: 3 });
-    learner.contradicted({ kind: 'contradicted', others: ['b', 'c'], most: 'answered otherwise', from: 2, to: 2 });
-    const request = sent.find(({ kind }) => kind === 'cancelBatch') as WriteSkipMark;
+    learner['synod:digestMismatch']({ kind: 'synod:digestMismatch', others: ['b', 'c'], most: 'answered otherwise', from: 2, to: 2 });
+    const request = sent.find(({ kind }) => kind === 'synod:writeSkipMark') as WriteSkipMark;
     if (isMarked) learner.chosen({ kind: 'chosen', first: 3, entries: [skippedCommandsEntry(0, '1.a', request)], commit: 4 });
-    for (let step = 0; step < 3; step++) learner.scanTimer();
+    for (let step = 0; step < 3; step++) learner['synod:hashStepTimer']();
     const hashes = (): StateDigest[] => sent.filter(({ kind }) => kind === 'stateDigest') as StateDigest[];
     return { ...bench, clock, hashes, own: hashes()[0] as StateDigest };
   };
@@ -25,7 +25,7 @@ describe('a learner that others contradict', () => {
   test("waits at the mark, repeats its request, and continues once a majority has its state's hash", () => {
     const { learner, gauges, clock, hashes, own } = disputed();
     clock.now += DEFAULTS.retry;
-    learner.comparisonTimer();
+    learner['synod:comparisonRetryTimer']();
     expect([gauges.health, hashes().at(-1)]).toMatchObject([{ state: 'checking' }, { at: 4, wantsReply: true }]);
     learner.stateDigest({ ...own, wantsReply: true }, b);
     expect(hashes().at(-1)).toEqual(own);
@@ -42,7 +42,7 @@ describe('a learner that others contradict', () => {
     const { learner, gauges, clock, machine, own } = disputed();
     Object.assign(machine, { digest: () => own.digest });
     clock.now = 10_000;
-    learner.comparisonTimer();
+    learner['synod:comparisonRetryTimer']();
     expect(gauges.health).toEqual({ state: 'serving' });
     for (const peer of [b, c]) learner.stateDigest({ ...own, digest: 'other' }, peer);
     expect(gauges.health).toMatchObject({ state: 'repairing', reason: expect.stringContaining(`${own.digest} here, and other at b`) });
@@ -52,7 +52,7 @@ describe('a learner that others contradict', () => {
     const { learner, gauges, clock } = disputed(false);
     expect(gauges.health).toEqual({ state: 'serving' });
     clock.now = 10_000;
-    learner.comparisonTimer();
+    learner['synod:comparisonRetryTimer']();
     expect(gauges.health).toMatchObject({ state: 'repairing', slot: 2 });
   });
 });
@@ -64,7 +64,7 @@ describe('a learner that has executed two marks', () => {
     Object.assign(machine, { digest: () => 'own' });
     const mark = skippedCommandsEntry(0, '1.a', { slot: 0, commands: [] });
     learner.chosen({ kind: 'chosen', first: 0, entries: [begun('1.b'), opened, mark, mark], commit: 4 });
-    for (let step = 0; step < 2; step++) learner.scanTimer();
+    for (let step = 0; step < 2; step++) learner['synod:hashStepTimer']();
     const receive = (at: number, ...digests: readonly string[]): void => {
       for (const [i, digest] of digests.entries())
         learner.stateDigest({ kind: 'stateDigest', at, digest, value: [], wantsReply: false }, addressOf('bc'[i] as string, 'learner'));
@@ -84,7 +84,7 @@ describe('a learner that has executed two marks', () => {
     const { learner, gauges, clock, receive } = twiceMarked();
     receive(4, 'other');
     clock.now = 10_000;
-    learner.comparisonTimer();
+    learner['synod:comparisonRetryTimer']();
     receive(4, 'other', 'other');
     expect(gauges).toMatchObject({ health: { state: 'serving' }, split: { states: [['b', 'c'], ['a']] } });
   });
@@ -101,7 +101,7 @@ describe('a learner that has executed two marks', () => {
     const { learner, gauges, clock, receive } = twiceMarked();
     receive(3, 'other', 'other');
     clock.now = 10_000;
-    learner.comparisonTimer();
+    learner['synod:comparisonRetryTimer']();
     expect(gauges.health).toMatchObject({ state: 'repairing', cause: 'outvoted' });
   });
 });

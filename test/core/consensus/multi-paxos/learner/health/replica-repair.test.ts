@@ -20,7 +20,7 @@ const repairOf = (nodes = 'abc') => {
     { prepare: () => true, failure: undefined },
     { abandoned: () => {} },
   );
-  t.role = { repairTimer: () => repair.poll() };
+  t.role = { 'synod:repairRetryTimer': () => repair.poll() };
   repair.start(false);
   return { t, machine, health: replica.health, catchUp, repair };
 };
@@ -59,7 +59,7 @@ describe('a damaged replica', () => {
   test('stops its node with the original error if no majority responds within 10 s', () => {
     const { t } = damaged('abc', new Error('the query failed'));
     Object.assign(t, { now: 9999 }).fire('repair');
-    expect(() => Object.assign(t, { now: 10_000 }).receive({ kind: 'repairTimer' })).toThrow('the query failed');
+    expect(() => Object.assign(t, { now: 10_000 }).receive({ kind: 'synod:repairRetryTimer' })).toThrow('the query failed');
   });
 });
 

@@ -17,7 +17,7 @@ import { begun, CODECS, command, learning, noop, opened } from '../learner-fixtu
 showDataInMessages();
 
 describe('a learner that others contradict in log format 9', () => {
-  const contradicted = { kind: 'contradicted', others: ['b', 'c'], most: 'answered otherwise' } as const;
+  const contradicted = { kind: 'synod:digestMismatch', others: ['b', 'c'], most: 'answered otherwise' } as const;
   const log = [begun('1.a', 9), opened, command('x'), command('y', 2)];
 
   /** Returns a donor of the snapshot of a replica that has executed these entries. */
@@ -37,9 +37,9 @@ describe('a learner that others contradict in log format 9', () => {
     (from, to, message) => {
       const { learner, timers, gauges } = learning();
       learner.chosen({ kind: 'chosen', first: 0, entries: log, commit: 4 });
-      learner.contradicted({ ...contradicted, from, to });
+      learner['synod:digestMismatch']({ ...contradicted, from, to });
       expect(timers.has('doubt')).toBe(true);
-      learner.doubtTimer();
+      learner['synod:legacyComparisonRetryTimer']();
       expect(gauges.health).toMatchObject({ state: 'repairing', reason: expect.stringMatching(message) });
     },
   );
@@ -47,38 +47,38 @@ describe('a learner that others contradict in log format 9', () => {
   test('serves no requests until the comparison clears it, and then processes the queued work', () => {
     const { learner, sent, machine } = learning({ comparable: true });
     learner.chosen({ kind: 'chosen', first: 0, entries: log.slice(0, 3), commit: 3 });
-    learner.contradicted({ ...contradicted, from: 2, to: 2 });
-    const [request] = sent.filter(({ kind }) => kind === 'stateToCompare') as ComparisonStateRequest[];
+    learner['synod:digestMismatch']({ ...contradicted, from: 2, to: 2 });
+    const [request] = sent.filter(({ kind }) => kind === 'synod:comparisonStateRequest') as ComparisonStateRequest[];
     sent.length = 0;
     learner.decided({ kind: 'decided', first: 3, entries: log.slice(3), answer: true });
     learner.query({ kind: 'query', origin: 'b', id: 1, index: 0, queries: [msgpack().encode('all')] });
     learner.catchUp({ kind: 'catchUp', next: 0 }, addressOf('b', 'learner'));
-    learner.doubtTimer();
+    learner['synod:legacyComparisonRetryTimer']();
     expect(machine.applied).toEqual(['x']);
-    expect(sent.filter(({ kind }) => ['reply', 'answers', 'snapshotOffer'].includes(kind))).toEqual([]);
+    expect(sent.filter(({ kind }) => ['reply', 'synod:queryResults', 'snapshotOffer'].includes(kind))).toEqual([]);
     // The donor is ahead of this learner.
     const answer = stateOf(log);
     learner.snapshotFragment(answer(request as ComparisonStateRequest), addressOf('b', 'learner'));
     learner.snapshotFragment(
-      answer(sent.findLast(({ kind }) => kind === 'stateToCompare') as ComparisonStateRequest),
+      answer(sent.findLast(({ kind }) => kind === 'synod:comparisonStateRequest') as ComparisonStateRequest),
       addressOf('b', 'learner'),
     );
-    learner.doubtTimer();
-    expect(sent.map(({ kind }) => kind)).toContain('goesOn');
-    learner.proceed();
+    learner['synod:legacyComparisonRetryTimer']();
+    expect(sent.map(({ kind }) => kind)).toContain('synod:suspectedLearnerResumed');
+    learner['synod:continueExecution']();
     expect(machine.applied).toEqual(['x', 'y']);
-    expect(sent.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['reply', 'answers']));
+    expect(sent.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['reply', 'synod:queryResults']));
   });
 
   test('stops serving requests if a majority turns out to agree during a comparison', () => {
     const { learner, sent } = learning({ comparable: true });
     learner.chosen({ kind: 'chosen', first: 0, entries: log, commit: 4 });
     const ask = (): void => learner.query({ kind: 'query', origin: 'b', id: 1, index: 0, queries: [msgpack().encode('all')] });
-    const answered = (): number => sent.filter(({ kind }) => kind === 'answers').length;
-    learner.contradicted({ ...contradicted, from: 2, to: 2, most: 'differ' });
+    const answered = (): number => sent.filter(({ kind }) => kind === 'synod:queryResults').length;
+    learner['synod:digestMismatch']({ ...contradicted, from: 2, to: 2, most: 'differ' });
     ask();
     expect(answered()).toBe(1);
-    learner.contradicted({ ...contradicted, from: 3, to: 3 });
+    learner['synod:digestMismatch']({ ...contradicted, from: 3, to: 3 });
     ask();
     expect(answered()).toBe(1);
   });
@@ -87,9 +87,9 @@ describe('a learner that others contradict in log format 9', () => {
     let now = 0;
     const { learner, gauges } = learning({ comparable: true, now: () => now });
     learner.chosen({ kind: 'chosen', first: 0, entries: log, commit: 4 });
-    learner.contradicted({ ...contradicted, from: 2, to: 2 });
-    for (; now < 2000; now += 100) learner.doubtTimer();
-    learner.doubtTimer();
+    learner['synod:digestMismatch']({ ...contradicted, from: 2, to: 2 });
+    for (; now < 2000; now += 100) learner['synod:legacyComparisonRetryTimer']();
+    learner['synod:legacyComparisonRetryTimer']();
     expect(gauges.health).toMatchObject({ state: 'repairing', cause: 'outvoted' });
   });
 
@@ -101,8 +101,8 @@ describe('a learner that others contradict in log format 9', () => {
     const answer = stateOf([noop, noop, noop]);
     for (const fragment of [0, 1]) learner.snapshotFragment(answer({ ...request, fragment }), addressOf('b', 'learner'));
     expect(gauges.applied).toBe(3);
-    learner.contradicted({ ...contradicted, from: 2, to: 2 });
-    learner.doubtTimer();
+    learner['synod:digestMismatch']({ ...contradicted, from: 2, to: 2 });
+    learner['synod:legacyComparisonRetryTimer']();
     expect(gauges.health).toMatchObject({ reason: expect.stringContaining('executed slot 2 differently from b and c') });
   });
 });

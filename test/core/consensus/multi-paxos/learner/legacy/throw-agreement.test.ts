@@ -31,7 +31,7 @@ describe('in format 9, a command on which the state machine throws', () => {
 
   test('has no effect if all nodes are killed before the log records the skip', () => {
     const t = throwingOn(...ALL);
-    t.mute('*→*', 'throwsAt', 'passOver').submit('A', 'bad');
+    t.mute('*→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest').submit('A', 'bad');
     t.runFor(200);
     for (const node of ALL) t.crash(node);
     t.heal();
@@ -48,7 +48,7 @@ describe('in format 9, a command on which the state machine throws', () => {
       throwing(t.heal(), ...nodes);
       for (const node of ALL) t.start(node);
     };
-    t.mute('*→*', 'throwsAt', 'passOver').submit('A', 'bad');
+    t.mute('*→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest').submit('A', 'bad');
     t.runFor(200);
     restartAll();
     t.runFor(5000);
@@ -98,7 +98,7 @@ describe('in format 9, a command on which the state machine throws', () => {
   });
 
   test('is not fetched again by a blocked learner, which fetches only the later slots that may record the skip', () => {
-    const t = throwingOn(...ALL).mute('*→*', 'throwsAt', 'passOver');
+    const t = throwingOn(...ALL).mute('*→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest');
     t.submit('A', 'bad');
     t.deliverAll().commit().deliverAll();
     const at = t.gauges('C', 'learner').applied as number;
@@ -138,10 +138,10 @@ describe('in format 9, a command on which the state machine throws', () => {
   });
 
   test('does not stop a node that still waits for the decision that the others have received', () => {
-    const t = throwingOn(...ALL).mute('*→*', 'throwsAt', 'passOver');
+    const t = throwingOn(...ALL).mute('*→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest');
     t.submit('A', 'bad');
     t.deliverAll().commit().deliverAll();
-    t.heal().mute('*→C', 'accept', 'heartbeat', 'caughtUp').runFor(1000);
+    t.heal().mute('*→C', 'accept', 'heartbeat', 'synod:catchUpResponse').runFor(1000);
     const y = t.submit('A', 'y');
     t.runFor(1000);
     expect([t.outcome(y), ...listed(t, ...ALL)]).toEqual([2, 'y', 'y', '']);
@@ -150,11 +150,11 @@ describe('in format 9, a command on which the state machine throws', () => {
   });
 
   test('does not stop a node that receives a late report of an earlier executed command', () => {
-    const t = throwingOn(...ALL).mute('*→*', 'throwsAt', 'passOver');
+    const t = throwingOn(...ALL).mute('*→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest');
     const bad = t.submit('A', 'bad');
     t.deliverAll().commit().deliverAll();
     const slot = (t.gauges('B', 'learner').applied as number) - 1;
-    t.send('A→B', 'learner', 'learner', { kind: 'hasExecuted', slot, answered: true } as Message);
+    t.send('A→B', 'learner', 'learner', { kind: 'synod:peerExecutedBatch', slot, answered: true } as Message);
     t.heal().runFor(1000);
     expect(t.outcomeOf(bad)).toMatchObject({ code: 'COMMAND_THREW' });
   });
@@ -163,12 +163,12 @@ describe('in format 9, a command on which the state machine throws', () => {
     ['a later batch', 1, 0],
     ['another command of its batch', 0, 1],
   ])('keeps its effect if the leader alone throws at it, and others throw at %s', (_, later, command) => {
-    const t = throwingOn('A').mute('B→A', 'hasExecuted');
+    const t = throwingOn('A').mute('B→A', 'synod:peerExecutedBatch');
     t.submit('A', 'bad');
     // C has reported that it executed the command.
     t.runFor(400);
     const slot = (t.gauges('A', 'learner').applied as number) + later;
-    const report = { kind: 'throwsAt', slot, commands: [command], found: false } as Message;
+    const report = { kind: 'synod:throwReport', slot, commands: [command], found: false } as Message;
     const alone = expect.objectContaining({ code: 'THREW_ALONE' });
     expect(() => t.send('B→A', 'learner', 'learner', report).runFor(200).heal().runFor(1000)).toThrow(alone);
     expect(listed(t, 'B', 'C')).toEqual(['bad', 'bad']);
@@ -205,7 +205,7 @@ describe('in format 9, a command on which the state machine throws', () => {
     const t = throwingOn('A', 'B')
       .configure({ snapshot: { slots: 1, bytes: 1_000_000 } })
       .restart('C');
-    t.mute('A,B→*', 'throwsAt', 'passOver').submit('A', 'bad');
+    t.mute('A,B→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest').submit('A', 'bad');
     t.runFor(1000);
     const alone = (advice: RegExp) => expect.objectContaining({ code: 'EXECUTED_ALONE', message: expect.stringMatching(advice) });
     expect(() => t.heal().runFor(1000)).toThrow(alone(/Restart it/));
@@ -216,7 +216,7 @@ describe('in format 9, a command on which the state machine throws', () => {
     const t = throwingOn('A', 'B')
       .configure({ snapshot: { slots: 1, bytes: 1_000_000 } })
       .restart('C');
-    t.mute('*→*', 'throwsAt', 'passOver').submit('A', 'bad');
+    t.mute('*→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest').submit('A', 'bad');
     t.runFor(1000).restart('C').runFor(500);
     expect(listed(t, 'C')).toEqual(['bad']);
     expect(() => t.heal().runFor(3000)).toThrow(expect.objectContaining({ code: 'EXECUTED_ALONE' }));
@@ -233,7 +233,7 @@ describe('in format 9, a command on which the state machine throws', () => {
       t.submit('A', `${i}`);
       t.runFor(20, 'A', 'B', 'C');
     }
-    t.mute('*→*', 'throwsAt', 'passOver').cut('A,B→L', 'L→A,B').submit('A', 'bad');
+    t.mute('*→*', 'synod:throwReport', 'synod:skipThrowingCommandsRequest').cut('A,B→L', 'L→A,B').submit('A', 'bad');
     t.runFor(1000, 'A', 'B', 'C');
     const index = t.gauges('C', 'learner').applied as number;
     // A read reveals the length of the log to L.
@@ -271,7 +271,7 @@ describe('in format 9, a command on which the state machine throws', () => {
     const t = throwingOn();
     const slot = t.gauges('A', 'learner').applied as number;
     t.submit('A', 'bad');
-    t.runFor(1000).send('B→A', 'learner', 'leader', { kind: 'passOver', slot, commands: [0] } as Message);
+    t.runFor(1000).send('B→A', 'learner', 'leader', { kind: 'synod:skipThrowingCommandsRequest', slot, commands: [0] } as Message);
     t.runFor(1000);
     expect(listed(t, ...ALL)).toEqual(['bad', 'bad', 'bad']);
   });
@@ -310,7 +310,7 @@ describe('in format 9, a command on which the state machine throws', () => {
   test('takes effect if the programs were repaired before the log recorded a skip, and a partitioned node stops', () => {
     const t = throwingOn(...ALL);
     // B and C exchange their error reports, but the leader receives none.
-    t.mute('B,C→A', 'throwsAt', 'passOver').submit('A', 'bad');
+    t.mute('B,C→A', 'synod:throwReport', 'synod:skipThrowingCommandsRequest').submit('A', 'bad');
     t.deliverAll().commit().deliverAll().crash('A').crash('B').heal();
     throwing(t, 'C').start('A').start('B').runFor(5000, 'A', 'B');
     expect(listed(t, 'A', 'B')).toEqual(['bad', 'bad']);

@@ -14,14 +14,14 @@ describe('after a repair, a learner', () => {
     const t = upToDate({ replica });
     outvote(replica);
     expect([transfer(upToDate(), t).gauges.health, t.checkpoints.length]).toEqual([{ state: 'serving' }, 0]);
-    expect(t.receive({ kind: 'digestsDiscarded' }).checkpoints).toHaveLength(1);
+    expect(t.receive({ kind: 'synod:divergedDigestsDiscarded' }).checkpoints).toHaveLength(1);
   });
 
   test('keeps the record of the repair until the new state is durable, even if a snapshot of the wrong state completes first', () => {
     const replica = replicaOf(new RepairableMachine());
-    const t = upToDate({ replica }).receive({ kind: 'saveBelow', below: 4 });
+    const t = upToDate({ replica }).receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 4 });
     outvote(replica);
-    transfer(upToDate(), t).receive({ kind: 'digestsDiscarded' });
+    transfer(upToDate(), t).receive({ kind: 'synod:divergedDigestsDiscarded' });
     expect(afterRestart(t.receive({ kind: 'checkpointed' })).health).toMatchObject({ state: 'repairing' });
     expect(t.checkpoints).toHaveLength(2);
     expect(afterRestart(t.receive({ kind: 'checkpointed' })).health).toEqual({ state: 'serving' });
@@ -32,7 +32,7 @@ describe('after a repair, a learner', () => {
 const COPY_RECORD = Uint8Array.of(8, 1);
 
 test('the fragments of an installed snapshot stay on disk until that state is durable, even if an older snapshot completes first', () => {
-  const t = transfer(largeDonor(), feed(startLearner(), 0, 3, 4).receive({ kind: 'saveBelow', below: 3 }));
+  const t = transfer(largeDonor(), feed(startLearner(), 0, 3, 4).receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 3 }));
   expect(afterRestart(t.receive({ kind: 'checkpointed' })).applied).toBe(4);
   expect(t.receive({ kind: 'checkpointed' }).aside).toEqual([COPY_RECORD]);
 });
@@ -42,7 +42,7 @@ describe('a learner that replays the log after a restart', () => {
   const replaying = () => feed(startLearner({ aside: upToDate({ placed }).fire('report').aside, placed }), 0, 3);
 
   test('writes no snapshot until it has compared every stored digest', () => {
-    const t = replaying().receive({ kind: 'saveBelow', below: 3 }, 'leader@b');
+    const t = replaying().receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 3 }, 'leader@b');
     expect([t.checkpoints.length, feed(t, 3, 4).checkpoints.length]).toEqual([0, 1]);
   });
 
@@ -74,7 +74,7 @@ test.each([
 });
 
 test('an orderly stop clears the crash record of a batch, so that the next start retries it', () => {
-  const crashed = feed(startLearner().receive({ kind: 'found', end: 4, marked: new Map() }), 0, 4);
+  const crashed = feed(startLearner().receive({ kind: 'synod:logRecovered', end: 4, marked: new Map() }), 0, 4);
   const t = startLearner({ aside: crashed.aside });
   expect([storedAttempt(t), storedAttempt(t.receive({ kind: 'saveState' }))]).toEqual(['attempting', 'replaying']);
 });

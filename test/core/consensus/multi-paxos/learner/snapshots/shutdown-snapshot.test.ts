@@ -42,7 +42,7 @@ describe('a final snapshot', () => {
     const replica = { next: 1 };
     const snapshots = { request: vi.fn(), isRequested: true, bytesWritten: 0, isDiskSpaceLow: false };
     const final = new ShutdownSnapshot(t.context, t.effects, 500, replica, snapshots);
-    t.role = { stopTimer: () => final.checkProgress() };
+    t.role = { 'synod:finalSnapshotProgressTimer': () => final.checkProgress() };
     final.begin(chosenEnd, false);
     return { t, replica, snapshots, final };
   };

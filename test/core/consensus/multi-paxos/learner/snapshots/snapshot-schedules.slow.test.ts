@@ -49,7 +49,7 @@ const expectAgreement = (t: ScriptedCluster, ...nodes: string[]): void => {
 describe('a snapshot from a peer', () => {
   test('is discarded if the node has executed beyond it by the time it arrives', () => {
     const t = grow(began(), 4, 'A', 'B').mute('*→C', 'snapshotOffer');
-    const entries = t.holdAll('*→C', 'caughtUp', 'chosen');
+    const entries = t.holdAll('*→C', 'synod:catchUpResponse', 'chosen');
     t.runFor(1500).heal();
     const pieces = t.holdAll('*→C', 'snapshotFragment');
     t.release([sent(t, pieces, 0)]);
@@ -152,7 +152,11 @@ describe('a snapshot from a peer', () => {
     const t = began('', topology({ A: ['*'], B: ['*'], C: ['*'], L: ['learner'] }));
     grow(t, 15, 'A', 'B', 'L');
     const [old, { length }] = [t.disk('L').copy(), t.applied('L')];
-    grow(t, 15, 'A', 'B', 'L').cut('A,B→L', 'L→A,B').restoreDisk('L', old).mute('A,B→C', 'snapshotOffer', 'caughtUp').runFor(2000);
+    grow(t, 15, 'A', 'B', 'L')
+      .cut('A,B→L', 'L→A,B')
+      .restoreDisk('L', old)
+      .mute('A,B→C', 'snapshotOffer', 'synod:catchUpResponse')
+      .runFor(2000);
     expect(donors(t, 'C')).toEqual(['L']);
     expect(t.applied('C').length).toBeLessThanOrEqual(length);
     expectAgreement(t, 'A', 'B', 'C', 'L');

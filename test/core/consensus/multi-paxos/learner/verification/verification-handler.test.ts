@@ -39,7 +39,7 @@ describe('a learner with write verification', () => {
   test('exchanges reports with its peers when it starts', () => {
     const t = started();
     // The format of an empty log is unknown, so the request is the empty window that older releases understand.
-    expect([t.receiversOf('checksumReport'), t.receiversOf('snapshotAhead')]).toEqual([PEERS, PEERS]);
+    expect([t.receiversOf('checksumReport'), t.receiversOf('synod:snapshotWindow')]).toEqual([PEERS, PEERS]);
   });
 
   test.each<[string, MultiPaxosMessage, MultiPaxosMessage]>([
@@ -48,12 +48,12 @@ describe('a learner with write verification', () => {
   ])('withholds results, reads and snapshots until %s completes a majority', (_, first, second) => {
     const t = executed().receive({ kind: 'query', origin: 'b', id: 1, index: END.next, queries: [msgpack().encode(0)] });
     const releasedBy = (message: MultiPaxosMessage) => [
-      kindsOf(t.receive(message, 'learner@b').take('reply', 'answers')),
+      kindsOf(t.receive(message, 'learner@b').take('reply', 'synod:queryResults')),
       t.checkpoints.length,
     ];
     expect([first, second].map(releasedBy)).toEqual([
       [[], 0],
-      [['reply', 'reply', 'answers'], 1],
+      [['reply', 'reply', 'synod:queryResults'], 1],
     ]);
   });
 
@@ -63,19 +63,19 @@ describe('a learner with write verification', () => {
     expect([verify(t).fire('verification').take('checksumRequest'), t.timers.verification]).toEqual([[], undefined]);
   });
 
-  test.each<MultiPaxosMessage>([{ kind: 'checksumRequest' }, { kind: 'snapshotAhead', transfer: 0, from: 1, end: 0 }])(
+  test.each<MultiPaxosMessage>([{ kind: 'checksumRequest' }, { kind: 'synod:snapshotWindow', transfer: 0, from: 1, end: 0 }])(
     'answers $kind with its durable checksum',
     (request) => {
       const t = executed().receive(DURABLE).clear().receive(request, 'learner@b');
-      expect(t.take('checksumReport', 'snapshotSize')).toMatchObject(PEERS.map((to) => ({ to, recorded: END })));
+      expect(t.take('checksumReport', 'synod:snapshotSizeOrGone')).toMatchObject(PEERS.map((to) => ({ to, recorded: END })));
     },
   );
 
   test('releases its results while a peer runs a release without verification', () => {
-    const t = executed().receive({ kind: 'snapshotSize', transfer: 0, bytes: 0 }, 'learner@b');
+    const t = executed().receive({ kind: 'synod:snapshotSizeOrGone', transfer: 0, bytes: 0 }, 'learner@b');
     expect(t.take('reply')).toHaveLength(2);
     const query = { kind: 'query', origin: 'b', id: 1, index: END.next, queries: [] } as const;
-    expect(t.receive(reportOf(END.checksum), 'learner@b').receive(query).take('answers')).toEqual([]);
+    expect(t.receive(reportOf(END.checksum), 'learner@b').receive(query).take('synod:queryResults')).toEqual([]);
   });
 
   test('keeps its checksums when a snapshot releases the replay digests', () => {

@@ -20,14 +20,14 @@ describe('while the log has only a part of the initial state, a learner', () => 
     t.now = 400;
     expect(feedParts(t, 1, 2).timers.initialState).toBe(100);
     for (const now of [500, 1000])
-      expect([t.fire('initialState').receiversOf('needsInitialState'), t.now]).toEqual([['leader@a', 'leader@b', 'leader@c'], now]);
+      expect([t.fire('initialState').receiversOf('synod:initialStateRequest'), t.now]).toEqual([['leader@a', 'leader@b', 'leader@c'], now]);
     feedParts(t, 2).fire('initialState');
-    expect([t.take('needsInitialState', 'snapshotRequest'), t.timers.initialState]).toEqual([[], undefined]);
+    expect([t.take('synod:initialStateRequest', 'snapshotRequest'), t.timers.initialState]).toEqual([[], undefined]);
   });
 
   test('answers no linearizable read', () => {
     const t = query(feedParts(startLearner(), 0, 1), 1);
-    expect([t.take('answers').length, feedParts(t, 1).take('answers').length]).toEqual([0, 1]);
+    expect([t.take('synod:queryResults').length, feedParts(t, 1).take('synod:queryResults').length]).toEqual([0, 1]);
   });
 });
 
@@ -35,7 +35,7 @@ test('the learner of a value answers no linearizable read before its first entry
   const replica = replicaOf();
   vi.spyOn(replica, 'isValue', 'get').mockReturnValue(true);
   const t = query(startLearner({ replica }), 0);
-  expect([t.take('answers').length, feed(t, 0, 1).take('answers').length]).toEqual([0, 1]);
+  expect([t.take('synod:queryResults').length, feed(t, 0, 1).take('synod:queryResults').length]).toEqual([0, 1]);
 });
 
 describe('if the log starts in a deleted version, a learner', () => {
@@ -56,7 +56,7 @@ describe('if the log starts in a deleted version, a learner', () => {
     const t = blocked();
     const requests = t.fire('initialState').take('snapshotRequest');
     expect(requests).toMatchObject([{ to: 'learner@b' }]);
-    t.receive({ kind: 'snapshotSize', transfer: requests[0]?.transfer as number, bytes: 0 }, 'learner@b');
+    t.receive({ kind: 'synod:snapshotSizeOrGone', transfer: requests[0]?.transfer as number, bytes: 0 }, 'learner@b');
     expect(t.gauges.catchingUp).toContain('a version of the state machine that this program no longer contains');
     expect(t.fire('initialState').receiversOf('snapshotRequest')).toEqual(['learner@c']);
   });

@@ -40,7 +40,7 @@ test('a learner announces a new version only while the migration succeeds on its
   expect(sent).toEqual([]);
   catchingUp.behind = 0;
   version.announce();
-  expect(sent).toEqual([{ kind: 'canExecute', version: 2, waits: true }]);
+  expect(sent).toEqual([{ kind: 'synod:versionSupported', version: 2, waits: true }]);
   // A command of the old version creates data that the migration does not expect.
   isOdd = true;
   now = 12_000;
@@ -65,15 +65,15 @@ describe('a learner whose program has a newer version', () => {
   test('announces it from the start, less often after 10 s, until it is active', () => {
     const replica = upgraded();
     const t = startLearner({ replica });
-    expect(t.take('canExecute')).toMatchObject(LEADERS.map((to) => ({ to, version: 2 })));
-    for (let i = 0; i < 20; i++) expect(t.fire('version').receiversOf('canExecute')).toEqual(LEADERS);
+    expect(t.take('synod:versionSupported')).toMatchObject(LEADERS.map((to) => ({ to, version: 2 })));
+    for (let i = 0; i < 20; i++) expect(t.fire('version').receiversOf('synod:versionSupported')).toEqual(LEADERS);
     expect([t.now, t.timers.version]).toEqual([10_000, 5000]);
     vi.spyOn(replica, 'version', 'get').mockReturnValue(2);
-    expect([t.fire('version').take('canExecute'), t.timers.version]).toEqual([[], undefined]);
+    expect([t.fire('version').take('synod:versionSupported'), t.timers.version]).toEqual([[], undefined]);
   });
 
   test('of a value announces it as soon as the local log turns out to be empty', () => {
-    expect(startLearner({ replica: upgraded(true) }).receiversOf('canExecute')).toEqual(LEADERS);
+    expect(startLearner({ replica: upgraded(true) }).receiversOf('synod:versionSupported')).toEqual(LEADERS);
   });
 
   test('of a value does not try the migration on its own initial state if there is a local log', () => {
@@ -81,18 +81,20 @@ describe('a learner whose program has a newer version', () => {
     const trial = vi.spyOn(replica, 'tryNewestVersion');
     const t = startLearner({ replica, logEnd: 4 });
     t.now = 60_000;
-    expect([t.fire('version').take('canExecute'), trial.mock.calls]).toEqual([[], []]);
-    expect(feed(t, 0, 2).fire('version').receiversOf('canExecute')).toEqual(LEADERS);
+    expect([t.fire('version').take('synod:versionSupported'), trial.mock.calls]).toEqual([[], []]);
+    expect(feed(t, 0, 2).fire('version').receiversOf('synod:versionSupported')).toEqual(LEADERS);
   });
 
   test('of a value waits 2 s for the rest of a local log before it tries the migration', () => {
     const t = feed(startLearner({ replica: upgraded(true), logEnd: 4 }), 0, 2);
-    expect(Array.from({ length: 4 }, () => t.fire('version').take('canExecute').length)).toEqual([0, 0, 0, LEADERS.length]);
+    expect(Array.from({ length: 4 }, () => t.fire('version').take('synod:versionSupported').length)).toEqual([0, 0, 0, LEADERS.length]);
   });
 
   test('announces nothing while it is dormant, and resumes when a leader needs it', () => {
     const t = startLearner({ replica: upgraded() }).receive({ kind: 'members', membership: settledAt(0, changingTo(['b', 'c'])) });
-    expect(t.clear().fire('version').take('canExecute')).toEqual([]);
-    expect(t.receive({ kind: 'saveBelow', below: 4 }, 'leader@b').receiversOf('canExecute')).toEqual(['leader@b', 'leader@c']);
+    expect(t.clear().fire('version').take('synod:versionSupported')).toEqual([]);
+    expect(t.receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 4 }, 'leader@b').receiversOf('synod:versionSupported')).toEqual(
+      ['leader@b', 'leader@c'],
+    );
   });
 });

@@ -38,7 +38,7 @@ describe('a proposer reads a page of changes', () => {
     comes('A', 0, [1, 2, 3, 4]);
     const resends = [2 * RETRY_MS, LONG_POLL_TIMEOUT_MS].map((ms) => {
       clock.now += ms;
-      reader.followTimer();
+      reader['synod:changeFeedTimer']();
       return asked();
     });
     expect(resends).toEqual([[], ['A']]);
@@ -71,7 +71,7 @@ describe('a proposer reads a page of changes', () => {
     const { reader, asked, completed, clock } = reads('A', 'B', 'C');
     const waits = (ms: number) => {
       clock.now += ms;
-      reader.followTimer();
+      reader['synod:changeFeedTimer']();
       return asked();
     };
     const late = LONG_POLL_TIMEOUT_MS + 2 * RETRY_MS;
@@ -80,7 +80,7 @@ describe('a proposer reads a page of changes', () => {
     expect(waits(late)).toEqual(['A']);
     expect(completed()).toEqual([]);
     clock.now = 30_000;
-    reader.followTimer();
+    reader['synod:changeFeedTimer']();
     expect(completed()).toEqual(['silent']);
   });
 

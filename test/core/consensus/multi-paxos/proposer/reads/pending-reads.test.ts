@@ -25,9 +25,15 @@ describe('the reads of a proposer', () => {
     reads.start([first, second, last]);
     const [[, { id }]] = sent as unknown as [[string, ReadIndexRequest]];
     const answer = (first: number): void =>
-      reads.onQueryResults({ kind: 'answers', id, index: 3, first, outcomes: encodeOutcomes([{ ok: true, bytes: new Uint8Array(1) }]) });
+      reads.onQueryResults({
+        kind: 'synod:queryResults',
+        id,
+        index: 3,
+        first,
+        outcomes: encodeOutcomes([{ ok: true, bytes: new Uint8Array(1) }]),
+      });
     // No correct replica sends this reply.
-    reads.onQueryResults({ kind: 'answers', id, index: 3, first: 0, outcomes: new Uint8Array(4) });
+    reads.onQueryResults({ kind: 'synod:queryResults', id, index: 3, first: 0, outcomes: new Uint8Array(4) });
     answer(0);
     answer(0);
     reads.giveUp(100);

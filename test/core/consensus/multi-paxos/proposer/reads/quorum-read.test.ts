@@ -21,7 +21,7 @@ describe('a read by quorum', () => {
   test('takes two message delays at any node, and no leader', () => {
     const t = served();
     const read = t.query('B');
-    expect(t.onWire()).toEqual(['B→A askEnd', 'B→C askEnd']);
+    expect(t.onWire()).toEqual(['B→A synod:logEndRequest', 'B→C synod:logEndRequest']);
     t.deliver('B→C').deliver('C→B');
     expect(t.outcome(read)).toEqual(HELLO);
   });
@@ -32,11 +32,11 @@ describe('a read by quorum', () => {
       .wait(DEFAULTS.election.most - 1)
       .lose('*→*');
     const read = t.query('B');
-    t.deliver('B→C', 'askEnd').deliver('C→B', 'endIs');
+    t.deliver('B→C', 'synod:logEndRequest').deliver('C→B', 'synod:logEndResponse');
     expect(t.outcome(read)).toEqual(HELLO);
     t.wait(1).lose('*→*').query('B');
-    t.deliver('B→C', 'askEnd');
-    expect(t.onWire()).toEqual(['B→A askEnd']);
+    t.deliver('B→C', 'synod:logEndRequest');
+    expect(t.onWire()).toEqual(['B→A synod:logEndRequest']);
   });
 
   test('waits for the in-flight proposals of a crashed leader, which may have been chosen', () => {
@@ -57,14 +57,14 @@ describe('a read by quorum', () => {
     expect(t.leads('B')).toBe(true);
     const accepts = t.hold('B→*', 'accept');
     const read = t.query('D');
-    t.deliver('D→C,E', 'askEnd').deliver('C,E→D', 'endIs');
+    t.deliver('D→C,E', 'synod:logEndRequest').deliver('C,E→D', 'synod:logEndResponse');
     expect(t.outcome(read)).toBeUndefined();
     t.release(accepts).deliverAll().commit().deliverAll();
     expect(t.outcome(read)).toEqual([...HELLO, 'x']);
   });
 
   test('falls back to the leader if too few acceptors reply in time, and keeps using it until they reply again', () => {
-    const t = served().mute('*→*', 'askEnd');
+    const t = served().mute('*→*', 'synod:logEndRequest');
     const read = t.query('B');
     expect(t.deliverAll().outcome(read)).toBeUndefined();
     t.wait(DEFAULTS.retry + 50).deliverAll();
@@ -73,7 +73,7 @@ describe('a read by quorum', () => {
     expect(t.deliverAll().outcome(next)).toEqual(HELLO);
     t.heal().query('B');
     t.deliverAll().query('B');
-    expect(t.onWire()).toEqual(['B→A askEnd', 'B→C askEnd']);
+    expect(t.onWire()).toEqual(['B→A synod:logEndRequest', 'B→C synod:logEndRequest']);
   });
 
   test('is not answered by a learner that knows a later era than that of the queried acceptors', () => {
@@ -91,7 +91,7 @@ describe('a read by quorum', () => {
     const { reads, sent, call } = readsOfB({ reads: 'quorum' }, { belief: { learner: 'A' } });
     reads.start([call()]);
     const [[, { id }]] = sent as unknown as [[string, LogEndRequest]];
-    for (const node of ['A', 'C']) reads.onLogEnd({ kind: 'endIs', id, end: 3, promised: NO_BALLOT }, node);
+    for (const node of ['A', 'C']) reads.onLogEnd({ kind: 'synod:logEndResponse', id, end: 3, promised: NO_BALLOT }, node);
     expect(sent.at(-1)).toMatchObject(['B', { kind: 'query', index: 3, told: { by: new Set(['A', 'C']) } }]);
   });
 
@@ -103,8 +103,8 @@ describe('a read by quorum', () => {
       const { reads, sent, call } = readsOfB({ reads: 'quorum' });
       reads.start([call()]);
       const [[, { id }]] = sent as unknown as [[string, LogEndRequest]];
-      reads.onLogEnd({ kind: 'endIs', id, end: ends[0], promised: NO_BALLOT }, 'A');
-      reads.onLogEnd({ kind: 'endIs', id, end: ends[1], promised: NO_BALLOT }, 'C');
+      reads.onLogEnd({ kind: 'synod:logEndResponse', id, end: ends[0], promised: NO_BALLOT }, 'A');
+      reads.onLogEnd({ kind: 'synod:logEndResponse', id, end: ends[1], promised: NO_BALLOT }, 'C');
       expect(sent.at(-1)).toMatchObject(['B', { kind: 'query', index: 5 }]);
     }
   });

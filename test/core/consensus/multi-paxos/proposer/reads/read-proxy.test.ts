@@ -11,7 +11,7 @@ test('a proxy ignores the copies of a read until that read has ended', () => {
     () => 3,
   );
   const callsFor = (node: string) =>
-    proxy.proxiedCallsOf({ kind: 'readFor', id: 7, queries: [Uint8Array.of(1)] }, context.address('proposer', node));
+    proxy.proxiedCallsOf({ kind: 'synod:proxyReadRequest', id: 7, queries: [Uint8Array.of(1)] }, context.address('proposer', node));
   const calls = callsFor('web');
   expect([calls.length, callsFor('web').length, callsFor('app').length]).toEqual([1, 0, 1]);
   proxy.settle(calls, { status: 'refused', reason: 'no answer in time' });

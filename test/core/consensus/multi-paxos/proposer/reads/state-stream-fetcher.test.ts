@@ -10,7 +10,8 @@ describe('a proposer reads a state', () => {
     const { sent, given, ...rest } = proposer(...learners);
     const reader = new StateStreamFetcher(...given);
     const reading = new StateCursor(0);
-    const ask = (fragment: number | undefined): void => reader.readOn({ kind: 'readOn', reading, fragment });
+    const ask = (fragment: number | undefined): void =>
+      reader['synod:readStateFragment']({ kind: 'synod:readStateFragment', reading, fragment });
     ask(0);
     const [{ transfer }] = sent as unknown as [StateRequest];
     const comes = (node: string, fragment: number, cut: number, size = 1): void => {

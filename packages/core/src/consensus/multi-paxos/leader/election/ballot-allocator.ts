@@ -31,7 +31,7 @@ export class BallotAllocator {
   }
 
   onRecordDataDirectoryRetryTimer(): void {
-    if (this.isNeeded()) this.rounds.enrolTimer();
+    if (this.isNeeded()) this.rounds.onRetryTimer();
   }
 
   onDataDirectoryRecorded(answer: DataDirectoryRecorded, acceptor: Address): void {

@@ -23,7 +23,7 @@ const RATE_LIMIT_INTERVAL_MS = 250;
 export class CatchUpServer {
   #sender: SnapshotSender;
   #throttledAt = Number.NEGATIVE_INFINITY;
-  /** True if a `sendAhead` message to this learner itself is pending. */
+  /** True if a `sendNextFragment` message to this learner itself is pending. */
   #isSending = false;
 
   constructor(
