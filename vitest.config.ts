@@ -32,7 +32,6 @@ const SIMULATED = [
   'examples/{audited-acceptor,chat,custom-protocol,fast-paxos-plugin,ring-paxos}',
   'fast-paxos/**/!(products|sockets)',
   'operator/{backlog-readiness,full-memory,joining-readiness}',
-  'packaging/{deprecated-names,struck-out-names}',
   '{redis-store/store,redis-store/unordered,storage-file/log}/**/*',
 ].map((pattern) => `test/${pattern}.slow.test.ts`);
 const E2E = 'test/**/*.e2e.test.ts';
@@ -62,6 +61,7 @@ const E2E_ENVIRONMENT = {
 const BUILT = [
   { find: /^synod$/, replacement: source('packages/core/dist/index.js') },
   { find: /^@?synod\/core\/(multi-paxos|synod)$/, replacement: source('packages/core/dist/consensus/$1/index.js') },
+  { find: /^@synod\/([^/]+)\/internal\/(.+)$/, replacement: source('packages/$1/dist/internal/$2.js') },
   { find: /^@?synod\/([^/]+)\/([^/]+)$/, replacement: source('packages/$1/dist/$2/index.js') },
   { find: /^@?synod\/([^/]+)$/, replacement: source('packages/$1/dist/index.js') },
   { find: /^(?:\.\.\/)+packages\/([\w-]+)\/(?:dist|src)\/(.+)\.js$/, replacement: source('packages/$1/dist/$2.js') },
@@ -76,6 +76,7 @@ export default defineConfig(({ mode }) => ({
       // Its worker threads load the build output.
       { find: /^@?synod\/threads$/, replacement: source('packages/threads/dist/index.js') },
       { find: /^@?synod\/core\/(multi-paxos|synod)$/, replacement: source('packages/core/src/consensus/$1/index.ts') },
+      { find: /^@synod\/([^/]+)\/internal\/(.+)$/, replacement: source('packages/$1/src/internal/$2.ts') },
       { find: /^@?synod\/([^/]+)\/([^/]+)$/, replacement: source('packages/$1/src/$2/index.ts') },
       { find: /^@?synod\/([^/]+)$/, replacement: source('packages/$1/src/index.ts') },
       // Internals that the tools in test/ import.

@@ -1,7 +1,7 @@
 /** Builds the `dist` of the package `synod`: the files of every `@synod/NAME` in `dist/NAME`, with relative imports between them. */
 import { cpSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { readPackage, readSynod, root, specifierOf, writeFiles } from '../workspace/packages.js';
+import { readPackage, root, specifierOf, writeFiles } from '../workspace/packages.js';
 
 /** The file below `dist` that an import such as `@synod/core/testing` leads to. */
 const fileOf = (specifier) => {
@@ -35,18 +35,9 @@ export * from '${specifier}';
 export * from './${own}';
 `;
 
-/** `synod/brought/NAME` is a deprecated name for the dependency NAME. */
-const deprecatedAliases = () =>
-  Object.keys(readSynod().exports)
-    .filter((path) => path.startsWith('./brought/'))
-    .flatMap((path) => [
-      [`${path}.cjs`, `module.exports = require('${posix.basename(path)}');\n`],
-      [`${path}.d.cts`, `export * from '${posix.basename(path)}';\n`],
-    ]);
-
 /** `packages`: the result of `buildPackages`. */
 export const writeAllInOne = (packages, dist) => {
-  const files = new Map(deprecatedAliases());
+  const files = new Map();
   for (const [name, own] of packages) {
     for (const [path, text] of own) {
       const file = posix.join(name, path);

@@ -35,7 +35,8 @@ export const makeLivePage = async (folder) => {
     resolve: {
       alias: {
         '@synod/core/text': join(root, 'packages/core/src/text/index.ts'),
-        '@synod/operator/browser': join(root, 'packages/operator/src/browser/index.ts'),
+        '@synod/core/internal/text': join(root, 'packages/core/src/internal/text.ts'),
+        '@synod/operator/internal/browser': join(root, 'packages/operator/src/internal/browser.ts'),
       },
     },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },

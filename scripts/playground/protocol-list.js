@@ -1,5 +1,5 @@
 /**
- * Writes the module that lists the playground's protocols: every `ProtocolAdapter` that a package exports from `./simulation`. It imports
+ * Writes the module that lists the playground's protocols: every `ProtocolAdapter` that a package exports from `./internal/simulation`. It imports
  * them by name, so that the page bundles no other export.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ const placeOf = ({ place = Number.POSITIVE_INFINITY }) => place;
 export const writeProtocolList = async (file) => {
   const found = [];
   for (const name of packageNames()) {
-    const simulation = readPackage(name).exports?.['./simulation']?.default;
+    const simulation = readPackage(name).exports?.['./internal/simulation']?.default;
     if (simulation === undefined) continue;
     const exported = await import(pathToFileURL(join(root, 'packages', name, simulation)).href);
     for (const [as, stage] of Object.entries(exported))

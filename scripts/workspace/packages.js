@@ -16,13 +16,18 @@ export const packageNames = () =>
     .map(({ name }) => name)
     .sort();
 
-/** Returns the import paths (`synod`, `synod/storage-file` and so on), each with the path of its declarations. */
+/** True for the entry points through which Synod's packages share code. `synod` does not export them. */
+export const isInternal = (path) => path.startsWith('./internal');
+
+/** Returns the public import paths (`synod`, `synod/storage-file` and so on), each with the path of its declarations. */
 export const entryPoints = () =>
   packageNames().flatMap((name) =>
-    Object.entries(readPackage(name).exports).map(([path, { types }]) => ({
-      name: name === 'core' && path === '.' ? 'synod' : path.replace('.', `synod/${name}`),
-      file: join(root, 'packages', name, types),
-    })),
+    Object.entries(readPackage(name).exports)
+      .filter(([path]) => !isInternal(path))
+      .map(([path, { types }]) => ({
+        name: name === 'core' && path === '.' ? 'synod' : path.replace('.', `synod/${name}`),
+        file: join(root, 'packages', name, types),
+      })),
   );
 
 /** The paths below `folder` that end in `suffix`, sorted, with forward slashes. */

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { StoragePlace, StorageUnderTest } from '@synod/core/testing';
-import { EncryptedStorage } from '@synod/encryption';
+import { EncryptedStorage } from '../../packages/encryption/dist/encrypted-storage.js';
 
 /** The current key changes each time that a storage is opened. */
 const keys = { old: randomBytes(32), present: randomBytes(32) };

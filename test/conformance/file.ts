@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Disk, DiskFile } from '@synod/core/storage';
 import type { StoragePlace, StorageUnderTest } from '@synod/core/testing';
-import { FileStorage, NodeDisk } from '@synod/storage-file';
+import { NodeDisk } from '@synod/storage-file';
 import {
   BehaviorSubject,
   defer,
@@ -17,6 +17,7 @@ import {
   take,
   throwError,
 } from 'rxjs';
+import { FileStorage } from '../../packages/storage-file/dist/log/file-storage.js';
 import { copyDirectory } from '../support/copy-directory.js';
 import { bytesIn } from '../support/directory-size.js';
 

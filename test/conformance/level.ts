@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Storage } from '@synod/core/storage';
 import type { StoragePlace, StorageUnderTest } from '@synod/core/testing';
-import { LevelStorage } from '@synod/storage-level';
 import { ClassicLevel } from 'classic-level';
 import { defer, type ObservableInput, tap } from 'rxjs';
+import { LevelStorage } from '../../packages/storage-level/dist/level-storage.js';
 import { copyDirectory } from '../support/copy-directory.js';
 import { bytesIn } from '../support/directory-size.js';
 

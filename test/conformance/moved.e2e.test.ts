@@ -1,9 +1,10 @@
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Recovered, Storage } from '@synod/core/storage';
-import { FileStorage, NodeDisk } from '@synod/storage-file';
-import { LevelStorage } from '@synod/storage-level';
+import { NodeDisk } from '@synod/storage-file';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { FileStorage } from '../../packages/storage-file/src/log/file-storage.js';
+import { LevelStorage } from '../../packages/storage-level/src/level-storage.js';
 import { copyDirectory } from '../support/copy-directory.js';
 import { directory as parent } from '../support/machine.js';
 import { append, contents, done, IDENTITY } from '../support/storage.js';

@@ -1,8 +1,8 @@
 import { connect as connectTo } from 'node:net';
 import { colocated } from '@synod/core';
 import type { TransportSetting, TransportUnderTest } from '@synod/core/testing';
-import { NatsTransport } from '@synod/transport-nats';
 import { connect, headers } from 'nats';
+import { NatsTransport } from '../../packages/transport-nats/dist/nats-transport.js';
 import { stalledSubscriber } from '../transport-nats/stalled-subscriber.js';
 import { runningNatsServer } from '../transport-nats/support.js';
 

@@ -1,9 +1,10 @@
 import { colocated, type Logger, silentLogger } from '@synod/core';
+import { OPEN_ACCESS } from '@synod/core/internal';
 import type { AccessOptions } from '@synod/core/text';
-import { OPEN_ACCESS, type Transport } from '@synod/core/transport';
-import { TcpTransport } from '@synod/transport-tcp';
+import type { Transport } from '@synod/core/transport';
 import { ZmqTransport } from '@synod/transport-zmq';
 import { describe, expect, test, vi } from 'vitest';
+import { TcpTransport } from '../../packages/transport-tcp/src/tcp-transport.js';
 import { freePorts } from '../support/machine.js';
 import { bytes, type Probe, probing, received, resendUntil, WAIT_TIMEOUT_MS } from '../support/probe.js';
 

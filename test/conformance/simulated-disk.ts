@@ -1,14 +1,7 @@
-import {
-  always,
-  type DiskLatency,
-  type DiskOperation,
-  quickDisk,
-  SeededRandom,
-  SimulatedDisk,
-  VirtualScheduler,
-} from '@synod/core/simulation';
+import { always, type DiskLatency, quickDisk, SeededRandom, SimulatedDisk, VirtualScheduler } from '@synod/core/simulation';
 import type { StoragePlace, StorageUnderTest } from '@synod/core/testing';
-import { FileStorage } from '@synod/storage-file/log';
+import type { DiskOperation } from '../../packages/core/dist/simulation/disk-operation-types.js';
+import { FileStorage } from '../../packages/storage-file/dist/log/file-storage.js';
 
 const NONE = always(0);
 const instant: DiskLatency = { read: NONE, write: NONE, sync: NONE, name: NONE };

@@ -1,8 +1,9 @@
-import { type Held, type LockCommand, type LockResult, LockTable, type QueueResult } from '@synod/coordination';
-import { type At, colocated, group, multiPaxos, type ReplicatedClient, type StateMachine, stateMachine } from '@synod/core';
+import type { Held, LockCommand, LockResult, QueueResult } from '@synod/coordination';
+import { colocated, group, type LogPosition, multiPaxos, type ReplicatedClient, type StateMachine, stateMachine } from '@synod/core';
 import { type Invariant, multiPaxosInvariants, type Operation, type Report, type Subject, type Workload } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { tap } from 'rxjs';
+import { LockTableV1 as LockTable } from '../../packages/coordination/dist/lock-table-v1.js';
 
 type Locks = ReplicatedClient<LockCommand, LockResult, string, Held | null>;
 export type LockMachine = StateMachine<LockCommand, LockResult, string, Held | null>;
@@ -26,7 +27,7 @@ class GrantChecker {
   #highest = 0;
   report: Report = () => {};
 
-  executed(command: LockCommand, { time, index }: At, result: LockResult): void {
+  executed(command: LockCommand, { time, index }: LogPosition, result: LockResult): void {
     if (command.do === 'acquire') {
       if (result.is === 'granted') this.#granted(result.token, command, time, index);
       return;
@@ -40,7 +41,7 @@ class GrantChecker {
   }
 
   /** Records a grant to a caller from the wait queue. */
-  next(lock: string, { holder, token, until }: Held, { time, index }: At): void {
+  next(lock: string, { holder, token, until }: Held, { time, index }: LogPosition): void {
     this.#granted(token, { do: 'acquire', lock, holder, lease: until - time }, time, index);
   }
 

@@ -1,8 +1,9 @@
-import { LockTable, lockTable, type QueueCommand } from '@synod/coordination';
+import { lockTable, type QueueCommand } from '@synod/coordination';
 import { stateMachine } from '@synod/core';
 import { simulateUpgrade, type UpgradeSimulationOptions } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { expect, test } from 'vitest';
+import { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
 import { byTier, FIRST_SEED } from '../support/tier.js';
 import { A_DAY_BEFORE } from './lock-history.js';
 

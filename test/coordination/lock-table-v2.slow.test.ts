@@ -1,6 +1,7 @@
-import type { LockTable, QueueCommand } from '@synod/coordination';
+import type { QueueCommand } from '@synod/coordination';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
 import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 
 const at = (time: number, index = 0) => ({ time, index });

@@ -1,5 +1,6 @@
-import { type Held, LockTable, type QueueCommand, type QueueResult } from '@synod/coordination';
+import type { Held, QueueCommand, QueueResult } from '@synod/coordination';
 import { type StateMachinePart, stateMachine } from '@synod/core';
+import { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
 import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 
 export type LockPart = StateMachinePart<QueueCommand, QueueResult, string, Held | null>;

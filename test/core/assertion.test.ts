@@ -1,5 +1,5 @@
 import { Effects, type Message } from '@synod/core/consensus';
-import { AcceptorRules } from '@synod/core/synod';
+import { AcceptorRules } from '@synod/core/internal';
 import { NEVER } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { DurabilityGate, PendingWrites } from '../../packages/core/src/actor/durability-gate.js';

@@ -1,6 +1,7 @@
 import { colocated } from '@synod/core';
-import { allFaults, multiPaxosInvariants, synodInvariants } from '@synod/core/simulation';
+import { allFaults, multiPaxosInvariants } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
+import { synodInvariants } from '../../packages/core/src/simulation/invariants/synod/index.js';
 import { ABOUT } from '../simulator/src/protocol-descriptions.js';
 import { PROTOCOLS } from '../simulator/src/protocols.js';
 import { textOf } from './blocks.js';

@@ -1,5 +1,6 @@
 import { colocated, MEMORY } from '@synod/core';
-import { between, calm, SeededRandom } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { calm, SeededRandom } from '@synod/core/simulation';
 import { DurableActor, type DurableActorsOptions, durableActors } from '@synod/durable-actors';
 import { describe, expect, test } from 'vitest';
 import { part } from '../support/part.js';

@@ -1,7 +1,8 @@
 import { multiPaxos, topology } from '@synod/core';
-import { calm, type Direction } from '@synod/core/simulation';
+import { calm } from '@synod/core/simulation';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { expect, test } from 'vitest';
+import type { Direction } from '../../packages/core/src/simulation/simulated-network.js';
 import { ActorCluster } from './actor-cluster.js';
 
 const MEMBERS = ['a', 'b', 'c'];

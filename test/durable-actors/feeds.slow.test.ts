@@ -1,5 +1,6 @@
 import { backupCopy, colocated, MemoryStorage, memoryStorage, restoreNode } from '@synod/core';
-import { between, calm } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { calm } from '@synod/core/simulation';
 import { actorContext, DurableActor, type DurableActorsOptions, durableActors, type HistoryItem, history } from '@synod/durable-actors';
 import { describe, expect, test } from 'vitest';
 import { follow } from '../support/follow.js';

@@ -1,6 +1,7 @@
-import { colocated, consoleLogger, type Logger, logger } from '@synod/core';
+import { colocated, type Logger, logger } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { consoleLogger } from '../../packages/core/src/actor/logger.js';
 import { lineLogger } from '../../packages/run/src/default-parts.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 

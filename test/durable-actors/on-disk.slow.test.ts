@@ -12,7 +12,8 @@ import {
   silentLogger,
   startNode,
 } from '@synod/core';
-import { DurableActor, type DurableActorsOptions, type DurableActorsStatus, durableActors, history } from '@synod/durable-actors';
+import { DurableActor, type DurableActorsOptions, durableActors, history } from '@synod/durable-actors';
+import type { DurableActorsStatus } from '@synod/durable-actors/internal';
 import { encrypted } from '@synod/encryption';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { EMPTY, firstValueFrom } from 'rxjs';

@@ -1,4 +1,5 @@
-import { between, calm } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { calm } from '@synod/core/simulation';
 import { actorContext, DurableActor, durableActors } from '@synod/durable-actors';
 import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';

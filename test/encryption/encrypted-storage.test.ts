@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { MemoryStorage } from '@synod/core';
 import type { Recovered, RecoveredRole, Storage } from '@synod/core/storage';
-import { EncryptedStorage } from '@synod/encryption';
 import { EMPTY, of, throwError } from 'rxjs';
 import { expect, test, vi } from 'vitest';
+import { EncryptedStorage } from '../../packages/encryption/src/encrypted-storage.js';
 import { MemoryDisk } from '../storage-file/memory-disk.js';
 import { checkpointOf, contents, failure, follow, IDENTITY, now, pieces, record, storageOn } from '../storage-file/support.js';
 import { decryptByHand } from './decrypt-by-hand.js';

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { decryptedStream, encryptedStream, streamKeyName } from '@synod/encryption';
+import { decryptedStream, encryptedStream } from '@synod/encryption';
+import { streamKeyName } from '@synod/encryption/internal';
 import { expect, test } from 'vitest';
 import { pieces } from '../support/storage.js';
 import { decryptByHand } from './decrypt-by-hand.js';

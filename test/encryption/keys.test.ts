@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { MemoryStorage, memoryStorage, silentLogger } from '@synod/core';
-import { EncryptedStorage, encrypted, type KeySource, type Keys } from '@synod/encryption';
+import { encrypted, type KeySource, type Keys } from '@synod/encryption';
 import { expect, test } from 'vitest';
+import { EncryptedStorage } from '../../packages/encryption/src/encrypted-storage.js';
 import { contents, IDENTITY, now, record } from '../storage-file/support.js';
 
 test('invalid keys from a running source are logged once per error, and the last valid keys stay in use', () => {

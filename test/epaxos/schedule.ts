@@ -1,8 +1,8 @@
 import { type ActorContext, admitted, type CallOutcome, type Effects, type Role } from '@synod/core/consensus';
-import { epaxosInvariants } from '@synod/epaxos/simulation';
 import { Acceptor } from '../../packages/epaxos/src/acceptor/acceptor.js';
 import { classesOf, type TouchedKeys } from '../../packages/epaxos/src/conflict-keys.js';
 import type { EPaxosEvent } from '../../packages/epaxos/src/events.js';
+import { epaxosInvariants } from '../../packages/epaxos/src/invariants/index.js';
 import { MAX_LINGER_MS } from '../../packages/epaxos/src/leader/batch-linger.js';
 import { Leader } from '../../packages/epaxos/src/leader/leader.js';
 import { Learner } from '../../packages/epaxos/src/learner/learner.js';

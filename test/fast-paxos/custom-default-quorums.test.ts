@@ -1,7 +1,8 @@
 import { group } from '@synod/core';
 import { replicatedLog } from '@synod/core/multi-paxos';
-import { fastMajority, fastPaxosLog, fastQuorumsOf, twoThirds } from '@synod/fast-paxos';
+import { fastMajority, fastPaxosLog, twoThirds } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { fastQuorumsOf } from '../../packages/fast-paxos/src/quorums.js';
 import { counter } from '../support/counters.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 

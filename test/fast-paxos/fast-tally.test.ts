@@ -1,7 +1,7 @@
-import { fastQuorumsOf } from '@synod/fast-paxos';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { FastTally } from '../../packages/fast-paxos/src/fast-tally.js';
+import { fastQuorumsOf } from '../../packages/fast-paxos/src/quorums.js';
 import { acceptors, assignments } from './sets.js';
 
 const quorum = fastQuorumsOf(acceptors(5));

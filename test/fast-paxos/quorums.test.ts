@@ -1,7 +1,8 @@
 import { type ConfigurationError, counts, grid, majority, type Quorums } from '@synod/core';
-import { crashesTolerated, type FastQuorumSystem, fastCounts, fastMajority, fastQuorumsOf, fastSets, twoThirds } from '@synod/fast-paxos';
+import { type FastQuorumSystem, fastCounts, fastMajority, fastSets, twoThirds } from '@synod/fast-paxos';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { crashesTolerated, fastQuorumsOf } from '../../packages/fast-paxos/src/quorums.js';
 import { acceptors, subsets } from './sets.js';
 
 const refusal = (make: () => unknown): string => {

@@ -1,7 +1,8 @@
 import type { Step } from '@synod/core/consensus';
-import { type FastQuorumSystem, fastCounts, fastMajority, fastQuorumsOf, fastSets } from '@synod/fast-paxos';
+import { type FastQuorumSystem, fastCounts, fastMajority, fastSets } from '@synod/fast-paxos';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { fastQuorumsOf } from '../../packages/fast-paxos/src/quorums.js';
 import { pick, pickAt, votesByValue } from '../../packages/fast-paxos/src/safe-value-selection.js';
 import { acceptors, assignments, subsets } from './sets.js';
 

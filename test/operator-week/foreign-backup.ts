@@ -1,4 +1,5 @@
-import { backupCopy, type DataCopy, memoryStorage, restoreNode } from '@synod/core';
+import { backupCopy, memoryStorage, restoreNode } from '@synod/core';
+import type { DataCopy } from '@synod/core/storage';
 import { from, lastValueFrom, toArray } from 'rxjs';
 import { DeployedCluster } from './deployed-cluster.js';
 

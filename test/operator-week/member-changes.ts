@@ -1,5 +1,6 @@
-import { GroupRefusedError, type SynodError } from '@synod/core';
+import type { SynodError } from '@synod/core';
 import { concatMap, defer, finalize, type Observable, takeUntil, throwError, timer } from 'rxjs';
+import { GroupRefusedError } from '../../packages/core/dist/cluster/catalog/change-status.js';
 import { follow } from '../support/follow.js';
 import { failingRoutes, isIntact, PROGRESS_TIMEOUT_MS, requireWrites, routesOf } from './availability-checks.js';
 import { type Change, type ExpectedChange, expectedChanges, missingEffect } from './expected-change.js';

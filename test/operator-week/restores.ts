@@ -1,4 +1,5 @@
-import { backupCopy, type DataCopy, memoryStorage, type Restored, restoreNode, SynodError, topology } from '@synod/core';
+import { backupCopy, memoryStorage, type RestoreResult, restoreNode, SynodError, topology } from '@synod/core';
+import type { DataCopy } from '@synod/core/storage';
 import { from, lastValueFrom, toArray } from 'rxjs';
 import { isIntact, PROGRESS_TIMEOUT_MS, routesOf } from './availability-checks.js';
 import type { Machine } from './deployed-cluster.js';
@@ -48,7 +49,7 @@ export const volumesOf = (week: OperatorWeek, specs: readonly CopySpec[]): reado
   });
 
 /** Returns true if the restore asks the operator to confirm a loss in a group, as `SYNOD_RESTORE` does. */
-const warnsOfLoss = ({ groups }: Restored, group: string): boolean => {
+const warnsOfLoss = ({ groups }: RestoreResult, group: string): boolean => {
   const report = groups.get(group)!;
 
   return !report.isQuorum || report.missing > 0 || report.onlyUntilBackup === true || report.outdatedCopies !== undefined;
@@ -68,7 +69,7 @@ const completeGroups = ({ cluster, model, snapshots }: OperatorWeek, volumes: re
  * Returns the writes that a restore must keep: those of the backup and, unless it warns of a loss, those before the earliest copy. A copy that
  * another proves to be outdated does not count.
  */
-const promisedWrites = (week: OperatorWeek, report: Restored, volumes: readonly Copy<Volume>[], backup: Acknowledged | undefined) =>
+const promisedWrites = (week: OperatorWeek, report: RestoreResult, volumes: readonly Copy<Volume>[], backup: Acknowledged | undefined) =>
   new Map(
     week.cluster.groups.map(({ name }) => {
       const isOutdated = ({ generation, starts }: Volume): boolean =>
@@ -82,7 +83,7 @@ const promisedWrites = (week: OperatorWeek, report: Restored, volumes: readonly 
   );
 
 /** Restores a cluster under a new name, as `docs/backup.md` describes. Returns the report, and leaves all nodes stopped. */
-const restoreCluster = async (week: OperatorWeek, copies: readonly DataCopy[]): Promise<Restored> => {
+const restoreCluster = async (week: OperatorWeek, copies: readonly DataCopy[]): Promise<RestoreResult> => {
   const { cluster } = week;
   const nodes = [...new Set([...cluster.initial.nodes, ...cluster.groups.flatMap(({ members = [] }) => members)])];
   const initial = topology(Object.fromEntries(initialRolesOf({ name: '', members: nodes }, cluster.initial).map((m) => [m.node, m.roles])));
@@ -96,7 +97,7 @@ const restoreCluster = async (week: OperatorWeek, copies: readonly DataCopy[]): 
   const otherNodes = Object.fromEntries(others.map((node) => [node, memoryStorage(targets.get(node))]));
   const name = `${cluster.name}2`;
   const options = { self: self!, name, cluster: initial, otherNodes, confirm: () => true };
-  const restoreWith = (lines: Machine['lines']): Promise<Restored> =>
+  const restoreWith = (lines: Machine['lines']): Promise<RestoreResult> =>
     restoreNode(options, copies, memoryStorage(targets.get(self!)), ...cluster.program({ lines }).values());
   const report = await restoreWith(cluster.lines).catch((error: unknown) => {
     if (!(error instanceof SynodError) || error.code !== 'CHANGED_PROTOCOL') throw error;

@@ -1,5 +1,5 @@
-import { type DataCopy, MemoryStorage } from '@synod/core';
-import type { LogRecord, Recovered, StorageIdentity } from '@synod/core/storage';
+import { MemoryStorage } from '@synod/core';
+import type { DataCopy, LogRecord, Recovered, StorageIdentity } from '@synod/core/storage';
 import { finalize, map, type Observable } from 'rxjs';
 import { follow } from '../support/follow.js';
 

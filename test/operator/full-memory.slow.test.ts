@@ -1,7 +1,8 @@
 import { colocated, initialMembers, MEMORY, MemoryFullError, replicated, type Topology, topology } from '@synod/core';
-import { METRICS, type OperatorStatus } from '@synod/operator';
+import { METRICS } from '@synod/operator';
 import { expect, test } from 'vitest';
 import { findingsOf } from '../../packages/operator/src/diagnosis/diagnosis.js';
+import type { OperatorStatus } from '../../packages/operator/src/status/status.js';
 import { viewOf } from '../../packages/operator/src/view/cluster-view.js';
 import { constantPart } from '../support/part.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';

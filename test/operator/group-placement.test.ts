@@ -1,7 +1,8 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
-import { METRICS, type OperatorStatus, whyNotReady } from '@synod/operator';
+import { METRICS, whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
 import { findingsOf } from '../../packages/operator/src/diagnosis/diagnosis.js';
+import type { OperatorStatus } from '../../packages/operator/src/status/status.js';
 import { viewOf } from '../../packages/operator/src/view/cluster-view.js';
 
 const member: GroupStatus = { roles: ['acceptor'], leader: 'd', membersVersion: 0 };

@@ -6,7 +6,7 @@ import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { logger } from '@synod/core';
-import { portAccessOf } from '@synod/core/text';
+import { portAccessOf } from '@synod/core/internal/text';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Credentials } from '../../packages/operator/src/credentials.js';
 import { fetchStatusText } from '../../packages/operator/src/live/fetch-peer-status.js';

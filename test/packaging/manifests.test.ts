@@ -27,7 +27,7 @@ const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const manifestIn = (folder: string): Manifest => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
 const needed = ({ dependencies, optionalDependencies }: Manifest) => ({ ...dependencies, ...optionalDependencies });
 const declared = (manifest: Manifest) => ({ ...needed(manifest), ...manifest.peerDependencies });
-const isEntryPoint = (path: string): boolean => !path.startsWith('./brought/') && path !== './package.json';
+const isEntryPoint = (path: string): boolean => path !== './package.json';
 
 const synod = manifestIn(ROOT);
 /** The published packages. */
@@ -36,12 +36,14 @@ const packages = readdirSync(join(ROOT, 'packages'))
   .filter(({ manifest }) => manifest.private !== true);
 
 describe('synod, the all-in-one package,', () => {
-  test('exports each @synod/NAME as synod/NAME, and core as its main entry point', () => {
+  test('exports the public entry points of each @synod/NAME as synod/NAME, and core as its main entry point', () => {
     const expected = packages.flatMap(({ name, manifest }) =>
-      Object.entries(manifest.exports).map(([path, { types, default: module }]) => [
-        path.replace('.', `./${name}`),
-        { types: types.replace('dist', `dist/${name}`), default: module.replace('dist', `dist/${name}`) },
-      ]),
+      Object.entries(manifest.exports)
+        .filter(([path]) => !path.startsWith('./internal'))
+        .map(([path, { types, default: module }]) => [
+          path.replace('.', `./${name}`),
+          { types: types.replace('dist', `dist/${name}`), default: module.replace('dist', `dist/${name}`) },
+        ]),
     );
     const own = Object.fromEntries(Object.entries(synod.exports).filter(([path]) => isEntryPoint(path)));
     expect(own).toEqual({ ...Object.fromEntries(expected), '.': synod.exports['./core'] });

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { colocated, type DataCopy, memoryTransport, type Node, readData, restoreNode } from '@synod/core';
+import { colocated, memoryTransport, type Node, readData, restoreNode } from '@synod/core';
+import type { DataCopy } from '@synod/core/storage';
 import { whyNotReady } from '@synod/operator';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, test } from 'vitest';

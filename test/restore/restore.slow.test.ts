@@ -7,7 +7,7 @@ import {
   multiPaxos,
   type ProtocolPart,
   type ReplicatesStateMachine,
-  type Restored,
+  type RestoreResult,
   readData,
   restoreNode,
 } from '@synod/core';
@@ -187,7 +187,7 @@ describe('a restore', () => {
     });
     await expect(restore(copies, 'shop-2', target, countersBy(fastPaxos(LOG)))).rejects.toMatchObject({ code: 'CHANGED_ACCEPTORS' });
     await expect(restore(copies, 'shop-2', join(shop.place, 'a'))).rejects.toMatchObject({ code: 'FOREIGN_STORAGE' });
-    const confirm = ({ groups }: Restored): boolean => groups.get('counters')?.isQuorum === false;
+    const confirm = ({ groups }: RestoreResult): boolean => groups.get('counters')?.isQuorum === false;
     const options = { self: 'a', name: 'shop-2', cluster, confirm };
     await expect(restoreNode(options, copies, fileStorage({ directory: target }), counters)).rejects.toMatchObject({
       code: 'NOT_CONFIRMED',

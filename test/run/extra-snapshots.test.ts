@@ -1,4 +1,5 @@
-import { colocated, EXTRA_SNAPSHOT_PAUSE, multiPaxos, replicated } from '@synod/core';
+import { colocated, multiPaxos, replicated } from '@synod/core';
+import { EXTRA_SNAPSHOT_PAUSE } from '@synod/core/internal';
 import { Container } from 'inversify';
 import { expect, test } from 'vitest';
 import { defaultParts } from '../../packages/run/src/default-parts.js';

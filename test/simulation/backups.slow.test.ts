@@ -11,10 +11,12 @@ import {
   SynodError,
   stateMachine,
 } from '@synod/core';
-import { between, Nemesis, networkFaults, planFaults, processFaults, RecordingMachine, type World } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { networkFaults, processFaults, RecordingMachine, type World } from '@synod/core/simulation';
 import type { DataCopy } from '@synod/core/storage';
 import { firstValueFrom, map } from 'rxjs';
 import { expect, test } from 'vitest';
+import { Nemesis, planFaults } from '../../packages/core/src/simulation/nemesis.js';
 import { seeds } from '../support/tier.js';
 import { cluster } from './cluster.js';
 

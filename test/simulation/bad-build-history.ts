@@ -2,8 +2,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { backupCopy, colocated, MemoryStorage, multiPaxos, readData, replicated, type Topology, topology } from '@synod/core';
 import { STORAGE } from '@synod/core/storage';
-import { decryptedStream, EncryptedStorage } from '@synod/encryption';
+import { decryptedStream } from '@synod/encryption';
 import { expect } from 'vitest';
+import { EncryptedStorage } from '../../packages/encryption/dist/encrypted-storage.js';
 import { directory } from '../support/machine.js';
 import { constantPart } from '../support/part.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';

@@ -1,8 +1,9 @@
 import { setImmediate as nextRound } from 'node:timers/promises';
 import type { LogClient } from '@synod/core';
-import { type Append, allFaults, Nemesis, planFaults, rough } from '@synod/core/simulation';
+import { type Append, allFaults, rough } from '@synod/core/simulation';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { ChangeLog } from '../../packages/core/src/replication/log/change-log.js';
+import { Nemesis, planFaults } from '../../packages/core/src/simulation/nemesis.js';
 import { seeds } from '../support/tier.js';
 import { cluster } from './cluster.js';
 import { Follower } from './follower.js';

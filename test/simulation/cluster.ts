@@ -10,33 +10,30 @@ import {
   type NodeEvent,
   stateMachine,
 } from '@synod/core';
+import { between, observeMessages } from '@synod/core/internal/simulation';
 import {
-  between,
-  boundedQueues,
-  Clients,
-  type ClientsOptions,
   type DiskLatency,
   exactlyOnce,
   type Host,
   type Invariant,
-  interruptible,
   type ListClient,
   linearizableList,
   listWorkload,
-  logTime,
   multiPaxosInvariants,
   type NetworkConditions,
   type NodeParts,
-  observeMessages,
-  prefixExec,
   RecordingMachine,
   type ReplicaRecorder,
   simulated,
-  slotAgreement,
   World,
-  withStateChecker,
 } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
+import { Clients, type ClientsOptions } from '../../packages/core/dist/simulation/clients.js';
+import { boundedQueues } from '../../packages/core/dist/simulation/invariants/bounded-queues.js';
+import { logTime } from '../../packages/core/dist/simulation/invariants/log-time-monotone.js';
+import { prefixExec } from '../../packages/core/dist/simulation/invariants/prefix-exec.js';
+import { slotAgreement } from '../../packages/core/dist/simulation/invariants/slot-agreement.js';
+import { interruptible, withStateChecker } from '../../packages/core/dist/simulation/simulated-node-modules.js';
 
 type Part = ReturnType<typeof decorate>;
 type ListGroup = Group<ListClient>;

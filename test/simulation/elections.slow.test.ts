@@ -1,4 +1,5 @@
-import { always, between, calm, type DiskLatency, type NetworkConditions, quickDisk } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { always, calm, type DiskLatency, type NetworkConditions, quickDisk } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { byTier } from '../support/tier.js';
 import { type ClusterSetting, cluster } from './cluster.js';

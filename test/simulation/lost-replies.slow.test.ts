@@ -1,5 +1,6 @@
 import type { TraceEvent } from '@synod/core/consensus';
-import { between, type Invariant, type World } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import type { Invariant, World } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
 import { cluster } from './cluster.js';
 

@@ -1,6 +1,6 @@
 import type { LogClient, MemberChanges } from '@synod/core';
-import { oldCopies } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
+import { oldCopies } from '../../packages/core/src/simulation/faults/disk.js';
 import { cluster } from './cluster.js';
 
 /** In virtual time. A round trip and a disk write each take at most 2 ms here. */

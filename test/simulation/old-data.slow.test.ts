@@ -1,10 +1,12 @@
 import { decorate } from '@synod/core';
 import type { Actor, Envelope, Message } from '@synod/core/consensus';
-import { between, crashes, InvariantViolation, Nemesis, planFaults, rough } from '@synod/core/simulation';
+import { between, InvariantViolation } from '@synod/core/internal/simulation';
+import { crashes, rough } from '@synod/core/simulation';
 import { map, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { type DataEpoch, lastEpochOf } from '../../packages/core/src/consensus/enrolment/data-epochs.js';
 import type { AcceptorMessage } from '../../packages/core/src/consensus/multi-paxos/messages.js';
+import { Nemesis, planFaults } from '../../packages/core/src/simulation/nemesis.js';
 import { byTier, seeds } from '../support/tier.js';
 import { type ClusterSetting, cluster } from './cluster.js';
 

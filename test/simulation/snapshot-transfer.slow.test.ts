@@ -1,5 +1,6 @@
 import { decorate } from '@synod/core';
-import { between, type Invariant, type NetworkConditions, type NodeParts } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import type { Invariant, NetworkConditions, NodeParts } from '@synod/core/simulation';
 import { filter } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { type ClusterSetting, cluster } from './cluster.js';

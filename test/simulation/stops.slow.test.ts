@@ -1,6 +1,9 @@
 import { colocated } from '@synod/core';
-import { crashes, delayBursts, type Fault, lossBursts, partitions, pauses, simulate, slowDisks, type World } from '@synod/core/simulation';
+import { crashes, type Fault, partitions, simulate, type World } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
+import { slowDisks } from '../../packages/core/src/simulation/faults/disk.js';
+import { delayBursts, lossBursts } from '../../packages/core/src/simulation/faults/network.js';
+import { pauses } from '../../packages/core/src/simulation/faults/process.js';
 import { listOn } from '../simulator/src/subjects/lists.js';
 import { byTier } from '../support/tier.js';
 

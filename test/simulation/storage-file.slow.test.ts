@@ -1,8 +1,8 @@
 import { type Crash, SeededRandom, SimulatedDisk, VirtualScheduler } from '@synod/core/simulation';
 import type { Disk, LogRecord, Recovered } from '@synod/core/storage';
-import { FileStorage } from '@synod/storage-file/log';
 import { EMPTY, from, map } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { FileStorage } from '../../packages/storage-file/src/log/file-storage.js';
 import { byTier, FIRST_SEED } from '../support/tier.js';
 
 const ROLES = ['g/acceptor', 'g/learner', 'h/acceptor'];

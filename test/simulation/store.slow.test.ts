@@ -1,16 +1,10 @@
-import type { At, Restoring } from '@synod/core';
-import {
-  checkLinearizability,
-  type HistoryOperation,
-  historyOf,
-  type KeyValueInvocation,
-  type KeyValueResult,
-  keyValueStore,
-  type Run,
-  simulate,
-} from '@synod/core/simulation';
+import type { IncrementalRestore, LogPosition } from '@synod/core';
+import { type KeyValueInvocation, type KeyValueResult, keyValueStore, type Run, simulate } from '@synod/core/simulation';
 import { type Call, KeyValueMachine, type Reply, type Requests } from '@synod/redis-store';
 import { describe, expect, test } from 'vitest';
+import { checkLinearizability } from '../../packages/core/src/simulation/linearizability/check.js';
+import type { HistoryOperation } from '../../packages/core/src/simulation/linearizability/history-format.js';
+import { historyOf } from '../../packages/core/src/simulation/operations-to-history.js';
 import { severalKeys, singleKeys } from './store.js';
 
 const count = (runs: readonly Run[], outcome: string): number =>
@@ -42,9 +36,9 @@ test('single-key commands are linearizable under faults', () => {
 /** A store whose reads lag one command behind. */
 class Lagging extends KeyValueMachine {
   readonly #past = new KeyValueMachine();
-  #last: { readonly requests: Requests; readonly at: At } | undefined;
+  #last: { readonly requests: Requests; readonly at: LogPosition } | undefined;
 
-  override apply(requests: Requests, at: At): readonly Reply[] {
+  override apply(requests: Requests, at: LogPosition): readonly Reply[] {
     if (this.#last !== undefined) this.#past.apply(this.#last.requests, this.#last.at);
     this.#last = { requests, at };
     return super.apply(requests, at);
@@ -61,7 +55,7 @@ class Lagging extends KeyValueMachine {
     super.restore(all);
   }
 
-  override restoring(): Restoring {
+  override restoring(): IncrementalRestore {
     const pieces: Uint8Array[] = [];
     return { add: (piece) => pieces.push(piece), finish: () => this.restore(pieces) };
   }
@@ -70,7 +64,7 @@ class Lagging extends KeyValueMachine {
 /** Returns a store that executes other commands than the requested one, and returns the first reply. */
 const executing = (instead: (asked: Call) => readonly Call[]) =>
   class extends KeyValueMachine {
-    override apply(requests: Requests, at: At): readonly Reply[] {
+    override apply(requests: Requests, at: LogPosition): readonly Reply[] {
       return requests.map((request) => super.apply('command' in request ? instead(request) : [request], at)[0]!);
     }
   };

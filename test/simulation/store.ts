@@ -1,19 +1,10 @@
 import { colocated, group, multiPaxos, stateMachine } from '@synod/core';
-import {
-  between,
-  blackouts,
-  crashes,
-  type History,
-  type KeyValueInvocation,
-  keyValueStore,
-  oneWayCuts,
-  partitions,
-  pauses,
-  rough,
-  type Subject,
-} from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { crashes, type History, type KeyValueInvocation, keyValueStore, partitions, rough, type Subject } from '@synod/core/simulation';
 import { KeyValueMachine } from '@synod/redis-store';
 import { logStorage } from '@synod/storage-file/log';
+import { oneWayCuts } from '../../packages/core/dist/simulation/faults/network.js';
+import { blackouts, pauses } from '../../packages/core/dist/simulation/faults/process.js';
 import { type Draw, onOneKey, onSomeKeys, type StoreClient, storeWorkload } from '../simulator/src/store-workload.js';
 
 /** Three nodes that replicate the Redis store, checked against a model that shares no code with it. */

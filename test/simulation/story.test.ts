@@ -1,9 +1,11 @@
 import { decorate } from '@synod/core';
 import type { Effect } from '@synod/core/consensus';
+import { transcriptOf } from '@synod/core/internal';
 import { always, type NodeParts } from '@synod/core/simulation';
-import { multiPaxosPhrases, story, type TracedEvent, transcriptOf } from '@synod/core/tracing';
+import { multiPaxosPhrases, type TracedEvent } from '@synod/core/tracing';
 import { map } from 'rxjs';
 import { expect, test } from 'vitest';
+import { story } from '../../packages/core/src/tracing/transcript.js';
 import { cluster } from './cluster.js';
 
 /** Cluster bootstrap and client traffic are omitted from the transcript. */

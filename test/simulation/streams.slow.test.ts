@@ -1,16 +1,8 @@
 import { colocated, majority } from '@synod/core';
-import {
-  always,
-  between,
-  calm,
-  listWorkload,
-  type NodeParts,
-  planFaults,
-  SeededRandom,
-  type Subject,
-  simulate,
-} from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { always, calm, listWorkload, type NodeParts, SeededRandom, type Subject, simulate } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
+import { planFaults } from '../../packages/core/src/simulation/nemesis.js';
 import { faultsOf } from '../simulator/src/campaign.js';
 import { FAULT_KINDS } from '../simulator/src/options.js';
 import { nodesOf } from '../simulator/src/protocols.js';

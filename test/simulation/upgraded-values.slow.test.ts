@@ -1,12 +1,12 @@
 import { colocated, group, type ReplicatedClient, state } from '@synod/core';
 import { allFaults, type Model, rough, simulate, type Workload } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
-import { epaxosInvariants } from '@synod/epaxos/simulation';
 import { speculativePaxos } from '@synod/speculative-paxos';
-import { speculativePaxosInvariants } from '@synod/speculative-paxos/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { catchError, of, throwError } from 'rxjs';
 import { expect, test } from 'vitest';
+import { epaxosInvariants } from '../../packages/epaxos/src/invariants/index.js';
+import { speculativePaxosInvariants } from '../../packages/speculative-paxos/src/invariants/index.js';
 
 type Counts = Record<string, { count: number }>;
 interface Add {

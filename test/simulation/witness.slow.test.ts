@@ -1,8 +1,8 @@
 import { group, type MultiPaxosSettings, multiPaxos, stateMachine, topology } from '@synod/core';
+import { between } from '@synod/core/internal/simulation';
 import { election } from '@synod/core/multi-paxos';
 import {
   allFaults,
-  between,
   type Coverage,
   exactlyOnce,
   linearizableList,

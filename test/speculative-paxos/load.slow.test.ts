@@ -1,5 +1,6 @@
 import { colocated, createNode, group, state } from '@synod/core';
-import { always, between, calm, quickDisk, simulated, World } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { always, calm, quickDisk, simulated, World } from '@synod/core/simulation';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { logStorage } from '@synod/storage-file/log';
 import { expect, test } from 'vitest';

@@ -1,7 +1,7 @@
 import { type ActorContext, admitted, type CallOutcome, type Effects, type Role } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
-import { speculativePaxosInvariants } from '@synod/speculative-paxos/simulation';
 import { Acceptor } from '../../packages/speculative-paxos/src/acceptor/acceptor.js';
+import { speculativePaxosInvariants } from '../../packages/speculative-paxos/src/invariants/index.js';
 import type { AcceptorMessage } from '../../packages/speculative-paxos/src/messages.js';
 import { withDefaults } from '../../packages/speculative-paxos/src/options.js';
 import { Proposer } from '../../packages/speculative-paxos/src/proposer/proposer.js';

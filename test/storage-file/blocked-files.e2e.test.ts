@@ -1,6 +1,6 @@
 import fs, { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { retryIfBlocked } from '@synod/core/storage';
+import { retryIfBlocked } from '@synod/core/internal';
 import { NodeDisk } from '@synod/storage-file';
 import { lastValueFrom } from 'rxjs';
 import { expect, onTestFinished, test, vi } from 'vitest';

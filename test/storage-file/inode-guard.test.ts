@@ -2,10 +2,11 @@ import { cpSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, symlink
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Recovered, Storage } from '@synod/core/storage';
-import { FileStorage, NodeDisk } from '@synod/storage-file';
+import { NodeDisk } from '@synod/storage-file';
 import { from, lastValueFrom, type ObservableInput } from 'rxjs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { InodeGuard } from '../../packages/storage-file/src/inode-guard.js';
+import { FileStorage } from '../../packages/storage-file/src/log/file-storage.js';
 import { IDENTITY } from './support.js';
 
 let parent = '';

@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigurationError, LOGGER } from '@synod/core';
 import { STORAGE, type Storage } from '@synod/core/storage';
-import { FileStorage, fileStorage } from '@synod/storage-file';
+import { fileStorage } from '@synod/storage-file';
 import { logStorage } from '@synod/storage-file/log';
 import { lastValueFrom, from as observableFrom } from 'rxjs';
 import { expect, test } from 'vitest';
+import { FileStorage } from '../../packages/storage-file/src/log/file-storage.js';
 import { MemoryDisk } from './memory-disk.js';
 import { IDENTITY, now, segment } from './support.js';
 

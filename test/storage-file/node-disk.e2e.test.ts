@@ -17,9 +17,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { DiskFile, LogRecord, Recovered, Storage } from '@synod/core/storage';
-import { FileStorage, fileCopy, NodeDisk } from '@synod/storage-file';
+import { fileCopy, NodeDisk } from '@synod/storage-file';
 import { from, lastValueFrom, type ObservableInput } from 'rxjs';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { FileStorage } from '../../packages/storage-file/src/log/file-storage.js';
 import { ReadOnlyDisk } from '../../packages/storage-file/src/read-only-disk.js';
 import { contents, IDENTITY, identityOfFormat, record } from './support.js';
 

@@ -1,7 +1,8 @@
+import { crc32 } from '@synod/core/internal';
 import type { Disk, Recovered } from '@synod/core/storage';
-import { crc32 } from '@synod/core/storage';
-import { FileStorage, type FileStorageOptions } from '@synod/storage-file/log';
+import type { FileStorageOptions } from '@synod/storage-file/log';
 import { from, type ObservableInput, VirtualTimeScheduler } from 'rxjs';
+import { FileStorage } from '../../packages/storage-file/dist/log/file-storage.js';
 import { IDENTITY, record } from '../support/storage.js';
 
 export { checkpointOf, contents, IDENTITY, pieces, record } from '../support/storage.js';

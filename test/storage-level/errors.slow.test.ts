@@ -1,8 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { LevelStorage, levelCopy } from '@synod/storage-level';
+import { levelCopy } from '@synod/storage-level';
 import { ClassicLevel } from 'classic-level';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { LevelStorage } from '../../packages/storage-level/src/level-storage.js';
 import { ACCEPTOR, append, contents, copyOf, directory, done, IDENTITY, pieces, withStorage } from './support.js';
 
 /** Makes the next call of `operation` fail as it does after an I/O error. */

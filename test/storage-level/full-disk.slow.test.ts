@@ -1,8 +1,8 @@
 import type { Logger } from '@synod/core';
 import { NodeDisk } from '@synod/storage-file';
-import { LevelStorage } from '@synod/storage-level';
 import { of } from 'rxjs';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { LevelStorage } from '../../packages/storage-level/src/level-storage.js';
 import { append, contents, directory, done, IDENTITY, withStorage } from './support.js';
 
 const GIGABYTE = 1 << 30;

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LevelStorage } from '@synod/storage-level';
 import { ClassicLevel } from 'classic-level';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { LevelStorage } from '../../packages/storage-level/src/level-storage.js';
 import { ACCEPTOR, append, checkpointOf, contents, copyOf, directory, done, IDENTITY, pieces, withStorage } from './support.js';
 
 const keysOf = async (at: string): Promise<string[]> => {

@@ -4,8 +4,8 @@ import { symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { LevelStorage } from '@synod/storage-level';
 import { expect, test } from 'vitest';
+import { LevelStorage } from '../../packages/storage-level/src/level-storage.js';
 import { append, contents, directory, done, IDENTITY, withStorage } from './support.js';
 
 const built = new URL('../../packages/storage-level/dist/index.js', import.meta.url).href;

@@ -1,9 +1,9 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { NodeDisk } from '@synod/storage-file';
-import { LevelStorage } from '@synod/storage-level';
 import { throwError } from 'rxjs';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { LevelStorage } from '../../packages/storage-level/src/level-storage.js';
 import { append, directory, done, IDENTITY, withStorage } from './support.js';
 
 const removeAll = (at: string, pattern: RegExp): void => {

@@ -1,8 +1,9 @@
 import { createRequire } from 'node:module';
 import { ConfigurationError } from '@synod/core';
 import { STORAGE, type Storage } from '@synod/core/storage';
-import { LevelStorage, levelStorage } from '@synod/storage-level';
+import { levelStorage } from '@synod/storage-level';
 import { expect, test } from 'vitest';
+import { LevelStorage } from '../../packages/storage-level/src/level-storage.js';
 import { append, contents, directory, done, IDENTITY, withStorage } from './support.js';
 
 // The tests have no dependency on Inversify, so they use the copy of the package.

@@ -1,10 +1,10 @@
 import { appendFileSync, readFileSync, renameSync, rmSync, statSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { LevelStorage } from '@synod/storage-level';
 import { ClassicLevel } from 'classic-level';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { sealJson, sealRecord } from '../../packages/storage-level/src/key-layout.js';
+import { LevelStorage } from '../../packages/storage-level/src/level-storage.js';
 import {
   ACCEPTOR,
   append,

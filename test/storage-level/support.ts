@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Recovered } from '@synod/core/storage';
-import { LevelStorage } from '@synod/storage-level';
 import { onTestFinished } from 'vitest';
+import { LevelStorage } from '../../packages/storage-level/dist/level-storage.js';
 import { copyDirectory } from '../support/copy-directory.js';
 import { ACCEPTOR, append, done, IDENTITY, pieces, record } from '../support/storage.js';
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { At, StateMachine, StateOnDisk } from '@synod/core';
+import type { LogPosition, StateMachine, StateOnDisk } from '@synod/core';
 
 interface Contents {
   total: number;
@@ -22,7 +22,7 @@ export class FileCounter implements StateMachine<number, number, undefined, numb
     this.#file = join(directory, 'counter.json');
   }
 
-  apply(by: number, { index }: At): number {
+  apply(by: number, { index }: LogPosition): number {
     const contents = this.#read();
     contents.results[index] ??= contents.total += by * this.factor;
     this.#write(contents);

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ListenAddress } from '@synod/run/settings';
+import type { ListenAddress } from '@synod/run/internal/settings';
 import { onTestFailed, onTestFinished, type TestContext, vi } from 'vitest';
 import { fetchInfo, oneShotClient } from '../../packages/redis-store/src/cluster/redis-info-client.js';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';

@@ -18,6 +18,7 @@ import {
   type Topology,
   WALL_CLOCK,
 } from '@synod/core';
+import { SimulatedNetwork } from '@synod/core/internal/simulation';
 import {
   type ChildScheduler,
   calm,
@@ -25,8 +26,6 @@ import {
   type NetworkConditions,
   SeededRandom,
   SimulatedDisk,
-  SimulatedNetwork,
-  Trace,
   VirtualScheduler,
 } from '@synod/core/simulation';
 import { STORAGE } from '@synod/core/storage';
@@ -34,6 +33,7 @@ import { TRANSPORT } from '@synod/core/transport';
 import { logStorage } from '@synod/storage-file/log';
 import type { Observable } from 'rxjs';
 import { onTestFinished } from 'vitest';
+import { Trace } from '../../packages/core/src/simulation/trace.js';
 import { MemoryTransport } from '../../packages/core/src/transport/memory-transport.js';
 import { follow } from './follow.js';
 import { part } from './part.js';

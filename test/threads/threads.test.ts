@@ -1,5 +1,5 @@
 import { memoryStorage, type Replicated, SCHEDULER, type SubmitOptions } from '@synod/core';
-import { resyncAfterSuspend } from '@synod/operator';
+import { resyncAfterSuspend } from '@synod/operator/internal';
 import { threads } from '@synod/threads';
 import { ContainerModule } from 'inversify';
 import { asyncScheduler } from 'rxjs';

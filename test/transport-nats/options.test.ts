@@ -1,7 +1,8 @@
 import { ConfigurationError, colocated } from '@synod/core';
-import { type NatsOptions, NatsTransport } from '@synod/transport-nats';
+import type { NatsOptions } from '@synod/transport-nats';
 import { credsAuthenticator, nkeyAuthenticator, nkeys } from 'nats';
 import { describe, expect, test } from 'vitest';
+import { NatsTransport } from '../../packages/transport-nats/src/nats-transport.js';
 import { checkOptions } from '../../packages/transport-nats/src/options.js';
 import { authority } from '../support/certificates.js';
 import { operator } from './server-configuration.js';

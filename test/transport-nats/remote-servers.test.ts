@@ -1,5 +1,5 @@
 import { colocated, memoryStorage, startNode } from '@synod/core';
-import { portAccessOf } from '@synod/core/text';
+import { portAccessOf } from '@synod/core/internal/text';
 import { connect } from '@synod/run';
 import { type NatsConnection, type NatsOptions, natsTransport } from '@synod/transport-nats';
 import { expect, onTestFinished, test, vi } from 'vitest';

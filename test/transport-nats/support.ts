@@ -1,5 +1,6 @@
 import { colocated, type Logger } from '@synod/core';
-import { type NatsOptions, NatsTransport } from '@synod/transport-nats';
+import type { NatsOptions } from '@synod/transport-nats';
+import { NatsTransport } from '../../packages/transport-nats/dist/nats-transport.js';
 import { type Probe as AnyProbe, probing } from '../support/probe.js';
 
 export { directory, freePorts, run } from '../support/machine.js';

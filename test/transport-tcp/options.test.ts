@@ -1,9 +1,10 @@
 import { colocated, type NodeIdentity } from '@synod/core';
 import { certificatesOf } from '@synod/core/transport';
-import { type TcpOptions, TcpTransport } from '@synod/transport-tcp';
+import type { TcpOptions } from '@synod/transport-tcp';
 import { generate } from 'selfsigned';
 import { expect, test } from 'vitest';
 import { UNKNOWN_TOPOLOGY } from '../../packages/core/src/wiring/topology.js';
+import { TcpTransport } from '../../packages/transport-tcp/src/tcp-transport.js';
 import { NODES } from './support.js';
 
 const peers = { a: '10.0.0.1:7101', b: '10.0.0.2:7101', c: '[::1]:7101' };

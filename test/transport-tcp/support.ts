@@ -1,5 +1,6 @@
 import { colocated, type Logger, silentLogger } from '@synod/core';
-import { type TcpOptions, TcpTransport } from '@synod/transport-tcp';
+import type { TcpOptions } from '@synod/transport-tcp';
+import { TcpTransport } from '../../packages/transport-tcp/dist/tcp-transport.js';
 import { type Probe as AnyProbe, probing } from '../support/probe.js';
 
 export { directory } from '../support/machine.js';

@@ -1,6 +1,6 @@
 import { ConfigurationError, errorFrom, type Logger, StoppedError, SynodError } from '@synod/core';
-import { brandClass } from '@synod/core/consensus';
-import { checkCallOptions, oneLine } from '@synod/core/text';
+import { brandClass } from '@synod/core/internal';
+import { checkCallOptions, oneLine } from '@synod/core/internal/text';
 import { anySignal, pause, whenAborted } from './abort-signals.js';
 import { checkArguments, checkSignal } from './check-arguments.js';
 import { CronSchedule } from './cron-schedule.js';

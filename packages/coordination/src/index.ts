@@ -12,9 +12,4 @@ export { type JobContext, LeaseLostError, type LockContext } from './lease-keepe
 export { type AcquireOptions, type Early, type Grant, LockClient, type LockClientOptions } from './lock-client.js';
 export type { Held, LockCommand, LockResult, Next, QueueCommand, QueueResult } from './lock-commands.js';
 export { lockTable } from './lock-table-module.js';
-export { LockTableV1 as LockTable } from './lock-table-v1.js';
 export { forNodeCron, type RunCoordinator } from './node-cron-adapter.js';
-
-// ── Deprecated.
-
-export * from './deprecated.js';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/core';
-import { brandClass } from '@synod/core/consensus';
+import { brandClass } from '@synod/core/internal';
 import { type Grant, type LockClient, SAFE_LEASE_FRACTION } from './lock-client.js';
 
 /** The lease expired before the work ended, so others may have held the lock in the meantime. */

@@ -1,5 +1,6 @@
 import { localReplica, NODE_IDENTITY, SCHEDULER, StateMachinePart, stateMachine } from '@synod/core';
-import { type ClientPort, PROTOCOL, wrapProtocol } from '@synod/core/consensus';
+import { type ClientPort, PROTOCOL } from '@synod/core/consensus';
+import { wrapProtocol } from '@synod/core/internal';
 import { LeaseExpirer, type MonitorClient } from './lease-expirer.js';
 import type { Held, QueueCommand, QueueResult } from './lock-commands.js';
 import { LockTable } from './lock-table.js';

@@ -1,4 +1,4 @@
-import { type At, msgpack, type StateMachine } from '@synod/core';
+import { type LogPosition, msgpack, type StateMachine } from '@synod/core';
 import { ExpiryQueue } from './expiry-queue.js';
 import { tokenFloorAfterRestore } from './fencing-tokens.js';
 import { checkLease, checkLock, type Held, type LockCommand, type LockResult } from './lock-commands.js';
@@ -14,7 +14,7 @@ export class LockTableV1 implements StateMachine<LockCommand, LockResult, string
   #lastToken = 0;
   readonly #expiryQueue = new ExpiryQueue();
 
-  apply(command: LockCommand, { time }: At): LockResult {
+  apply(command: LockCommand, { time }: LogPosition): LockResult {
     const held = this.#held.get(command.lock);
     if (command.do === 'acquire') return this.#acquire(command, held, time);
     if (held === undefined || held.token !== command.token) return { is: 'lost' };

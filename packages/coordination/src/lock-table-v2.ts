@@ -1,4 +1,4 @@
-import { type At, msgpack, type StateMachine } from '@synod/core';
+import { type LogPosition, msgpack, type StateMachine } from '@synod/core';
 import { ExpiryQueue } from './expiry-queue.js';
 import { tokenFloorAfterRestore } from './fencing-tokens.js';
 import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from './lock-commands.js';
@@ -41,7 +41,7 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
   #counter = 0;
   readonly #expiryQueue = new ExpiryQueue();
 
-  apply(command: QueueCommand, { time }: At): QueueResult {
+  apply(command: QueueCommand, { time }: LogPosition): QueueResult {
     this.#pruneRuns(time);
     if (command.do === 'acquire') return this.#acquire(command, time);
     if (command.do === 'stay') return this.#renewTickets(command.places, time);

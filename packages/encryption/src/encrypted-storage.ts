@@ -1,5 +1,6 @@
 import { type Logger, silentLogger } from '@synod/core';
-import { IS_NEW, type LogRecord, type Recovered, type Storage, type StorageCapabilities, type StorageIdentity } from '@synod/core/storage';
+import { IS_NEW } from '@synod/core/internal';
+import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
 import { catchError, concat, concatMap, EMPTY, from, ignoreElements, type Observable, type ObservableInput, of, throwError } from 'rxjs';
 import { Cipher } from './cipher.js';
 import { chunkAssociatedData, decryptedRoles, type Owner, recordAssociatedData } from './decrypt-recovered-data.js';

@@ -5,7 +5,7 @@ import {
   SAVING_GAUGES,
   type SavingGauges,
   type VoterGauges,
-} from '@synod/core/consensus';
+} from '@synod/core/internal';
 
 export type LeaderGauges = GaugeSet<{ open: number; waiting: number }>;
 /** `silence` is the reason why too few members respond. */

@@ -2,4 +2,3 @@
 export { EVERY_KEY, type Keys, type TouchedKeys } from './conflict-keys.js';
 export type { EPaxosOptions, EPaxosSettings } from './options.js';
 export { epaxos } from './protocol.js';
-export { epaxosPhrases } from './transcript-templates.js';

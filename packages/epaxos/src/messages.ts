@@ -4,15 +4,14 @@ import type {
   CallOutcome,
   CallSettled,
   CallTooLate,
-  DigestMessage,
   FlushCalls,
   LocalRead as LookCall,
   NextStatePart,
   RetryCall as RetryAnyCall,
   StatePart,
   SubmitCall,
-  SupportedFormat,
 } from '@synod/core/consensus';
+import type { DigestMessage, SupportedFormat } from '@synod/core/internal';
 import type { Command } from './command.js';
 import type { Prefixes } from './instance-numbering.js';
 

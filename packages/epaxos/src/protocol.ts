@@ -1,17 +1,13 @@
 import { ConfigurationError, ProtocolPart, type ReplicatedClient, type ReplicatesStateMachine, type StateMachinePart } from '@synod/core';
+import { admitted, CallClient, type ClientPort, codecsOf, machineProtocolPart } from '@synod/core/consensus';
 import {
-  admitted,
-  CallClient,
-  type ClientPort,
   checkOf,
-  codecsOf,
   initialChunksOf,
   isReplicatedValue,
-  machineProtocolPart,
   refuseDeadlines,
   requireOptOutOfConfirmation,
   supportedFormatWire,
-} from '@synod/core/consensus';
+} from '@synod/core/internal';
 import { Acceptor } from './acceptor/acceptor.js';
 import { checkKeys, classesOf, KEYS, type Keys, touchedBy, touchedByPayload } from './conflict-keys.js';
 import { statusOf } from './gauges.js';

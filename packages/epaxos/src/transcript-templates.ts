@@ -1,4 +1,5 @@
-import { type Fields, type Phrase, type Phrasebook, phrase } from '@synod/core/tracing';
+import { phrase } from '@synod/core/internal';
+import type { Fields, Phrase, Phrasebook } from '@synod/core/tracing';
 import type { Command } from './command.js';
 import type { Prefixes } from './instance-numbering.js';
 

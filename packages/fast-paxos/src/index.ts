@@ -10,32 +10,22 @@ export {
   coordinator,
   type DecodableCollision,
   type FastMode,
-  type FastStrategies,
   fastMode,
   mostVotes,
   type RecoveryRule,
   recovery,
 } from './log/strategies.js';
 export type { SwitchSettings } from './log/switching.js';
-export { fastPaxosPhrases } from './log/transcript-templates.js';
 export {
-  type CrashesTolerated,
-  crashesTolerated,
   type FastCounts,
   type FastQuorumSystem,
   type FastQuorums,
   type FastSets,
   fastCounts,
   fastMajority,
-  fastQuorumsOf,
   fastSets,
   twoThirds,
 } from './quorums.js';
 export type { VotesFor } from './safe-value-selection.js';
 export type { FastSynodOptions, FastSynodSettings, Recovery } from './synod/options.js';
 export { fastSynod } from './synod/protocol.js';
-export { fastSynodPhrases } from './synod/transcript-templates.js';
-
-// ── Deprecated.
-
-export * from './deprecated.js';

@@ -1,4 +1,5 @@
-import { compareSteps, type Step } from '@synod/core/consensus';
+import type { Step } from '@synod/core/consensus';
+import { compareSteps } from '@synod/core/internal';
 import type { FastQuorumSystem } from './quorums.js';
 
 /** An acceptor's last vote, which is also its highest. */

@@ -1,4 +1,5 @@
-import { compareSteps, NO_BALLOT, type Step } from '@synod/core/consensus';
+import { NO_BALLOT, type Step } from '@synod/core/consensus';
+import { compareSteps } from '@synod/core/internal';
 import { FastTally } from './fast-tally.js';
 import type { FastQuorumSystem } from './quorums.js';
 import type { ValueEquality, VotesFor } from './safe-value-selection.js';

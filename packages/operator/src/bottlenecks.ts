@@ -1,4 +1,4 @@
-import type { ClosedGroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
 
 /** Time in ms that the oldest request of a queue must have waited for the queue to count as overloaded. */
 const OVERLOADED_QUEUE_MS = 1_000;

@@ -1,5 +1,5 @@
 import { createHash, hkdfSync } from 'node:crypto';
-import type { ClusterSecret } from '@synod/core/text';
+import type { ClusterSecret } from '@synod/core/internal/text';
 import { READ_TOKEN_PREFIX } from './text/read-token.js';
 
 /** The settings that give access to an operator port. Its server and its clients have the same ones. */

@@ -1,4 +1,4 @@
-import type { ClosedGroupStatus, ClosedGroups } from '@synod/core';
+import type { ClosedGroupStatus, ClosedGroups } from '@synod/core/internal';
 
 export const isNonMember = ({ noVoteDiagnosis }: ClosedGroupStatus): boolean =>
   noVoteDiagnosis?.code === 'NOT_YET_MEMBER' || noVoteDiagnosis?.code === 'REMOVED';

@@ -1,5 +1,5 @@
 import { context, propagation, ROOT_CONTEXT, SpanKind, SpanStatusCode, type Tracer, trace } from '@opentelemetry/api';
-import type { CallTracer } from '@synod/durable-actors';
+import type { CallTracer } from '@synod/durable-actors/internal';
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
 
 /** The token is repeated here, so that a program without actors does not load their package. */

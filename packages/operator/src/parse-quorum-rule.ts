@@ -1,5 +1,5 @@
 import type { Quorums } from '@synod/core';
-import { ruleReference } from '@synod/core/consensus';
+import { ruleReference } from '@synod/core/internal';
 
 export const QUORUM_RULE_SYNTAX = `the name of a rule, with any arguments as JSON, such as fastMajority or 'fastCounts({"fast":4})'`;
 

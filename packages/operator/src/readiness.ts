@@ -1,5 +1,6 @@
-import type { ClosedGroupStatus, ClosedNodeStatus, NodeStatus } from '@synod/core';
-import { oneLine } from '@synod/core/text';
+import type { NodeStatus } from '@synod/core';
+import type { ClosedGroupStatus, ClosedNodeStatus } from '@synod/core/internal';
+import { oneLine } from '@synod/core/internal/text';
 import { hasGroupBacklog } from './bottlenecks.js';
 import { isNonMember, isPlacedElsewhere } from './group-placement.js';
 import { isOnlyBehind, reportedVerdict } from './reported-verdict.js';

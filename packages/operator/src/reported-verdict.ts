@@ -1,5 +1,7 @@
-import type { ClosedGroupStatus, NodeStatus } from '@synod/core';
-import { nodeVerdict, type Verdict } from '@synod/core/text';
+import type { NodeStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
+import { nodeVerdict } from '@synod/core/internal/text';
+import type { Verdict } from '@synod/core/text';
 
 /** Returns a node's verdict on a group. Older releases report none, so theirs is derived from the fields that they have. */
 export const reportedVerdict = (report: ClosedGroupStatus, state: NodeStatus['state']): Verdict => {

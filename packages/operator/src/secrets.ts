@@ -1,1 +1,2 @@
-export { type Environment, secretIn } from '@synod/core/text';
+export { secretIn } from '@synod/core/internal/text';
+export type { Environment } from '@synod/core/text';

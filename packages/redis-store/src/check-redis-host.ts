@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { DnsResolver, LoopbackCheck } from '@synod/core/transport';
-import { splitHostPort } from '@synod/run/settings';
+import { splitHostPort } from '@synod/run/internal/settings';
 import type { KvConfig, NodeConfig } from './config.js';
 
 const hostNames = new DnsResolver(async (host) => (await lookup(host, { all: true })).map(({ address }) => address));

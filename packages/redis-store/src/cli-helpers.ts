@@ -1,7 +1,7 @@
 import { type ParseArgsConfig, parseArgs } from 'node:util';
-import { ConfigError, exitWithError } from '@synod/run/settings';
+import { ConfigError, exitWithError } from '@synod/run/internal/settings';
 
-export { EXIT_FAILURE, EXIT_USAGE, exitWithError, logLine } from '@synod/run/settings';
+export { EXIT_FAILURE, EXIT_USAGE, exitWithError, logLine } from '@synod/run/internal/settings';
 
 /** An invalid command line. The message names the value found and the allowed values. */
 export class UsageError extends ConfigError {}

@@ -1,5 +1,5 @@
-import { oneLine } from '@synod/core/text';
-import type { ListenAddress } from '@synod/run/settings';
+import { oneLine } from '@synod/core/internal/text';
+import type { ListenAddress } from '@synod/run/internal/settings';
 import { exitOnBrokenPipe, exitWithError, readOptions, UsageError, wholeNumberFrom } from './cli-helpers.js';
 import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './cluster/connect.js';
 import type { ClientAccess } from './cluster/redis-info-client.js';

@@ -1,4 +1,4 @@
-import { describeValue, splitHostPort } from '@synod/run/settings';
+import { describeValue, splitHostPort } from '@synod/run/internal/settings';
 import { z } from 'zod';
 import type { NodeConfig } from './node-config-type.js';
 import { peerTls } from './peer-tls-config.js';

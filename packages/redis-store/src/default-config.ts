@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { defaultDataParent, type Launch } from '@synod/run/settings';
+import { defaultDataParent, type Launch } from '@synod/run/internal/settings';
 import { DEFAULT_FIRST_PORT, type PortRange, portsFrom } from './cluster/port-range.js';
 import { threeNodes } from './cluster/three-node-config.js';
 import { type KvConfig, parseConfig, type StorageName, type TransportName } from './config.js';

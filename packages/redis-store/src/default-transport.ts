@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { syncDirectory } from '@synod/core/storage';
+import { syncDirectory } from '@synod/core/internal';
 import { dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 
 /** Transports that need no external service. */

@@ -1,4 +1,4 @@
-import { dataParentIn, type Environment, nonEmpty, PLACEMENT_VARIABLES, placementIn } from '@synod/run/settings';
+import { dataParentIn, type Environment, nonEmpty, PLACEMENT_VARIABLES, placementIn } from '@synod/run/internal/settings';
 import { ConfigError, type KvConfig, parseConfig } from './config.js';
 import { storeLaunch } from './default-config.js';
 

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { alternateSecretOf, readSecret } from '@synod/run';
-import { describeValue, type Environment, pathsIn, peerTlsIn, TLS_VARIABLES } from '@synod/run/settings';
+import { alternateSecretOf, readSecret } from '@synod/run/internal';
+import { describeValue, type Environment, pathsIn, peerTlsIn, TLS_VARIABLES } from '@synod/run/internal/settings';
 import { ConfigError, type KvConfig, type NodeConfig } from './config.js';
 import { type RedisSettings, redisSettings } from './redis-settings-schema.js';
 

@@ -1,4 +1,4 @@
-import { dataParentIn } from '@synod/run/settings';
+import { dataParentIn } from '@synod/run/internal/settings';
 import { choiceFrom, UsageError } from './cli-helpers.js';
 import { ConfigError, type KvConfig, parseConfig, readConfig } from './config.js';
 import { storeLaunch } from './default-config.js';

@@ -1,5 +1,5 @@
 import { type DocumentNode, evaluate, iterator, type Location, type ObjectNode, parse } from '@humanwhocodes/momoa';
-import { ConfigError } from '@synod/run/settings';
+import { ConfigError } from '@synod/run/internal/settings';
 
 /** The usual causes of a syntax error: the characters at its position, and the advice. */
 const ADVICE: readonly (readonly [characters: string, advice: string])[] = [

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, StorageError, SynodError } from '@synod/core';
 
-import { envFileMistakes, portAccessOf } from '@synod/core/text';
-import { OperatorPort, onStopSignal, PROGRESS_INTERVAL_MS, stopAndExit } from '@synod/run';
+import { envFileMistakes, portAccessOf } from '@synod/core/internal/text';
+import { OperatorPort, onStopSignal, PROGRESS_INTERVAL_MS, stopAndExit } from '@synod/run/internal';
 
-import { withProgress } from '@synod/run/settings';
+import { withProgress } from '@synod/run/internal/settings';
 import { checkRedisHost } from './check-redis-host.js';
 import {
   choiceFrom,

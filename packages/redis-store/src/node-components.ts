@@ -12,8 +12,8 @@ import {
 } from '@synod/core';
 import { EVERY_KEY, epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
-import { peerTlsOf } from '@synod/run';
-import type { PeerTls } from '@synod/run/settings';
+import { peerTlsOf } from '@synod/run/internal';
+import type { PeerTls } from '@synod/run/internal/settings';
 import { fileStorage } from '@synod/storage-file';
 import { levelStorage } from '@synod/storage-level';
 import { natsTransport } from '@synod/transport-nats';

@@ -1,4 +1,4 @@
-import type { ListenAddress } from '@synod/run/settings';
+import type { ListenAddress } from '@synod/run/internal/settings';
 import type { AnnouncedAddress } from './server/settings.js';
 
 /** The configuration of one node of a deployment. */

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { PeerTls } from '@synod/run/settings';
+import type { PeerTls } from '@synod/run/internal/settings';
 import { z } from 'zod';
 
 const PATH = { error: 'the path of a PEM file' };

@@ -3,7 +3,7 @@ import { createSecureContext, type TlsOptions } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import { CERTIFICATES, type Part } from '@synod/core';
 import { certificatesOf } from '@synod/core/transport';
-import { ConfigError, readPem } from '@synod/run/settings';
+import { ConfigError, readPem } from '@synod/run/internal/settings';
 import { ContainerModule } from 'inversify';
 import type { RedisSettings } from './redis-settings-schema.js';
 

@@ -1,4 +1,4 @@
-import { MAXMEMORY_EXPECTED, maxmemoryBytesOf } from '@synod/run/settings';
+import { MAXMEMORY_EXPECTED, maxmemoryBytesOf } from '@synod/run/internal/settings';
 import { z } from 'zod';
 
 const allowed = (what: string): { error: string } => ({ error: what });

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { isLoopback } from '@synod/core/text';
+import { isLoopback } from '@synod/core/internal/text';
 import { choiceFrom, UsageError } from './cli-helpers.js';
 import { findPorts } from './cluster/choose-port-range.js';
 import { NatsServer } from './cluster/nats-server.js';

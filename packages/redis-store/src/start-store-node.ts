@@ -16,8 +16,9 @@ import {
   stateMachine,
   topology,
 } from '@synod/core';
-import { recorder, resyncAfterSuspend, systemdWatchdog } from '@synod/operator';
-import { contactsIn, flagIn, hasEntries, joinContacts, maxmemoryOf } from '@synod/run/settings';
+import { recorder, systemdWatchdog } from '@synod/operator';
+import { resyncAfterSuspend } from '@synod/operator/internal';
+import { contactsIn, flagIn, hasEntries, joinContacts, maxmemoryOf } from '@synod/run/internal/settings';
 import { ContainerModule } from 'inversify';
 import { ConfigError, type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 import { hasHeapFlag } from './memory/heap-size.js';

@@ -1,5 +1,5 @@
-import { envFileMistakes, unknownVariablesWarning } from '@synod/core/text';
-import { NODE_VARIABLES } from '@synod/run/settings';
+import { envFileMistakes, unknownVariablesWarning } from '@synod/core/internal/text';
+import { NODE_VARIABLES } from '@synod/run/internal/settings';
 import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, onlyOptions } from './cli-helpers.js';
 import { STOP_SIGNALS } from './cluster/graceful-stopper.js';
 import { LocalClusterSupervisor } from './cluster/local-cluster-supervisor.js';

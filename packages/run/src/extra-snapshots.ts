@@ -1,4 +1,4 @@
-import { EXTRA_SNAPSHOT_PAUSE } from '@synod/core';
+import { EXTRA_SNAPSHOT_PAUSE } from '@synod/core/internal';
 import { ContainerModule } from 'inversify';
 
 const MAX_SNAPSHOT_BYTES = 1024 * 1024;

@@ -1,5 +1,5 @@
 import { ConfigurationError, StorageError, SynodError } from '@synod/core';
-import { legacyText } from '@synod/core/text';
+import { legacyText } from '@synod/core/internal/text';
 import type { NodeSettings } from './node-settings.js';
 import { ConfigError } from './settings/config-error.js';
 

@@ -1,5 +1,6 @@
 import { createReadStream } from 'node:fs';
-import { backupPieces, StorageError } from '@synod/core';
+import { StorageError } from '@synod/core';
+import { backupPieces } from '@synod/core/internal';
 import { ConfigError } from './settings/config-error.js';
 
 interface Candidate {

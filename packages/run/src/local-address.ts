@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { errorFrom, LOGGER, type Logger, type Node, ofEvent, SERVICE, type Service, SynodError } from '@synod/core';
+import { errorFrom, LOGGER, type Logger, type Node, ofEvent, type Service, SynodError } from '@synod/core';
+import { SERVICE } from '@synod/core/internal';
 import { TRANSPORT, type Transport } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
 import { catchError, defer, EMPTY, exhaustMap, filter, interval, type Subscription, tap } from 'rxjs';

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { namesNode, type TcpTls } from '@synod/transport-tcp';
+import type { TcpTls } from '@synod/transport-tcp';
+import { namesNode } from '@synod/transport-tcp/internal';
 import { isSignedBy } from './certificate-chain.js';
 import { readPem } from './settings/pem-file.js';
 import type { PeerTls } from './settings/variables.js';

@@ -1,4 +1,4 @@
-import { secretIn as secretOf } from '@synod/operator';
+import { secretIn as secretOf } from '@synod/core/internal/text';
 import { ConfigError } from './settings/config-error.js';
 import type { Environment } from './settings/variables.js';
 

@@ -1,4 +1,5 @@
-import { digestBytes, extendDigest, fields, type LoggedEntry } from '@synod/core/consensus';
+import { fields, type LoggedEntry } from '@synod/core/consensus';
+import { digestBytes, extendDigest } from '@synod/core/internal';
 
 /** A log entry: one batch of calls from a proposer. */
 export interface Command extends LoggedEntry {

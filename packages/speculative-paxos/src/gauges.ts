@@ -1,4 +1,4 @@
-import { type GaugeSet, type ProtocolStatus, reportedGauges, SAVING_GAUGES, type SavingGauges } from '@synod/core/consensus';
+import { type GaugeSet, type ProtocolStatus, reportedGauges, SAVING_GAUGES, type SavingGauges } from '@synod/core/internal';
 
 export type ProposerGauges = GaugeSet<{ waiting: number }>;
 /** `takenBack` counts the commands that were rolled back. `silence` is the reason why too few members respond. */

@@ -3,14 +3,13 @@ import type {
   CallOutcome,
   CallSettled,
   CallTooLate,
-  DigestMessage,
   FlushCalls,
   NextStatePart,
   RetryCall,
   StatePart,
   SubmitCall,
-  SupportedFormat,
 } from '@synod/core/consensus';
+import type { DigestMessage, SupportedFormat } from '@synod/core/internal';
 import type { Hash } from './acceptor/hash-chained-log.js';
 import type { Order, Report } from './acceptor/log-merge.js';
 import type { Command } from './command.js';

@@ -1,15 +1,6 @@
 import { ConfigurationError, type ProtocolPart, type ReplicatedClient, type StateMachinePart } from '@synod/core';
-import {
-  admitted,
-  CallClient,
-  type CallSettled,
-  type ClientPort,
-  checkOf,
-  codecsOf,
-  machineProtocolPart,
-  refuseDeadlines,
-  requireOptOutOfConfirmation,
-} from '@synod/core/consensus';
+import { admitted, CallClient, type CallSettled, type ClientPort, codecsOf, machineProtocolPart } from '@synod/core/consensus';
+import { checkOf, refuseDeadlines, requireOptOutOfConfirmation } from '@synod/core/internal';
 import { Acceptor } from './acceptor/acceptor.js';
 import { statusOf } from './gauges.js';
 import type { AcceptorMessage } from './messages.js';

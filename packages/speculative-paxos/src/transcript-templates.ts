@@ -1,4 +1,5 @@
-import { type Fields, type Phrasebook, phrase } from '@synod/core/tracing';
+import { phrase } from '@synod/core/internal';
+import type { Fields, Phrasebook } from '@synod/core/tracing';
 import type { Command } from './command.js';
 import type { AcceptorMatch } from './events.js';
 

@@ -6,11 +6,10 @@ import {
   outcomesField,
   type RecordDataDirectory,
   type StatePart,
-  type SupportedFormat,
   stateTransferWire,
-  supportedFormatWire,
   type WireMessages,
 } from '@synod/core/consensus';
+import { type SupportedFormat, supportedFormatWire } from '@synod/core/internal';
 import { ORDERS } from './acceptor/log-merge.js';
 import { commandField, commandsField } from './command.js';
 import {

@@ -1,5 +1,5 @@
 import { type Codec, RefusedError } from '@synod/core';
-import { plainData } from '@synod/core/consensus';
+import { plainData } from '@synod/core/internal';
 
 /*
  * SQL statements need log format 8, but the releases that introduced it did not pass the format to a state machine. Clients therefore

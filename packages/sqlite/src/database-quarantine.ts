@@ -1,7 +1,6 @@
 import { close, existsSync, mkdirSync, openSync, readdirSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { surplusStates } from '@synod/core';
-import { retryIfBlockedSync } from '@synod/core/storage';
+import { retryIfBlockedSync, surplusStates } from '@synod/core/internal';
 
 /** Max number of wrong or damaged databases that are kept for inspection after being replaced. Each is a full-size copy. */
 const MAX_KEPT_DATABASES = 3;

@@ -1,5 +1,5 @@
 import type { ContentScan } from '@synod/core';
-import { digestText, extendDigest } from '@synod/core/consensus';
+import { digestText, extendDigest } from '@synod/core/internal';
 import { digestOf } from './digest.js';
 import type { Connection } from './driver-types.js';
 import { readSchema } from './schema-catalog.js';

@@ -1,4 +1,4 @@
-import { digestBytes, digestText, extendDigest } from '@synod/core/consensus';
+import { digestBytes, digestText, extendDigest } from '@synod/core/internal';
 
 const SCRATCH_VIEW = new DataView(new ArrayBuffer(8));
 

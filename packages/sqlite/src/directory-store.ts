@@ -1,7 +1,7 @@
 import { existsSync, fstatSync, mkdirSync, mkdtempSync, readdirSync, renameSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigurationError, StorageError } from '@synod/core';
-import { blockBytes, checkOwnDirectory, retryIfBlockedSync } from '@synod/core/storage';
+import { blockBytes, checkOwnDirectory, retryIfBlockedSync } from '@synod/core/internal';
 import type { Database } from './database.js';
 import { DatabaseFileHandles } from './database-file-handles.js';
 import { DatabaseQuarantine, removeFile } from './database-quarantine.js';

@@ -1,4 +1,4 @@
-import { requireFrom } from '@synod/core/storage';
+import { requireFrom } from '@synod/core/transport';
 
 /** The subset of `fs-native-extensions` that is used here. On Linux, its locks belong to the open file description. */
 interface NativeLocks {

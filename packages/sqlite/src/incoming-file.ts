@@ -1,7 +1,7 @@
 import { close, fdatasync, fsync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { StorageError } from '@synod/core';
-import { retryIfBlockedSync } from '@synod/core/storage';
+import { retryIfBlockedSync } from '@synod/core/internal';
 import { PageHasher } from './page-hasher.js';
 
 /** Bytes written between background syncs. One large sync at the end would delay any other sync at that time. */

@@ -1,5 +1,5 @@
 import { ConfigurationError } from '@synod/core';
-import { requireFrom } from '@synod/core/storage';
+import { requireFrom } from '@synod/core/transport';
 import type { Connection, Driver } from './driver-types.js';
 import { nodeSqlite } from './node-sqlite.js';
 

@@ -1,4 +1,4 @@
-import { digestText } from '@synod/core/consensus';
+import { digestText } from '@synod/core/internal';
 import type { Connection, Statement } from './driver-types.js';
 import { readSchema } from './schema-catalog.js';
 import { schemaDigest } from './schema-digest.js';

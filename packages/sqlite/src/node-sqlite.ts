@@ -1,4 +1,4 @@
-import { requireFrom } from '@synod/core/storage';
+import { requireFrom } from '@synod/core/transport';
 import type { Connection, Driver, DriverStatement, Statement } from './driver-types.js';
 import { codeOf } from './result-codes.js';
 import { isEmpty } from './sql-text.js';

@@ -1,5 +1,5 @@
 import * as fs from 'node:fs';
-import { crc32 } from '@synod/core/storage';
+import { crc32 } from '@synod/core/internal';
 import { DatabaseFileHandles } from './database-file-handles.js';
 import { connect } from './load-driver.js';
 import { CHECKSUM_BYTES, checksumOfPage, PageHasher, pageBytesOf } from './page-hasher.js';

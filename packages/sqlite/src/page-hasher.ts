@@ -1,5 +1,5 @@
 import { readSync } from 'node:fs';
-import { crc32 } from '@synod/core/storage';
+import { crc32 } from '@synod/core/internal';
 
 export const CHECKSUM_BYTES = 4;
 /** A multiple of every page size. */

@@ -1,4 +1,4 @@
-import { digestText, extendDigest } from '@synod/core/consensus';
+import { digestText, extendDigest } from '@synod/core/internal';
 import { digestOf, typedDigestOf } from './digest.js';
 import type { Connection } from './driver-types.js';
 import { selectTables } from './schema-catalog.js';

@@ -1,4 +1,4 @@
-import { digestText, extendDigest } from '@synod/core/consensus';
+import { digestText, extendDigest } from '@synod/core/internal';
 import { memoized, type Schema } from './schema-catalog.js';
 
 const COLUMNS_SQL = `SELECT name || ' ' || upper(type) || ' ' || "notnull" || ' ' || pk FROM pragma_table_xinfo(?) ORDER BY cid`;

@@ -1,5 +1,5 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from 'node:fs';
-import { retryIfBlockedSync } from '@synod/core/storage';
+import { retryIfBlockedSync } from '@synod/core/internal';
 import type { DatabaseFileHandles } from './database-file-handles.js';
 import { pageBytesOf } from './page-hasher.js';
 import { errorCodeOf } from './result-codes.js';

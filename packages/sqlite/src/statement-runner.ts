@@ -1,4 +1,4 @@
-import { extendDigest } from '@synod/core/consensus';
+import { extendDigest } from '@synod/core/internal';
 import { isSchemaStateless } from './connection-state-usage.js';
 import { makeFunctionsDeterministic, type SqlEnvironment } from './deterministic-functions.js';
 import { digestOf } from './digest.js';

@@ -3,8 +3,8 @@ import { type FileHandle, mkdir, open, readdir, rename, stat, statfs, unlink } f
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { ConfigurationError, StorageError } from '@synod/core';
+import { blockBytes, retryIfBlocked } from '@synod/core/internal';
 import type { Disk } from '@synod/core/storage';
-import { blockBytes, retryIfBlocked } from '@synod/core/storage';
 import { defer, lastValueFrom, type Observable } from 'rxjs';
 import { lockFile } from './file-lock.js';
 import type { FileLock } from './file-lock-types.js';

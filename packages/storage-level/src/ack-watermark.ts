@@ -1,4 +1,4 @@
-import { Manifest, type ManifestLocation, type Steps, sequence } from '@synod/storage-file/log';
+import { Manifest, type ManifestLocation, type Steps, sequence } from '@synod/storage-file/internal';
 import { lastValueFrom } from 'rxjs';
 import type { CheckpointHead } from './key-layout.js';
 

@@ -1,5 +1,5 @@
 import { errorFrom, StorageError, SynodError } from '@synod/core';
-import { adviceOn, STAYS_OUT } from '@synod/storage-file/log';
+import { adviceOn, STAYS_OUT } from '@synod/storage-file/internal';
 
 // The advice in errors about lost data. It rules out an older copy, which would lack Paxos promises: that is worse than a node that is
 // down.

@@ -1,6 +1,7 @@
 import { StoppedError, StorageError } from '@synod/core';
-import { IS_NEW, type LogRecord, type Recovered, type Storage, type StorageCapabilities, type StorageIdentity } from '@synod/core/storage';
-import { type Attempt, DiskSpaceBudget, SMALL, type Steps, sequence, UnsyncedRecords, wait } from '@synod/storage-file/log';
+import { IS_NEW } from '@synod/core/internal';
+import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
+import { type Attempt, DiskSpaceBudget, SMALL, type Steps, sequence, UnsyncedRecords, wait } from '@synod/storage-file/internal';
 import { asyncScheduler, firstValueFrom, from, lastValueFrom, throwError, timeout } from 'rxjs';
 import { AckWatermark, progressOf } from './ack-watermark.js';
 import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, storageFailed } from './errors.js';

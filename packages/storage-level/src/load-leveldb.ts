@@ -1,5 +1,5 @@
 import { errorFrom, StorageError } from '@synod/core';
-import { requireFrom } from '@synod/core/storage';
+import { requireFrom } from '@synod/core/transport';
 import type * as Level from 'classic-level';
 import type { Database } from './key-layout.js';
 

@@ -1,9 +1,9 @@
 import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorFrom } from '@synod/core';
-import { retryIfBlocked } from '@synod/core/storage';
+import { retryIfBlocked } from '@synod/core/internal';
 import { NodeDisk, type NodeFile } from '@synod/storage-file';
-import { hasTooManyFiles } from '@synod/storage-file/log';
+import { hasTooManyFiles } from '@synod/storage-file/internal';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
 import { corruptLogError, lockedError, otherStorageError } from './errors.js';
 

@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { runGroups, schedulerOn, type ThreadPort } from '@synod/core';
+import { runGroups, schedulerOn, type ThreadPort } from '@synod/core/internal';
 import { NEVER, Observable } from 'rxjs';
 import { type ClockReading, clockOf } from './cross-thread-clock.js';
 import { importExports } from './load-module-exports.js';

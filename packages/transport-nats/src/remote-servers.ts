@@ -1,5 +1,5 @@
 import { ConfigurationError, type NodeIdentity } from '@synod/core';
-import { isLoopback, type PortAccess } from '@synod/core/text';
+import { isLoopback, type PortAccess } from '@synod/core/internal/text';
 import type { NatsConnection } from './nats-client-api.js';
 import type { CheckedOptions, ServerAccess } from './options.js';
 import { hostAndPort } from './server-addresses.js';

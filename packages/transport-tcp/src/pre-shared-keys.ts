@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type ConnectionOptions, createSecureContext, type TlsOptions } from 'node:tls';
-import type { ClusterSecret } from '@synod/core/text';
+import type { ClusterSecret } from '@synod/core/internal/text';
 import { isPlaintextPeerError, isTlsAlert } from './tls-errors.js';
 
 /** OpenSSL accepts an external pre-shared key only with the cipher suites of SHA-256. */

@@ -1,4 +1,4 @@
-import type { ClusterSecret, KeyPurpose } from '@synod/core/text';
+import type { ClusterSecret, KeyPurpose } from '@synod/core/internal/text';
 import { type CurveKeys, type KeyPair, publicKeyOf } from './curve.js';
 import { capability } from './load-zeromq.js';
 import { refuse } from './option-error.js';

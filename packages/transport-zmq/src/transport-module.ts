@@ -1,6 +1,7 @@
 import { LOGGER, type Logger, NODE_IDENTITY, type NodeIdentity } from '@synod/core';
+import { ENVIRONMENT } from '@synod/core/internal';
 import type { Environment } from '@synod/core/text';
-import { ENVIRONMENT, onNetwork, TRANSPORT } from '@synod/core/transport';
+import { onNetwork, TRANSPORT } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
 import type { ZmqListenOptions, ZmqOptions } from './options.js';
 import { ZmqTransport } from './zmq-transport.js';

@@ -1,7 +1,7 @@
 import { defineStorage, type StorageDriver, type StoredData } from '@synod/core/storage';
 import { type StoragePlace, storageSuite } from '@synod/core/testing';
-import { EncryptedStorage } from '@synod/encryption';
 import { expect, test } from 'vitest';
+import { EncryptedStorage } from '../../../packages/encryption/src/encrypted-storage.js';
 import { MemoryDatabase } from '../../support/memory-database.js';
 
 /** Returns the methods that replace those of the correct driver. */

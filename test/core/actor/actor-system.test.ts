@@ -1,6 +1,7 @@
-import { type ActorContext, AddressBook, type Effects, formatAddress } from '@synod/core/consensus';
+import type { ActorContext, Effects } from '@synod/core/consensus';
 import { delay } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { AddressBook, formatAddress } from '../../../packages/core/src/actor/address.js';
 import { Bench, bytes, handling, textMessage } from './harness.js';
 
 describe('a turn', () => {

@@ -1,17 +1,9 @@
 import { silentLogger } from '@synod/core';
-import {
-  type Actor,
-  type ActorContext,
-  type Address,
-  AddressBook,
-  type Effects,
-  type Envelope,
-  type Message,
-  react,
-} from '@synod/core/consensus';
+import { type Actor, type ActorContext, type Address, type Effects, type Envelope, type Message, react } from '@synod/core/consensus';
 import { SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import { EMPTY, type Observable, Subject } from 'rxjs';
 import { ActorSystem } from '../../../packages/core/src/actor/actor-system.js';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import type { Journal, JournalRecord } from '../../../packages/core/src/actor/durability-gate.js';
 import { Tracer, type Tracing } from '../../../packages/core/src/actor/tracer.js';
 

@@ -1,19 +1,7 @@
-import {
-  clock,
-  consoleLogger,
-  group,
-  LOGGER,
-  type Logger,
-  logger as logTo,
-  meter,
-  multiPaxos,
-  random,
-  service,
-  silentLogger,
-  state,
-} from '@synod/core';
+import { clock, group, LOGGER, type Logger, logger as logTo, meter, multiPaxos, random, service, silentLogger, state } from '@synod/core';
 import pino from 'pino';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { consoleLogger } from '../../../packages/core/src/actor/logger.js';
 import { counters } from '../../support/counters.js';
 import { constantPart } from '../../support/part.js';
 import { startSingleNode } from '../../support/virtual-cluster.js';

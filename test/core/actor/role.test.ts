@@ -1,4 +1,5 @@
-import { type Address, extended, type Role } from '@synod/core/consensus';
+import type { Address, Role } from '@synod/core/consensus';
+import { extended } from '@synod/core/internal';
 import { expect, test } from 'vitest';
 
 type Base = { readonly kind: 'keep' } | { readonly kind: 'change' };

@@ -1,5 +1,6 @@
 import { colocated, type Topology } from '@synod/core';
-import { type Address, AddressBook } from '@synod/core/consensus';
+import type { Address } from '@synod/core/consensus';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import type { Ballot } from '../../../packages/core/src/consensus/ballot.js';
 import { MembershipView } from '../../../packages/core/src/consensus/multi-paxos/shared/membership-view.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';

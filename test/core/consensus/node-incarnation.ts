@@ -1,7 +1,8 @@
 import { msgpack, type Random, type StateMachine, silentLogger, type Topology } from '@synod/core';
-import type { Actor, Address, AddressBook, Envelope, Message, Role, TraceEvent } from '@synod/core/consensus';
+import type { Actor, Address, Envelope, Message, Role, TraceEvent } from '@synod/core/consensus';
 import { type SchedulerLike, tap } from 'rxjs';
 import { ActorSystem } from '../../../packages/core/src/actor/actor-system.js';
+import type { AddressBook } from '../../../packages/core/src/actor/address.js';
 import type { Notice } from '../../../packages/core/src/actor/effect.js';
 import { Tracer } from '../../../packages/core/src/actor/tracer.js';
 import { MultiPaxosClient } from '../../../packages/core/src/consensus/multi-paxos/client/multi-paxos-client.js';

@@ -9,11 +9,12 @@ import {
   state,
   stateMachine,
 } from '@synod/core';
-import { listWorkload, SimulatedCluster } from '@synod/core/simulation';
+import { listWorkload } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { withDefaults as multiPaxos } from '../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { withDefaults as register } from '../../../packages/core/src/consensus/register/options.js';
 import { withDefaults as synod } from '../../../packages/core/src/consensus/synod/options.js';
+import { SimulatedCluster } from '../../../packages/core/src/simulation/simulated-cluster.js';
 import { chainOf } from '../../../packages/core/src/wiring/group.js';
 import { withDefaults as epaxos } from '../../../packages/epaxos/src/options.js';
 import { withFastDefaults as fastPaxos } from '../../../packages/fast-paxos/src/log/options.js';

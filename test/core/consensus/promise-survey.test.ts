@@ -1,6 +1,7 @@
 import { grid, silentLogger } from '@synod/core';
-import { type ActorContext, type Address, AddressBook, type Effect, Effects, PromiseSurvey } from '@synod/core/consensus';
+import { type ActorContext, type Address, type Effect, Effects, PromiseSurvey } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 
 const NONCE = 7;
 

@@ -1,5 +1,6 @@
 import { msgpack, state } from '@synod/core';
-import { CommandExecutor, codecsOf, initialChunksOf } from '@synod/core/consensus';
+import { CommandExecutor, codecsOf } from '@synod/core/consensus';
+import { initialChunksOf } from '@synod/core/internal';
 import { expect, test } from 'vitest';
 import { encodeCommands } from '../../../packages/core/src/replication/log/batch-encoding.js';
 import { Replica } from '../../../packages/core/src/replication/replica.js';

@@ -1,7 +1,8 @@
 import { colocated, type NodeEvent, RefusedError, type Topology, UnknownOutcomeError } from '@synod/core';
-import { type Address, AddressBook, type Envelope, type Message, type TraceEvent } from '@synod/core/consensus';
+import type { Address, Envelope, Message, TraceEvent } from '@synod/core/consensus';
 import { type Invariant, multiPaxosInvariants, SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import type { Observable } from 'rxjs';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import type { LogProtocol } from '../../../packages/core/src/consensus/multi-paxos/log-protocol-interface.js';
 import { type MultiPaxosOptions, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { MemberChanges } from '../../../packages/core/src/replication/client-types-and-errors.js';

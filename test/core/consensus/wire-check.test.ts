@@ -1,5 +1,6 @@
-import { AddressBook, type Message } from '@synod/core/consensus';
+import type { Message } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import { expectDecodable } from './wire-check.js';
 
 test('a message that its receiver would reject fails the test when it is sent', () => {

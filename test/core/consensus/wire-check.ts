@@ -1,4 +1,5 @@
-import { AddressBook, type Envelope } from '@synod/core/consensus';
+import type { Envelope } from '@synod/core/consensus';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import { FrameCodec } from '../../../packages/core/src/transport/frame-codec.js';
 import { groupWire } from '../transport/arbitraries.js';
 

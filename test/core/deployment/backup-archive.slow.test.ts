@@ -13,10 +13,11 @@ import {
   restoreNode,
 } from '@synod/core';
 import { STORAGE } from '@synod/core/storage';
-import { decryptedStream, EncryptedStorage, encrypted } from '@synod/encryption';
+import { decryptedStream, encrypted } from '@synod/encryption';
 import { fileStorage } from '@synod/storage-file';
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
+import { EncryptedStorage } from '../../../packages/encryption/src/encrypted-storage.js';
 import { directory } from '../../support/machine.js';
 import { constantPart } from '../../support/part.js';
 import { RealTimeNodes } from '../../support/real-time-nodes.js';

@@ -1,5 +1,6 @@
 import { backupCopy, readData } from '@synod/core';
-import { crc32, type DataCopy } from '@synod/core/storage';
+import { crc32 } from '@synod/core/internal';
+import type { DataCopy } from '@synod/core/storage';
 import { describe, expect, test } from 'vitest';
 import { counters } from '../../support/counters.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';

@@ -1,15 +1,7 @@
-import {
-  autoJoin,
-  colocated,
-  group,
-  initialMembers,
-  type MemberChanges,
-  multiPaxos,
-  programStateReporter,
-  refuseAutoJoin,
-} from '@synod/core';
-import { simulatedThreads } from '@synod/core/simulation';
+import { autoJoin, colocated, group, initialMembers, type MemberChanges, multiPaxos, refuseAutoJoin } from '@synod/core';
+import { programStateReporter } from '@synod/core/internal';
 import { describe, expect, test } from 'vitest';
+import { simulatedThreads } from '../../../packages/core/src/simulation/simulated-threads.js';
 import { counter, counters } from '../../support/counters.js';
 import { follow } from '../../support/follow.js';
 import { VirtualCluster, type VirtualClusterOptions } from '../../support/virtual-cluster.js';

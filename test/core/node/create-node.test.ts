@@ -18,7 +18,7 @@ import {
   type Topology,
   topology,
 } from '@synod/core';
-import type { ActorDecorator } from '@synod/core/consensus';
+import type { ActorDecorator } from '@synod/core/internal';
 import { TRANSPORT, type Transport } from '@synod/core/transport';
 import { Container, ContainerModule } from 'inversify';
 import { EMPTY } from 'rxjs';

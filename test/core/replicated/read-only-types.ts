@@ -2,7 +2,7 @@
  * Type tests: which definitions compile, and which do not. This file never runs; the type check fails if an expected error is missing.
  * Each definition is on one line, because compilers differ in where they report its error.
  */
-import { type DeepReadonly, entries, group, multiPaxos, type Node, type OwnCopy, replicated, state } from '@synod/core';
+import { type DeepMutable, type DeepReadonly, entries, group, multiPaxos, type Node, replicated, state } from '@synod/core';
 
 interface Task {
   readonly name: string;
@@ -241,4 +241,4 @@ class Money {
     return this.#cents;
   }
 }
-export const money: readonly Money[] = [{} as OwnCopy<Money>, {} as DeepReadonly<Money>];
+export const money: readonly Money[] = [{} as DeepMutable<Money>, {} as DeepReadonly<Money>];

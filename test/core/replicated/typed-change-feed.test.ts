@@ -1,6 +1,7 @@
-import { type CallError, colocated, isCallError, logOf, replicated } from '@synod/core';
+import { type CallError, colocated, isCallError, replicated } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
 import { expect, test } from 'vitest';
+import { logOf } from '../../../packages/core/src/replicated/value-client-types.js';
 import { startSingleNode, VirtualCluster } from '../../support/virtual-cluster.js';
 
 const ledger = {

@@ -1,8 +1,9 @@
-import { colocated, logOf, MemoryStorage, memoryStorage, readData, replicated, restoreNode } from '@synod/core';
+import { colocated, MemoryStorage, memoryStorage, readData, replicated, restoreNode } from '@synod/core';
 import { multiPaxosInvariants, simulate } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { firstValueFrom } from 'rxjs';
 import { expect, expectTypeOf, test } from 'vitest';
+import { logOf } from '../../../packages/core/src/replicated/value-client-types.js';
 import { backupOf } from '../../support/backup.js';
 import { ALONE } from '../../support/single-node.js';
 import { startSingleNode } from '../../support/virtual-cluster.js';

@@ -10,5 +10,5 @@ test('only the format rules and the legacy folders test an execution format', ()
   const current = files.filter((file) => file.endsWith('.ts') && !/(^|\/)(legacy|simulation)\//.test(file));
   const mentions = current.filter((file) => EXECUTION_FORMATS.test(readFileSync(join(SOURCES, file), 'utf8')));
   // These files define and export the constants and their predicates.
-  expect(mentions.sort()).toEqual(['consensus/index.ts', 'replication/format-rules.ts', 'replication/log/entry.ts']);
+  expect(mentions.sort()).toEqual(['internal/index.ts', 'replication/format-rules.ts', 'replication/log/entry.ts']);
 });

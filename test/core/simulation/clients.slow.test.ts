@@ -1,7 +1,10 @@
 import { UnknownOutcomeError } from '@synod/core';
-import { between, Nemesis, oneWayCuts, partitions, planFaults, rough } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { partitions, rough } from '@synod/core/simulation';
 import { catchError, type Observable, throwError } from 'rxjs';
 import { expect, test } from 'vitest';
+import { oneWayCuts } from '../../../packages/core/src/simulation/faults/network.js';
+import { Nemesis, planFaults } from '../../../packages/core/src/simulation/nemesis.js';
 import { cluster } from '../../simulation/cluster.js';
 import { seeds } from '../../support/tier.js';
 

@@ -1,13 +1,8 @@
-import {
-  appendOnlyList,
-  checkLinearizability,
-  type HistoryOperation,
-  historyOf,
-  type ListInvocation,
-  type Operation,
-  simulate,
-} from '@synod/core/simulation';
+import { appendOnlyList, type ListInvocation, type Operation, simulate } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
+import { checkLinearizability } from '../../../packages/core/src/simulation/linearizability/check.js';
+import type { HistoryOperation } from '../../../packages/core/src/simulation/linearizability/history-format.js';
+import { historyOf } from '../../../packages/core/src/simulation/operations-to-history.js';
 import { faultsOf, networkOf, subjectOf } from '../../simulator/src/campaign.js';
 import { FAULT_KINDS } from '../../simulator/src/options.js';
 

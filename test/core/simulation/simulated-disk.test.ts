@@ -1,7 +1,8 @@
-import { always, type DiskLatency, quickDisk, SECTOR_BYTES, SeededRandom, SimulatedDisk, VirtualScheduler } from '@synod/core/simulation';
+import { always, type DiskLatency, quickDisk, SeededRandom, SimulatedDisk, VirtualScheduler } from '@synod/core/simulation';
 import type { Disk, DiskFile } from '@synod/core/storage';
 import { from, type ObservableInput } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { SECTOR_BYTES } from '../../../packages/core/src/simulation/disk-contents.js';
 
 const NONE = always(0);
 const instant: DiskLatency = { read: NONE, write: NONE, sync: NONE, name: NONE };

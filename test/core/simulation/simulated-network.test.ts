@@ -1,15 +1,7 @@
-import {
-  always,
-  between,
-  calm,
-  type NetworkConditions,
-  rough,
-  SeededRandom,
-  SimulatedNetwork,
-  Trace,
-  VirtualScheduler,
-} from '@synod/core/simulation';
+import { between, SimulatedNetwork } from '@synod/core/internal/simulation';
+import { always, calm, type NetworkConditions, rough, SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { Trace } from '../../../packages/core/src/simulation/trace.js';
 
 const setUp = (conditions: NetworkConditions = calm, seed = 1) => {
   const scheduler = new VirtualScheduler();

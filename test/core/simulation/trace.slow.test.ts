@@ -1,6 +1,8 @@
-import { always, crashes, Nemesis, partitions, pauses, planFaults, rough } from '@synod/core/simulation';
+import { always, crashes, partitions, rough } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { pauses } from '../../../packages/core/src/simulation/faults/process.js';
+import { Nemesis, planFaults } from '../../../packages/core/src/simulation/nemesis.js';
 import { cluster } from '../../simulation/cluster.js';
 
 /** Simulates a few seconds of faults under load, with or without a trace sink. */

@@ -1,23 +1,13 @@
 import type { Node, NodeStatus } from '@synod/core';
-import {
-  blackouts,
-  Clients,
-  clockJumps,
-  crashes,
-  type Invariant,
-  InvariantViolation,
-  Nemesis,
-  type NodeParts,
-  oneWayCuts,
-  partitions,
-  pauses,
-  planFaults,
-  rough,
-  World,
-} from '@synod/core/simulation';
+import { InvariantViolation } from '@synod/core/internal/simulation';
+import { crashes, type Invariant, type NodeParts, partitions, rough, World } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { EMPTY, from, NEVER, type Observable, Subject, timer } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { Clients } from '../../../packages/core/src/simulation/clients.js';
+import { oneWayCuts } from '../../../packages/core/src/simulation/faults/network.js';
+import { blackouts, clockJumps, pauses } from '../../../packages/core/src/simulation/faults/process.js';
+import { Nemesis, planFaults } from '../../../packages/core/src/simulation/nemesis.js';
 
 const NODES = ['a', 'b', 'c'];
 

@@ -1,23 +1,21 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import {
-  lateCommandsSpecification,
-  lateWorkSpecification,
-  logTimeSpecification,
-  multiPaxosSpecification,
-  outcomeSpecification,
-  rulesOf,
-  snapshotSpecification,
-} from '@synod/core/specification';
-import { switchSpecification } from '@synod/fast-paxos/specification';
+import { multiPaxosSpecification } from '@synod/core/internal/simulation';
+import { rulesOf } from '@synod/core/specification';
 import { expect, test } from 'vitest';
+import { lateWorkSpecification } from '../../../packages/core/src/specification/calls/late-work-specification.js';
+import { outcomeSpecification } from '../../../packages/core/src/specification/calls/outcome-specification.js';
 import { comparisonSpecification } from '../../../packages/core/src/specification/multi-paxos/comparison-specification.js';
 import { confirmationSpecification } from '../../../packages/core/src/specification/multi-paxos/confirmation-specification.js';
 import { healthSpecification } from '../../../packages/core/src/specification/multi-paxos/health-specification.js';
+import { lateCommandsSpecification } from '../../../packages/core/src/specification/multi-paxos/late-commands-specification.js';
+import { logTimeSpecification } from '../../../packages/core/src/specification/multi-paxos/log-time-specification.js';
 import { repairSpecification } from '../../../packages/core/src/specification/multi-paxos/repair-specification.js';
 import { settlementSpecification } from '../../../packages/core/src/specification/multi-paxos/settlement-specification.js';
 import { skipSpecification } from '../../../packages/core/src/specification/multi-paxos/skip-specification.js';
+import { snapshotSpecification } from '../../../packages/core/src/specification/multi-paxos/snapshot-specification.js';
+import { switchSpecification } from '../../../packages/fast-paxos/src/specification/switch-specification.js';
 import { claimSpecification } from '../../durable-actors/specification/claim-specification.js';
 import { commitSpecification } from '../../durable-actors/specification/commit-specification.js';
 import { keySpecification } from '../../durable-actors/specification/key-specification.js';

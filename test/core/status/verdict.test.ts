@@ -1,5 +1,7 @@
-import { groupVerdict, nodeVerdict, type OutageCause, type VerdictEvidence } from '@synod/core/text';
+import { groupVerdict, nodeVerdict } from '@synod/core/internal/text';
+import type { OutageCause } from '@synod/core/text';
 import { expect, test } from 'vitest';
+import type { VerdictEvidence } from '../../../packages/core/src/status/verdict.js';
 
 const MEMBER: VerdictEvidence = { state: 'running', watchesQuorum: true, hasReplica: true, isMemoryFull: false };
 const CLIENT = { watchesQuorum: false, hasReplica: false };

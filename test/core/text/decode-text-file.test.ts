@@ -1,4 +1,5 @@
-import { pemOfFile, textOfFile } from '@synod/core/text';
+import { textOfFile } from '@synod/core/internal/text';
+import { pemOfFile } from '@synod/core/text';
 import { expect, test } from 'vitest';
 
 const TEXT = '{ "drink": "Käse, 茶" }\r\n';

@@ -1,7 +1,7 @@
 import { coordination } from '@synod/coordination';
 import { actor, colocated, group, multiPaxos, type Part, register, replicated, synod } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
-import { nearest, TypoDetector } from '@synod/core/text';
+import { nearest, TypoDetector } from '@synod/core/internal/text';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { epaxos } from '@synod/epaxos';
 import { map } from 'rxjs';

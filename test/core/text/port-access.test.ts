@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
-import { type AccessOptions, type Environment, isLoopback, openPortError, portAccessOf } from '@synod/core/text';
+import { isLoopback, openPortError, portAccessOf } from '@synod/core/internal/text';
+import type { AccessOptions, Environment } from '@synod/core/text';
 import { expect, test } from 'vitest';
 import { directory } from '../../support/machine.js';
 

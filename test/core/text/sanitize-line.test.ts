@@ -1,4 +1,4 @@
-import { oneLine } from '@synod/core/text';
+import { oneLine } from '@synod/core/internal/text';
 import { expect, test } from 'vitest';
 
 test('line breaks, terminal control codes and invisible characters are escaped', () => {

@@ -1,5 +1,5 @@
-import { unknownVariablesWarning } from '@synod/core/text';
-import { NODE_VARIABLES } from '@synod/run/settings';
+import { unknownVariablesWarning } from '@synod/core/internal/text';
+import { NODE_VARIABLES } from '@synod/run/internal/settings';
 import { expect, test } from 'vitest';
 import { DEPLOYMENT_VARIABLES } from '../../../packages/redis-store/src/environment-config.js';
 import { SECURITY_VARIABLES } from '../../../packages/redis-store/src/environment-security.js';

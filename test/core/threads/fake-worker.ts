@@ -1,4 +1,5 @@
-import { type Part, runGroups, SCHEDULER, THREADS, type ThreadPort } from '@synod/core';
+import { type Part, SCHEDULER } from '@synod/core';
+import { runGroups, THREADS, type ThreadPort } from '@synod/core/internal';
 import { ContainerModule } from 'inversify';
 import { EMPTY, of, type SchedulerLike, Subject } from 'rxjs';
 import type { VirtualCluster } from '../../support/virtual-cluster.js';

@@ -1,8 +1,9 @@
-import { decorate, group, multiPaxos, state, stateMachine, THREADS, type Threads } from '@synod/core';
-import { simulatedThreads } from '@synod/core/simulation';
+import { decorate, group, multiPaxos, state, stateMachine } from '@synod/core';
+import { THREADS, type Threads } from '@synod/core/internal';
 import { ContainerModule } from 'inversify';
 import { EMPTY, throwError } from 'rxjs';
 import { expect, test } from 'vitest';
+import { simulatedThreads } from '../../../packages/core/src/simulation/simulated-threads.js';
 import { startSingleNode } from '../../support/virtual-cluster.js';
 
 const counters = () =>

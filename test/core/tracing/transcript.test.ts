@@ -1,4 +1,5 @@
-import { multiPaxosPhrases, type TracedEvent, type TranscriptOptions, transcriptOf } from '@synod/core/tracing';
+import { transcriptOf } from '@synod/core/internal';
+import { multiPaxosPhrases, type TracedEvent, type TranscriptOptions } from '@synod/core/tracing';
 import { describe, expect, test } from 'vitest';
 
 const address = (node: string, role: string) => ({ node, group: 'g', role });

@@ -1,6 +1,7 @@
-import { AddressBook, type Envelope, fields, type Message, type MessageCodec } from '@synod/core/consensus';
+import { type Envelope, fields, type Message, type MessageCodec } from '@synod/core/consensus';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import { FrameCodec, senderOf } from '../../../packages/core/src/transport/frame-codec.js';
 import { type Addressed, addressed, groupWire, WIRED } from './arbitraries.js';
 

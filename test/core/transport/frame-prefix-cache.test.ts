@@ -1,5 +1,6 @@
-import { AddressBook, type Message } from '@synod/core/consensus';
+import type { Message } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import type { ClusterIdHandshake, HandshakeMessage } from '../../../packages/core/src/transport/cluster-handshake-interface.js';
 import { FrameCodec } from '../../../packages/core/src/transport/frame-codec.js';
 import { groupWire } from './arbitraries.js';

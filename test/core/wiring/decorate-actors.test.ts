@@ -1,5 +1,6 @@
 import { colocated, decorate, group, multiPaxos, type Node, type Part, RefusedError, state, tracing } from '@synod/core';
-import type { ActorDecorator, Envelope } from '@synod/core/consensus';
+import type { Envelope } from '@synod/core/consensus';
+import type { ActorDecorator } from '@synod/core/internal';
 import { filter, ignoreElements, map, mergeWith, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { counters } from '../../support/counters.js';

@@ -1,6 +1,7 @@
 import { coordination } from '@synod/coordination';
 import { decorate, group, initialMembers, multiPaxos, ProtocolPart, register } from '@synod/core';
-import { type ClientPort, type Gauges, PROTOCOL, type Protocol, wrapProtocol } from '@synod/core/consensus';
+import { type ClientPort, type Gauges, PROTOCOL, type Protocol } from '@synod/core/consensus';
+import { wrapProtocol } from '@synod/core/internal';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { describe, expect, test } from 'vitest';
 import { counter } from '../../support/counters.js';

@@ -14,9 +14,9 @@ export const CONCEPTS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   ],
   'docs/design/architecture.md': [
     {
-      before: `import type { Address, Envelope, Message, Notice, TraceEvent } from '@synod/core';
+      before: `import type { Address, Envelope, Message } from '@synod/core';
 import type * as core from '@synod/core';
-import type { ActorContext } from '@synod/core/consensus';
+import type { ActorContext, Notice, TraceEvent } from '@synod/core/consensus';
 import type { Observable } from 'rxjs';`,
       after: `export const actors: [(actor: core.Actor) => Actor<Message>, (actor: Actor<Message>) => core.Actor] = [(actor) => actor, (actor) => actor];
 export const effects: [(effect: core.Effect) => Effect, (effect: Effect) => core.Effect] = [(effect) => effect, (effect) => effect];`,

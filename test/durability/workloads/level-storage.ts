@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { LevelStorage } from '@synod/storage-level';
+import { LevelStorage } from '../../../packages/storage-level/dist/level-storage.js';
 import type { Workload } from '../workload.js';
 import { checkStorage, FILLER, recoverStorage, type StorageAcknowledgment, StorageClient, type StorageState } from './storage-history.js';
 

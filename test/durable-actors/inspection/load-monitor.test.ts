@@ -1,4 +1,5 @@
-import { type ActorError, actorContext, DurableActor, type DurableActorsStatus, durableActors } from '@synod/durable-actors';
+import { type ActorError, actorContext, DurableActor, durableActors } from '@synod/durable-actors';
+import type { DurableActorsStatus } from '@synod/durable-actors/internal';
 import { expect, test } from 'vitest';
 import { ActorCluster } from '../actor-cluster.js';
 

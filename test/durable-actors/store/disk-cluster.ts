@@ -1,6 +1,7 @@
 import { colocated, LOGGER, SCHEDULER } from '@synod/core';
 import { SeededRandom } from '@synod/core/simulation';
-import { DurableActor, type DurableActorsStatus, durableActors } from '@synod/durable-actors';
+import { DurableActor, durableActors } from '@synod/durable-actors';
+import type { DurableActorsStatus } from '@synod/durable-actors/internal';
 import { DISK_OPTIONS } from '../../../packages/durable-actors/src/store/create-store.js';
 import { isIntact } from '../../../packages/durable-actors/src/store/file/row-encoding.js';
 import { MemoryDirectory, type MemoryFile, type MemoryFiles } from '../../simulator/src/actors/memory-directory.js';

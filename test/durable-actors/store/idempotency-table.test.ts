@@ -1,4 +1,4 @@
-import { IdempotencyTable, sizeOfKeyRecord } from '@synod/core/consensus';
+import { IdempotencyTable, sizeOfKeyRecord } from '@synod/core/internal';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { KeyRecord } from '../../../packages/durable-actors/src/encoding/idempotency-key.js';

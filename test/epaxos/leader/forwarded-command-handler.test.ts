@@ -1,8 +1,9 @@
 import { group, RefusedError, state, UnknownOutcomeError } from '@synod/core';
-import { type ActorContext, AddressBook, type Effect, Effects } from '@synod/core/consensus';
+import { type ActorContext, type Effect, Effects } from '@synod/core/consensus';
 import { calm, quickDisk } from '@synod/core/simulation';
 import { epaxos } from '@synod/epaxos';
 import { describe, expect, test } from 'vitest';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import type { Command } from '../../../packages/epaxos/src/command.js';
 import type { CallBatcher } from '../../../packages/epaxos/src/leader/call-batcher.js';
 import { CommandForwarder } from '../../../packages/epaxos/src/leader/command-forwarder.js';

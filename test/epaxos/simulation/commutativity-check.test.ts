@@ -1,5 +1,5 @@
 import { colocated, group, state } from '@synod/core';
-import { contentsOf } from '@synod/core/simulation';
+import { contentsOf } from '@synod/core/internal/simulation';
 import { EVERY_KEY, epaxos, type Keys } from '@synod/epaxos';
 import { checkedKeys } from '@synod/epaxos/simulation';
 import { expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 import { rulesOf, without } from '@synod/core/specification';
-import { forgettingSpecification, forgettingWorld } from '@synod/epaxos/specification';
 import { expect, test } from 'vitest';
+import { forgettingSpecification, forgettingWorld } from '../../../packages/epaxos/src/specification/compaction.js';
 import { expectSafe, expectViolation, sampleViolation } from '../../core/specification/assertions.js';
 import { byTier, FIRST_SEED } from '../../support/tier.js';
 

@@ -1,6 +1,7 @@
 import { rulesOf, without } from '@synod/core/specification';
-import { type EgalitarianPaxosWorld, egalitarianPaxosSpecification, egalitarianPaxosWorld } from '@synod/epaxos/specification';
 import { expect, test } from 'vitest';
+import { type EgalitarianPaxosWorld, egalitarianPaxosWorld } from '../../../packages/epaxos/src/specification/model.js';
+import { egalitarianPaxosSpecification } from '../../../packages/epaxos/src/specification/specification.js';
 import { expectSafe, sampleViolation } from '../../core/specification/assertions.js';
 import { byTier, FIRST_SEED } from '../../support/tier.js';
 

@@ -1,5 +1,6 @@
 import { multiPaxos, quorums, topology } from '@synod/core';
-import { between, SeededRandom } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { SeededRandom } from '@synod/core/simulation';
 import { CollisionRate, fastCounts, fastMode, fastPaxos, fastSets, twoThirds } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { copiesOf, equidistant, inRegions, latenciesOf, SCENARIOS } from '../../simulator/src/regions/regional-costs.js';

@@ -1,7 +1,8 @@
 import { colocated } from '@synod/core';
-import { AddressBook, Effects, EntryType, emptyEntry } from '@synod/core/consensus';
+import { Effects, EntryType, emptyEntry } from '@synod/core/consensus';
 import { type CoordinatorContext, FastPhase2, fastMajority } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
 import type { FastPropose } from '../../../packages/fast-paxos/src/log/messages.js';

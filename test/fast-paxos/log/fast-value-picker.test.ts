@@ -1,9 +1,9 @@
 import { type Entry, EntryType, type Step } from '@synod/core/consensus';
 import type { JointQuorum } from '@synod/core/multi-paxos';
-import { fastQuorumsOf } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { emptyEntry } from '../../../packages/core/src/replication/log/entry.js';
 import { FastValuePicker } from '../../../packages/fast-paxos/src/log/fast-value-picker.js';
+import { fastQuorumsOf } from '../../../packages/fast-paxos/src/quorums.js';
 
 const batch = (seq: number): Entry => ({ ...emptyEntry(EntryType.Noop, 1), type: EntryType.Batch, seq });
 const [x, y] = [batch(1), batch(2)];

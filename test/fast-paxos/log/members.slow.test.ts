@@ -1,5 +1,6 @@
 import { colocated } from '@synod/core';
-import { type Ballot, EntryType, emptyEntry, eraOf, type Message, type VoteEvent } from '@synod/core/consensus';
+import { type Ballot, EntryType, emptyEntry, type Message, type VoteEvent } from '@synod/core/consensus';
+import { eraOf } from '@synod/core/internal';
 import type { MultiPaxosOptions } from '@synod/core/multi-paxos';
 import { type FastQuorums, fastCounts, fastMajority } from '@synod/fast-paxos';
 import { fastPaxosInvariants } from '@synod/fast-paxos/simulation';

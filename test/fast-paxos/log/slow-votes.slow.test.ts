@@ -1,5 +1,5 @@
 import { multiPaxos } from '@synod/core';
-import { between } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
 import { fastMode, fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { equidistant } from '../../simulator/src/regions/regional-costs.js';

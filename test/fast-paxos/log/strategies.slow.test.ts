@@ -1,8 +1,9 @@
 import { colocated, createNode, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos } from '@synod/core';
 import { EntryType, emptyEntry } from '@synod/core/consensus';
 import { simulate } from '@synod/core/simulation';
-import { coordinator, type FastAccepted, FastPhase2, type FastStrategies, recovery } from '@synod/fast-paxos';
+import { coordinator, type FastAccepted, FastPhase2, recovery } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import type { FastStrategies } from '../../../packages/fast-paxos/src/log/strategies.js';
 import type { ScriptedCluster } from '../../core/consensus/scripted-cluster.js';
 import { fastListOn } from '../../simulator/src/subjects/fast-lists.js';
 import { CloseOnFirstCollision, CollisionCounter, favouring } from '../../simulator/src/subjects/replaced-fast-parts.js';

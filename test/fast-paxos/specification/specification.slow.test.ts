@@ -1,8 +1,11 @@
-import { multiPaxosSpecification, rulesOf, without } from '@synod/core/specification';
-import { fastCounts, fastQuorumsOf } from '@synod/fast-paxos';
-import { fastDecreeWorld, fastLogWorld, fastPaxosSpecification } from '@synod/fast-paxos/specification';
+import { multiPaxosSpecification } from '@synod/core/internal/simulation';
+import { rulesOf, without } from '@synod/core/specification';
+import { fastCounts } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { type Ballot, beginOf } from '../../../packages/core/src/consensus/ballot.js';
+import { fastQuorumsOf } from '../../../packages/fast-paxos/src/quorums.js';
+import { fastDecreeWorld, fastLogWorld } from '../../../packages/fast-paxos/src/specification/models.js';
+import { fastPaxosSpecification } from '../../../packages/fast-paxos/src/specification/specification.js';
 import { expectSafe, expectViolation } from '../../core/specification/assertions.js';
 import { byTier } from '../../support/tier.js';
 

@@ -1,8 +1,8 @@
 import { majority, type QuorumSystem } from '@synod/core';
 import { rulesOf, without } from '@synod/core/specification';
 import { fastMajority, fastSets } from '@synod/fast-paxos';
-import { switchSpecification, switchWorld } from '@synod/fast-paxos/specification';
 import { expect, test } from 'vitest';
+import { switchSpecification, switchWorld } from '../../../packages/fast-paxos/src/specification/switch-specification.js';
 import { expectSafe, expectViolation } from '../../core/specification/assertions.js';
 import { byTier } from '../../support/tier.js';
 

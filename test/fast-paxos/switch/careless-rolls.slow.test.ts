@@ -1,5 +1,6 @@
 import { majority } from '@synod/core';
-import { between, calm, SeededRandom } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { calm, SeededRandom } from '@synod/core/simulation';
 import { twoThirds } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { type Followed, follow } from '../../support/follow.js';

@@ -1,9 +1,11 @@
 import { join } from 'node:path';
 import type { LockContext } from '@synod/coordination';
 import { type GroupStatus, MemoryStorage, type Part, type RunningNode } from '@synod/core';
-import { between, calm, SeededRandom, simulatedThreads } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { calm, SeededRandom } from '@synod/core/simulation';
 import { whyNotReady } from '@synod/operator';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { simulatedThreads } from '../../../packages/core/src/simulation/simulated-threads.js';
 import { buildDriver } from '../../sqlite/driver.js';
 import { directory } from '../../support/machine.js';
 import { seeds } from '../../support/tier.js';

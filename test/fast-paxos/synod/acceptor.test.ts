@@ -1,6 +1,7 @@
-import { type ActorContext, AddressBook, type Effect, Effects } from '@synod/core/consensus';
+import { type ActorContext, type Effect, Effects } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import { Acceptor } from '../../../packages/fast-paxos/src/synod/acceptor.js';
 import { withDefaults } from '../../../packages/fast-paxos/src/synod/options.js';
 import { placementOf } from '../../../packages/fast-paxos/src/synod/placement.js';

@@ -1,8 +1,9 @@
 import { type ActorContext, admitted, type ChooseEvent, type Effects, type Role } from '@synod/core/consensus';
-import { Call, owningBallots } from '@synod/core/synod';
-import { fastSynodInvariants } from '@synod/fast-paxos/simulation';
+import { owningBallots } from '@synod/core/internal';
+import { Call } from '@synod/core/synod';
 import { Acceptor } from '../../../packages/fast-paxos/src/synod/acceptor.js';
 import { Coordinator } from '../../../packages/fast-paxos/src/synod/coordinator.js';
+import { fastSynodInvariants } from '../../../packages/fast-paxos/src/synod/invariants/index.js';
 import { Learner } from '../../../packages/fast-paxos/src/synod/learner.js';
 import type { AcceptorMessage, CoordinatorMessage } from '../../../packages/fast-paxos/src/synod/messages.js';
 import { type Recovery, withDefaults } from '../../../packages/fast-paxos/src/synod/options.js';

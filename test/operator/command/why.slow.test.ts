@@ -1,4 +1,5 @@
-import { ADMIN_ADDRESS, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, type Part } from '@synod/core';
+import { MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, type Part } from '@synod/core';
+import { ADMIN_ADDRESS } from '@synod/core/internal';
 import type { LogRecord, Recovered, StorageIdentity } from '@synod/core/storage';
 import { TRANSPORT, type TransportStatus } from '@synod/core/transport';
 import { operator } from '@synod/operator';

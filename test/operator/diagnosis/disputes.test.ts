@@ -1,7 +1,7 @@
 import type { DisputeStatus } from '@synod/core';
-import type { OperatorStatus } from '@synod/operator';
 import { expect, test } from 'vitest';
 import { divergedReplicas } from '../../../packages/operator/src/diagnosis/divergence.js';
+import type { OperatorStatus } from '../../../packages/operator/src/status/status.js';
 import { viewOf } from '../../../packages/operator/src/view/cluster-view.js';
 
 const replica = (node: string, agrees: boolean, nodeVersion = 'v24.1.0', timeZone = 'UTC') => ({ node, agrees, nodeVersion, timeZone });

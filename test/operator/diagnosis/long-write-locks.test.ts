@@ -1,8 +1,8 @@
 import type { WriteTurnStatus } from '@synod/core';
-import type { OperatorStatus } from '@synod/operator';
 import { expect, test } from 'vitest';
 import { statusText } from '../../../packages/operator/src/command/status-text.js';
 import { findingsOf } from '../../../packages/operator/src/diagnosis/diagnosis.js';
+import type { OperatorStatus } from '../../../packages/operator/src/status/status.js';
 import { viewOf } from '../../../packages/operator/src/view/cluster-view.js';
 
 /** Each argument is the view of one node, which has applied one slot more than the previous one. */

@@ -1,10 +1,11 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
-import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
+import { legacyText } from '@synod/core/internal/text';
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import { alreadyRunningError, DROP_REASONS } from '@synod/core/transport';
-import type { OperatorStatus } from '@synod/operator';
 import { describe, expect, test } from 'vitest';
 import { noVoteReason } from '../../../packages/core/src/consensus/membership/no-vote-reason.js';
 import { findingsOf } from '../../../packages/operator/src/diagnosis/diagnosis.js';
+import type { OperatorStatus } from '../../../packages/operator/src/status/status.js';
 import { eventText } from '../../../packages/operator/src/text/event-text.js';
 import { viewOf } from '../../../packages/operator/src/view/cluster-view.js';
 import { explainConnectFailure } from '../../../packages/transport-tcp/src/connect-failure.js';

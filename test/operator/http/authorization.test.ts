@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { portAccessOf } from '@synod/core/text';
+import { portAccessOf } from '@synod/core/internal/text';
 import { expect, test } from 'vitest';
 import { type CredentialSettings, Credentials } from '../../../packages/operator/src/credentials.js';
 import { type AccessLevel, refusalOf } from '../../../packages/operator/src/http/authorization.js';

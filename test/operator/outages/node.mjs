@@ -15,9 +15,11 @@ import {
   topology,
 } from '@synod/core';
 import { operator } from '@synod/operator';
-import { FileStorage, fileStorage } from '@synod/storage-file';
-import { TcpTransport, tcpTransport } from '@synod/transport-tcp';
+import { fileStorage } from '@synod/storage-file';
+import { tcpTransport } from '@synod/transport-tcp';
 import { concatMap, filter, first } from 'rxjs';
+import { FileStorage } from '../../../packages/storage-file/dist/log/file-storage.js';
+import { TcpTransport } from '../../../packages/transport-tcp/dist/tcp-transport.js';
 import { COUNTER, CounterOnDisk, counter, faults$, has } from './groups.mjs';
 
 const LOG_BYTES = 8000;

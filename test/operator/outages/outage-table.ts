@@ -1,8 +1,8 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OutageCause } from '@synod/core/text';
-import type { OperatorStatus } from '@synod/operator';
 import { expect, vi } from 'vitest';
+import type { OperatorStatus } from '../../../packages/operator/dist/status/status.js';
 import { called } from '../command.js';
 import type { Deployment, Layout } from './deployment.js';
 

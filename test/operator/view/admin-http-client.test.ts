@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventText } from '@synod/operator';
+import { eventText } from '@synod/operator/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { run } from '../../../packages/operator/src/command/run-cli.js';
 import { whyNotReady } from '../../../packages/operator/src/readiness.js';

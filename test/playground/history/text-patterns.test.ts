@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { msgpack } from '@synod/core';
 import { EntryType } from '@synod/core/consensus';
-import { type Fields, phrase, type TracedEvent, transcriptOf } from '@synod/core/tracing';
+import { phrase, transcriptOf } from '@synod/core/internal';
+import type { Fields, TracedEvent } from '@synod/core/tracing';
 import { stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
 import { BatchDescriptions } from '../../../packages/playground/src/history/batch-descriptions.js';

@@ -1,5 +1,5 @@
-import { NEWEST_FORMAT } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
+import { NEWEST_FORMAT } from '../../../packages/core/src/replication/log/entry.js';
 import { commandForFormat, STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
 import { RULES_2_FORMAT, RULES_3_FORMAT, TYPES_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import { call, plain, Replica } from '../support/store.js';

@@ -95,11 +95,11 @@ test('an extended command uses the first format exactly when old nodes would exe
   expect([logged('UNLINK', 'k'), logged('TOUCH', 'k')]).toEqual(['1:6', '1:7']);
 });
 
-test('the deprecated `tentatively` still rolls back writes', () => {
+test('`runWithUndo` rolls back writes', () => {
   const replica = new Replica();
   // A subclass of the machine can use this protected field.
   const databases: Databases = Reflect.get(replica.machine, 'databases');
-  databases.tentatively((undo) => {
+  databases.runWithUndo((undo) => {
     run(replica, on(0, 'SET', 'k', 'v'));
     undo();
   });

@@ -1,4 +1,4 @@
-import type { ListenAddress } from '@synod/run/settings';
+import type { ListenAddress } from '@synod/run/internal/settings';
 import { expect, onTestFinished } from 'vitest';
 import { checkConvergence, checkNoDuplicateWrites, checkNoLostWrites } from '../../../packages/redis-store/src/demo/checks.js';
 import { DemoWriter } from '../../../packages/redis-store/src/demo/demo-writer.js';

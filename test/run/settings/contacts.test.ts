@@ -1,4 +1,4 @@
-import { contactsIn, joinContacts } from '@synod/run/settings';
+import { contactsIn, joinContacts } from '@synod/run/internal/settings';
 import { expect, test } from 'vitest';
 
 test.each([

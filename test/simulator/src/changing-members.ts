@@ -1,7 +1,9 @@
 import { counts, grid, type LogClient, type MemberChanges, type MemberRole, majority, type Quorums, sets, weighted } from '@synod/core';
-import { type ApplyEvent, EntryType, formatOf, type LeadEvent, QUORUMS_FORMAT } from '@synod/core/consensus';
-import { snapshotsOf } from '@synod/core/multi-paxos';
-import { between, type Coverage, eventCoverage, type Host, type SeededRandom, type World } from '@synod/core/simulation';
+import { type ApplyEvent, EntryType, type LeadEvent } from '@synod/core/consensus';
+import { between } from '@synod/core/internal/simulation';
+import { type Coverage, eventCoverage, type Host, type SeededRandom, type World } from '@synod/core/simulation';
+import { snapshotsOf } from '../../../packages/core/dist/consensus/multi-paxos/shared/role-placement.js';
+import { formatOf, QUORUMS_FORMAT } from '../../../packages/core/dist/replication/log/entry.js';
 import { outlives } from './placements.js';
 
 /** The time between two changes, in ms. */

@@ -1,4 +1,6 @@
-import { between, leaderOf, type World } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import type { World } from '@synod/core/simulation';
+import { leaderOf } from '../../../packages/core/dist/simulation/faults/partial-partitions.js';
 
 /** The time between two partitions, in ms. */
 const INTERVAL_MS = between(200, 1000);

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { HISTORY_DEFAULTS, type History, type Run, shrink, simulate } from '@synod/core/simulation';
+import { type History, type Run, shrink, simulate } from '@synod/core/simulation';
+import { HISTORY_DEFAULTS } from '../../../packages/core/dist/simulation/simulation-types.js';
 import { type Failure, subjectOf } from './campaign.js';
 import { log } from './log.js';
 import { FAULT_KINDS, type SimulateOptions } from './options.js';

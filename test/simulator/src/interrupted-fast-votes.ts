@@ -1,5 +1,7 @@
 import { compareBallots, type Step, type VoteEvent } from '@synod/core/consensus';
-import { between, type Coverage, leaderOf, type World } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import type { Coverage, World } from '@synod/core/simulation';
+import { leaderOf } from '../../../packages/core/dist/simulation/faults/partial-partitions.js';
 
 /** The time in ms from one reconnection to the next partition, which lets the fast path open again. */
 const INTERVAL_MS = between(300, 700);

@@ -1,4 +1,4 @@
-import type { At, StateMachine } from '@synod/core';
+import type { LogPosition, StateMachine } from '@synod/core';
 import type { ReplicaRecorder } from '@synod/core/simulation';
 
 /** Appends the unique value `op` to the list of this key. */
@@ -15,7 +15,7 @@ export class Lists implements StateMachine<AddTo, number, string, number> {
 
   constructor(private readonly recorder: ReplicaRecorder) {}
 
-  apply({ key, op }: AddTo, at: At): number {
+  apply({ key, op }: AddTo, at: LogPosition): number {
     const place = this.#add(key, op);
     this.recorder.applied(at, op, this.#count - 1, this.#digest);
     return place;

@@ -1,4 +1,4 @@
-import { type At, msgpack, type Restoring, type StateMachine, type StateOnDisk, StorageError } from '@synod/core';
+import { type IncrementalRestore, type LogPosition, msgpack, type StateMachine, type StateOnDisk, StorageError } from '@synod/core';
 import type { Crash, Invariant } from '@synod/core/simulation';
 import { concat, defer, EMPTY, type ObservableInput } from 'rxjs';
 
@@ -80,7 +80,7 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
     };
   }
 
-  apply(command: Command, at: At): Result {
+  apply(command: Command, at: LogPosition): Result {
     this.#isInUse = true;
     this.#appliedBelow = at.index + 1;
     if (at.index < this.#found && this.bug !== 'executes what comes again') {
@@ -158,7 +158,7 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
     state.finish();
   }
 
-  restoring(): Restoring {
+  restoring(): IncrementalRestore {
     const pieces: Uint8Array[] = [];
     return {
       add: (piece) => pieces.push(piece),

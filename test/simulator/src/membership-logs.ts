@@ -1,6 +1,8 @@
 import type { Group, Node } from '@synod/core';
-import { type Coverage, type Host, type NodeParts, type Observer, registerCoverage } from '@synod/core/simulation';
-import { type Phrasebook, registerPhrases } from '@synod/core/tracing';
+import type { Coverage, Host, NodeParts, Observer } from '@synod/core/simulation';
+import type { Phrasebook } from '@synod/core/tracing';
+import { registerPhrases } from '../../../packages/core/dist/consensus/register/transcript-templates.js';
+import { registerCoverage } from '../../../packages/core/dist/simulation/invariants/register/index.js';
 import type { Changeable } from './changing-members.js';
 
 /** The logs that decide the membership of the registers, one per incarnation of a node. */

@@ -1,4 +1,6 @@
-import { between, leaderOf, type World } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import type { World } from '@synod/core/simulation';
+import { leaderOf } from '../../../packages/core/dist/simulation/faults/partial-partitions.js';
 
 /** The length in ms of a leader's partition. It exceeds the expiry of a command. */
 const PARTITION_MS = between(7000, 10_000);

@@ -1,7 +1,9 @@
 import { closeSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Flight, type HistoryResult, historyLines, historyOf, simulate } from '@synod/core/simulation';
+import { type Flight, type HistoryResult, simulate } from '@synod/core/simulation';
 import { type TracedEvent, Transcript, traceLine } from '@synod/core/tracing';
+import { historyLines } from '../../../packages/core/dist/simulation/linearizability/history-format.js';
+import { historyOf } from '../../../packages/core/dist/simulation/operations-to-history.js';
 import { subjectOf } from './campaign.js';
 import { walk } from './explore/walk.js';
 import { recorderOf, saveRecording } from './recorded.js';

@@ -2,20 +2,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { colocated } from '@synod/core';
-import {
-  type Cell,
-  type HistoryResult,
-  type ProtocolAdapter,
-  type Reading,
-  registerStage,
-  type Subject,
-  slotsIn,
-  synodStage,
-} from '@synod/core/simulation';
+import { type Cell, type ProtocolAdapter, type Reading, slotsIn } from '@synod/core/internal/simulation';
+import type { HistoryResult, Subject } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
-import { epaxosStage } from '@synod/epaxos/simulation';
+import { epaxosStage } from '@synod/epaxos/internal/simulation';
 import { Recorder } from '@synod/playground/saved';
-import { speculativePaxosStage } from '@synod/speculative-paxos/simulation';
+import { speculativePaxosStage } from '@synod/speculative-paxos/internal/simulation';
+import { registerStage } from '../../../packages/core/dist/simulation/playground-adapters/register.js';
+import { synodStage } from '../../../packages/core/dist/simulation/playground-adapters/synod.js';
 import { subjectOf } from './campaign.js';
 import type { Saved } from './saved.js';
 

@@ -1,4 +1,5 @@
-import { between, type World } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import type { World } from '@synod/core/simulation';
 
 /** The time in ms between two batches. */
 const INTERVAL_MS = between(100, 500);

@@ -1,4 +1,5 @@
-import { calm, HISTORY_DEFAULTS, type History, type PlannedFault } from '@synod/core/simulation';
+import { calm, type History, type PlannedFault } from '@synod/core/simulation';
+import { HISTORY_DEFAULTS } from '../../../packages/core/dist/simulation/simulation-types.js';
 import { UsageError } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { faultsOf, networkOf } from './campaign.js';
 import { FAULT_KINDS } from './options.js';

@@ -1,6 +1,7 @@
 import type { ReplicatedClient } from '@synod/core';
 import type { KeyValueCommand, KeyValueInvocation, KeyValueResult, SeededRandom, Workload } from '@synod/core/simulation';
-import { type Call, Failure, type Reply, type Request, type Requests, STORE_COMMANDS, Status } from '@synod/redis-store';
+import { type Call, Failure, type Reply, type Request, type Requests, Status } from '@synod/redis-store';
+import { STORE_COMMANDS } from '../../../packages/redis-store/dist/store/commands.js';
 
 export type StoreClient = ReplicatedClient<Requests, readonly Reply[], Requests, readonly Reply[]>;
 

@@ -1,6 +1,8 @@
 import type { LogClient } from '@synod/core';
-import { type ApplyEvent, EntryType, formatOf, NEWEST_FORMAT } from '@synod/core/consensus';
-import { between, type Coverage, type Host, type World } from '@synod/core/simulation';
+import { type ApplyEvent, EntryType } from '@synod/core/consensus';
+import { between } from '@synod/core/internal/simulation';
+import type { Coverage, Host, World } from '@synod/core/simulation';
+import { formatOf, NEWEST_FORMAT } from '../../../packages/core/dist/replication/log/entry.js';
 
 /** All nodes are restarted within this many ms. */
 const RESTART_WINDOW_MS = 3000;

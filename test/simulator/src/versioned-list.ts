@@ -1,4 +1,4 @@
-import type { At, StateMachine } from '@synod/core';
+import type { LogPosition, StateMachine } from '@synod/core';
 import { type Append, RecordingMachine, type ReplicaRecorder } from '@synod/core/simulation';
 
 /** The suffix in the list of a command that was only partly applied. */
@@ -45,7 +45,7 @@ export class VersionedList extends RecordingMachine {
     this.telling.isOn = true;
   }
 
-  override apply({ op }: Append, at: At): number {
+  override apply({ op }: Append, at: LogPosition): number {
     if (this.rules.refuses(op)) return this.rules.refusal;
     const throws = this.rules.throwsAt(op);
     const place = super.apply({ op: `${op} ${throws ? HALF : this.version}` }, at);

@@ -1,5 +1,6 @@
 import { type Group, group, msgpack, type ReplicatedClient, state } from '@synod/core';
-import { between, calm, quickDisk } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { calm, quickDisk } from '@synod/core/simulation';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { checkedUndo } from '@synod/speculative-paxos/simulation';
 import { expect, test } from 'vitest';

@@ -1,11 +1,7 @@
 import { explore, rulesOf, without } from '@synod/core/specification';
-import {
-  type SpeculativePaxosWorld,
-  type State,
-  speculativePaxosSpecification,
-  speculativePaxosWorld,
-} from '@synod/speculative-paxos/specification';
 import { expect, test } from 'vitest';
+import { type SpeculativePaxosWorld, speculativePaxosWorld } from '../../../packages/speculative-paxos/src/specification/model.js';
+import { type State, speculativePaxosSpecification } from '../../../packages/speculative-paxos/src/specification/specification.js';
 import { expectExactSymmetry, expectSafe, expectSameVerdictWithoutSymmetry, sampleViolation } from '../../core/specification/assertions.js';
 import { byTier, FIRST_SEED } from '../../support/tier.js';
 

@@ -1,5 +1,5 @@
 import type { ContentScan } from '@synod/core';
-import { digestText } from '@synod/core/consensus';
+import { digestText } from '@synod/core/internal';
 import { beforeAll, expect, test } from 'vitest';
 import type { NamedWriteMachine } from '../../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { checksumsOfAllWrites, machineAfter, SCHEMAS, WRITES, type Write } from '../checksummed-writes.js';

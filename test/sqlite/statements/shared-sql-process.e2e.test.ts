@@ -1,4 +1,5 @@
-import { MEMORY, MemoryBudget, memoryStorage, NativeMemory } from '@synod/core';
+import { MEMORY, memoryStorage } from '@synod/core';
+import { MemoryBudget, NativeMemory } from '@synod/core/internal';
 import { sqliteDatabase } from '@synod/sqlite';
 import { ContainerModule } from 'inversify';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';

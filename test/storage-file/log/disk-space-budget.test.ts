@@ -1,5 +1,5 @@
 import type { Recovered } from '@synod/core/storage';
-import { type Attempt, DiskSpaceBudget, sequence, wait } from '@synod/storage-file/log';
+import { type Attempt, DiskSpaceBudget, sequence, wait } from '@synod/storage-file/internal';
 import { EMPTY, NEVER, of, VirtualTimeScheduler } from 'rxjs';
 import { expect, test } from 'vitest';
 import { MemoryDisk } from '../memory-disk.js';

@@ -7,7 +7,7 @@ const source = (path: string): string => fileURLToPath(new URL(`../../../package
 /** Returns the source file of an entry point such as `@synod/core/storage`, or undefined for other modules. */
 const entryCalled = (name: string): string | undefined => {
   const [, packageName, path = ''] = /^@synod\/([\w-]+)(\/.+)?$/.exec(name) ?? [];
-  return packageName === undefined ? undefined : source(`${packageName}/src${path}/index.ts`);
+  return packageName === undefined ? undefined : source(`${packageName}/src${path}${path.startsWith('/internal/') ? '' : '/index'}.ts`);
 };
 
 const IMPORT = /(?:^(?:import|export) (?:[\w\s{},*$]* from )?|\bimport\(|\brequire\()['"]([^'"]+)['"]/gm;

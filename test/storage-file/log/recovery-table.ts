@@ -1,5 +1,5 @@
+import { crc32 } from '@synod/core/internal';
 import type { LogRecord } from '@synod/core/storage';
-import { crc32 } from '@synod/core/storage';
 import {
   type EncodedFrame,
   encodeFrame,

@@ -2,11 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Storage } from '@synod/core/storage';
-import { EncryptedStorage } from '@synod/encryption';
 import { NodeDisk } from '@synod/storage-file';
-import { FileStorage } from '@synod/storage-file/log';
-import { LevelStorage } from '@synod/storage-level';
 import { describe, expect, test, vi } from 'vitest';
+import { EncryptedStorage } from '../../../packages/encryption/src/encrypted-storage.js';
+import { FileStorage } from '../../../packages/storage-file/src/log/file-storage.js';
+import { LevelStorage } from '../../../packages/storage-level/src/level-storage.js';
 import { directory, LEARNER } from '../../storage-level/support.js';
 import { append, contents, done, IDENTITY, record } from '../../support/storage.js';
 

@@ -8,7 +8,7 @@ import { type Codec, msgpack } from '../replication/codec.js';
 import { CommandRunner } from '../replication/command-runner.js';
 import { describeCommands } from '../replication/describe-commands.js';
 import { initialSnapshotOf } from '../replication/initial-snapshot.js';
-import type { At, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
+import type { LogPosition, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
 import { plainData } from '../replication/values/plain-data-codec.js';
 import { unwrapManagedState } from '../replication/versioned-machine.js';
 import type { ClientPort } from '../wiring/protocol.js';
@@ -191,7 +191,7 @@ export class CommandExecutor {
   }
 
   /** Executes one command. Throws `ExecutionError` if the state machine throws and the command cannot be refused. */
-  apply(payload: Uint8Array, at: At): CallOutcome {
+  apply(payload: Uint8Array, at: LogPosition): CallOutcome {
     this.#isPristine = false;
     const codecs = this.#codecs;
     let command: unknown;
@@ -217,7 +217,11 @@ export class CommandExecutor {
   }
 
   /** Executes a batch. Results that exceed the total of `resultBytes` are withheld. Throws `ExecutionError`. */
-  run({ type, payloads }: Pick<LoggedCalls, 'type' | 'payloads'>, at: At, resultBytes = Number.POSITIVE_INFINITY): readonly CallOutcome[] {
+  run(
+    { type, payloads }: Pick<LoggedCalls, 'type' | 'payloads'>,
+    at: LogPosition,
+    resultBytes = Number.POSITIVE_INFINITY,
+  ): readonly CallOutcome[] {
     if (type === 'query')
       return withinBytes(
         payloads.map((payload) => this.query(payload)),
@@ -321,7 +325,7 @@ export class CommandExecutor {
     return this.#isUpgraded ? this.codecs : this.#legacyCodecs;
   }
 
-  #execute(command: unknown, at: At): unknown {
+  #execute(command: unknown, at: LogPosition): unknown {
     try {
       this.prepareUndo?.(command);
     } catch (error) {

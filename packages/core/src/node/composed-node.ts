@@ -10,7 +10,7 @@ import type {
 } from '../api/admin-options.js';
 import type { Measures } from '../api/measures.js';
 import type { Members } from '../api/members.js';
-import type { NamedGroups, Node, OffersClient } from '../api/node.js';
+import type { ClientProvider, NamedGroups, Node } from '../api/node.js';
 import type { NodeEvent } from '../api/node-event.js';
 import type { NodeStatus } from '../api/node-status.js';
 import { adminAddresses$, requestMetadata } from '../cluster/carriers/node-metadata-exchange.js';
@@ -82,7 +82,7 @@ export class ComposedNode implements Node {
     return this.#lifecycle.stopGracefully$();
   }
 
-  of<Client>(part: Group<Client> | Partitioned<Client> | OffersClient<Client>): Client {
+  of<Client>(part: Group<Client> | Partitioned<Client> | ClientProvider<Client>): Client {
     // An untyped caller may pass the group's name instead of the part.
     if (typeof part !== 'object' || part === null)
       throw new ConfigurationError(

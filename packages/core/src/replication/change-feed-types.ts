@@ -1,9 +1,9 @@
 import type { Observable } from 'rxjs';
 import { ConfigurationError } from '../errors.js';
-import type { At } from './state-machine.js';
+import type { LogPosition } from './state-machine.js';
 
 /** An executed command, as delivered by a group's change feed. */
-export interface CommandChange<Command = unknown, Result = unknown> extends At {
+export interface CommandChange<Command = unknown, Result = unknown> extends LogPosition {
   readonly command: Command;
   /** The result that was returned to the caller. Also undefined if it exceeded `resultBytes`. */
   readonly result: Result | undefined;
@@ -21,7 +21,7 @@ export interface Change<Command = unknown, Result = unknown> extends CommandChan
  * A copy of the state. A feed that accepts states delivers it in place of commands that are no longer retained, and after a migration. The
  * next change follows this state without a gap.
  */
-export interface ChangedState<Query = unknown, Answer = unknown> extends At {
+export interface ChangedState<Query = unknown, Answer = unknown> extends LogPosition {
   readonly state: {
     /** Queries this state, which is immutable. Throws `QueryError` if the state machine's `query` throws. */
     query(query: Query): Answer;

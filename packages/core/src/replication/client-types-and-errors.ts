@@ -59,7 +59,7 @@ export interface ReplicatedClient<Command = unknown, Result = unknown, Query = u
 }
 
 /** The client of a group that supports reconfiguration (membership changes). */
-export interface ChangesMembers {
+export interface MembershipClient {
   /**
    * Changes the group's membership while the cluster keeps serving. Resolves once the removed nodes are no longer needed, so that they can
    * be shut down and their data deleted. Rejects with `RefusedError`: `CHANGE_REFUSED`, with the reason, or `UNAVAILABLE` on timeout
@@ -74,7 +74,7 @@ export interface ChangesMembers {
 export interface LogClient<Command = unknown, Result = unknown, Query = unknown, Answer = unknown>
   extends ReplicatedClient<Command, Result, Query, Answer>,
     ChangeSource<Command, Result, Query, Answer>,
-    ChangesMembers {
+    MembershipClient {
   /**
    * The log position that callers on this node have seen: all results returned to them come from below it. Pass it as `atLeast` to a query
    * on another node to see at least the same state. Not a fencing token: restoring a backup sets it back to the backup's position.

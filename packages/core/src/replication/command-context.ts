@@ -1,8 +1,8 @@
 import { Sfc32Random } from '../actor/sfc32-random.js';
-import type { At } from './state-machine.js';
+import type { LogPosition } from './state-machine.js';
 
 /** The context that a command receives in addition to its argument. */
-export interface CommandContext extends At {
+export interface CommandContext extends LogPosition {
   /**
    * Like `Math.random`, with the same numbers on every replica. A value in log format 11 draws them from its group's secret. Elsewhere they
    * follow from the slot and the time, and so are predictable.
@@ -17,7 +17,7 @@ export interface CommandContext extends At {
 const LAST_COMMAND = new WeakMap<object, { index: number; nth: number }>();
 
 /** Returns the context for the next command on `value`, below log format 11. Commands in the same slot get different random numbers. */
-export const nextContext = (value: object, at: At): CommandContext => {
+export const nextContext = (value: object, at: LogPosition): CommandContext => {
   let last = LAST_COMMAND.get(value);
   if (last === undefined) LAST_COMMAND.set(value, (last = { index: at.index, nth: -1 }));
   last.nth = last.index === at.index ? last.nth + 1 : 0;
@@ -32,7 +32,7 @@ export const nextContext = (value: object, at: At): CommandContext => {
 export const resetContexts = (value: unknown): void => void LAST_COMMAND.delete(Object(value));
 
 /** Returns the context for the `nth` command (zero-based) of a slot. Each command has its own random sequence. */
-export const contextOf = ({ index, time }: At, nth: number): CommandContext => {
+export const contextOf = ({ index, time }: LogPosition, nth: number): CommandContext => {
   let rng: Sfc32Random | undefined;
   return {
     index,

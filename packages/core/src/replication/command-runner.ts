@@ -1,4 +1,4 @@
-import type { At, StateMachine } from './state-machine.js';
+import type { LogPosition, StateMachine } from './state-machine.js';
 import { encodeThrown } from './thrown-errors.js';
 import type { SlotTransaction } from './values/managed-state.js';
 import { isNotPlain } from './values/plain-data.js';
@@ -18,11 +18,11 @@ export type FailedCommand = { readonly cause: unknown } & (
 /** The commands of one batch, as a protocol supplies them to `CommandRunner`. */
 export interface CommandSource {
   /** Applies a command to the state machine, and takes its result. */
-  apply(index: number, at: At): void;
+  apply(index: number, at: LogPosition): void;
   /** Decodes a command again, because `apply` may have mutated it. */
   decode(index: number): unknown;
   /** Names a command's position for its caller. */
-  positionOf(index: number, at: At): string;
+  positionOf(index: number, at: LogPosition): string;
   /** Replaces the default test for a stack overflow or failed allocation. */
   readonly isEngineFailure?: (error: unknown) => boolean;
 }
@@ -44,7 +44,7 @@ export class CommandRunner {
   ) {}
 
   /** Returns undefined if the command succeeded. */
-  run(index: number, at: At): FailedCommand | undefined {
+  run(index: number, at: LogPosition): FailedCommand | undefined {
     this.slot?.savepoint();
     try {
       this.source.apply(index, at);
@@ -56,7 +56,7 @@ export class CommandRunner {
     }
   }
 
-  #classify(index: number, at: At, cause: unknown): FailedCommand {
+  #classify(index: number, at: LogPosition, cause: unknown): FailedCommand {
     const managed = unwrapManagedState(this.machine);
     const hasUndoLog = this.slot !== undefined || managed?.hasRolledBack(cause) === true;
     const isUndone = hasUndoLog && !(this.#hasOwnState ??= hasOwnState(this.machine));

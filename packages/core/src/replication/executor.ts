@@ -3,7 +3,7 @@ import type { BatchCodec } from './codec.js';
 import type { Outcome } from './log/batch-encoding.js';
 import type { MachineCall } from './machine-call.js';
 import type { RollbackLog } from './rollback-log.js';
-import type { At, StateMachine, StateMachineCodecs } from './state-machine.js';
+import type { LogPosition, StateMachine, StateMachineCodecs } from './state-machine.js';
 
 /** The batch codecs for commands and for their results. */
 export interface CommandBatches {
@@ -43,7 +43,7 @@ export interface Executor {
    * Executes a batch without the commands in `skipped`. If the replicas must first agree that some commands threw, rolls the state back to
    * before the slot, and returns these commands. Throws `ApplyError` if the state cannot be rolled back.
    */
-  execute(payload: Uint8Array, at: At, skipped: ReadonlySet<number> | undefined): BatchOutcome | readonly CommandFailure[];
+  execute(payload: Uint8Array, at: LogPosition, skipped: ReadonlySet<number> | undefined): BatchOutcome | readonly CommandFailure[];
   /** Executes a recorded batch again, after an earlier copy of the state was restored. */
   replay(payload: Uint8Array, call: MachineCall): void;
   /** Answers an encoded query. Propagates the query's error. */

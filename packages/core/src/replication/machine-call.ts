@@ -1,5 +1,5 @@
 import type { Declaration } from './log/initial-state-assembler.js';
-import type { At } from './state-machine.js';
+import type { LogPosition } from './state-machine.js';
 
 /**
  * The rules by which a batch is executed: `exact` in log formats 7 to 9, and `as released` before. Under the old rules, the state is not
@@ -16,7 +16,7 @@ export interface MachineCall {
   readonly version?: number;
   /** Present if the call only passed this declaration to a replicated value. */
   readonly declaration?: Declaration;
-  readonly at: At;
+  readonly at: LogPosition;
   /** The indexes of the batch's commands that are skipped, also in a replay, because the state machine threw on them. */
   readonly passedOver: ReadonlySet<number> | undefined;
   /** The rules under which a log format below 10 executed these commands. A replay must use the same ones. */

@@ -5,7 +5,7 @@ import { ApplyError, formatThrown } from './apply-errors.js';
 import type { StateArchive } from './divergence/state-archive.js';
 import type { StateRepair } from './divergence/state-repair.js';
 import { LogState } from './log/log-state.js';
-import type { At, ScratchSpace, StateMachine } from './state-machine.js';
+import type { LogPosition, ScratchSpace, StateMachine } from './state-machine.js';
 import type { EncodedFields } from './values/initial-fields.js';
 import { checkKnown, unwrapManagedState } from './versioned-machine.js';
 
@@ -166,7 +166,7 @@ export abstract class MachineHost extends LogState {
   }
 
   /** Migrates the state machine to `version`. Throws `ApplyError` or `StorageError`. */
-  protected migrate(version: number, at: At): void {
+  protected migrate(version: number, at: LogPosition): void {
     checkKnown(this.machine, `the log from slot ${at.index} on`, version);
     try {
       this.machine.versions?.switchTo(version, at);

@@ -1,6 +1,6 @@
 import { needsLegacyState } from './format-rules.js';
 import type { MachineCall } from './machine-call.js';
-import type { Restoring, StateMachine } from './state-machine.js';
+import type { IncrementalRestore, StateMachine } from './state-machine.js';
 import { checkState, unwrapManagedState } from './versioned-machine.js';
 
 /**
@@ -211,7 +211,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
   }
 
   /** Like `restore`, but takes the snapshot one chunk at a time. */
-  restoring(): Restoring {
+  restoring(): IncrementalRestore {
     const { machine } = this;
     const chunks: Uint8Array[] = [];
     const state = machine.restoring?.() ?? {

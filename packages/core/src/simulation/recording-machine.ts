@@ -1,5 +1,5 @@
 import { digestText, extendDigest } from '../encoding/digest.js';
-import type { At, Restoring, StateMachine } from '../replication/state-machine.js';
+import type { IncrementalRestore, LogPosition, StateMachine } from '../replication/state-machine.js';
 
 /** The command that appends `op` to the list. */
 export interface Append {
@@ -8,7 +8,7 @@ export interface Append {
 
 /** Receives a replica's executed commands and state restores. */
 export interface ReplicaRecorder {
-  applied(at: At, op: string, position: number, digest: number): void;
+  applied(at: LogPosition, op: string, position: number, digest: number): void;
   restored(ops: readonly string[], digest: number): void;
 }
 
@@ -23,7 +23,7 @@ export class RecordingMachine implements StateMachine<Append, number, 'count', n
   constructor(private readonly recorder: ReplicaRecorder) {}
 
   /** Appends the command's `op`, and returns its position in the list. */
-  apply({ op }: Append, at: At): number {
+  apply({ op }: Append, at: LogPosition): number {
     const position = this.#ops.push(op) - 1;
     this.#digest = extendDigest(this.#digest, digestText(op));
     this.recorder.applied(at, op, position, this.#digest);
@@ -55,7 +55,7 @@ export class RecordingMachine implements StateMachine<Append, number, 'count', n
     state.finish();
   }
 
-  restoring(): Restoring {
+  restoring(): IncrementalRestore {
     const decoder = new TextDecoder();
     let text = '';
     return {

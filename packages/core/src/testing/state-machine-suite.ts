@@ -2,7 +2,7 @@ import { from, lastValueFrom } from 'rxjs';
 import { randomBelow } from '../actor/random.js';
 import { Sfc32Random } from '../actor/sfc32-random.js';
 import type { Crash } from '../consensus/simulation-observer-types.js';
-import type { At, StateMachine } from '../replication/state-machine.js';
+import type { LogPosition, StateMachine } from '../replication/state-machine.js';
 import { check } from './assertions.js';
 import { checkCapabilities } from './check-capabilities-preserved.js';
 import type { StateMachinePlace, StateMachineUnderTest } from './state-machine-under-test.js';
@@ -18,7 +18,7 @@ const RANDOM_TEST_STEPS = 60;
 /** The kinds of step that the randomized test draws from. */
 const STEP_KINDS = ['execute', 'execute', 'checkpoint', 'lost checkpoint', 'kill', 'power cut', 'install'] as const;
 
-const atSlot = (index: number): At => ({ index, time: START_TIME_MS + index * SLOT_INTERVAL_MS });
+const atSlot = (index: number): LogPosition => ({ index, time: START_TIME_MS + index * SLOT_INTERVAL_MS });
 
 const copyChunks = (chunks: Iterable<Uint8Array>): readonly Uint8Array[] => Array.from(chunks, (chunk) => chunk.slice());
 

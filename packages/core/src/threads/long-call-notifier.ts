@@ -1,5 +1,5 @@
 import type { ThreadPort } from '../api/thread-port.js';
-import type { Restoring, StateMachine } from '../replication/state-machine.js';
+import type { IncrementalRestore, StateMachine } from '../replication/state-machine.js';
 import type { FromThread } from './messages.js';
 
 /**
@@ -36,7 +36,7 @@ export class LongCallNotifier {
     this.#wrap(machine.versions, 'tryNewest');
     const restoring = machine.restoring?.bind(machine);
     if (restoring === undefined) return;
-    replace(machine, 'restoring', (): Restoring => {
+    replace(machine, 'restoring', (): IncrementalRestore => {
       const inner = restoring();
       return { add: (chunk) => inner.add(chunk), finish: () => this.run(() => inner.finish()) };
     });

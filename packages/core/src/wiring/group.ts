@@ -8,7 +8,7 @@ import { replaceNamedImports } from '../replication/values/command-globals.js';
 import { Entries } from '../replication/values/entries.js';
 import type { ProgramInitial } from '../replication/values/initial-fields.js';
 import { type ApiStyle, checkInitialValue } from '../replication/values/initial-value.js';
-import type { OwnCopy } from '../replication/values/read-only-types.js';
+import type { DeepMutable } from '../replication/values/read-only-types.js';
 import { VALUE_CODECS, withKeys } from '../replication/values/value-codecs.js';
 import { managedStateOf, type ValueMachine, valueMachine } from '../replication/values/value-machine.js';
 import type { Migration } from '../replication/version-definition.js';
@@ -158,7 +158,7 @@ export interface NextReadableValue<Before, State, Command, Result, Query, Answer
 export function state<State, Command, Result, Query, Answer, Before = unknown, Apply = unknown, Read = unknown>(
   machine: (ReadableValue<State, Command, Result, Query, Answer> | NextReadableValue<Before, State, Command, Result, Query, Answer>) &
     SyncFunctions<Apply, Read>,
-): StatePart<State, Command, Result, Query, OwnCopy<Answer>>;
+): StatePart<State, Command, Result, Query, DeepMutable<Answer>>;
 /** @deprecated Use `read` instead of `query`, which can modify the state by mistake, on one replica only. */
 export function state<State, Command, Result, Query, Answer>(
   machine: ValueMachine<State, Command, Result, Query, Answer>,
@@ -174,7 +174,7 @@ export function state<Before, State, Command, Result, Query, Answer>(
 export function state<Before, State, Command, Result, Query, Answer, Apply = unknown, Read = unknown>(
   machine: (ReadableValue<State, Command, Result, Query, Answer> | NextReadableValue<Before, State, Command, Result, Query, Answer>) &
     SyncFunctions<Apply, Read>,
-): StatePart<State, Command, Result, Query, OwnCopy<Answer>>;
+): StatePart<State, Command, Result, Query, DeepMutable<Answer>>;
 export function state(given: object): StatePart<unknown, unknown, unknown, unknown, unknown> {
   return valuePart(given, 'state');
 }

@@ -1,5 +1,5 @@
 import { ConfigurationError } from '../errors.js';
-import type { At } from '../replication/state-machine.js';
+import type { LogPosition } from '../replication/state-machine.js';
 import type { DeepReadonly } from '../replication/values/read-only-types.js';
 import type { ValueMachine } from '../replication/values/value-machine.js';
 import type { NoAsyncCommand, NoAsyncRead, NoPromise } from './reject-async.js';
@@ -7,7 +7,7 @@ import type { NoAsyncCommand, NoAsyncRead, NoPromise } from './reject-async.js';
 /** The functions of a state machine whose reads cannot modify the state. */
 export interface ReadOnlyFunctions<State, Command, Result, Query, Answer> {
   /** Modifies `state` in place, deterministically. Returns the result for the caller, not the next state. */
-  readonly apply: (state: State, command: Command, at: At) => Result;
+  readonly apply: (state: State, command: Command, at: LogPosition) => Result;
   /** Answers a query without modifying the state. */
   readonly read: (state: DeepReadonly<State>, query: Query) => Answer;
   readonly query?: 'give "read" instead of "query"';

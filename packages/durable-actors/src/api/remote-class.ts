@@ -1,4 +1,4 @@
-import { LIFECYCLE_HOOKS, possibleProbe } from '@synod/core/consensus';
+import { LIFECYCLE_HOOKS, possibleProbe } from '@synod/core/internal';
 import { MethodError } from '../encoding/outcome.js';
 import { DurableActor } from './durable-actor.js';
 import { RegisteredClass } from './registered-class.js';

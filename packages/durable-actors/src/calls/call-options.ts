@@ -1,6 +1,6 @@
 import { RefusedError } from '@synod/core';
-import { checkIdempotencyKey } from '@synod/core/consensus';
-import { checkCallOptions as checkOptions } from '@synod/core/text';
+import { checkIdempotencyKey } from '@synod/core/internal';
+import { checkCallOptions as checkOptions } from '@synod/core/internal/text';
 import { encodeFailure } from '../encoding/outcome.js';
 import type { ActorCallOptions } from './client-types.js';
 

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { extendDigest } from '@synod/core/consensus';
+import { extendDigest } from '@synod/core/internal';
 
 /**
  * Identifies an actor in the store: the stored name of its class, and its key, as in `Order/o-17`.

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { OverloadedError, RefusedError } from '@synod/core';
-import { brandClass } from '@synod/core/consensus';
+import { brandClass } from '@synod/core/internal';
 import { type EncodedProperty, encodeProperties } from './error-properties.js';
 import { markPermanent } from './permanent-error.js';
 import { decodeValue, type EncodedValue } from './values.js';

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { RefusedError } from '@synod/core';
-import { inThisRealm, losslessData } from '@synod/core/consensus';
+import { inThisRealm, losslessData } from '@synod/core/internal';
 import { encodedSize } from './format.js';
 import { markPermanent } from './permanent-error.js';
 import { isPlainObject } from './plain-object.js';

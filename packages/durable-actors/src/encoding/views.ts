@@ -1,4 +1,4 @@
-import { convertForDeepEqual, inThisRealm } from '@synod/core/consensus';
+import { convertForDeepEqual, inThisRealm } from '@synod/core/internal';
 import { isPlainObject } from './plain-object.js';
 
 /** The key under which a view, which is a proxy for an object of a state, returns that object. */

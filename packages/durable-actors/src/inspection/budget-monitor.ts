@@ -1,4 +1,4 @@
-import { KEY_RECORD_BYTES } from '@synod/core/consensus';
+import { KEY_RECORD_BYTES } from '@synod/core/internal';
 import type { RuntimeContext } from '../context/runtime-context.js';
 
 /** The same thresholds as in `synod why`. Usage at a limit stays just below it, because the call that would exceed it is refused. */

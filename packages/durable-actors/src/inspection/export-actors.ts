@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
-import { backupPieces, ConfigurationError } from '@synod/core';
+import { ConfigurationError } from '@synod/core';
+import { backupPieces } from '@synod/core/internal';
 import { decodeEntry, timeOfEntry } from '../store/history-entry.js';
 import { decodeChunk, type SnapshotChunk } from '../store/snapshot.js';
 import { addressOf, describeMessage, describeState, statusOf, timeText } from './describe-stored.js';

@@ -1,5 +1,5 @@
-import type { ClusterWait, MethodSignature } from '@synod/core';
-import { callDeadline } from '@synod/core/consensus';
+import type { ClusterWait, MethodSignature } from '@synod/core/internal';
+import { callDeadline } from '@synod/core/internal';
 import type { RegisteredClass } from '../api/registered-class.js';
 import type { HistoryStreamOptions } from '../calls/client-types.js';
 import { checkTimeout } from '../feeds/cut-off-detector.js';

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { inThisRealm } from '@synod/core/consensus';
+import { inThisRealm } from '@synod/core/internal';
 import { isPlainObject } from '../encoding/plain-object.js';
 import type { Fields } from '../encoding/state-format.js';
 import { targetOf } from '../encoding/views.js';

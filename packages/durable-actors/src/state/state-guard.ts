@@ -1,5 +1,5 @@
 import { RefusedError } from '@synod/core';
-import { InheritedMembers } from '@synod/core/consensus';
+import { InheritedMembers } from '@synod/core/internal';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { copyWithoutViews, setOwn, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
 import { type BuiltIn, disableMutators, isBuiltIn } from './read-only-objects.js';

@@ -1,6 +1,6 @@
 import { ConfigurationError, LOGGER, SCHEDULER, silentLogger } from '@synod/core';
-import { SCOPE } from '@synod/core/consensus';
-import { checkOwnDirectory, STORAGE } from '@synod/core/storage';
+import { checkOwnDirectory, SCOPE } from '@synod/core/internal';
+import { STORAGE } from '@synod/core/storage';
 import type { ResolutionContext, ServiceIdentifier } from 'inversify';
 import type { ResolvedOptions } from '../api/options.js';
 import { ActorStore } from './actor-store.js';

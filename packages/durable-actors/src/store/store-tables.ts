@@ -1,4 +1,4 @@
-import { IdempotencyTable } from '@synod/core/consensus';
+import { IdempotencyTable } from '@synod/core/internal';
 import type { ActorId } from '../encoding/actor-id.js';
 import type { StoreVersion } from '../encoding/format.js';
 import type { KeyRecord } from '../encoding/idempotency-key.js';

@@ -1,5 +1,5 @@
 import { RefusedError } from '@synod/core';
-import { digestText } from '@synod/core/consensus';
+import { digestText } from '@synod/core/internal';
 import type { ResolvedOptions } from '../api/options.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 import { actorOf } from '../encoding/actor-id.js';

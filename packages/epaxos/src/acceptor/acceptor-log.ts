@@ -8,9 +8,9 @@ import {
   readAdmission,
   replayAdmission,
   sizeOfAdmission,
-  unknownRecord,
   writeAdmission,
 } from '@synod/core/consensus';
+import { unknownRecord } from '@synod/core/internal';
 import { commandField, withCopiedPayloads } from '../command.js';
 import type { Prefixes } from '../instance-numbering.js';
 import { STATUSES } from '../messages.js';

@@ -1,13 +1,5 @@
-import {
-  type ActorContext,
-  type Address,
-  type Admitting,
-  assertionFailed,
-  type Effects,
-  type SupportedFormat,
-  tracesAt,
-  UpgradingAdmission,
-} from '@synod/core/consensus';
+import { type ActorContext, type Address, type Admitting, assertionFailed, type Effects } from '@synod/core/consensus';
+import { type SupportedFormat, tracesAt, UpgradingAdmission } from '@synod/core/internal';
 import { ballotOwnerOf, NO_BALLOT, OWNERS_BALLOT, ownBallotAbove } from '../ballots.js';
 import { type Command, sameCommand, UPGRADE, withCopiedPayloads } from '../command.js';
 import type { AcceptorGauges } from '../gauges.js';

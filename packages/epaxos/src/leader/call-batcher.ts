@@ -1,4 +1,5 @@
-import { type ActorContext, BatchedCalls, type CallBatch, type CallOutcome, type Effects, failedOutcome } from '@synod/core/consensus';
+import { type ActorContext, BatchedCalls, type CallBatch, type CallOutcome, type Effects } from '@synod/core/consensus';
+import { failedOutcome } from '@synod/core/internal';
 import type { Command } from '../command.js';
 import { union, WILDCARD_CLASS } from '../conflict-keys.js';
 import type { EPaxosMessage, KeyedCall } from '../messages.js';

@@ -1,4 +1,5 @@
-import { type ActorContext, type Address, type Effects, isFresh, type RemoteClock, remoteDeadline } from '@synod/core/consensus';
+import type { ActorContext, Address, Effects } from '@synod/core/consensus';
+import { isFresh, type RemoteClock, remoteDeadline } from '@synod/core/internal';
 import type { Command } from '../command.js';
 import type { ClockReading, EPaxosMessage, ForwardHelloReply, ForwardRefused, ForwardResult } from '../messages.js';
 import type { CallBatcher } from './call-batcher.js';

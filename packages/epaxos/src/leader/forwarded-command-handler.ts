@@ -1,4 +1,5 @@
-import { type ActorContext, type Address, type CallOutcome, clockNow, type Effects, withinBytes } from '@synod/core/consensus';
+import type { ActorContext, Address, CallOutcome, Effects } from '@synod/core/consensus';
+import { clockNow, withinBytes } from '@synod/core/internal';
 import { type Command, withCopiedPayloads } from '../command.js';
 import type { EPaxosMessage, ForwardCommand } from '../messages.js';
 

@@ -4,14 +4,12 @@ import {
   type Address,
   CommandExecutor,
   type Effects,
-  ExecutionDigests,
-  isReplicatedValue,
   type NextStatePart,
   type Role,
   type StatePart,
   StateTransfers,
-  tracesAt,
 } from '@synod/core/consensus';
+import { ExecutionDigests, isReplicatedValue, tracesAt } from '@synod/core/internal';
 import { sizeOfPayloads } from '../command.js';
 import type { LearnerGauges } from '../gauges.js';
 import { covers, isWithin, ownerOf } from '../instance-numbering.js';

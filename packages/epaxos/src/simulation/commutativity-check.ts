@@ -1,6 +1,6 @@
-import type { At, StateMachine } from '@synod/core';
+import type { LogPosition, StateMachine } from '@synod/core';
 import { STATE_MACHINE } from '@synod/core/consensus';
-import { contentsOf } from '@synod/core/simulation';
+import { contentsOf } from '@synod/core/internal/simulation';
 import { ContainerModule } from 'inversify';
 import { interfere, KEYS, type Keys, touchedBy } from '../conflict-keys.js';
 
@@ -24,7 +24,7 @@ export const checkedKeys = (): ContainerModule =>
 
 interface ExecutedCommand {
   readonly command: unknown;
-  readonly at: At;
+  readonly at: LogPosition;
   readonly classes: readonly number[];
   /** A snapshot of the state before the command. */
   readonly pieces: readonly Uint8Array[];

@@ -1,5 +1,5 @@
 import { group, msgpack, stateMachine } from '@synod/core';
-import { type Cell, type ProtocolAdapter, type Reading, stagedLog, summarizeCommand } from '@synod/core/simulation';
+import { type Cell, type ProtocolAdapter, type Reading, stagedLog, summarizeCommand } from '@synod/core/internal/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { OWNERS_BALLOT } from '../ballots.js';
 import type { Command } from '../command.js';

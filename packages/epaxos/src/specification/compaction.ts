@@ -1,4 +1,5 @@
-import { type BoundedModel, type Specification, subsetsOf } from '@synod/core/specification';
+import { subsetsOf } from '@synod/core/internal/simulation';
+import type { BoundedModel, Specification } from '@synod/core/specification';
 import { majorityOf } from '../placement.js';
 
 /** A set of commands, as a bit mask. */

@@ -1,4 +1,4 @@
-import type { Specified } from '@synod/core/simulation';
+import type { Specified } from '@synod/core/internal/simulation';
 import { fastPaxosSpecification } from '../specification/specification.js';
 
 /**

@@ -1,4 +1,5 @@
-import { type Ballot, eraOf } from '@synod/core/consensus';
+import type { Ballot } from '@synod/core/consensus';
+import { eraOf } from '@synod/core/internal';
 import type { MembershipView } from '@synod/core/multi-paxos';
 import { type FastQuorumSystem, isFastSystem } from '../quorums.js';
 

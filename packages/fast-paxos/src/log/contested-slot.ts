@@ -1,4 +1,5 @@
-import { type Entry, sizeOfEntry } from '@synod/core/consensus';
+import type { Entry } from '@synod/core/consensus';
+import { sizeOfEntry } from '@synod/core/internal';
 import { FastTallies } from '../fast-tally.js';
 import type { FastQuorumSystem } from '../quorums.js';
 import { sameValue } from './entry-helpers.js';

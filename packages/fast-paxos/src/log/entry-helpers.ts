@@ -1,4 +1,5 @@
-import { type Entry, EntryType, sameBytes, sameEntry } from '@synod/core/consensus';
+import { type Entry, EntryType } from '@synod/core/consensus';
+import { sameBytes, sameEntry } from '@synod/core/internal';
 import type { Request } from '@synod/core/multi-paxos';
 
 /**

@@ -1,5 +1,6 @@
-import { compareSteps, type Entry, eraOf, type Step } from '@synod/core/consensus';
-import { type JointQuorum, type Picks, refuseFastVote, type Vote } from '@synod/core/multi-paxos';
+import type { Entry, Step } from '@synod/core/consensus';
+import { compareSteps, eraOf, refuseFastVote } from '@synod/core/internal';
+import type { JointQuorum, Picks, Vote } from '@synod/core/multi-paxos';
 import { type FastQuorumSystem, isFastSystem } from '../quorums.js';
 import { type LastVote, pickAt, votesByValue } from '../safe-value-selection.js';
 import { sameValue } from './entry-helpers.js';

@@ -1,6 +1,6 @@
 import { ConfigurationError, majority, type QuorumSystem, type Quorums } from '@synod/core';
-import { nameOf, quorumsOf, RULES, refuse, ruleOf } from '@synod/core/consensus';
-import { type ProgramQuorums, type QuorumRule, ruleKey, type VotersAndRule, votersOf } from '@synod/core/multi-paxos';
+import { quorumsOf, refuse } from '@synod/core/consensus';
+import { nameOf, type ProgramQuorums, type QuorumRule, RULES, ruleKey, ruleOf, type VotersAndRule, votersOf } from '@synod/core/internal';
 import { FAST_RULES, fastMajority, fastQuorumsOf, isFastSystem } from '../quorums.js';
 
 /** Max number of voters for which the log stores a custom rule as lists of nodes. Their number grows exponentially. */

@@ -1,14 +1,7 @@
 import { ConfigurationError, majority, type Quorums } from '@synod/core';
-import { nameOf, quorumsOf, RULES, shown } from '@synod/core/consensus';
-import {
-  type LogProtocol,
-  type LogVariant,
-  type MultiPaxosSettings,
-  proposerWire,
-  refuseUnguardedFastVotes,
-  VotingState,
-  withBuiltInRoles,
-} from '@synod/core/multi-paxos';
+import { quorumsOf } from '@synod/core/consensus';
+import { nameOf, RULES, refuseUnguardedFastVotes, shown, withBuiltInRoles } from '@synod/core/internal';
+import { type LogProtocol, type LogVariant, type MultiPaxosSettings, proposerWire, VotingState } from '@synod/core/multi-paxos';
 import { fastMajority, isFastSystem } from '../quorums.js';
 import type { FastSettings } from './options.js';
 import { programQuorums } from './program-quorums.js';

@@ -1,4 +1,5 @@
-import { multiPaxosPhrases, type Phrasebook, phrase } from '@synod/core/tracing';
+import { phrase } from '@synod/core/internal';
+import { multiPaxosPhrases, type Phrasebook } from '@synod/core/tracing';
 
 /** The templates for rendering Fast Paxos messages and events in transcripts: those of Multi-Paxos plus its own, in the paper's terms. */
 export const fastPaxosPhrases: Phrasebook = {

@@ -1,4 +1,4 @@
-import { logStage, type ProtocolAdapter } from '@synod/core/simulation';
+import { logStage, type ProtocolAdapter } from '@synod/core/internal/simulation';
 import { fastPaxosInvariants } from '../log/invariants/index.js';
 import { fastPaxos } from '../log/protocol.js';
 import { fastPaxosPhrases } from '../log/transcript-templates.js';

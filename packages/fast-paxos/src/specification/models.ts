@@ -1,6 +1,6 @@
-import { type Ballot, ballotName, type Step } from '@synod/core/consensus';
+import type { Ballot, Step } from '@synod/core/consensus';
+import { ballotName } from '@synod/core/internal';
 import {
-  type BoundedModel,
   ballotsInTurn,
   leaderOf,
   type MultiPaxosState,
@@ -8,7 +8,8 @@ import {
   multiPaxosWorld,
   subsetsOf,
   type Value,
-} from '@synod/core/specification';
+} from '@synod/core/internal/simulation';
+import type { BoundedModel } from '@synod/core/specification';
 import type { Steps } from './specification.js';
 
 /** The parameters of a bounded single-decree model. */

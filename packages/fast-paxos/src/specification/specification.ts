@@ -1,4 +1,5 @@
-import { type Ballot, ballotName, compareSteps, eraOf, type Step, sameBallot, sameStep } from '@synod/core/consensus';
+import { type Ballot, type Step, sameBallot } from '@synod/core/consensus';
+import { ballotName, compareSteps, eraOf, sameStep } from '@synod/core/internal';
 import {
   type Electorate,
   isProposed,
@@ -10,9 +11,9 @@ import {
   type Proposal,
   proposalsOf,
   put,
-  type Specification,
   type Value,
-} from '@synod/core/specification';
+} from '@synod/core/internal/simulation';
+import type { Specification } from '@synod/core/specification';
 
 export interface Steps extends MultiPaxosSteps {
   /**

@@ -1,5 +1,6 @@
 import type { QuorumSystem } from '@synod/core';
-import { type BoundedModel, type Specification, subsetsOf } from '@synod/core/specification';
+import { subsetsOf } from '@synod/core/internal/simulation';
+import type { BoundedModel, Specification } from '@synod/core/specification';
 import { isFastSystem } from '../quorums.js';
 
 /**

@@ -3,15 +3,14 @@ import {
   type Address,
   type Admitting,
   compareBallots,
-  compareSteps,
   type Effects,
   isPlausible,
   NO_BALLOT,
   type Step,
   sameBallot,
-  sameBytes,
   type VoterAdmission,
 } from '@synod/core/consensus';
+import { compareSteps, sameBytes } from '@synod/core/internal';
 import { type Accept, DurableVoter, type LastVoteRequest, type Prepare, type PromisedBallotRequest } from '@synod/core/synod';
 import { UncoordinatedRecovery } from '../uncoordinated-recovery.js';
 import type { Accepted, AcceptorMessage, Any, FastSynodMessage, Proposal } from './messages.js';

@@ -1,4 +1,3 @@
-import type { SynodProposerGauges } from '@synod/core/consensus';
 import {
   type ActorContext,
   type Address,
@@ -9,7 +8,9 @@ import {
   type Step,
   sameBallot,
 } from '@synod/core/consensus';
-import { BallotAllocator, entryOf, type Nack, type OwningBallots, PendingRequests, type Request, SLOT } from '@synod/core/synod';
+import type { SynodProposerGauges } from '@synod/core/internal';
+import { entryOf, type OwningBallots } from '@synod/core/internal';
+import { BallotAllocator, type Nack, PendingRequests, type Request, SLOT } from '@synod/core/synod';
 import type { FastEvent } from '../log/events.js';
 import { FastBallotAttempt } from './fast-ballot-attempt.js';
 import type { Accepted, CoordinatorMessage, FastSynodMessage, Promise1b } from './messages.js';

@@ -1,4 +1,5 @@
-import { type Ballot, NO_BALLOT, type Step, sameBallot, sameBytes } from '@synod/core/consensus';
+import { type Ballot, NO_BALLOT, type Step, sameBallot } from '@synod/core/consensus';
+import { sameBytes } from '@synod/core/internal';
 import { FastTallies } from '../fast-tally.js';
 import type { FastQuorumSystem } from '../quorums.js';
 import { type LastVote, type PickResult, pick } from '../safe-value-selection.js';

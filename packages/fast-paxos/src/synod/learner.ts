@@ -1,5 +1,6 @@
 import type { ActorContext, Address, Effects, Role } from '@synod/core/consensus';
-import { type Chosen, DecisionPoller, finishing, ProposerSelector, type VoteQueryTimer } from '@synod/core/synod';
+import { finishing } from '@synod/core/internal';
+import { type Chosen, DecisionPoller, ProposerSelector, type VoteQueryTimer } from '@synod/core/synod';
 import type { Accepted, FastSynodMessage, LearnerMessage, SeekDecision } from './messages.js';
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';

@@ -1,22 +1,17 @@
 import type { AdmissionMessage, Ballot, CheckpointDurable, Step } from '@synod/core/consensus';
+import type { BackOffTimer, ClientMessage, Learn, Propose, RetryTimer, WatchDecision } from '@synod/core/internal';
 import type {
   Accept,
-  BackOffTimer,
   BallotMessage,
   CallExpiryAndRetryTimer,
   Chosen,
-  ClientMessage,
   LastVoteRequest,
-  Learn,
   Nack,
   Prepare,
   PromisedBallotRequest,
-  Propose,
   ProposerRedirect,
   Request,
-  RetryTimer,
   VoteQueryTimer,
-  WatchDecision,
 } from '@synod/core/synod';
 
 /**

@@ -1,6 +1,6 @@
 import type { Codec, SynodOptions, SynodSettings } from '@synod/core';
 import { SettingsCheck } from '@synod/core/consensus';
-import * as decree from '@synod/core/synod';
+import { SYNOD_DURATION_OPTIONS, synodOptions } from '@synod/core/internal';
 
 /**
  * How to recover from a collision, in which acceptors have voted for different values and none can be chosen any more. With `coordinated`,
@@ -28,11 +28,11 @@ export type FastSynodSettings<Value = unknown> = Omit<SynodSettings<Value>, 'lea
 /** Max attempts at uncoordinated recovery. More would not help: acceptors that have picked differently this often will keep doing so. */
 const MAX_ATTEMPTS = 16;
 
-export const check = new SettingsCheck('fastSynod', decree.TIMES, ['recovery', 'codec']);
+export const check = new SettingsCheck('fastSynod', SYNOD_DURATION_OPTIONS, ['recovery', 'codec']);
 
 /** Validates the settings and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the invalid option. */
 export const withDefaults = (settings: FastSynodSettings<never>): FastSynodOptions => ({
-  ...decree.withDefaults(settings, check),
+  ...synodOptions(settings, check),
   uncoordinated: attempts(settings.recovery),
 });
 

@@ -1,5 +1,5 @@
 import { ConfigurationError, type Quorums, type Topology } from '@synod/core';
-import { needRoles } from '@synod/core/consensus';
+import { needRoles } from '@synod/core/internal';
 import { type FastQuorumSystem, fastQuorumsOf, withProtocolName } from '../quorums.js';
 
 /** The protocol's name and version. */

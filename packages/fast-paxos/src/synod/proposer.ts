@@ -1,14 +1,6 @@
 import { type ActorContext, type Address, BackOff, type Effects, type Role } from '@synod/core/consensus';
-import {
-  type CallExpiryAndRetryTimer,
-  type Decided,
-  type Learn,
-  PendingCalls,
-  type Propose,
-  type ProposerRedirect,
-  ProposerSelector,
-  type WatchDecision,
-} from '@synod/core/synod';
+import type { Learn, Propose, WatchDecision } from '@synod/core/internal';
+import { type CallExpiryAndRetryTimer, type Decided, PendingCalls, type ProposerRedirect, ProposerSelector } from '@synod/core/synod';
 import type { FastSynodMessage, ProposerMessage, SeekDecision } from './messages.js';
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';

@@ -1,7 +1,8 @@
 import type { ProtocolPart, SynodClient } from '@synod/core';
-import type { ProtocolStatus } from '@synod/core/consensus';
-import { admitted, protocolPart } from '@synod/core/consensus';
-import { checkedCodec, decreeClient, fitted, owningBallots } from '@synod/core/synod';
+import { admitted } from '@synod/core/consensus';
+import type { ProtocolStatus } from '@synod/core/internal';
+import { checkedCodec, fitted, owningBallots, protocolPart } from '@synod/core/internal';
+import { decreeClient } from '@synod/core/synod';
 import { crashesTolerated } from '../quorums.js';
 import { Acceptor } from './acceptor.js';
 import { Coordinator } from './coordinator.js';

@@ -1,5 +1,5 @@
-import { describeTraceValue } from '@synod/core/synod';
-import { type Phrasebook, synodPhrases } from '@synod/core/tracing';
+import { describeTraceValue, synodPhrases } from '@synod/core/internal';
+import type { Phrasebook } from '@synod/core/tracing';
 
 /**
  * The templates for rendering single-decree Fast Paxos messages and events in transcripts, in the papers' terms. `3.a-1` denotes the fast

@@ -4,9 +4,9 @@ import {
   enrolWire,
   fields,
   type RecordDataDirectory,
-  stepField as step,
   type WireMessages,
 } from '@synod/core/consensus';
+import { stepField as step } from '@synod/core/internal';
 import * as synod from '@synod/core/synod';
 import type * as M from './messages.js';
 

@@ -3,8 +3,7 @@ import fs, { createReadStream, type Stats } from 'node:fs';
 import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { backupPieces } from '@synod/core';
-import { retryIfBlocked } from '@synod/core/storage';
+import { backupPieces, retryIfBlocked } from '@synod/core/internal';
 import { CliError, ConnectionLostError, EXIT, usageError } from '../view/cli-error.js';
 
 const BACKUP_EXTENSION = '.backup';

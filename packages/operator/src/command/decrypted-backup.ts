@@ -11,7 +11,7 @@ export async function* decryptedBackup(
   label: string,
   env: NodeJS.ProcessEnv,
 ): AsyncGenerator<Uint8Array> {
-  const { decryptedStream, streamKeyName } = await import('@synod/encryption');
+  const [{ decryptedStream }, { streamKeyName }] = await Promise.all([import('@synod/encryption'), import('@synod/encryption/internal')]);
   const chunks = stream[Symbol.asyncIterator]();
   const first = await chunks.next();
   if (first.done) return;

@@ -1,5 +1,5 @@
 import { type ParseArgsConfig, parseArgs } from 'node:util';
-import { nearest, unknownOptions } from '@synod/core/text';
+import { nearest, unknownOptions } from '@synod/core/internal/text';
 import { usageError } from '../view/cli-error.js';
 
 /** The options of all commands. Each command lists the ones that it accepts. */

@@ -1,4 +1,4 @@
-import { ACCESS_VARIABLES, envFileMistakes, nearest, unknownVariablesWarning } from '@synod/core/text';
+import { ACCESS_VARIABLES, envFileMistakes, nearest, unknownVariablesWarning } from '@synod/core/internal/text';
 import { withCommands } from '../text/format.js';
 import { parseAddresses } from '../view/admin-address.js';
 import { CliError, EXIT, type Exit, usageError } from '../view/cli-error.js';

@@ -1,4 +1,4 @@
-import { portAccessOf, secretIn } from '@synod/core/text';
+import { portAccessOf, secretIn } from '@synod/core/internal/text';
 import { Credentials } from '../credentials.js';
 import { usageError } from '../view/cli-error.js';
 

@@ -1,4 +1,4 @@
-import type { ClosedGroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
 import { type ClusterView, type GroupView, isBlocked, type NodeView } from '../view/cluster-view.js';
 
 const hasClusterId = ({ status }: NodeView): boolean => status?.identity !== undefined;

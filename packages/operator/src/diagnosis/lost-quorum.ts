@@ -1,4 +1,5 @@
-import { legacyText, type ObstacleDiagnosis } from '@synod/core/text';
+import { legacyText } from '@synod/core/internal/text';
+import type { ObstacleDiagnosis } from '@synod/core/text';
 import { type ClusterView, type GroupView, isBlocked } from '../view/cluster-view.js';
 
 /** The reason why a group has no quorum, as one node reports it: a message and a machine-readable code. */

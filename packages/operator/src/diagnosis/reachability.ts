@@ -1,4 +1,5 @@
-import { type ConnectionDiagnosis, legacyText, type NoVoteDiagnosis } from '@synod/core/text';
+import { legacyText } from '@synod/core/internal/text';
+import type { ConnectionDiagnosis, NoVoteDiagnosis } from '@synod/core/text';
 import { isPlacedElsewhere } from '../group-placement.js';
 import { MISSING_JOIN_ADVICE } from '../readiness.js';
 import { countText, formatList, groupsText, msText, sentence, withCommands } from '../text/format.js';

@@ -1,4 +1,4 @@
-import { legacyText } from '@synod/core/text';
+import { legacyText } from '@synod/core/internal/text';
 import { formatList } from '../text/format.js';
 import type { NodeView } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';

@@ -1,4 +1,4 @@
-import type { ClosedGroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
 import { formatList, groupsText, sentence } from '../text/format.js';
 import { type GroupView, isBlocked } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';

@@ -1,4 +1,5 @@
-import { type ConnectionDiagnosis, eventPolicyOf } from '@synod/core/text';
+import { eventPolicyOf } from '@synod/core/internal/text';
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { WarningView } from '../status/active-warnings.js';
 import { bytesText, formatList, groupsText, sentence, withCommands } from '../text/format.js';
 import { diagnosisOf, type GroupView, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';

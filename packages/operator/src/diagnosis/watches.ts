@@ -1,4 +1,4 @@
-import type { ClosedGroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
 import { counted, formatList, groupsText } from '../text/format.js';
 import type { ClusterView } from '../view/cluster-view.js';
 import type { Check, Finding } from './finding.js';

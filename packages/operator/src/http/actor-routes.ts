@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { ActorAddress, ActorsAdmin } from '@synod/durable-actors';
+import type { ActorAddress, ActorsAdmin } from '@synod/durable-actors/internal';
 import type { ServiceIdentifier } from 'inversify';
 import { BadRequest, fieldsOf, json, stringArrayField, stringField } from './http-helpers.js';
 

@@ -1,7 +1,7 @@
 import { timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
-import { isLoopback } from '@synod/core/text';
+import { isLoopback } from '@synod/core/internal/text';
 import type { Credentials } from '../credentials.js';
 
 /**

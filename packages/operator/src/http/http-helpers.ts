@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { SynodError } from '@synod/core';
-import { unknownOptions } from '@synod/core/text';
+import { unknownOptions } from '@synod/core/internal/text';
 
 /** Max length of a request body, in characters. */
 const MAX_BODY_CHARS = 64 * 1024;

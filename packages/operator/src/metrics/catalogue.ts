@@ -1,5 +1,6 @@
-import type { ClosedGroupStatus, Durations, Measures, NodeStatus } from '@synod/core';
-import type { DurableActorsStatus } from '@synod/durable-actors';
+import type { Durations, Measures, NodeStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
+import type { DurableActorsStatus } from '@synod/durable-actors/internal';
 import { bottlenecksOf } from '../bottlenecks.js';
 import { isPlacedElsewhere } from '../group-placement.js';
 

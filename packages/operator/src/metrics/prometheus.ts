@@ -1,4 +1,5 @@
-import { DURATION_BOUNDS, type Durations } from '@synod/core';
+import type { Durations } from '@synod/core';
+import { DURATION_BOUNDS } from '@synod/core/internal';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import { type Distribution, type HistogramMetric, type Labels, METRICS, type MetricsSnapshot, type ScalarMetric } from './catalogue.js';
 import { type EventLoopDelay, EventLoopDelaySampler } from './event-loop-delay-sampler.js';

@@ -1,5 +1,5 @@
 import { ConfigurationError, type Logger, type Node, type NodeEvent, service, tracing } from '@synod/core';
-import { type EventView, eventPolicyOf } from '@synod/core/text';
+import { type EventView, eventPolicyOf } from '@synod/core/internal/text';
 import type { TracedEvent } from '@synod/core/tracing';
 import { ContainerModule } from 'inversify';
 import { firstValueFrom, race, type Subscription, timer } from 'rxjs';

@@ -1,4 +1,5 @@
-import type { ClosedGroupStatus, NodeStatus } from '@synod/core';
+import type { NodeStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
 
 /** The marker that identifies a trace, in the `kind` field of its header. */
 export const KIND = 'synod trace';

@@ -1,4 +1,4 @@
-import type { EventView } from '@synod/core/text';
+import type { EventView } from '@synod/core/internal/text';
 
 /** Time in ms for which a peer may be disconnected before an alarm is raised. A restart takes less. */
 const MAX_DISCONNECTED_MS = 15_000;

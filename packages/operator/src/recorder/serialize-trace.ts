@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ClosedNodeStatus, Node } from '@synod/core';
+import type { Node } from '@synod/core';
+import type { ClosedNodeStatus } from '@synod/core/internal';
 import { KIND, type TraceHeader, VERSION } from './format.js';
 import type { TraceBuffer } from './trace-buffer.js';
 

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip, gzipSync } from 'node:zlib';
-import { blockBytes } from '@synod/storage-file';
+import { blockBytes } from '@synod/core/internal';
 
 /** Max number of trace files. The oldest are deleted. */
 const MAX_TRACE_FILES = 8;

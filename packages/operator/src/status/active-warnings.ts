@@ -1,5 +1,6 @@
 import type { Node, NodeEvent } from '@synod/core';
-import { type ConnectionDiagnosis, type EventView, eventKindOf, eventPolicyOf, legacyText } from '@synod/core/text';
+import { type EventView, eventKindOf, eventPolicyOf, legacyText } from '@synod/core/internal/text';
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { Subscription } from 'rxjs';
 import { eventText } from '../text/event-text.js';
 

@@ -1,4 +1,5 @@
-import { DURATION_BOUNDS, type Durations } from '@synod/core';
+import type { Durations } from '@synod/core';
+import { DURATION_BOUNDS } from '@synod/core/internal';
 
 /** Adds up the per-group histograms of one measured duration, such as command latency, into a single histogram for the node. */
 export const mergeHistograms = (all: readonly Pick<Durations, 'count' | 'ranges'>[]): Pick<Durations, 'count' | 'ranges'> => {

@@ -1,5 +1,5 @@
 import type { Node, NodeEvent } from '@synod/core';
-import { type EventView, eventPolicyOf } from '@synod/core/text';
+import { type EventView, eventPolicyOf } from '@synod/core/internal/text';
 import type { Subscription } from 'rxjs';
 
 /** Max number of events retained. The oldest are evicted first. */

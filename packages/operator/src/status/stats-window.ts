@@ -1,4 +1,5 @@
-import { DURATION_BOUNDS, type Durations, type Measures, type Node } from '@synod/core';
+import type { Durations, Measures, Node } from '@synod/core';
+import { DURATION_BOUNDS } from '@synod/core/internal';
 import { isSyncInflatedByLag } from './inflated-sync-time.js';
 
 /** Sampling interval in ms. `MAX_SAMPLES` samples cover about the last minute. */

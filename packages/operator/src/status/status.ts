@@ -1,5 +1,6 @@
-import type { ClosedNodeStatus, Member, Node, NodeStatus } from '@synod/core';
-import { definedFields } from '@synod/core/text';
+import type { Member, Node, NodeStatus } from '@synod/core';
+import type { ClosedNodeStatus } from '@synod/core/internal';
+import { definedFields } from '@synod/core/internal/text';
 import { whyNotReady } from '../readiness.js';
 import type { ActiveWarnings, Warning } from './active-warnings.js';
 import type { PastEvent, RecentEvents } from './recent-events.js';

@@ -1,5 +1,5 @@
-import { oneLine } from '@synod/core/text';
-import type { ActorAddress, ActorReport, MessageList, MessageReport, OverviewReport, TurnReport } from '@synod/durable-actors';
+import { oneLine } from '@synod/core/internal/text';
+import type { ActorAddress, ActorReport, MessageList, MessageReport, OverviewReport, TurnReport } from '@synod/durable-actors/internal';
 import { countText, spanText } from './format.js';
 
 /** A table about durable actors, for the terminal or the live page. Control characters in its cells are escaped. */

@@ -1,5 +1,5 @@
 import type { BuiltInEvent, NodeEvent } from '@synod/core';
-import { legacyText, oneLine } from '@synod/core/text';
+import { legacyText, oneLine } from '@synod/core/internal/text';
 import { spanText, withCommands } from './format.js';
 
 /**

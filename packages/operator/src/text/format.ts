@@ -1,4 +1,5 @@
-import { legacyText, type OutageCause } from '@synod/core/text';
+import { legacyText } from '@synod/core/internal/text';
+import type { OutageCause } from '@synod/core/text';
 
 /** The text that the CLI prints for a refused TCP connection: the host is up, but no process listens on the port. */
 export const NOTHING_LISTENS = 'nothing listens there';

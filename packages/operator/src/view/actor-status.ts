@@ -1,5 +1,6 @@
-import type { ClosedGroupStatus } from '@synod/core';
-import type { DurableActorsStatus, StoreStats } from '@synod/durable-actors';
+import type { ClosedGroupStatus } from '@synod/core/internal';
+import type { StoreStats } from '@synod/durable-actors';
+import type { DurableActorsStatus } from '@synod/durable-actors/internal';
 import type { GroupView } from './cluster-view.js';
 
 /** The durable actors of a node. Release 0.6 reports only the totals of the store. */

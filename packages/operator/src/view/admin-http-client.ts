@@ -1,6 +1,6 @@
 import { type IncomingMessage, request } from 'node:http';
 import { request as requestOverTls } from 'node:https';
-import { isLoopback, oneLine } from '@synod/core/text';
+import { isLoopback, oneLine } from '@synod/core/internal/text';
 import type { PreSharedKey } from '../credentials.js';
 import { HANGS, NOTHING_LISTENS } from '../text/format.js';
 import type { AdminAddress } from './admin-address.js';

@@ -1,5 +1,6 @@
-import type { ClosedGroupStatus } from '@synod/core';
-import { type ConnectionDiagnosis, groupVerdict, legacyText, type Verdict } from '@synod/core/text';
+import type { ClosedGroupStatus } from '@synod/core/internal';
+import { groupVerdict, legacyText } from '@synod/core/internal/text';
+import type { ConnectionDiagnosis, Verdict } from '@synod/core/text';
 import { reportedVerdict } from '../reported-verdict.js';
 import type { Warning } from '../status/active-warnings.js';
 import type { ClosedOperatorStatus } from '../status/status.js';

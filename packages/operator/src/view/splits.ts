@@ -1,4 +1,4 @@
-import type { SplitStatus } from '@synod/core';
+import type { SplitStatus } from '@synod/core/internal';
 import { formatList } from '../text/format.js';
 import type { GroupView } from './cluster-view.js';
 

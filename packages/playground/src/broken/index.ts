@@ -3,4 +3,3 @@
  * the former names, so that existing programs keep working.
  */
 
-export * from './deprecated.js';

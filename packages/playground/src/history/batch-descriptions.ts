@@ -1,5 +1,5 @@
 import { type Entry, EntryType } from '@synod/core/consensus';
-import type { Reading } from '@synod/core/simulation';
+import type { Reading } from '@synod/core/internal/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { BATCH_NAMES } from './text-patterns.js';
 

@@ -1,5 +1,6 @@
-import type { Reading } from '@synod/core/simulation';
-import { type Fields, type Phrasebook, phrase, type TracedEvent } from '@synod/core/tracing';
+import { phrase } from '@synod/core/internal';
+import type { Reading } from '@synod/core/internal/simulation';
+import type { Fields, Phrasebook, TracedEvent } from '@synod/core/tracing';
 import { ENDS_WITH_SLOTS } from './text-patterns.js';
 
 /** Max number of slots whose contents are included in a message's description. */

@@ -1,4 +1,5 @@
-import { type Ballot, beginOf, formatBallot } from '@synod/core/consensus';
+import { type Ballot, formatBallot } from '@synod/core/consensus';
+import { beginOf } from '@synod/core/internal';
 
 /**
  * Matches a formatted ballot, and captures its era (membership configuration number) and round: `3.a` is round 3, and `2:3.a` is round 3 of

@@ -1,5 +1,5 @@
 import { type Ballot, formatBallot } from '@synod/core/consensus';
-import type { HeldFrame, SimulatedNetwork } from '@synod/core/simulation';
+import type { HeldFrame, SimulatedNetwork } from '@synod/core/internal/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 
 /** A message that is held until the user delivers it. */

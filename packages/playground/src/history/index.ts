@@ -8,7 +8,3 @@ export { ScenarioRunner, type Update } from './scenario-runner.js';
 export { clusterOf } from './scenario-topology.js';
 export { describeQuorums, describeRefusal, type QuorumRule, quorumKindsOf, quorumsOf } from './selectable-quorums.js';
 export { type DisplayUpdates, type FlightView, TraceReader } from './trace-reader.js';
-
-// ── Deprecated.
-
-export * from './deprecated.js';

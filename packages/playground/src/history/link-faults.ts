@@ -1,4 +1,5 @@
-import type { NetworkConditions, SimulatedNetwork } from '@synod/core/simulation';
+import type { SimulatedNetwork } from '@synod/core/internal/simulation';
+import type { NetworkConditions } from '@synod/core/simulation';
 import type { LinkAct } from './scenario.js';
 
 /** The faults that the user has injected into network links. Each direction of a link is separate. */

@@ -1,5 +1,5 @@
 import { formatBallot, type Step } from '@synod/core/consensus';
-import type { Cell } from '@synod/core/simulation';
+import type { Cell } from '@synod/core/internal/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { withCells } from './cell-ordering.js';
 import type { CellView, Vote } from './cell-view.js';

@@ -1,4 +1,4 @@
-import type { FixedQuorums, ProtocolAdapter } from '@synod/core/simulation';
+import type { FixedQuorums, ProtocolAdapter } from '@synod/core/internal/simulation';
 import { STAGES } from '#stages';
 import { MAX_NODES } from './scenario.js';
 

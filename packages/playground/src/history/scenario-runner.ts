@@ -1,15 +1,6 @@
 import { type BuiltInEvent, createNode, type Node } from '@synod/core';
-import {
-  between,
-  calm,
-  type Invariant,
-  InvariantViolation,
-  observeMessages,
-  type ProtocolAdapter,
-  type Staged,
-  simulated,
-  World,
-} from '@synod/core/simulation';
+import { between, InvariantViolation, observeMessages, type ProtocolAdapter, type Staged } from '@synod/core/internal/simulation';
+import { calm, type Invariant, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { RULE_REMOVERS } from '../rule-challenges/rule-removers.js';
 import { HeldMessages, type HeldMessageView } from './held-messages.js';

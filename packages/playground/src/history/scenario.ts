@@ -1,4 +1,4 @@
-import type { ProtocolAdapter } from '@synod/core/simulation';
+import type { ProtocolAdapter } from '@synod/core/internal/simulation';
 import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
 import { clusterOf, MIN_NODES_WITH_SEPARATE_ROLES, nodesOf } from './scenario-topology.js';
 import { type QuorumRule, quorumsOf } from './selectable-quorums.js';

@@ -1,6 +1,8 @@
 import { colocated } from '@synod/core';
-import type { Flight, ProtocolAdapter, Reading } from '@synod/core/simulation';
-import { type Fields, type Phrasebook, phrase, type TracedEvent, Transcript } from '@synod/core/tracing';
+import { phrase } from '@synod/core/internal';
+import type { ProtocolAdapter, Reading } from '@synod/core/internal/simulation';
+import type { Flight } from '@synod/core/simulation';
+import { type Fields, type Phrasebook, type TracedEvent, Transcript } from '@synod/core/tracing';
 import { BatchDescriptions } from './batch-descriptions.js';
 import { withContents } from './describe-slot-contents.js';
 import { withEras } from './formatted-ballots.js';

@@ -1,4 +1,4 @@
-import type { TextTable } from '@synod/operator/browser';
+import type { TextTable } from '@synod/operator/internal/browser';
 import { useRef, useState } from 'preact/hooks';
 import { type ActorAccess, type Lookup, listDeadLetters, lookUpActor } from './actor-requests.js';
 

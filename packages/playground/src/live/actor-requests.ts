@@ -6,7 +6,7 @@ import {
   STALE_REPLICA_WARNING,
   type TextTable,
   type TurnReport,
-} from '@synod/operator/browser';
+} from '@synod/operator/internal/browser';
 
 const MAX_LISTED_DEAD_LETTERS = 100;
 const RESPONSE_TIMEOUT_MS = 15_000;

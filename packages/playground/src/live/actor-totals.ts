@@ -1,5 +1,5 @@
-import type { ClosedGroupStatus } from '@synod/core';
-import type { DurableActorsStatus } from '@synod/operator/browser';
+import type { ClosedGroupStatus } from '@synod/core/internal';
+import type { DurableActorsStatus } from '@synod/operator/internal/browser';
 
 /** The figures of a group of durable actors. */
 export type ActorTotals = Pick<DurableActorsStatus, 'actors' | 'turns' | 'messages' | 'timers' | 'deadLetters'>;

@@ -1,4 +1,4 @@
-import { countText } from '@synod/operator/browser';
+import { countText } from '@synod/operator/internal/browser';
 import { type ActorTotals, actorTotalsOf } from './actor-totals.js';
 import type { LiveView } from './live-view-builder.js';
 

@@ -1,4 +1,4 @@
-import type { HistoryResponse, HistorySample } from '@synod/operator/browser';
+import type { HistoryResponse, HistorySample } from '@synod/operator/internal/browser';
 
 /** A node's metrics history, and when the page received it, in ms since the epoch. */
 export interface ReceivedHistory extends HistoryResponse {

@@ -1,4 +1,4 @@
-import { bytesText, countText, type HistorySample, msText } from '@synod/operator/browser';
+import { bytesText, countText, type HistorySample, msText } from '@synod/operator/internal/browser';
 import { type Dot, newestOf, segmentsOf } from './chart-points.js';
 import type { LiveView } from './live-view-builder.js';
 

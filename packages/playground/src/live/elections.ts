@@ -1,5 +1,5 @@
-import type { EventView } from '@synod/core/text';
-import type { PastEvent } from '@synod/operator/browser';
+import type { EventView } from '@synod/core/internal/text';
+import type { PastEvent } from '@synod/operator/internal/browser';
 import type { LiveView } from './live-view-builder.js';
 
 /** An election that a node won. */

@@ -1,5 +1,5 @@
 import type { BuiltInEventName } from '@synod/core';
-import { eventText } from '@synod/operator/browser';
+import { eventText } from '@synod/operator/internal/browser';
 import type { Lines } from '../viewer/prepared-recording.js';
 import { electionsOf } from './elections.js';
 import type { LiveView } from './live-view-builder.js';

@@ -1,4 +1,4 @@
-import type { CliError, ClosedOperatorStatus, HistoryResponse } from '@synod/operator/browser';
+import type { CliError, ClosedOperatorStatus, HistoryResponse } from '@synod/operator/internal/browser';
 
 /** The first message of the feed: the node that serves it, and the admin addresses of the others. */
 export interface NodesMessage {

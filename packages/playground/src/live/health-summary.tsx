@@ -1,4 +1,4 @@
-import { countText, hasProblems } from '@synod/operator/browser';
+import { countText, hasProblems } from '@synod/operator/internal/browser';
 import { leadersText } from './leaders-text.js';
 import type { LiveView } from './live-view-builder.js';
 import { withSameAdvice } from './merge-findings.js';

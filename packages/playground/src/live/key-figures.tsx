@@ -1,4 +1,4 @@
-import { countText, spanText } from '@synod/operator/browser';
+import { countText, spanText } from '@synod/operator/internal/browser';
 import { electionsOf } from './elections.js';
 import type { LiveView } from './live-view-builder.js';
 

@@ -1,4 +1,4 @@
-import { countText, formatList, type GroupView } from '@synod/operator/browser';
+import { countText, formatList, type GroupView } from '@synod/operator/internal/browser';
 
 /**
  * Describes which nodes lead, with the number of groups per leader if there are several. Returns an empty string if there is no leader, as

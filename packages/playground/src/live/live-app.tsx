@@ -1,4 +1,4 @@
-import { hasProblems, spanText } from '@synod/operator/browser';
+import { hasProblems, spanText } from '@synod/operator/internal/browser';
 import { useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks';
 import type { Roles } from '../history/circle-layout.js';
 import { useAddress } from '../page/use-url-fragment.js';

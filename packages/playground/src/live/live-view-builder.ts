@@ -8,7 +8,7 @@ import {
   type PastEvent,
   type StatusResult,
   viewOf,
-} from '@synod/operator/browser';
+} from '@synod/operator/internal/browser';
 import type { ReceivedHistory } from './chart-points.js';
 import type { HistoryMessage, NodeMessage, NodeProblem, NodesMessage, StatusMessage } from './feed-messages.js';
 import { withNewestLeaders } from './newest-leader.js';

@@ -1,4 +1,4 @@
-import type { Finding } from '@synod/operator/browser';
+import type { Finding } from '@synod/operator/internal/browser';
 
 /** Diagnosed cluster problems that share one remedy, merged so that the dashboard shows the remedy only once. */
 export interface MergedFinding extends Pick<Finding, 'weight' | 'advice'> {

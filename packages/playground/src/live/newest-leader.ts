@@ -1,5 +1,5 @@
-import type { ClosedGroupStatus } from '@synod/core';
-import type { ClusterView } from '@synod/operator/browser';
+import type { ClosedGroupStatus } from '@synod/core/internal';
+import type { ClusterView } from '@synod/operator/internal/browser';
 
 /**
  * Returns the view with each group's leader taken from the highest ballot. Nodes report at different times, and one that was suspended may

@@ -1,4 +1,4 @@
-import { bytesText, formatList, msText, type NodeView } from '@synod/operator/browser';
+import { bytesText, formatList, msText, type NodeView } from '@synod/operator/internal/browser';
 import type { LiveView } from './live-view-builder.js';
 
 interface Props {

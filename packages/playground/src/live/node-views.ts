@@ -1,5 +1,5 @@
-import type { ClosedGroupStatus } from '@synod/core';
-import { countText, isUp, msText, type NodeView as SeenNode } from '@synod/operator/browser';
+import type { ClosedGroupStatus } from '@synod/core/internal';
+import { countText, isUp, msText, type NodeView as SeenNode } from '@synod/operator/internal/browser';
 import { UNSEEN } from '../history/initial-node-view.js';
 import type { NodeView, StatusLine } from '../history/node-view-builder.js';
 import { truncate } from '../page/truncate.js';

@@ -1,4 +1,4 @@
-import { type ClosedOperatorStatus, isSyncInflatedByLag } from '@synod/operator/browser';
+import { type ClosedOperatorStatus, isSyncInflatedByLag } from '@synod/operator/internal/browser';
 
 /** Window in ms over which rates are computed. A shorter one makes the numbers jump, and a longer one makes them lag. */
 const RATE_WINDOW_MS = 3_000;

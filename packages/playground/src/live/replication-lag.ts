@@ -1,4 +1,4 @@
-import type { ClusterView, GroupView } from '@synod/operator/browser';
+import type { ClusterView, GroupView } from '@synod/operator/internal/browser';
 import type { StatusMessage } from './feed-messages.js';
 
 /**

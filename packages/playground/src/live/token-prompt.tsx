@@ -1,4 +1,4 @@
-import { READ_TOKEN_PREFIX } from '@synod/operator/browser';
+import { READ_TOKEN_PREFIX } from '@synod/operator/internal/browser';
 import { readToken, saveReadToken } from './read-token.js';
 
 const onSubmit = (event: Event): void => {

@@ -1,4 +1,4 @@
-import { isUp } from '@synod/operator/browser';
+import { isUp } from '@synod/operator/internal/browser';
 import { type LinkState, linkKey } from '../page/link-state.js';
 import type { LiveView } from './live-view-builder.js';
 

@@ -1,5 +1,5 @@
 import type { QuorumSystem } from '@synod/core';
-import type { FixedQuorums } from '@synod/core/simulation';
+import type { FixedQuorums } from '@synod/core/internal/simulation';
 import type { Scenario } from '../history/scenario.js';
 import { describeQuorums, quorumsOf } from '../history/selectable-quorums.js';
 

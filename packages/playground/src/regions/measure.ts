@@ -1,4 +1,5 @@
-import { between, type Delay, SeededRandom } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { type Delay, SeededRandom } from '@synod/core/simulation';
 import { nodesOf, roundTrip, type Situation } from './comparison-input.js';
 import { type Contender, contendersIn, longestRoundTrip } from './protocol-configurations.js';
 import { type Cost, type Deployment, evenly, quantile, RegionCluster } from './region-cluster.js';

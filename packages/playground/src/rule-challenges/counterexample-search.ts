@@ -1,16 +1,6 @@
 import { type Ballot, compareBallots } from '@synod/core/consensus';
-import {
-  type Action,
-  type BoundedModel,
-  explore,
-  type Specification,
-  type StepOf,
-  type SynodState,
-  type SynodSteps,
-  synodSpecification,
-  synodWorld,
-  without,
-} from '@synod/core/specification';
+import { type SynodState, type SynodSteps, synodSpecification, synodWorld } from '@synod/core/internal/simulation';
+import { type Action, type BoundedModel, explore, type Specification, type StepOf, without } from '@synod/core/specification';
 import type { Act } from '../history/scenario.js';
 import { SETTLE_TIME_MS } from './settle-time.js';
 

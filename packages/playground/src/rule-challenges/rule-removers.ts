@@ -1,7 +1,9 @@
 import { decorate } from '@synod/core';
-import { type ActorDecorator, Effects, NO_BALLOT } from '@synod/core/consensus';
+import { Effects, NO_BALLOT } from '@synod/core/consensus';
+import type { ActorDecorator } from '@synod/core/internal';
+import { AcceptorRules, acceptorCheckpoint, recoverAcceptor } from '@synod/core/internal';
 import type { NodeParts } from '@synod/core/simulation';
-import { AcceptorRules, type AcceptorState, acceptorCheckpoint, recoverAcceptor } from '@synod/core/synod';
+import type { AcceptorState } from '@synod/core/synod';
 import { delay, filter, map, mergeMap, Observable, of, tap } from 'rxjs';
 
 /**

@@ -1,4 +1,5 @@
-import type { Flight, ProtocolAdapter, Reading } from '@synod/core/simulation';
+import type { ProtocolAdapter, Reading } from '@synod/core/internal/simulation';
+import type { Flight } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import type { MembershipStatus, NodeView } from '../history/node-view-builder.js';
 import { type DisplayUpdates, TraceReader } from '../history/trace-reader.js';

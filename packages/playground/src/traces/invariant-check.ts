@@ -1,17 +1,7 @@
 import { majority } from '@synod/core';
 import type { ChooseEvent } from '@synod/core/consensus';
-import {
-  type AcceptorEvidence,
-  agreement,
-  type Invariant,
-  type Observer,
-  oneValuePerBallot,
-  oneVote,
-  promiseMonotone,
-  safeAt,
-  type Told,
-  voteGuard,
-} from '@synod/core/simulation';
+import { agreement, oneValuePerBallot, oneVote, promiseMonotone, safeAt, voteGuard } from '@synod/core/internal/simulation';
+import type { AcceptorEvidence, Invariant, Observer, Told } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { SAFE_AT_VOTES } from '../history/text-patterns.js';
 import { isTextEvent } from './merge-traces.js';

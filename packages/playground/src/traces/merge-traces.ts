@@ -1,6 +1,6 @@
-import type { EventView } from '@synod/core/text';
+import type { EventView } from '@synod/core/internal/text';
 import type { TracedEvent } from '@synod/core/tracing';
-import type { NodeTextEvent } from '@synod/operator/browser';
+import type { NodeTextEvent } from '@synod/operator/internal/browser';
 import { clockOffsetsOf } from './clock-skew-correction.js';
 import type { Trace } from './parse-traces.js';
 

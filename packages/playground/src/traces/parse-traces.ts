@@ -1,5 +1,5 @@
 import type { TracedEvent } from '@synod/core/tracing';
-import { TRACE_KIND, TRACE_VERSION, type TraceHeader } from '@synod/operator/browser';
+import { TRACE_KIND, TRACE_VERSION, type TraceHeader } from '@synod/operator/internal/browser';
 
 /** A node's trace, parsed from a file. */
 export interface Trace extends TraceHeader {

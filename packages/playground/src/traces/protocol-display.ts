@@ -1,5 +1,5 @@
 import { type Entry, EntryType } from '@synod/core/consensus';
-import { type Cell, type Reading, slotsIn } from '@synod/core/simulation';
+import { type Cell, type Reading, slotsIn } from '@synod/core/internal/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { STAGES } from '../history/protocol-adapters.js';
 import { isPlaceholder } from './parse-traces.js';

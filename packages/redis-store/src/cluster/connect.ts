@@ -1,5 +1,5 @@
-import type { ListenAddress } from '@synod/run/settings';
-import { readPem } from '@synod/run/settings';
+import type { ListenAddress } from '@synod/run/internal/settings';
+import { readPem } from '@synod/run/internal/settings';
 import type { Redis } from 'ioredis';
 import { UsageError, wholeNumberFrom } from '../cli-helpers.js';
 import { askPassword } from '../operator/ask-password.js';

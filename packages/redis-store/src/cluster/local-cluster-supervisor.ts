@@ -1,4 +1,4 @@
-import { withProgress } from '@synod/run/settings';
+import { withProgress } from '@synod/run/internal/settings';
 import { EXIT_FAILURE, EXIT_USAGE, logLine } from '../cli-helpers.js';
 import { acceptorsOf, hasLeader, type KvConfig, majorityOf, type NodeConfig } from '../config.js';
 import { hasPersistedData } from '../has-persisted-data.js';

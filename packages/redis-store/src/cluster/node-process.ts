@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { BuiltInEvent, NodeEvent } from '@synod/core';
-import type { Environment } from '@synod/run/settings';
+import type { Environment } from '@synod/run/internal/settings';
 import { DEPLOYMENT_VARIABLES } from '../environment-config.js';
 import { heapFlags } from '../memory/heap-size.js';
 import { gracefulStopper } from './graceful-stopper.js';

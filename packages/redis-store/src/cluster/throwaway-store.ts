@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ListenAddress } from '@synod/run/settings';
+import type { ListenAddress } from '@synod/run/internal/settings';
 import type { ConsensusSettings, StorageName, TransportName } from '../config.js';
 import { NO_SECURITY_ENV } from '../environment-security.js';
 import { changeMembers } from '../operator/change-members.js';

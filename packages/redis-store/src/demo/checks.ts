@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ListenAddress } from '@synod/run/settings';
+import type { ListenAddress } from '@synod/run/internal/settings';
 import { oneShotClient, parseInfo } from '../cluster/redis-info-client.js';
 import type { WriteHistory } from './write-history.js';
 

@@ -1,5 +1,5 @@
-import type { Environment } from '@synod/run/settings';
-import { maxmemoryOf } from '@synod/run/settings';
+import type { Environment } from '@synod/run/internal/settings';
+import { maxmemoryOf } from '@synod/run/internal/settings';
 import { ConfigError, readConfig } from '../config.js';
 
 const MIB = 1 << 20;

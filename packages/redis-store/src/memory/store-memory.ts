@@ -1,4 +1,4 @@
-import { MemoryBudget } from '@synod/core';
+import { MemoryBudget } from '@synod/core/internal';
 import type { Databases } from '../store/databases.js';
 import type { DataSize } from '../store/memory/memory-limits.js';
 import { dataBytesIn } from './heap-size.js';

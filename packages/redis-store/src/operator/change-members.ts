@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type MemberChange, mayLose, noMembers, votersOf } from '@synod/operator';
+import { type MemberChange, mayLose, noMembers, votersOf } from '@synod/operator/internal';
 import type { Redis } from 'ioredis';
 import { parseMemberLines } from './members-reply-format.js';
 
-export { changeDone as doneText } from '@synod/operator';
+export { changeDone as doneText } from '@synod/operator/internal';
 
 /** Interval in ms at which the store is polled for the progress of a membership change. */
 const POLL_INTERVAL_MS = 200;

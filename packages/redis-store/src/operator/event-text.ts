@@ -1,6 +1,6 @@
 import type { NodeEvent } from '@synod/core';
-import { oneLine } from '@synod/core/text';
-import { eventText as nodeEventText } from '@synod/operator';
+import { oneLine } from '@synod/core/internal/text';
+import { eventText as nodeEventText } from '@synod/operator/internal';
 import { withCliCommands } from './rewrite-api-hints.js';
 import type { StoreEvent } from './store-event.js';
 

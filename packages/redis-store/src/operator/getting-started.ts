@@ -1,5 +1,5 @@
-import type { ListenAddress } from '@synod/run/settings';
-import { formatHostPort } from '@synod/run/settings';
+import type { ListenAddress } from '@synod/run/internal/settings';
+import { formatHostPort } from '@synod/run/internal/settings';
 import { acceptorsOf, type KvConfig, majorityOf, type NodeConfig } from '../config.js';
 import { commandText, synodText } from './shell-command-hints.js';
 

@@ -1,5 +1,5 @@
 import type { NodeEvent } from '@synod/core';
-import type { EventView } from '@synod/core/text';
+import type { EventView } from '@synod/core/internal/text';
 import { compareParsedBallots, type ParsedBallot, parseBallotText } from './parse-ballot.js';
 
 /** Tracks the current leader from the events of all nodes. The highest ballot wins, no matter which node reports it. */

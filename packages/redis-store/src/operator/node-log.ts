@@ -1,5 +1,5 @@
 import { type BuiltInEvent, type Logger, logger, type Part, service } from '@synod/core';
-import { PRINTS_EVENTS } from '@synod/core/text';
+import { PRINTS_EVENTS } from '@synod/core/internal/text';
 import { filter, type Observable, skip, skipWhile, tap } from 'rxjs';
 import type { StoreEvent } from './store-event.js';
 import { throttleEvents } from './throttle-events.js';

@@ -1,4 +1,4 @@
-import { operatorAddressesOf } from '@synod/run/settings';
+import { operatorAddressesOf } from '@synod/run/internal/settings';
 import type { KvConfig, NodeConfig } from '../config.js';
 import { ENVIRONMENT } from '../environment-config.js';
 

@@ -1,4 +1,4 @@
-import { legacyText } from '@synod/core/text';
+import { legacyText } from '@synod/core/internal/text';
 import { commandText } from './shell-command-hints.js';
 
 /**

@@ -1,5 +1,5 @@
 import type { NodeEvent } from '@synod/core';
-import { type EventView, eventPolicyOf } from '@synod/core/text';
+import { type EventView, eventPolicyOf } from '@synod/core/internal/text';
 import { asyncScheduler, Observable, type SchedulerLike, type Subscription } from 'rxjs';
 
 /** Interval in ms between the summaries that are emitted in place of a recurring node event, such as dropped frames. */

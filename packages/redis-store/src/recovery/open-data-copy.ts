@@ -2,7 +2,7 @@ import { createReadStream, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { backupCopy } from '@synod/core';
 import type { DataCopy } from '@synod/core/storage';
-import { isBackup } from '@synod/run';
+import { isBackup } from '@synod/run/internal';
 import { fileCopy } from '@synod/storage-file';
 import { levelCopy } from '@synod/storage-level';
 

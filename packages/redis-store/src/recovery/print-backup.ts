@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { readData, StorageError } from '@synod/core';
-import { completenessText, isBackup } from '@synod/run';
+import { completenessText, isBackup } from '@synod/run/internal';
 import { hasLeader } from '../config.js';
 import type { ProtocolName } from '../protocol-name.js';
 import { storeGroup, unorderedGroup } from '../start-store-node.js';

@@ -1,6 +1,6 @@
 import { ConfigurationError, StorageError } from '@synod/core';
-import { restoreData, restoreIfRequested } from '@synod/run';
-import { contactsIn, nonEmpty } from '@synod/run/settings';
+import { restoreData, restoreIfRequested } from '@synod/run/internal';
+import { contactsIn, nonEmpty } from '@synod/run/internal/settings';
 import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig, restorableNodesOf } from '../config.js';
 import { ENVIRONMENT } from '../environment-config.js';
 import { storageIn, transportOf } from '../node-components.js';

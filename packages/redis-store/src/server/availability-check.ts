@@ -1,4 +1,4 @@
-import type { ClosedGroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
 import type { Backend } from './backend-interface.js';
 
 /**

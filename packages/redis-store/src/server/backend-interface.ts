@@ -1,4 +1,5 @@
-import type { ClosedNodeStatus, LogClient, Members } from '@synod/core';
+import type { LogClient, Members } from '@synod/core';
+import type { ClosedNodeStatus } from '@synod/core/internal';
 import type { StoreMemory } from '../memory/store-memory.js';
 import type { ProtocolName } from '../protocol-name.js';
 import type { LocalListeners } from '../store/local-listeners.js';

@@ -1,4 +1,4 @@
-import { MemoryBudget } from '@synod/core';
+import { MemoryBudget } from '@synod/core/internal';
 import { LIMITS } from './limits.js';
 
 /** Memory buffered for one connection, in bytes. */

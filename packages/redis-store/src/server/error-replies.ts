@@ -1,5 +1,5 @@
 import { MemoryFullError, QueryError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
-import { legacyText } from '@synod/core/text';
+import { legacyText } from '@synod/core/internal/text';
 import { OUT_OF_MEMORY } from '../store/memory/noeviction.js';
 import { Failure } from '../store/reply.js';
 

@@ -1,5 +1,6 @@
-import type { ClosedGroupStatus, ClosedNodeStatus, NodeDurations } from '@synod/core';
-import { oneLine } from '@synod/core/text';
+import type { NodeDurations } from '@synod/core';
+import type { ClosedGroupStatus, ClosedNodeStatus } from '@synod/core/internal';
+import { oneLine } from '@synod/core/internal/text';
 import { withCliCommands } from '../operator/rewrite-api-hints.js';
 import type { ProtocolName } from '../protocol-name.js';
 import type { BlockedClients } from '../store/blocked-clients.js';

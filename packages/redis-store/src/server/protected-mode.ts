@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
-import { isLoopback, openPortError } from '@synod/core/text';
-import type { ListenAddress } from '@synod/run/settings';
+import { isLoopback, openPortError } from '@synod/core/internal/text';
+import type { ListenAddress } from '@synod/run/internal/settings';
 import type { ServerSettings } from './settings.js';
 
 const REMEDY =

@@ -1,6 +1,6 @@
 import { createServer, type Server, type ServerOpts, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
-import type { ListenAddress } from '@synod/run/settings';
+import type { ListenAddress } from '@synod/run/internal/settings';
 import { CHECK_INTERVAL_MS } from './availability-check.js';
 import type { Backend } from './backend-interface.js';
 import { Connection } from './connection.js';

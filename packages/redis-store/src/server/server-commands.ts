@@ -1,4 +1,4 @@
-import { legacyText } from '@synod/core/text';
+import { legacyText } from '@synod/core/internal/text';
 import { GlobMatcher } from '../store/glob-matcher.js';
 import { Failure, OK, type Reply, Status } from '../store/reply.js';
 import { failureOfChange } from './error-replies.js';

@@ -1,4 +1,4 @@
-import type { At } from '@synod/core';
+import type { LogPosition } from '@synod/core';
 import { isDigestNeeded } from './deferred-hashing.js';
 import type { Reply } from './reply.js';
 import type { Requests } from './request-types.js';
@@ -10,7 +10,7 @@ import { StoreMachine } from './store-machine.js';
  * timestamps. Execution of a batch of requests may stop early at a limit, leaving the rest without replies (`runRequests`).
  */
 export class KeyValueMachine extends StoreMachine {
-  apply(requests: Requests, { index, time }: At): readonly Reply[] {
+  apply(requests: Requests, { index, time }: LogPosition): readonly Reply[] {
     if (time > this.databases.time) this.databases.advance(time);
     this.databases.setSlot(index);
     const replies = runRequests(requests, this.databases);

@@ -1,4 +1,4 @@
-import type { At, Restoring, StateMachine, StateMachineCodecs } from '@synod/core';
+import type { IncrementalRestore, LogPosition, StateMachine, StateMachineCodecs } from '@synod/core';
 import { Databases } from './databases.js';
 import { LocalListeners } from './local-listeners.js';
 import { areAllowedWhileFull } from './memory/noeviction.js';
@@ -24,7 +24,7 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
     this.databases.audience = listeners;
   }
 
-  abstract apply(requests: Requests, at: At): readonly Reply[];
+  abstract apply(requests: Requests, at: LogPosition): readonly Reply[];
   abstract query(requests: Requests): readonly Reply[];
 
   removes(requests: Requests): boolean {
@@ -43,7 +43,7 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
     this.#switchTo(readSnapshot(chunks));
   }
 
-  restoring(): Restoring {
+  restoring(): IncrementalRestore {
     const reader = new SnapshotReader();
     return {
       add: (chunk) => reader.add(chunk),

@@ -1,4 +1,4 @@
-import type { At } from '@synod/core';
+import type { LogPosition } from '@synod/core';
 import type { Reply } from './reply.js';
 import type { Requests } from './request-types.js';
 import { checkQuery, runRequests } from './run-requests.js';
@@ -24,7 +24,7 @@ export class TimestampedMachine extends StoreMachine {
     super();
   }
 
-  apply(requests: Requests, { index, time }: At): readonly Reply[] {
+  apply(requests: Requests, { index, time }: LogPosition): readonly Reply[] {
     this.databases.overdue.action = 'remove';
     this.databases.setTime(time);
     this.databases.setSlot(index);

@@ -1,4 +1,4 @@
-import { oneLine } from '@synod/core/text';
+import { oneLine } from '@synod/core/internal/text';
 import { DATABASE_COUNT } from '../store/limits.js';
 import { type Endpoint, isTooLarge, type Value } from './endpoint.js';
 import { commandsFor, differenceOf, readKey } from './key-data.js';

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { ListenAddress } from '@synod/run/settings';
+import type { ListenAddress } from '@synod/run/internal/settings';
 import { UsageError } from '../cli-helpers.js';
 import { type ClientAccess, oneShotClient } from '../cluster/redis-info-client.js';
 import { CLIENT_OPTIONS, Endpoint } from './endpoint.js';

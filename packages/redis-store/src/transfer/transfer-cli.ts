@@ -1,4 +1,4 @@
-import { readSecret } from '@synod/run';
+import { readSecret } from '@synod/run/internal';
 import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, positionalsLast, readOptions, UsageError } from '../cli-helpers.js';
 import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore, readCaCertificate } from '../cluster/connect.js';
 import { CLIENT_OPTIONS, Endpoint } from './endpoint.js';

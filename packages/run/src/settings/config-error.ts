@@ -1,4 +1,4 @@
-import { oneLine } from '@synod/core/text';
+import { oneLine } from '@synod/core/internal/text';
 
 /** An invalid deployment configuration. Each problem is one line that names the key, the value found and the allowed values. */
 export class ConfigError extends Error {

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { parseArgs, parseEnv } from 'node:util';
-import { envFileMistakes } from '@synod/core/text';
+import { envFileMistakes } from '@synod/core/internal/text';
 import type { Environment } from './variables.js';
 
 const ENV_FILE = { type: 'string', multiple: true } as const;

@@ -1,5 +1,5 @@
 import type { Writable } from 'node:stream';
-import { oneLine } from '@synod/core/text';
+import { oneLine } from '@synod/core/internal/text';
 import { ConfigError } from './config-error.js';
 
 /** The exit code for a usage or configuration error. */

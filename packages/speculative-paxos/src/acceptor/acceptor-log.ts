@@ -10,9 +10,9 @@ import {
   readAdmission,
   replayAdmission,
   sizeOfAdmission,
-  unknownRecord,
   writeAdmission,
 } from '@synod/core/consensus';
+import { unknownRecord } from '@synod/core/internal';
 import { type Command, commandField, commandsField, withCopiedPayloads } from '../command.js';
 import { HashChainedLog } from './hash-chained-log.js';
 import { ORDERS, type Order } from './log-merge.js';

@@ -1,17 +1,6 @@
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
-import {
-  type ActorContext,
-  type Address,
-  type Admitting,
-  type Effects,
-  initialChunksOf,
-  isReplicatedValue,
-  type NextStatePart,
-  type StatePart,
-  type SupportedFormat,
-  tracesAt,
-  UpgradingAdmission,
-} from '@synod/core/consensus';
+import type { ActorContext, Address, Admitting, Effects, NextStatePart, StatePart } from '@synod/core/consensus';
+import { initialChunksOf, isReplicatedValue, type SupportedFormat, tracesAt, UpgradingAdmission } from '@synod/core/internal';
 import { type Command, sizeOf, upgradeFrom } from '../command.js';
 import type { AcceptorGauges } from '../gauges.js';
 import type {

@@ -1,4 +1,5 @@
-import { ExecutionError, type FrozenLog } from '@synod/core/consensus';
+import type { FrozenLog } from '@synod/core/consensus';
+import { ExecutionError } from '@synod/core/internal';
 import type { HashChainedLog } from './hash-chained-log.js';
 
 /** A rollback strategy: how a replica executes its log so that it can roll back if the log changes. */

@@ -1,13 +1,6 @@
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
-import {
-  type ActorContext,
-  assertionFailed,
-  type CallOutcome,
-  type Effects,
-  ExecutionDigests,
-  type FrozenLog,
-  placeOfLog,
-} from '@synod/core/consensus';
+import { type ActorContext, assertionFailed, type CallOutcome, type Effects, type FrozenLog } from '@synod/core/consensus';
+import { ExecutionDigests, placeOfLog } from '@synod/core/internal';
 import { type Command, sizeOf, withCopiedPayloads } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
 import type { AcceptorGauges } from '../gauges.js';

@@ -1,4 +1,5 @@
-import { type Address, placeOfLog, type RecoveredRole, type TraceEvent } from '@synod/core/consensus';
+import type { Address, RecoveredRole, TraceEvent } from '@synod/core/consensus';
+import { placeOfLog } from '@synod/core/internal';
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
 import { TraceValidator } from '@synod/core/specification';
 import { recoverState } from '../acceptor/acceptor-log.js';

@@ -1,4 +1,5 @@
-import { type ActorContext, lowerMedian } from '@synod/core/consensus';
+import type { ActorContext } from '@synod/core/consensus';
+import { lowerMedian } from '@synod/core/internal';
 
 interface ClockSample {
   /** The member's wall clock reading, in ms since 1970. */

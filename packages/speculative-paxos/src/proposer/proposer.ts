@@ -8,8 +8,8 @@ import {
   type RetryCall,
   type Role,
   type SubmitCall,
-  tracesAt,
 } from '@synod/core/consensus';
+import { tracesAt } from '@synod/core/internal';
 import type { Command } from '../command.js';
 import type { ProposerGauges } from '../gauges.js';
 import type { BroadcastProbeReply, ClockReading, Executed, HelloReply, ProposerMessage, SpeculativeMessage } from '../messages.js';

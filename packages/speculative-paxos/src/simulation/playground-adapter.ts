@@ -1,5 +1,5 @@
 import { group, msgpack, stateMachine } from '@synod/core';
-import { type ProtocolAdapter, type Reading, stagedLog, summarizeCommand } from '@synod/core/simulation';
+import { type ProtocolAdapter, type Reading, stagedLog, summarizeCommand } from '@synod/core/internal/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import type { Command } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';

@@ -1,4 +1,5 @@
-import { type BoundedModel, fingerprint, renameKeys, subsetsOf } from '@synod/core/specification';
+import { renameKeys, subsetsOf } from '@synod/core/internal/simulation';
+import { type BoundedModel, fingerprint } from '@synod/core/specification';
 import type { Order } from '../acceptor/log-merge.js';
 import { quorumSizes } from '../view-quorums.js';
 import { append, hasPrefix, type Log, prefixOf } from './log.js';

@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { backupPieces } from '@synod/core';
-import { retryIfBlockedSync } from '@synod/core/storage';
+import { backupPieces, retryIfBlockedSync } from '@synod/core/internal';
 import { syncDirectory } from '../database-file-handles.js';
 import { WAL_FLAG_OFFSETS } from '../database-store.js';
 import { connect, sqliteVersion } from '../load-driver.js';

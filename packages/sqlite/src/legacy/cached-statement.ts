@@ -1,4 +1,4 @@
-import { digestText } from '@synod/core/consensus';
+import { digestText } from '@synod/core/internal';
 import { usesCounters } from '../connection-state-usage.js';
 import type { Statement } from '../driver-types.js';
 import { ParameterBinder } from '../parameter-binder.js';

@@ -1,4 +1,4 @@
-import { extendDigest } from '@synod/core/consensus';
+import { extendDigest } from '@synod/core/internal';
 import type { Database } from '../database.js';
 import type { Statement } from '../driver-types.js';
 import { MAX_RECURSION_STEPS } from '../recursion-limit.js';

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { ConfigurationError, msgpack } from '@synod/core';
-import { contextOf } from '@synod/core/consensus';
+import { contextOf } from '@synod/core/internal';
 import { withAccess } from './cached-statement.js';
 import type { DatabaseDefinition, NamedCall } from './call-types.js';
 import { laterAddedName } from './missing-schema-names.js';

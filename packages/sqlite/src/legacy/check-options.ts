@@ -1,5 +1,5 @@
 import { ConfigurationError } from '@synod/core';
-import { unknownOptions } from '@synod/core/text';
+import { unknownOptions } from '@synod/core/internal/text';
 import { sharedTransactionProblem } from './forbidden-sql.js';
 import { migrationProblem } from './migration.js';
 

@@ -1,4 +1,4 @@
-import { extendDigest } from '@synod/core/consensus';
+import { extendDigest } from '@synod/core/internal';
 import { Database } from '../database.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
 import type { Statement } from '../driver-types.js';

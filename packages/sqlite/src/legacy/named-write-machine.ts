@@ -1,5 +1,6 @@
-import { type At, StorageError, type WriteVerification } from '@synod/core';
-import { COMPLETE_CHECKSUM_FORMAT, checkKnown, contextOf } from '@synod/core/consensus';
+import { type LogPosition, StorageError } from '@synod/core';
+import type { WriteVerification } from '@synod/core/internal';
+import { COMPLETE_CHECKSUM_FORMAT, checkKnown, contextOf } from '@synod/core/internal';
 import type { DatabaseStore } from '../database-store.js';
 import { localEnvironment, type SqlEnvironment } from '../deterministic-functions.js';
 import { type EncodedReply, encodeReply, type Reply } from '../encoded-reply.js';
@@ -82,7 +83,7 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
    * Migrates the database to version `newest`. The migration can fail despite its earlier dry run, because of rows written since. It then
    * fails on every replica, and the previous version stays active.
    */
-  override switchTo(newest: number, at: At): void {
+  override switchTo(newest: number, at: LogPosition): void {
     if (newest <= this.database.failedVersion) return;
     this.#startApplicationCode(at.index);
     try {
@@ -99,7 +100,7 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
     this.database.useFormat9(this.#isFormat9);
   }
 
-  #migrate(newest: number, at: At): void {
+  #migrate(newest: number, at: LogPosition): void {
     for (const { migrate, version } of this.#pendingMigrations(newest)) {
       this.#sqlEnvironment = contextOf(at, version);
       try {
@@ -165,12 +166,12 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
       throw new TypeError(`there is no write ${JSON.stringify(name)}; there are ${Object.keys(write).join(', ')}`);
   }
 
-  override apply(command: Command, at: At): EncodedReply {
+  override apply(command: Command, at: LogPosition): EncodedReply {
     if (isNamed(command) || this.database.progress.next === 0) this.#verificationEnd = at.index + 1;
     return super.apply(command, at);
   }
 
-  protected override execute(db: NamedWriteDatabase, call: Command, at: At): Uint8Array {
+  protected override execute(db: NamedWriteDatabase, call: Command, at: LogPosition): Uint8Array {
     if (!isNamed(call)) return super.execute(db, call, at);
     if (this.#isFormat9 || provesFormat8(call)) db.useFormat8();
     const context = contextOf(at, db.progress.executedCallsIn(at.index));

@@ -1,4 +1,5 @@
 import {
+  type ClientProvider,
   type Group,
   group,
   type LogClient,
@@ -6,7 +7,6 @@ import {
   type MultiPaxosSettings,
   multiPaxos,
   type Node,
-  type OffersClient,
   type QueryOptions,
   type SubmitOptions,
 } from '@synod/core';
@@ -72,7 +72,7 @@ type Log = LogClient<NamedCall, EncodedReply | Reply, NamedCall, unknown>;
  *
  * @deprecated Use `sqliteDatabase`.
  */
-export class Sqlite<Client, W = unknown, R = unknown> extends ContainerModule implements OffersClient<Client> {
+export class Sqlite<Client, W = unknown, R = unknown> extends ContainerModule implements ClientProvider<Client> {
   readonly #clients = new WeakMap<Node, Client>();
 
   constructor(

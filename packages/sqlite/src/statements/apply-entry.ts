@@ -1,4 +1,4 @@
-import type { At } from '@synod/core';
+import type { LogPosition } from '@synod/core';
 import type { Database } from '../database.js';
 import { encodeReply } from '../encoded-reply.js';
 import { errorCodeOf } from '../result-codes.js';
@@ -26,7 +26,7 @@ const write = (db: Database, entry: SqlLogEntry, isFirstInSlot: boolean): readon
 };
 
 /** Applies a log entry of SQL statements and returns its encoded result. `warn` logs a warning for the operator. */
-export const applyEntry = (db: Database, entry: SqlLogEntry, { index, time }: At, warn: (message: string) => void): Uint8Array =>
+export const applyEntry = (db: Database, entry: SqlLogEntry, { index, time }: LogPosition, warn: (message: string) => void): Uint8Array =>
   db.applyEntry(index, () => {
     const isFirstInSlot = db.progress.executedCallsIn(index) === 0;
     // A VACUUM or foreign-keys-off entry needs its own SQLite transaction, but the commands of one slot must commit together. So reject

@@ -1,4 +1,4 @@
-import { extendDigest } from '@synod/core/consensus';
+import { extendDigest } from '@synod/core/internal';
 import type { Database } from '../database.js';
 import { sqliteVersion } from '../load-driver.js';
 import { errorCodeOf, isLocalFailure } from '../result-codes.js';

@@ -1,4 +1,4 @@
-import { NativeMemory } from '@synod/core';
+import { NativeMemory } from '@synod/core/internal';
 import type { Database } from '../database.js';
 import type { ChildAvailability } from './child-availability.js';
 import type { StatementRequest } from './compiled-statement.js';

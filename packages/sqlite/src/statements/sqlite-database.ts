@@ -1,5 +1,5 @@
-import type { ClosedGroups } from '@synod/core';
 import {
+  type ClientProvider,
   ConfigurationError,
   type Group,
   group,
@@ -7,13 +7,12 @@ import {
   localReplica,
   type MultiPaxosSettings,
   type Node,
-  type OffersClient,
   type ProtocolPart,
   type ReplicatesStateMachine,
-  SERVICE,
 } from '@synod/core';
-import { productParts, productProtocol } from '@synod/core/multi-paxos';
-import { unknownOptions } from '@synod/core/text';
+import type { ClosedGroups } from '@synod/core/internal';
+import { productParts, productProtocol, SERVICE } from '@synod/core/internal';
+import { unknownOptions } from '@synod/core/internal/text';
 import { ContainerModule } from 'inversify';
 import { EMPTY } from 'rxjs';
 import { DATABASE_ADMIN, DatabaseAdmin } from '../admin/database-admin.js';
@@ -48,7 +47,7 @@ export type SqliteDatabaseOptions =
     };
 
 /** A replicated database that runs SQL statements. Add it to a node as a part, and pass it to `node.of` to get its client. */
-export class SqliteDatabase extends ContainerModule implements OffersClient<SqlClient> {
+export class SqliteDatabase extends ContainerModule implements ClientProvider<SqlClient> {
   readonly #clients = new WeakMap<Node, StatementClient>();
   readonly #commandBytes: number;
   readonly #hasNamedWrites: boolean;

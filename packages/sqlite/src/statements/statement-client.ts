@@ -1,5 +1,5 @@
 import { ConfigurationError, type LogClient, type QueryOptions } from '@synod/core';
-import { CHECK_OPTIONS } from '@synod/core/text';
+import { CHECK_OPTIONS } from '@synod/core/internal/text';
 import { firstValueFrom, race, timer } from 'rxjs';
 import { sqliteError } from '../result-codes.js';
 import { withoutLiterals } from '../sql-text.js';

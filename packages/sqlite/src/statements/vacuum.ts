@@ -1,5 +1,5 @@
 import { statfsSync } from 'node:fs';
-import { blockBytes } from '@synod/core/storage';
+import { blockBytes } from '@synod/core/internal';
 import type { Database } from '../database.js';
 import { sqliteError } from '../result-codes.js';
 

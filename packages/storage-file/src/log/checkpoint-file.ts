@@ -1,5 +1,5 @@
+import { crc32 } from '@synod/core/internal';
 import type { DiskFile } from '@synod/core/storage';
-import { crc32 } from '@synod/core/storage';
 import type { CheckpointAllocator } from './checkpoint-space-admission.js';
 import { getUint64, setUint64, viewOf } from './frame.js';
 import { type Steps, wait } from './observable-coroutines.js';

@@ -1,4 +1,5 @@
-import { crc32, type LogRecord, piecesOf } from '@synod/core/storage';
+import { crc32 } from '@synod/core/internal';
+import { type LogRecord, piecesOf } from '@synod/core/storage';
 import { decodeRole, encodeRole } from './role-name-codec.js';
 
 /**

@@ -1,4 +1,4 @@
-import { crc32 } from '@synod/core/storage';
+import { crc32 } from '@synod/core/internal';
 import { getUint64, type LogEnd, setUint64, viewOf } from './frame.js';
 
 /**

@@ -1,6 +1,6 @@
 import { StorageError } from '@synod/core';
+import { crc32 } from '@synod/core/internal';
 import type { Disk, DiskFile, StorageIdentity } from '@synod/core/storage';
-import { crc32 } from '@synod/core/storage';
 import type { SpaceAllocator } from './disk-space-budget.js';
 import { corruptIdentityError, pathOf } from './errors.js';
 import { IDENTITY_FILE, writeAtomically } from './log-files.js';

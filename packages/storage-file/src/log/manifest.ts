@@ -1,5 +1,5 @@
+import { crc32 } from '@synod/core/internal';
 import type { Disk, DiskFile } from '@synod/core/storage';
-import { crc32 } from '@synod/core/storage';
 import { AsyncSubject } from 'rxjs';
 import type { SpaceAllocator } from './disk-space-budget.js';
 import { saltOf } from './frame.js';

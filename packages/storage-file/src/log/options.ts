@@ -1,5 +1,5 @@
 import { ConfigurationError, type Logger, silentLogger } from '@synod/core';
-import { unknownOptions } from '@synod/core/text';
+import { unknownOptions } from '@synod/core/internal/text';
 import { asyncScheduler, type SchedulerLike } from 'rxjs';
 import { MAX_FRAME_BYTES } from './frame.js';
 

@@ -1,4 +1,5 @@
-import { crc32, type Disk, type DiskFile, type LogRecord, type Recovered, withLastRecords } from '@synod/core/storage';
+import { crc32, withLastRecords } from '@synod/core/internal';
+import type { Disk, DiskFile, LogRecord, Recovered } from '@synod/core/storage';
 import type { Observable } from 'rxjs';
 import { type Steps, start, wait } from './observable-coroutines.js';
 

@@ -1,7 +1,8 @@
 /** One node of the durable actors benchmark. It runs the functions that its parent process requests. */
 import { setImmediate as nextEventLoopTurn } from 'node:timers/promises';
 import { colocated, logger, silentLogger, startNode } from '@synod/core';
-import { DurableActor, type DurableActorsStatus, durableActors } from '@synod/durable-actors';
+import { DurableActor, durableActors } from '@synod/durable-actors';
+import type { DurableActorsStatus } from '@synod/durable-actors/internal';
 import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { Room, streamingRequests } from './streaming.js';

@@ -12,10 +12,12 @@ import {
   startNode,
   WALL_CLOCK,
 } from '@synod/core';
-import { always, calm, SeededRandom, SimulatedDisk, SimulatedNetwork, Trace, VirtualScheduler } from '@synod/core/simulation';
+import { SimulatedNetwork } from '@synod/core/internal/simulation';
+import { always, calm, SeededRandom, SimulatedDisk, VirtualScheduler } from '@synod/core/simulation';
 import { TRANSPORT } from '@synod/core/transport';
 import { logStorage } from '@synod/storage-file/log';
 import { ContainerModule } from 'inversify';
+import { Trace } from '../../../../packages/core/dist/simulation/trace.js';
 import { DurableActor, durableActors } from '../../../../packages/durable-actors/dist/index.js';
 import { recorder } from '../../../../packages/operator/dist/index.js';
 import { startStoreOn } from '../../../../packages/redis-store/dist/start-store-node.js';

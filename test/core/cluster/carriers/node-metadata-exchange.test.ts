@@ -1,4 +1,4 @@
-import { ADMIN_ADDRESS } from '@synod/core';
+import { ADMIN_ADDRESS } from '@synod/core/internal';
 import { always, calm } from '@synod/core/simulation';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { metadataWire } from '../../../../packages/core/src/cluster/messages/node-metadata.js';

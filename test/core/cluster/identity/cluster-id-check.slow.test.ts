@@ -1,9 +1,10 @@
 import { colocated, MemoryStorage, memoryStorage, type Node, restoreNode } from '@synod/core';
-import { AddressBook, type Message } from '@synod/core/consensus';
+import type { Message } from '@synod/core/consensus';
 import type { Recovered, StorageIdentity } from '@synod/core/storage';
 import { TRANSPORT } from '@synod/core/transport';
 import { map, type Observable } from 'rxjs';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../../packages/core/src/actor/address.js';
 import { ClusterIdentity } from '../../../../packages/core/src/cluster/identity/cluster-identity.js';
 import { type Gossip, isPeerAddress, NODES_WIRE } from '../../../../packages/core/src/cluster/messages/directory.js';
 import { FrameCodec } from '../../../../packages/core/src/transport/frame-codec.js';

@@ -1,6 +1,5 @@
 import {
   type ActorContext,
-  AddressBook,
   BatchedCalls,
   type Call,
   type CallAnswer,
@@ -8,10 +7,10 @@ import {
   type CallSettled,
   type Effect,
   Effects,
-  failedOutcome,
-  withinBytes,
 } from '@synod/core/consensus';
+import { failedOutcome, withinBytes } from '@synod/core/internal';
 import { describe, expect, test } from 'vitest';
+import { AddressBook } from '../../../../packages/core/src/actor/address.js';
 
 /** Returns the calls of a node whose clock the test controls. */
 const node = (isCertain = false) => {

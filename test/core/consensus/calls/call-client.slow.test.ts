@@ -1,21 +1,27 @@
 import { OverloadedError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
 import {
   type ActorContext,
-  AddressBook,
   BatchedCalls,
   type CallBatch,
   CallClient,
   type CallSettled,
   type Effect,
   Effects,
-  failedOutcome,
   type RetryCall,
   type SubmitCall,
 } from '@synod/core/consensus';
+import { failedOutcome } from '@synod/core/internal';
 import { SeededRandom } from '@synod/core/simulation';
-import { type OutcomeState, type OutcomeSteps, outcomeSpecification, type Told, TraceValidator } from '@synod/core/specification';
+import { TraceValidator } from '@synod/core/specification';
 import type { Observable } from 'rxjs';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../../packages/core/src/actor/address.js';
+import {
+  type State as OutcomeState,
+  type Steps as OutcomeSteps,
+  outcomeSpecification,
+  type Told,
+} from '../../../../packages/core/src/specification/calls/outcome-specification.js';
 import { seeds } from '../../../support/tier.js';
 import { utf8 } from '../synod/scripted-roles.js';
 

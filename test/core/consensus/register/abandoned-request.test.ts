@@ -1,7 +1,8 @@
 import { group, register, topology, UnknownOutcomeError } from '@synod/core';
-import { type ActorContext, AddressBook, Effects, type Message } from '@synod/core/consensus';
+import { type ActorContext, Effects, type Message } from '@synod/core/consensus';
 import { calm, quickDisk } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { AddressBook } from '../../../../packages/core/src/actor/address.js';
 import { RegisterCall } from '../../../../packages/core/src/consensus/register/client/register-call.js';
 import { RequestRouter } from '../../../../packages/core/src/consensus/register/client/request-router.js';
 import type { RemoteCallRequest, Reply } from '../../../../packages/core/src/consensus/register/messages.js';

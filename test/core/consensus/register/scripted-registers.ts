@@ -1,5 +1,6 @@
 import { majority, msgpack, type Quorums, silentLogger, topology } from '@synod/core';
-import { type ActorContext, type Address, AddressBook, type Effect, Effects, type Message } from '@synod/core/consensus';
+import { type ActorContext, type Address, type Effect, Effects, type Message } from '@synod/core/consensus';
+import { AddressBook } from '../../../../packages/core/src/actor/address.js';
 import { lastEpochOf } from '../../../../packages/core/src/consensus/enrolment/data-epochs.js';
 import type { RecordDataDirectory } from '../../../../packages/core/src/consensus/enrolment/messages.js';
 import { admitted } from '../../../../packages/core/src/consensus/enrolment/voter-admission.js';

@@ -1,5 +1,7 @@
-import { type Address, AddressBook, type Effect, Effects, type NextStatePart, type StatePart, StateSender } from '@synod/core/consensus';
+import { type Address, type Effect, Effects, type NextStatePart, type StatePart } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../../packages/core/src/actor/address.js';
+import { StateSender } from '../../../../packages/core/src/consensus/state-transfer/state-transfers.js';
 
 /** 20 parts. */
 const SNAPSHOT = Array.from({ length: 20 }, () => new Uint8Array(48 * 1024));

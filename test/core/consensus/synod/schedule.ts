@@ -6,7 +6,7 @@ import { Acceptor } from '../../../../packages/core/src/consensus/synod/acceptor
 import { Call } from '../../../../packages/core/src/consensus/synod/client/call.js';
 import { Learner } from '../../../../packages/core/src/consensus/synod/learner/learner.js';
 import type { AcceptorMessage, Propose } from '../../../../packages/core/src/consensus/synod/messages.js';
-import { DEFAULTS, type Learning } from '../../../../packages/core/src/consensus/synod/options.js';
+import { DEFAULTS, type LearnerMode } from '../../../../packages/core/src/consensus/synod/options.js';
 import { type Placement, placementOf } from '../../../../packages/core/src/consensus/synod/placement.js';
 import { enrolledProposer } from '../../../../packages/core/src/consensus/synod/proposer/durable-proposer.js';
 import { asSpecified } from '../../../../packages/core/src/simulation/invariants/synod/as-specified.js';
@@ -18,7 +18,7 @@ export interface Setting {
   readonly acceptors?: readonly string[];
   /** Each proposer is on its own node, with a learner. */
   readonly proposers?: readonly string[];
-  readonly learning?: Learning;
+  readonly learning?: LearnerMode;
   readonly quorums?: Quorums;
 }
 

@@ -2,7 +2,6 @@ import { silentLogger } from '@synod/core';
 import {
   type ActorContext,
   type Address,
-  AddressBook,
   type CallSettled,
   type Effect,
   Effects,
@@ -12,6 +11,7 @@ import {
   type TraceEvent,
 } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
+import { AddressBook } from '../../../../packages/core/dist/actor/address.js';
 
 type Handlers = Record<string, (message: Message, from: Address) => void>;
 

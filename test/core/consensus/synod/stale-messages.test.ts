@@ -1,5 +1,6 @@
-import { type ActorContext, AddressBook, type Ballot, type Effect, Effects } from '@synod/core/consensus';
+import { type ActorContext, type Ballot, type Effect, Effects } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../../packages/core/src/actor/address.js';
 import { AcceptorRules, type Triple } from '../../../../packages/core/src/consensus/synod/acceptor/acceptor-rules.js';
 import type { Nack } from '../../../../packages/core/src/consensus/synod/messages.js';
 import { Schedule } from './schedule.js';

@@ -1,5 +1,5 @@
-import type { At, StateMachine } from '@synod/core';
-import { digestText, extendDigest } from '@synod/core/consensus';
+import type { LogPosition, StateMachine } from '@synod/core';
+import { digestText, extendDigest } from '@synod/core/internal';
 
 /** The application code of a `VerifiedList`: returns the item to append for a command, or undefined to append nothing. */
 export type Program = (command: string) => string | undefined;
@@ -29,7 +29,7 @@ export class VerifiedList implements StateMachine<string, string | null, null, s
   constructor(private readonly program: Program) {}
 
   /** Returns the appended item if it differs from the command. */
-  apply(command: string, { index }: At): string | null {
+  apply(command: string, { index }: LogPosition): string | null {
     this.#end = index + 1;
     const item = this.program(command);
     if (item !== undefined) this.#append(item);

@@ -19,10 +19,11 @@ import {
   state,
   topology,
 } from '@synod/core';
-import { calm, oldCopies, quickDisk, simulated, World } from '@synod/core/simulation';
+import { calm, quickDisk, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { filter, finalize, firstValueFrom, from, interval, map, merge, mergeMap, takeWhile, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { oldCopies } from '../../../../packages/core/src/simulation/faults/disk.js';
 import { startSingleNode, VirtualCluster } from '../../../support/virtual-cluster.js';
 
 type Request =

@@ -1,4 +1,5 @@
-import { colocated, DURATION_BOUNDS, group, METRICS, multiPaxos, SCHEDULER, state } from '@synod/core';
+import { colocated, group, METRICS, multiPaxos, SCHEDULER, state } from '@synod/core';
+import { DURATION_BOUNDS } from '@synod/core/internal';
 import { expect, test } from 'vitest';
 import { constantPart } from '../../../support/part.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';

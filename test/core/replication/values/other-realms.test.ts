@@ -1,6 +1,6 @@
 import { runInNewContext, runInThisContext } from 'node:vm';
 import { errorFrom, msgpack, replicated } from '@synod/core';
-import { losslessData } from '@synod/core/consensus';
+import { losslessData } from '@synod/core/internal';
 import { testValue } from '@synod/core/testing';
 import { expect, test } from 'vitest';
 import { plainData } from '../../../../packages/core/src/replication/values/plain-data-codec.js';

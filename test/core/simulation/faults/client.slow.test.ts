@@ -1,5 +1,5 @@
-import { clientRestarts } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
+import { clientRestarts } from '../../../../packages/core/src/simulation/faults/client.js';
 import { cluster } from '../../../simulation/cluster.js';
 
 test('a client node never receives replies meant for its earlier incarnations', () => {

@@ -1,6 +1,8 @@
-import { always, Clients, clientRestarts, lulls, retryStorms, shortDeadlines } from '@synod/core/simulation';
+import { always } from '@synod/core/simulation';
 import { timer } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { Clients } from '../../../../packages/core/src/simulation/clients.js';
+import { clientRestarts, lulls, retryStorms, shortDeadlines } from '../../../../packages/core/src/simulation/faults/client.js';
 import { bareWorld } from './bare-world.js';
 
 /** Creates clients whose nodes reply after 5 ms, and records the deadlines of their requests. */

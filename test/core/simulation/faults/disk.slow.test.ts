@@ -1,6 +1,14 @@
 import { StorageError } from '@synod/core';
-import { failedSyncs, fullDisks, hungDisks, oldCopies, SeededRandom, slowDisks, wipedDisks } from '@synod/core/simulation';
+import { SeededRandom } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import {
+  failedSyncs,
+  fullDisks,
+  hungDisks,
+  oldCopies,
+  slowDisks,
+  wipedDisks,
+} from '../../../../packages/core/src/simulation/faults/disk.js';
 import { cluster } from '../../../simulation/cluster.js';
 import { bareWorld } from './bare-world.js';
 import { outcomeOf } from './outcome.js';

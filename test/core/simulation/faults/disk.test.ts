@@ -1,7 +1,8 @@
-import { always, type Damage, type DiskLatency, SECTOR_BYTES, SeededRandom, SimulatedDisk, VirtualScheduler } from '@synod/core/simulation';
+import { always, type DiskLatency, SeededRandom, SimulatedDisk, VirtualScheduler } from '@synod/core/simulation';
 import type { Disk } from '@synod/core/storage';
 import type { ObservableInput } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { type Damage, SECTOR_BYTES } from '../../../../packages/core/src/simulation/disk-contents.js';
 import { outcomeOf } from './outcome.js';
 
 const NONE = always(0);

@@ -1,21 +1,15 @@
+import { calm, type Fault, partitions } from '@synod/core/simulation';
+import { describe, expect, test } from 'vitest';
 import {
-  bridges,
-  calm,
-  chains,
-  constrained,
   delayBursts,
   duplicationBursts,
-  type Fault,
   flappingLinks,
   lossBursts,
   oldReplays,
   oneWayCuts,
-  partitions,
-  quorumLosses,
   reorderingBursts,
-  rings,
-} from '@synod/core/simulation';
-import { describe, expect, test } from 'vitest';
+} from '../../../../packages/core/src/simulation/faults/network.js';
+import { bridges, chains, constrained, quorumLosses, rings } from '../../../../packages/core/src/simulation/faults/partial-partitions.js';
 import { bareWorld } from './bare-world.js';
 
 const ALL_PAIRS = 10;

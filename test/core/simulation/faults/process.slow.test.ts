@@ -1,7 +1,9 @@
 import type { Address, Envelope } from '@synod/core/consensus';
-import { between, clockDrifts, type Invariant, interruptions, SeededRandom, VirtualScheduler } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { type Invariant, SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import { from } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { clockDrifts, interruptions } from '../../../../packages/core/src/simulation/faults/process.js';
 import { MachineClock } from '../../../../packages/core/src/simulation/machine-clock.js';
 import { cluster } from '../../../simulation/cluster.js';
 import { seeds } from '../../../support/tier.js';

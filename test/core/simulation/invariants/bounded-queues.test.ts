@@ -1,5 +1,5 @@
-import { boundedQueues } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { boundedQueues } from '../../../../packages/core/src/simulation/invariants/bounded-queues.js';
 import { watch } from './watched-replicas.js';
 
 describe('BoundedQueues', () => {

@@ -1,5 +1,5 @@
-import { logTime } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { logTime } from '../../../../packages/core/src/simulation/invariants/log-time-monotone.js';
 import { watch } from './watched-replicas.js';
 
 describe('LogTime', () => {

@@ -1,5 +1,5 @@
-import { noLateEffect } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { noLateEffect } from '../../../../packages/core/src/simulation/invariants/no-late-effect.js';
 import { watch } from './watched-replicas.js';
 
 describe('NoLateEffect', () => {

@@ -1,5 +1,5 @@
-import { prefixExec } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { prefixExec } from '../../../../packages/core/src/simulation/invariants/prefix-exec.js';
 import { watch } from './watched-replicas.js';
 
 describe('PrefixExec', () => {

@@ -1,7 +1,6 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
-import { describeProgress } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { describeDifferences } from '../../../../packages/core/src/simulation/invariants/progress-diagnosis.js';
+import { describeDifferences, describeProgress } from '../../../../packages/core/src/simulation/invariants/progress-diagnosis.js';
 
 describe('the diagnosis of an EventualProgress violation', () => {
   const machine = (id: string, group?: Partial<GroupStatus>, more: object = {}) => ({

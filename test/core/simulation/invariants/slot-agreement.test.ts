@@ -1,5 +1,5 @@
-import { slotAgreement } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { slotAgreement } from '../../../../packages/core/src/simulation/invariants/slot-agreement.js';
 import { watch } from './watched-replicas.js';
 
 describe('SlotAgreement', () => {

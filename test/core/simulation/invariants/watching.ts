@@ -1,5 +1,6 @@
-import { AddressBook, type Message } from '@synod/core/consensus';
+import type { Message } from '@synod/core/consensus';
 import { type Invariant, multiPaxosInvariants } from '@synod/core/simulation';
+import { AddressBook } from '../../../../packages/core/src/actor/address.js';
 import type { Ballot } from '../../../../packages/core/src/consensus/ballot.js';
 import { noAdmission } from '../../../../packages/core/src/consensus/enrolment/admission-log.js';
 import {

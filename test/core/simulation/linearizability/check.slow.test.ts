@@ -1,18 +1,20 @@
 import {
-  checkLinearizability,
-  type HistoryOperation,
-  historyLines,
   type Invocation,
   type KeyValueCommand,
   type KeyValueInvocation,
   keyValueStore,
   type Model,
-  parseHistory,
   type RegisterInvocation,
   register,
 } from '@synod/core/simulation';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { checkLinearizability } from '../../../../packages/core/src/simulation/linearizability/check.js';
+import {
+  type HistoryOperation,
+  historyLines,
+  parseHistory,
+} from '../../../../packages/core/src/simulation/linearizability/history-format.js';
 import { byTier } from '../../../support/tier.js';
 import { bruteForce, scripted, seen } from './histories.js';
 

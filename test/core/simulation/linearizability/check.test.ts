@@ -1,14 +1,7 @@
-import {
-  appendOnlyList,
-  checkLinearizability,
-  type HistoryOperation,
-  type KeyValueInvocation,
-  type KeyValueResult,
-  keyValueStore,
-  type Model,
-  register,
-} from '@synod/core/simulation';
+import { appendOnlyList, type KeyValueInvocation, type KeyValueResult, keyValueStore, type Model, register } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { checkLinearizability } from '../../../../packages/core/src/simulation/linearizability/check.js';
+import type { HistoryOperation } from '../../../../packages/core/src/simulation/linearizability/history-format.js';
 import { cas, type RegisterOperation, read, write } from './histories.js';
 
 const check = (...history: readonly RegisterOperation[]) => checkLinearizability(history, register(0));

@@ -1,5 +1,12 @@
-import { checkLinearizability, HistoryError, type HistoryOperation, historyLines, parseHistory, register } from '@synod/core/simulation';
+import { register } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { checkLinearizability } from '../../../../packages/core/src/simulation/linearizability/check.js';
+import {
+  HistoryError,
+  type HistoryOperation,
+  historyLines,
+  parseHistory,
+} from '../../../../packages/core/src/simulation/linearizability/history-format.js';
 
 const GOOD: HistoryOperation = { client: 'a', key: 'x', op: 'write', arg: 1, result: null, call: 0, ret: 5.5 };
 

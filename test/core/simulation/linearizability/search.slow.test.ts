@@ -1,7 +1,5 @@
 import {
   appendOnlyList,
-  checkLinearizability,
-  type HistoryOperation,
   type KeyValueInvocation,
   type KeyValueResult,
   keyValueStore,
@@ -9,6 +7,8 @@ import {
   SeededRandom,
 } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { checkLinearizability } from '../../../../packages/core/src/simulation/linearizability/check.js';
+import type { HistoryOperation } from '../../../../packages/core/src/simulation/linearizability/history-format.js';
 import { seeds } from '../../../support/tier.js';
 import { read, seen, write } from './histories.js';
 

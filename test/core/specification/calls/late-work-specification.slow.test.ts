@@ -1,5 +1,7 @@
-import { lateWorkSpecification, lateWorkWorld, rulesOf, without } from '@synod/core/specification';
+import { rulesOf, without } from '@synod/core/specification';
 import { test } from 'vitest';
+import { lateWorkWorld } from '../../../../packages/core/src/specification/calls/late-work-model.js';
+import { lateWorkSpecification } from '../../../../packages/core/src/specification/calls/late-work-specification.js';
 import { expectSafe, expectViolation } from '../assertions.js';
 
 const deadline = 2;

@@ -1,5 +1,7 @@
-import { outcomeSpecification, outcomeWorld, rulesOf, without } from '@synod/core/specification';
+import { rulesOf, without } from '@synod/core/specification';
 import { test } from 'vitest';
+import { outcomeWorld } from '../../../../packages/core/src/specification/calls/outcome-model.js';
+import { outcomeSpecification } from '../../../../packages/core/src/specification/calls/outcome-specification.js';
 import { expectSafe, expectViolation } from '../assertions.js';
 
 test('every caller receives the true outcome of its command, in every interleaving', () => {

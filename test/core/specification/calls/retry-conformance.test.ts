@@ -1,8 +1,14 @@
 import { OverloadedError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
-import { type OutcomeState, type OutcomeSteps, outcomeSpecification, type Told, TraceValidator } from '@synod/core/specification';
+import { TraceValidator } from '@synod/core/specification';
 import { expect, test } from 'vitest';
 import type { Settle } from '../../../../packages/core/src/consensus/calls/call-completion.js';
 import { unknownOutcome } from '../../../../packages/core/src/consensus/calls/unknown-outcome.js';
+import {
+  type State as OutcomeState,
+  type Steps as OutcomeSteps,
+  outcomeSpecification,
+  type Told,
+} from '../../../../packages/core/src/specification/calls/outcome-specification.js';
 
 const MOVES = [
   // Events of the command.

@@ -1,5 +1,7 @@
-import { formationSpecification, formationWorld, rulesOf, without } from '@synod/core/specification';
+import { rulesOf, without } from '@synod/core/specification';
 import { test } from 'vitest';
+import { formationWorld } from '../../../../packages/core/src/specification/enrolment/model.js';
+import { formationSpecification } from '../../../../packages/core/src/specification/enrolment/specification.js';
 import { byTier } from '../../../support/tier.js';
 import { expectSafe, expectViolation } from '../assertions.js';
 

@@ -1,5 +1,7 @@
-import { lateCommandsSpecification, lateCommandsWorld, rulesOf, without } from '@synod/core/specification';
+import { rulesOf, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
+import { lateCommandsWorld } from '../../../../packages/core/src/specification/multi-paxos/late-commands-model.js';
+import { lateCommandsSpecification } from '../../../../packages/core/src/specification/multi-paxos/late-commands-specification.js';
 import { byTier } from '../../../support/tier.js';
 import { expectSafe, expectViolation, unreduced } from '../assertions.js';
 

@@ -1,7 +1,10 @@
-import { rulesOf, snapshotSpecification, snapshotWorld, type Value, without } from '@synod/core/specification';
+import type { Value } from '@synod/core/internal/simulation';
+import { rulesOf, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
 import type { Ballot } from '../../../../packages/core/src/consensus/ballot.js';
+import { snapshotWorld } from '../../../../packages/core/src/specification/multi-paxos/snapshot-model.js';
 import type { AppliedState } from '../../../../packages/core/src/specification/multi-paxos/snapshot-specification.js';
+import { snapshotSpecification } from '../../../../packages/core/src/specification/multi-paxos/snapshot-specification.js';
 import { byTier } from '../../../support/tier.js';
 import { expectSafe, expectViolation } from '../assertions.js';
 

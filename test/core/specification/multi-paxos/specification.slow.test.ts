@@ -1,14 +1,11 @@
 import {
   ballotsInTurn,
   type Electorate,
-  explore,
   type MultiPaxosWorld,
   multiPaxosSpecification,
   multiPaxosWorld,
-  rulesOf,
-  TraceValidator,
-  without,
-} from '@synod/core/specification';
+} from '@synod/core/internal/simulation';
+import { explore, rulesOf, TraceValidator, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
 import { type Ballot, ballotName, beginOf } from '../../../../packages/core/src/consensus/ballot.js';
 import { byTier } from '../../../support/tier.js';

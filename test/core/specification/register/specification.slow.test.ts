@@ -1,7 +1,9 @@
-import { registerSpecification, registerWorld, rulesOf, without } from '@synod/core/specification';
+import { rulesOf, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
 import type { Ballot } from '../../../../packages/core/src/consensus/ballot.js';
 import { baseRoundOfPhase } from '../../../../packages/core/src/consensus/membership/reconfiguration-phase-numbering.js';
+import { registerWorld } from '../../../../packages/core/src/specification/register/models.js';
+import { registerSpecification } from '../../../../packages/core/src/specification/register/specification.js';
 import { expectExactSymmetry, expectSafe, expectSameVerdictWithoutSymmetry, expectViolation } from '../assertions.js';
 
 const membersOf = (members: readonly string[], reads: number, writes: number) => {

@@ -1,13 +1,9 @@
-import {
-  changingSynodSpecification,
-  changingSynodWorld,
-  rulesOf,
-  synodSpecification,
-  synodWorld,
-  without,
-} from '@synod/core/specification';
+import { synodSpecification, synodWorld } from '@synod/core/internal/simulation';
+import { rulesOf, without } from '@synod/core/specification';
 import { test } from 'vitest';
 import { baseRoundOfPhase } from '../../../../packages/core/src/consensus/membership/reconfiguration-phase-numbering.js';
+import { changingSynodSpecification } from '../../../../packages/core/src/specification/synod/changing-specification.js';
+import { changingSynodWorld } from '../../../../packages/core/src/specification/synod/models.js';
 import { byTier, isDeep } from '../../../support/tier.js';
 import { expectExactSymmetry, expectSafe, expectSameVerdictWithoutSymmetry, expectViolation } from '../assertions.js';
 

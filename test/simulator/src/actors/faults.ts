@@ -1,5 +1,6 @@
 import type { Actor, Envelope, LogClient, Topology } from '@synod/core';
-import { PROTOCOL, wrapProtocol } from '@synod/core/consensus';
+import { PROTOCOL } from '@synod/core/consensus';
+import { wrapProtocol } from '@synod/core/internal';
 import type { NodeParts } from '@synod/core/simulation';
 import { ContainerModule } from 'inversify';
 import { concatMap, filter, groupBy, map, mergeMap, type Observable, of, timer } from 'rxjs';

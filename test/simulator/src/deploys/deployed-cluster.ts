@@ -1,5 +1,6 @@
 import { createNode, type Node, type SynodError, topology } from '@synod/core';
-import { between, calm, type NodeParts, rough, simulated, World } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { calm, type NodeParts, rough, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { filter, retry, takeUntil, timer } from 'rxjs';
 import { type Log, type Program, programOf } from './program.js';

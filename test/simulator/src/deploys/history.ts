@@ -1,4 +1,5 @@
-import { InvariantViolation, type Verdict } from '@synod/core/simulation';
+import { InvariantViolation } from '@synod/core/internal/simulation';
+import type { Verdict } from '@synod/core/simulation';
 import { Transcript } from '@synod/core/tracing';
 import { turn } from '../yield-event-loop.js';
 import { Callers } from './callers.js';

@@ -1,4 +1,4 @@
-import type { SimulatedCluster } from '@synod/core/simulation';
+import type { SimulatedCluster } from '../../../../packages/core/dist/simulation/simulated-cluster.js';
 import type { Connectivity } from './connectivity.js';
 import type { Operator } from './operator.js';
 import { ALL, type NarrowLink, type Step } from './step.js';

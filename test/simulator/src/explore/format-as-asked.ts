@@ -1,5 +1,6 @@
-import { type ApplyEvent, EntryType, formatOf } from '@synod/core/consensus';
+import { type ApplyEvent, EntryType } from '@synod/core/consensus';
 import type { Invariant } from '@synod/core/simulation';
+import { formatOf } from '../../../../packages/core/dist/replication/log/entry.js';
 
 /**
  * FormatAsAsked: a log keeps its format until an upgrade is requested, since some nodes may run older programs that cannot read the new

@@ -1,5 +1,6 @@
-import type { Invariant, SimulatedCluster, Subject } from '@synod/core/simulation';
+import type { Invariant, Subject } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
+import type { SimulatedCluster } from '../../../../packages/core/dist/simulation/simulated-cluster.js';
 import { endsWithItsNode } from './ends-with-its-node.js';
 import { formatAsAsked } from './format-as-asked.js';
 import { LateHosts } from './late-hosts.js';

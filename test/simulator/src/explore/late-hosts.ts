@@ -1,5 +1,5 @@
+import { legacyText } from '@synod/core/internal/text';
 import type { Invariant, Operation } from '@synod/core/simulation';
-import { legacyText } from '@synod/core/text';
 
 /**
  * Models the one exception to "a read settles it" (docs/reference/calls.md): a node that works for a remote caller stops by its own clock, and so

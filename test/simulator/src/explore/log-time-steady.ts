@@ -1,7 +1,8 @@
-import { type Ballot, ballotName, type Entry, lowerMedian } from '@synod/core/consensus';
+import type { Ballot, Entry } from '@synod/core/consensus';
+import { ballotName, lowerMedian } from '@synod/core/internal';
 import type { Invariant } from '@synod/core/simulation';
-import { logTimeSpecification, MAX_TIME_FAULTS } from '@synod/core/specification';
 import type { TracedEvent } from '@synod/core/tracing';
+import { logTimeSpecification, MAX_TIME_FAULTS } from '../../../../packages/core/dist/specification/multi-paxos/log-time-specification.js';
 
 /** The resolution of the check: correct wall clocks differ by up to 4 s in a walk, and log time with them. */
 const TOLERANCE_MS = 5000;

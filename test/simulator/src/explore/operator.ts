@@ -1,5 +1,7 @@
 import { majority } from '@synod/core';
-import { type DiskCopy, isFormed, isOnRecord, type Subject, type World } from '@synod/core/simulation';
+import type { Subject, World } from '@synod/core/simulation';
+import { isFormed, isOnRecord } from '../../../../packages/core/dist/simulation/faults/disk.js';
+import type { DiskCopy } from '../../../../packages/core/dist/simulation/simulated-disk.js';
 import { canDecideWithout } from '../changing-members.js';
 import type { Connectivity } from './connectivity.js';
 import { membersOf } from './current-members.js';

@@ -1,6 +1,7 @@
 import type { LogClient } from '@synod/core';
-import type { Invocation, SimulatedCluster, Subject, World } from '@synod/core/simulation';
+import type { Invocation, Subject, World } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
+import type { SimulatedCluster } from '../../../../packages/core/dist/simulation/simulated-cluster.js';
 import { serves } from './availability.js';
 import { CONDITIONS } from './conditions.js';
 import { Connectivity } from './connectivity.js';

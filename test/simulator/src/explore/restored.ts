@@ -1,17 +1,11 @@
 import { ConfigurationError, MemoryStorage, memoryStorage, readData, restoreNode, StorageError } from '@synod/core';
 import type { SalvageReport } from '@synod/core/consensus';
-import {
-  type DiskCopy,
-  multiPaxosEvidence,
-  type NodeParts,
-  SeededRandom,
-  SimulatedDisk,
-  type Subject,
-  VirtualScheduler,
-} from '@synod/core/simulation';
+import { multiPaxosEvidence } from '@synod/core/internal/simulation';
+import { type NodeParts, SeededRandom, SimulatedDisk, type Subject, VirtualScheduler } from '@synod/core/simulation';
 import type { DataCopy } from '@synod/core/storage';
-import { FileStorage } from '@synod/storage-file/log';
 import { firstValueFrom, from, map } from 'rxjs';
+import type { DiskCopy } from '../../../../packages/core/dist/simulation/simulated-disk.js';
+import { FileStorage } from '../../../../packages/storage-file/dist/log/file-storage.js';
 import { SMALL_LOG } from '../subjects/common.js';
 import { CONDITIONS } from './conditions.js';
 import type { Violation } from './task.js';

@@ -1,13 +1,6 @@
-import {
-  type Flight,
-  type HistoryResult,
-  type ListClient,
-  type SeededRandom,
-  SimulatedCluster,
-  type Subject,
-  type Workload,
-} from '@synod/core/simulation';
+import type { Flight, HistoryResult, ListClient, SeededRandom, Subject, Workload } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
+import { SimulatedCluster } from '../../../../packages/core/dist/simulation/simulated-cluster.js';
 import { CONDITIONS, slowDisk } from './conditions.js';
 import { walkCoverage } from './coverage.js';
 import { drawSteps, firstSteps } from './draw/draw.js';

@@ -1,14 +1,6 @@
-import {
-  blackouts,
-  crashes,
-  type Fault,
-  interruptions,
-  networkFaults,
-  type PlannedFault,
-  pauses,
-  SeededRandom,
-} from '@synod/core/simulation';
+import { crashes, type Fault, networkFaults, type PlannedFault, SeededRandom } from '@synod/core/simulation';
 import { z } from 'zod';
+import { blackouts, interruptions, pauses } from '../../../../packages/core/dist/simulation/faults/process.js';
 
 /** The faults of idle histories. Clocks stay correct, so that the lag of log time can be checked. */
 export const IDLE_FAULTS: readonly Fault[] = [...networkFaults, crashes, interruptions, blackouts, pauses];

@@ -1,11 +1,12 @@
 import { Coordinator, type Held, LockClient, lockTable, type QueueCommand, type QueueResult } from '@synod/coordination';
 import { group, type MultiPaxosSettings, type ReplicatedClient, silentLogger, type Topology, topology } from '@synod/core';
 import { STATE_MACHINE } from '@synod/core/consensus';
-import { boundedQueues, type ListClient, listWorkload, type Model, type NodeParts, type Subject } from '@synod/core/simulation';
+import { type ListClient, listWorkload, type Model, type NodeParts, type Subject } from '@synod/core/simulation';
 import { type ActorClass, DurableActor, type DurableActorsClient, durableActors } from '@synod/durable-actors';
 import { logStorage } from '@synod/storage-file/log';
 import { ContainerModule } from 'inversify';
 import { map, Observable, timer } from 'rxjs';
+import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
 import type { ActorStore } from '../../../../packages/durable-actors/dist/store/actor-store.js';
 import { nodesOf } from '../protocols.js';
 import { fastListOn } from '../subjects/fast-lists.js';

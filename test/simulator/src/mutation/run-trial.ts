@@ -1,16 +1,7 @@
-import {
-  between,
-  calm,
-  type History,
-  type HistoryResult,
-  Nemesis,
-  planFaults,
-  rough,
-  SeededRandom,
-  SimulatedCluster,
-  type Subject,
-  simulate,
-} from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { calm, type History, type HistoryResult, rough, SeededRandom, type Subject, simulate } from '@synod/core/simulation';
+import { Nemesis, planFaults } from '../../../../packages/core/dist/simulation/nemesis.js';
+import { SimulatedCluster } from '../../../../packages/core/dist/simulation/simulated-cluster.js';
 import { faultsOf, subjectOf } from '../campaign.js';
 import { violationIn } from '../explore/replay-schedule.js';
 import { Search } from '../explore/search.js';

@@ -1,6 +1,7 @@
 import { createNode, type Group, group, type multiPaxos, type quorums, type ReplicatedClient, state, type Topology } from '@synod/core';
+import { between } from '@synod/core/internal/simulation';
 import { election } from '@synod/core/multi-paxos';
-import { always, between, type Delay, quickDisk, SeededRandom, simulated, World } from '@synod/core/simulation';
+import { always, type Delay, quickDisk, SeededRandom, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 
 export interface Deployment {

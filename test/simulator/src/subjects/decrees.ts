@@ -1,9 +1,14 @@
 import { group, majority, type Quorums, quorums, type SynodClient, type SynodSettings, synod, type Topology } from '@synod/core';
-import { boundedQueues, type Subject, synodCoverage, synodInvariants } from '@synod/core/simulation';
-import { synodPhrases } from '@synod/core/tracing';
-import { type FastQuorums, type FastSynodSettings, fastSynod, fastSynodPhrases } from '@synod/fast-paxos';
-import { fastSynodCoverage, fastSynodInvariants } from '@synod/fast-paxos/simulation';
+import { synodPhrases } from '@synod/core/internal';
+import type { Subject } from '@synod/core/simulation';
+import { type FastQuorums, type FastSynodSettings, fastSynod } from '@synod/fast-paxos';
 import { logStorage } from '@synod/storage-file/log';
+import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
+import { synodCoverage } from '../../../../packages/core/dist/simulation/invariants/synod/coverage.js';
+import { synodInvariants } from '../../../../packages/core/dist/simulation/invariants/synod/index.js';
+import { fastSynodCoverage } from '../../../../packages/fast-paxos/dist/synod/invariants/coverage.js';
+import { fastSynodInvariants } from '../../../../packages/fast-paxos/dist/synod/invariants/index.js';
+import { fastSynodPhrases } from '../../../../packages/fast-paxos/dist/synod/transcript-templates.js';
 import { decreeWorkload, oneDecree } from '../decree-workload.js';
 import { fastDecreeWorkload, LEARN_TIMEOUT_MS } from '../fast-decree-workload.js';
 import { outlives } from '../placements.js';

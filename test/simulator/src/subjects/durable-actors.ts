@@ -1,10 +1,11 @@
 import { decorate, Group, type Topology } from '@synod/core';
 import { STATE_MACHINE } from '@synod/core/consensus';
-import { boundedQueues, type Model, type NodeParts, type Subject, type Workload } from '@synod/core/simulation';
+import type { Model, NodeParts, Subject, Workload } from '@synod/core/simulation';
 import { type ActorClass, type DurableActorsClient, durableActors } from '@synod/durable-actors';
 import { logStorage } from '@synod/storage-file/log';
 import { ContainerModule } from 'inversify';
 import { EMPTY, ignoreElements, merge, onErrorResumeNextWith } from 'rxjs';
+import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
 import type { ActorStore } from '../../../../packages/durable-actors/dist/store/actor-store.js';
 import { ACCOUNT_KEYS, accountClassOn, type BankAccount } from '../actors/accounts.js';
 import { ActorOperator } from '../actors/actor-operator.js';

@@ -1,16 +1,10 @@
 import { colocated, group, type ReplicatedClient, stateMachine } from '@synod/core';
-import {
-  boundedQueues,
-  exactlyOnce,
-  type ListClient,
-  linearizableList,
-  listWorkload,
-  RecordingMachine,
-  type Subject,
-} from '@synod/core/simulation';
-import { type EPaxosSettings, EVERY_KEY, epaxos, epaxosPhrases, type TouchedKeys } from '@synod/epaxos';
-import { epaxosCoverage, epaxosInvariants } from '@synod/epaxos/simulation';
+import { exactlyOnce, type ListClient, linearizableList, listWorkload, RecordingMachine, type Subject } from '@synod/core/simulation';
+import { type EPaxosSettings, EVERY_KEY, epaxos, type TouchedKeys } from '@synod/epaxos';
 import { logStorage } from '@synod/storage-file/log';
+import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
+import { epaxosCoverage, epaxosInvariants } from '../../../../packages/epaxos/dist/invariants/index.js';
+import { epaxosPhrases } from '../../../../packages/epaxos/dist/transcript-templates.js';
 import { linearizableLists } from '../linearizable-lists.js';
 import { type AddTo, Lists } from '../lists.js';
 import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';

@@ -1,7 +1,9 @@
 import { group, localReplica, quorums, stateMachine, type Topology } from '@synod/core';
-import { type ListClient, multiPaxosCoverage, type NodeParts, RecordingMachine, type Subject } from '@synod/core/simulation';
-import { type FastPaxosSettings, type FastQuorums, fastMajority, fastPaxos, fastPaxosPhrases } from '@synod/fast-paxos';
+import { type ListClient, type NodeParts, RecordingMachine, type Subject } from '@synod/core/simulation';
+import { type FastPaxosSettings, type FastQuorums, fastMajority, fastPaxos } from '@synod/fast-paxos';
 import { fastPaxosCoverage, fastPaxosInvariants } from '@synod/fast-paxos/simulation';
+import { multiPaxosCoverage } from '../../../../packages/core/dist/simulation/invariants/multi-paxos/coverage.js';
+import { fastPaxosPhrases } from '../../../../packages/fast-paxos/dist/log/transcript-templates.js';
 import { type Changeable, changeMembers, newQuorums } from '../changing-members.js';
 import { fastVotesAtTwoBallots, interruptFastVotes } from '../interrupted-fast-votes.js';
 

@@ -10,23 +10,23 @@ import {
   type Topology,
 } from '@synod/core';
 import {
-  boundedQueues,
   exactlyOnce,
   type ListClient,
   linearizableList,
   listWorkload,
-  logTime,
-  multiPaxosCoverage,
   multiPaxosInvariants,
   type NodeParts,
-  noLateEffect,
-  prefixExec,
   RecordingMachine,
   type Subject,
-  slotAgreement,
 } from '@synod/core/simulation';
 import { multiPaxosPhrases } from '@synod/core/tracing';
 import { logStorage } from '@synod/storage-file/log';
+import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
+import { logTime } from '../../../../packages/core/dist/simulation/invariants/log-time-monotone.js';
+import { multiPaxosCoverage } from '../../../../packages/core/dist/simulation/invariants/multi-paxos/coverage.js';
+import { noLateEffect } from '../../../../packages/core/dist/simulation/invariants/no-late-effect.js';
+import { prefixExec } from '../../../../packages/core/dist/simulation/invariants/prefix-exec.js';
+import { slotAgreement } from '../../../../packages/core/dist/simulation/invariants/slot-agreement.js';
 import { type Changeable, changeMembers, drawQuorums, newEra, newQuorums } from '../changing-members.js';
 import { MachineDisks, MachineOnDisk } from '../machine-on-disk.js';
 import { type AdminClient, observeUpgrades, sendOperatorRequests } from '../operator-requests.js';

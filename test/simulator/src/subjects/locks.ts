@@ -1,7 +1,8 @@
 import { lockTable, type QueueCommand, type QueueResult } from '@synod/coordination';
 import { group, type ReplicatedClient, type Topology } from '@synod/core';
-import { boundedQueues, type Subject } from '@synod/core/simulation';
+import type { Subject } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
+import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
 import { leaseKept } from '../explore/lease-kept.js';
 import { OUTSIDE, SMALL_LOG, small } from './common.js';
 import { type LogKit, MULTI_PAXOS } from './log-kits.js';

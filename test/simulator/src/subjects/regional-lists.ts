@@ -1,5 +1,6 @@
 import type { MultiPaxosSettings, Topology } from '@synod/core';
-import { between, type Coverage, eventCoverage, type ListClient, listWorkload, type Subject, type World } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { type Coverage, eventCoverage, type ListClient, listWorkload, type Subject, type World } from '@synod/core/simulation';
 import { small } from './common.js';
 import { fastListOn } from './fast-lists.js';
 import { listOn } from './lists.js';

@@ -1,7 +1,9 @@
 import { group, majority, type Quorums, quorums, type RegisterClient, register, type Topology } from '@synod/core';
-import { boundedQueues, registerCoverage, registerInvariants, type Subject } from '@synod/core/simulation';
-import { registerPhrases } from '@synod/core/tracing';
+import type { Subject } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
+import { registerPhrases } from '../../../../packages/core/dist/consensus/register/transcript-templates.js';
+import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
+import { registerCoverage, registerInvariants } from '../../../../packages/core/dist/simulation/invariants/register/index.js';
 import { coverageBeside, phrasesBeside } from '../membership-logs.js';
 import { outlives } from '../placements.js';
 import { MANY, registeredChanges, registerWorkload, textRegisters } from '../register-workload.js';

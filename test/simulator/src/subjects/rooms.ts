@@ -1,10 +1,11 @@
 import { Group, silentLogger, type Topology } from '@synod/core';
 import { STATE_MACHINE } from '@synod/core/consensus';
-import { boundedQueues, type NodeParts, type Subject } from '@synod/core/simulation';
+import type { NodeParts, Subject } from '@synod/core/simulation';
 import { type DurableActorsClient, durableActors } from '@synod/durable-actors';
 import { logStorage } from '@synod/storage-file/log';
 import { ContainerModule } from 'inversify';
 import { catchError, defer, last, map, type Observable, repeat, takeWhile, throwError } from 'rxjs';
+import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
 import type { ActorStore } from '../../../../packages/durable-actors/dist/store/actor-store.js';
 import { DISK_OPTIONS } from '../../../../packages/durable-actors/dist/store/create-store.js';
 import { ActorOperator } from '../actors/actor-operator.js';

@@ -1,8 +1,11 @@
 import { colocated, group, type StateMachine, stateMachine } from '@synod/core';
-import { type Append, boundedQueues, type ListClient, listWorkload, RecordingMachine, type Subject } from '@synod/core/simulation';
-import { type SpeculativePaxosSettings, speculativePaxos, speculativePaxosPhrases } from '@synod/speculative-paxos';
-import { checkedUndo, speculativePaxosCoverage, speculativePaxosInvariants } from '@synod/speculative-paxos/simulation';
+import { type Append, type ListClient, listWorkload, RecordingMachine, type Subject } from '@synod/core/simulation';
+import { type SpeculativePaxosSettings, speculativePaxos } from '@synod/speculative-paxos';
+import { checkedUndo } from '@synod/speculative-paxos/simulation';
 import { logStorage } from '@synod/storage-file/log';
+import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
+import { speculativePaxosCoverage, speculativePaxosInvariants } from '../../../../packages/speculative-paxos/dist/invariants/index.js';
+import { speculativePaxosPhrases } from '../../../../packages/speculative-paxos/dist/transcript-templates.js';
 import { linearizableAtLast } from '../final-list.js';
 import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';
 

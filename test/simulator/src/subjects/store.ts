@@ -1,8 +1,10 @@
 import { group, localReplica, multiPaxos, stateMachine, type Topology } from '@synod/core';
-import { boundedQueues, keyValueStore, multiPaxosCoverage, multiPaxosInvariants, type Subject } from '@synod/core/simulation';
+import { keyValueStore, multiPaxosInvariants, type Subject } from '@synod/core/simulation';
 import { multiPaxosPhrases } from '@synod/core/tracing';
 import { KeyValueMachine } from '@synod/redis-store';
 import { logStorage } from '@synod/storage-file/log';
+import { boundedQueues } from '../../../../packages/core/dist/simulation/invariants/bounded-queues.js';
+import { multiPaxosCoverage } from '../../../../packages/core/dist/simulation/invariants/multi-paxos/coverage.js';
 import { onOneKey, type StoreClient, storeWorkload } from '../store-workload.js';
 
 import { OUTSIDE, SMALL_LOG, small, tornTail } from './common.js';

@@ -9,7 +9,8 @@ import {
   type Topology,
   UnknownOutcomeError,
 } from '@synod/core';
-import { type ApplyEvent, versionOf } from '@synod/core/consensus';
+import type { ApplyEvent } from '@synod/core/consensus';
+import { legacyText } from '@synod/core/internal/text';
 import {
   type Coverage,
   eventCoverage,
@@ -21,8 +22,8 @@ import {
   type Workload,
   type World,
 } from '@synod/core/simulation';
-import { legacyText } from '@synod/core/text';
 import { catchError, map, type Observable } from 'rxjs';
+import { versionOf } from '../../../../packages/core/dist/replication/log/entry.js';
 import { NoPlaceError, VersionedList } from '../versioned-list.js';
 import { small } from './common.js';
 import { listOn } from './lists.js';

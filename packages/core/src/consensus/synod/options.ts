@@ -11,7 +11,7 @@ import { SettingsCheck, shown } from '../settings-check.js';
  *
  * A learner that receives nothing queries the acceptors.
  */
-export type Learning = 'all' | { readonly distinguished: readonly string[] };
+export type LearnerMode = 'all' | { readonly distinguished: readonly string[] };
 
 /** The numeric options of the Synod. Times are in ms; the defaults suit a local network. */
 export interface SynodOptions {
@@ -40,7 +40,7 @@ export const DEFAULTS: SynodOptions = {
 
 /** Settings of a Synod group; omitted ones have defaults. All nodes must have the same `learning` and compatible codecs. */
 export type SynodSettings<Value = unknown> = {
-  readonly learning?: Learning;
+  readonly learning?: LearnerMode;
   /** Codec for values. Defaults to MessagePack. */
   readonly codec?: Codec<Value>;
   /** Backoff in ms before a preempted proposer takes a higher ballot. It is randomized, and doubles each time, up to `max`. */
@@ -72,7 +72,7 @@ export const withDefaults = (settings: Omit<SynodSettings, 'codec' | 'learning'>
 };
 
 /** Validates the `learning` option. Throws `ConfigurationError` (`BAD_OPTION`). */
-export const checkedLearning = (given: unknown = 'all'): Learning => {
+export const checkedLearning = (given: unknown = 'all'): LearnerMode => {
   if (given === 'all') return given;
   const distinguished: unknown = (given as { readonly distinguished?: unknown } | null)?.distinguished;
   if (!Array.isArray(distinguished) || distinguished.length === 0 || !distinguished.every((node) => typeof node === 'string'))

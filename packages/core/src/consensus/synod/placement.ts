@@ -4,7 +4,7 @@ import type { InitialMembers } from '../membership/inherited-membership.js';
 import { needRoles } from '../protocol-part-builder.js';
 import type { Quorums } from '../quorum.js';
 import { quorumsOf } from '../quorums/quorum-module.js';
-import type { Learning } from './options.js';
+import type { LearnerMode } from './options.js';
 
 /** The nodes that have each role in this group. Identical on every node. */
 export interface Placement extends InitialMembers {
@@ -23,7 +23,7 @@ export interface Placement extends InitialMembers {
 /** Derives a group's placement from the topology. Throws `ConfigurationError` (`BAD_QUORUMS`). */
 export const placementOf = (
   topology: Pick<Topology, 'playing' | 'nodes' | 'roles'>,
-  learning: Learning,
+  learning: LearnerMode,
   rule?: Quorums,
   joins = false,
 ): Placement => {
@@ -47,7 +47,7 @@ export const placementOf = (
  * Checks that every role has a node, and that each distinguished learner is a learner. Throws `ConfigurationError` (`MISSING_ROLE`,
  * `BAD_OPTION`).
  */
-export const checkRoles = (topology: Pick<Topology, 'playing'>, learning: Learning): void => {
+export const checkRoles = (topology: Pick<Topology, 'playing'>, learning: LearnerMode): void => {
   needRoles(topology, ['proposer', 'acceptor', 'learner'], 'the Synod');
   if (learning === 'all') return;
   const learners = topology.playing('learner');

@@ -14,7 +14,7 @@ import type { DirectoryView } from '../../cluster/messages/directory.js';
 import type { PeerTable } from '../../cluster/peers/peer-table.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { RefusedError } from '../../errors.js';
-import type { ChangesMembers, MemberChanges, SubmitOptions } from '../../replication/client-types-and-errors.js';
+import type { MemberChanges, MembershipClient, SubmitOptions } from '../../replication/client-types-and-errors.js';
 import { addressesOfKind } from '../../transport/dual-address.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import { isMemberOrJoining, nameOf, type ResolvedGroup, rolesOn } from '../../wiring/resolved-group.js';
@@ -169,7 +169,7 @@ export class MembersAdmin implements Members {
     const keepsQuorums = !addsRule(log) && this.groups.some(addsRule);
     if (keepsQuorums && namedIn(changes).length === 0) return EMPTY;
     const own = keepsQuorums ? { ...changes, quorums: undefined } : changes;
-    return (this.clientOf(log.group) as ChangesMembers).changeMembers$(fromPlainChanges(own), { deadline });
+    return (this.clientOf(log.group) as MembershipClient).changeMembers$(fromPlainChanges(own), { deadline });
   }
 
   #localCatalog(): Catalog {

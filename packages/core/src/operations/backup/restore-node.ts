@@ -47,7 +47,7 @@ export interface RestoreOptions extends NodeOptions {
    * returns false, `restoreNode` rejects with `ConfigurationError` (`NOT_CONFIRMED`). `mayLackWrites` is true if data
    * directories are among the copies, and do not prove that every acknowledged write is restored. By default, that is refused.
    */
-  readonly confirm?: (summary: Restored, mayLackWrites: boolean) => boolean | Promise<boolean>;
+  readonly confirm?: (summary: RestoreResult, mayLackWrites: boolean) => boolean | Promise<boolean>;
   /**
    * Names groups whose state machines keep files at their own paths, and confirms that these files are in place or that the state is empty.
    * Otherwise a restore from data directories rejects with `STATE_LOST` if `bytes()` returns 0, whatever `confirm` returns.
@@ -67,7 +67,7 @@ export interface RestoreOptions extends NodeOptions {
 }
 
 /** A summary of the restored data. */
-export interface Restored extends SourceCluster {
+export interface RestoreResult extends SourceCluster {
   /** The recovery report of each group, by name. */
   readonly groups: ReadonlyMap<string, SalvageReport>;
 }
@@ -91,7 +91,7 @@ export const restoreNode = async (
   copies: readonly DataCopy[],
   storagePart: ContainerModule,
   ...parts: readonly Part[]
-): Promise<Restored> => {
+): Promise<RestoreResult> => {
   try {
     return await attemptRestore(options, copies, storagePart, parts);
   } catch (error) {
@@ -124,7 +124,7 @@ const attemptRestore = async (
   storagePart: ContainerModule,
   parts: readonly Part[],
   stored?: StoredDirectory,
-): Promise<Restored> => {
+): Promise<RestoreResult> => {
   const scope = new ContainerScope(parentAmong(parts));
   const targets: RestoreTarget[] = [];
   try {
@@ -150,7 +150,7 @@ const restore = async (
   storagePart: ContainerModule,
   parts: readonly Part[],
   stored: StoredDirectory | undefined,
-): Promise<Restored> => {
+): Promise<RestoreResult> => {
   const { self, name, cluster, otherNodes = {}, tell = () => {}, onProgress = tell, confirm = confirmIfComplete, checkMembers } = options;
   checkOtherNodes(Object.keys(otherNodes), self, cluster);
   const identity = { self, cluster: name, topology: cluster };
@@ -188,7 +188,7 @@ const restore = async (
   });
   for (const [group, recovered] of groups) refuseLostGroup(group, recovered);
   for (const [group, recovered] of groups) assignGroup(group, recovered, targets, cluster);
-  const summary: Restored = { ...origin, groups: new Map([...groups].map(([group, recovered]) => [group, reportOf(recovered)])) };
+  const summary: RestoreResult = { ...origin, groups: new Map([...groups].map(([group, recovered]) => [group, reportOf(recovered)])) };
   const mayLackWrites = copies.some((copy) => streamOf(copy) === undefined) && [...summary.groups.values()].some(isIncomplete);
   if (!(await confirm(summary, mayLackWrites)))
     throw new ConfigurationError('NOT_CONFIRMED', 'the restore was not confirmed. Nothing was written');
@@ -200,7 +200,7 @@ const restore = async (
 const isIncomplete = ({ isQuorum, missing, onlyUntilBackup, outdatedCopies }: SalvageReport): boolean =>
   !isQuorum || missing > 0 || onlyUntilBackup === true || outdatedCopies !== undefined;
 
-const confirmIfComplete = (_: Restored, mayLackWrites: boolean): true => {
+const confirmIfComplete = (_: RestoreResult, mayLackWrites: boolean): true => {
   if (!mayLackWrites) return true;
   throw new ConfigurationError(
     'NOT_CONFIRMED',

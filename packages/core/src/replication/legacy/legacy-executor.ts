@@ -12,7 +12,7 @@ import { EXACT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
 import type { ExecutionRules, MachineCall } from '../machine-call.js';
 import type { CopyInterval } from '../rollback-log.js';
 import { indexesThatFit } from '../select-by-size.js';
-import type { At } from '../state-machine.js';
+import type { LogPosition } from '../state-machine.js';
 import { exactOutcome, isPreservedByCodec } from '../values/lossless-results.js';
 import type { ManagedState, SlotTransaction } from '../values/managed-state.js';
 import { isNotPlain } from '../values/plain-data.js';
@@ -112,7 +112,7 @@ export class LegacyExecutor implements Executor {
     return this.#rules === 'exact' ? unwrapManagedState(this.parts.machine)?.legacy : undefined;
   }
 
-  execute(payload: Uint8Array, at: At, skipped: ReadonlySet<number> | undefined): BatchOutcome | readonly CommandFailure[] {
+  execute(payload: Uint8Array, at: LogPosition, skipped: ReadonlySet<number> | undefined): BatchOutcome | readonly CommandFailure[] {
     const rules = this.#rules;
     if (this.#isTooNew(this.parts.codecs.command, payload)) return UNDECODABLE;
     const threw: CommandFailure[] = [];
@@ -170,7 +170,7 @@ export class LegacyExecutor implements Executor {
   #rollBack(
     slot: SlotTransaction | undefined,
     managed: ManagedState<unknown> | undefined,
-    { index }: At,
+    { index }: LogPosition,
     { command, cause, what }: CommandFailure,
   ): void {
     slot?.rollback();
@@ -202,7 +202,7 @@ export class LegacyExecutor implements Executor {
    */
   #attempt(
     commands: readonly unknown[],
-    at: At,
+    at: LogPosition,
     state: ManagedState<unknown> | undefined,
     overrides: Refusals,
     rules: ExecutionRules,
@@ -271,7 +271,7 @@ const indexesThatFitInOrder = (sizes: readonly number[], maxBytes: number): Read
   return fit;
 };
 
-const threwOutcome = ({ index }: At, command: number): Outcome => ({
+const threwOutcome = ({ index }: LogPosition, command: number): Outcome => ({
   ok: false,
   bytes: utf8.encode(noEffectMessage(`slot ${index}, command ${command} of its batch`)),
   threw: true,

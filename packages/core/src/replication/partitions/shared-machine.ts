@@ -1,6 +1,6 @@
 import { MalformedError } from '../../encoding/byte-reader-writer.js';
 import type { Codec } from '../codec.js';
-import type { At, Restoring, StateMachine, StateMachineCodecs } from '../state-machine.js';
+import type { IncrementalRestore, LogPosition, StateMachine, StateMachineCodecs } from '../state-machine.js';
 import { plainData } from '../values/plain-data-codec.js';
 import { managedStateOf, setManagedState } from '../values/value-machine.js';
 import { valueSnapshot } from '../values/wrapper-registry.js';
@@ -63,7 +63,7 @@ export class SharedMachine implements StateMachine<PartitionCall, unknown, Parti
     this.#touchAll();
   }
 
-  apply({ partition, call }: PartitionCall, at: At): unknown {
+  apply({ partition, call }: PartitionCall, at: LogPosition): unknown {
     return this.#touch(Math.floor(partition / this.logs)).apply(call, at);
   }
 
@@ -103,7 +103,7 @@ export class SharedMachine implements StateMachine<PartitionCall, unknown, Parti
     restoring.finish();
   }
 
-  restoring(): Restoring {
+  restoring(): IncrementalRestore {
     const restorings = this.machines.map((machine) => machine.restoring?.() ?? buffered(machine));
     return {
       add: (chunk) => {
@@ -178,7 +178,7 @@ function* indexedChunks(snapshots: readonly Iterable<Uint8Array>[]): Generator<U
   }
 }
 
-const buffered = (machine: StateMachine): Restoring => {
+const buffered = (machine: StateMachine): IncrementalRestore => {
   const chunks: Uint8Array[] = [];
   return { add: (chunk) => void chunks.push(chunk), finish: () => machine.restore(chunks) };
 };

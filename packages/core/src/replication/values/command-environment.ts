@@ -1,7 +1,7 @@
 import { blake3 } from '@noble/hashes/blake3.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import type { CommandContext } from '../command-context.js';
-import type { At } from '../state-machine.js';
+import type { LogPosition } from '../state-machine.js';
 import { type CommandSources, replaceGlobals, restoreGlobals, running } from './command-globals.js';
 
 /** Size in bytes of a group's secret. */
@@ -39,12 +39,17 @@ export class CommandEnvironment implements CommandSources {
   }
 
   /** Returns the context for a command's third parameter, or undefined without a secret. */
-  contextAt({ index, time }: At): CommandContext | undefined {
+  contextAt({ index, time }: LogPosition): CommandContext | undefined {
     return this.secret && { index, time, random: this.random };
   }
 
   /** Runs the next command. The caller has replaced the globals. */
-  run<State, Command, Result>(apply: (state: State, command: Command, at: At) => Result, state: State, command: Command, at: At): Result {
+  run<State, Command, Result>(
+    apply: (state: State, command: Command, at: LogPosition) => Result,
+    state: State,
+    command: Command,
+    at: LogPosition,
+  ): Result {
     this.nth = this.index === at.index ? this.nth + 1 : 0;
     this.index = at.index;
     this.#time = at.time;
@@ -97,5 +102,5 @@ export class CommandEnvironment implements CommandSources {
 }
 
 /** Returns the context of the running command, unless its group has no secret. */
-export const seededContext = (at: At): CommandContext | undefined =>
+export const seededContext = (at: LogPosition): CommandContext | undefined =>
   running.command instanceof CommandEnvironment ? running.command.contextAt(at) : undefined;

@@ -2,7 +2,7 @@ import type { Codec } from '../codec.js';
 import type { IdempotencyTable } from '../idempotency/idempotency-table.js';
 import type { CommandRecord } from '../idempotency/keyed-commands.js';
 import type { Declaration } from '../log/initial-state-assembler.js';
-import type { Restoring } from '../state-machine.js';
+import type { IncrementalRestore } from '../state-machine.js';
 import type { CommandEnvironment } from './command-environment.js';
 import type { EncodedFields } from './initial-fields.js';
 import type { LegacyState } from './legacy-state.js';
@@ -106,7 +106,7 @@ export interface SingleValue<State> extends ManagedState<State> {
   /** True if any command is known to have written to the state. */
   readonly hasChanged: boolean;
   snapshot(): Iterable<Uint8Array>;
-  restoring(): Restoring;
+  restoring(): IncrementalRestore;
 }
 
 /** Warns the operator, once for each kind of message. */
@@ -167,7 +167,7 @@ export class CustomCodecState<State> implements SingleValue<State> {
     return [this.codec.encode(this.#value)];
   }
 
-  restoring(): Restoring {
+  restoring(): IncrementalRestore {
     let first: Uint8Array | undefined;
     return {
       add: (chunk) => {

@@ -47,7 +47,7 @@ export interface ReadonlyEntries<Value> extends Iterable<readonly [key: string, 
 }
 
 /** The result that a caller receives from a function in `reads`: a mutable copy that the caller owns. */
-export type OwnCopy<Value> = unknown extends Value
+export type DeepMutable<Value> = unknown extends Value
   ? Value
   : Value extends Date | ArrayBufferView
     ? typeof CHANGEABLE extends keyof Value
@@ -56,13 +56,13 @@ export type OwnCopy<Value> = unknown extends Value
     : Value extends Atomic
       ? Value
       : Value extends ReadonlyMap<infer Key, infer Each>
-        ? Map<OwnCopy<Key>, OwnCopy<Each>>
+        ? Map<DeepMutable<Key>, DeepMutable<Each>>
         : Value extends ReadonlySet<infer Each>
-          ? Set<OwnCopy<Each>>
+          ? Set<DeepMutable<Each>>
           : Value extends readonly (infer Each)[]
             ? number extends Value['length']
-              ? OwnCopy<Each>[]
-              : { -readonly [Key in keyof Value]: OwnCopy<Value[Key]> }
+              ? DeepMutable<Each>[]
+              : { -readonly [Key in keyof Value]: DeepMutable<Value[Key]> }
             : HasPrivate<Value> extends true
               ? Value
-              : { -readonly [Key in keyof Value]: OwnCopy<Value[Key]> };
+              : { -readonly [Key in keyof Value]: DeepMutable<Value[Key]> };

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { type SpawnOptions, spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from 'node:fs';
-import { requireFrom } from '@synod/core/storage';
+import { requireFrom } from '@synod/core/transport';
 
 /** With read-ahead, each lookup that misses the page cache reads 600 KB. The last two options are missing from the library's types. */
 export const LMDB_OPTIONS = {

@@ -16,7 +16,8 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ConfigurationError, errorFrom, type Logger } from '@synod/core';
-import { blockBytes, createDurableDirectory, otherSpellingOf, requireFrom, retryIfBlockedSync, syncDirectory } from '@synod/core/storage';
+import { blockBytes, createDurableDirectory, otherSpellingOf, retryIfBlockedSync, syncDirectory } from '@synod/core/internal';
+import { requireFrom } from '@synod/core/transport';
 import type { RootDatabase, Transaction } from 'lmdb';
 import { type Attempt, CrashCheck, LMDB_OPTIONS, MARKER_SUFFIX } from './crash-check.js';
 import {

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
-import { crc32 } from '@synod/core/storage';
+import { crc32 } from '@synod/core/internal';
 
 /** A row of a table as the file stores it: its one large string, and its other fields. */
 export type Row = readonly [text: string, ...fields: unknown[]];

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { close, openSync, readSync, statfsSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '@synod/core';
-import { blockBytes, crc32, retryIfBlockedSync } from '@synod/core/storage';
+import { blockBytes, crc32, retryIfBlockedSync } from '@synod/core/internal';
 import type { ScratchBlock, ScratchSpace } from './key-value-file.js';
 
 /** An open file without a name. The operating system frees it when it is closed, or when the process dies. */

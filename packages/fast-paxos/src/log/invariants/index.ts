@@ -1,7 +1,8 @@
 import type { Topology } from '@synod/core';
-import { groupQuorums } from '@synod/core/consensus';
+import { groupQuorums } from '@synod/core/internal';
+import { asSpecified, multiPaxosEvidence } from '@synod/core/internal/simulation';
 import { logOptions, placed } from '@synod/core/multi-paxos';
-import { type AcceptorEvidence, asSpecified, type Invariant, logInvariants, multiPaxosEvidence } from '@synod/core/simulation';
+import { type AcceptorEvidence, type Invariant, logInvariants } from '@synod/core/simulation';
 import { specifiedWith } from '../../invariants/checked-specification.js';
 import { fastQuorumValid } from '../../invariants/fast-quorum-valid.js';
 import { FAST_RULES, type FastQuorumSystem, type FastQuorums, fastQuorumsOf } from '../../quorums.js';

@@ -1,6 +1,7 @@
 import type { ConsensusEvent, Entry } from '@synod/core/consensus';
-import type { ResumeLearnerFeed } from '@synod/core/multi-paxos';
-import { type Invariant, multiPaxosEvidence } from '@synod/core/simulation';
+import type { ResumeLearnerFeed } from '@synod/core/internal';
+import { multiPaxosEvidence } from '@synod/core/internal/simulation';
+import type { Invariant } from '@synod/core/simulation';
 import { sameValue } from '../entry-helpers.js';
 
 /**

@@ -1,4 +1,4 @@
-import { ballotName } from '@synod/core/consensus';
+import { ballotName } from '@synod/core/internal';
 import type { Invariant } from '@synod/core/simulation';
 import type { ConflictingVoteEvent } from '../events.js';
 

@@ -1,4 +1,5 @@
-import { type AcceptorEvidence, synodEvidence } from '@synod/core/simulation';
+import { synodEvidence } from '@synod/core/internal/simulation';
+import type { AcceptorEvidence } from '@synod/core/simulation';
 
 /**
  * Describes to the invariant checkers how to read promises and votes from the acceptors' messages and durable state. These are as in the

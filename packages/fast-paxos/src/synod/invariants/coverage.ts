@@ -1,5 +1,6 @@
 import { type ChooseEvent, formatBallot, type ProposeEvent, type TraceEvent, type VoteEvent } from '@synod/core/consensus';
-import { type Coverage, digestOf, eventCoverage } from '@synod/core/simulation';
+import { digestOf } from '@synod/core/internal/simulation';
+import { type Coverage, eventCoverage } from '@synod/core/simulation';
 import { SLOT } from '@synod/core/synod';
 
 /** Coverage goal: a fast quorum chooses a value, either directly from a proposer or during uncoordinated recovery. */

@@ -1,5 +1,6 @@
 import type { Quorums, Topology } from '@synod/core';
-import { asSpecified, ballotInvariants, type Invariant, oneDecision, validity } from '@synod/core/simulation';
+import { asSpecified, oneDecision, validity } from '@synod/core/internal/simulation';
+import { ballotInvariants, type Invariant } from '@synod/core/simulation';
 import { specifiedWith } from '../../invariants/checked-specification.js';
 import { fastQuorumValid } from '../../invariants/fast-quorum-valid.js';
 import { fastQuorumsOf } from '../../quorums.js';

@@ -1,5 +1,5 @@
-import { nearest } from '@synod/core/text';
-import type { OverviewReport } from '@synod/durable-actors';
+import { nearest } from '@synod/core/internal/text';
+import type { OverviewReport } from '@synod/durable-actors/internal';
 import { classTable, messageTable, turnTable } from '../../text/actor-tables.js';
 import { bytesText, table } from '../../text/format.js';
 import { EXIT, usageError } from '../../view/cli-error.js';

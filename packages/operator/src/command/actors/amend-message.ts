@@ -1,5 +1,5 @@
-import { oneLine } from '@synod/core/text';
-import type { MessageReport } from '@synod/durable-actors';
+import { oneLine } from '@synod/core/internal/text';
+import type { MessageReport } from '@synod/durable-actors/internal';
 import { addressText, kindText } from '../../text/actor-tables.js';
 import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';

@@ -1,4 +1,4 @@
-import type { DeadLetterReport, MessageReport } from '@synod/durable-actors';
+import type { DeadLetterReport, MessageReport } from '@synod/durable-actors/internal';
 import { deadLetterTable, messageTable } from '../../text/actor-tables.js';
 import { counted, countText } from '../../text/format.js';
 import { CliError, EXIT, usageError } from '../../view/cli-error.js';

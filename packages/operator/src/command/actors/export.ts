@@ -16,7 +16,7 @@ const IDLE_TIMEOUT_MS = 30_000;
 /** Prints the durable actors in a backup, no faster than standard output is read. */
 const printRecords = async (call: Invocation, label: string, bytes: AsyncIterable<Uint8Array>): Promise<void> => {
   // Import lazily, so that no other command loads the package.
-  const { exportActors } = await import('@synod/durable-actors');
+  const { exportActors } = await import('@synod/durable-actors/internal');
   const progress = new ProgressLine(call.printError);
   let printed = 0;
   try {

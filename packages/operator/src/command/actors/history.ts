@@ -1,4 +1,4 @@
-import type { HistoryReport } from '@synod/durable-actors';
+import type { HistoryReport } from '@synod/durable-actors/internal';
 import { CliError, EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, printLines } from './output.js';

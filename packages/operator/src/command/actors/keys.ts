@@ -1,5 +1,5 @@
-import { oneLine } from '@synod/core/text';
-import type { KeyReport } from '@synod/durable-actors';
+import { oneLine } from '@synod/core/internal/text';
+import type { KeyReport } from '@synod/durable-actors/internal';
 import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, printLines } from './output.js';

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { oneLine } from '@synod/core/text';
+import { oneLine } from '@synod/core/internal/text';
 import { STALE_REPLICA_WARNING, type TextTable } from '../../text/actor-tables.js';
 import { formatList, table } from '../../text/format.js';
 import type { Invocation } from '../command-interface.js';

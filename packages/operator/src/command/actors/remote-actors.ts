@@ -1,5 +1,5 @@
-import { oneLine } from '@synod/core/text';
-import type { ActorAddress, TurnReport } from '@synod/durable-actors';
+import { oneLine } from '@synod/core/internal/text';
+import type { ActorAddress, TurnReport } from '@synod/durable-actors/internal';
 import { actorStatusOf } from '../../view/actor-status.js';
 import type { AdminAddress } from '../../view/admin-address.js';
 import { jsonFrom, sendRequest } from '../../view/admin-http-client.js';

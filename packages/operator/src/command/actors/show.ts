@@ -1,4 +1,4 @@
-import type { ActorReport } from '@synod/durable-actors';
+import type { ActorReport } from '@synod/durable-actors/internal';
 import { actorTables } from '../../text/actor-tables.js';
 import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';

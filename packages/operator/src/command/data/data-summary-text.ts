@@ -1,5 +1,6 @@
-import { oneLine } from '@synod/core/text';
-import { multiPaxosPhrases, type Phrasebook, transcriptOf } from '@synod/core/tracing';
+import { transcriptOf } from '@synod/core/internal';
+import { oneLine } from '@synod/core/internal/text';
+import { multiPaxosPhrases, type Phrasebook } from '@synod/core/tracing';
 import { bytesText, countText } from '../../text/format.js';
 import type { NodeDataSummary, RoleDataSummary } from './read-data-directory.js';
 

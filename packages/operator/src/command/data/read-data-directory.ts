@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { StorageError } from '@synod/core';
 import { MalformedError } from '@synod/core/consensus';
-import { type AcceptorLogDump, readAcceptorLog } from '@synod/core/multi-paxos';
+import { type AcceptorLogDump, readAcceptorLog } from '@synod/core/internal';
 import type { RecoveredRole } from '@synod/core/storage';
 import type { TracedEvent } from '@synod/core/tracing';
 import { fileCopy } from '@synod/storage-file';

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import type { Readable } from 'node:stream';
-import { oneLine } from '@synod/core/text';
+import { oneLine } from '@synod/core/internal/text';
 import type { Exported } from '@synod/sqlite';
 import { bytesText } from '../../text/format.js';
 import type { AdminAddress } from '../../view/admin-address.js';

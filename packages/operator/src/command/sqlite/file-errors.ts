@@ -1,4 +1,4 @@
-import { oneLine } from '@synod/core/text';
+import { oneLine } from '@synod/core/internal/text';
 import { CliError, EXIT } from '../../view/cli-error.js';
 
 /** Converts an error with a code, from the library or from the system, into a `CliError`. Any other error is a bug, and stays as it is. */

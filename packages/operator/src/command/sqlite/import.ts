@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { oneLine } from '@synod/core/text';
+import { oneLine } from '@synod/core/internal/text';
 import { countText } from '../../text/format.js';
 import { CliError, EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';

@@ -1,4 +1,4 @@
-import { oneLine } from '@synod/core/text';
+import { oneLine } from '@synod/core/internal/text';
 import type { AdminResult, JsonSqlValue } from '@synod/sqlite';
 
 /**

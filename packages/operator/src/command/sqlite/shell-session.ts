@@ -1,4 +1,4 @@
-import { oneLine } from '@synod/core/text';
+import { oneLine } from '@synod/core/internal/text';
 import type { AdminResult } from '@synod/sqlite';
 import { countText } from '../../text/format.js';
 import { CliError, EXIT } from '../../view/cli-error.js';

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import { oneLine } from '@synod/core/text';
+import { oneLine } from '@synod/core/internal/text';
 import { CliError, EXIT, usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { RemoteDatabase } from './remote-database.js';

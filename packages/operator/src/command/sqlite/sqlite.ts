@@ -1,4 +1,4 @@
-import { nearest } from '@synod/core/text';
+import { nearest } from '@synod/core/internal/text';
 import { table } from '../../text/format.js';
 import { usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';

@@ -1,4 +1,4 @@
-import type { At, Restoring } from '@synod/core';
+import type { IncrementalRestore, LogPosition } from '@synod/core';
 import { Subject } from 'rxjs';
 import { z } from 'zod';
 import { STORE_COMMANDS } from '../../store/commands.js';
@@ -98,7 +98,7 @@ export class ObservedMachine extends KeyValueMachine {
     channel.replica = this.#replica;
   }
 
-  override apply(requests: Requests, at: At): readonly Reply[] {
+  override apply(requests: Requests, at: LogPosition): readonly Reply[] {
     // The framework also creates short-lived instances of this machine, for example to replay recent commands, and their constructor takes
     // over the callback. Point it back at this instance, so that the channel does not keep a temporary one.
     this.channel.replica = this.#replica;
@@ -113,7 +113,7 @@ export class ObservedMachine extends KeyValueMachine {
     this.channel.gaps$.next();
   }
 
-  override restoring(): Restoring {
+  override restoring(): IncrementalRestore {
     const restoring = super.restoring();
     return {
       add: (chunk) => restoring.add(chunk),

@@ -1,7 +1,9 @@
 import { colocated } from '@synod/core';
-import { type Address, type Ballot, extended } from '@synod/core/consensus';
-import { Leader, type LeaderMessage, type MembershipUpdate, MembershipView } from '@synod/core/multi-paxos';
+import type { Address, Ballot } from '@synod/core/consensus';
+import { extended } from '@synod/core/internal';
+import { Leader, type LeaderMessage, MembershipView } from '@synod/core/multi-paxos';
 import { describe, expect, test, vi } from 'vitest';
+import type { MembershipUpdate } from '../../../../../packages/core/src/consensus/membership/dependent-groups.js';
 import type { LeaderFeature, LeaderFeatureClass } from '../../../../../packages/core/src/consensus/multi-paxos/leader/leader-feature.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import type { TransferLeadership } from '../../../../../packages/core/src/wiring/protocol.js';

@@ -1,5 +1,6 @@
-import { type ActorContext, AddressBook, Effects } from '@synod/core/consensus';
+import { type ActorContext, Effects } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../../../packages/core/src/actor/address.js';
 import type { ConfigPhase } from '../../../../../packages/core/src/consensus/membership/inherited-membership.js';
 import { ProposerLog } from '../../../../../packages/core/src/consensus/register/proposer/proposer-log.js';
 import { type Sweep, TombstoneCollector } from '../../../../../packages/core/src/consensus/register/proposer/tombstone-collector.js';

@@ -1,7 +1,8 @@
 import { silentLogger, topology } from '@synod/core';
-import { type ActorContext, type Address, AddressBook, Effects, type Message } from '@synod/core/consensus';
+import { type ActorContext, type Address, Effects, type Message } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../../../packages/core/src/actor/address.js';
 import { admitted } from '../../../../../packages/core/src/consensus/enrolment/voter-admission.js';
 import { Acceptor } from '../../../../../packages/core/src/consensus/synod/acceptor/acceptor.js';
 import type { AcceptorMessage } from '../../../../../packages/core/src/consensus/synod/messages.js';

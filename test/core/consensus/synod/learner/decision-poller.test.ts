@@ -1,8 +1,9 @@
 import { colocated } from '@synod/core';
-import { type ActorContext, AddressBook, Effects } from '@synod/core/consensus';
+import { type ActorContext, Effects } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import { DecisionPoller } from '@synod/core/synod';
 import { expect, test } from 'vitest';
+import { AddressBook } from '../../../../../packages/core/src/actor/address.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/synod/placement.js';
 
 const NODES = ['a', 'b', 'c'];

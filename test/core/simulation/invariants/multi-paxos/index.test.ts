@@ -1,8 +1,8 @@
 import type { Operation } from '@synod/core/simulation';
-import { multiPaxosCoverage } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import type { ConsensusEvent } from '../../../../../packages/core/src/consensus/trace-events.js';
 import { barrierEntry, EntryType, emptyEntry, sizeOfEntry } from '../../../../../packages/core/src/replication/log/entry.js';
+import { multiPaxosCoverage } from '../../../../../packages/core/src/simulation/invariants/multi-paxos/coverage.js';
 import { ballot, batch, promiseOf, voteOf, watching } from '../watching.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

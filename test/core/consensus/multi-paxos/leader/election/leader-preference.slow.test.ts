@@ -1,6 +1,7 @@
 import { colocated, type MemberChanges, multiPaxos, replicated, topology } from '@synod/core';
+import { between } from '@synod/core/internal/simulation';
 import { type Election, election } from '@synod/core/multi-paxos';
-import { between, calm } from '@synod/core/simulation';
+import { calm } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { describe, expect, test } from 'vitest';

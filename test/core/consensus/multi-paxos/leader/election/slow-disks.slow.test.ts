@@ -1,5 +1,6 @@
 import { colocated, multiPaxos, topology } from '@synod/core';
-import { always, between } from '@synod/core/simulation';
+import { between } from '@synod/core/internal/simulation';
+import { always } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { costlyCounter, LoadedCluster } from '../../../../../support/loaded-cluster.js';

@@ -1,6 +1,7 @@
 import { colocated, topology } from '@synod/core';
-import { AddressBook, type Effect, Effects } from '@synod/core/consensus';
+import { type Effect, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
+import { AddressBook } from '../../../../../../packages/core/src/actor/address.js';
 import { SlowHandlers } from '../../../../../../packages/core/src/actor/slow-handlers.js';
 import type { Backlog } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
 import { DecisionAnnouncer } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/decision-announcer.js';

@@ -1,6 +1,5 @@
 import {
   colocated,
-  type DataCopy,
   group,
   MemoryStorage,
   memoryStorage,
@@ -12,6 +11,7 @@ import {
   type StateMachine,
   stateMachine,
 } from '@synod/core';
+import type { DataCopy } from '@synod/core/storage';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';

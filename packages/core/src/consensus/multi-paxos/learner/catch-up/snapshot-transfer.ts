@@ -1,6 +1,6 @@
 import type { Random } from '../../../../actor/random.js';
 import { RefusedError } from '../../../../errors.js';
-import type { Restoring } from '../../../../replication/state-machine.js';
+import type { IncrementalRestore } from '../../../../replication/state-machine.js';
 import { ChunkAssembler, type Fragment, fragmentsOf } from '../../../state-transfer/chunk-assembler.js';
 import { Kind } from '../../messages/kinds.js';
 import type { SnapshotFragment, SnapshotWindow } from '../../messages.js';
@@ -270,7 +270,7 @@ export class SnapshotSender {
 }
 
 /** The receiver's side of a snapshot transfer. Reassembles fragments into chunks, and passes on each chunk as soon as it is complete. */
-export class SnapshotReceiver<Into extends Restoring = Restoring> {
+export class SnapshotReceiver<Into extends IncrementalRestore = IncrementalRestore> {
   readonly #chunkAssembler = new ChunkAssembler();
   #expected = 0;
   /** The random id of the state view that the first fragment came from. Fragments of any other view are rejected. */

@@ -1,0 +1,16 @@
+/** Exports that only Synod's own packages use, and that load without the rest of the core. */
+
+export { definedFields } from '../status/defined-fields.js';
+export { type EventView, eventKindOf, eventPolicyOf, PRINTS_EVENTS } from '../status/events.js';
+export { legacyText } from '../status/legacy-message-parsing.js';
+export { groupVerdict, nodeVerdict } from '../status/verdict.js';
+export { ClusterSecret, type KeyPurpose } from '../text/cluster-secret.js';
+export { textOfFile } from '../text/decode-text-file.js';
+export { envFileMistakes } from '../text/env-file-mistakes.js';
+export { nearest, unknownOptions } from '../text/option-names.js';
+export { ACCESS_VARIABLES, isLoopback, openPortError, type PortAccess, portAccessOf } from '../text/port-access.js';
+export { oneLine } from '../text/sanitize-line.js';
+export { secretIn } from '../text/secret-variable.js';
+export { stackLinesOf } from '../text/stack-lines.js';
+export { CHECK_OPTIONS, checkCallOptions, TypoDetector } from '../text/typo-detector.js';
+export { unknownVariablesWarning } from '../text/unknown-variables.js';

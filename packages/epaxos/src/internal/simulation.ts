@@ -1,0 +1,3 @@
+/** Parts of the simulator that only Synod's own packages use. */
+
+export { epaxosStage } from '../simulation/playground-adapter.js';

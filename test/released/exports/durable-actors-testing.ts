@@ -1,1 +1,0 @@
-export { type ActorTestBed, type AdvanceOptions, type TestActorsOptions, testActors } from '@synod/durable-actors/testing';

@@ -1,1 +1,0 @@
-export { checkedKeys, epaxosCoverage, epaxosInvariants, epaxosStage } from '@synod/epaxos/simulation';

@@ -1,1 +1,0 @@
-export { type EPaxosOptions, type EPaxosSettings, EVERY_KEY, epaxos, epaxosPhrases, type Keys, type TouchedKeys } from '@synod/epaxos';

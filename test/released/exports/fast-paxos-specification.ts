@@ -1,7 +1,0 @@
-export {
-  type FastDecreeWorld,
-  type FastPaxosSteps,
-  fastDecreeWorld,
-  fastLogWorld,
-  fastPaxosSpecification,
-} from '@synod/fast-paxos/specification';

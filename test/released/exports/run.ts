@@ -1,9 +1,0 @@
-export {
-  type ClientSettings,
-  type ConnectOptions,
-  connect,
-  type NodeSettings,
-  type RunNodeOptions,
-  runNode,
-  type Served,
-} from '@synod/run';

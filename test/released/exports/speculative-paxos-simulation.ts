@@ -1,6 +1,0 @@
-export {
-  checkedUndo,
-  speculativePaxosCoverage,
-  speculativePaxosInvariants,
-  speculativePaxosStage,
-} from '@synod/speculative-paxos/simulation';

@@ -1,6 +1,0 @@
-export {
-  type SpeculativePaxosOptions,
-  type SpeculativePaxosSettings,
-  speculativePaxos,
-  speculativePaxosPhrases,
-} from '@synod/speculative-paxos';

@@ -1,1 +1,0 @@
-export { LevelStorage, type LevelStorageOptions, levelCopy, levelStorage } from '@synod/storage-level';

@@ -1,1 +1,0 @@
-export { type ThreadsOptions, threads } from '@synod/threads';
