@@ -1,8 +1,8 @@
 import { colocated, multiPaxos, type Part, replicated } from '@synod/core';
-import { simulatedThreads } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
-import { resyncAfterSuspend } from '@synod/operator';
+import { resyncAfterSuspend } from '@synod/operator/internal';
 import { describe, expect, test } from 'vitest';
+import { simulatedThreads } from '../../packages/core/src/simulation/simulated-threads.js';
 import { EPOCH_MS, VirtualCluster } from '../support/virtual-cluster.js';
 
 const HOUR_MS = 3_600_000;

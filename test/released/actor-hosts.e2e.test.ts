@@ -1,8 +1,10 @@
 import { setImmediate as nextEventLoopTurn } from 'node:timers/promises';
 import * as core from '@synod/core';
-import { calm, SeededRandom, SimulatedNetwork, Trace, VirtualScheduler } from '@synod/core/simulation';
+import { SimulatedNetwork } from '@synod/core/internal/simulation';
+import { calm, SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import * as actors from '@synod/durable-actors';
 import { expect, onTestFinished, test } from 'vitest';
+import { Trace } from '../../packages/core/src/simulation/trace.js';
 import { part } from '../support/part.js';
 import { EPOCH_MS } from '../support/virtual-cluster.js';
 import { ReleasedBuild } from './released-build.js';

@@ -1,7 +1,9 @@
 import * as core from '@synod/core';
-import { calm, SeededRandom, SimulatedNetwork, Trace, VirtualScheduler } from '@synod/core/simulation';
+import { SimulatedNetwork } from '@synod/core/internal/simulation';
+import { calm, SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import { whyNotReady } from '@synod/operator';
 import { expect, onTestFinished, test } from 'vitest';
+import { Trace } from '../../packages/core/src/simulation/trace.js';
 import { part } from '../support/part.js';
 import { EPOCH_MS } from '../support/virtual-cluster.js';
 import { ReleasedBuild } from './released-build.js';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { ClosedGroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
 import { expect, test, vi } from 'vitest';
 import { ForkedNode } from '../support/forked-node.js';
 import { directory } from '../support/machine.js';

@@ -1,4 +1,4 @@
-import { type At, msgpack, type StateMachine } from '@synod/core';
+import { type LogPosition, msgpack, type StateMachine } from '@synod/core';
 import { type CompletedRun, CompletedRuns } from './completed-runs.js';
 import { tokenFloorAfterRestore } from './fencing-tokens.js';
 import {
@@ -63,7 +63,7 @@ export class LockTable
    */
   #isMigrating = false;
 
-  apply(command: QueueCommand | ExpireCommand, { time }: At): QueueResult | ExpireResult {
+  apply(command: QueueCommand | ExpireCommand, { time }: LogPosition): QueueResult | ExpireResult {
     this.#runs.prune(time);
     if (command.do === 'acquire') return this.#acquire(command, time);
     if (command.do === 'stay') return this.#renewTickets(command.places, time);

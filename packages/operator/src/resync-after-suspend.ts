@@ -1,5 +1,6 @@
 import { uptime } from 'node:os';
-import { SUSPENDED_TIME, type SuspendedTime, service } from '@synod/core';
+import { service } from '@synod/core';
+import { SUSPENDED_TIME, type SuspendedTime } from '@synod/core/internal';
 import { ContainerModule } from 'inversify';
 import { asyncScheduler, filter, map, mergeMap, pairwise, type SchedulerLike, type Subscription, timer } from 'rxjs';
 

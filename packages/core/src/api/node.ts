@@ -12,18 +12,18 @@ import type { NodeEvent } from './node-event.js';
 import type { NodeStatus } from './node-status.js';
 
 /** Groups of a node, parts that contain groups, such as `replicated({ … })`, or names of groups. */
-export type NamedGroups = readonly (Group<unknown> | Partitioned<unknown> | OffersClient<unknown> | string)[];
+export type NamedGroups = readonly (Group<unknown> | Partitioned<unknown> | ClientProvider<unknown> | string)[];
 
 /**
  * A part that offers a higher-level client than a group's own, such as locks on top of a group. `node.of(part)` returns the result of `on`.
  */
-export interface OffersClient<Client> extends ContainerModule {
+export interface ClientProvider<Client> extends ContainerModule {
   on(node: Node): Client;
 }
 
 /** The type of `node.of(part)`, as in `ClientOf<typeof shop>`. */
 export type ClientOf<Part> =
-  Part extends OffersClient<infer Client>
+  Part extends ClientProvider<infer Client>
     ? Client
     : Part extends Group<infer Client>
       ? Client
@@ -43,7 +43,7 @@ export interface Node {
    * Returns the client of a group, or the client that the part offers. Throws `ConfigurationError` if the part does not belong to this
    * node.
    */
-  of<Client>(part: Group<Client> | Partitioned<Client> | OffersClient<Client>): Client;
+  of<Client>(part: Group<Client> | Partitioned<Client> | ClientProvider<Client>): Client;
   /**
    * Streams an online backup of the given groups, or of all groups by default. Groups may also be given by name. The backup of each group
    * includes every command that was acknowledged, on any node, before the call. Commands written meanwhile may be included too, in some

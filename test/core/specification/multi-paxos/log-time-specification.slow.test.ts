@@ -1,5 +1,7 @@
-import { explore, type LogTimeWorld, logTimeSpecification, logTimeWorld, rulesOf, without } from '@synod/core/specification';
+import { explore, rulesOf, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
+import { type LogTimeWorld, logTimeWorld } from '../../../../packages/core/src/specification/multi-paxos/log-time-model.js';
+import { logTimeSpecification } from '../../../../packages/core/src/specification/multi-paxos/log-time-specification.js';
 import { expectSafe } from '../assertions.js';
 
 const SKEW = 2;

@@ -1,4 +1,4 @@
-import { type Logger, RefusedError, type Restoring, type StateOnDisk, StorageError } from '@synod/core';
+import { type IncrementalRestore, type Logger, RefusedError, type StateOnDisk, StorageError } from '@synod/core';
 import type { SchedulerLike } from 'rxjs';
 import { restoreChunk, snapshotOf } from '../snapshot.js';
 import type { StoreTables } from '../store-tables.js';
@@ -71,7 +71,7 @@ export class DiskState implements StateOnDisk {
   /** Above the limit only while a store that was in memory moves to its file. */
   #busyAboveBytes = 0;
   /** The file of a snapshot that is being received. A transfer may be abandoned without notice. */
-  #incoming: { readonly file: RowFile; readonly transfer: WeakRef<Restoring> } | undefined;
+  #incoming: { readonly file: RowFile; readonly transfer: WeakRef<IncrementalRestore> } | undefined;
   /** Undefined if the storage has no directory. */
   readonly #files: RowFiles | undefined;
   readonly #flusher = new RowFlusher({
@@ -226,7 +226,7 @@ export class DiskState implements StateOnDisk {
   }
 
   /** Reads a checkpoint or a snapshot. The rows of a snapshot move to a new file as they arrive. */
-  restoring(): Restoring {
+  restoring(): IncrementalRestore {
     this.#abandonIncoming();
     const tables = this.store.newTables();
     const logProgress = this.#progressLogger('writing to disk');
@@ -251,7 +251,7 @@ export class DiskState implements StateOnDisk {
         throw error;
       }
     };
-    const transfer: Restoring = {
+    const transfer: IncrementalRestore = {
       add: (chunk) => closingOnFailure(() => add(chunk)),
       finish: () => closingOnFailure(() => this.#install(tables, isCheckpoint)),
     };
