@@ -1,4 +1,4 @@
-import { type LogPosition, msgpack, type StateMachine } from '@synod/core';
+import { KeyTracker, type LogPosition, msgpack, type StateMachine } from '@synod/core';
 import { type CompletedRun, CompletedRuns } from './completed-runs.js';
 import { tokenFloorAfterRestore } from './fencing-tokens.js';
 import {
@@ -55,6 +55,8 @@ export class LockTable
   #waitQueues = new Map<string, Map<number, QueuedTicket>>();
   #leases = new LeasesByDuration<Claim>();
   #runs = new CompletedRuns();
+  /** Keeps the watches of other locks from running again after each command. */
+  readonly #keys = new KeyTracker();
   #counter = 0;
   #revision = 0;
   /**
@@ -84,6 +86,7 @@ export class LockTable
   query(query: typeof LEASE_SUMMARY_QUERY): LeaseSummary;
   query(query: string | typeof LEASE_SUMMARY_QUERY): Held | null | LeaseSummary {
     if (typeof query !== 'string') return this.#isMigrating ? [] : this.#leases.summary;
+    this.#keys.read(query);
     const held = this.#held.get(query);
     if (held === undefined) return null;
     const { holder, token, until, place } = held;
@@ -211,6 +214,7 @@ export class LockTable
    */
   #freeAndGrantNext(grant: LockGrant): Next | undefined {
     const { lock } = grant;
+    this.#keys.write(lock);
     this.#held.delete(lock);
     this.#leases.delete(grant);
     for (const ticket of this.#waitQueues.get(lock)?.values() ?? []) {
@@ -239,6 +243,7 @@ export class LockTable
   }
 
   #storeClaim(claim: Claim): void {
+    this.#keys.write(claim.lock);
     if (isGrant(claim)) return void this.#held.set(claim.lock, claim);
     const ticket = claim as QueuedTicket;
     this.#waitQueues.set(ticket.lock, (this.#waitQueues.get(ticket.lock) ?? new Map<number, QueuedTicket>()).set(ticket.place, ticket));
@@ -251,6 +256,7 @@ export class LockTable
 
   #dequeueWaiter({ lock, place }: QueuedTicket): void {
     const queue = this.#waitQueues.get(lock);
+    this.#keys.write(lock);
     queue?.delete(place);
     if (queue?.size === 0) this.#waitQueues.delete(lock);
   }

@@ -1,4 +1,5 @@
 import { defer, EMPTY, type Observable, of, throwError } from 'rxjs';
+import { unpinned } from '../encoding/unpinned.js';
 import { errorFrom, StorageError } from '../errors.js';
 import { IS_NEW } from './is-new-key.js';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from './storage.js';
@@ -55,7 +56,7 @@ export class MemoryStorage implements Storage {
   append(records: readonly LogRecord[]): Observable<never> {
     const writeError = this.#writeError();
     if (writeError) return throwError(() => writeError);
-    for (const { role, bytes } of records) this.#storedRole(role).records.push({ position: this.#position++, bytes });
+    for (const { role, bytes } of records) this.#storedRole(role).records.push({ position: this.#position++, bytes: unpinned(bytes) });
     return EMPTY;
   }
 
@@ -71,7 +72,7 @@ export class MemoryStorage implements Storage {
       if (writeError) throw writeError;
       let checkpoint: Uint8Array[];
       try {
-        checkpoint = [...state];
+        checkpoint = Array.from(state, unpinned);
       } catch (error) {
         this.#failure = errorFrom(error);
         throw error;

@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
+import { unpinned } from '../../../encoding/unpinned.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
@@ -87,7 +88,7 @@ export class EntryReceiver {
     if (isLocal) retention.decidedLocally(end);
     if (answer) applyLoop.replyBelow(end);
     if (entries.length > 0) catchUp.onLeaderEntries(end, !isLocal);
-    if (!this.#receive(first, entries, end, answer)) catchUp.onBufferFull(first);
+    if (!this.#receive(first, isLocal ? entries : entries.map(withUnpinnedPayload), end, answer)) catchUp.onBufferFull(first);
     // The followers cannot know that these entries hold work for them until they have executed them.
     if (answer && leader !== undefined && replica.awaitedOn === 'all nodes') effects.send(leader, { kind: Kind.announceCommit });
   }
@@ -206,3 +207,6 @@ export class EntryReceiver {
     return hasAll;
   }
 }
+
+/** The recent log keeps an entry for long after its frame has been handled. */
+const withUnpinnedPayload = (entry: Entry): Entry => ({ ...entry, payload: unpinned(entry.payload) });

@@ -34,7 +34,8 @@ export class WatchedRead {
   deliver(encoded: Uint8Array, from: number, to: number, watches: Iterable<Watch> = this.watches): void {
     const outcome = outcomeFor(this.codec, decodeOutcomes(encoded)[0]);
     if (!hasResult(outcome)) return this.fail(failureError(outcome, true, {}), from);
-    const last = encodeOutcomes([outcome]);
+    // The encoding may be a view of a slab.
+    const last = encodeOutcomes([outcome]).slice();
     // Most watches share their last result, which is then compared once.
     let [compared, isSame] = [undefined as Uint8Array | undefined, false];
     for (const watch of watches) {

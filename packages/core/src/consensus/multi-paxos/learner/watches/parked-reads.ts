@@ -151,7 +151,8 @@ export class ParkedReads {
     read.bytes = bytes;
     read.index = this.replica.next;
     if (!sameBytes(result, read.result)) {
-      read.result = result;
+      // The result may be a view of a slab.
+      read.result = result.slice();
       for (const subscription of read.subscriptions) subscription.owner.onResult(subscription);
     }
     for (const subscription of joining)
