@@ -43,6 +43,22 @@ test('an in-memory database refuses inserts at the budget, and accepts them agai
   });
 });
 
+test('far above the budget, an insert is refused as overload too', async () => {
+  const result = await resultOf(`
+    globalThis.margin = Object.assign(new NativeMemory(), { bytes: 256 * MIB });
+    while (!node.status().memory.isFull) await new Promise(setImmediate);
+    return [await codeOf('INSERT INTO files VALUES (zeroblob(8 << 20))'), await codeOf('DELETE FROM t')];`);
+  expect(result).toEqual(['OVERLOADED', 'done']);
+});
+
+test('writes that wait take at most an eighth of the budget', async () => {
+  const result = await resultOf(`
+    const insert = () => node.of(shop).execute('REPLACE INTO files (rowid, content) VALUES (1, ?)', [new Uint8Array(MIB / 2)], { deadline: 60_000 });
+    const codes = await Promise.all(Array.from({ length: 40 }, () => insert().then(() => 'done', ({ code }) => code)));
+    return [codes.lastIndexOf('done') + 1, [...new Set(codes)]];`);
+  expect(result).toEqual([31, ['done', 'OVERLOADED']]);
+});
+
 test('a statement that would grow an in-memory database far beyond the budget only fails', async () => {
   const result = await resultOf(`
     const error = await execute('INSERT INTO files SELECT zeroblob(1 << 20) FROM t a, t b WHERE a.x < 5').catch((error) => error);

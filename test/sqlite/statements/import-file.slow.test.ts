@@ -1,12 +1,14 @@
 import { join } from 'node:path';
 import { type ImportProgress, sqliteDatabase } from '@synod/sqlite';
 import { beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { DatabaseAdmin } from '../../../packages/sqlite/dist/admin/database-admin.js';
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
+import type { StatementClient } from '../../../packages/sqlite/dist/statements/statement-client.js';
 import { importFile } from '../../../packages/sqlite/src/statements/import-file.js';
 import { type ImportClient, importTargetOf } from '../../../packages/sqlite/src/statements/import-target.js';
 import { SWAP_SQL } from '../../../packages/sqlite/src/statements/staging-table.js';
 import { directory } from '../../support/machine.js';
-import { startVirtual, virtualClients } from '../cluster.js';
+import { clientsOf, startOnDisk, startVirtual, virtualClients } from '../cluster.js';
 import { buildDriver } from '../driver.js';
 
 beforeAll(buildDriver);
@@ -127,6 +129,19 @@ test.each([false, true])('imported tables cannot be read until the import has fi
   await importFile(path, { ...target, send });
   for (const read of reads.slice(0, 2)) expect((await read()).values).toEqual([[1]]);
   expect.assertions(9);
+});
+
+test("the operator's shell cannot read an unfinished import", async () => {
+  const [a] = clientsOf(shop, await startOnDisk(shop));
+  const target = importTargetOf(a as unknown as ImportClient, 1_000_000);
+  const read = () => new DatabaseAdmin('shop', 1_000_000, a as StatementClient).execute(['SELECT count(*) FROM t'], true);
+  const send: typeof target.send = async (request) => {
+    if (request.kind === 'finish') await expect(read()).rejects.toThrow('an import has not finished');
+    await target.send(request);
+  };
+  await importFile(fileWith('CREATE TABLE t AS SELECT 1'), { ...target, send });
+  expect(await read()).toMatchObject([{ rows: [[1]] }]);
+  expect.assertions(2);
 });
 
 const UNIQUE_KEYS = `

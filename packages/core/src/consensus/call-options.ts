@@ -20,9 +20,15 @@ export const positionOf = (given = 0): number =>
 
 const CONSISTENCIES = ['linearizable', 'sequential', 'local'] as const;
 
+/**
+ * The consistency of a sequential read whose result is withheld until the state is confirmed. SQLite's client uses it, because it reads its
+ * replica directly.
+ */
+export const CONFIRMED = 'synod:confirmed' as (typeof CONSISTENCIES)[number];
+
 /** Validates a consistency level, so that a typo cannot result in a weaker read. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const consistencyOf = (given: (typeof CONSISTENCIES)[number]): (typeof CONSISTENCIES)[number] =>
-  CONSISTENCIES.includes(given) ? given : throwBadOption('consistency', given, CONSISTENCIES.join(', '));
+  CONSISTENCIES.includes(given) || given === CONFIRMED ? given : throwBadOption('consistency', given, CONSISTENCIES.join(', '));
 
 /** The options of a change of the members or the format. Programs share one object of options between these and other calls. */
 export const ADMIN_OPTION_NAMES = ['deadline', 'consistency', 'atLeast'];

@@ -81,6 +81,14 @@ export const disputedError = (): Error =>
     () => timer(DISPUTED_RETRY_DELAY_MS).pipe(mergeMap(() => throwError(disputedError))),
   );
 
+/** Creates the error for a transaction that has committed, but has returned rows that a majority has not confirmed. */
+export const unconfirmedRowsError = (retry: (options?: SubmitOptions) => Promise<unknown>, cause?: unknown): Error =>
+  new UnknownOutcomeError(
+    'the transaction has committed, but the other nodes have not confirmed the rows that it returned on this node. Read them again',
+    (options) => timer(DISPUTED_RETRY_DELAY_MS).pipe(mergeMap(() => retry(options))),
+    { cause },
+  );
+
 const mayWrite = ({ job, outcome, finished }: EndedJob): boolean =>
   'value' in outcome && (finished !== undefined || job.isolation === 'vacuum');
 

@@ -1,4 +1,5 @@
-import { sqliteError } from '../result-codes.js';
+import { MemoryFullError } from '@synod/core';
+import { errorCodeOf, sqliteError } from '../result-codes.js';
 import { withoutLiterals } from '../sql-text.js';
 import type { BatchOffloader } from './batch-offloader.js';
 import type { TransactionStep } from './child-replica.js';
@@ -116,8 +117,14 @@ export class TransactionSession implements Session {
       batch.commit();
       return emptyResult();
     } catch (error) {
-      throw asTransactionError(error);
+      throw this.#statementError(error);
     }
+  }
+
+  /** At the memory budget, a write is refused as overload, whether or not it also reaches the limit on the batch's growth. */
+  #statementError(error: unknown): Error {
+    const isAtBudget = errorCodeOf(error) === 'SQLITE_FULL' && this.replica.database().path === undefined && this.replica.isMemoryFull;
+    return isAtBudget ? new MemoryFullError() : asTransactionError(error);
   }
 
   async #runOffloaded(step: TransactionStep): Promise<RawResult> {
@@ -134,7 +141,7 @@ export class TransactionSession implements Session {
       mustRepeat = result === undefined;
     } catch (error) {
       this.#requireOpen();
-      throw asTransactionError(error);
+      throw this.#statementError(error);
     } finally {
       // A failed step counts towards one of the two limits, or a caller that catches errors could keep the write turn forever.
       if (this.#offloaded.isRunning && !mustRepeat) this.#offloadedMs += scheduler.now() - this.#offloaded.since;
