@@ -30,6 +30,8 @@ export interface Packages {
 export interface DataSet {
   /** The packages that a release needs to write this set. */
   readonly needs: readonly (keyof Packages)[];
+  /** The last release that can write this set, if the current one cannot. */
+  readonly lastRelease?: string;
   write(packages: Packages, directory: string): Promise<void>;
   /** Opens the data, checks that they are writable, and returns their contents as JSON values. This changes the directory. */
   read(packages: Packages, directory: string): Promise<object>;

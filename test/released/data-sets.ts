@@ -1,6 +1,7 @@
 import { actorData } from './actor-data.js';
 import type { DataSet } from './data-set.js';
 import { LEARNED_DATA } from './learned-data.js';
+import { namedWritesData } from './named-writes-data.js';
 import { protocolData } from './protocol-data.js';
 import { repairData } from './repair-data.js';
 import { SQLITE_DATA } from './sqlite-data.js';
@@ -12,6 +13,8 @@ export const DATA_SETS: Readonly<Record<string, DataSet>> = {
   level: protocolData('level'),
   driver: protocolData('driver'),
   sqlite: SQLITE_DATA,
+  'named-writes': namedWritesData({ isEncrypted: false }),
+  'named-writes-encrypted': namedWritesData({ isEncrypted: true }),
   actors: actorData(),
   'actors-on-disk': actorData({ onDisk: true }),
   repaired: repairData({ isEncrypted: false }),

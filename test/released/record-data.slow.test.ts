@@ -16,7 +16,7 @@ const entryOf = (name: string): string =>
   resolve(checkout, name === 'storage-driver' ? 'examples/custom-storage/dist/one-file-storage.js' : `packages/${name}/dist/index.js`);
 
 for (const [name, dataSet] of Object.entries(DATA_SETS))
-  test.runIf(release !== undefined && dataSet.needs.map(entryOf).every(existsSync))(
+  test.runIf(release !== undefined && (dataSet.lastRelease ?? release) === release && dataSet.needs.map(entryOf).every(existsSync))(
     `archives the data set "${name}" of a release, with the contents that the same release reads from it`,
     async () => {
       if (dataSet.needs.includes('sqlite')) buildDriver();

@@ -20,11 +20,12 @@ import type { Sqlite } from '../legacy/sqlite.js';
 import { statementMachine } from '../sqlite-machine.js';
 import { machinePart } from '../state-machine-module.js';
 import type { SqlClient } from './api.js';
-import { StatementClient, type StatementLog } from './statement-client.js';
-import type { SchedulerOptions } from './transaction-scheduler.js';
+import { type ClientOptions, StatementClient, type StatementLog } from './statement-client.js';
 
 /** Default max size in bytes of one log command. It equals the protocol's default for the `commandBytes` setting. */
 const COMMAND_BYTES = 1024 * 1024;
+/** The protocol's default for the `queue.bytes` setting. */
+const QUEUE_BYTES = 64 * 1024 * 1024;
 /** Bytes of a log entry that are reserved for its fields other than the transactions. */
 const ENTRY_OVERHEAD_BYTES = 1024;
 
@@ -50,12 +51,13 @@ export type SqliteDatabaseOptions =
 export class SqliteDatabase extends ContainerModule implements ClientProvider<SqlClient> {
   readonly #clients = new WeakMap<Node, StatementClient>();
   readonly #commandBytes: number;
+  readonly #queueBytes: number;
   readonly #hasNamedWrites: boolean;
 
   constructor(
     /** The consensus group that replicates this database, for group-wide operations such as `upgrade` or `restoreNode`. */
     readonly group: Group<LogClient>,
-    { commandBytes = COMMAND_BYTES }: MultiPaxosSettings,
+    { commandBytes = COMMAND_BYTES, queue }: MultiPaxosSettings,
     hasNamedWrites: boolean,
   ) {
     super((options) => {
@@ -66,6 +68,7 @@ export class SqliteDatabase extends ContainerModule implements ClientProvider<Sq
       return group.load(options);
     });
     this.#commandBytes = commandBytes;
+    this.#queueBytes = queue?.bytes ?? QUEUE_BYTES;
     this.#hasNamedWrites = hasNamedWrites;
   }
 
@@ -83,9 +86,9 @@ export class SqliteDatabase extends ContainerModule implements ClientProvider<Sq
   }
 
   /** Takes the size limit from the group's client, because it depends on the protocol's settings and on the node's transport. */
-  #optionsOn(node: Node): SchedulerOptions {
+  #optionsOn(node: Node): ClientOptions {
     const { commandBytes = this.#commandBytes } = node.of(this.group) as { readonly commandBytes?: number };
-    return { maxBytes: commandBytes - ENTRY_OVERHEAD_BYTES, hasNamedWrites: this.#hasNamedWrites };
+    return { maxBytes: commandBytes - ENTRY_OVERHEAD_BYTES, queueBytes: this.#queueBytes, hasNamedWrites: this.#hasNamedWrites };
   }
 
   #clientOn(node: Node): StatementClient {

@@ -1,6 +1,7 @@
-import { ConfigurationError, type LogClient, type QueryOptions } from '@synod/core';
+import { type LogClient, OverloadedError, type QueryOptions } from '@synod/core';
 import { CHECK_OPTIONS } from '@synod/core/internal/text';
 import { firstValueFrom, race, timer } from 'rxjs';
+import type { Database } from '../database.js';
 import { sqliteError } from '../result-codes.js';
 import { withoutLiterals } from '../sql-text.js';
 import type {
@@ -14,16 +15,19 @@ import type {
   SqlTransactionOptions,
 } from './api.js';
 import { classifyStatement } from './classify-statement.js';
+import type { Snapshot } from './committed-reader.js';
 import type { StatementRequest } from './compiled-statement.js';
 import { withTransactionErrors } from './convert-driver-errors.js';
 import type { BARRIER, SqlLogEntry } from './entry.js';
 import { importFile } from './import-file.js';
 import { IMPORT_MARKER_TABLE, importTargetOf } from './import-target.js';
-import { awaitLocalReplica } from './read-barrier.js';
+import type { LocalReplica } from './local-replica.js';
+import { QueueBudget } from './queue-budget.js';
+import { ReadBarrier } from './read-barrier.js';
 import type { ResultLimit } from './result-limit.js';
 import { SnapshotTransaction } from './snapshot-transaction.js';
 import { SqlProcessPool } from './sql-process-pool.js';
-import { endedError, strayWriteError, type TransactionJob } from './transaction-job.js';
+import { endedError, type Session, strayWriteError, type TransactionJob, unconfirmedRowsError } from './transaction-job.js';
 import { type SchedulerOptions, TransactionScheduler } from './transaction-scheduler.js';
 import { TransactionScope } from './transaction-scope.js';
 import { asTransactionError, emptyResult, encodeArguments, type RawResult, type SqlArguments, type SqlResult, withRows } from './values.js';
@@ -37,6 +41,9 @@ const STRAY_RECHECK_MS = 50;
 /** Max delay in ms that `setTimeout` supports. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
+/** Max fraction of the node's memory budget for the pending writes of one database, and again for its pending reads. */
+const MAX_QUEUE_FRACTION = 1 / 8;
+
 /** Sentinel rejection value that marks an explicit `rollback()`. */
 const ROLLED_BACK = Symbol('rolled back');
 
@@ -46,6 +53,11 @@ const OPTION_NAMES = ['deadline', 'consistency', 'timeout', 'bigints', 'foreignK
 export type StatementLog = LogClient<SqlLogEntry, unknown, typeof BARRIER, unknown> & {
   [CHECK_OPTIONS]?(options: object, known: readonly string[]): void;
 };
+
+export interface ClientOptions extends SchedulerOptions {
+  /** Max total size in bytes of the pending writes, and again of the pending reads. */
+  readonly queueBytes: number;
+}
 
 const requestOf = (sql: string, args: SqlArguments | undefined, { bigints }: SqlStatementOptions = {}): StatementRequest => ({
   sql,
@@ -84,6 +96,11 @@ const requireRead = (sql: string): void => {
   if (classifyStatement(sql).kind !== 'read') throw sqliteError('MISUSE', `a read-only transaction cannot run: ${withoutLiterals(sql)}`);
 };
 
+const barrierOptionsOf = ({ consistency = 'linearizable', deadline = DEFAULT_DEADLINE_MS }: QueryOptions) => ({ consistency, deadline });
+
+/** A child process does not check its statements, so it must not see an unfinished import. */
+const isImporting = (replica: LocalReplica): boolean => replica.database().runner.schema.some(({ name }) => name === IMPORT_MARKER_TABLE);
+
 /** Controls an open transaction. `outcome` is the promise of its result, which rejects early if the transaction times out. */
 interface TransactionHandle {
   readonly execute: SqlTransaction['execute'];
@@ -94,16 +111,25 @@ interface TransactionHandle {
 
 /** Implements `SqlClient`: the promise-based API over one node's `TransactionScheduler` and replica. */
 export class StatementClient implements SqlClient {
+  readonly #barrier: ReadBarrier;
+  readonly #pendingReads = new QueueBudget('reads', () => this.#maxQueueBytes);
+  readonly #pendingWrites = new QueueBudget('writes', () => this.#maxQueueBytes);
   #writer: TransactionScheduler | undefined;
   #childReads = 0;
 
   constructor(
-    private readonly node: string,
+    node: string,
     private readonly log: StatementLog,
-    private readonly options: SchedulerOptions,
+    private readonly options: ClientOptions,
     /** Returns the log format of the database's group, as far as this node knows. */
     readonly logFormat: () => number,
-  ) {}
+  ) {
+    this.#barrier = new ReadBarrier(log, node);
+  }
+
+  get #maxQueueBytes(): number {
+    return Math.min(this.options.queueBytes, MAX_QUEUE_FRACTION * (this.#barrier.replica?.budgetBytes ?? Number.POSITIVE_INFINITY));
+  }
 
   async execute<Row>(sql: string, args?: SqlArguments, options: SqlExecuteOptions = {}): Promise<SqlResult<Row>> {
     this.log[CHECK_OPTIONS]?.(options, OPTION_NAMES);
@@ -185,16 +211,18 @@ export class StatementClient implements SqlClient {
 
   /** Runs an operator's read in a reader process if the database is a file, and there stops reading at the limit. */
   async readTruncated(sql: string, limit: ResultLimit): Promise<RawResult> {
-    const { replica } = await this.#awaitReplica({});
-    const { processes } = replica;
     const requests = [requestOf(sql, [], { bigints: true })];
-    const read = async () => (processes instanceof SqlProcessPool ? processes.read(requests, LONG_TIMEOUT_MS, limit) : undefined);
-    const results = await read().catch((error) => Promise.reject(asTransactionError(error)));
+    const results = await this.#barrier.read(barrierOptionsOf({}), async (replica) => {
+      const { processes } = replica;
+      if (!(processes instanceof SqlProcessPool) || isImporting(replica)) return undefined;
+      const inChild = await withTransactionErrors(() => processes.read(requests, LONG_TIMEOUT_MS, limit));
+      return isImporting(replica) ? undefined : inChild;
+    });
     return results?.[0] ?? this.execute(sql, [], { bigints: true });
   }
 
   async status(): Promise<SqlStatus> {
-    const { replica } = await this.#awaitReplica({ consistency: 'local' });
+    const replica = await this.#barrier.awaitReplica(barrierOptionsOf({ consistency: 'local' }));
     const { holder, queue } = replica.database().turn;
     return { holder: holder === null ? undefined : nodeOf(holder), waiting: queue.map(nodeOf) };
   }
@@ -205,29 +233,29 @@ export class StatementClient implements SqlClient {
   }
 
   endProcesses(): void {
-    this.#writer?.replica.processes.close();
+    this.#barrier.replica?.processes.close();
   }
 
-  /** Resolves once the local replica is as up to date as `consistency` requires. */
-  async #awaitReplica({ consistency = 'linearizable', deadline = DEFAULT_DEADLINE_MS }: QueryOptions): Promise<TransactionScheduler> {
-    const replica = await awaitLocalReplica(this.log, this.node, { consistency, deadline });
-    if (replica === undefined)
-      throw new ConfigurationError(
-        'BAD_OPTION',
-        `statements run on the replica of their caller, and node ${this.node} has none in this thread. Call a node that is a learner, and do not export the database from the module of threads(…)`,
-      );
-    this.#writer ??= new TransactionScheduler(this.log, replica, this.options);
-    return this.#writer;
-  }
-
-  #createScheduler(deadline: number): Promise<TransactionScheduler> {
-    return this.#awaitReplica({ consistency: 'local', deadline });
+  async #createScheduler(deadline: number): Promise<TransactionScheduler> {
+    const replica = await this.#barrier.awaitReplica({ consistency: 'local', deadline });
+    return (this.#writer ??= new TransactionScheduler(this.log, replica, this.options));
   }
 
   async #read(requests: readonly StatementRequest[], options: SqlExecuteOptions): Promise<RawResult[]> {
-    const { timeout, deadline = 0 } = options;
-    if (timeout !== undefined) checkedMs('timeout', timeout);
-    const { replica } = await this.#awaitReplica(options);
+    if (options.timeout !== undefined) checkedMs('timeout', options.timeout);
+    const bytes = this.#pendingReads.reserve(requests);
+    try {
+      return await this.#barrier.read(barrierOptionsOf(options), (replica) => this.#runReads(replica, requests, options));
+    } finally {
+      this.#pendingReads.release(bytes);
+    }
+  }
+
+  async #runReads(
+    replica: LocalReplica,
+    requests: readonly StatementRequest[],
+    { timeout, deadline = 0 }: SqlExecuteOptions,
+  ): Promise<RawResult[]> {
     const { processes } = replica;
     this.#childReads++;
     try {
@@ -254,37 +282,74 @@ export class StatementClient implements SqlClient {
     return scope === undefined ? answer : refuseIfAwaited(scope, writer, job, answer);
   }
 
-  #write(requests: readonly StatementRequest[], limits: Limits): Promise<RawResult[]> {
-    const writer = this.#writer;
-    if (writer === undefined) return this.#createScheduler(limits.deadlineMs).then(() => this.#write(requests, limits));
-    let job!: TransactionJob;
-    const results = new Promise<RawResult[]>((resolve, reject) => {
-      job = jobOf(limits, true, runAll(requests), resolve as TransactionJob['resolve'], reject);
-    });
-    return this.#enqueue(writer, job, results);
+  async #write(requests: readonly StatementRequest[], limits: Limits): Promise<RawResult[]> {
+    const bytes = this.#pendingWrites.reserve(requests);
+    try {
+      const writer = this.#writer ?? (await this.#createScheduler(limits.deadlineMs));
+      let job!: TransactionJob;
+      let db!: Database;
+      const start: TransactionJob['start'] = (session) => {
+        db = writer.replica.database();
+        runAll(requests, session);
+      };
+      const answer = new Promise<RawResult[]>((resolve, reject) => {
+        job = jobOf(limits, true, start, resolve as TransactionJob['resolve'], reject);
+      });
+      const results = await this.#enqueue(writer, job, answer);
+      return results.some(({ columns }) => columns.length > 0) ? await this.#confirmRows(results, db, limits.deadlineMs) : results;
+    } finally {
+      this.#pendingWrites.release(bytes);
+    }
+  }
+
+  /** The reply to a write may come from another replica, so it does not confirm the rows that `db` has returned. */
+  async #confirmRows(results: RawResult[], db: Database, deadline: number): Promise<RawResult[]> {
+    const retry = (options?: QueryOptions) => this.#confirmRows(results, db, options?.deadline ?? deadline);
+    const isConfirmed = await this.#barrier.confirm(db, deadline).catch((cause) => Promise.reject(unconfirmedRowsError(retry, cause)));
+    if (isConfirmed) return results;
+    throw unconfirmedRowsError(retry);
+  }
+
+  /** Opens a WAL snapshot. Returns undefined for an in-memory database, which has no WAL, so its read-only transactions take the write turn. */
+  #openSnapshot(deadline: number): Promise<Snapshot | undefined> {
+    const open = async (replica: LocalReplica): Promise<Snapshot | undefined> => {
+      const { processes } = replica;
+      if (!(processes instanceof SqlProcessPool)) return undefined;
+      const inChild = isImporting(replica) ? undefined : await processes.openSnapshot(deadline);
+      if (inChild !== undefined && !isImporting(replica)) return inChild;
+      inChild?.close();
+      return replica.database().reader.openSnapshot();
+    };
+    return this.#barrier.read(
+      barrierOptionsOf({ deadline }),
+      (replica) => withTransactionErrors(() => open(replica)),
+      (snapshot) => snapshot?.close(),
+    );
+  }
+
+  /** Returns the transaction once the rows on which it has started are confirmed. Any other write from then on is a conflict. */
+  async #whenConfirmed(tx: TransactionHandle, replica: LocalReplica, deadline: number): Promise<TransactionHandle> {
+    try {
+      for (let db = replica.database(); !this.#barrier.isConfirmed(db); db = replica.database()) {
+        if (await this.#barrier.confirm(db, deadline)) break;
+      }
+      return tx;
+    } catch (error) {
+      tx.rollback(error);
+      throw error;
+    }
   }
 
   async #begin(options: SqlTransactionOptions, isImport = false): Promise<TransactionHandle> {
     this.log[CHECK_OPTIONS]?.(options, OPTION_NAMES);
     const limits = { ...limitsOf(options), isImport };
     const { readOnly = false } = options;
-    if (readOnly) {
-      const { replica } = await this.#awaitReplica({ deadline: limits.deadlineMs });
-      // Read from a WAL snapshot if the database is a file. An in-memory one has no WAL, so its read-only transactions take the write turn.
-      const { processes } = replica;
-      if (processes instanceof SqlProcessPool) {
-        // A child process does not check its statements, so it must not see an unfinished import.
-        const isImporting = (): boolean => replica.database().runner.schema.some(({ name }) => name === IMPORT_MARKER_TABLE);
-        const open = async () => {
-          const inChild = isImporting() ? undefined : await processes.openSnapshot(limits.deadlineMs);
-          if (inChild !== undefined && !isImporting()) return inChild;
-          inChild?.close();
-          return replica.database().reader.openSnapshot();
-        };
-        return handleOf(new SnapshotTransaction(await withTransactionErrors(open), limits.timeoutMs));
-      }
-    }
+    const snapshot = readOnly ? await this.#openSnapshot(limits.deadlineMs) : undefined;
+    if (snapshot !== undefined) return handleOf(new SnapshotTransaction(snapshot, limits.timeoutMs));
     const writer = this.#writer ?? (await this.#createScheduler(limits.deadlineMs));
+    // The memory that a waiting transaction keeps alive is unknown. A single one passes, because it may delete rows.
+    if (!readOnly && writer.unsubmitted > 0 && writer.replica.isMemoryFull)
+      throw new OverloadedError("this node's memory is full, and other transactions are already waiting");
     let job!: TransactionJob;
     const started = new Promise<TransactionHandle>((onStarted, onFailed) => {
       const outcome: Promise<unknown> = new Promise((resolve, reject) => {
@@ -300,7 +365,7 @@ export class StatementClient implements SqlClient {
       });
       outcome.catch(onFailed);
     });
-    return this.#enqueue(writer, job, started);
+    return this.#whenConfirmed(await this.#enqueue(writer, job, started), writer.replica, limits.deadlineMs);
   }
 }
 
@@ -331,29 +396,24 @@ const jobOf = (
   return { isolation, isImport, deadlineMs, timeoutMs, hasTimeout, uncontendedTimeoutMs, leaseMs, isRepeatable, start, resolve, reject };
 };
 
-/**
- * Returns the `start` function of a transaction that runs these statements and commits with their results. It may be called again after a
- * write conflict.
- */
-const runAll =
-  (requests: readonly StatementRequest[]): TransactionJob['start'] =>
-  (session) => {
-    const results: RawResult[] = [];
-    const rollback = (error: unknown): void => session.rollback(error);
-    const runRest = (): void => {
-      try {
-        while (results.length < requests.length) {
-          const result = session.execute(requests[results.length] as StatementRequest);
-          if (result instanceof Promise) return void result.then((value) => results.push(value)).then(runRest, rollback);
-          results.push(result);
-        }
-        session.commit(results);
-      } catch (error) {
-        rollback(error);
+/** Runs these statements, and commits with their results. */
+const runAll = (requests: readonly StatementRequest[], session: Session): void => {
+  const results: RawResult[] = [];
+  const rollback = (error: unknown): void => session.rollback(error);
+  const runRest = (): void => {
+    try {
+      while (results.length < requests.length) {
+        const result = session.execute(requests[results.length] as StatementRequest);
+        if (result instanceof Promise) return void result.then((value) => results.push(value)).then(runRest, rollback);
+        results.push(result);
       }
-    };
-    runRest();
+      session.commit(results);
+    } catch (error) {
+      rollback(error);
+    }
   };
+  runRest();
+};
 
 const handleOf = (tx: SnapshotTransaction): TransactionHandle => ({
   execute: async (sql, args, options) => {
