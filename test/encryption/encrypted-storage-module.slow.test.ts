@@ -24,7 +24,7 @@ const texts = group(
   state({
     initial: { all: [] as string[] },
     apply: (value, text: string) => value.all.push(text),
-    query: (value, _: 'all') => value.all,
+    read: (value, _: 'all') => value.all,
   }),
 );
 const LONG_DEADLINE = { deadline: 120_000 };

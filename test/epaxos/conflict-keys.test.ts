@@ -19,7 +19,7 @@ test('a batch has the union of its classes, or the wildcard class if it includes
   expect(classesOf(named(600))).toEqual([WILDCARD_CLASS]);
 });
 
-const counter = state({ initial: { total: 0 }, apply: (value, add: number) => (value.total += add), query: ({ total }) => total });
+const counter = state({ initial: { total: 0 }, apply: (value, add: number) => (value.total += add), read: ({ total }) => total });
 
 test('a group whose keys are not functions is rejected', () => {
   const make = (keys: unknown) => () => group('counters', epaxos(counter, keys as never));

@@ -15,7 +15,7 @@ const counters = () =>
   state({
     initial: {} as Counts,
     apply: (all, key: string) => (all[key] = (all[key] ?? 0) + 1),
-    query: (all, key: string) => all[key] ?? 0,
+    read: (all, key: string) => all[key] ?? 0,
   });
 
 const PROTOCOLS = {

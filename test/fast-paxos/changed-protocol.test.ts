@@ -5,7 +5,7 @@ import { VirtualCluster } from '../support/virtual-cluster.js';
 
 const singleNode = (): VirtualCluster => new VirtualCluster({ topology: colocated(['a']) }).autoAdvance();
 
-const adder = state({ initial: { n: 0 }, apply: (value) => ++value.n, query: (value) => value.n });
+const adder = state({ initial: { n: 0 }, apply: (value) => ++value.n, read: (value) => value.n });
 
 const DEPLOYMENTS = {
   'Multi-Paxos': group('adder', multiPaxos(), adder),

@@ -19,7 +19,7 @@ const start = (protocol: keyof typeof PROTOCOLS, placed: Topology, from?: string
   const adder = group(
     'adder',
     PROTOCOLS[protocol]({ confirm: false }),
-    state({ initial: sum, apply: (sum, add: number) => (sum.total += add), query: ({ total }) => total }),
+    state({ initial: sum, apply: (sum, add: number) => (sum.total += add), read: ({ total }) => total }),
   ) as Adder;
   const nodes = from === undefined || placed.nodes.includes(from) ? placed.nodes : [...placed.nodes, from];
   const cluster = new VirtualCluster({ topology: placed, parts: [adder], network: { ...calm, delay: always(oneWay) }, disk }).startAll(

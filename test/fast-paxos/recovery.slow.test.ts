@@ -16,7 +16,7 @@ const LIST = state({
     if (id === 'throws') throw new Error('refused');
     return value.ids.push(id.trimEnd()) - 1;
   },
-  query: (value, _: string) => value.ids,
+  read: (value, _: string) => value.ids,
 });
 
 const programOf = (protocol: ReturnType<typeof multiPaxos>, ...parts: readonly Part[]): Program => group('list', protocol, LIST, ...parts);

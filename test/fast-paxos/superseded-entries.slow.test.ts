@@ -5,7 +5,7 @@ import { follow } from '../support/follow.js';
 import { EPOCH_MS, VirtualCluster } from '../support/virtual-cluster.js';
 
 const NODES = ['a', 'b', 'c'];
-const counter = state({ initial: { count: 0 }, apply: (value, by: number) => (value.count += by), query: (value, _: null) => value.count });
+const counter = state({ initial: { count: 0 }, apply: (value, by: number) => (value.count += by), read: (value, _: null) => value.count });
 
 type Delay = (from: string, to: string) => number;
 

@@ -9,7 +9,7 @@ export const counter = state({
     state.total += add;
     return state.total;
   },
-  query: ({ total }) => total,
+  read: ({ total }) => total,
 });
 
 /** Replaces the default components of the nodes. */

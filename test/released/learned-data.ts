@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import { type DataSet, LONG_DEADLINE, type Packages, withNodes } from './data-set.js';
+import { legacyReader } from './legacy-reader.js';
 
 const ROUNDS = 47;
 /** With so few bytes between snapshots, acceptors write checkpoints. */
@@ -12,7 +13,7 @@ const listOf = ({ core: { group, state }, 'fast-paxos': { fastPaxos } }: Package
     state({
       initial: { items: [] as string[] },
       apply: (value, item: string) => value.items.push(item),
-      query: (value, _query: 'items') => value.items.join(' '),
+      ...legacyReader(state, (value: { readonly items: readonly string[] }, _query: 'items') => value.items.join(' ')),
     }),
   );
 

@@ -1,6 +1,7 @@
 import type { Call, Reply } from '@synod/redis-store';
 import { expect } from 'vitest';
 import { type DataSet, LONG_DEADLINE, type Nodes, type Packages, type StorageKind, withNodes } from './data-set.js';
+import { legacyReader } from './legacy-reader.js';
 
 /** Small limits, so that the data contains snapshots and truncated logs. */
 const LOG = { snapshot: { slots: 25 }, tail: 10 };
@@ -16,7 +17,7 @@ const groupsOf = (packages: Packages) => {
         value.total += command.add;
         return value.total;
       },
-      query: (value, _query: 'total') => value.total,
+      ...legacyReader(state, (value: { readonly total: number }, _query: 'total') => value.total),
     });
   const store = () => stateMachine(() => new packages['redis-store'].KeyValueMachine());
   return {

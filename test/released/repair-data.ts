@@ -2,6 +2,7 @@ import { createReadStream, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, vi } from 'vitest';
 import { type DataSet, LONG_DEADLINE, type Packages, withNodes } from './data-set.js';
+import { legacyReader } from './legacy-reader.js';
 
 const KEYS = { current: 'test', keys: { test: Uint8Array.from({ length: 32 }, (_, i) => i) } };
 /** Each node runs another program while the data are written. That of node a is correct. */
@@ -14,7 +15,7 @@ const feesOf = ({ core }: Packages, fee: number) =>
     core.state({
       initial: { total: 0 },
       apply: (value, _command: 'charge') => void (value.total += fee),
-      query: (value, _query: 'total') => value.total,
+      ...legacyReader(core.state, (value: { readonly total: number }, _query: 'total') => value.total),
     }),
   );
 

@@ -1,6 +1,7 @@
 import type { FastQuorums } from '@synod/fast-paxos';
 import { expect } from 'vitest';
 import { type DataSet, LONG_DEADLINE, type Nodes, type Packages, withNodes } from './data-set.js';
+import { legacyReader } from './legacy-reader.js';
 
 const WRITES_PER_RUN = 17;
 /** Small limits, so that the data contains snapshots and truncated logs. */
@@ -22,7 +23,7 @@ const groupsOf = ({ core, 'fast-paxos': { fastPaxos } }: Packages, isSwitched: b
     state({
       initial: { items: [] as string[] },
       apply: (value, item: string) => value.items.push(item),
-      query: (value, _query: 'items') => value.items.join(' '),
+      ...legacyReader(state, (value: { readonly items: readonly string[] }, _query: 'items') => value.items.join(' ')),
     });
   if (!isSwitched)
     return [

@@ -2,6 +2,7 @@ import type * as Core from '@synod/core';
 import type { ContainerModule } from 'inversify';
 import { type Command, dump, execute, initialOf } from '../support/random-programs.js';
 import { LogBuilder, type Release, ReplicaDriver } from '../support/replica-driver.js';
+import { legacyReader } from './legacy-reader.js';
 
 /** A program and the commands that it is given. */
 export interface History {
@@ -38,7 +39,7 @@ export type Build = Release & Pick<typeof Core, 'state' | 'entries'>;
 export const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
 
 const programOf = ({ state, entries }: Build, { kinds, filler, isEntries, migratesAfter }: History): ContainerModule => {
-  const rules = { apply: execute, query: (value: object, what: 'identities' | 'contents') => dump(value, what) };
+  const rules = { apply: execute, ...legacyReader(state, (value: object, what: 'identities' | 'contents') => dump(value, what)) };
   const initial = initialOf(kinds, filler);
   const first = state({ ...rules, initial: (isEntries ? entries(initial) : initial) as object });
   if (migratesAfter === undefined) return first;

@@ -18,7 +18,7 @@ const totalsOn = (...parts: Part[]) =>
       name: 'totals',
       initial: { sum: 0 },
       commands: { add: (value, by: number) => (value.sum += by) },
-      queries: { sum: ({ sum }) => sum },
+      reads: { sum: ({ sum }) => sum },
     },
     ...parts,
   );

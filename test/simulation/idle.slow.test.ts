@@ -14,7 +14,7 @@ test('an idle cluster whose nodes occasionally pause for 200 ms keeps its leader
   const ids = ['a', 'b', 'c'];
   const changes: NodeEvent[] = [];
   const create = (parts: NodeParts) => {
-    const nothing = group('idle', multiPaxos(), state({ initial: {}, apply: () => 0, query: () => 0 }));
+    const nothing = group('idle', multiPaxos(), state({ initial: {}, apply: () => 0, read: () => 0 }));
     const node = createNode({ self: parts.id, cluster: colocated(ids) }, simulated(parts), logStorage({ disk: parts.disk }), nothing);
     node.events$.subscribe((event) => {
       if (event.event === 'leading' || event.event === 'stepped down') changes.push(event);

@@ -15,7 +15,7 @@ const UNHURRIED = { deadline: 120_000 };
 const append = state({
   initial: { all: [] as string[] },
   apply: (value, item: string) => value.all.push(item),
-  query: (value, _all: 'all') => value.all,
+  read: (value, _all: 'all') => value.all,
 });
 
 /** Starts a node with TCP and file storage, which passes its trace events to `onEvent`. */

@@ -11,7 +11,7 @@ const ONE_WAY_MS = 5;
 const counters = state({
   initial: {} as Record<string, number>,
   apply: (all, key: string) => (all[key] = (all[key] ?? 0) + 1),
-  query: (all, key: string) => all[key] ?? 0,
+  read: (all, key: string) => all[key] ?? 0,
 });
 
 /** Runs one caller per node for 10 s, with `reordering` of 1000 frames delayed. `through` distributes the commands. */

@@ -10,7 +10,7 @@ const nodes = ['a', 'b', 'c'];
 const counting = () => {
   const counters = group(
     'counters',
-    speculativePaxos(state({ initial: { count: 0 }, apply: (all, by: number) => (all.count += by), query: (all) => all.count }), {
+    speculativePaxos(state({ initial: { count: 0 }, apply: (all, by: number) => (all.count += by), read: (all) => all.count }), {
       confirm: false,
     }),
   );

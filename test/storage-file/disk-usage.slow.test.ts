@@ -25,7 +25,7 @@ test('a node’s disk usage depends on the retained data, not on the total writt
         kept[key] = value;
         return null;
       },
-      query: (kept) => Object.keys(kept).length,
+      read: (kept) => Object.keys(kept).length,
     }),
   );
   const node = await startNode(

@@ -7,7 +7,7 @@ export const counter = state({
     value.total += command.add;
     return value.total;
   },
-  query: (value, _query: 'total') => value.total,
+  read: (value, _query: 'total') => value.total,
 });
 
 export const counters = group('counters', multiPaxos(), counter);
@@ -26,7 +26,7 @@ export const counterAt = (node: string) =>
       if ('add' in command) state.total += command.add;
       return state.total;
     },
-    query(state, query) {
+    read(state, query) {
       if (query === 'nonsense') throw new Error('no such query');
       return state.total;
     },

@@ -6,7 +6,7 @@ export type Add = { to: string; add: number };
 export const totals = state({
   initial: {} as Record<string, number>,
   apply: (all, { to, add }: Add) => (all[to] = (all[to] ?? 0) + add),
-  query: (all, of: string) => {
+  read: (all, of: string) => {
     if (of === 'nobody') throw new Error('nobody has no total');
     return all[of] ?? 0;
   },

@@ -16,7 +16,7 @@ const counters = (): Group<ReplicatedClient<number, number, string, number>> =>
       state({
         initial: { total: 0 },
         apply: (value, add: number) => (value.total += add),
-        query: (value, _query: string) => value.total,
+        read: (value, _query: string) => value.total,
       }),
       { confirm: false },
     ),

@@ -41,7 +41,7 @@ test('a node does not start if its protocol needs larger frames than the transpo
   const large = group(
     'counters',
     multiPaxos({ resultBytes: 1024 * 1024 }),
-    state({ initial: {}, apply: () => undefined, query: () => undefined }),
+    state({ initial: {}, apply: () => undefined, read: () => undefined }),
   );
   const node = startNode({ self: 'a', cluster }, natsTransport({ connection: memoryConnection() }), memoryStorage(), large);
   await expect(node).rejects.toMatchObject({

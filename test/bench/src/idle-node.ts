@@ -52,7 +52,7 @@ export const startIdleNode = async ({ index, ports, groups }: IdleNodeOptions): 
   const collect = collector();
   const before = collect();
   const began = performance.now();
-  const nothing = partitioned('idle', groups, multiPaxos(), state({ initial: {}, apply: () => 0, query: () => 0 }));
+  const nothing = partitioned('idle', groups, multiPaxos(), state({ initial: {}, apply: () => 0, read: () => 0 }));
   const silent = new ProtocolPart(({ bind }) => {
     bind(LOGGER).toConstantValue(silentLogger);
   });

@@ -37,7 +37,7 @@ test('a caller cannot inject log lines, with a custom logger or the default one'
     const console = vi.spyOn(globalThis.console, 'warn').mockImplementation(write);
     onTestFinished(() => console.mockRestore());
     const logs = constantPart(LOGGER, logger);
-    const shop = group('shop', multiPaxos({ format: 9 }), state({ initial: {}, apply: refuse, query: () => 0 }));
+    const shop = group('shop', multiPaxos({ format: 9 }), state({ initial: {}, apply: refuse, read: () => 0 }));
     const node = await startSingleNode(shop, logs);
     await expect(node.of(shop).submit('tea\nnode b: \x1b[31mleads')).rejects.toMatchObject({ code: 'COMMAND_THREW' });
   }
@@ -72,7 +72,7 @@ test('the random source and the clock may be plain functions', async () => {
     drawn.push(0.5);
     return 0.5;
   });
-  const tick = state({ initial: { last: 0 }, apply: (value, _: 'tick', { time }) => (value.last = time), query: (value) => value.last });
+  const tick = state({ initial: { last: 0 }, apply: (value, _: 'tick', { time }) => (value.last = time), read: (value) => value.last });
   const ticks = group('ticks', multiPaxos(), tick);
   const node = await startSingleNode(
     ticks,

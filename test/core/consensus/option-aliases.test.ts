@@ -72,13 +72,11 @@ describe('the activation of a later version', () => {
     [{}, false],
     [{ activation: 'automatic' }, false],
     [{ activation: 'manual' }, true],
-    [{ inForce: 'by itself' }, false],
-    [{ inForce: 'by call' }, true],
   ])('with %o, is manual: %s', (option, waits) => {
     expect(chainOf(next(option).machine)?.at(-1)?.waits).toBe(waits);
   });
 
-  test('is refused if it is unknown or given under both names', () => {
+  test('is refused if it is unknown', () => {
     expect(() => next({ activation: 'by call' })).toThrow('activation is "by call"');
     const misspelled = {
       version: 3,
@@ -87,7 +85,6 @@ describe('the activation of a later version', () => {
       activate: 'manual',
     };
     expect(() => stateMachine(() => expect.unreachable(), misspelled)).toThrow('a version has no option "activate"');
-    expect(() => next({ activation: 'manual', inForce: 'by call' })).toThrow('inForce is the deprecated name of activation');
   });
 });
 

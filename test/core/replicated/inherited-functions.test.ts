@@ -80,8 +80,8 @@ test('a version inherits the name, the protocol and the further parts', () => {
   expect(next.group.parts).toContain(further);
 });
 
-test('the deprecated queries are inherited, and a read may replace a command', async () => {
-  const old = replicated({ initial: { total: 3 }, commands: { get: (value) => value.total }, queries: { total: (value) => value.total } });
+test('reads are inherited, and a read may replace a command', async () => {
+  const old = replicated({ initial: { total: 3 }, commands: { get: (value) => value.total }, reads: { total: (value) => value.total } });
   const next = old.next({ reads: { get: (value) => String(value.total) } });
   const cluster = new VirtualCluster({ parts: [next] }).startAll();
   const client = cluster.node('a').of(next);

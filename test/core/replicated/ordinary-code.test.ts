@@ -1,4 +1,4 @@
-import { entries, replicated } from '@synod/core';
+import { type Entries, entries, replicated } from '@synod/core';
 import { afterEach, expect, test, vi } from 'vitest';
 import { type Followed, follow } from '../../support/follow.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
@@ -35,15 +35,15 @@ const users = () =>
       greetWith: (value, name: string) => value.all.push({ name, cart: { greet: () => name } }),
       shop: (value, name: string) => value.all.push({ name, cart: new Cart(['x']) }),
       count: (value) => ((value.all.at(-1) as User).cart as Cart).count(),
-      later: (value) => {
+      later: (value): unknown => {
         value.all.length = 0;
         return Promise.resolve(1);
       },
       undo: (value) => value.all.pop()?.name ?? null,
     },
-    queries: {
+    reads: {
       // It sorts the value itself, and not a copy.
-      byName: (value) => value.all.sort((a, b) => (a.name < b.name ? -1 : 1)).map(({ name }) => name),
+      byName: (value) => (value.all as User[]).sort((a, b) => (a.name < b.name ? -1 : 1)).map(({ name }) => name),
       names: (value) => value.all.map(({ name }) => name),
     },
   });
@@ -117,11 +117,11 @@ test('a query that modifies the value has no effect, and is reported by name', (
   for (const self of ['a', 'b'])
     expect(query(self, 'byName')).toMatchObject({
       code: 'QUERY_FAILED',
-      message: expect.stringContaining('the query queries.byName changes the value'),
+      message: expect.stringContaining('the query reads.byName changes the value'),
     });
   vi.stubEnv('NODE_ENV', 'production');
   expect(query('a', 'byName')).toEqual(['ada', 'eve']);
-  expect(cluster.log.filter((line) => line.includes('queries.byName changes the value') && !line.includes('threw'))).toHaveLength(1);
+  expect(cluster.log.filter((line) => line.includes('reads.byName changes the value') && !line.includes('threw'))).toHaveLength(1);
   expect(submit(['undo'])).toEqual(['ada']);
   for (const self of ['a', 'b', 'c']) expect(query(self, 'names')).toEqual(['eve']);
 });
@@ -133,10 +133,10 @@ test('entries may refer to each other, and no query changes any', () => {
       join: (all, name: string) => all.set(name, { friends: [] }).friends.length,
       befriend: (all, [one, other]: [string, string]) => all.get(one)?.friends.push(all.get(other)),
     },
-    queries: {
+    reads: {
       friends: (all, name: string) => all.get(name)?.friends.length,
-      clear: (all, name: string) => all.get(name)?.friends.splice(0).length,
-      drop: (all, name: string) => all.delete(name),
+      clear: (all, name: string) => (all as Entries<{ friends: unknown[] }>).get(name)?.friends.splice(0).length,
+      drop: (all, name: string) => (all as Entries<unknown>).delete(name),
     },
   });
   const { submit, query, restart } = deployed(part as never);

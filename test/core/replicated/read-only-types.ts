@@ -222,16 +222,10 @@ state({ initial, apply, read: total, query: total });
 // @ts-expect-error
 state({ initial, apply });
 
-// ── Programs from before there was `reads`.
-
+// @ts-expect-error
 replicated({ initial, commands: { add: async (value, by: number) => (value.total += by) } });
-replicated({ initial, commands: { add: async () => 1 }, queries: { best: (value) => value.scores.sort(), later: async () => 1 } });
-replicated({ version: 2, before: board, migrate, commands: { add: async () => 1 }, queries: { best: (value) => value.scores.sort() } });
-state({ initial, apply: async () => 1, query: (value) => value.scores.sort() });
-state({ version: 2, before: machine, migrate, apply: async () => 1, query: async (value) => value.total });
-state<number, number, number, number, number>({ initial: 0, apply: () => 0, query: () => 0 });
-// @ts-expect-error One of them is enough.
-replicated({ initial, commands, reads: { total }, queries: { best: (value: typeof initial) => value.scores } });
+// @ts-expect-error
+replicated({ initial, commands, queries: { total } });
 
 // ── A class with private members keeps its type, because a structural copy is not assignable to it.
 

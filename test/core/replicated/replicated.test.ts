@@ -81,11 +81,11 @@ describe('replicated({ … }) refuses', () => {
       'get is both a command and a read',
     ],
     [
-      'a command and a query with the same name',
-      { initial: {}, commands: { get: () => 1 }, queries: { get: () => 1 } },
-      'a command and a query',
+      'the former name of reads',
+      { initial: {}, commands: {}, queries: {} },
+      'Use "reads". If the group has a log below format 7, also set legacyInitial: true',
     ],
-    ['reads and queries', { initial: {}, commands: {}, reads: {}, queries: {} }, 'has both "reads" and "queries"'],
+    ['a legacyInitial that is no boolean', { initial: {}, commands: {}, legacyInitial: 'yes' }, 'legacyInitial is string'],
     ['a definition without commands', { initial: {} }, 'commands is undefined'],
     ['a later version without the one before', { version: 2, commands: {} }, 'version is 2, but "before" is missing'],
     ['a migration without a previous version', { migrate: () => ({}), commands: {} }, '"migrate" is set, but "before" is missing'],
@@ -96,9 +96,9 @@ describe('replicated({ … }) refuses', () => {
       'version is "2", and the previous version is 1',
     ],
     [
-      'an unknown value of "inForce"',
-      { version: 2, inForce: 'later', before: tenants(), migrate: () => ({}), commands: {} },
-      'inForce is "later"; expected "by itself" or "by call"',
+      'the former name of activation',
+      { version: 2, inForce: 'by call', before: tenants(), migrate: () => ({}), commands: {} },
+      'has no option "inForce". Use "activation"',
     ],
   ])('%s', (_, options, message) => {
     expect(() => replicated(options as never)).toThrow(message);
@@ -128,25 +128,10 @@ describe('reads', () => {
   const push = (value: typeof initial, score: number): number => value.scores.push(score);
   const best = (value: { readonly scores: readonly number[] }): readonly number[] => value.scores.toSorted((a, b) => b - a);
 
-  test('"reads" and "queries" of replicated({ … }) are equivalent', async () => {
-    const now = replicated({ initial, commands: { push }, reads: { best } });
-    const older = replicated({ initial, commands: { push }, queries: { best } });
-    for (const part of [now, older]) {
-      const client = (await startSingleNode(part)).of(part);
-      expect(await client.push(4)).toBe(4);
-      expect(await client.best()).toEqual([4, 3, 2, 1]);
-    }
-  });
-
-  test('"read" and "query" of state({ … }) are equivalent, also in a later version', async () => {
+  test('"read" of state({ … }) answers queries, also in a later version', async () => {
     const first = state({ initial, apply: push, read: best });
     const migrate = (value: typeof initial): typeof initial => value;
-    for (const machine of [
-      first,
-      state({ initial, apply: push, query: best }),
-      state({ version: 2, before: first, migrate, apply: push, read: best }),
-      state({ version: 2, before: first, migrate, apply: push, query: best }),
-    ]) {
+    for (const machine of [first, state({ version: 2, before: first, migrate, apply: push, read: best })]) {
       const scores = group('scores', multiPaxos(), machine);
       const client = (await startSingleNode(scores)).of(scores);
       expect(await client.submit(4)).toBe(4);
@@ -161,8 +146,7 @@ describe('reads', () => {
     const late = async (): Promise<void> => {};
 
     test.each<[string, () => unknown, string]>([
-      ['an async command', () => replicated({ initial, commands: { late } }), 'replicated({ … }): commands.late is async'],
-      ['an async query', () => replicated({ initial, commands: {}, queries: { late } }), 'replicated({ … }): queries.late is async'],
+      ['an async command', () => replicated({ initial, commands: { late } } as never), 'replicated({ … }): commands.late is async'],
       ['an async read', () => replicated({ initial, commands: {}, reads: { late } } as never), 'replicated({ … }): reads.late is async'],
       [
         'an async command in a later version',
@@ -174,8 +158,7 @@ describe('reads', () => {
         () => replicated({ initial, commands: {}, reads: { async *each() {} } } as never),
         'replicated({ … }): reads.each is async',
       ],
-      ['an async apply', () => state({ initial, apply: late, query: best }), 'state({ … }): apply is async'],
-      ['an async query', () => state({ initial, apply: push, query: late }), 'state({ … }): query is async'],
+      ['an async apply', () => state({ initial, apply: late, read: best } as never), 'state({ … }): apply is async'],
       ['an async read', () => state({ initial, apply: push, read: late } as never), 'state({ … }): read is async'],
       [
         'an async apply in a later version',
@@ -192,29 +175,41 @@ describe('reads', () => {
         () => replicated({ initial, commands: { push }, read: { best } } as never),
         'has no option "read". Use "reads"',
       ],
-      ['"read" beside "query"', () => state({ initial, apply: push, read: best, query: best } as never), 'has both "read" and "query"'],
+      ['the former name of read', () => state({ initial, apply: push, query: best } as never), 'Use "read". If the group has a log below'],
+      [
+        'a misspelled option of state',
+        () => state({ initial, apply: push, read: best, validte() {} } as never),
+        'Did you mean "validate"?',
+      ],
+      [
+        'an unknown option of state',
+        () => state({ initial, apply: push, read: best, protocol: multiPaxos() } as never),
+        'no option "protocol". The options are apply',
+      ],
       ['a "read" that is no function', () => state({ initial, apply: push, read: 'best' } as never), 'read is string'],
     ])('for %s', (_, define, message) => {
       expect(define).toThrow(expect.objectContaining({ code: 'BAD_STATE_MACHINE', message: expect.stringContaining(message) }));
     });
   });
 
-  test.each(['reads', 'queries'])(
-    'a function in "%s" that returns a promise fails with its name, and the node keeps running',
-    async (kind) => {
-      const late = (): Promise<never> => Promise.reject(new Error('too late'));
-      const part = replicated({ initial, commands: { push }, [kind]: { late } });
-      const node = await startSingleNode(part);
-      const calls = node.of(part) as unknown as { late(): Promise<unknown> };
-      await expect(calls.late()).rejects.toThrow(`replicated({ … }): ${kind}.late returned a promise`);
-      expect(await node.of(part).push(4)).toBe(4);
-    },
-  );
+  test('a function in "reads" that returns a promise fails with its name, and the node keeps running', async () => {
+    const late = (): unknown => Promise.reject(new Error('too late'));
+    const part = replicated({ initial, commands: { push }, reads: { late } });
+    const node = await startSingleNode(part);
+    await expect(node.of(part).late()).rejects.toThrow('replicated({ … }): reads.late returned a promise');
+    expect(await node.of(part).push(4)).toBe(4);
+  });
 
-  test.each(['read', 'query'])('a "%s" that returns a promise fails with its name', async (kind) => {
-    const scores = group('scores', multiPaxos(), state({ initial, apply: push, [kind]: () => Promise.resolve(1) } as never));
+  test('a "read" that returns a promise fails with its name', async () => {
+    const scores = group('scores', multiPaxos(), state({ initial, apply: push, read: (): unknown => Promise.resolve(1) }));
     const node = await startSingleNode(scores);
-    await expect(node.of(scores).query(undefined as never)).rejects.toThrow(`state({ … }): ${kind} returned a promise`);
+    await expect(node.of(scores).query(undefined)).rejects.toThrow('state({ … }): read returned a promise');
+  });
+
+  test('a new value without "reads" follows the current rules', async () => {
+    expect(() => replicated({ initial: { run() {} }, commands: {} })).toThrow('initial.run is a function');
+    const part = replicated({ initial: { tags: new Set(['a']) }, commands: { tag: (value, tag: string) => value.tags.add(tag) } });
+    expect(await (await startSingleNode(part)).of(part).tag('b')).toEqual(new Set(['a', 'b']));
   });
 
   test('a state machine without "read" accepts commands, and rejects queries with the reason', async () => {

@@ -27,7 +27,7 @@ const users = () =>
         last.visits++;
         return value.all[last.name]?.visits ?? 0;
       },
-      query: (value, name: string) => value.all[name]?.visits ?? 0,
+      read: (value, name: string) => value.all[name]?.visits ?? 0,
     }),
   );
 

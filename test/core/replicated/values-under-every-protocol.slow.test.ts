@@ -45,13 +45,13 @@ const byName =
   (value: Value, [name, argument]: Call) =>
     functions[name]?.(value, argument);
 
-const withReplicated = (protocol: () => unknown) => (isOlder: boolean) =>
-  replicated({ protocol: protocol() as never, initial, commands, [isOlder ? 'queries' : 'reads']: readers }).group as Calls;
+const withReplicated = (protocol: () => unknown) => () =>
+  replicated({ protocol: protocol() as never, initial, commands, reads: readers }).group as Calls;
 
-const withSpeculativeState = (isOlder: boolean) =>
+const withSpeculativeState = () =>
   group(
     'value',
-    speculativePaxos(state({ initial, apply: byName(commands), [isOlder ? 'query' : 'read']: byName(readers) } as never), {
+    speculativePaxos(state({ initial, apply: byName(commands), read: byName(readers) } as never), {
       confirm: false,
     }),
   ) as unknown as Calls;
@@ -75,8 +75,8 @@ describe.each([
   ['epaxos', withReplicated(() => epaxos(undefined, { confirm: false }))],
   ['speculativePaxos', withSpeculativeState],
 ])('under %s', (_, groupOf) => {
-  test.each(['reads', 'queries'])('a value with "%s" follows the same rules', (kind) => {
-    const { submit, query } = deployed(groupOf(kind === 'queries'));
+  test('a value follows the same rules', () => {
+    const { submit, query } = deployed(groupOf());
     const data = { byUser: new Map<unknown, unknown>([[{ id: 1 }, new Set(['a', -0])]]), at: new Date(5) };
     expect(submit('keep', data)).toStrictEqual(data);
     expect(query('echo', data)).toStrictEqual(data);
@@ -143,19 +143,6 @@ describe.each([
     const current = started({ initial, apply: byName(commands), read: byName(readers) });
     expect(current.submit('keep', names)).toMatchObject(refused);
     expect(current.query('echo', names)).toMatchObject(refused);
-    const older = started({ initial, apply: byName(commands), query: byName(readers) });
-    expect(older.submit('keep', names)).toStrictEqual({ ada: 1 });
-    expect(older.submit('keep', new Set())).toMatchObject({ code: 'NOT_PLAIN_DATA' });
-  });
-
-  test.each([
-    ['query', new Array(2), 3],
-    ['query', [undefined, undefined], 0],
-    ['read', new Array(2), 0],
-  ])('a program with "%s" and the seats %o gets %i warnings that releases copied "initial" differently', (kind, seats, count) => {
-    const { cluster, submit } = started({ initial: { seats }, apply: () => 1, [kind]: () => 0 });
-    expect([submit('any'), submit('any')]).toEqual([1, 1]);
-    expect(cluster.log.filter((line) => line.includes('copied this "initial" differently'))).toHaveLength(count);
   });
 });
 

@@ -55,7 +55,7 @@ test('repeated writes in one slot have the digest of the same writes in separate
 });
 
 test('a batch of a shared log has the same bytes with and without a trimming join', () => {
-  const inner = argumentCodec('command', 'now');
+  const inner = argumentCodec('command');
   const wrapped = { ...inner, batch: { ...batchOf(inner), join: (encoded: readonly Uint8Array[]) => batchOf(inner).join(encoded) } };
   const long = 'x'.repeat(100);
   for (const commands of [[1], [long], [long, 1], [long, long, 'short text'], [1, new Map([[1, 2]])]]) {

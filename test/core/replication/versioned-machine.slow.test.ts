@@ -15,7 +15,7 @@ const first = state({
     else delete value.owners[tenant];
     return kind as string;
   },
-  query: (value, tenant: string) => value.owners[tenant] ?? null,
+  read: (value, tenant: string) => value.owners[tenant] ?? null,
 });
 
 /** Adds a command and a counter. */
@@ -23,14 +23,14 @@ const second = state({
   version: 2,
   before: first,
   migrate: (old) => ({ ...old, changes: 0 }),
-  isNew: ({ kind }) => kind === 'transfer',
+  isNew: ({ kind }: Claim | Transfer) => kind === 'transfer',
   apply: (value, { kind, tenant, owner }: Claim | Transfer) => {
     value.changes++;
     if (kind === 'release') delete value.owners[tenant];
     else value.owners[tenant] = owner;
     return `${kind} ${value.changes}`;
   },
-  query: (value, tenant: string) => value.owners[tenant] ?? null,
+  read: (value, tenant: string) => value.owners[tenant] ?? null,
 });
 
 const old = group('ledger', multiPaxos(), first);
@@ -109,7 +109,7 @@ describe('a new version of a state machine', () => {
     await node('a').of(now).submit({ kind: 'claim', tenant: 't', owner: 'ada' });
     await until(2);
     await node('c').stop();
-    const third = state({ version: 3, before: first, migrate: (value) => value, apply: () => 'third', query: () => null });
+    const third = state({ version: 3, before: first, migrate: (value) => value, apply: () => 'third', read: () => null });
     expect(await failureOf('c', group('ledger', multiPaxos(), third))).toMatchObject({
       code: 'MISSING_VERSION',
       message: expect.stringMatching(/has version 2 .* supports only 1, 3.*"before"/),
@@ -140,7 +140,7 @@ describe('a new version of a state machine', () => {
             return value;
           },
           apply: () => 'second',
-          query: (value, tenant: string) => value.owners[tenant]?.length ?? 0,
+          read: (value, tenant: string) => value.owners[tenant]?.length ?? 0,
         }),
       );
     let tries = 0;

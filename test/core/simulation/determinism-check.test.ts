@@ -23,7 +23,7 @@ test('the determinism check rejects a nondeterministic command, and a determinis
         isDate: (value) => [new Date(5), ...value.all].map((each) => each instanceof Date && each.constructor === Date),
         sign: (value, bytes: Buffer) => value.all.push(bytes.toString('hex')),
       },
-      queries: { all: (value) => value.all },
+      reads: { all: (value) => value.all },
     },
     appliedTwice(),
   );

@@ -88,9 +88,9 @@ describe('simulateUpgrade', () => {
   });
 
   test('detects a changed old rule in a program defined with `state`', async () => {
-    const first = state({ initial: { total: 0 }, apply: add, query: ({ total }, _: 'total') => total });
-    const changed = state({ initial: { total: 0 }, apply: twice, query: ({ total }, _: 'total') => total });
-    const now = state({ version: 2, before: changed, migrate: (value) => value, apply: twice, query: ({ total }, _: 'total') => total });
+    const first = state({ initial: { total: 0 }, apply: add, read: ({ total }, _: 'total') => total });
+    const changed = state({ initial: { total: 0 }, apply: twice, read: ({ total }, _: 'total') => total });
+    const now = state({ version: 2, before: changed, migrate: (value) => value, apply: twice, read: ({ total }, _: 'total') => total });
     const command: UpgradeSimulationOptions['command'] = (random) => random.between(1, 9);
     expect(await simulateUpgrade(first, now, { ...SETTING, command })).toMatchObject({ invariant: 'SameAnswers' });
   });

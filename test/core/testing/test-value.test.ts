@@ -30,7 +30,8 @@ test('commands and reads are typed synchronous functions, whose results share no
   bank.all().clear();
   expect(bank.all()).toEqual(new Map([['ada', 5]]));
   expect(testValue(v1).all().size).toBe(0);
-  expectTypeOf(bank.add).toEqualTypeOf<(argument: { name: string; amount: number }, options?: SubmitOptions) => number>();
+  expectTypeOf(bank.add).toExtend<(argument: { name: string; amount: number }, options?: SubmitOptions) => number>();
+  expectTypeOf(bank.add).parameter(0).toEqualTypeOf<{ name: string; amount: number }>();
 });
 
 test('a call fails with the code that a client would get, and is rolled back', () => {

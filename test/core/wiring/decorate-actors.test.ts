@@ -56,7 +56,7 @@ describe('a decorator', () => {
     const own = group(
       'own',
       multiPaxos(),
-      state<number, number, number, number, number>({ initial: 0, apply: () => 0, query: () => 0 }),
+      state<number, number, number, number, number>({ initial: 0, apply: () => 0, read: () => 0 }),
       decorate('proposer', named('group')) as never,
     );
     const { cluster, node } = one(own, decorate('proposer', named('node 1')), decorate('proposer', named('node 2')));

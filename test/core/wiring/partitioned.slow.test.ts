@@ -18,7 +18,7 @@ const orders = (groups = GROUPS, name = 'orders') =>
         items[customer] = (items[customer] ?? 0) + add;
         return items[customer];
       },
-      query: (items, customer: string) => items[customer] ?? 0,
+      read: (items, customer: string) => items[customer] ?? 0,
     }),
   );
 

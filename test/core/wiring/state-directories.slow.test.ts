@@ -30,7 +30,7 @@ const second = () =>
   stateMachine(({ directory }) => new FileCounter(directory, 10), {
     version: 2,
     before: first(),
-    inForce: 'by call',
+    activation: 'manual',
     migrate: (before, now) => now.add((before.query(undefined) as number) * 10),
   });
 

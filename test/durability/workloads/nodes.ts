@@ -3,7 +3,9 @@ import { appendFileSync, closeSync, existsSync, fsyncSync, openSync, readFileSyn
 import { join } from 'node:path';
 import {
   colocated,
+  type Group,
   group,
+  type LogClient,
   MemoryNetwork,
   memoryTransport,
   multiPaxos,
@@ -35,7 +37,7 @@ const ITEMS = 14;
 const SETTINGS = { snapshot: { slots: 4 }, tail: 1, heartbeat: 10, election: { least: 40, most: 5_000 } };
 const CALL = { deadline: 120_000 };
 
-const applicationOf = (list: typeof inMemory): Application => ({
+const applicationOf = (list: Group<LogClient<number, number, 'all', readonly number[]>>): Application => ({
   part: list,
   add: (node, item) => node.of(list).submit(item, CALL),
   read: (node) => node.of(list).query('all', CALL),
@@ -47,7 +49,7 @@ const inMemory = group(
   state({
     initial: [] as number[],
     apply: (items, item: number) => items.push(item),
-    query: (items, _: 'all'): readonly number[] => items,
+    read: (items, _: 'all') => items,
   }),
 );
 export const listInMemory = applicationOf(inMemory);
@@ -64,7 +66,7 @@ const ledgerIn = (directory: string): StateMachine<number, number, 'all', readon
       appendFileSync(path, Uint8Array.of(item));
       return ++length;
     },
-    query: () => read().slice(0, length),
+    query: (): number[] => read().slice(0, length),
     snapshot: () => assert.fail('a single node sends no snapshot'),
     restore([checkpoint]) {
       length = checkpoint?.[0] ?? 0;

@@ -20,7 +20,7 @@ const bank = {
     all[to] = (all[to] ?? 0) + 1;
     return true;
   },
-  query: (all: Record<string, number>, account: string) => all[account] ?? 0,
+  read: (all: Record<string, number>, account: string) => all[account] ?? 0,
 };
 
 /** Runs the transfers on one node with `checkedKeys()`, and returns the balance of x or the error. */
@@ -61,7 +61,8 @@ test('checkedKeys() reports a command that changes the answer of a query with di
 });
 
 test('the compared contents of a value state do not depend on key order', () => {
-  const [one, other] = [valueMachine(bank, () => {}), valueMachine(bank, () => {})];
+  const machineOf = () => valueMachine({ ...bank, query: bank.read }, () => {});
+  const [one, other] = [machineOf(), machineOf()];
   const at = { index: 0, time: 0 };
   for (const to of ['x', 'y']) one.apply({ from: 'bank', to }, at);
   for (const to of ['y', 'x']) other.apply({ from: 'bank', to }, at);

@@ -11,7 +11,7 @@ import { type StartOptions, VirtualCluster, type VirtualClusterOptions } from '.
 const list = state({
   initial: { ids: [] as string[] },
   apply: (value, id: string) => value.ids.push(id) - 1,
-  query: (value, _: string) => value.ids,
+  read: (value, _: string) => value.ids,
 });
 
 export const programOf = (protocol: ReturnType<typeof multiPaxos>, ...parts: readonly Part[]) => group('list', protocol, list, ...parts);

@@ -27,7 +27,7 @@ const totals = (restore: (all: Totals, before: Totals) => void) =>
       const before = { ...all };
       return () => restore(all, before);
     },
-    query: (all, key: string) => all[key] ?? 0,
+    read: (all, key: string) => all[key] ?? 0,
     stateCodec: {
       encode: (all) => {
         copies++;

@@ -50,7 +50,7 @@ describe('in a cluster', () => {
   /** Starts a cluster. `timeAt` returns the timestamp of a command that is submitted at a node. */
   const start = () => {
     // Each command returns its timestamp.
-    const clock = state({ initial: { count: 0 }, apply: (_, __: string, { time }) => time, query: ({ count }) => count });
+    const clock = state({ initial: { count: 0 }, apply: (_, __: string, { time }) => time, read: ({ count }) => count });
     const clocks = group('clocks', speculativePaxos(clock, { confirm: false }));
     const cluster = new VirtualCluster({ parts: [clocks], network: calm, disk: quickDisk }).startAll();
     const timeAt = (node: string): number => {

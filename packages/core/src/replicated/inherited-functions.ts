@@ -3,11 +3,10 @@ import { unknownOptions } from '../text/option-names.js';
 
 type Functions = Readonly<Record<string, unknown>>;
 
-/** The commands and reads of one version of a replicated value. `queries` is the deprecated name of `reads`. */
+/** The commands and reads of one version of a replicated value. */
 export interface VersionFunctions {
   readonly commands: Functions;
   readonly reads?: Functions | undefined;
-  readonly queries?: Functions | undefined;
   /** The names of the commands that only remove data. `replicated` validates them. */
   readonly removes: readonly string[];
 }
@@ -32,8 +31,7 @@ export const inheritFunctions = (previous: VersionFunctions, options: unknown): 
   if (migrate !== undefined && typeof migrate !== 'function') refuse('migrate is not a function. Omit it to keep the value unchanged');
   if (!Array.isArray(remove)) return refuse('remove is not an array. Pass the names of commands and reads, such as ["release"]');
 
-  const previousReads = previous.reads ?? previous.queries;
-  const previousNames = Object.keys({ ...previous.commands, ...previousReads });
+  const previousNames = Object.keys({ ...previous.commands, ...previous.reads });
   const definedNames = Object.keys({ ...commands, ...reads });
   for (const name of remove) {
     if (!previousNames.includes(name))
@@ -43,12 +41,10 @@ export const inheritFunctions = (previous: VersionFunctions, options: unknown): 
 
   const inherited = (functions: Functions = {}): Functions =>
     Object.fromEntries(Object.entries(functions).filter(([name]) => !remove.includes(name) && !definedNames.includes(name)));
-  // The name of the option selects the codecs of results, so a version keeps the option that its predecessor used, even if it is empty.
-  const readsOption = previous.queries === undefined ? 'reads' : 'queries';
   const allCommands = { ...inherited(previous.commands), ...commands };
   return {
     commands: allCommands,
     removes: (options.removes as readonly string[] | undefined) ?? previous.removes.filter((name) => Object.hasOwn(allCommands, name)),
-    ...((previousReads ?? options.reads) !== undefined && { [readsOption]: { ...inherited(previousReads), ...reads } }),
+    ...((previous.reads ?? options.reads) !== undefined && { reads: { ...inherited(previous.reads), ...reads } }),
   };
 };

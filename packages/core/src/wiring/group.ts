@@ -7,7 +7,7 @@ import type { StateMachine } from '../replication/state-machine.js';
 import { replaceNamedImports } from '../replication/values/command-globals.js';
 import { Entries } from '../replication/values/entries.js';
 import type { ProgramInitial } from '../replication/values/initial-fields.js';
-import { type ApiStyle, checkInitialValue } from '../replication/values/initial-value.js';
+import { checkInitialValue } from '../replication/values/initial-value.js';
 import type { DeepMutable } from '../replication/values/read-only-types.js';
 import { VALUE_CODECS, withKeys } from '../replication/values/value-codecs.js';
 import { managedStateOf, type ValueMachine, valueMachine } from '../replication/values/value-machine.js';
@@ -17,7 +17,14 @@ import type { MachineSource } from './instantiate-state-machine.js';
 import { bindMachines, type MachineChain, type MachineDefinition } from './machine-bindings.js';
 import { isPlainName, PLAIN_NAME } from './name-validation.js';
 import { noPromise, refuseAsync } from './reject-async.js';
-import { type ReadableValue, type ReadOnlyFunctions, readerOf, type SyncFunctions } from './value-state-machine-types.js';
+import {
+  checkOptionNames,
+  type ReadableValue,
+  type ReadOnlyFunctions,
+  readerOf,
+  type SyncFunctions,
+  type ValueOptions,
+} from './value-state-machine-types.js';
 
 declare const CLIENT: unique symbol;
 declare const MACHINE: unique symbol;
@@ -71,8 +78,6 @@ export interface NextVersion<Before, Command> {
    * (`manual`).
    */
   readonly activation?: 'automatic' | 'manual';
-  /** @deprecated Use `activation`. `by itself` is `automatic`, and `by call` is `manual`. */
-  readonly inForce?: 'by itself' | 'by call';
 }
 
 /**
@@ -130,23 +135,15 @@ export class StatePart<State, Command, Result, Query, Answer>
 }
 
 /**
- * Defines a new version of a state machine whose state is one plain-data value. `migrate` derives its initial state from the previous
- * version's.
- */
-export interface NextValue<Before, State, Command, Result, Query, Answer>
-  extends Omit<ValueMachine<State, Command, Result, Query, Answer>, 'initial'>,
-    NextVersion<HasState<Before>, Command> {
-  /** Returns the new version's state, given a copy of the old state. It sees the time and the randomness of a command. */
-  migrate(before: Before, context: CommandContext): State;
-}
-
-/**
  * Defines a later version of a state machine whose state is one plain-data value with a `read` function (`ReadableValue`). Its initial
  * state is migrated from the previous version.
  */
 export interface NextReadableValue<Before, State, Command, Result, Query, Answer>
-  extends Omit<NextValue<Before, State, Command, Result, Query, Answer>, 'apply' | 'query'>,
+  extends Omit<ValueMachine<State, Command, Result, Query, Answer>, 'initial' | 'apply' | 'query'>,
+    NextVersion<HasState<Before>, Command>,
     ReadOnlyFunctions<State, Command, Result, Query, Answer> {
+  /** Returns the new version's state, given a copy of the old state. It sees the time and the randomness of a command. */
+  migrate(before: Before, context: CommandContext): State;
   readonly initial?: never;
 }
 
@@ -159,40 +156,23 @@ export function state<State, Command, Result, Query, Answer, Before = unknown, A
   machine: (ReadableValue<State, Command, Result, Query, Answer> | NextReadableValue<Before, State, Command, Result, Query, Answer>) &
     SyncFunctions<Apply, Read>,
 ): StatePart<State, Command, Result, Query, DeepMutable<Answer>>;
-/** @deprecated Use `read` instead of `query`, which can modify the state by mistake, on one replica only. */
-export function state<State, Command, Result, Query, Answer>(
-  machine: ValueMachine<State, Command, Result, Query, Answer>,
-): StatePart<State, Command, Result, Query, Answer>;
-/** @deprecated Use `read` instead of `query`, which can modify the state by mistake, on one replica only. */
-export function state<Before, State, Command, Result, Query, Answer>(
-  machine: NextValue<Before, State, Command, Result, Query, Answer>,
-): StatePart<State, Command, Result, Query, Answer>;
-/**
- * Overload of `state` for callers that define a new version of a state machine and give the type arguments explicitly, with `Before` first.
- */
-// This overload also accepts a first version, because compilers report errors only against the last overload.
-export function state<Before, State, Command, Result, Query, Answer, Apply = unknown, Read = unknown>(
-  machine: (ReadableValue<State, Command, Result, Query, Answer> | NextReadableValue<Before, State, Command, Result, Query, Answer>) &
-    SyncFunctions<Apply, Read>,
-): StatePart<State, Command, Result, Query, DeepMutable<Answer>>;
 export function state(given: object): StatePart<unknown, unknown, unknown, unknown, unknown> {
+  if (typeof given === 'object' && given !== null) checkOptionNames('state', given, STATE_OPTION_NAMES, MISNAMED);
   return valuePart(given, 'state');
 }
 
-/**
- * Builds the state machine module for `state` and `replicated`; `maker` names which was called, for error messages. `style` selects the
- * current API's behavior or that of earlier releases, and defaults to the current one if the definition (`given`) has `read`.
- */
-export const valuePart = (
-  given: object,
-  maker: 'state' | 'replicated',
-  style?: ApiStyle,
-): StatePart<unknown, unknown, unknown, unknown, unknown> => {
-  const machine = given as ValueMachine<unknown, unknown, unknown, unknown, unknown>;
+const STATE_OPTION_NAMES = 'apply read undo validate commandName nameOf codecs stateCodec isNew'.split(' ');
+
+/** Common wrong option names, such as the ones that `replicated` uses, mapped to the correct names. */
+const MISNAMED = { commands: 'apply', reads: 'read', query: 'read', queries: 'read' };
+
+/** Builds the state machine module for `state` and `replicated`; `maker` names which was called, for error messages. */
+export const valuePart = (given: object, maker: 'state' | 'replicated'): StatePart<unknown, unknown, unknown, unknown, unknown> => {
+  const machine = given as ValueMachine<unknown, unknown, unknown, unknown, unknown> & ValueOptions & { readonly read?: unknown };
   // Every function has an `apply` method, so a function must be rejected explicitly.
   if (typeof machine !== 'object' || typeof machine?.apply !== 'function')
     throw new ConfigurationError('BAD_STATE_MACHINE', 'state({ … }) has no function "apply". Pass an object with initial, apply and read');
-  const next = 'before' in given ? (given as NextValue<unknown, unknown, unknown, unknown, unknown, unknown>) : undefined;
+  const next = 'before' in given ? (given as NextReadableValue<unknown, unknown, unknown, unknown, unknown, unknown>) : undefined;
   const firstVersion = next === undefined ? checkFirst(given) : 1;
   if (next !== undefined && typeof next.migrate !== 'function')
     throw new ConfigurationError(
@@ -204,15 +184,16 @@ export const valuePart = (
       'BAD_STATE_MACHINE',
       'state({ … }): removes is not a function. Pass one that returns true for the commands that only remove data',
     );
-  const [readerName, query] = readerOf(given);
-  const apiStyle = style ?? (readerName === 'read' ? 'now' : 'as released');
+  const query = readerOf(machine);
+  const { legacyInitial = machine.read === undefined } = machine;
+  if (typeof legacyInitial !== 'boolean')
+    throw new ConfigurationError('BAD_STATE_MACHINE', `${maker}({ … }): legacyInitial is ${typeof legacyInitial}. Pass true or false`);
   refuseAsync('state({ … }): apply', machine.apply, 'command');
-  refuseAsync(`state({ … }): ${readerName}`, query, 'read');
+  refuseAsync('state({ … }): read', query, 'read');
   const warning =
-    next === undefined && machine.stateCodec === undefined ? checkInitialValue(`${maker}({ … }): initial`, machine.initial, apiStyle) : '';
-  const defaults = VALUE_CODECS[apiStyle];
-  const command = withKeys(defaults.command, machine, (call) => (maker === 'replicated' ? (call as readonly unknown[])[0] : undefined));
-  const codecs = { ...defaults, ...(machine.stateCodec === undefined && { command }), ...machine.codecs };
+    next === undefined && machine.stateCodec === undefined ? checkInitialValue(`${maker}({ … }): initial`, machine.initial) : '';
+  const command = withKeys(VALUE_CODECS.command, machine, (call) => (maker === 'replicated' ? (call as readonly unknown[])[0] : undefined));
+  const codecs = { ...VALUE_CODECS, ...(machine.stateCodec === undefined && { command }), ...machine.codecs };
   const programInitial = next === undefined ? { version: firstVersion, value: machine.initial } : PROGRAM_INITIALS.get(next.before);
   replaceNamedImports();
   let isEntries: boolean | undefined;
@@ -222,13 +203,13 @@ export const valuePart = (
     const warn = (message: string): void => logWarning?.(`${maker}({ … }): ${message}`);
     const instance = valueMachine({ ...machine, query, initial, codecs }, warn, {
       before: migration && managedStateOf(migration.before),
-      written: apiStyle,
+      legacyInitial,
       programInitial,
-      hasDefaultResults: codecs.result === defaults.result && codecs.answer === defaults.answer,
+      hasDefaultResults: codecs.result === VALUE_CODECS.result && codecs.answer === VALUE_CODECS.answer,
       blank: isBlank ? { holdsEntries: () => (isEntries ??= holdsEntries(part)) } : undefined,
     }) as StateMachine;
     const answer = instance.query.bind(instance);
-    instance.query = (request) => noPromise(`state({ … }): ${readerName}`, answer(request));
+    instance.query = (request) => noPromise('state({ … }): read', answer(request));
     return instance;
   };
   const part: StatePart<unknown, unknown, unknown, unknown, unknown> = partOf(next ?? firstVersion, create, warning);
@@ -344,16 +325,13 @@ export function group(name: string, ...parts: ContainerModule[]): Group<unknown>
  * Returns true if a new state machine version becomes active only when an operator calls `upgrade`. Throws `ConfigurationError`
  * (`BAD_OPTION`).
  */
-const isActivatedManually = (next: Pick<NextVersion<unknown, never>, 'activation' | 'inForce'>): boolean => {
-  const { activation, inForce } = next;
-  const misspelled = Object.keys(next).find((name) => Reflect.get(next, name) === 'manual');
-  if (misspelled !== undefined && activation === undefined && inForce === undefined)
+const isActivatedManually = (next: Pick<NextVersion<unknown, never>, 'activation'>): boolean => {
+  const { activation } = next;
+  // Earlier releases wrote `inForce: 'by call'`.
+  const misspelled = Object.entries(next).find(([name, value]) => value === 'manual' || name === 'inForce')?.[0];
+  if (misspelled !== undefined && activation === undefined)
     throw new ConfigurationError('BAD_OPTION', `a version has no option "${misspelled}". Did you mean activation: "manual"?`);
-  if (activation !== undefined && inForce !== undefined)
-    throw new ConfigurationError('BAD_OPTION', 'inForce is the deprecated name of activation, and both are given. Remove inForce');
   if (activation !== undefined && activation !== 'automatic' && activation !== 'manual')
     throw new ConfigurationError('BAD_OPTION', `activation is ${JSON.stringify(activation)}; expected "automatic" or "manual"`);
-  if (inForce !== undefined && inForce !== 'by itself' && inForce !== 'by call')
-    throw new ConfigurationError('BAD_OPTION', `inForce is ${JSON.stringify(inForce)}; expected "by itself" or "by call"`);
-  return activation === 'manual' || inForce === 'by call';
+  return activation === 'manual';
 };

@@ -1,12 +1,10 @@
 import { ConfigurationError } from '../errors.js';
 
 /** The message that the compiler shows for a command that returns a promise. */
-export type NoAsyncCommand =
-  'a command must not be async: it is never awaited, and each replica would run the rest at a different time. Await first, and pass the result to the command';
+export type NoAsyncCommand = 'a command must not be async: await in the caller, and pass the result to the command';
 
 /** The message that the compiler shows for a read that returns a promise. */
-export type NoAsyncRead =
-  'a read must not be async: it is never awaited. Compute the result from the value alone, and do asynchronous work in the caller';
+export type NoAsyncRead = 'a read must not be async: compute the result from the value, and await in the caller';
 
 /** The return types of async functions and async generators. */
 type AsyncResult = PromiseLike<unknown> | AsyncIterable<unknown>;
@@ -25,18 +23,10 @@ type SyncResult<Result, Promises = Extract<Result, AsyncResult>> = [Promises] ex
  */
 type SyncFunction<Run> = Run extends (...given: never) => infer Result ? () => SyncResult<Result> : unknown;
 
-type IfNever<Returning, Then> = Returning extends () => never ? Then : unknown;
+export type IfNever<Returning, Then> = Returning extends () => never ? Then : unknown;
 
 /** When intersected with `Run`, rejects a function that returns a promise, with `Why` as the compiler message. */
 export type NoPromise<Run, Why> = IfNever<SyncFunction<Run>, Why>;
-
-/**
- * Rejects, at compile time, each function in `Functions` that returns a promise (`NoPromise`). `Extract` leaves the keys unchanged, but
- * keeps the compiler from inferring `Functions` from this type.
- */
-export type NoPromises<Functions, Why> = {
-  readonly [Name in Extract<keyof Functions, PropertyKey>]: NoPromise<Functions[Name], Why>;
-};
 
 const ASYNC_ADVICE = {
   command:

@@ -23,7 +23,7 @@ type Caller = Pick<Node, 'of'>;
 const table = state({
   initial: {} as Record<string, number>,
   apply: (all, { set }: { set: { key: string; value: number } }) => (all[set.key] = set.value),
-  query: (all, { key }: { key: string }) => all[key],
+  read: (all, { key }: { key: string }) => all[key],
 });
 
 type TableClient = { submit(command: unknown): Promise<unknown>; query(query: unknown): Promise<unknown> };

@@ -2,7 +2,7 @@ import { group, type MemberChanges, majority, multiPaxos, type Quorums, quorums,
 import { type Followed, follow } from '../../../support/follow.js';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
-const log = group('log', multiPaxos(), state({ initial: { count: 0 }, apply: () => 0, query: () => 0 }));
+const log = group('log', multiPaxos(), state({ initial: { count: 0 }, apply: () => 0, read: () => 0 }));
 
 /** A cluster with a log, and with registers that follow the log's membership. */
 export class MembersCluster extends VirtualCluster {

@@ -2,7 +2,7 @@ import { group, type MemberChanges, multiPaxos, state, synod } from '@synod/core
 import { expect, test } from 'vitest';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
-const log = group('log', multiPaxos(), state({ initial: { count: 0 }, apply: () => 0, query: () => 0 }));
+const log = group('log', multiPaxos(), state({ initial: { count: 0 }, apply: () => 0, read: () => 0 }));
 const decree = group('decree', synod<string>());
 
 const start = (): VirtualCluster => new VirtualCluster({ parts: [log, decree] }).startAll();

@@ -24,7 +24,7 @@ const ledger = (rule: (owners: Record<string, string>, command: Claim) => unknow
     state({
       initial: { owners: {} as Record<string, string> },
       apply: (value, command: Claim) => rule(value.owners, command),
-      query: (value, tenant: string) => value.owners[tenant] ?? null,
+      read: (value, tenant: string) => value.owners[tenant] ?? null,
     }),
   );
 
@@ -107,7 +107,7 @@ const scoreboard = (size: number, stamp: (points: number) => unknown = () => 'ad
       },
       first: (value) => value.scores[0]?.who,
     },
-    queries: {
+    reads: {
       best: () => void leaked.sort((a, b) => b.points - a.points),
       added: (value) => value.added,
     },

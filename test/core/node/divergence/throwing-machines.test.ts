@@ -13,7 +13,7 @@ const machine = {
     if (add > 5) throw new Error('too much');
     return value.total;
   },
-  query: ({ total }: { total: number }, _: 'total') => total,
+  read: ({ total }: { total: number }, _: 'total') => total,
 };
 const counter = state(machine);
 /** A program that does not throw. */

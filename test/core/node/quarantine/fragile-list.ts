@@ -33,7 +33,7 @@ export class Fragile {
       }
       return list.push(command);
     };
-    return group('list', this.protocol, state({ initial: [] as string[], apply, query: (list: string[], _: 'all') => [...list] }));
+    return group('list', this.protocol, state({ initial: [] as string[], apply, read: (list: readonly string[], _: 'all') => [...list] }));
   }
 
   #die(name: string): void {

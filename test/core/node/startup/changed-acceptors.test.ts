@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 test('a node that has voted refuses a topology with other acceptors, whose quorums might miss its votes', async () => {
-  const counters = group('counters', multiPaxos(), state({ initial: { n: 0 }, apply: (value) => ++value.n, query: (value) => value.n }));
+  const counters = group('counters', multiPaxos(), state({ initial: { n: 0 }, apply: (value) => ++value.n, read: (value) => value.n }));
   const cluster = new VirtualCluster({ parts: [counters] }).autoAdvance();
   const start = (nodes: string[]) => cluster.startAsync('a', { cluster: colocated(nodes) });
   const first = await start(['a']);

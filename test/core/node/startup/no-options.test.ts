@@ -6,7 +6,7 @@ import { tcpTransport } from '@synod/transport-tcp';
 import { zmqTransport } from '@synod/transport-zmq';
 import { expect, test } from 'vitest';
 
-const nothing = group('nothing', multiPaxos(), state({ initial: {}, apply: () => 0, query: () => 0 }));
+const nothing = group('nothing', multiPaxos(), state({ initial: {}, apply: () => 0, read: () => 0 }));
 const composed = (...parts: ReturnType<typeof memoryStorage>[]) => createNode({ self: 'a', cluster: colocated(['a']) }, ...parts, nothing);
 const network = () => memoryTransport(new MemoryNetwork());
 

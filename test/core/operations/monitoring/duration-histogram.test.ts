@@ -18,7 +18,7 @@ test('a node reports turn and sync durations in its status and metrics', async (
       spentMs += ms;
       value.done++;
     },
-    query: (value) => value.done,
+    read: (value) => value.done,
   });
   const workers = group('workers', multiPaxos(), busy);
   const node = await cluster.startAsync('a', { parts: [workers, constantPart(METRICS, metrics), constantPart(SCHEDULER, scheduler)] });

@@ -70,7 +70,7 @@ test('a replicated value of entries survives a restart', async () => {
     commands: {
       add: (items, name: string) => ++(items.get(name) ?? items.set(name, { count: 0 })).count,
     },
-    queries: { all: (items) => Object.fromEntries(items) },
+    reads: { all: (items) => Object.fromEntries(items) },
     // So that a snapshot is taken soon.
     protocol: multiPaxos({ snapshot: { slots: 5, bytes: 4096 } }),
   });

@@ -21,14 +21,6 @@ test.each([
   expect(() => state({ initial, apply: () => 1, read: () => 1 })).toThrow(refused('state'));
 });
 
-test('a program without "reads" starts with the data in its initial value, and logs a warning about the rest', () => {
-  const cluster = new VirtualCluster();
-  cluster.start('a', { parts: [replicated({ name: 'shop', initial: { total: 0, add: () => 1 }, commands: {} })] });
-  expect(cluster.log).toEqual([
-    expect.stringContaining('group shop: replicated({ … }): initial.add is a function, which would be lost before any command runs'),
-  ]);
-});
-
 test('a warning names the methods that the initial value loses', () => {
   const cluster = new VirtualCluster();
   const commands = { sell: (shop: Shop) => ++shop.sold };

@@ -153,20 +153,6 @@ test('the change feed has lossless results', async () => {
   expect(await changes()).toStrictEqual([DATA.map, undefined, 3, DATA.large]);
 });
 
-test('until the log is upgraded, programs without "reads" get the answers of earlier releases', async () => {
-  const { reads: queries, ...rest } = OPTIONS;
-  const { submit, query, changes } = deployed(replicated({ ...rest, queries, protocol: multiPaxos({ format: 7 }) }));
-  expect(submit(['tell', 'set'], ['tell', 'zero'], ['tellNoData', 'error'], ['tellNoData', 'function'], ['tell', 'large'])).toEqual([
-    ['ada'],
-    0,
-    { why: [['Error', 'bad', undefined]] },
-    undefined,
-    DATA.large,
-  ]);
-  expect(query(['noData', 'method'])).toEqual([{ f: undefined }]);
-  expect(await changes()).toEqual([['ada'], 0, { why: [['Error', 'bad', undefined]] }, undefined, DATA.large]);
-});
-
 test('releases without lossless results can still decode the outcomes', () => {
   const exact = new Uint8Array([1]);
   const outcomes = [
@@ -200,7 +186,7 @@ test('a lossless result has the same size limit as any other', () => {
   expect(query(['read', 10_000])).toEqual([expect.objectContaining({ code: 'QUERY_FAILED' })]);
 });
 
-test('until the log is upgraded, a Map as an argument is refused, or arrives as an object in programs without "reads"', () => {
+test('until the log is upgraded, a Map as an argument is refused', () => {
   const protocol = multiPaxos({ format: 7 });
   const names = new Map([['ada', 1]]);
   const { submit, query } = deployed(replicated({ ...OPTIONS, protocol }));
@@ -208,14 +194,4 @@ test('until the log is upgraded, a Map as an argument is refused, or arrives as 
     expect.objectContaining({ code: 'NOT_PLAIN_DATA', message: expect.stringMatching(`^${what}\\[1\\] is a Map .*call upgrade\\(\\)`) });
   expect(submit(['count'], ['join', names], ['count'])).toEqual([1, refused('command'), 2]);
   expect(query(['kept', names])).toEqual([refused('query')]);
-  const older = deployed(
-    replicated({
-      protocol,
-      initial: { names: {} },
-      commands: { join: (value, all: Map<string, number>) => Object.keys(Object.assign(value.names, all)) },
-      queries: { keys: (_, all: Map<string, number>) => Object.keys(all) },
-    }) as never,
-  );
-  expect(older.submit(['join', names])).toEqual([['ada']]);
-  expect(older.query(['keys', names])).toEqual([['ada']]);
 });

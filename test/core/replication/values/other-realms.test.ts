@@ -17,7 +17,7 @@ test.each([
   'new DataView(Uint8Array.of(4, 5).buffer, 1)',
 ])('%s of another realm is encoded and stored like that of this realm', (source) => {
   const [foreign, local] = [runInNewContext, runInThisContext].map((run) => run(`({ part: ${source} })`));
-  const codecs = [argumentCodec('command', 'now'), losslessData('value'), ...(local.part instanceof Set ? [] : [plainData('command')])];
+  const codecs = [argumentCodec('command'), losslessData('value'), ...(local.part instanceof Set ? [] : [plainData('command')])];
   for (const { encode, decode } of codecs) expect(decode(encode(foreign))).toStrictEqual(decode(encode(local)));
   const storedFrom = (data: unknown): unknown => {
     const commands = { store: (value: { parts: unknown[] }, given: unknown) => void value.parts.push(given, data) };

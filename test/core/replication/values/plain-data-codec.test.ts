@@ -77,7 +77,7 @@ test('a node refuses functions in commands, queries, and the arguments and value
   const things = group(
     'things',
     multiPaxos(),
-    state({ initial: {}, apply: (_value, _command: unknown) => 0, query: (_value, _query: unknown) => 0 }),
+    state({ initial: {}, apply: (_value, _command: unknown) => 0, read: (_value, _query: unknown) => 0 }),
   );
   const registers = group('registers', register<unknown>());
   const node = await startSingleNode(things, registers);

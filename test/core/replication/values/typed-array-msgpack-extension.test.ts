@@ -12,7 +12,7 @@ const points = () =>
         value.last = Array.from(command.at);
         return value.last;
       },
-      query: (value, _: 'last') => value.last,
+      read: (value, _: 'last') => value.last,
     }),
   );
 

@@ -91,7 +91,7 @@ test('the warning reaches the logger of the node', async () => {
   const counter = group(
     'counter',
     multiPaxos(),
-    state({ initial: { total: 0 }, apply: (value, by: number) => ({ total: value.total + by }), query: ({ total }) => total }),
+    state({ initial: { total: 0 }, apply: (value, by: number) => ({ total: value.total + by }), read: ({ total }) => total }),
   );
   const node = await startSingleNode(counter, logger);
   expect(await node.of(counter).submit(2)).toEqual({ total: 2 });

@@ -1,4 +1,4 @@
-import { entries, silentLogger, state } from '@synod/core';
+import { entries, replicated, silentLogger, state } from '@synod/core';
 import { ContainerModule } from 'inversify';
 import { afterEach, expect, test, vi } from 'vitest';
 import { NEWEST_FORMAT } from '../../../../packages/core/src/replication/log/entry.js';
@@ -27,8 +27,8 @@ test.each([1, 6, 7, NEWEST_FORMAT])('format %i: a read that rarely writes never 
   const asked = { writes: false };
   const read = (cart: Cart | undefined): number => (asked.writes ? ++(cart as Cart).items : (cart as Cart).items);
   for (const part of [
-    state({ initial: carts, apply: () => 0, query: (value) => read(value['cart 0']) }),
-    state({ initial: entries(carts), apply: () => 0, query: (value) => read(value.get('cart 0')) }),
+    state({ initial: carts, apply: () => 0, read: (value) => read(value['cart 0']) }),
+    state({ initial: entries(carts), apply: () => 0, read: (value) => read(value.get('cart 0')) }),
   ]) {
     const { driver, warnings } = started(part, format);
     const answers = Array.from({ length: 32 }, (_, i) => {
@@ -44,7 +44,7 @@ test('below format 7, a read finds objects that are not data as the command stor
   const part = state({
     initial: { pattern: undefined as RegExp | undefined },
     apply: (value) => void (value.pattern = /^a/),
-    query: ({ pattern }, text: string) => pattern?.test(text),
+    read: ({ pattern }, text: string) => pattern?.test(text),
   });
   expect(started(part, 6).driver.query('ada')).toBe(true);
 });
@@ -72,6 +72,25 @@ test.each([
   { format: 6, initial: { tags: [1] }, count: 0 },
   { format: 7, initial: { tags: new Set([1]) }, count: 0 },
 ])('format $format, $initial: a node warns if releases copied `initial` differently', ({ format, initial, count }) => {
-  const { warnings } = started(state({ initial, apply: () => 0, query: () => 0 }), format);
+  const { warnings } = started(state({ initial, apply: () => 0, read: () => 0, legacyInitial: true }), format);
   expect(warnings.filter((warning) => warning.includes('format below 7'))).toHaveLength(count);
+});
+
+test.each([
+  { format: 6, options: { reads: {} }, isSet: true },
+  { format: 6, options: { reads: {}, legacyInitial: true }, isSet: false },
+  { format: 6, options: {}, isSet: false },
+  { format: 6, options: { legacyInitial: false }, isSet: true },
+  { format: NEWEST_FORMAT, options: {}, isSet: true },
+  { format: NEWEST_FORMAT, options: { legacyInitial: true }, isSet: true },
+])('format $format, $options: commands see a Set of `initial` as a Set: $isSet', ({ format, options, isSet }) => {
+  const seen: boolean[] = [];
+  const value = replicated({
+    initial: { tags: new Set([1]) },
+    commands: { look: ({ tags }) => seen.push(tags instanceof Set) },
+    ...options,
+  });
+  const [driver, log] = [new ReplicaDriver(CURRENT, value.machine as never), new LogBuilder(CURRENT)];
+  for (const entry of [log.barrier(format), log.open(), log.batch([['look']])]) driver.execute(entry);
+  expect(seen).toEqual([isSet]);
 });

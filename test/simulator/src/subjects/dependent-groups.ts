@@ -11,7 +11,7 @@ export const LOG = 'log';
 /** Returns the options for a group that follows the membership of a log, which varies between three and seven nodes. */
 export const besideChangingLog = (placed: Topology, rule: Quorums) => {
   const settings = { ...small(placed), sessions: { sessions: 10, outstanding: 8 } };
-  const logs = new MembershipLogs(() => group(LOG, multiPaxos(settings), state({ initial: { count: 0 }, apply: () => 0, query: () => 0 })));
+  const logs = new MembershipLogs(() => group(LOG, multiPaxos(settings), state({ initial: { count: 0 }, apply: () => 0, read: () => 0 })));
   return {
     besides: (parts: NodeParts) => [logs.of(parts)],
     quorums: rule,

@@ -12,7 +12,7 @@ import { QueryRunner } from './query-runner.js';
  * values that commands accessed, which is cheap.
  */
 export class EntriesState<Value> implements LegacyState<Entries<Value>> {
-  #value: Entries<Value>;
+  #value: NormalizedEntries<Value>;
   #isTracked = false;
   readonly #queryRunner: QueryRunner;
 
@@ -80,7 +80,7 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
   digest(): undefined {}
 }
 
-const read = <Value>(chunks: Iterable<Uint8Array>): Entries<Value> => {
+const read = <Value>(chunks: Iterable<Uint8Array>): NormalizedEntries<Value> => {
   const entries = new NormalizedEntries<Value>();
   for (const chunk of chunks) entries.add(chunk);
   return entries;

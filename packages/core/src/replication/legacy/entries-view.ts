@@ -1,4 +1,5 @@
 import { Entries } from '../values/entries.js';
+import type { NormalizedEntries } from './normalized-entries.js';
 
 /** A read-only `Entries` for queries, which passes each value through `wrap`. */
 export class EntriesView<Value> extends Entries<Value> {
@@ -6,7 +7,7 @@ export class EntriesView<Value> extends Entries<Value> {
   readonly #wrapped = new Map<string, Value>();
 
   constructor(
-    private readonly source: Entries<Value>,
+    private readonly source: NormalizedEntries<Value>,
     private readonly wrap: (value: Value) => Value,
   ) {
     super();

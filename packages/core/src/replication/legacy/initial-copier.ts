@@ -2,7 +2,6 @@ import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { EXACT_FORMAT } from '../log/entry.js';
 import { Adopter } from '../values/adopter.js';
 import { Entries } from '../values/entries.js';
-import type { ApiStyle } from '../values/initial-value.js';
 import type { LegacyState } from '../values/legacy-state.js';
 import type { WarnOnce } from '../values/managed-state.js';
 import { SnapshotWriter } from '../values/snapshot.js';
@@ -11,18 +10,15 @@ import type { SharingPolicy } from './deep-copy.js';
 import { EntriesState } from './entries-state.js';
 import { losesMethods, msgpackCopy } from './msgpack-copy.js';
 
-const AMBIGUOUS_INITIAL =
-  'release 0.3 and earlier ones copied this "initial" differently (a Map became an object, a Set an array, a hole undefined, bytes a Buffer). If such a release wrote this log, its commands may now give different results: see "Protocols without log formats" in docs/releases/deprecated.md. Otherwise, replace "queries" or "query" with "reads" or "read" to end this warning';
-
 const OLDER_INITIAL =
-  'this log has a format below 7, so commands see "initial" as release 0.3 and earlier ones copied it (a Map as an object, a Set as an array, a hole as undefined, bytes as a Buffer). If a later release created this log, its commands may now give different results: see "Logs of earlier releases" in docs/releases/deprecated.md';
+  'this log has a format below 7, so commands see "initial" as release 0.3 and earlier ones copied it (a Map as an object, a Set as an array, a hole as undefined, bytes as a Buffer). If a later release created this log, its commands may now give different results: set legacyInitial: false';
 
 /** Copies an initial or migrated value into an untracked state, as the releases that wrote log formats 1 to 7 did. */
 export class InitialCopier<State> {
   /** `initial` is absent if the state was migrated from an earlier version, or is only restored into. */
   constructor(
     private readonly initial: { readonly value: State } | undefined,
-    private readonly apiStyle: ApiStyle,
+    private readonly legacyInitial: boolean,
     private readonly warnOnce: WarnOnce,
   ) {}
 
@@ -34,11 +30,11 @@ export class InitialCopier<State> {
 
   /**
    * Prepares an initial or migrated value to become the state. Below log format 7 it is copied through MessagePack, as earlier releases
-   * did. A program that uses the newer `reads` API skips that lossy copy if it evidently created the log itself (format 1), or needs
+   * did. Without `legacyInitial`, a program skips that lossy copy if it evidently created the log itself (format 1), or needs
    * methods that the copy would lose.
    */
   copyFor(format: number | undefined, value: State): State {
-    if (isExact(format) || (this.apiStyle === 'now' && (format === 1 || losesMethods(value)))) return value;
+    if (isExact(format) || (!this.legacyInitial && (format === 1 || losesMethods(value)))) return value;
     return msgpackCopyIfPossible(value);
   }
 
@@ -57,7 +53,7 @@ export class InitialCopier<State> {
     if (this.initial === undefined || (restored === undefined && isExact(format))) return undefined;
     const { value } = this.initial;
     const wanted = this.stateOf(this.copyFor(format, value), 'own');
-    if (!isExact(format)) this.#warnIfAmbiguous(OLDER_INITIAL);
+    if (!isExact(format)) this.#warnIfAmbiguous();
     if (restored === undefined) return wanted;
     // The state may have been restored from the snapshot of a log without commands. Replace it only if it still equals the initial value,
     // as copied by this release or an earlier one.
@@ -67,20 +63,16 @@ export class InitialCopier<State> {
     return !equals(wanted.value) && isInitial() ? wanted : undefined;
   }
 
-  /** Call before the first command under a protocol without log formats. */
-  warnIfFormatless(): void {
-    this.#warnIfAmbiguous(AMBIGUOUS_INITIAL);
-  }
-
   /**
    * Warns if the user's initial value would differ after the MessagePack copy that earlier releases made. Replicas could then start from
-   * different states, because a log without a format, or below format 7, does not record which release created it.
+   * different states, because a log below format 7 does not record which release created it.
    */
-  #warnIfAmbiguous(warning: string): void {
-    if (this.apiStyle === 'now' || this.initial === undefined) return;
+  #warnIfAmbiguous(): void {
+    if (!this.legacyInitial || this.initial === undefined) return;
     const { value } = this.initial;
     const earlier = msgpackCopyIfPossible(value);
-    if (earlier !== value && !sameChunks(chunksOf(earlier), chunksOf(this.stateOf(value, 'own').value))) this.warnOnce('initial', warning);
+    if (earlier !== value && !sameChunks(chunksOf(earlier), chunksOf(this.stateOf(value, 'own').value)))
+      this.warnOnce('initial', OLDER_INITIAL);
   }
 }
 

@@ -43,6 +43,11 @@ export class NormalizedEntries<Value> extends Entries<Value> {
   }
 
   /** Stores a value and returns it, so that a command can use it as its result. */
+  /** Returns a value that the caller will not change. */
+  peek(key: string): Value | undefined {
+    return this.#map.get(key);
+  }
+
   override set(key: string, value: Value): Value {
     this.#preserveForSnapshots(key);
     this.#map.set(key, value);
@@ -76,12 +81,12 @@ export class NormalizedEntries<Value> extends Entries<Value> {
    * Starts recording which values commands access. `settle` must then be called after every slot, to copy those values and clear the
    * record.
    */
-  override track(): void {
+  track(): void {
     this.#accessed ??= [];
   }
 
   /** An error for the first value accessed in the current slot that contains data which snapshots cannot preserve, if there is one. */
-  override get lost(): NotPlainError | undefined {
+  get lost(): NotPlainError | undefined {
     for (const { key } of this.#accessed ?? []) {
       const { lost } = deepCopy(this.#map.get(key));
       if (lost !== undefined) return new NotPlainError(`.get(${JSON.stringify(key)})${lost.found}`);
@@ -93,7 +98,7 @@ export class NormalizedEntries<Value> extends Entries<Value> {
    * Replaces each value accessed in this slot with a copy, as restoring a snapshot would, so that no two keys share an object. Returns an
    * error if one contains data that snapshots cannot preserve.
    */
-  override settle(): NotPlainError | undefined {
+  settle(): NotPlainError | undefined {
     if (this.#accessed === undefined || this.#accessed.length === 0) return undefined;
     let lost: NotPlainError | undefined;
     for (const { key, value: touched, isNew } of this.#accessed) {

@@ -1,6 +1,5 @@
 import { brandClass } from '../../duplicate-package-support.js';
 import { readPage, writePages } from './entry-pages.js';
-import type { NotPlainError } from './plain-data.js';
 
 /** All that `{ ...entries }` copies. A value refuses symbol keys, so a migration cannot lose its entries in that way. */
 const NOT_SPREADABLE = Symbol('of entries(), which { ...spread } does not copy. Modify and return the entries');
@@ -33,11 +32,6 @@ export class Entries<Value> {
     return this.#map.get(key);
   }
 
-  /** @deprecated Use `get`. */
-  peek(key: string): Value | undefined {
-    return this.#map.get(key);
-  }
-
   /** Stores a value and returns it, so that a command can use it as its result. */
   set(key: string, value: Value): Value {
     this.#map.set(key, value);
@@ -65,19 +59,6 @@ export class Entries<Value> {
   /** Restores into this map the entries of one snapshot chunk that `pieces` produced. */
   add(chunk: Uint8Array): void {
     for (const [key, value] of readPage(chunk)) this.#map.set(key, value as Value);
-  }
-
-  /** @deprecated Does nothing. */
-  track(): void {}
-
-  /** @deprecated Does nothing. */
-  settle(): NotPlainError | undefined {
-    return undefined;
-  }
-
-  /** @deprecated Always undefined. */
-  get lost(): NotPlainError | undefined {
-    return undefined;
   }
 }
 

@@ -8,29 +8,19 @@ import { isNotPlain } from './plain-data.js';
 import { pathTo } from './property-paths.js';
 import { lossWarnings, lostMethodsOf } from './warnings.js';
 
-/**
- * The API style of a program: `now` if it defines `reads` or `read`; `as released` if it defines the older `queries` or `query`, or
- * neither. It matters only for compatibility: how logs below format 8 are executed, and whether an `initial` that is not plain data is an
- * error or only a warning.
- */
-export type ApiStyle = 'now' | 'as released';
-
 const REMEDY = 'Keep data in the value, and functions in the program';
 
 /**
- * Validates an initial value. Returns a warning for the operator if it contains non-data, or a class instance whose methods commands will
+ * Validates an initial value. Returns a warning for the operator if it contains a class instance whose methods commands will
  * not see; otherwise ''. `label` names the value as in the user's source, such as `replicated({ … }): initial`. Throws `ConfigurationError`
  * (`BAD_STATE_MACHINE`) if the value is refused.
  */
-export const checkInitialValue = (label: string, initial: unknown, apiStyle: ApiStyle): string => {
+export const checkInitialValue = (label: string, initial: unknown): string => {
   refuseLostData(label, initial instanceof Entries ? new Map(initial) : initial);
   if (initial instanceof Entries) return unstorableWarning(label, new Map(initial));
   const { lost, instance } = plainCopy(initial);
-  if (lost !== undefined) {
-    const message = `${label}${lost.found}, which would be lost before any command runs. ${REMEDY}`;
-    if (apiStyle === 'now') throw new ConfigurationError('BAD_STATE_MACHINE', message);
-    return message;
-  }
+  if (lost !== undefined)
+    throw new ConfigurationError('BAD_STATE_MACHINE', `${label}${lost.found}, which would be lost before any command runs. ${REMEDY}`);
   return (instance && instanceWarning(`${label}${pathTo(initial, instance) ?? ''}`, instance)) || unstorableWarning(label, initial);
 };
 

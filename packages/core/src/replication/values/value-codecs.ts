@@ -2,7 +2,6 @@ import { type BatchCodec, type Codec, joinTrimmed, msgpack, TRIMMING_JOINS } fro
 import { type IdempotencyOptions, isKeyed, type KeyedCodec, keyedEncoder, readKeyed } from '../idempotency/keyed-commands.js';
 import { decodeCommands, encodeCommands } from '../log/batch-encoding.js';
 import type { StateMachineCodecs } from '../state-machine.js';
-import type { ApiStyle } from './initial-value.js';
 import { dataOf, treeOf } from './lossless-encoding.js';
 import { encodeFromAnyRealm } from './other-realms.js';
 import { plainCopy } from './plain-copy.js';
@@ -48,7 +47,7 @@ const join = (encoded: readonly Uint8Array[]): Uint8Array =>
 TRIMMING_JOINS.set(join, (encoded, trailerBytes) => (hasMarked(encoded) ? undefined : joinTrimmed(encoded, trailerBytes)));
 
 /** Returns a codec for commands or queries that refuses data it would alter. `subject` names the value in error messages. */
-export const argumentCodec = (subject: string, apiStyle: ApiStyle): Codec<unknown> => {
+export const argumentCodec = (subject: string): Codec<unknown> => {
   const encode = (value: unknown, maxBytes?: number): Uint8Array =>
     encodeSmall(value) ?? (checkSendable(value, subject, maxBytes, 'exact') ? encodeTree(value) : encodeFromAnyRealm(plain, value));
   return {
@@ -60,13 +59,12 @@ export const argumentCodec = (subject: string, apiStyle: ApiStyle): Codec<unknow
       decodeAll: (bytes) => (isMarked(bytes) ? decodeCommands(bytes.subarray(1)).map(decode) : plainBatch.decodeAll(bytes)),
     },
     olderLogs: {
-      codec: plainData(subject, apiStyle === 'now' ? 'refused' : 'as objects'),
+      codec: plainData(subject, 'refused'),
       cannotHold: isMarked,
       downgrade(bytes) {
         const value = decode(bytes);
-        // A log below format 8 cannot hold a `Map`. Programs that use the older `queries` API may still send one, which arrives as an
-        // object; programs that use `reads` must upgrade the log first.
-        checkSendable(value, subject, undefined, apiStyle === 'now' ? 'after upgrade' : 'maps as objects');
+        // A log below format 8 cannot hold a `Map`.
+        checkSendable(value, subject, undefined, 'after upgrade');
         return plain.encode(value);
       },
     },
@@ -103,26 +101,13 @@ export const losslessData = (subject: string): Codec<unknown> => ({
   decode,
 });
 
-/**
- * The result codec for programs that use the current API, in which queries are declared under `reads`. Their callers get lossless results
- * even in log format 7, whose own encoding is lossy. (`lossless-results.ts`)
- */
+/** The result codec of values. Callers get lossless results even in log format 7, whose own encoding is lossy. (`lossless-results.ts`) */
 export const EXACT: Codec<unknown> = { ...plain, decode };
 
-const RESULTS: Codec<unknown> = { ...plain, decode };
-
-const codecsFor = (apiStyle: ApiStyle, results: Codec<unknown>): StateMachineCodecs => ({
-  command: argumentCodec('command', apiStyle),
-  query: argumentCodec('query', apiStyle),
-  result: results,
-  answer: results,
-});
-
-/**
- * The default codecs of `replicated` and `state`, by API style: `now` for programs that declare their queries under `reads` or `read`, and
- * `as released` for all others.
- */
-export const VALUE_CODECS: Readonly<Record<ApiStyle, StateMachineCodecs>> = {
-  now: codecsFor('now', EXACT),
-  'as released': codecsFor('as released', RESULTS),
+/** The default codecs of `replicated` and `state`. */
+export const VALUE_CODECS: StateMachineCodecs = {
+  command: argumentCodec('command'),
+  query: argumentCodec('query'),
+  result: EXACT,
+  answer: EXACT,
 };

@@ -6,7 +6,7 @@ import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
 
 /** A group whose reads return the node that answers them. */
 const groupAt = (node: string) =>
-  group('names', multiPaxos(), state({ initial: {}, apply: (_, __: null) => 1, query: (_, __: null) => node }));
+  group('names', multiPaxos(), state({ initial: {}, apply: (_, __: null) => 1, read: (_, __: null) => node }));
 
 const start = (readFrom: string) => {
   const nodes = topology({ a: ['proposer', 'leader', 'acceptor', 'learner'], near: ['proposer', 'learner'] });
