@@ -51,7 +51,7 @@ const start = async (synod: Synod, self: string, ...parts: readonly core.Part[])
   const definition = {
     initial: { total: 0 },
     apply: (value: { total: number }, _: string) => ++value.total,
-    query: (value: { total: number }, _: null) => value.total,
+    read: (value: { total: number }, _: null) => value.total,
   };
   const groups = [synod.multiPaxos(), synod.fastPaxos()].map((protocol, i) => synod.group(`g${i}`, protocol, synod.state(definition)));
   const echo = synod.actor<{ kind: 'synod:submitQueries' }, { kind: 'sender'; node: string }>({

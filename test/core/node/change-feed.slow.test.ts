@@ -30,7 +30,7 @@ const texts = (name = 'texts', keep = 0) =>
         if (text === BAD) throw new Error('not this one');
         return value.texts.push(text);
       },
-      query: (value, _: 'all') => value.texts,
+      read: (value, _: 'all') => value.texts,
     }),
   );
 type Texts = ReturnType<typeof texts>;
