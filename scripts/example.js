@@ -4,9 +4,18 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './workspace/packages.js';
 
-const programOf = (name) => join(root, 'examples', name, 'dist', 'main.js');
+/** Further programs of examples, by the name that runs them. */
+const PROGRAMS = {
+  'fast-paxos': 'fast-paxos-plugin/dist/latency/main.js',
+  growing: 'topologies/dist/growing.js',
+  scale: 'topologies/dist/scale/main.js',
+};
+
+const programOf = (name) => join(root, 'examples', PROGRAMS[name] ?? `${name}/dist/main.js`);
 const [name, ...args] = process.argv.slice(2);
-const names = readdirSync(join(root, 'examples')).filter((each) => existsSync(programOf(each)));
+const names = [...new Set([...readdirSync(join(root, 'examples')), ...Object.keys(PROGRAMS)])].filter((each) =>
+  existsSync(programOf(each)),
+);
 
 if (name !== undefined && names.includes(name)) {
   const { status, signal } = spawnSync(process.execPath, [programOf(name), ...args], { stdio: 'inherit' });

@@ -3,13 +3,6 @@ import { existsSync, lstatSync, mkdirSync, symlinkSync, unlinkSync } from 'node:
 import { join, relative } from 'node:path';
 import { packageNames, readSynod, root, writeFiles } from './packages.js';
 
-/** Released examples that are now part of another one. `npm run example NAME` and `NAME/dist/main.js` still run them. */
-const MERGED = {
-  'fast-paxos': 'fast-paxos-plugin/dist/latency/main.js',
-  growing: 'topologies/dist/growing.js',
-  scale: 'topologies/dist/scale/main.js',
-};
-
 /**
  * Writes `examples/node_modules/synod`, whose `dist/NAME` is a link to `packages/NAME/dist`. Node.js and the compiler follow links, so
  * `synod/NAME` and `@synod/NAME` are the same module. The root package cannot serve instead: its `dist` is a bundled copy.
@@ -27,6 +20,4 @@ export const linkExamples = () => {
     if (lstatSync(link, { throwIfNoEntry: false })) unlinkSync(link);
     symlinkSync(relative(dist, join(root, 'packages', each, 'dist')), link, 'junction');
   }
-  const forwarders = Object.entries(MERGED).map(([example, program]) => [`${example}/dist/main.js`, `import '../../${program}';\n`]);
-  writeFiles(join(root, 'examples'), forwarders);
 };

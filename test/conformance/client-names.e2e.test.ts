@@ -46,7 +46,7 @@ const setups: Readonly<Record<string, () => Promise<Transports>>> = {
   },
   async ZeroMQ() {
     const [bind, door] = (await freePorts(2)).map((port) => `tcp://127.0.0.1:${port}`) as [string, string];
-    return { node: zmqTransport({ bind, door }), client: () => zmqTransport({ doors: { a: door } }) };
+    return { node: zmqTransport({ bind, clientBind: door }), client: () => zmqTransport({ servers: { a: door } }) };
   },
   async 'ZeroMQ with CURVE, and one key'() {
     const [bind, clientBind] = (await freePorts(2)).map((port) => `tcp://127.0.0.1:${port}`) as [string, string];

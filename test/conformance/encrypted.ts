@@ -19,7 +19,7 @@ const wrapped = (place: StoragePlace, isDurable: boolean): StoragePlace => {
     ...(place.crashes && { crashes: async () => ((await place.crashes?.()) ?? []).map((copy) => wrapped(copy, isDurable)) }),
     ...(place.size && { size: async () => (await place.size?.()) ?? 0 }),
     ...(place.fail && { fail: () => place.fail?.() }),
-    ...((place.repair ?? place.mend) && { repair: () => (place.repair ?? place.mend)?.call(place) }),
+    ...(place.repair && { repair: () => place.repair?.call(place) }),
     close: () => place.close(),
   };
 };

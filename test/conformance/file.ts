@@ -100,7 +100,7 @@ class Directory implements StoragePlace {
     this.#gate.failing = true;
   }
 
-  mend(): void {
+  repair(): void {
     this.#gate.failing = false;
   }
 

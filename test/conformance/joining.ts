@@ -48,9 +48,9 @@ export const overZeroMq = async (): Promise<TransportSetup> => ({
   },
   member: (self, addresses) => {
     const { node, client } = addresses[self] as Address;
-    return zmqTransport({ bind: node, door: client, peers: each(addresses, (address) => address.node) });
+    return zmqTransport({ bind: node, clientBind: client, peers: each(addresses, (address) => address.node) });
   },
-  newcomer: () => zmqTransport({ bind: `tcp://${HOST}:*`, door: `tcp://${HOST}:*` }),
+  newcomer: () => zmqTransport({ bind: `tcp://${HOST}:*`, clientBind: `tcp://${HOST}:*` }),
   client: () => zmqTransport(),
 });
 

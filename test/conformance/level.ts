@@ -69,7 +69,7 @@ class Directory implements StoragePlace {
     broken.add(this.path);
   }
 
-  mend(): void {
+  repair(): void {
     broken.delete(this.path);
   }
 

@@ -17,7 +17,7 @@ export const memoryTransports: TransportUnderTest = {
   reaches: true,
   broadcasts: true,
   // Its limit is 64 MiB, which take a busy machine seconds to copy and compare.
-  patience: 60_000,
+  timeout: 60_000,
   create: async () => {
     const network = new MemoryNetwork();
     let machines = 0;

@@ -18,8 +18,8 @@ const overTcp = async (): Promise<TransportSource> => {
 
 const overZeroMq = async (): Promise<TransportSource> => {
   const [a, b, door] = (await freePorts(3)).map((port) => `tcp://127.0.0.1:${port}`);
-  const node = JSON.stringify({ bind: a, peers: { a, b }, door });
-  return { module: 'zmq', transport: 'ZmqTransport', node, client: JSON.stringify({ doors: { a: door, b } }) };
+  const node = JSON.stringify({ bind: a, peers: { a, b }, clientBind: door });
+  return { module: 'zmq', transport: 'ZmqTransport', node, client: JSON.stringify({ servers: { a: door, b } }) };
 };
 
 const overNats = async (): Promise<TransportSource> => {

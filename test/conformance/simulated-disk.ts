@@ -47,7 +47,7 @@ class SimulatedPlace implements StoragePlace {
     this.#removeFault = this.disk.impair((operation) => (WRITING.includes(operation) ? new Error('EIO: the disk is broken') : undefined));
   }
 
-  mend(): void {
+  repair(): void {
     this.#removeFault();
   }
 

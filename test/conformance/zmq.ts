@@ -71,15 +71,15 @@ const create = (secure: 'plain' | 'curve' | 'transition') => async (setting: Tra
   const optionsOf = (node: string): ZmqOptions => {
     const common = { maxFrameBytes: MAX_FRAME_BYTES, ...securityOf(node) };
     return clients.includes(node)
-      ? ({ ...common, doors } as ZmqOptions)
-      : { ...common, bind: peers[node] as string, peers, door: doors[node] as string };
+      ? ({ ...common, servers: doors } as ZmqOptions)
+      : { ...common, bind: peers[node] as string, peers, clientBind: doors[node] as string };
   };
   return {
     transport: (self: string, name = cluster) => new ZmqTransport({ self, cluster: name, topology }, optionsOf(self)),
     newcomer: (self: string) =>
       new ZmqTransport(
         { self, cluster, topology: colocated([self]) },
-        { bind: 'tcp://127.0.0.1:*', door: 'tcp://127.0.0.1:*', maxFrameBytes: MAX_FRAME_BYTES, ...securityOf(self) },
+        { bind: 'tcp://127.0.0.1:*', clientBind: 'tcp://127.0.0.1:*', maxFrameBytes: MAX_FRAME_BYTES, ...securityOf(self) },
       ),
     stall: async (node: string) => {
       const deaf = new Pull({ receiveHighWaterMark: 16, linger: 0, ...keys?.accepting(node) });

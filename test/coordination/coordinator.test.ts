@@ -56,7 +56,7 @@ describe('a lock', () => {
         throw new TypeError('out of paper');
       }),
     ).rejects.toThrow('out of paper');
-    await expect(all[1].coordinator.lock('invoices', () => 'free again', { patience: 60_000 })).resolves.toBe('free again');
+    await expect(all[1].coordinator.lock('invoices', () => 'free again', { timeout: 60_000 })).resolves.toBe('free again');
   });
 
   test('is granted to all callers of all instances equally often, although each requests it again at once', async () => {
@@ -86,7 +86,7 @@ describe('a lock', () => {
     const [locked, single] = [waiting(), waiting()];
     const held = a.coordinator.lock('x', locked.by('a'));
     const turn = await locked.next(1);
-    const next = b.coordinator.lock('x', () => 'b', { patience: 60_000 });
+    const next = b.coordinator.lock('x', () => 'b', { timeout: 60_000 });
     const standby = b.coordinator.singleton('x', single.by('b'));
     await single.next(1);
     await eventually(async () => expect(await c.coordinator.holderOf('lock', 'x')).toEqual({ node: 'a', waiting: 1 }));
@@ -103,7 +103,7 @@ describe('a lock', () => {
     const work = waiting();
     const held = a.coordinator.lock('x', work.by('a'));
     const turn = await work.next(1);
-    await expect(b.coordinator.lock('x', () => {}, { patience: 0 })).rejects.toMatchObject({
+    await expect(b.coordinator.lock('x', () => {}, { timeout: 0 })).rejects.toMatchObject({
       ...{ name: 'LockTakenError', code: 'LOCK_TAKEN' },
       message: 'timed out after 0 ms waiting for the lock "x", which was held elsewhere, initially by node a. The work did not start',
     });
@@ -193,10 +193,10 @@ describe('a standby', () => {
     expect(() => untyped.singleton('mailer')).toThrow('singleton: the work of "mailer" is undefined; it must be a function');
     expect(() => untyped.every('0 3 * * *', 'cleanup')).toThrow('every: the work of "cleanup" is undefined; it must be a function');
     expect(() => untyped.singleton('', () => {})).toThrow('singleton: the name is ""; it must be a string of 1 to 200 characters');
-    await expect(untyped.lock('x', () => {}, { patience: '5s' })).rejects.toThrow('lock: timeout is "5s"; it must be a number of ms');
+    await expect(untyped.lock('x', () => {}, { timeout: '5s' })).rejects.toThrow('lock: timeout is "5s"; it must be a number of ms');
     await expect(untyped.lock('x', () => {}, { signal: 5_000 })).rejects.toThrow('lock: signal is 5000; it must be an AbortSignal');
     await expect(untyped.lock('x')).rejects.toMatchObject({ name: 'ConfigurationError', code: 'BAD_OPTION' });
-    expect(() => coordination({ patience: Number.NaN })).toThrow('coordination: timeout is NaN; it must be a number of ms');
+    expect(() => coordination({ timeout: Number.NaN })).toThrow('coordination: timeout is NaN; it must be a number of ms');
     expect(() => forNodeCron(undefined as never)).toThrow('Pass node.of(jobs)');
   });
 });

@@ -20,7 +20,7 @@ export const untilQueuesAreSupported = (all: readonly Instance[]): Promise<void>
 /** Starts three instances of a program in virtual time, each with a replica. */
 export const instances = async (): Promise<readonly [Instance, Instance, Instance]> => {
   const cluster = clusterOnFakeTimers({});
-  const jobs = coordination({ patience: 5_000 });
+  const jobs = coordination({ timeout: 5_000 });
   const start = async (id: string): Promise<Instance> => {
     const log: string[] = [];
     const write = (message: string): void => void log.push(message);

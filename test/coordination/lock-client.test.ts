@@ -19,7 +19,7 @@ describe('the lock client', () => {
     return { client, submitted };
   };
   const granted: LockResult = { is: 'granted', token: 7 };
-  const longWait = { lease: 1000, patience: 60_000 };
+  const longWait = { lease: 1000, timeout: 60_000 };
   /** Runs a call on fake clocks, so that a stall of the process does not use up its lease. */
   const inVirtualTime = async <Result>(call: () => Promise<Result>): Promise<Result> => {
     fakeClocks();
@@ -107,7 +107,7 @@ describe('the lock client', () => {
   test('reports an unknown outcome if a lock was granted and its renewal was refused', async () => {
     const refused = () => Promise.reject(new RefusedError('UNAVAILABLE', 'nobody leads'));
     const { client } = answering(() => new Promise((resolve) => setTimeout(() => resolve(granted), 40)), ...new Array(5).fill(refused));
-    const claimed = inVirtualTime(() => new LockClient(client, 'one').acquire('x', { lease: 60, patience: 0 }));
+    const claimed = inVirtualTime(() => new LockClient(client, 'one').acquire('x', { lease: 60, timeout: 0 }));
     await expect(claimed).rejects.toBeInstanceOf(UnknownOutcomeError);
   });
 
@@ -130,6 +130,6 @@ describe('the lock client', () => {
   test('reports an unknown outcome after its timeout', async () => {
     const unknown = new UnknownOutcomeError<LockResult>('no answer', () => of(granted));
     const { client } = answering(() => Promise.reject(unknown));
-    await expect(new LockClient(client, 'one', { answerWithin: 0 }).acquire('x', { lease: 1000, patience: 0 })).rejects.toBe(unknown);
+    await expect(new LockClient(client, 'one', { answerWithin: 0 }).acquire('x', { lease: 1000, timeout: 0 })).rejects.toBe(unknown);
   });
 });

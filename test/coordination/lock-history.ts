@@ -135,7 +135,7 @@ const workload = (hasQueues: boolean): Workload<Locks> => {
 
 const topology = colocated(['a', 'b', 'c']);
 /** With these settings, snapshots are taken and sent within seconds. */
-const settings = { election: { least: 150, most: 1500 }, snapshot: { slots: 20, bytes: 4096 }, tail: 5 };
+const settings = { election: { min: 150, max: 1500 }, snapshot: { slots: 20, bytes: 4096 }, tail: 5 };
 
 /** Creates the subject of one simulation. Set `hasQueues` if `machine` has wait queues. */
 export const lockSubject = (machine: () => LockMachine = () => new LockTable(), hasQueues = false): Subject<Locks> => {

@@ -14,7 +14,7 @@ test('a waiter is renewed in commands of bounded size, however many waiters its 
   const names = Array.from({ length: 450 }, (_, i) => `${'long '.repeat(40)}${i}`);
   for (const name of names) void a.acquire(name, { lease: 6 * LEASE });
   await vi.advanceTimersByTimeAsync(10);
-  const waits = Promise.all(names.map((name) => b.acquire(name, { lease: LEASE, patience: 3 * LEASE })));
+  const waits = Promise.all(names.map((name) => b.acquire(name, { lease: LEASE, timeout: 3 * LEASE })));
   await vi.advanceTimersByTimeAsync(2 * LEASE);
   expect(names.filter((name) => group.table.query(name)?.waiting === 1)).toHaveLength(450);
   const largest = Math.max(...group.submitted.map((command) => JSON.stringify(command).length));

@@ -15,7 +15,7 @@ beforeEach(fakeClocks);
 /** Creates a lock client whose `acquire` records its outcome. */
 const instance = (group: FakeGroup, holder: string, delays?: Delays) => {
   const client = new LockClient(group.client(delays), holder);
-  const acquire = (options: { readonly patience?: number; readonly signal?: AbortSignal; readonly lease?: number } = {}) => {
+  const acquire = (options: { readonly timeout?: number; readonly signal?: AbortSignal; readonly lease?: number } = {}) => {
     const asked = { grant: undefined as Grant | undefined, at: undefined as number | undefined, error: undefined as unknown };
     void client.acquire('x', { lease: LEASE, ...options }).then(
       (grant) => Object.assign(asked, { grant, at: Date.now() }),
@@ -134,7 +134,7 @@ describe('a waiter for a lock', () => {
     'acquires it or leaves it free, if its timeout coincides with a release after %i ms',
     async (ms) => {
       const { group, a, b, first } = await held();
-      const waits = b.acquire({ patience: 1_000 });
+      const waits = b.acquire({ timeout: 1_000 });
       await advance(ms);
       void a.client.release(first);
       await advance(20);

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { DEFAULTS } from '../../packages/core/src/consensus/multi-paxos/shared/options.js';
-import { STANDARD_OPTION_NAMES } from '../../packages/core/src/consensus/option-aliases.js';
 import { DEFAULTS as REGISTER } from '../../packages/core/src/consensus/register/options.js';
 import { DEFAULTS as SYNOD } from '../../packages/core/src/consensus/synod/options.js';
 import { textOf } from './blocks.js';
@@ -20,15 +19,11 @@ const defaultsIn = (section: string): Readonly<Record<string, unknown>> => {
   return Object.fromEntries([...rows].map(([, name = '', cell = '']) => [name, valueIn(cell)]));
 };
 
-const standard = (name: string): string => STANDARD_OPTION_NAMES[name] ?? name;
-
-/** Flattens the options and gives them their standard names: `{ election: { least: 400 } }` becomes `{ 'election.min': 400 }`. */
+/** Flattens the options: `{ election: { min: 400 } }` becomes `{ 'election.min': 400 }`. */
 const flat = (options: object): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
     Object.entries(options).flatMap(([name, value]) =>
-      typeof value === 'object'
-        ? Object.entries(value as object).map(([inner, at]) => [`${standard(name)}.${standard(inner)}`, at])
-        : [[standard(name), value]],
+      typeof value === 'object' ? Object.entries(value as object).map(([inner, at]) => [`${name}.${inner}`, at]) : [[name, value]],
     ),
   );
 

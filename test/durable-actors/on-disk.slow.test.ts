@@ -24,7 +24,7 @@ type Options = Omit<DurableActorsOptions, 'actors'>;
 
 const DAY_MS = 86_400_000;
 const ROOMS = Array.from({ length: 30 }, (_, i) => `room ${i}`);
-const LOG = { snapshot: { slots: 16 }, tail: 1, heartbeat: 20, election: { least: 200, most: 5000 } };
+const LOG = { snapshot: { slots: 16 }, tail: 1, heartbeat: 20, election: { min: 200, max: 5000 } };
 const CALL = { deadline: 60_000 };
 const KEYED_CALL = { ...CALL, idempotencyKey: 'request-17' };
 const WAIT = { timeout: 60_000 };

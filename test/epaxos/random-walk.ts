@@ -32,7 +32,7 @@ export const runRandomWalk = (
 ): void => {
   const random = new SeededRandom(seed);
   // The short timeout makes nodes recover instances whose fast path is still open.
-  const s = new Schedule(nodes, { snapshot, patience: RECOVERY_TIMEOUT_MS, retry: 100 * RECOVERY_TIMEOUT_MS });
+  const s = new Schedule(nodes, { snapshot, timeout: RECOVERY_TIMEOUT_MS, retry: 100 * RECOVERY_TIMEOUT_MS });
   const members = nodes.split(',');
   const submitted = new Map<string, { readonly node: string; readonly before: readonly string[] }>();
   const answered = (): readonly string[] =>

@@ -12,7 +12,7 @@ test('commands that are in flight while log time steps forward take effect once'
   const cluster = new VirtualCluster({ parts: [fast] }).startAll();
   const clientOf = (id: string) => cluster.node(id).of(fast);
   for (const id of cluster.running) cluster.clockOffsetsMs.set(id, HOUR_MS);
-  const resynced = cluster.node(cluster.leader()).believeClocks({ groups: ['fast'] });
+  const resynced = cluster.node(cluster.leader()).resyncLogTime({ groups: ['fast'] });
   const added = Array.from({ length: 60 }, (_, i) => {
     cluster.run(5);
     return follow(clientOf(['a', 'b', 'c'][i % 3] as string).submit$({ add: 1 }));

@@ -75,7 +75,7 @@ const leadership: Step = async (cluster) => {
     await eventually(async () => {
       const leader = ledgerStatus(cluster, to)?.leader as string;
       if (leader !== to) await cluster.node(leader).transferLeadership({ to, groups: ['ledger'] });
-      expect([...(await cluster.node(to).believeClocks({ groups: ['ledger'] })).keys()]).toEqual(['ledger']);
+      expect([...(await cluster.node(to).resyncLogTime({ groups: ['ledger'] })).keys()]).toEqual(['ledger']);
     });
 };
 

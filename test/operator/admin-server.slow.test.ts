@@ -100,7 +100,7 @@ test('the port serves the status of the node, and streams its events', async () 
     return text;
   })();
   const before = leader();
-  await node(before).handOver();
+  await node(before).transferLeadership();
   await node('b').stop();
   const text = await received;
   expect(text).toMatch(/^event: status\ndata: \{"node":"b"/);

@@ -224,8 +224,13 @@ describe('a restore', () => {
     await shop.stopOneByOne();
     const copies = NODES.map((node) => fileCopy({ directory: join(shop.place, node) }));
     const next = new Machines('shop-2', join(place, 'new'), file, shop.counters);
-    const restore = (tell: (progress: object) => void) =>
-      restoreNode({ self: 'a', name: next.name, cluster, tell }, copies, fileStorage({ directory: join(next.place, 'a') }), shop.counters);
+    const restore = (onProgress: (progress: object) => void) =>
+      restoreNode(
+        { self: 'a', name: next.name, cluster, onProgress },
+        copies,
+        fileStorage({ directory: join(next.place, 'a') }),
+        shop.counters,
+      );
     const interrupt = (progress: object): void => {
       if ('writing' in progress && progress.writing === 'counters/acceptor') throw new Error('the power failed');
     };

@@ -60,9 +60,9 @@ test('SIGBREAK stops a program gracefully', async () => {
   expect(program.output).toContain('last call: last');
 });
 
-test('a misspelled option gets a warning with the nearest name', async () => {
+test('a misspelled option is refused with the nearest name', async () => {
   const { program } = await (await open()).start('misspelled');
-  await program.prints('runNode ignores the unknown option "closeTimout". Did you mean "closeTimeout"?');
+  await program.prints('runNode has no option "closeTimout". Did you mean "closeTimeout"?');
 });
 
 test('two programs on one machine do not compete for the default operator port', async () => {

@@ -77,7 +77,7 @@ describe('three nodes elect one stable leader, and another after it crashes,', (
   });
 
   test('if the configured timeouts are not whole numbers', () => {
-    const { world, leaders } = cluster({ seed: 1, settings: { heartbeat: 33.3, election: { least: 400.5 } } });
+    const { world, leaders } = cluster({ seed: 1, settings: { heartbeat: 33.3, election: { min: 400.5 } } });
     world.boot();
     world.runFor(2000);
     expect(leaders()).toEqual([expect.any(String)]);

@@ -57,7 +57,7 @@ const model: Model<number> = {
 };
 
 type Upgrade = 'automatic' | 'never';
-const SMALL = { retry: 30, patience: 100, logBytes: 4096 };
+const SMALL = { retry: 30, timeout: 100, logBytes: 4096 };
 const keys = { command: ({ key }: Add) => key, query: (key: string) => key };
 const speculative = (hasUndo: boolean) => (upgrade: Upgrade) =>
   speculativePaxos(counters(hasUndo), { ...SMALL, sync: 20, tail: 20, upgrade, confirm: false });

@@ -18,7 +18,7 @@ export const ALONE = { self: 'a', cluster: colocated(['a']) };
 export const LONG_DEADLINE = { deadline: 60_000 };
 
 /** Multi-Paxos that elects a leader quickly. */
-export const quickPaxos = () => multiPaxos({ election: { least: 150, most: 500 } });
+export const quickPaxos = () => multiPaxos({ election: { min: 150, max: 500 } });
 
 /**
  * Starts a cluster of one node in real time, for tests of real disks or threads. It stops at the end of the test. `parts` must include a

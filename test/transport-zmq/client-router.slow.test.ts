@@ -23,14 +23,14 @@ import {
 const echoing = async () => {
   const [door] = (await freeEndpoints(1)) as [string];
   const peers = await freePeers();
-  const a = await started('a', { bind: peers.a, peers, door });
+  const a = await started('a', { bind: peers.a, peers, clientBind: door });
   a.transport.inbound$.subscribe((frame) => {
     a.transport.send('shop', bytes(`echo of ${Buffer.from(frame).toString()}`));
   });
   return { a, door };
 };
 
-const client = (door: string, self = 'shop'): Promise<Probe> => started(self, { doors: { a: door } });
+const client = (door: string, self = 'shop'): Promise<Probe> => started(self, { servers: { a: door } });
 
 const roundTrip = (from: Probe, text: string) =>
   resendUntil(() => from.transport.send('a', bytes(text)), received(from, `echo of ${text}`));
@@ -65,7 +65,7 @@ test('a single frame that is sent before the node starts is delivered and answer
   const shop = await client(door);
   expect(shop.transport.send('a', bytes('hello'))).toBe(true);
   const peers = await freePeers();
-  const a = await started('a', { bind: peers.a, peers, door });
+  const a = await started('a', { bind: peers.a, peers, clientBind: door });
   await received(a, 'hello');
   a.transport.send('shop', bytes('hello to you'));
   await received(shop, 'hello to you');
@@ -115,7 +115,7 @@ test('a disconnected client is forgotten, and frames for it are counted as dropp
 test('a client that does not read does not block other clients', async () => {
   const [door] = (await freeEndpoints(1)) as [string];
   const peers = await freePeers();
-  const a = await started('a', { bind: peers.a, peers, door });
+  const a = await started('a', { bind: peers.a, peers, clientBind: door });
   const deaf = rawClient(door, 'deaf');
   await deaf.send('hello');
   await received(a, 'hello');
@@ -152,7 +152,7 @@ test('clients with a node’s name or an invalid name, and multipart messages, a
 test('a server tracks a bounded number of clients, and evicts the least recently seen first', async () => {
   const [door] = (await freeEndpoints(1)) as [string];
   const peers = await freePeers();
-  const a = await started('a', { bind: peers.a, peers, door, maxClients: 2 });
+  const a = await started('a', { bind: peers.a, peers, clientBind: door, maxClients: 2 });
   for (const name of ['one', 'two', 'three']) {
     const dealer = rawClient(door, name);
     await dealer.send(`I am ${name}`);
@@ -164,7 +164,7 @@ test('a server tracks a bounded number of clients, and evicts the least recently
 test('a client uses the reachable nodes while others are down', async () => {
   const { door } = await echoing();
   const [shut] = (await freeEndpoints(1)) as [string];
-  const shop = await started('shop', { doors: { a: door, b: shut } });
+  const shop = await started('shop', { servers: { a: door, b: shut } });
   for (let i = 0; i < 100; i++) shop.transport.send('b', bytes('anyone?'));
   await roundTrip(shop, 'hello');
   await connected(shop, 'a');
@@ -224,7 +224,7 @@ test('a client cannot announce an endpoint, which would displace those of joinin
 
 test('a client with another cluster name learns the name of the node’s cluster, also from a probe', async () => {
   const { door } = await echoing();
-  const shop = probe('shop', { doors: { a: door } }, NODES, 'old name');
+  const shop = probe('shop', { servers: { a: door } }, NODES, 'old name');
   await shop.transport.start();
   const reason = 'it is a member of another cluster, named "test" instead of "old name"';
   expect(await reported(shop, 'disconnected')).toMatchObject({ node: 'a', reason, diagnosis: { code: 'OTHER_CLUSTER' } });

@@ -84,7 +84,7 @@ test('the queue of a slow peer is bounded by bytes too', async () => {
 test('connecting a node to a client endpoint is reported as refused', async () => {
   const [bind, door] = (await freeEndpoints(2)) as [string, string];
   const peers = { a: bind, b: door };
-  await started('b', { bind: (await freeEndpoints(1))[0]!, peers: { a: bind }, door }, ['a', 'b']);
+  await started('b', { bind: (await freeEndpoints(1))[0]!, peers: { a: bind }, clientBind: door }, ['a', 'b']);
   // `peers.b` is the client endpoint of b.
   const a = await started('a', { bind, peers }, ['a', 'b']);
   expect((await reported(a, 'refused')).reason).toContain('by b');

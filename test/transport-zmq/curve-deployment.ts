@@ -22,7 +22,7 @@ export type Endpoints = Awaited<ReturnType<typeof endpoints>>;
 export const optionsOfA = ({ peers, door }: Endpoints, curve: Partial<ZmqServerCurve> = {}): ZmqOptions => ({
   bind: peers.a,
   peers,
-  door,
+  clientBind: door,
   curve: { secretKey: keys.a.secretKey, nodes, clients, ...curve },
 });
 
@@ -33,7 +33,7 @@ export const optionsOfB = ({ peers }: Endpoints, curve: Partial<ZmqServerCurve> 
 });
 
 export const optionsOfClient = ({ door }: Endpoints, secretKey = keys.shop.secretKey): ZmqOptions => ({
-  doors: { a: door },
+  servers: { a: door },
   curve: { secretKey, nodes },
 });
 

@@ -102,7 +102,7 @@ test('a frame of exactly the limit arrives, and a larger one does not', async ()
 
 test('peers with and without CURVE do not connect, and both report the reason', async () => {
   const at = await endpoints();
-  const a = await started('a', { bind: at.peers.a, peers: at.peers, door: at.door });
+  const a = await started('a', { bind: at.peers.a, peers: at.peers, clientBind: at.door });
   const shop = await started('shop', optionsOfClient(at));
   shop.transport.send('a', bytes('let me in'));
   await refusals(a, /at door: a peer with CURVE/, 2);
@@ -110,13 +110,13 @@ test('peers with and without CURVE do not connect, and both report the reason', 
   expect(a.log.map(({ message }) => message)).toEqual([
     'transport-zmq: refused at door: a peer with CURVE, or with a password. It may have SYNOD_SECRET, which this node lacks',
   ]);
-  await deliverToA(await started('plain', { doors: { a: at.door } }), a, 'hello');
+  await deliverToA(await started('plain', { servers: { a: at.door } }), a, 'hello');
   expect(await texts(a)).toEqual(['hello']);
 });
 
 test('a node without CURVE accepts a client without a key', async () => {
   const at = await endpoints();
-  const a = await started('a', { bind: at.peers.a, peers: at.peers, door: at.door });
+  const a = await started('a', { bind: at.peers.a, peers: at.peers, clientBind: at.door });
   connectWithoutCurve(at.door, 'DEALER');
   await received(a, 'let me in');
 });
@@ -124,14 +124,14 @@ test('a node without CURVE accepts a client without a key', async () => {
 test('a client without CURVE reports that the node requires it', async () => {
   const at = await endpoints();
   await started('a', optionsOfA(at));
-  const shop = await started('shop', { doors: { a: at.door } });
+  const shop = await started('shop', { servers: { a: at.door } });
   await refusals(shop, /by a: .* CURVE/, 2);
 });
 
 test('a refused client reports it, retries, and connects once its key is listed', async () => {
   const at = await endpoints();
   const first = await started('a', optionsOfA(at, { clients: [] }));
-  const shop = await started('shop', optionsOfClient({ ...at, door: at.door.replace('127.0.0.1', 'localhost') }));
+  const shop = await started('shop', optionsOfClient({ ...at, clientBind: at.door.replace('127.0.0.1', 'localhost') }));
   await refusals(shop, /^by a: tcp:.* rejects the key of this node/, 2);
   expect(shop.log).toEqual([{ message: expect.stringContaining('rejects the key of this node'), details: { key: keys.shop.publicKey } }]);
   await first.transport.stop();
@@ -204,7 +204,7 @@ test('a message that is corrupted in transit is not delivered, and its connectio
   const at = await endpoints();
   const a = await started('a', { ...optionsOfA(at), heartbeat: 100 });
   const proxy = await corruptingProxy(at.door);
-  const shop = await started('shop', { ...optionsOfClient({ ...at, door: proxy.endpoint }), heartbeat: 100 });
+  const shop = await started('shop', { ...optionsOfClient({ ...at, clientBind: proxy.endpoint }), heartbeat: 100 });
   await deliverToA(shop, a, 'to a');
   await resendUntil(() => a.transport.send('shop', bytes('to the shop')), received(shop, 'to the shop'));
   proxy.change('answers');

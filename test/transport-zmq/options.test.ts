@@ -28,17 +28,17 @@ describe('the options are accepted for', () => {
   test.each<[string, string, ZmqOptions]>([
     ['a listed node', 'a', { bind, peers }],
     ['a listed node that lists itself too', 'a', { bind, peers: { a: bind, ...peers } }],
-    ['a listed node with a client endpoint', 'a', { bind, peers, door: 'tcp://*:7201' }],
+    ['a listed node with a client endpoint', 'a', { bind, peers, clientBind: 'tcp://*:7201' }],
     ['UNIX domain sockets', 'a', { bind: 'ipc:///run/a', peers: { b: 'ipc:///run/b', c: 'ipc:///run/c' } }],
     ['IPv6 addresses', 'a', { bind: 'tcp://[::]:7101', peers: { b: 'tcp://[fe80::1%eth0]:7101', c: 'tcp://[::1]:7103' } }],
     ['host names', 'a', { bind, peers: { b: 'tcp://b.example.org:7101', c: 'tcp://localhost:7101' } }],
-    ['a client that knows one node', 'client', { doors }],
+    ['a client that knows one node', 'client', { servers: doors }],
     ['CURVE without a client endpoint', 'a', { bind, peers, curve: ofA }],
     ['CURVE without a client endpoint, but with clients', 'a', { bind, peers, curve: { ...ofA, clients: [keys.shop.publicKey] } }],
-    ['a client endpoint with an empty list of keys', 'a', { bind, peers, door, curve: { ...ofA, clients: [] } }],
+    ['a client endpoint with an empty list of keys', 'a', { bind, peers, clientBind: door, curve: { ...ofA, clients: [] } }],
     ['two keys of a node', 'a', { bind, peers, curve: { ...ofA, nodes: { ...nodes, a: [keys.shop.publicKey, nodes.a] } } }],
     ['CURVE with the key of a future node', 'a', { bind, peers, curve: { ...ofA, nodes: { ...nodes, d: keys.shop.publicKey } } }],
-    ['a client with CURVE', 'client', { doors, curve: { secretKey: keys.shop.secretKey, nodes } }],
+    ['a client with CURVE', 'client', { servers: doors, curve: { secretKey: keys.shop.secretKey, nodes } }],
   ])('%s', (_, self, options) => {
     expect(make(self, options)).toBeInstanceOf(ZmqTransport);
   });
@@ -46,16 +46,16 @@ describe('the options are accepted for', () => {
 
 describe('the error names the problem and the remedy for', () => {
   test.each<[string, string, unknown, string, RegExp]>([
-    ['neither bind nor doors', 'a', { peers }, 'BAD_OPTION', /neither bind nor servers\. Set bind and peers/],
+    ['neither bind nor servers', 'a', { peers }, 'BAD_OPTION', /neither bind nor servers\. Set bind and peers/],
     ['nothing at all for a client', 'z', {}, 'BAD_OPTION', /"z" has neither bind nor servers\. Set servers/],
-    ['both bind and doors', 'a', { bind, peers, doors }, 'BAD_OPTION', /Do not combine them/],
-    ['doors on a listed node', 'a', { doors }, 'BAD_OPTION', /"a" is listed in the topology\. Set bind and peers/],
+    ['both bind and servers', 'a', { bind, peers, servers: doors }, 'BAD_OPTION', /Do not combine them/],
+    ['servers on a listed node', 'a', { servers: doors }, 'BAD_OPTION', /"a" is listed in the topology\. Set bind and peers/],
     ['bind on a node that is not listed', 'z', { bind, peers }, 'NODE_NOT_LISTED', /"z" has bind.*"a", "b", "c"/],
     ['no endpoint of a listed node', 'a', { bind, peers: { b: peers.b } }, 'MISSING_PEER', /peers lacks "c"/],
     ['no peers', 'a', { bind }, 'BAD_OPTION', /peers is undefined; expected an object/],
     ['a peer that is not listed', 'a', { bind, peers: { ...peers, d: bind } }, 'UNKNOWN_NODE', /peers names "d".*"a", "b", "c"/],
-    ['a client endpoint of a node that is not listed', 'z', { doors: { d: bind } }, 'UNKNOWN_NODE', /servers names "d"/],
-    ['an empty list of client endpoints', 'z', { doors: {} }, 'BAD_OPTION', /servers is empty/],
+    ['a client endpoint of a node that is not listed', 'z', { servers: { d: bind } }, 'UNKNOWN_NODE', /servers names "d"/],
+    ['an empty list of client endpoints', 'z', { servers: {} }, 'BAD_OPTION', /servers is empty/],
     ['an unknown protocol', 'a', { bind: 'http://a:1', peers }, 'BAD_ENDPOINT', /bind is "http:\/\/a:1"; allowed: tcp:\/\//],
     ['a protocol within one process', 'a', { bind: 'inproc://a', peers }, 'BAD_ENDPOINT', /bind is "inproc:\/\/a"/],
     ['an endpoint without a port', 'a', { bind, peers: { ...peers, b: 'tcp://b' } }, 'BAD_ENDPOINT', /peers\.b is "tcp:\/\/b"/],
@@ -64,7 +64,7 @@ describe('the error names the problem and the remedy for', () => {
     ['a peer at a wildcard address', 'a', { bind, peers: { ...peers, b: bind } }, 'BAD_ENDPOINT', /peers\.b is .*without a wildcard/],
     ['a path that is too long', 'a', { bind: `ipc:///${'x'.repeat(200)}`, peers }, 'BAD_ENDPOINT', /1 to 107 bytes/],
     ['two nodes at one endpoint', 'a', { bind, peers: { b: peers.b, c: peers.b } }, 'BAD_ENDPOINT', /peers\.b and peers\.c are both/],
-    ['the same endpoint for nodes and clients', 'a', { bind, peers, door: bind }, 'BAD_ENDPOINT', /bind and clientBind are both/],
+    ['the same endpoint for nodes and clients', 'a', { bind, peers, clientBind: bind }, 'BAD_ENDPOINT', /bind and clientBind are both/],
     [
       'an option that does not exist',
       'a',
@@ -84,8 +84,8 @@ describe('the error names the problem and the remedy for', () => {
 
 test('the option names and address format of the TCP transport are accepted', () => {
   const plain = { b: '10.0.0.2:7101', c: '10.0.0.3:7101' };
-  expect(make('a', { listen: '10.0.0.1:7101', peers: plain, door: '10.0.0.1:7201' }).reachedAt).toBe(
-    make('a', { bind: 'tcp://10.0.0.1:7101', peers, door: 'tcp://10.0.0.1:7201' }).reachedAt,
+  expect(make('a', { listen: '10.0.0.1:7101', peers: plain, clientBind: '10.0.0.1:7201' }).reachedAt).toBe(
+    make('a', { bind: 'tcp://10.0.0.1:7101', peers, clientBind: 'tcp://10.0.0.1:7201' }).reachedAt,
   );
   expect(refusal('a', { listen: bind, bind, peers }).message).toMatch(/bind and listen are two names of one option/);
 });
@@ -97,8 +97,8 @@ describe('a joining node that the topology does not list with others', () => {
   test('needs no peers, but needs an address to advertise', () => {
     const at = (options: unknown) => joins(options)().reachedAt;
     expect(at({ bind: 'tcp://10.0.0.4:7101' })).toBe('tcp://10.0.0.4:7101 no door');
-    expect(at({ bind, host: 'd.example.org', door })).toBe('tcp://d.example.org:7101 door tcp://d.example.org:7201');
-    expect(at({ bind, peers: { d: 'tcp://[::1]:17101' }, door })).toBe('tcp://[::1]:17101 door tcp://[::1]:7201');
+    expect(at({ bind, host: 'd.example.org', clientBind: door })).toBe('tcp://d.example.org:7101 door tcp://d.example.org:7201');
+    expect(at({ bind, peers: { d: 'tcp://[::1]:17101' }, clientBind: door })).toBe('tcp://[::1]:17101 door tcp://[::1]:7201');
     expect(at({ bind: 'ipc:///run/d' })).toBe('ipc:///run/d no door');
     expect(at({ bind: 'tcp://10.0.0.4:*' })).toBeUndefined();
     expect(new ZmqTransport({ self: 'd', cluster: 'test', topology: colocated(['d']) }, { bind }).reachedAt).toBeUndefined();
@@ -155,19 +155,31 @@ describe('the error reveals no secret key for a curve option', () => {
       'BAD_KEY',
       /curve\.secretKey does not belong to node "a"/,
     ],
-    ['without clients, on a node with a client endpoint', 'a', { door, curve: ofA }, 'MISSING_KEY', /curve\.clients is missing\. List/],
-    ['whose clients are not a list', 'a', { door, curve: { ...ofA, clients: nodes.b } }, 'BAD_OPTION', /curve\.clients is not an array/],
+    [
+      'without clients, on a node with a client endpoint',
+      'a',
+      { clientBind: door, curve: ofA },
+      'MISSING_KEY',
+      /curve\.clients is missing\. List/,
+    ],
+    [
+      'whose clients are not a list',
+      'a',
+      { clientBind: door, curve: { ...ofA, clients: nodes.b } },
+      'BAD_OPTION',
+      /curve\.clients is not an array/,
+    ],
     [
       'with a node among its clients',
       'a',
-      { door, curve: { ...ofA, clients: [nodes.b] } },
+      { clientBind: door, curve: { ...ofA, clients: [nodes.b] } },
       'BAD_KEY',
       /curve\.nodes\.b and curve\.clients\[0\] are the same/,
     ],
     [
       'with a client key listed twice',
       'a',
-      { door, curve: { ...ofA, clients: [keys.shop.publicKey, keys.shop.publicKey] } },
+      { clientBind: door, curve: { ...ofA, clients: [keys.shop.publicKey, keys.shop.publicKey] } },
       'BAD_KEY',
       /are the same key/,
     ],
@@ -177,7 +189,7 @@ describe('the error reveals no secret key for a curve option', () => {
     ['of a client with clients', 'z', { curve: { ...shop, clients: [] } }, 'BAD_OPTION', /curve\.clients is only for a listed node/],
     ['of a client with the key of a node', 'z', { curve: ofA }, 'BAD_KEY', /curve\.secretKey belongs to curve\.nodes\.a/],
   ])('%s', (_, self, options, code, message) => {
-    const error = refusal(self, { ...(self === 'a' ? { bind, peers } : { doors }), ...options });
+    const error = refusal(self, { ...(self === 'a' ? { bind, peers } : { servers: doors }), ...options });
     expect(error.code).toBe(code);
     expect(error.message).toMatch(message);
     for (const { secretKey } of Object.values(keys)) expect(error.message).not.toContain(secretKey);
@@ -203,7 +215,9 @@ describe('a node that joins by an address', () => {
 
   test('gets an error that explains whether it is a member or a client, if its options do not match', () => {
     expect(joining(false, { bind: 'tcp://10.0.0.9:7101' })).toThrow(/"z" has no storage, so it is a client, and needs no bind/);
-    expect(joining(true, { doors: {} })).toThrow(/"z" has a storage, so it may become a member, but bind is missing/);
-    expect(joining(false, { doors })).toThrow(/servers names "a", but with "join" a node gets the other addresses from the cluster/);
+    expect(joining(true, { servers: {} })).toThrow(/"z" has a storage, so it may become a member, but bind is missing/);
+    expect(joining(false, { servers: doors })).toThrow(
+      /servers names "a", but with "join" a node gets the other addresses from the cluster/,
+    );
   });
 });

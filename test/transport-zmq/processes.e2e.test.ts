@@ -46,8 +46,8 @@ test('a process survives if a peer is killed while its event loop is blocked', a
 test('a node survives if the older of two clients with the same name is killed', async () => {
   const peers = await freePeers();
   const [door] = (await freeEndpoints(1)) as [string];
-  const a = run(program('a', { bind: peers.a, peers, door }, `node.inbound$.subscribe((frame) => node.send('shop', frame));`));
-  const client = { doors: { a: door } };
+  const a = run(program('a', { bind: peers.a, peers, clientBind: door }, `node.inbound$.subscribe((frame) => node.send('shop', frame));`));
+  const client = { servers: { a: door } };
   // With a long heartbeat interval, the older client does not notice that it was replaced, and does not reconnect.
   const older = run(
     program('shop', { ...client, heartbeat: 60_000 }, `node.inbound$.subscribe(() => console.log('answered')); ${floods('a')}`),
@@ -64,12 +64,12 @@ test('a node survives if the older of two clients with the same name is killed',
 test('a client process that is killed and restarted gets replies again', async () => {
   const [door] = (await freeEndpoints(1)) as [string];
   const peers = await freePeers();
-  const a = await started('a', { bind: peers.a, peers, door });
+  const a = await started('a', { bind: peers.a, peers, clientBind: door });
   a.transport.inbound$.subscribe((frame) => a.transport.send('shop', bytes(`echo of ${Buffer.from(frame)}`)));
   const clientProgram = (text: string) => `
     import { colocated } from '@synod/core';
     import { ZmqTransport } from '@synod/transport-zmq';
-    const shop = new ZmqTransport({ self: 'shop', cluster: 'test', topology: colocated(['a', 'b', 'c']) }, { doors: { a: '${door}' } });
+    const shop = new ZmqTransport({ self: 'shop', cluster: 'test', topology: colocated(['a', 'b', 'c']) }, { servers: { a: '${door}' } });
     shop.inbound$.subscribe((frame) => console.log(Buffer.from(frame).toString()));
     await shop.start();
     shop.send('a', Buffer.from('${text}'));

@@ -16,8 +16,8 @@ test('a port in use is an error that includes the endpoint and the remedy', asyn
 test('start fails if the client endpoint is in use, and releases the node endpoint', async () => {
   const peers = await freePeers();
   const [door] = (await freeEndpoints(1)) as [string];
-  await started('b', { bind: peers.b, peers, door });
-  const a = probe('a', { bind: peers.a, peers, door });
+  await started('b', { bind: peers.b, peers, clientBind: door });
+  const a = probe('a', { bind: peers.a, peers, clientBind: door });
   await expect(a.transport.start()).rejects.toMatchObject({ code: 'BIND_FAILED', message: expect.stringMatching(/^door: /) });
   await started('a', { bind: peers.a, peers });
 });
@@ -31,7 +31,7 @@ test('binding to a non-local address fails with the reason', async () => {
 test('unwrap returns the ZeroMQ sockets only while the transport runs', async () => {
   const peers = await freePeers();
   const [door] = (await freeEndpoints(1)) as [string];
-  const { transport } = probe('a', { bind: peers.a, peers, door });
+  const { transport } = probe('a', { bind: peers.a, peers, clientBind: door });
   expect(() => transport.unwrap()).toThrow(StoppedError);
   await transport.start();
   const { pull, router, connections } = transport.unwrap();
@@ -45,8 +45,8 @@ test('unwrap returns the ZeroMQ sockets only while the transport runs', async ()
 test('ZeroMQ’s own heartbeats are off on every socket, and TCP keepalive detects dead peers', async () => {
   const peers = await freePeers();
   const [door] = (await freeEndpoints(1)) as [string];
-  const a = await started('a', { bind: peers.a, peers, door });
-  const shop = await started('shop', { doors: { a: door } });
+  const a = await started('a', { bind: peers.a, peers, clientBind: door });
+  const shop = await started('shop', { servers: { a: door } });
   const { pull, router, connections } = a.transport.unwrap();
   for (const socket of [pull, router, ...connections.values(), ...shop.transport.unwrap().connections.values()])
     expect(socket).toMatchObject({

@@ -7,7 +7,7 @@ import { freePeers } from './support.js';
 
 test('three nodes and a client replicate commands over ZeroMQ', async () => {
   const [peers, doors] = [await freePeers(), await freePeers()];
-  await expectReplication((self) => zmqTransport({ bind: peers[self], peers, door: doors[self] }), zmqTransport({ doors }));
+  await expectReplication((self) => zmqTransport({ bind: peers[self], peers, clientBind: doors[self] }), zmqTransport({ servers: doors }));
 });
 
 test('a node with an invalid endpoint fails to start with BAD_ENDPOINT', async () => {

@@ -87,7 +87,7 @@ test('a node that binds tcp://*:* reports the ports that it got', async () => {
     Object.defineProperty(prototype, 'bind', { value, configurable: true });
     onTestFinished(() => void Reflect.deleteProperty(prototype, 'bind'));
   }
-  const a = await standalone('a', { bind: 'tcp://*:*', door: 'tcp://*:*' });
+  const a = await standalone('a', { bind: 'tcp://*:*', clientBind: 'tcp://*:*' });
   const { pull, router } = a.transport.unwrap();
   expect(requested).toEqual(['tcp://*:*', 'tcp://*:*']);
   expect((await reported(a, 'listening')).at).toBe(pull?.lastEndpoint);
@@ -138,9 +138,9 @@ test('forget() closes the socket to the node', async () => {
 
 test('a client identifies and reaches nodes through their client endpoints', async () => {
   const [door = ''] = await freeEndpoints(1);
-  const a = await standalone('a', { door });
-  const b = await standalone('b', { door: 'tcp://127.0.0.1:*' });
-  const shop = await started('shop', { doors: { a: door } }, ['a']);
+  const a = await standalone('a', { clientBind: door });
+  const b = await standalone('b', { clientBind: 'tcp://127.0.0.1:*' });
+  const shop = await started('shop', { servers: { a: door } }, ['a']);
   expect(await Promise.all([shop.transport.whoIs(door), shop.transport.whoIs(reachedAt(b))])).toEqual(['a', 'b']);
   shop.transport.reach('b', reachedAt(b));
   await resendUntil(() => shop.transport.send('b', bytes('from the shop')), received(b, 'from the shop'));
@@ -154,9 +154,9 @@ test('a client identifies and reaches nodes through their client endpoints', asy
 
 test('a client with the id of a node added by reach() is refused until forget() removes that node', async () => {
   const [door = ''] = await freeEndpoints(1);
-  const [a, b] = await Promise.all([standalone('a', { door }), standalone('b')]);
+  const [a, b] = await Promise.all([standalone('a', { clientBind: door }), standalone('b')]);
   a.transport.reach('b', reachedAt(b));
-  const impostor = await started('b', { doors: { a: door } }, ['a']);
+  const impostor = await started('b', { servers: { a: door } }, ['a']);
   await resendUntil(
     () => impostor.transport.send('a', bytes('I am b')),
     reported(a, 'refused', ({ reason }) => reason.includes('listed node b')),
@@ -204,7 +204,7 @@ test('three nodes and a client agree over CURVE, and a node of another cluster i
       zmqTransport({
         bind: peers[self],
         peers,
-        door: doors[self],
+        clientBind: doors[self],
         curve: { secretKey: keys[self].secretKey, nodes, clients: [keys.shop.publicKey] },
       }),
       memoryStorage(),
@@ -212,7 +212,7 @@ test('three nodes and a client agree over CURVE, and a node of another cluster i
     );
   const [first, second, third] = await Promise.all([start('a'), start('b'), start('c')]);
   const curve = { secretKey: keys.shop.secretKey, nodes };
-  const client = await startNode({ self: 'shop', cluster }, zmqTransport({ doors, curve }), counters);
+  const client = await startNode({ self: 'shop', cluster }, zmqTransport({ servers: doors, curve }), counters);
   const running = [client, first, second];
   onTestFinished(async () => {
     await Promise.all(running.map((node) => node.stop()));

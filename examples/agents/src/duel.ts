@@ -9,7 +9,7 @@ export const duel = (write: (line: string) => void): void => {
   const stage = new Stage(write, ({ kind }) => (kind === 'accept' ? 3 : 1));
   const acceptors = ['a', 'b', 'c'];
   for (const node of acceptors) stage.enter(acceptor({ node, acceptors }, stage.network$));
-  const rival = { acceptors, scheduler: stage.scheduler, backOff: { least: 0, most: 0 } };
+  const rival = { acceptors, scheduler: stage.scheduler, backoff: { min: 0, max: 0 } };
   stage.enter(proposer({ ...rival, node: 'p', value: 'tea' }, stage.network$));
   stage.at(3, () => {
     const leave = stage.enter(proposer({ ...rival, node: 'q', value: 'coffee' }, stage.network$));

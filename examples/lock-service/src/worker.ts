@@ -37,7 +37,7 @@ let grant: Grant = { lock: LOCK, token: 0, until: 0 };
 const obey = async (order: Order): Promise<void> => {
   switch (order.do) {
     case 'acquire': {
-      const granted = await client.acquire(LOCK, { lease, patience: PATIENCE });
+      const granted = await client.acquire(LOCK, { lease, timeout: PATIENCE });
       if (granted === undefined) throw new Error(`${self} did not get the lock in ${PATIENCE / 1000} s`);
       grant = granted;
       return say({ is: 'granted', token: grant.token });

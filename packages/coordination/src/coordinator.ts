@@ -22,8 +22,6 @@ export interface LeaseOptions {
 export interface LockOptions extends LeaseOptions {
   /** Max time in ms to wait for the lock. Default: unlimited. */
   readonly timeout?: number;
-  /** @deprecated Use `timeout`. */
-  readonly patience?: number;
   /** Aborts the wait for the lock. */
   readonly signal?: AbortSignal;
 }
@@ -97,8 +95,8 @@ export class Coordinator {
    * or the errors of a group's `submit` if the cluster is unavailable.
    */
   async lock<Result>(name: string, work: Work<Result>, options?: LockOptions): Promise<Result> {
-    checkCallOptions(options, ['lease', 'timeout', 'patience', 'signal'], 'lock');
-    const { lease = DEFAULT_LEASE_MS, patience, timeout = patience, signal } = options ?? {};
+    checkCallOptions(options, ['lease', 'timeout', 'signal'], 'lock');
+    const { lease = DEFAULT_LEASE_MS, timeout, signal } = options ?? {};
     checkArguments('lock', name, work, lease, timeout);
     checkSignal('lock', signal);
     const wait = anySignal(this.#shutdown.signal, signal);
@@ -158,7 +156,7 @@ export class Coordinator {
     return this.#startStandby('every', name, async (signal) => {
       const timer = new JobTimer(cronSchedule, (message) => this.logger.warn(`coordination: job ${JSON.stringify(name)} ${message}`));
       for (let run = await timer.awaitNextRun(signal); run !== undefined; run = await timer.awaitNextRun(signal)) {
-        const { due, patience: waitMs } = run;
+        const { due, waitMs } = run;
         try {
           const superseded = (latest: number): void => timer.onSuperseded(due, latest);
           const grant = await this.locks.acquireRun(`${LOCK_PREFIXES.every}/${name}`, due, {

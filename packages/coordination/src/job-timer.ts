@@ -5,10 +5,10 @@ import type { CronSchedule } from './cron-schedule.js';
 /** Max time to sleep before reading the wall clock again, since it may be adjusted. */
 const MAX_SLEEP_MS = 60_000;
 
-/** A scheduled job's run that is due. `patience` is the max time in ms to wait for another instance that has started the run. */
+/** A scheduled job's run that is due. `waitMs` is the max time in ms to wait for another instance that has started the run. */
 interface DueRun {
   readonly due: number;
-  readonly patience: number;
+  readonly waitMs: number;
 }
 
 const iso = (time: number): string => new Date(time).toISOString();
@@ -47,7 +47,7 @@ export class JobTimer {
       if (now - due > RETENTION_MS) {
         this.warn(`skips its run of ${iso(due)}, which was due more than a week ago`);
         this.#due = this.schedule.nextAfterRun(due, now);
-      } else if (now >= due) return { due, patience: (this.schedule.next(due) ?? Number.POSITIVE_INFINITY) - now };
+      } else if (now >= due) return { due, waitMs: (this.schedule.next(due) ?? Number.POSITIVE_INFINITY) - now };
       else if (this.#lastWallClock < before - CLOCK_TOLERANCE_MS) this.#clockWentBack(due);
       else await pause(Math.min(due - now, MAX_SLEEP_MS), signal);
     }

@@ -5,7 +5,7 @@ export interface EPaxosOptions {
   /** Time in ms after which an unanswered message is resent. */
   readonly retry: number;
   /** Time in ms after which a node starts to recover another node's undecided command. */
-  readonly patience: number;
+  readonly timeout: number;
   /** Max number of calls on one node that may wait for an outcome. */
   readonly callers: number;
   /** Max number of calls in one batch. A batch holds calls that the node takes from its message queue together. */
@@ -34,16 +34,11 @@ export interface EPaxosOptions {
 }
 
 /** The options of `epaxos()`. All have a default. */
-export interface EPaxosSettings extends Partial<EPaxosOptions> {
-  /** Time in ms after which a node starts to recover another node's undecided command. */
-  readonly timeout?: number;
-  /** @deprecated Use `timeout`. */
-  readonly patience?: number;
-}
+export type EPaxosSettings = Partial<EPaxosOptions>;
 
 const DEFAULTS: EPaxosOptions = {
   retry: 200,
-  patience: 500,
+  timeout: 500,
   callers: 10_000,
   batch: 64,
   commandBytes: 1024 * 1024,
@@ -54,7 +49,7 @@ const DEFAULTS: EPaxosOptions = {
   confirm: true,
 };
 
-const check = new SettingsCheck('epaxos', ['retry', 'patience'], [], [], {
+const check = new SettingsCheck('epaxos', ['retry', 'timeout'], [], [], {
   changedReplay: ['refuse', 'accept'],
   upgrade: ['automatic', 'never'],
 });

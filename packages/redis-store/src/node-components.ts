@@ -97,7 +97,7 @@ export const transportOf = (
       maxConnections: maxPeerConnections(),
       ...encryption(tls, id),
     });
-  const clientEndpoint = client !== undefined && { door: client };
+  const clientEndpoint = client !== undefined && { clientBind: client };
   // A joining node learns the other nodes' addresses from the cluster.
   return join === undefined
     ? zmqTransport({ bind: listen, peers: addressesByNode(nodes, 'address'), ...clientEndpoint })
@@ -109,7 +109,7 @@ export const clientTransportOf = ({ transport, servers = [], nodes, tls }: KvCon
   if (transport === 'nats') return nats(servers);
   return transport === 'tcp'
     ? tcpTransport({ peers: addressesByNode(nodes, 'address'), ...encryption(tls, id) })
-    : zmqTransport({ doors: addressesByNode(nodes, 'client') });
+    : zmqTransport({ servers: addressesByNode(nodes, 'client') });
 };
 
 /** Returns the storage component. `logger` gets reports of data truncated during recovery, and of a disk that is filling up. */

@@ -7,12 +7,12 @@ export interface SpeculativePaxosOptions {
   /** Interval in ms at which a leader polls the other acceptors' progress. */
   readonly sync: number;
   /** Timeout in ms for a silent leader, or for a command that is executed but not chosen, after which a view change starts. */
-  readonly patience: number;
+  readonly timeout: number;
   /**
    * Time in ms for which a leader orders the commands, after the network has failed to deliver them to the acceptors in the same order. It
    * grows with repeated failures.
    */
-  readonly calm: number;
+  readonly cooldown: number;
   /** Max number of calls per node that may wait for an outcome. */
   readonly callers: number;
   /** Max number of calls that are batched into one command, among those that a node submits at the same time. */
@@ -47,25 +47,13 @@ export interface SpeculativePaxosOptions {
 }
 
 /** The options of `speculativePaxos()`. All have a default. */
-export interface SpeculativePaxosSettings extends Partial<SpeculativePaxosOptions> {
-  /** Timeout in ms for a silent leader, or for a command that is executed but not chosen, after which a view change starts. */
-  readonly timeout?: number;
-  /**
-   * Time in ms for which a leader orders the commands, after the network has failed to deliver them to the acceptors in the same order. It
-   * grows with repeated failures.
-   */
-  readonly cooldown?: number;
-  /** @deprecated Use `timeout`. */
-  readonly patience?: number;
-  /** @deprecated Use `cooldown`. */
-  readonly calm?: number;
-}
+export type SpeculativePaxosSettings = Partial<SpeculativePaxosOptions>;
 
 const DEFAULTS: SpeculativePaxosOptions = {
   retry: 200,
   sync: 50,
-  patience: 400,
-  calm: 1000,
+  timeout: 400,
+  cooldown: 1000,
   callers: 10_000,
   batch: 64,
   commandBytes: 256 * 1024,
@@ -79,7 +67,7 @@ const DEFAULTS: SpeculativePaxosOptions = {
   confirm: true,
 };
 
-const check = new SettingsCheck('speculativePaxos', ['retry', 'sync', 'patience', 'calm'], [], [], {
+const check = new SettingsCheck('speculativePaxos', ['retry', 'sync', 'timeout', 'cooldown'], [], [], {
   changedReplay: ['refuse', 'accept'],
   upgrade: ['automatic', 'never'],
 });

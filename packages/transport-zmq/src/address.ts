@@ -69,8 +69,8 @@ const ownEndpoint = ({ bind, peers, host }: ZmqServerOptions, self: string, boun
 export const ownAddress = (options: ZmqServerOptions, self: string, bound: BoundEndpoints = {}): string | undefined => {
   const forNodes = ownEndpoint(options, self, bound);
   if (forNodes === undefined) return undefined;
-  if (options.door === undefined) return forNodes + NO_CLIENT_ENDPOINT_SUFFIX;
-  const forClients = externalEndpoint(bound.door ?? options.door, options.host ?? hostAndPort(forNodes)?.host);
+  if (options.clientBind === undefined) return forNodes + NO_CLIENT_ENDPOINT_SUFFIX;
+  const forClients = externalEndpoint(bound.door ?? options.clientBind, options.host ?? hostAndPort(forNodes)?.host);
   if (forClients !== undefined) return forNodes + CLIENT_ENDPOINT_SUFFIX + forClients;
   return bound.door ? forNodes + NO_CLIENT_ENDPOINT_SUFFIX : undefined;
 };

@@ -37,7 +37,7 @@ export class ConnectionManager {
   #connectionServices: ConnectionServices | undefined;
 
   constructor({ self, cluster }: NodeIdentity, options: ZmqOptions, dropCounter: DropCounter, report: (status: TransportStatus) => void) {
-    const { [self]: _, ...others } = options.doors ?? options.peers ?? {};
+    const { [self]: _, ...others } = options.servers ?? options.peers ?? {};
     this.#self = self;
     this.#cluster = cluster;
     this.#callerKind = options.bind === undefined ? 'client' : 'node';

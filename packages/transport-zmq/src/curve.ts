@@ -74,7 +74,7 @@ const KEYS = ['secretKey', 'nodes', 'clients'];
 export const checkCurve = (
   curve: ZmqCurve | ZmqServerCurve,
   { self, topology }: NodeIdentity,
-  { bind, door }: { readonly bind?: string; readonly door?: string },
+  { bind, clientBind }: { readonly bind?: string; readonly clientBind?: string },
 ): CurveKeys => {
   if (typeof curve !== 'object' || curve === null) refuse('BAD_OPTION', 'curve is not an object. Pass { secretKey, nodes }, or omit it');
   if (!capability.curve) refuse('CURVE_MISSING', 'curve is given, but this build of ZeroMQ does not support CURVE. Install one that does');
@@ -117,7 +117,7 @@ export const checkCurve = (
     );
   if (!isNode && curve.clients !== undefined)
     refuse('BAD_OPTION', 'curve.clients is only for a listed node: a client accepts no connections');
-  if (door !== undefined && curve.clients === undefined)
+  if (clientBind !== undefined && curve.clients === undefined)
     refuse('MISSING_KEY', 'curve.clients is missing. List the public keys that may connect to clientBind (an empty list allows none)');
   if (curve.clients !== undefined && !Array.isArray(curve.clients))
     refuse('BAD_OPTION', 'curve.clients is not an array. Pass an array of public keys');

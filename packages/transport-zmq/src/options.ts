@@ -40,15 +40,12 @@ export interface ZmqServerOptions extends ZmqLimits, AccessOptions {
   readonly host?: string;
   /** The endpoint on which this node accepts clients. If omitted, it serves no clients over the network. */
   readonly clientBind?: string;
-  /** @deprecated Use `clientBind`. */
-  readonly door?: string;
   /**
    * Enables CURVE encryption, and accepts only the listed keys. Either all nodes and clients use it, or none. It takes the place of
    * `SYNOD_SECRET`.
    */
   readonly curve?: ZmqServerCurve;
   readonly servers?: never;
-  readonly doors?: never;
 }
 
 /** Options for a client: a node that the topology does not list, and that needs no listening port. */
@@ -58,14 +55,11 @@ export interface ZmqClientOptions extends ZmqLimits, AccessOptions {
    * addresses from the cluster.
    */
   readonly servers?: Readonly<Record<string, string>>;
-  /** @deprecated Use `servers`. */
-  readonly doors?: Readonly<Record<string, string>>;
   /** Enables CURVE encryption. Either all nodes and clients use it, or none. */
   readonly curve?: ZmqCurve;
   readonly bind?: never;
   readonly peers?: never;
   readonly clientBind?: never;
-  readonly door?: never;
   readonly host?: never;
 }
 
@@ -86,17 +80,14 @@ const eachWithProtocol = (endpoints: unknown): unknown =>
     : endpoints;
 
 /**
- * Normalizes options written in the style of `tcpTransport`: resolves option aliases such as `listen`, and adds a missing `tcp://` to endpoints. Throws
+ * Normalizes options written in the style of `tcpTransport`: renames `listen` to `bind`, and adds a missing `tcp://` to endpoints. Throws
  * `ConfigurationError`.
  */
 export const normalizeOptions = (input: ZmqOptions | ZmqListenOptions): ZmqOptions => {
-  const options = Object.entries({ bind: 'listen', door: 'clientBind', doors: 'servers' }).reduce<object>(
-    (resolved, [name, alias]) => resolveOptionAlias(resolved, name, alias, (message) => refuse('BAD_OPTION', message)),
-    input,
-  );
+  const options = resolveOptionAlias(input, 'bind', 'listen', (message) => refuse('BAD_OPTION', message));
   const normalized = Object.entries(options).map(([name, value]) => {
-    if (name === 'bind' || name === 'door') return [name, normalizeEndpoint(value)];
-    return [name, name === 'peers' || name === 'doors' ? eachWithProtocol(value) : value];
+    if (name === 'bind' || name === 'clientBind') return [name, normalizeEndpoint(value)];
+    return [name, name === 'peers' || name === 'servers' ? eachWithProtocol(value) : value];
   });
   return Object.fromEntries(normalized) as ZmqOptions;
 };
@@ -145,8 +136,8 @@ const checkEndpoints = (key: string, input: unknown, { topology, self, join }: N
 
 const checkServer = (options: ZmqServerOptions, identity: NodeIdentity): void => {
   checkEndpoint('bind', options.bind, 'bind');
-  if (options.door !== undefined) checkEndpoint('clientBind', options.door, 'bind');
-  if (options.door === options.bind && !/:(\*|0)$/.test(options.bind))
+  if (options.clientBind !== undefined) checkEndpoint('clientBind', options.clientBind, 'bind');
+  if (options.clientBind === options.bind && !/:(\*|0)$/.test(options.bind))
     refuse('BAD_ENDPOINT', `bind and clientBind are both ${options.bind}. Nodes and clients need different endpoints`, 'bind');
   if (options.host !== undefined && !isConnectable(endpointAt(options.host, '1')))
     refuse('BAD_OPTION', `host is ${JSON.stringify(options.host)}; allowed: the host name or address of this machine, without a port`);
@@ -164,10 +155,10 @@ const checkServer = (options: ZmqServerOptions, identity: NodeIdentity): void =>
     );
 };
 
-const checkClient = (doors: Readonly<Record<string, string>>, identity: NodeIdentity): void => {
+const checkClient = (servers: Readonly<Record<string, string>>, identity: NodeIdentity): void => {
   const { self, topology, join, joins } = identity;
-  checkEndpoints('servers', doors, identity);
-  if (Object.keys(doors).length === 0 && topology.nodes.length > 0)
+  checkEndpoints('servers', servers, identity);
+  if (Object.keys(servers).length === 0 && topology.nodes.length > 0)
     refuse('BAD_OPTION', 'servers is empty. Add the clientBind endpoint of at least one node');
   if (join !== undefined && joins)
     refuse(
@@ -181,13 +172,13 @@ const checkClient = (doors: Readonly<Record<string, string>>, identity: NodeIden
  * option.
  */
 export const checkOptions = (options: ZmqOptions, identity: NodeIdentity): Required<ZmqLimits> => {
-  const unknown = Object.keys(options).filter((key) => !KEYS.includes(key) && key !== 'door' && key !== 'doors');
+  const unknown = Object.keys(options).filter((key) => !KEYS.includes(key));
   if (unknown.length > 0) refuse('BAD_OPTION', `unknown option ${quoted(unknown)}. The options are ${KEYS.join(', ')}`);
   if (options.curve !== undefined && options.secret !== undefined)
     refuse('BAD_OPTION', 'both curve and secret are given. Set only one of them');
   const { self, topology } = identity;
   const listed = topology.nodes.includes(self);
-  if (options.doors !== undefined && (options.bind ?? options.door ?? options.peers) !== undefined)
+  if (options.servers !== undefined && (options.bind ?? options.clientBind ?? options.peers) !== undefined)
     refuse('BAD_OPTION', 'servers is for a client, while bind, peers and clientBind are for a listed node. Do not combine them');
   const joinsAsClient = identity.join !== undefined && !identity.joins;
   if (joinsAsClient && options.bind !== undefined)
@@ -195,9 +186,9 @@ export const checkOptions = (options: ZmqOptions, identity: NodeIdentity): Requi
       'BAD_OPTION',
       `node ${quoted([self])} has no storage, so it is a client, and needs no bind. Remove bind, or add a storage if it may become a member`,
     );
-  if (options.doors !== undefined || joinsAsClient) {
+  if (options.servers !== undefined || joinsAsClient) {
     if (listed) refuse('BAD_OPTION', `node ${quoted([self])} is listed in the topology. Set bind and peers instead of servers`);
-    checkClient(options.doors ?? {}, identity);
+    checkClient(options.servers ?? {}, identity);
   } else if (options.bind !== undefined) {
     if (!listed && !identity.joins && topology.nodes.length > 0)
       refuse(

@@ -13,7 +13,7 @@ export interface Walk {
 
 /** Snapshots, checkpoints and truncation after a few commands. */
 const SMALL = {
-  election: { least: 150, most: 1500 },
+  election: { min: 150, max: 1500 },
   window: { slots: 4, bytes: 1 << 20 },
   snapshot: { slots: 6, bytes: 1024 },
   tail: 2,

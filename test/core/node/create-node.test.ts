@@ -188,8 +188,8 @@ describe('a deployment is refused', () => {
     [{ retry: Number.NaN }, 'retry is NaN'],
     [{ commandBytes: Number.POSITIVE_INFINITY }, 'commandBytes is Infinity'],
     [{ window: { slots: 0, bytes: 1 } }, 'window.slots is 0'],
-    [{ heartbeat: 100, election: { least: 200, most: 400 } }, 'at least three heartbeats, 300 ms'],
-    [{ election: { least: 400, most: 300 } }, 'below election.min'],
+    [{ heartbeat: 100, election: { min: 200, max: 400 } }, 'at least three heartbeats, 300 ms'],
+    [{ election: { min: 400, max: 300 } }, 'below election.min'],
     [{ logBytes: 100_000_000 }, 'at least four times snapshot.bytes'],
     [{ hartbeat: 50 }, 'there is no option hartbeat; there are heartbeat, election, commitDelay'],
     [{ window: { slots: 8, byts: 9 } }, 'there is no option window.byts; there are window.slots, window.bytes'],
@@ -201,7 +201,7 @@ describe('a deployment is refused', () => {
     [{ sessions: { sessions: {} } }, 'sessions.sessions is an object; it must be a whole number from 1 to 9007199254740991'],
     [{ tail: 0.5 }, 'tail is 0.5; it must be a whole number'],
     [{ batchBytes: 2 ** 60 }, 'batchBytes is 1152921504606847000; it must be a whole number from 1'],
-    [{ election: { most: undefined } }, 'election.most is undefined; it must be a number above 0'],
+    [{ election: { max: undefined } }, 'election.max is undefined; it must be a number above 0'],
   ])('with the option %o', (given, message) => {
     expect(refusal(() => multiPaxos(given))).toEqual({ code: 'BAD_OPTION', message: expect.stringContaining(message) });
   });

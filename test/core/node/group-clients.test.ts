@@ -98,7 +98,7 @@ describe('a call fails', () => {
       new VirtualCluster({ parts: [counters] })
         .startAll()
         .node('a')
-        .handOver({ too: 'b' } as never),
+        .transferLeadership({ too: 'b' } as never),
     ).rejects.toMatchObject({ code: 'BAD_OPTION' });
   });
 

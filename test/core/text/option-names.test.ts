@@ -1,10 +1,24 @@
 import { coordination } from '@synod/coordination';
-import { actor, colocated, group, multiPaxos, type Part, register, replicated, synod } from '@synod/core';
+import {
+  actor,
+  colocated,
+  createNode,
+  group,
+  memoryStorage,
+  multiPaxos,
+  type Part,
+  register,
+  replicated,
+  restoreNode,
+  synod,
+} from '@synod/core';
 import type { Message } from '@synod/core/consensus';
-import { nearest, TypoDetector } from '@synod/core/internal/text';
+import { nearest } from '@synod/core/internal/text';
+import { leader } from '@synod/core/multi-paxos';
+import { proposer } from '@synod/core/synod';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { epaxos } from '@synod/epaxos';
-import { map } from 'rxjs';
+import { map, NEVER } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { counter } from '../../support/counters.js';
 import { type StartOptions, VirtualCluster } from '../../support/virtual-cluster.js';
@@ -22,34 +36,30 @@ test('nearest prefers the name with the fewest edits, counts a transposition as 
   expect(nearest('database', ['deadline'])).toBeUndefined();
 });
 
-describe('TypoDetector', () => {
-  const warningsFor = (...objects: object[]): string[] => {
-    const warnings: string[] = [];
-    const detector = new TypoDetector({ warn: (message) => warnings.push(message) });
-    for (const options of objects) detector.check('it', options, ['name', 'seeds', 'foundWith']);
-    return warnings;
-  };
+describe('an unknown option is refused at startup', () => {
+  const alone = { self: 'a', cluster: colocated(['a']) };
+  const decree = { node: 'a', acceptors: ['a'] };
+  const listener = { name: 'listener', behavior: () => NEVER };
+  const extra = (options: object): object => options;
 
-  test('warns once for each name', () => {
-    expect(warningsFor({ found_with: 1 }, { found_with: 1, seed: 2 })).toEqual([
-      'it ignores the unknown option "found_with". Did you mean "foundWith"?',
-      'it ignores the unknown option "seed". Did you mean "seeds"?',
-    ]);
+  test.each<[string, () => unknown]>([
+    ['a node has no option "foundwith". Did you mean "foundWith"?', () => createNode({ ...alone, ...extra({ foundwith: 'none' }) })],
+    ['a node has no option "database". The options are self,', () => createNode({ ...alone, ...extra({ database: 'shop' }) })],
+    ['restoreNode has no option "tell"', () => restoreNode({ ...alone, name: 'new', ...extra({ tell: () => {} }) }, [], memoryStorage())],
+    ['an actor has no option "backOff". Did you mean "backoff"?', () => actor({ ...listener, ...extra({ backOff: { min: 1 } }) })],
+    ['an actor\'s backoff has no option "least"', () => actor({ ...listener, backoff: extra({ least: 1 }) })],
+    ['a standalone role has no option "backOff"', () => proposer({ ...decree, value: 1, ...extra({ backOff: {} }) }, NEVER)],
+    ['backoff has no option "least"', () => proposer({ ...decree, value: 1, backoff: { min: 0, max: 0, ...extra({ least: 0 }) } }, NEVER)],
+    ['a standalone role has no option "setings"', () => leader({ node: 'a', cluster: alone.cluster, ...extra({ setings: {} }) }, NEVER)],
+    ['there is no option election.least', () => multiPaxos({ election: extra({ least: 500 }) })],
+    ['there is no option backoff.most', () => register({ backoff: extra({ most: 500 }) })],
+  ])('%s', async (message, start) => {
+    await expect(async () => start()).rejects.toMatchObject({ code: 'BAD_OPTION', message: expect.stringContaining(message) });
   });
 
-  test('accepts the other fields of a larger object', () => {
-    expect(warningsFor({ port: 1, speed: 2, name: 'x', names: ['y'] })).toEqual([]);
-    expect(warningsFor({ host: 'h', signal: 1, timeout: 2, game: 3, feeds: [], needs: [] })).toEqual([]);
+  test('unless its value is undefined', () => {
+    expect(start([replicated(TOTAL)], { database: undefined }).warnings()).toEqual([]);
   });
-
-  test('remembers a bounded number of names', () => {
-    expect(warningsFor(Object.fromEntries(Array.from({ length: 1000 }, (_, i) => [`field${i}`, i])), { seed: 1 })).toEqual([]);
-  });
-});
-
-test('a node warns about a misspelled option, and about no other field', () => {
-  const { warnings } = start([replicated(TOTAL)], { foundwith: 'none', database: 'shop' });
-  expect(warnings()).toEqual(['the node ignores the unknown option "foundwith". Did you mean "foundWith"?']);
 });
 
 test('replicated refuses an unknown option', () => {

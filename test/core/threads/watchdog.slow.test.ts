@@ -86,7 +86,7 @@ describe('a blocked worker', () => {
     const deadline = 100;
     const calls = [
       b.transferLeadership({ deadline }),
-      b.believeClocks({ deadline }),
+      b.resyncLogTime({ deadline }),
       b.skip({ group: 'counter', slot: 1, deadline }),
       b.of(counter).query(null, { consistency: 'local', deadline }),
     ];

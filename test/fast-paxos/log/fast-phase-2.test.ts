@@ -22,7 +22,7 @@ test('a coordinator loses none of its own entries if its ballot opens while the 
     ...{ context: { self: address('leader'), address, now: () => 0, gauges: {} }, effects, ballot: { round: 1, node: 'a' } },
     ...{ placement: placementOf(colocated(NODES), fastMajority), options: { ...DEFAULTS, window: { slots: WINDOW, bytes: 1 << 20 } } },
     ...{ truncation: { proposed: () => {}, below: 0, bytes: 0 }, first: 0, chosen: () => {}, request: () => {}, stamp: () => 0 },
-    ...{ fast: { patience: 100 }, fastMode: { reasonToClose: () => undefined, decided: () => {}, closed: () => {} } },
+    ...{ fast: { timeout: 100 }, fastMode: { reasonToClose: () => undefined, decided: () => {}, closed: () => {} } },
   } as unknown as CoordinatorContext);
   const tick = (time: number) => emptyEntry(EntryType.Tick, time);
   const beat = (): void => phase2.beat(0, new Set(NODES), true);

@@ -160,7 +160,7 @@ describe('an invalid configuration is rejected', () => {
 
   test.each([
     [{ retry: 0 }, /^fastSynod: retry is 0; it must be a number above 0$/],
-    [{ backOff: { least: 100, most: 50 } }, /^fastSynod: backoff.max is 50 ms, below backoff.min, 100 ms/],
+    [{ backoff: { min: 100, max: 50 } }, /^fastSynod: backoff.max is 50 ms, below backoff.min, 100 ms/],
     [{ learning: 'all' }, /there is no option learning; there are retry, backoff, timeout, valueBytes, callers, recovery, codec/],
     [{ recovery: 'none' }, /recovery is "none"; it must be 'coordinated', or \{ uncoordinated: ... \}/],
     [{ recovery: { uncoordinated: 0 } }, /a whole number of attempts from 1 to 16/],

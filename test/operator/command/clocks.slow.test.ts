@@ -19,8 +19,7 @@ test('log time that is behind the clocks is shown, and resynchronized after conf
   const { at, leader, node, clocks } = await withClocks('the-right-one');
   const call = (...more: string[]) => called('clocks', '--at', at(), ...more);
   expect((await call()).out).toBe(`GROUP     LEADER  LOG TIME\ncounters  ${leader()}       in sync\n`);
-  for (const action of ['resync', 'believe'])
-    expect(await call(action)).toMatchObject({ exit: 0, out: 'log time is in sync in group counters\n' });
+  expect(await call('resync')).toMatchObject({ exit: 0, out: 'log time is in sync in group counters\n' });
   clocks.ahead = HOUR;
   expect((await call()).out).toMatch(
     /counters +\w +(1 h|59 min \d+ s) behind the clocks\n\nIt catches up by itself, in about (8 h|7 h 59 min)\. .*"synod clocks resync"/,

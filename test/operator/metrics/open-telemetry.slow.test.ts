@@ -27,8 +27,7 @@ test('OpenTelemetry gets the metrics from a provider that is registered after th
     observed.set((instrument as unknown as { readonly name: string }).name, value);
   };
   for (const callback of callbacks) callback({ observe });
-  for (const name of ['synod_command_duration_seconds_count', 'synod_command_duration_seconds_count_total'])
-    expect(observed.get(name)).toBe(2);
+  expect(observed.get('synod_command_duration_seconds_count')).toBe(2);
   // Exporters would append the suffix to other counter names.
   expect(counts.filter((name) => !name.endsWith('_total'))).toEqual([]);
 });

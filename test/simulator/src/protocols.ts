@@ -80,7 +80,7 @@ export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Su
   'fast-paxos-regions': (nodes) => regionalFastListOn(colocated(nodes)),
   'fast-paxos-apart': (nodes) => {
     const placed = apart(nodes);
-    return fastListOn(placed, { ...small(placed), fast: { steps: 3, patience: 60 } }, flexibleFast);
+    return fastListOn(placed, { ...small(placed), fast: { steps: 3, timeout: 60 } }, flexibleFast);
   },
   'fast-paxos-replaced-parts': replacedFastListOn,
   'fast-paxos-locks': (nodes) => locksOn(colocated(nodes), FAST_PAXOS_PLUGIN),

@@ -131,7 +131,7 @@ describe('a leader', () => {
   });
 
   test('campaigns for the next view when a command has waited too long', () => {
-    const nodes = new Acceptors('ABC', [], { patience: 400 }).execute('A', 'x');
+    const nodes = new Acceptors('ABC', [], { timeout: 400 }).execute('A', 'x');
     const campaigns = [300, 401].map((ms) => {
       nodes.now += ms;
       return nodes.lose().fire('A', 'tell', 'acceptor').onWire().includes('A→B.acceptor begin');
@@ -221,7 +221,7 @@ describe('an acceptor that campaigns for a view', () => {
   });
 
   test('reports the silent nodes after a long campaign in which they had time to reply, until it enters a view', () => {
-    const nodes = new Acceptors('ABC', [], { patience: 400, sync: 50 }).lose();
+    const nodes = new Acceptors('ABC', [], { timeout: 400, sync: 50 }).lose();
     const silence = (ms: number, ...timers: readonly string[]): unknown => {
       nodes.now += ms;
       for (const timer of timers) nodes.fire('B', timer, 'acceptor').lose();
@@ -237,7 +237,7 @@ describe('an acceptor that campaigns for a view', () => {
   });
 
   test('picks leader ordering after a short-lived network-ordered view, and doubles that threshold up to a limit', () => {
-    const nodes = new Acceptors('ABC', [], { calm: 1000 });
+    const nodes = new Acceptors('ABC', [], { cooldown: 1000 });
     let view = 0;
     const after = (order: Order, ms: number): unknown => {
       view += 3;

@@ -138,10 +138,7 @@ export class Effects<Out extends Message = Message> {
   }
 
   /** Emits a trace event. Call it only if `context.tracing` is true, so that unused events are not built. */
-  trace(event: TraceEvent & ReservedTraceFields): void;
-  /** @deprecated Rename the fields `at`, `node`, `group` and `role`: `node.trace$` overwrites them. */
-  trace(event: TraceEvent): void;
-  trace(event: TraceEvent): void {
+  trace(event: TraceEvent & ReservedTraceFields): void {
     this.emit({ effect: 'trace', event });
   }
 }

@@ -20,6 +20,8 @@ export interface AgentOptions {
   readonly random?: Random;
 }
 
+export const AGENT_OPTION_NAMES = ['node', 'group', 'scheduler', 'random'];
+
 /**
  * Runs a role without a node, as an operator from a network's messages to the messages that the role sends. There is no storage, so the
  * role's promises last only as long as the subscription. Messages are handled one at a time, each after all output of the previous one has

@@ -55,3 +55,6 @@ export interface JoinOptions extends Pick<NodeOptions, 'self' | 'name' | 'remark
   /** @internal Lets the node try without a time limit, and receives the reasons why its addresses have failed. */
   readonly onJoinFailure?: (reasons: readonly string[]) => void;
 }
+
+/** The public names of `NodeOptions` and `JoinOptions`. */
+export const NODE_OPTION_NAMES = ['self', 'cluster', 'name', 'join', 'joins', 'seeds', 'foundWith', 'remark', 'readFrom'];

@@ -12,5 +12,5 @@ export { ACCESS_VARIABLES, isLoopback, openPortError, type PortAccess, portAcces
 export { oneLine } from '../text/sanitize-line.js';
 export { secretIn } from '../text/secret-variable.js';
 export { stackLinesOf } from '../text/stack-lines.js';
-export { CHECK_OPTIONS, checkCallOptions, TypoDetector } from '../text/typo-detector.js';
+export { CHECK_OPTIONS, checkCallOptions, refuseUnknownOptions } from '../text/typo-detector.js';
 export { unknownVariablesWarning } from '../text/unknown-variables.js';

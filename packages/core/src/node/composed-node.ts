@@ -137,18 +137,10 @@ export class ComposedNode implements Node {
     return this.#runtime.components.counters.measures;
   }
 
-  handOver(options?: TransferLeadershipOptions): Promise<ReadonlyMap<string, string>> {
-    return this.transferLeadership(options);
-  }
-
   transferLeadership(options: TransferLeadershipOptions = {}): Promise<ReadonlyMap<string, string>> {
     return firstValueFrom(
       defer(() => askEverywhere$(this.#runtime.adminContext(), this.#runtime.threads, 'handOver', transferLeadership$, options)),
     );
-  }
-
-  believeClocks(options?: ResyncLogTimeOptions): Promise<ReadonlyMap<string, number>> {
-    return this.resyncLogTime(options);
   }
 
   resyncLogTime(options: ResyncLogTimeOptions = {}): Promise<ReadonlyMap<string, number>> {

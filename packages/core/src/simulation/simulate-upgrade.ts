@@ -39,7 +39,7 @@ export interface UpgradeSimulationOptions {
 export type UpgradeSimulationResult = Verdict & { readonly seed: number };
 
 /** Protocol options that make elections, snapshots and restarts happen within seconds. */
-const FAST_PROTOCOL_OPTIONS = { election: { least: 150, most: 1500 }, snapshot: { slots: 40, bytes: 4096 }, tail: 10 };
+const FAST_PROTOCOL_OPTIONS = { election: { min: 150, max: 1500 }, snapshot: { slots: 40, bytes: 4096 }, tail: 10 };
 const TOPOLOGY = colocated(['a', 'b', 'c']);
 
 /**

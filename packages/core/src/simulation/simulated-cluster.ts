@@ -64,14 +64,14 @@ export class SimulatedCluster<Client> {
     const nodes = [...topology.nodes, ...(newcomersCome ? [] : newcomers), ...clientNodes, ...(overload ? callerNodesOf(overload) : [])];
     this.#nodes = nodes;
     this.layout = new RoleLayout(topology, newcomers);
-    const { mayLose = (lost) => this.layout.survivesLossOf(lost), mayFail, mostDrift, maxDrift = mostDrift, restart } = options;
+    const { mayLose = (lost) => this.layout.survivesLossOf(lost), mayFail, maxDrift, restart } = options;
     this.world = new World({
       ...{ seed, nodes, cluster: topology, network, disk, invariants: observing, broker, mayLose },
       create: (nodeParts) => this.#create(nodeParts, observing),
       mostEvents: MAX_EVENTS_PER_SECOND * (nodes.length + clients) * ((duration + recovery) / 1000),
       ...(mayFail && { mayFail }),
       ...(restart && { restart }),
-      ...(maxDrift !== undefined && { mostDrift: maxDrift }),
+      ...(maxDrift !== undefined && { maxDrift }),
     });
     this.world.network.bandwidthOf = overload?.bandwidthOf;
     this.world.trace.sink = onEvent;

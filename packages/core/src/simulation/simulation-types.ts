@@ -54,8 +54,6 @@ export interface Subject<Client> {
   readonly invariants: readonly Invariant[];
   /** Max clock drift in ticks per 1000, for protocols that rely on clocks. By default, some clocks run five times too fast or too slow. */
   readonly maxDrift?: number;
-  /** @deprecated Use `maxDrift`. */
-  readonly mostDrift?: number;
   /** True if the protocol has no common log clock, because each command is timestamped by the node that coordinated it. */
   readonly ownTimes?: boolean;
   /**

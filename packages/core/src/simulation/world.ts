@@ -34,7 +34,7 @@ export interface WorldOptions {
   readonly disk?: DiskLatency;
   readonly invariants?: readonly Invariant[];
   /** Max clock drift in ticks per 1000, under any fault. By default, some clocks run five times too fast or too slow. */
-  readonly mostDrift?: number;
+  readonly maxDrift?: number;
   /**
    * Returns true if the cluster can continue after these machines permanently lose their disks. By default it can if they are fewer than
    * half of the acceptors.

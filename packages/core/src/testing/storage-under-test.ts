@@ -22,8 +22,6 @@ export interface StoragePlace {
    * does not test the storage on a disk that recovers.
    */
   repair?(): void | Promise<void>;
-  /** @deprecated Use `repair`. */
-  mend?(): void | Promise<void>;
   /** Deletes the data. The suite closes every storage first. */
   close(): Promise<void>;
 }
@@ -37,8 +35,6 @@ export interface StorageUnderTest {
   readonly failing?: boolean;
   /** Timeout in ms for any single wait in a test. The default of 20,000 is ample even on a busy machine. */
   readonly timeout?: number;
-  /** @deprecated Use `timeout`. */
-  readonly patience?: number;
   /** Creates an empty location for the data of one node. */
   create(): Promise<StoragePlace>;
 }

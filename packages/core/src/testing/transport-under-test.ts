@@ -72,8 +72,6 @@ export interface TransportUnderTest {
   readonly broadcasts?: boolean;
   /** Timeout in ms for any single wait in a test. The default of 20,000 is ample even on a busy machine. */
   readonly timeout?: number;
-  /** @deprecated Use `timeout`. */
-  readonly patience?: number;
   /** Creates a network for one test. */
   create(setting: TransportSetting): Promise<TransportNetwork>;
 }

@@ -5,9 +5,6 @@ import { oneLine } from './sanitize-line.js';
 /** The key of the method with which a client that is built on a group's client checks its own options: `(options, known) => void`. */
 export const CHECK_OPTIONS = Symbol.for('@synod/core/check-options');
 
-/** Max number of unknown names that a `TypoDetector` remembers. It ignores further ones. */
-const MAX_SEEN_NAMES = 1000;
-
 /** A short word with another first letter is a different word rather than a typo, as `mode` is for `node`. */
 const maxEdits = (word: string, option: string): number =>
   option.length < 8 && word[0]?.toLowerCase() !== option[0] ? 0 : option.length >> 2;
@@ -15,6 +12,16 @@ const maxEdits = (word: string, option: string): number =>
 const typoAdvice = (name: string, options: object, known: readonly string[]): string | undefined => {
   const intended = nearest(name, known, (option) => maxEdits(name, option));
   return intended !== undefined && Reflect.get(options, intended) === undefined ? `Did you mean "${intended}"?` : undefined;
+};
+
+/** Throws `ConfigurationError` (`BAD_OPTION`) if a name in `options` that `known` lacks has a value. `suffix` ends the message. */
+export const refuseUnknownOptions = (subject: string, options: object, known: readonly string[], suffix = ''): void => {
+  for (const name in options)
+    if (!known.includes(name) && Reflect.get(options, name) !== undefined)
+      throw new ConfigurationError(
+        'BAD_OPTION',
+        `${subject} has no option "${oneLine(name)}". ${typoAdvice(name, options, known) ?? `The options are ${known.join(', ')}.`}${suffix}`,
+      );
 };
 
 /** Returns true if `given` can be the options of a call, rather than data that was meant as a further argument. */
@@ -36,32 +43,5 @@ export const checkCallOptions = (options: unknown, known: readonly string[], sub
       `${subject} got ${found} in place of its options, such as { ${known[0]} }. Pass several values as one object. With map or concatMap, which also pass an index, write (item) => call(item). Nothing was sent`,
     );
   }
-  for (const name in options)
-    if (!known.includes(name) && Reflect.get(options, name) !== undefined)
-      throw new ConfigurationError(
-        'BAD_OPTION',
-        `${subject} has no option "${oneLine(name)}". ${typoAdvice(name, options, known) ?? `The options are ${known.join(', ')}.`} Nothing was sent`,
-      );
+  refuseUnknownOptions(subject, options, known, ' Nothing was sent');
 };
-
-/** Warns once about each misspelled option of a configuration. */
-export class TypoDetector {
-  readonly #seen = new Set<string>();
-
-  constructor(private readonly logger: { warn(message: string): void }) {}
-
-  /** Warns about each unknown option that resembles one that is not set. A program may pass a larger object, so other names are fine. */
-  check(subject: string, options: object, known: readonly string[]): void {
-    for (const name in options) if (!known.includes(name) && this.#isNew(name)) this.#warn(subject, name, typoAdvice(name, options, known));
-  }
-
-  #isNew(name: string): boolean {
-    if (this.#seen.has(name) || this.#seen.size === MAX_SEEN_NAMES) return false;
-    this.#seen.add(name);
-    return true;
-  }
-
-  #warn(subject: string, name: string, advice: string | undefined): void {
-    if (advice !== undefined) this.logger.warn(`${subject} ignores the unknown option "${oneLine(name)}". ${advice}`);
-  }
-}

@@ -34,7 +34,7 @@ export class PeerLivenessView {
   }
 
   /** Returns the last heartbeat received from a peer, and subscribes to its later ones; implements `ActorContext.lastHeartbeat`. */
-  pulseOf(node: string): NodeHeartbeat | undefined {
+  lastHeartbeat(node: string): NodeHeartbeat | undefined {
     if (!this.#watched.has(node)) {
       this.#watched.add(node);
       this.portBatcher.add('watched', node);

@@ -45,11 +45,6 @@ export class MemoryNetwork {
   get transports(): Iterable<MemoryTransport> {
     return this.#nodes.values();
   }
-
-  /** @deprecated Use `scheduler.schedule(work)`, which is equivalent. */
-  soon(work: () => void, scheduler: SchedulerLike): void {
-    scheduler.schedule(work);
-  }
 }
 
 /**

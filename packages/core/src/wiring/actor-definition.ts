@@ -10,7 +10,7 @@ export interface ActorDefinition {
   readonly name: string;
   readonly behavior: Actor;
   readonly supervision: 'fail' | 'restart';
-  readonly backOff: { readonly min: number; readonly max: number };
+  readonly backoff: { readonly min: number; readonly max: number };
 }
 
 export const USER_ACTOR = Symbol.for('@synod/core/user-actor') as ServiceIdentifier<ActorDefinition>;

@@ -76,7 +76,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#durableState = recoverState(context.recovered, members.length);
     this.#table = this.#durableState.table;
     this.#self = members.indexOf(context.self.node);
-    this.#recoveryTimers = new RecoveryTimers(options.patience, context.random);
+    this.#recoveryTimers = new RecoveryTimers(options.timeout, context.random);
     const upgrader = isValue && options.upgrade === 'automatic' ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
     this.admission = new UpgradingAdmission(
       context,
@@ -200,7 +200,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       for (const instance of this.#table.undecided(MAX_WATCHED_INSTANCES))
         if (!this.#ledLocally.has(instance) && this.#recoveryTimers.checkExpired(instance, now)) this.#recover(instance);
     this.#proposeUpgrade();
-    this.effects.startTimer('watch', this.options.patience / 2, { kind: 'watch' });
+    this.effects.startTimer('watch', this.options.timeout / 2, { kind: 'watch' });
   }
 
   tell(): void {

@@ -39,14 +39,14 @@ export class PhaseRunner {
   #skipped: Prefixes;
 
   /**
-   * `options.retry` is the retransmission interval in ms. `options.patience` is how long, in ms, an instance may stay undecided before
+   * `options.retry` is the retransmission interval in ms. `options.timeout` is how long, in ms, an instance may stay undecided before
    * other nodes start to recover it.
    */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<EPaxosMessage>,
     private readonly placement: Placement,
-    private readonly options: Pick<EPaxosOptions, 'retry' | 'patience'>,
+    private readonly options: Pick<EPaxosOptions, 'retry' | 'timeout'>,
   ) {
     this.#acceptors = placement.members.map((node) => context.address('acceptor', node));
     this.#self = placement.members.indexOf(context.self.node);
@@ -137,7 +137,7 @@ export class PhaseRunner {
     const now = this.context.now();
     this.#isIsolated = false;
     for (const attempt of this.#attempts.values()) {
-      if (attempt.phase !== 'commit' && now - attempt.lastReplyAt >= this.options.patience) this.#isIsolated = true;
+      if (attempt.phase !== 'commit' && now - attempt.lastReplyAt >= this.options.timeout) this.#isIsolated = true;
       // Do not retransmit for an attempt that is younger than the retry interval, since its replies may still be in flight.
       if (!this.#isSlow(attempt)) continue;
       const replied = repliedMembers(attempt);

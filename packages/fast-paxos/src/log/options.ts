@@ -6,7 +6,7 @@ export interface FastOptions {
    * Time in ms that a slot may stay undecided before the coordinator intervenes, if it or a later slot has a vote. Doubles after each
    * intervention.
    */
-  readonly patience: number;
+  readonly timeout: number;
   /** Max collision rate over recent slots, above 0 and up to 1. Above this rate, only the coordinator proposes for a while. */
   readonly collisions: number;
   /**
@@ -28,15 +28,10 @@ export interface FastOptions {
 }
 
 /** The Fast Paxos settings as users give them. All have a default. */
-export interface FastSettings extends Partial<FastOptions> {
-  /** Time in ms that a slot may stay undecided before the coordinator intervenes. Doubles after each intervention. */
-  readonly timeout?: number;
-  /** @deprecated Use `timeout`. */
-  readonly patience?: number;
-}
+export type FastSettings = Partial<FastOptions>;
 
 export const FAST_DEFAULTS: Required<FastOptions> = {
-  patience: 100,
+  timeout: 100,
   collisions: 0.25,
   holdOff: 2000,
   steps: 1,
@@ -45,7 +40,7 @@ export const FAST_DEFAULTS: Required<FastOptions> = {
 
 const MAX_STEPS = 8;
 
-const check = new SettingsCheck('fastPaxos.fast', ['patience', 'collisions', 'holdOff']);
+const check = new SettingsCheck('fastPaxos.fast', ['timeout', 'collisions', 'holdOff']);
 
 /** Validates the options and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the invalid option. */
 export const withFastDefaults = (given: FastSettings): Required<FastOptions> => {

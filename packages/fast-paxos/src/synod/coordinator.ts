@@ -43,12 +43,12 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     private readonly context: ActorContext,
     private readonly effects: Effects<FastSynodMessage>,
     private readonly placement: Placement,
-    private readonly options: Pick<FastSynodOptions, 'retry' | 'backOff'>,
+    private readonly options: Pick<FastSynodOptions, 'retry' | 'backoff'>,
   ) {
-    const { retry, backOff } = options;
+    const { retry, backoff } = options;
     this.ballots = new BallotAllocator(context, effects, placement, retry, () => this.#startBallotIfDue());
     this.#requests = new PendingRequests(context, effects, 'proposer');
-    this.#backOff = new BackOff(backOff.least, backOff.most, context.random);
+    this.#backOff = new BackOff(backoff.min, backoff.max, context.random);
     this.#anyResendBackOff = new BackOff(retry, MAX_ANY_RESEND_INTERVAL_MS, context.random);
     this.#shouldOpen = placement.coordinators[0] === context.self.node;
   }

@@ -39,18 +39,18 @@ export const openTelemetry = (meter?: Meter): ReturnType<typeof service> =>
 const observe = (meter: Meter, node: Node): (() => void) => {
   const releases = METRICS.map((metric) => {
     const instruments = instrumentsOf(meter, metric);
-    const observables = Object.values(instruments).flat();
+    const observables = Object.values(instruments);
     const callback: Parameters<Meter['addBatchObservableCallback']>[0] = (result) => {
       const metricsSnapshot: MetricsSnapshot = { status: node.status(), measures: node.measures() };
-      const record = (targets: Instruments, value: number, labels: Readonly<Record<string, string>>): void => {
-        for (const instrument of targets) result.observe(instrument, value, labels);
+      const record = (instrument: Instrument | undefined, value: number, labels: Readonly<Record<string, string>>): void => {
+        if (instrument !== undefined) result.observe(instrument, value, labels);
       };
       if (metric.type !== 'histogram')
-        for (const { value, labels } of metric.read(metricsSnapshot)) record(instruments.value ?? [], value, labels);
+        for (const { value, labels } of metric.read(metricsSnapshot)) record(instruments.value, value, labels);
       else
         for (const { labels, durations } of metric.read(metricsSnapshot)) {
-          record(instruments.count ?? [], durations.count, labels);
-          record(instruments.sum ?? [], durations.sum / (metric.unit === 'seconds' ? 1000 : 1), labels);
+          record(instruments.count, durations.count, labels);
+          record(instruments.sum, durations.sum / (metric.unit === 'seconds' ? 1000 : 1), labels);
         }
     };
     meter.addBatchObservableCallback(callback, observables);
@@ -61,19 +61,14 @@ const observe = (meter: Meter, node: Node): (() => void) => {
   };
 };
 
-type Instruments = readonly ReturnType<Meter['createObservableGauge']>[];
+type Instrument = ReturnType<Meter['createObservableGauge']>;
 
-const instrumentsOf = (meter: Meter, { type, name, help: description }: Metric): { readonly [part: string]: Instruments } => {
-  if (type === 'gauge') return { value: [meter.createObservableGauge(name, { description })] };
-  if (type === 'counter') return { value: [meter.createObservableCounter(name, { description })] };
-  return { count: histogramInstruments(meter, `${name}_count`, description), sum: histogramInstruments(meter, `${name}_sum`, description) };
+/** A histogram's count and sum are up-down counters, because Prometheus exporters append `_total` to the name of every counter. */
+const instrumentsOf = (meter: Meter, { type, name, help: description }: Metric): { readonly [part: string]: Instrument } => {
+  if (type === 'gauge') return { value: meter.createObservableGauge(name, { description }) };
+  if (type === 'counter') return { value: meter.createObservableCounter(name, { description }) };
+  return {
+    count: meter.createObservableUpDownCounter(`${name}_count`, { description }),
+    sum: meter.createObservableUpDownCounter(`${name}_sum`, { description }),
+  };
 };
-
-/**
- * Creates the instruments for a histogram's count or sum. Prometheus exporters append `_total` to the name of every counter, so the main
- * instrument is an up-down counter. The `_total` name is exported too, as a deprecated alias.
- */
-const histogramInstruments = (meter: Meter, name: string, description: string): Instruments => [
-  meter.createObservableUpDownCounter(name, { description }),
-  meter.createObservableCounter(`${name}_total`, { description: `Deprecated: use ${name}. ${description}` }),
-];

@@ -221,7 +221,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   /** Starts a graceful stop: executes no more commands, and writes a snapshot once all executed commands are known to be chosen. */
   saveState(): void {
     this.#log.stop();
-    this.effects.startTimer('stop', this.options.patience + 2 * this.options.sync, { kind: 'saveNow' });
+    this.effects.startTimer('stop', this.options.timeout + 2 * this.options.sync, { kind: 'saveNow' });
     if (this.#leadership !== undefined) this.tell();
   }
 
@@ -274,7 +274,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       viewState.order === 'leader' &&
       now - leadership.startedAt > this.#viewChange.cooldownMs &&
       leadership.respondentCount >= this.placement.fast;
-    if (leadership.isStuck(now, this.options.patience) || mayReturnToNetworkOrder) this.#startView(this.#viewChange.campaign());
+    if (leadership.isStuck(now, this.options.timeout) || mayReturnToNetworkOrder) this.#startView(this.#viewChange.campaign());
   }
 
   /** Election timeout: campaigns for the next view, because the leader was silent for too long. */
@@ -358,7 +358,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   #updateSilenceGauge(): void {
-    const silent = this.#leadership?.silentSince(this.context.now() - 2 * this.options.patience) ?? this.#viewChange.silentMembers;
+    const silent = this.#leadership?.silentSince(this.context.now() - 2 * this.options.timeout) ?? this.#viewChange.silentMembers;
     if (silent !== undefined) updateSilenceGauge(this.context.gauges, this.placement, silent);
   }
 

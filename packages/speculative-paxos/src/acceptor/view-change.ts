@@ -10,7 +10,7 @@ import { type Order, pick } from './log-merge.js';
 import type { SpeculativeLog } from './speculative-log.js';
 
 /**
- * Cap on the backoff after the network's ordering has failed: the leader orders commands for at most this multiple of `options.calm` (the
+ * Cap on the backoff after the network's ordering has failed: the leader orders commands for at most this multiple of `options.cooldown` (the
  * `cooldown` setting).
  */
 const MAX_CALM_FACTOR = 32;
@@ -46,9 +46,9 @@ export class ViewChange {
     private readonly log: SpeculativeLog,
     private readonly admission: VoterAdmission,
   ) {
-    this.#timeout = new ElectionTimeout(options.patience, 10 * options.patience, context.random);
+    this.#timeout = new ElectionTimeout(options.timeout, 10 * options.timeout, context.random);
     this.#others = othersOf(placement, context);
-    this.#cooldownMs = options.calm;
+    this.#cooldownMs = options.cooldown;
   }
 
   /** Time in ms for which a leader orders the commands itself, before the group tries the network's delivery order again. */
@@ -78,8 +78,8 @@ export class ViewChange {
    */
   get silentMembers(): readonly string[] | undefined {
     const now = this.context.now();
-    const { patience, sync } = this.options;
-    if (this.#campaigningSince === undefined || now - this.#campaigningSince < 2 * patience) return [];
+    const { timeout, sync } = this.options;
+    if (this.#campaigningSince === undefined || now - this.#campaigningSince < 2 * timeout) return [];
     if (this.#candidacy === undefined || now - this.#candidacy.startedAt < 2 * sync) return undefined;
     return this.placement.members.filter((node) => !this.#candidacy?.reports.has(node));
   }
@@ -170,10 +170,10 @@ export class ViewChange {
    * if ordering by the network failed quickly. Each quick failure doubles the time until the next attempt.
    */
   #chooseOrdering(before: Order, reports: number): Order {
-    const { calm } = this.options;
+    const { cooldown } = this.options;
     const viewDurationMs = this.context.now() - this.#enteredAt;
     const failed = before === 'network' && viewDurationMs < 4 * this.#cooldownMs;
-    if (before === 'network') this.#cooldownMs = failed ? Math.min(2 * this.#cooldownMs, MAX_CALM_FACTOR * calm) : calm;
+    if (before === 'network') this.#cooldownMs = failed ? Math.min(2 * this.#cooldownMs, MAX_CALM_FACTOR * cooldown) : cooldown;
     return reports < this.placement.fast || failed ? 'leader' : 'network';
   }
 

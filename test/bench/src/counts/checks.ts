@@ -46,7 +46,7 @@ const MANY_CALLERS = 512;
 export const CHECKS: Readonly<Record<CheckName, (fixture: Fixture) => Promise<Counts>>> = {
   /** A result of 2 means that followers execute a command only after the leader has, and that the next vote waits for them. */
   async executions(fixture) {
-    const settings = { heartbeat: 1000, retry: 5000, election: { least: 4000, most: 10_000 } };
+    const settings = { heartbeat: 1000, retry: 5000, election: { min: 4000, max: 10_000 } };
     const cluster = await start(fixture, { kind: 'counters', layout: 1, storage: 'file', blockMs: BLOCK_MS, settings });
     const durations: number[] = [];
     while (durations.length < 15) durations.push(await cluster.time());

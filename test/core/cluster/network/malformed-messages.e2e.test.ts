@@ -26,7 +26,10 @@ const TRANSPORTS: Record<string, () => Promise<{ member: (self: Member) => Part;
   },
   async ZeroMQ() {
     const [peers, doors] = [await freeEndpoints(), await freeEndpoints()];
-    return { member: (self) => zmqTransport({ bind: peers[self], peers, door: doors[self] }), client: zmqTransport({ doors }) };
+    return {
+      member: (self) => zmqTransport({ bind: peers[self], peers, clientBind: doors[self] }),
+      client: zmqTransport({ servers: doors }),
+    };
   },
   async NATS() {
     const { url } = await runningNatsServer();

@@ -17,7 +17,7 @@ const startIdleCluster = (replicas = REPLICAS) => {
   const cluster = new VirtualCluster({ topology: placed, parts: [counters] }).startAll().run(4000);
   const ageOf = (peer: string, at: string): number => {
     const detector = starts.mock.contexts[cluster.running.indexOf(at)] as FailureDetector;
-    return cluster.scheduler.now() - (detector.pulseOf(peer)?.at ?? 0);
+    return cluster.scheduler.now() - (detector.lastHeartbeat(peer)?.at ?? 0);
   };
   return { cluster, ageOf };
 };

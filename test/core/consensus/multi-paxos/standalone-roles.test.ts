@@ -14,7 +14,7 @@ const cluster = topology({
   b: ['acceptor'],
   c: ['acceptor'],
 });
-const settings = { heartbeat: 100, election: { least: 500, most: 2000 } };
+const settings = { heartbeat: 100, election: { min: 500, max: 2000 } };
 
 /** Runs the standalone roles for this many seconds, and returns the commands that each learner has executed. */
 const played = (seconds: number, isLost: (envelope: Envelope) => boolean = () => false): Readonly<Record<string, readonly unknown[]>> => {

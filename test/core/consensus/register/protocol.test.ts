@@ -136,7 +136,7 @@ describe('configuration', () => {
     expect(() => register({ wait: 1 } as never)).toThrow('there is no option wait');
     expect(() => register({ queue: 0 })).toThrow('queue is 0; it must be a whole number from 1');
     expect(() => register({ cachedKeys: 0 })).not.toThrow();
-    expect(() => register({ backoff: { least: 10, most: 5 } })).toThrow('below backoff.min');
+    expect(() => register({ backoff: { min: 10, max: 5 } })).toThrow('below backoff.min');
     expect(() => register({ changes: { '#read': (state) => state } })).toThrow('#read');
   });
 });

@@ -199,7 +199,7 @@ describe('an invalid configuration is rejected', () => {
   test.each([
     [{ retry: 0 }, /^synod: retry is 0; it must be a number above 0$/],
     [{ callers: 1.5 }, /^synod: callers is 1.5; it must be a whole number/],
-    [{ backOff: { least: 100, most: 50 } }, /backoff.max is 50 ms, below backoff.min, 100 ms/],
+    [{ backoff: { min: 100, max: 50 } }, /backoff.max is 50 ms, below backoff.min, 100 ms/],
     [{ patient: 1 }, /there is no option patient; there are retry, backoff, timeout, valueBytes, callers, learning, codec/],
     [{ learning: 'some' }, /learning is "some"; it must be 'all', or \{ distinguished/],
     [{ learning: { distinguished: [] } }, /learning is an object; it must be/],

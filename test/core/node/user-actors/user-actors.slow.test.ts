@@ -236,7 +236,7 @@ describe('supervision', () => {
   });
 
   test('the queue of a restarting actor is bounded', () => {
-    const list = listActor({ supervision: 'restart', backOff: { min: 4000 } });
+    const list = listActor({ supervision: 'restart', backoff: { min: 4000 } });
     const cluster = startPair(() => [list]);
     const client = cluster.node('a').of(list);
     client.send({ kind: 'throw' });
@@ -284,7 +284,7 @@ describe('the promise API and startup', () => {
     await node.stop();
   });
 
-  test.each([{ name: 'a/b' }, { behavior: undefined }, { supervision: 'resume' }, { backOff: 5 }, { backOff: { min: 2, max: 1 } }])(
+  test.each([{ name: 'a/b' }, { behavior: undefined }, { supervision: 'resume' }, { backoff: 5 }, { backoff: { min: 2, max: 1 } }])(
     'the option %j is refused',
     (options) => {
       expect(() => listActor(options as never)).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));

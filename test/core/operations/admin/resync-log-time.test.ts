@@ -5,13 +5,13 @@ import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const HOUR = 3_600_000;
 
-test.each(['resyncLogTime', 'believeClocks'] as const)('%s at the leader steps log time forward to the clocks', async (method) => {
+test('resyncLogTime at the leader steps log time forward to the clocks', async () => {
   const cluster = new VirtualCluster({ parts: [counters] }).startAll();
   const leader = cluster.node(cluster.leader());
   for (const id of cluster.running) cluster.clockOffsetsMs.set(id, HOUR);
   cluster.run(100);
   expect(leader.status().groups.counters?.logTimeAhead).toBeLessThan(-HOUR + 1000);
-  const resynced = leader[method]();
+  const resynced = leader.resyncLogTime();
   cluster.run(200);
   expect(await resynced).toEqual(new Map([['counters', expect.closeTo(HOUR, -3)]]));
   expect(Math.abs(Number(leader.status().groups.counters?.logTimeAhead))).toBeLessThan(100);

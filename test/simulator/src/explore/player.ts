@@ -233,7 +233,7 @@ export class Player {
 
   #slow({ node, ms }: Of<'slow'>): boolean {
     const world = this.#world;
-    if (world.options.mostDrift !== undefined || world.now() < this.#noStallUntil) return false;
+    if (world.options.maxDrift !== undefined || world.now() < this.#noStallUntil) return false;
     this.#noStallUntil = world.now() + STALL_INTERVAL_MS;
     world.scheduler.schedule(world.host(node).drift(STALLED_RATE_PER_MILLE), ms);
     return true;
@@ -244,7 +244,7 @@ export class Player {
     if (!world.host(node).up) return false;
     const others = this.nodes.filter((other) => other !== node);
     const slow = (): (() => void)[] =>
-      world.options.mostDrift === undefined ? others.map((other) => world.host(other).drift(STALLED_RATE_PER_MILLE)) : [];
+      world.options.maxDrift === undefined ? others.map((other) => world.host(other).drift(STALLED_RATE_PER_MILLE)) : [];
     let ends: readonly (() => void)[] = [];
     let stands = false;
     if (silence > 0) {

@@ -30,8 +30,8 @@ export const leaseMutants: readonly Mutant[] = [
   {
     name: 'lease-without-room-for-drift',
     file: 'packages/core/src/consensus/multi-paxos/shared/options.ts',
-    find: '(election.least * (1 - clockDrift)) / (1 + clockDrift)',
-    replace: 'election.least',
+    find: '(election.min * (1 - clockDrift)) / (1 + clockDrift)',
+    replace: 'election.min',
     also: NO_PRE_VOTE,
     protocol,
     breaks: 'a leader counts on a lease for less time than acceptors grant it, as clocks drift',

@@ -6,7 +6,7 @@ import type { Coverage } from '@synod/core/simulation';
  * slots, so a node that is away for a second needs a snapshot. The session limit is one too low.
  */
 export const small = ({ nodes }: Topology): MultiPaxosSettings => ({
-  election: { least: 150, most: 1500 },
+  election: { min: 150, max: 1500 },
   window: { slots: 8 },
   snapshot: { slots: 40, bytes: 4096 },
   tail: 10,

@@ -16,7 +16,7 @@ import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';
 import { besideChangingLog, LOG } from './dependent-groups.js';
 
 /** Proposers retry within a few round trips, and learners time out before their callers do. */
-export const QUICK: SynodSettings<string> = { retry: 100, backOff: { least: 20, most: 1000 }, patience: 80 };
+export const QUICK: SynodSettings<string> = { retry: 100, backoff: { min: 20, max: 1000 }, timeout: 80 };
 
 /** A single decree, whose value must be the same for all clients. */
 export const decreeOn = (placed: Topology, settings: SynodSettings<string>, rule: Quorums = majority): Subject<SynodClient<string>> => ({
@@ -45,7 +45,7 @@ export const changingDecreeOn = (placed: Topology, rule: Quorums = majority): Su
 export const fastDecreeOn = (placed: Topology, rule: FastQuorums, uncoordinated: number): Subject<SynodClient<string>> => {
   const settings: FastSynodSettings<string> = {
     ...QUICK,
-    patience: LEARN_TIMEOUT_MS,
+    timeout: LEARN_TIMEOUT_MS,
     ...(uncoordinated > 0 && { recovery: { uncoordinated } }),
   };
   return {

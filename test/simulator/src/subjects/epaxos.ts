@@ -10,7 +10,7 @@ import { type AddTo, Lists } from '../lists.js';
 import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';
 
 /** Settings that cause recovery, snapshots, checkpoints and truncation within seconds. */
-const SMALL: EPaxosSettings = { retry: 30, patience: 100, snapshot: 40, logBytes: 4096 };
+const SMALL: EPaxosSettings = { retry: 30, timeout: 100, snapshot: 40, logBytes: 4096 };
 
 const common = (nodes: readonly string[]) =>
   ({

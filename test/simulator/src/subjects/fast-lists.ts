@@ -38,7 +38,7 @@ export const fastListOn = (
 
 /** The list over Fast Paxos with membership changes. Acceptors try once to resolve a collision themselves. */
 export const changingFastListOn = (placed: Topology): Subject<ListClient & Changeable> => {
-  const settings: FastPaxosSettings = { ...small(placed), sessions: { sessions: 10, outstanding: 8 }, fast: { steps: 2, patience: 60 } };
+  const settings: FastPaxosSettings = { ...small(placed), sessions: { sessions: 10, outstanding: 8 }, fast: { steps: 2, timeout: 60 } };
   const subject = changingListOn(placed, fastMajority);
   return {
     ...subject,

@@ -35,7 +35,7 @@ const read = <Client>(subject: Subject<Client>, event: string, ...begins: readon
 
 const leased = <Client>(subject: Subject<Client>): Subject<Client> => ({
   ...read(subject, 'read by lease', driftingClocks),
-  mostDrift: MAX_DRIFT_PER_MILLE,
+  maxDrift: MAX_DRIFT_PER_MILLE,
 });
 
 /** A read-heavy list with leader leases. */

@@ -34,6 +34,6 @@ export const locksOn = (placed: Topology, kit: LogKit = MULTI_PAXOS): Subject<Re
   phrasebook: kit.phrasebook,
   invariants: [leaseKept, boundedQueues(), ...kit.invariants(placed, small(placed))],
   // The only assumption of a lease.
-  mostDrift: 50,
+  maxDrift: 50,
   clientNodes: OUTSIDE,
 });

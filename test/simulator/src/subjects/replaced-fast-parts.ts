@@ -64,5 +64,5 @@ export const replacedFastListOn = (nodes: readonly string[]): Subject<ListClient
     fastMode(() => new CloseOnFirstCollision(200)),
     coordinator((term) => new CollisionCounter(term)),
   ];
-  return fastListOn(placed, { ...small(placed), fast: { steps: 2, patience: 60 } }, undefined, parts);
+  return fastListOn(placed, { ...small(placed), fast: { steps: 2, timeout: 60 } }, undefined, parts);
 };

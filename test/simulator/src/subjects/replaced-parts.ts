@@ -29,11 +29,11 @@ export class DoublingTimeout implements TimeoutPolicy {
   #minMs: number;
 
   constructor(
-    private readonly bounds: { readonly least: number; readonly most: number },
+    private readonly bounds: { readonly min: number; readonly max: number },
     private readonly random: Random,
   ) {
-    this.time = bounds.least;
-    this.#minMs = bounds.least;
+    this.time = bounds.min;
+    this.#minMs = bounds.min;
   }
 
   jittered(): number {
@@ -41,12 +41,12 @@ export class DoublingTimeout implements TimeoutPolicy {
   }
 
   answersTake(ms: number): void {
-    this.#minMs = Math.min(Math.max(this.bounds.least, 2 * ms), this.bounds.most);
+    this.#minMs = Math.min(Math.max(this.bounds.min, 2 * ms), this.bounds.max);
     this.time = Math.max(this.time, this.#minMs);
   }
 
   preempted(): void {
-    this.time = Math.min(2 * this.time, this.bounds.most);
+    this.time = Math.min(2 * this.time, this.bounds.max);
   }
 
   progressed(): void {

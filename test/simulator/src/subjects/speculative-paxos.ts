@@ -10,7 +10,7 @@ import { linearizableAtLast } from '../final-list.js';
 import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';
 
 /** Settings that cause view changes, snapshots, checkpoints and truncation within seconds. */
-const SMALL: SpeculativePaxosSettings = { retry: 30, sync: 10, patience: 100, calm: 200, tail: 20, logBytes: 4096 };
+const SMALL: SpeculativePaxosSettings = { retry: 30, sync: 10, timeout: 100, cooldown: 200, tail: 20, logBytes: 4096 };
 
 interface Setting {
   /** True if commands can go through a broker. */

@@ -94,7 +94,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   }
 
   /** Returns the last heartbeat received from a peer, if any; implements `ActorContext.lastHeartbeat`. */
-  pulseOf(node: string): NodeHeartbeat | undefined {
+  lastHeartbeat(node: string): NodeHeartbeat | undefined {
     const peer = this.#peer(node);
     if (peer?.pulse === undefined || peer.extensionMs === 0) return peer?.pulse;
     return { life: peer.pulse.life, at: this.#aliveUntil(peer, peer.pulse) };

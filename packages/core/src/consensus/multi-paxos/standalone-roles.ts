@@ -1,11 +1,12 @@
 import type { Observable } from 'rxjs';
 import type { Envelope, Message } from '../../actor/envelope.js';
 import { extended, type RoleFactory } from '../../actor/role.js';
-import { type AgentOptions, agent } from '../../actor/standalone-role.js';
+import { AGENT_OPTION_NAMES, type AgentOptions, agent } from '../../actor/standalone-role.js';
 import { ConfigurationError } from '../../errors.js';
 import { batchOf } from '../../replication/codec.js';
 import type { StateMachine } from '../../replication/state-machine.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
+import { refuseUnknownOptions } from '../../text/typo-detector.js';
 import type { Topology } from '../../wiring/topology.js';
 import type { Quorums } from '../quorum.js';
 import { PendingCalls } from './client/pending-calls.js';
@@ -32,10 +33,14 @@ export interface LogAgent extends AgentOptions {
   readonly settings?: MultiPaxosSettings;
 }
 
+/** All roles accept the same names, so that they can share one object. */
+const OPTION_NAMES = [...AGENT_OPTION_NAMES, 'cluster', 'quorums', 'settings', 'machine', 'commands'];
+
 type Create = (options: MultiPaxosOptions, placement: Placement) => RoleFactory<never>;
 
-/** Runs a Multi-Paxos role as a node does, but without storage. Throws `ConfigurationError` (`BAD_ROLE`). */
+/** Runs a Multi-Paxos role as a node does, but without storage. Throws `ConfigurationError` (`BAD_ROLE`, `BAD_OPTION`). */
 const runAgent = (role: string, agentOptions: LogAgent, network$: Observable<Envelope>, create: Create): Observable<Envelope> => {
+  refuseUnknownOptions('a standalone role', agentOptions, OPTION_NAMES);
   const { node, cluster, quorums, settings = {} } = agentOptions;
   const roles = cluster.nodes.includes(node) ? cluster.roles(node) : [role];
   if (roles.length !== 1 || roles[0] !== role)

@@ -1,4 +1,4 @@
-import type { SettingsOf } from '../option-aliases.js';
+import type { SettingsOf } from '../settings-check.js';
 import { SettingsCheck } from '../settings-check.js';
 
 /** Register options. Times are in ms and sizes in bytes. The defaults suit a local network. */
@@ -6,10 +6,10 @@ export interface RegisterOptions {
   /** Time in ms to wait for a response before resending a message. */
   readonly retry: number;
   /**
-   * Exponential backoff in ms for a proposer that meets a higher ballot. It waits for up to `least`, doubling with each attempt up to
-   * `most`.
+   * Exponential backoff in ms for a proposer that meets a higher ballot. It waits for up to `min`, doubling with each attempt up to
+   * `max`.
    */
-  readonly backoff: { readonly least: number; readonly most: number };
+  readonly backoff: { readonly min: number; readonly max: number };
   /** Max size of an encoded value in bytes. */
   readonly valueBytes: number;
   /** Max number of keys whose last state a proposer caches, for changes in one round trip; 0 disables the cache. */
@@ -23,7 +23,7 @@ export interface RegisterOptions {
 /** The default register options. */
 export const DEFAULTS: RegisterOptions = {
   retry: 200,
-  backoff: { least: 10, most: 1000 },
+  backoff: { min: 10, max: 1000 },
   valueBytes: 256 * 1024,
   cachedKeys: 10_000,
   queue: 16_384,
@@ -36,16 +36,14 @@ export type RegisterSettings = SettingsOf<RegisterOptions>;
 /** Bytes reserved in a frame for the data that accompanies a value: the key, ballots, and the versions in a state. */
 export const ENVELOPE_BYTES = 16 * 1024;
 
-const check = new SettingsCheck('register', ['retry', 'backoff.least', 'backoff.most'], [], ['cachedKeys']);
+const check = new SettingsCheck('register', ['retry', 'backoff.min', 'backoff.max'], [], ['cachedKeys']);
 
 /**
  * Returns a register group's options: the user's settings, validated, with defaults for the rest. Throws `ConfigurationError`
  * (`BAD_OPTION`).
  */
 export const withDefaults = (settings: RegisterSettings): RegisterOptions => {
-  // Unknown keys in `backoff` are ignored rather than rejected, for backward compatibility.
-  const backoff = Object.entries(settings.backoff ?? {}).filter(([name]) => ['min', 'max', 'least', 'most'].includes(name));
-  const merged = check.withDefaults({ ...settings, backoff: Object.fromEntries(backoff) }, DEFAULTS);
+  const merged = check.withDefaults(settings, DEFAULTS);
   check.checkRange(merged.backoff, 'backoff');
   return merged;
 };

@@ -1,6 +1,6 @@
 import type { Codec } from '../../replication/codec.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
-import type { DurationRange, SettingsOf } from '../option-aliases.js';
+import type { SettingsOf } from '../settings-check.js';
 import { SettingsCheck, shown } from '../settings-check.js';
 
 /**
@@ -17,13 +17,13 @@ export type LearnerMode = 'all' | { readonly distinguished: readonly string[] };
 export interface SynodOptions {
   /** Time in ms to wait for a reply before a message is resent. */
   readonly retry: number;
-  /** Backoff in ms before a preempted proposer takes a higher ballot. It is randomized, and doubles each time, up to `most`. */
-  readonly backOff: { readonly least: number; readonly most: number };
+  /** Backoff in ms before a preempted proposer takes a higher ballot. It is randomized, and doubles each time, up to `max`. */
+  readonly backoff: { readonly min: number; readonly max: number };
   /**
    * Time in ms for which `learn` only queries the acceptors. After that it follows its `lastResort` option, which by default asks a
    * proposer to run a ballot.
    */
-  readonly patience: number;
+  readonly timeout: number;
   /** Max size of an encoded value, in bytes. Defaults to 1 MiB, or to the transport's limit if that is lower. */
   readonly valueBytes: number;
   /** Max number of pending calls on a node. */
@@ -32,8 +32,8 @@ export interface SynodOptions {
 
 export const DEFAULTS: SynodOptions = {
   retry: 300,
-  backOff: { least: 50, most: 5000 },
-  patience: 1000,
+  backoff: { min: 50, max: 5000 },
+  timeout: 1000,
   valueBytes: 1024 * 1024,
   callers: 1024,
 };
@@ -43,21 +43,10 @@ export type SynodSettings<Value = unknown> = {
   readonly learning?: LearnerMode;
   /** Codec for values. Defaults to MessagePack. */
   readonly codec?: Codec<Value>;
-  /** Backoff in ms before a preempted proposer takes a higher ballot. It is randomized, and doubles each time, up to `max`. */
-  readonly backoff?: DurationRange;
-  /**
-   * Time in ms for which `learn` only queries the acceptors. After that it follows its `lastResort` option, which by default asks a
-   * proposer to run a ballot.
-   */
-  readonly timeout?: number;
-  /** @deprecated Use `backoff`. */
-  readonly backOff?: DurationRange;
-  /** @deprecated Use `timeout`. */
-  readonly patience?: number;
-} & SettingsOf<Omit<SynodOptions, 'backOff' | 'patience'>>;
+} & SettingsOf<SynodOptions>;
 
 /** Paths of the options that are durations, and so may be fractional. */
-export const TIMES = ['retry', 'backOff.least', 'backOff.most', 'patience'] as const;
+export const TIMES = ['retry', 'backoff.min', 'backoff.max', 'timeout'] as const;
 
 const check = new SettingsCheck('synod', TIMES, ['learning', 'codec']);
 
@@ -67,7 +56,7 @@ const check = new SettingsCheck('synod', TIMES, ['learning', 'codec']);
  */
 export const withDefaults = (settings: Omit<SynodSettings, 'codec' | 'learning'>, validator = check): SynodOptions => {
   const merged = validator.withDefaults(settings, DEFAULTS);
-  validator.checkRange(merged.backOff, 'backoff');
+  validator.checkRange(merged.backoff, 'backoff');
   return merged;
 };
 

@@ -2,8 +2,9 @@ import { filter, map, type Observable } from 'rxjs';
 import type { Effects } from '../../actor/effect.js';
 import type { Envelope } from '../../actor/envelope.js';
 import { extended } from '../../actor/role.js';
-import { type AgentOptions, agent } from '../../actor/standalone-role.js';
+import { AGENT_OPTION_NAMES, type AgentOptions, agent } from '../../actor/standalone-role.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
+import { refuseUnknownOptions } from '../../text/typo-detector.js';
 import { colocated } from '../../wiring/topology.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../ballot.js';
 import type { Quorums } from '../quorum.js';
@@ -29,7 +30,7 @@ import { type Placement, placementOf } from './placement.js';
 import { type BallotSource, Proposer } from './proposer/proposer.js';
 
 /** Options of a standalone participant (acceptor, proposer or learner) in a single decision. */
-export interface Agent extends AgentOptions, Partial<Pick<SynodOptions, 'retry' | 'backOff'>> {
+export interface Agent extends AgentOptions, Partial<Pick<SynodOptions, 'retry' | 'backoff'>> {
   /**
    * Names of all acceptors; must be the same for every participant. Acceptors also send their votes to the learners that have these names.
    */
@@ -40,6 +41,16 @@ export interface Agent extends AgentOptions, Partial<Pick<SynodOptions, 'retry' 
 
 const codec = plainData<unknown>('the value');
 
+/** All roles accept the same names, so that they can share one object. */
+const OPTION_NAMES = [...AGENT_OPTION_NAMES, 'acceptors', 'quorums', 'retry', 'backoff', 'value'];
+
+/** Throws `ConfigurationError` (`BAD_OPTION`) for an unknown option. */
+const checked = (config: Agent): Agent => {
+  refuseUnknownOptions('a standalone role', config, OPTION_NAMES);
+  refuseUnknownOptions("a standalone role's backoff", config.backoff ?? {}, ['min', 'max']);
+  return config;
+};
+
 const agentPlacement = ({ acceptors, quorums }: Agent): Placement => placementOf(colocated(acceptors), 'all', quorums);
 
 /**
@@ -49,7 +60,7 @@ const agentPlacement = ({ acceptors, quorums }: Agent): Placement => placementOf
 export const acceptor = (config: Agent, network$: Observable<Envelope>): Observable<Envelope> =>
   agent<Prepare | Accept | LastVoteRequest>(
     'acceptor',
-    config,
+    checked(config),
     (context, effects) => {
       const learners = agentPlacement(config).learners.map((node) => context.address('learner', node));
       const triple: Triple = { promised: NO_BALLOT, voted: NO_BALLOT, value: new Uint8Array(0) };
@@ -69,7 +80,7 @@ export const acceptor = (config: Agent, network$: Observable<Envelope>): Observa
 export const proposer = ({ value, ...config }: Agent & { readonly value: unknown }, network$: Observable<Envelope>): Observable<Envelope> =>
   agent<Promise1b | Accepted | Nack | RetryTimer | BackOffTimer>(
     'proposer',
-    config,
+    checked(config),
     (context, effects) => {
       const { node } = context.self;
       const options = { ...DEFAULTS, ...config };
@@ -93,7 +104,7 @@ export const proposer = ({ value, ...config }: Agent & { readonly value: unknown
 export const learner = (config: Agent, network$: Observable<Envelope>): Observable<Envelope> =>
   agent<Accepted | Chosen | VoteQueryTimer>(
     'learner',
-    config,
+    checked(config),
     (context, effects: Effects<LastVoteRequest | VoteQueryTimer | Decided>) => {
       const onLearned = (value: Uint8Array): void => effects.send(context.address('client'), { kind: 'decided', value });
       const inquiry = new DecisionPoller(context, effects, agentPlacement(config), config.retry ?? DEFAULTS.retry, onLearned);

@@ -70,7 +70,7 @@ class Supervisor implements Role<SupervisorMessage> {
     private readonly output: Observer<Effect>,
   ) {
     this.#journal = new ActorJournal(context.recovered, effects);
-    this.#backOff = new BackOff(definition.backOff.min, definition.backOff.max, context.random);
+    this.#backOff = new BackOff(definition.backoff.min, definition.backoff.max, context.random);
   }
 
   start(): void {
@@ -128,7 +128,7 @@ class Supervisor implements Role<SupervisorMessage> {
     this.#run = undefined;
     if (definition.supervision === 'fail') return this.output.error(error);
     if (this.#handling !== undefined) this.#rejectDelivery(this.#handling, 'failed', error.message);
-    if (context.now() - this.#startedAt >= definition.backOff.max) this.#backOff.reset();
+    if (context.now() - this.#startedAt >= definition.backoff.max) this.#backOff.reset();
     const delay = this.#backOff.next();
     context.logger.warn(`${error.message}; the actor restarts in ${Math.round(delay)} ms`);
     emitEvent(effects, { event: 'actor failed', reason: describeFailure(error), restarts: ++this.#restarts, delay });

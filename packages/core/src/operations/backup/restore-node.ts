@@ -1,6 +1,6 @@
 import type { ContainerModule } from 'inversify';
 import { from, lastValueFrom } from 'rxjs';
-import type { NodeOptions } from '../../api/node-options.js';
+import { NODE_OPTION_NAMES, type NodeOptions } from '../../api/node-options.js';
 import { lastDirectoryRecord } from '../../cluster/directory/directory-record.js';
 import { withStoredTopology } from '../../cluster/directory/initial-topology.js';
 import { DIRECTORY, NODES } from '../../cluster/messages/directory.js';
@@ -8,6 +8,7 @@ import { ConfigurationError, StorageError } from '../../errors.js';
 import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
 import type { SalvageReport } from '../../storage/salvage-interfaces.js';
 import type { Storage } from '../../storage/storage.js';
+import { refuseUnknownOptions } from '../../text/typo-detector.js';
 import { ContainerScope } from '../../wiring/container-scope.js';
 import { STORAGE } from '../../wiring/injection-tokens.js';
 import { loadParts } from '../../wiring/load-parts.js';
@@ -23,6 +24,8 @@ import { refuseRunningCluster } from './refuse-running-cluster.js';
 import { RestoreTarget } from './restore-target.js';
 
 const DIRECTORY_ROLE = `${NODES}/${DIRECTORY}`;
+
+const OPTION_NAMES = [...NODE_OPTION_NAMES, 'otherNodes', 'transport', 'onProgress', 'confirm', 'confirmOwnFiles'];
 
 /** Options of `restoreNode`. */
 export interface RestoreOptions extends NodeOptions {
@@ -40,8 +43,6 @@ export interface RestoreOptions extends NodeOptions {
   readonly transport?: ContainerModule | undefined;
   /** Progress callback, called before each copy is read and before each group is written. */
   readonly onProgress?: (progress: { readonly reading: string } | { readonly writing: string }) => void;
-  /** @deprecated Use `onProgress`. */
-  readonly tell?: (progress: { readonly reading: string } | { readonly writing: string }) => void;
   /**
    * Called with the recovered state's summary before anything is written, so that an operator can decide whether it is sufficient. If it
    * returns false, `restoreNode` rejects with `ConfigurationError` (`NOT_CONFIRMED`). `mayLackWrites` is true if data
@@ -92,6 +93,8 @@ export const restoreNode = async (
   storagePart: ContainerModule,
   ...parts: readonly Part[]
 ): Promise<RestoreResult> => {
+  const { onPeersNotAsked, onTargetRefused, checkMembers, namesByAddress, ...publicOptions } = options;
+  refuseUnknownOptions('restoreNode', publicOptions, OPTION_NAMES);
   try {
     return await attemptRestore(options, copies, storagePart, parts);
   } catch (error) {
@@ -151,7 +154,7 @@ const restore = async (
   parts: readonly Part[],
   stored: StoredDirectory | undefined,
 ): Promise<RestoreResult> => {
-  const { self, name, cluster, otherNodes = {}, tell = () => {}, onProgress = tell, confirm = confirmIfComplete, checkMembers } = options;
+  const { self, name, cluster, otherNodes = {}, onProgress = () => {}, confirm = confirmIfComplete, checkMembers } = options;
   checkOtherNodes(Object.keys(otherNodes), self, cluster);
   const identity = { self, cluster: name, topology: cluster };
   let addresses: ReadonlyMap<string, string> = new Map();

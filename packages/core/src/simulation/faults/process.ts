@@ -78,14 +78,14 @@ export const clockJumps: Fault = {
 };
 
 /**
- * A machine's clock and timers run fast or slow, either slightly or by a large factor. If the world sets `mostDrift`, the drift stays
+ * A machine's clock and timers run fast or slow, either slightly or by a large factor. If the world sets `maxDrift`, the drift stays
  * within that bound and often equals it.
  */
 export const clockDrifts: Fault = {
   name: 'clock drift',
   kind: 'process',
   begin: (world, random) => {
-    const { mostDrift: maxDrift } = world.options;
+    const { maxDrift } = world.options;
     if (maxDrift !== undefined)
       return world
         .host(random.pick(world.options.nodes))

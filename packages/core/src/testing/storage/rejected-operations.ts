@@ -112,7 +112,7 @@ export const refusalCases = (storageCases: StorageCases): void => {
     });
 
   storageCases.addTest('acknowledges nothing more after a write that failed, though the disk works again', async (fixture) => {
-    if ((fixture.place.mend ?? fixture.place.repair) === undefined) return;
+    if (fixture.place.repair === undefined) return;
     for (const call of ['append', 'checkpoint'] as const) {
       const incarnation = await fixture.reopen();
       await incarnation.append(record('g/acceptor', 'acknowledged'));
@@ -132,7 +132,6 @@ const injectFailure = async (place: StoragePlace): Promise<void> => {
 
 /** Ends an injected failure. Returns false if the place cannot do that. */
 const repair = async (place: StoragePlace): Promise<boolean> => {
-  const end = place.mend ?? place.repair;
-  await end?.call(place);
-  return end !== undefined;
+  await place.repair?.();
+  return place.repair !== undefined;
 };

@@ -130,7 +130,7 @@ export class StorageCases {
    * hide some bugs, because the driver then never gets a view of a larger buffer or an empty checkpoint.
    */
   addTest(name: string, body: TestBody): void {
-    const timeoutMs = this.subject.timeout ?? this.subject.patience ?? DEFAULT_TIMEOUT_MS;
+    const timeoutMs = this.subject.timeout ?? DEFAULT_TIMEOUT_MS;
     this.runner.it(
       name,
       async () => {

@@ -115,7 +115,7 @@ export class TransportCases {
   ) {}
 
   get timeoutMs(): number {
-    return this.subject.timeout ?? this.subject.patience ?? DEFAULT_TIMEOUT_MS;
+    return this.subject.timeout ?? DEFAULT_TIMEOUT_MS;
   }
 
   /** Registers a test that runs on its own network. */

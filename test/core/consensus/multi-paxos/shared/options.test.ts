@@ -47,12 +47,12 @@ describe('the sizes of messages', () => {
 
 describe('options', () => {
   test('that are partly given keep the remaining defaults, at any depth', () => {
-    const whole = withDefaults({ retry: 200.5, window: { slots: 8 }, election: { most: 9000 } });
+    const whole = withDefaults({ retry: 200.5, window: { slots: 8 }, election: { max: 9000 } });
     expect(whole).toEqual({
       ...DEFAULTS,
       retry: 200.5,
       window: { slots: 8, bytes: DEFAULTS.window.bytes },
-      election: { least: DEFAULTS.election.least, most: 9000 },
+      election: { min: DEFAULTS.election.min, max: 9000 },
     });
     expect(withDefaults({})).toEqual(DEFAULTS);
   });

@@ -9,7 +9,3 @@ test('a context needs only lastHeartbeat to provide node heartbeats', () => {
   expect([hasNodeHeartbeats(context), lastHeartbeatOf(context, 'b')]).toEqual([true, HEARTBEAT]);
   expect([hasNodeHeartbeats({ now }), lastHeartbeatOf({ now }, 'b')]).toEqual([false, undefined]);
 });
-
-test.each([{ life: 4, at: 45 }, undefined])("a decorator's pulseOf wins over lastHeartbeat when it returns %o", (replaced) => {
-  expect(lastHeartbeatOf({ now, lastHeartbeat: () => HEARTBEAT, pulseOf: () => replaced }, 'b')).toBe(replaced);
-});

@@ -3,14 +3,13 @@ import type { ActorContext, NodeHeartbeat } from '../../../actor/actor.js';
 /** Time in ms for which a node heartbeat shows that its node is alive. Counted from `NodeHeartbeat.at`, which allows for announced pauses. */
 const NODE_HEARTBEAT_TTL_MS = 350;
 
-export type HeartbeatContext = Pick<ActorContext, 'now' | 'lastHeartbeat' | 'pulseOf'>;
+export type HeartbeatContext = Pick<ActorContext, 'now' | 'lastHeartbeat'>;
 type LivenessContext = HeartbeatContext & Pick<ActorContext, 'self'>;
 
-/** Returns the last node heartbeat from `node`. The deprecated `pulseOf` wins, because a decorator may have replaced only that one. */
-export const lastHeartbeatOf = (context: HeartbeatContext, node: string): NodeHeartbeat | undefined =>
-  context.pulseOf === undefined ? context.lastHeartbeat?.(node) : context.pulseOf(node);
+/** Returns the last node heartbeat from `node`. */
+export const lastHeartbeatOf = (context: HeartbeatContext, node: string): NodeHeartbeat | undefined => context.lastHeartbeat?.(node);
 
-export const hasNodeHeartbeats = (context: HeartbeatContext): boolean => (context.pulseOf ?? context.lastHeartbeat) !== undefined;
+export const hasNodeHeartbeats = (context: HeartbeatContext): boolean => context.lastHeartbeat !== undefined;
 
 /** Returns true if the node is alive according to its node heartbeats. */
 export const isNodeAlive = (context: LivenessContext, node: string): boolean =>

@@ -31,7 +31,7 @@ export class ProposalDeadlines {
 
   /** Time in ms after a caller's deadline by which its command has either taken effect or never will. */
   get settledIn(): number {
-    return IN_DOUBT_ELECTION_TIMEOUTS * this.options.election.most;
+    return IN_DOUBT_ELECTION_TIMEOUTS * this.options.election.max;
   }
 
   /** Records a leader's report of the time since its election, received at local time `at`. Returns false if a later leader is known. */
@@ -95,7 +95,7 @@ export class LogTimeDeadlines {
     const { time, at } = this.#lastReport;
     const left = deadline - at;
     return clampTime(
-      time + Math.min(left, (left * SLOWEST * (1 - drift)) / (1 + drift) + GRACE_ELECTION_TIMEOUTS * this.options.election.most),
+      time + Math.min(left, (left * SLOWEST * (1 - drift)) / (1 + drift) + GRACE_ELECTION_TIMEOUTS * this.options.election.max),
     );
   }
 }

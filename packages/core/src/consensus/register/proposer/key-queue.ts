@@ -121,8 +121,8 @@ export class KeyQueue {
     if (round === undefined || this.#backingOff || round.nonce !== nonce || !sameBallot(round.ballot, ballot)) return;
     // Schedule a retry at a higher ballot, but keep counting replies to the current one: a quorum may still accept it despite this Nack.
     this.#backingOff = true;
-    const { least, most } = options.backoff;
-    const maxDelayMs = Math.min(least * 2 ** Math.min(this.#retries, MAX_BACKOFF_DOUBLINGS), most);
+    const { min, max } = options.backoff;
+    const maxDelayMs = Math.min(min * 2 ** Math.min(this.#retries, MAX_BACKOFF_DOUBLINGS), max);
     effects.startTimer(`again ${this.key}`, 1 + randomBelow(context.random, Math.ceil(maxDelayMs)), { kind: 'againTimer', key: this.key });
   }
 

@@ -21,7 +21,7 @@ export interface ProposeOptions {
 /** Options of `learn`. */
 export interface LearnOptions<Value> extends ProposeOptions {
   /**
-   * The fallback if querying the acceptors yields no decision within the deployment's `patience`. The first and the last choice may preempt
+   * The fallback if querying the acceptors yields no decision within the deployment's `timeout`. The first and the last choice may preempt
    * an active proposer:
    * - `finish` (the default): have a proposer complete a value that an acceptor has voted for; if there is no vote, nothing is proposed;
    * - `nothing`: keep querying the acceptors;
@@ -77,7 +77,7 @@ export const decreeClient = <Value>(port: ClientPort, options: ClientOptions, co
   return decree;
 };
 
-type ClientOptions = Pick<SynodOptions, 'valueBytes' | 'patience' | 'callers'>;
+type ClientOptions = Pick<SynodOptions, 'valueBytes' | 'timeout' | 'callers'>;
 
 /** The single-decree client. Turns calls into messages to the local learner, and the learner's replies into values and typed errors. */
 export class DecreeClient<Value> implements SynodClient<Value> {
@@ -117,7 +117,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     return this.#call('learn', (now, settle) => {
       checkCallOptions(options, ['deadline', 'lastResort']);
       const value = typeof lastResort === 'object' ? this.#encode(lastResort.propose) : undefined;
-      const proposerAt = lastResort === 'nothing' ? Number.POSITIVE_INFINITY : now + this.options.patience;
+      const proposerAt = lastResort === 'nothing' ? Number.POSITIVE_INFINITY : now + this.options.timeout;
       return new Call(value, proposerAt, callDeadline(now, deadline), settle);
     });
   }

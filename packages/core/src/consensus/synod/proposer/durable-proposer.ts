@@ -15,7 +15,7 @@ export const enrolledProposer = (
   context: ActorContext,
   effects: Effects<SynodMessage>,
   placement: Placement,
-  options: Pick<SynodOptions, 'retry' | 'backOff'>,
+  options: Pick<SynodOptions, 'retry' | 'backoff'>,
 ): Role<ProposerMessage> =>
   owningBallots<ProposerMessage>(
     new Proposer(

@@ -10,7 +10,7 @@ import { isNodeAlive } from '../../shared/peer-liveness.js';
 
 /**
  * Staggers elections: each node in the order of preferred leaders waits longer than the previous one, by the min election timeout
- * (`election.least`) divided by this.
+ * (`election.min`) divided by this.
  */
 const STAGGER_DIVISOR = 4;
 /**
@@ -60,7 +60,7 @@ export class ElectionTimer {
   startAtBoot(): void {
     // Delay the campaign by this node's rank among the preferred leaders. Otherwise the node that starts last would win, because it is the
     // first to learn that all nodes are up.
-    const staggerMs = this.options.election.least * this.#rank;
+    const staggerMs = this.options.election.min * this.#rank;
     this.expireIn(2 * this.options.heartbeat + this.timeout.jittered() - this.timeout.time + staggerMs);
   }
 
@@ -84,7 +84,7 @@ export class ElectionTimer {
   }
 
   expireIn(ms: number): void {
-    const delay = ms + (this.options.election.least / STAGGER_DIVISOR + lagAllowanceMs(this.context)) * this.#rank;
+    const delay = ms + (this.options.election.min / STAGGER_DIVISOR + lagAllowanceMs(this.context)) * this.#rank;
     this.effects.startTimer('election', delay, { kind: Kind.electionTimer });
   }
 
@@ -127,7 +127,7 @@ export class ElectionTimer {
     if (this.#lastLeader !== undefined || preferred.length === 0 || this.#postponements >= MAX_POSTPONEMENTS) return false;
     if (this.#postponements === 0) this.#postponedSince = context.now();
     const isLagging =
-      this.#lag > MAX_CAMPAIGN_LAG_MS && context.now() - this.#postponedSince < MAX_POSTPONEMENTS * this.options.election.least;
+      this.#lag > MAX_CAMPAIGN_LAG_MS && context.now() - this.#postponedSince < MAX_POSTPONEMENTS * this.options.election.min;
     // Leave the election to a live node that is preferred as leader, but only a few times, because that node may be unable to lead.
     const defersToPreferred =
       this.#postponements < MAX_PREFERENCE_POSTPONEMENTS &&

@@ -44,10 +44,10 @@ export class LeaderLease {
     if (!this.#isEnabled) return;
     const { context, effects, placement, ballot, options } = this.leader;
     const now = context.now();
-    const message = { kind: Kind.leaseRequest, ballot, asked: Math.floor(now), lasts: Math.ceil(options.election.least) } as const;
+    const message = { kind: Kind.leaseRequest, ballot, asked: Math.floor(now), lasts: Math.ceil(options.election.min) } as const;
     for (const node of placement.acceptors) {
       // Ask an acceptor that has granted no lease recently only once per retry interval: it may run a release without leases.
-      const isSilent = now - (this.#granted.get(node) ?? Number.NEGATIVE_INFINITY) > options.election.least;
+      const isSilent = now - (this.#granted.get(node) ?? Number.NEGATIVE_INFINITY) > options.election.min;
       if (isSilent && now - (this.#requestedAt.get(node) ?? Number.NEGATIVE_INFINITY) < options.retry) continue;
       this.#requestedAt.set(node, now);
       effects.send(context.address('acceptor', node), message);

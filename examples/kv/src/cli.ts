@@ -1,3 +1,0 @@
-import { moved } from './moved.js';
-
-await moved('cli');

@@ -1,2 +1,0 @@
-/** @deprecated Use `@synod/redis-store`. */
-export * from '@synod/redis-store';
