@@ -131,7 +131,7 @@ test('a client without CURVE reports that the node requires it', async () => {
 test('a refused client reports it, retries, and connects once its key is listed', async () => {
   const at = await endpoints();
   const first = await started('a', optionsOfA(at, { clients: [] }));
-  const shop = await started('shop', optionsOfClient({ ...at, clientBind: at.door.replace('127.0.0.1', 'localhost') }));
+  const shop = await started('shop', optionsOfClient({ ...at, door: at.door.replace('127.0.0.1', 'localhost') }));
   await refusals(shop, /^by a: tcp:.* rejects the key of this node/, 2);
   expect(shop.log).toEqual([{ message: expect.stringContaining('rejects the key of this node'), details: { key: keys.shop.publicKey } }]);
   await first.transport.stop();
@@ -204,7 +204,7 @@ test('a message that is corrupted in transit is not delivered, and its connectio
   const at = await endpoints();
   const a = await started('a', { ...optionsOfA(at), heartbeat: 100 });
   const proxy = await corruptingProxy(at.door);
-  const shop = await started('shop', { ...optionsOfClient({ ...at, clientBind: proxy.endpoint }), heartbeat: 100 });
+  const shop = await started('shop', { ...optionsOfClient({ ...at, door: proxy.endpoint }), heartbeat: 100 });
   await deliverToA(shop, a, 'to a');
   await resendUntil(() => a.transport.send('shop', bytes('to the shop')), received(shop, 'to the shop'));
   proxy.change('answers');
