@@ -238,15 +238,6 @@ importers:
         specifier: ^6.0.0
         version: 6.0.0
 
-  examples/kv:
-    dependencies:
-      '@synod/operator':
-        specifier: workspace:^
-        version: link:../../packages/operator
-      '@synod/redis-store':
-        specifier: workspace:^
-        version: link:../../packages/redis-store
-
   examples/lock-service:
     dependencies:
       '@synod/example-processes':

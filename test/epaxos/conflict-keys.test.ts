@@ -23,7 +23,7 @@ const counter = state({ initial: { total: 0 }, apply: (value, add: number) => (v
 
 test('a group whose keys are not functions is rejected', () => {
   const make = (keys: unknown) => () => group('counters', epaxos(counter, keys as never));
-  expect(make({ patience: 100 })).toThrow(
+  expect(make({ timeout: 100 })).toThrow(
     expect.objectContaining({ code: 'BAD_OPTION', message: expect.stringContaining('command is undefined') }),
   );
   expect(make({ command: () => 'a' })).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));

@@ -128,7 +128,7 @@ test('the backoff between failed recoveries of an instance is at most eight time
 
 test('an isolated node limits its open instances, however many of its own or forwarded calls time out', () => {
   // C has lost its data, so it forwards its commands.
-  const s = new Schedule('A,B,C', { callers: 5, patience: 1e12 }).restart('C', 'lost').deliverAll();
+  const s = new Schedule('A,B,C', { callers: 5, timeout: 1e12 }).restart('C', 'lost').deliverAll();
   for (const node of ['A', 'C'])
     for (let i = 0; i < 10; i++) {
       s.read(node, () => {}, ['one', 'other']);

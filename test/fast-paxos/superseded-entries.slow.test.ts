@@ -70,7 +70,7 @@ const underThirdLeader = (protocol: ReturnType<typeof multiPaxos>, commandsOfSec
 const PROTOCOLS = [
   ['Multi-Paxos', multiPaxos(), 1],
   ['Multi-Paxos whose second barrier is truncated', multiPaxos({ snapshot: { slots: 10 }, tail: 10 }), 25],
-  ['Fast Paxos with an open ballot', fastPaxos({ fast: { patience: 60_000 } }), 1],
+  ['Fast Paxos with an open ballot', fastPaxos({ fast: { timeout: 60_000 } }), 1],
 ] as const;
 
 test.each(PROTOCOLS)('log time neither jumps to the entries of a deposed leader nor stalls, in %s', (_, protocol, commands) => {

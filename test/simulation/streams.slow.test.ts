@@ -25,7 +25,7 @@ const STREAM = {
 const FAULT_TIMING = { pause: between(400, 700), lasts: between(20, 150) };
 /** The client slows down after this many operations, which keeps the phase after the faults cheap. */
 const STREAM_OPERATIONS = 1200;
-const SETTINGS = { election: { least: 150, most: 1500 }, retry: 60, snapshot: { slots: 200, bytes: 20_000 }, tail: 50 };
+const SETTINGS = { election: { min: 150, max: 1500 }, retry: 60, snapshot: { slots: 200, bytes: 20_000 }, tail: 50 };
 
 /** Runs a history with `reads` reads per 1000 operations. As in production, the schedulers have `defer`, which lone calls use. */
 const runStream = (subject: Subject<unknown>, seed: number, reads: number) => {

@@ -118,7 +118,7 @@ export class AcceptorBench {
       now: () => this.now,
       wallClock: () => this.now,
       freeBytes: () => this.freeBytes,
-      pulseOf: () => this.nodeHeartbeat,
+      lastHeartbeat: () => this.nodeHeartbeat,
       lostAt: (node) => this.lostAt[node],
       address: (role, node = this.node) => addressOf(node, role),
     };

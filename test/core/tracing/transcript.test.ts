@@ -29,14 +29,9 @@ describe('a transcript', () => {
 
   test('prints the current name of a message whose kind is a former name', () => {
     const ignored = { at: 13, node: 'b', role: 'acceptor', event: 'ignore', message: 'synod:leaseRequest', reason: 'stale' };
-    const events = [
-      send('a', 'b', { kind: 'synod:heartbeatAck', ballot }),
-      send('a', 'b', { kind: 'synod:divergenceRecorded', slot: 4 }),
-      ignored,
-    ];
+    const events = [send('a', 'b', { kind: 'synod:heartbeatAck', ballot }), ignored];
     expect(linesOf(events, { phrasebook: multiPaxosPhrases, shows: () => true })).toEqual([
       '12.350  a → b  heartbeat ack 3.a',
-      '12.350  a → b  divergence recorded slot 4',
       '13.000  b  acceptor ignores leaseRequest: stale',
     ]);
   });

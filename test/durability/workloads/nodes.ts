@@ -34,7 +34,7 @@ interface Application {
 
 const ITEMS = 14;
 /** Snapshots are frequent, so that the log is truncated several times. Each recovery waits for an election, so the first timeout is short. */
-const SETTINGS = { snapshot: { slots: 4 }, tail: 1, heartbeat: 10, election: { least: 40, most: 5_000 } };
+const SETTINGS = { snapshot: { slots: 4 }, tail: 1, heartbeat: 10, election: { min: 40, max: 5_000 } };
 const CALL = { deadline: 120_000 };
 
 const applicationOf = (list: Group<LogClient<number, number, 'all', readonly number[]>>): Application => ({

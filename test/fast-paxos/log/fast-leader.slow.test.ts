@@ -163,7 +163,7 @@ describe('a coordinator', () => {
   });
 
   test('abandons a ballot only once, although several of its slots are stuck', () => {
-    const t = opened(undefined, { patience: 5 }, undefined, {}, { recovery: () => undefined });
+    const t = opened(undefined, { timeout: 5 }, undefined, {}, { recovery: () => undefined });
     for (const command of ['x1', 'x2']) t.submit('B', command);
     for (const command of ['y1', 'y2']) t.submit('C', command);
     t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose').deliverAll().runFor(400);
@@ -191,7 +191,7 @@ describe('a coordinator', () => {
   });
 
   test('stops announcing to an unlisted proposer after ten seconds of silence', () => {
-    const t = opened([], {}, FIVE, { heartbeat: 1000, election: { least: 3000, most: 6000 } })
+    const t = opened([], {}, FIVE, { heartbeat: 1000, election: { min: 3000, max: 6000 } })
       .wait(1000)
       .deliverAll();
     forge(t, 'guest', { kind: 'fastPropose', ballot: BALLOT, first: 0, entries: [] }).lose('*→*');

@@ -282,7 +282,7 @@ describe('a coordinator that has recovered from a collision', () => {
   });
 
   test('keeps its ballot, however long the replies take', () => {
-    const t = settled({ patience: 5 }).lose('A→*', 'accept').runFor(280);
+    const t = settled({ timeout: 5 }).lose('A→*', 'accept').runFor(280);
     expect([t.applied('A').slice(3), happened(t, 'fallBack')]).toEqual([[], false]);
     t.runFor(500);
     expect(executed(t)).toEqual(everywhere('x', 'y'));

@@ -103,8 +103,6 @@ export interface Node {
    * node, or `UNAVAILABLE` if no other node takes over in time.
    */
   transferLeadership(options?: TransferLeadershipOptions): Promise<ReadonlyMap<string, string>>;
-  /** @deprecated Use `transferLeadership`. */
-  handOver(options?: TransferLeadershipOptions): Promise<ReadonlyMap<string, string>>;
   /**
    * Declares the nodes' wall clocks correct, and steps log time forward to their median at once; normally, log time follows them only
    * slowly. Everything that was due in the skipped interval of log time, such as key expiry and deadlines, then takes effect. Call this on
@@ -116,8 +114,6 @@ export interface Node {
    * Rejects with `RefusedError`: `NOT_LEADING`, with a message that names the leader, or `UNAVAILABLE` if no majority answers in time.
    */
   resyncLogTime(options?: ResyncLogTimeOptions): Promise<ReadonlyMap<string, number>>;
-  /** @deprecated Use `resyncLogTime`. */
-  believeClocks(options?: ResyncLogTimeOptions): Promise<ReadonlyMap<string, number>>;
   /**
    * Cancels a batch of commands at which this node has stopped executing the log (a quarantine; `docs/troubleshooting.md`), by recording
    * in the log that they have no effect. Rejects with `RefusedError` (`ALREADY_EXECUTED`, `NOT_QUARANTINED`, `REPLICAS_UNREACHABLE`), or

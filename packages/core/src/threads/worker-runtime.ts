@@ -183,7 +183,7 @@ class WorkerRuntime {
       meterOf: (group: string) => this.#metricsBuffer.meterFor(group),
       turned: (ms: number) => this.#onTurn(ms),
       beforeSlowHandler: () => this.#portBatcher.flush(),
-      pulseOf: (node: string) => this.#liveness.pulseOf(node),
+      lastHeartbeat: (node: string) => this.#liveness.lastHeartbeat(node),
       watchNodes: () => this.#liveness.watch(),
       lostAt: (node: string) => this.#liveness.lostAt(node),
       slowSyncMs: (node: string) => this.#liveness.slowSyncMsOf(node),

@@ -25,8 +25,7 @@ log time immediately. It first shows what will expire.
   run: (call) => {
     const [word] = call.words;
     if (word === undefined) return show(call);
-    // "believe" is the deprecated name of "resync".
-    if (word !== 'resync' && word !== 'believe')
+    if (word !== 'resync')
       throw usageError(`clocks: unknown action ${JSON.stringify(word)}; use "resync", or no action to show the clocks`);
     return resyncLogTime(call);
   },

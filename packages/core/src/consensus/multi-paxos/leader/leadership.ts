@@ -264,7 +264,7 @@ export class Leadership {
     if (this.mayCampaign && !learners.isCatchingUp(this.#timer.timeoutMs)) {
       // If this node still holds a ballot, its phase 1 did not finish within the election timeout, so allow the next attempt more time.
       if (this.#ballot !== undefined) this.#timer.increaseTimeout();
-      this.#preVote(follower, this.options.election.least);
+      this.#preVote(follower, this.options.election.min);
       nodeInfo.pollStaleNodes();
     } else if (this.#candidate?.preVote !== undefined && learners.localState.hasLargeResponses) {
       // The replies to an earlier pre-vote may be queued behind the learner's entries, and must not start phase 1.
@@ -290,7 +290,7 @@ export class Leadership {
   /** The time in ms that slow disks may add to an election: this node's for its ballot, and then the quorum's for the promises. */
   get #electionAllowanceMs(): number {
     const { context, options } = this;
-    const allowanceMsOf = (node: string): number => syncAllowanceMs(context, node, options.election.most);
+    const allowanceMsOf = (node: string): number => syncAllowanceMs(context, node, options.election.max);
     const electorate = this.peers.membershipView.electorate(this.ballots.era);
     const isPhase1 = (nodes: ReadonlySet<string>): boolean =>
       electorate.isPhase1(new Set([...nodes].flatMap((node) => electorate.keysOf(node))));

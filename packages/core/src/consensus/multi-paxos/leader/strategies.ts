@@ -25,7 +25,7 @@ export interface Candidates {
 
 /**
  * Leader placement strategy: returns the nodes that should lead a group, best first. When there is no leader, the first node campaigns, and
- * each further node a quarter of `election.least` after the previous one. A node that is not listed never campaigns. With an empty list,
+ * each further node a quarter of `election.min` after the previous one. A node that is not listed never campaigns. With an empty list,
  * any node may lead, and the choice is random. A leader yields to a node that precedes it, once that node is stable and has caught up.
  *
  * Safety does not depend on this: ballots ensure it, whichever node campaigns. Nodes therefore need not agree on the order, and it may
@@ -96,7 +96,7 @@ export type ResolvedStrategies = Required<Omit<LeaderStrategies, 'election'>>;
 
 /** The strategies that apply where neither the group nor its protocol provides one. */
 export const DEFAULT_STRATEGIES: ResolvedStrategies = {
-  backOff: ({ least, most }, random) => new ElectionTimeout(least, most, random),
+  backOff: ({ min, max }, random) => new ElectionTimeout(min, max, random),
   picks: () => new HighestVotes(),
   phase2: (leader) => new Proposals(leader, 'sparing'),
   confirmation: () => 'lease',

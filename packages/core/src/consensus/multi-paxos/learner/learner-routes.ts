@@ -5,10 +5,9 @@ import type { LearnerComponents } from './learner-components.js';
 
 /**
  * The handler of each message in the learner's mailbox. Paxos itself comes first. Each route becomes a method of
- * [`Learner`](./learner.ts), which [`react`](../../../actor/react.ts) turns into an RxJS actor. Only that class handles
- * `wentAstray`, which is no longer sent.
+ * [`Learner`](./learner.ts), which [`react`](../../../actor/react.ts) turns into an RxJS actor.
  */
-export const LEARNER_ROUTES: Routes<LearnerComponents, Exclude<LearnerMessage, { readonly kind: 'synod:divergenceRecorded' }>> = {
+export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   // Chosen entries and their execution
   [Kind.decided]: (role, message, from) => role.learner.onDecided(message, from),
   [Kind.chosen]: (role, message) => role.learner.onChosen(message),

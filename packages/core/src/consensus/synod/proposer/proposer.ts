@@ -41,14 +41,14 @@ export class Proposer<Own extends BallotSource = BallotAllocator> implements Rol
     private readonly context: ActorContext,
     private readonly effects: Effects<SynodMessage>,
     private readonly placement: Placement,
-    private readonly options: Pick<SynodOptions, 'retry' | 'backOff'>,
+    private readonly options: Pick<SynodOptions, 'retry' | 'backoff'>,
     ballotsOf: (ready: () => void, members: InheritedMembership) => Own,
   ) {
-    const { backOff } = options;
+    const { backoff } = options;
     this.#members = new InheritedMembership(placement);
     this.ballots = ballotsOf(() => this.#onBallotsAvailable(), this.#members);
     this.#requests = new PendingRequests(context, effects, 'learner');
-    this.#backOff = new BackOff(backOff.least, backOff.most, context.random);
+    this.#backOff = new BackOff(backoff.min, backoff.max, context.random);
   }
 
   start(): void {

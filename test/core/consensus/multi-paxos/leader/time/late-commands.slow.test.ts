@@ -56,7 +56,7 @@ describe('S4.8: a command whose outcome was reported as unknown', () => {
 });
 
 describe('a command with an unknown outcome and a settling time (`settledIn`)', () => {
-  const options = { election: { least: 400, most: 1000 } };
+  const options = { election: { min: 400, max: 1000 } };
   const TEN_MINUTES_MS = 600_000;
 
   /** Partitions C until its command x has timed out and settled. Then executes y, heals the partition, and expects x to have no effect. */
@@ -276,7 +276,7 @@ test.each([
   ['', {}],
   [', also in a log that a setting keeps at format 4', { format: 4 }],
 ])('a freshly restarted leader does not propose an expired request to its predecessor%s', (_, format) => {
-  const options = { ...format, election: { least: 400, most: 2000 } };
+  const options = { ...format, election: { min: 400, max: 2000 } };
   const clocks = { A: TEN_MINUTES_MS, B: TEN_MINUTES_MS, C: TEN_MINUTES_MS };
   const t = ScriptedCluster.withLeader('A', ['A', 'C'], { clocks, options });
   // Log time is ahead of all clocks from now on.
@@ -314,7 +314,7 @@ test.each([
 });
 
 test('a long-delayed request has no effect at a node that led when it was sent, and leads again', () => {
-  const options = { election: { least: 400, most: 1000 } };
+  const options = { election: { min: 400, max: 1000 } };
   const clocks = { A: TEN_MINUTES_MS, B: TEN_MINUTES_MS, C: TEN_MINUTES_MS };
   const t = ScriptedCluster.withLeader('A', ['A', 'C'], { clocks, options });
   for (const node of ['A', 'B', 'C']) t.clocks[node] = 0;

@@ -294,7 +294,7 @@ const writeAmong = (t: ScriptedCluster, node: string, ...among: string[]): Scrip
 };
 
 test('a node that was partitioned for long does not lead with its stale log time', () => {
-  const options = { election: { least: 400, most: 1000 } };
+  const options = { election: { min: 400, max: 1000 } };
   const cluster = topology({ A: ['*'], B: ['*'], C: ['*'], D: ['proposer'] });
   const t = ScriptedCluster.withLeader('A', ['A', 'D'], { topology: cluster, options });
   // All clocks are set forward. Log time follows them by running one eighth faster than real time.
@@ -345,7 +345,7 @@ test('a reconnected node that becomes the leader does not advance log time', () 
 });
 
 test.each(['A', 'C'])('unchosen entries of a deposed leader do not make log time jump under the third leader %s', (leader) => {
-  const t = ScriptedCluster.withLeader('A', MEMBERS, { options: { election: { least: 60_000, most: 70_000 } } });
+  const t = ScriptedCluster.withLeader('A', MEMBERS, { options: { election: { min: 60_000, max: 70_000 } } });
   t.submit('A', 'late', 60_000);
   t.deliverAll('A');
   const late = t.hold('A→B,C', 'accept');

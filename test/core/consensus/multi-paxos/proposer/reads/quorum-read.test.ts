@@ -29,7 +29,7 @@ describe('a read by quorum', () => {
   test('works without a leader, until the acceptors have had no leader contact for the maximum election timeout', () => {
     const t = served()
       .crash('A')
-      .wait(DEFAULTS.election.most - 1)
+      .wait(DEFAULTS.election.max - 1)
       .lose('*→*');
     const read = t.query('B');
     t.deliver('B→C', 'synod:logEndRequest').deliver('C→B', 'synod:logEndResponse');
