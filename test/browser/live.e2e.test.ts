@@ -1,3 +1,4 @@
+import { connect } from 'node:net';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
@@ -33,6 +34,7 @@ const startStore = async () => {
   return {
     printed: found(/See it live, in a browser: (\S+)/),
     at: (id: string): string => found(new RegExp(`node ${id} .*operators on (http:\\S+),`)),
+    redisPort: cluster.ports[0] as number,
     kill: (id: string): void => void process.kill(pidOf(id), 'SIGKILL'),
     suspend: (id: string): void => {
       process.kill(pidOf(id), 'SIGSTOP');
@@ -73,9 +75,45 @@ test('the page of a suspended node fails over to another node, and shows the tim
 
   for (const id of ['b', 'c']) suspend(id);
   await page.getByText(/No data since \d/).waitFor();
+  expect(await page.title()).toMatch(/^✗ connection lost/);
   expect(await page.getByText(/The cluster is healthy|does not answer/).count()).toBe(0);
   for (const id of ['a', 'b', 'c']) wake(id);
   await page.getByText('● live').waitFor();
+  expect(problems).toEqual([]);
+});
+
+test('the page counts pipelined commands, leaves the browser its keys, and reports an outage while it is hidden', async () => {
+  const { at, kill, redisPort } = await startStore();
+  const { page, problems } = await open(at('a'));
+  await page.getByText('The cluster is healthy').waitFor();
+
+  const socket = connect(redisPort, '127.0.0.1').resume();
+  const writing = setInterval(() => socket.write('SET key value\r\n'.repeat(500)), 250);
+  const stopWriting = (): void => {
+    clearInterval(writing);
+    socket.destroy();
+  };
+  onTestFinished(stopWriting);
+  const rate = page.locator('.numbers div', { hasText: 'commands per second' }).locator('dd');
+  await expect.poll(async () => Number.parseInt(String(await rate.textContent()).replace(',', ''), 10), SLOW_POLL).toBeGreaterThan(200);
+  stopWriting();
+
+  const taken = await page.evaluate(() =>
+    [{ key: 'ArrowLeft', altKey: true }, { key: 'ArrowRight', metaKey: true }, { key: ' ' }].filter(
+      (press) => !document.body.dispatchEvent(new KeyboardEvent('keydown', { ...press, bubbles: true, cancelable: true })),
+    ),
+  );
+  expect(taken).toEqual([]);
+
+  await page.evaluate(() => {
+    Object.defineProperty(document, 'hidden', { value: true });
+    document.dispatchEvent(new Event('visibilitychange'));
+  });
+  for (const id of ['b', 'c']) kill(id);
+  await page.getByText('The cluster serves neither reads nor writes (no quorum), according to node a.').waitFor();
+  kill('a');
+  await expect.poll(() => page.title()).toMatch(/^✗ connection lost/);
+  expect(await page.getByRole('link', { name: /^Node / }).count()).toBe(0);
   expect(problems).toEqual([]);
 });
 
@@ -115,8 +153,9 @@ test('on every screen, the user rewinds to a healthy state and returns to the pr
   for (const [, viewport] of SIZES) {
     await resize(page, viewport);
     await page.locator('.time input').press('Home');
-    await page.getByText(/^state .+ ago$/).waitFor();
-    await page.getByText('The cluster is healthy').waitFor();
+    await page.getByText('There were no findings then.').waitFor();
+    await page.getByText(`There is no status from ${other}.`).waitFor();
+    expect(await page.getByText('The cluster is healthy').count()).toBe(0);
     await page.getByRole('button', { name: 'to the end' }).click();
     await node(page, other, /✗ no response/).waitFor();
     await page.getByText('● live').waitFor();
@@ -124,7 +163,7 @@ test('on every screen, the user rewinds to a healthy state and returns to the pr
     const details = page.getByRole('region', { name: `between ${between}` });
     await details.waitFor();
     await expectToFit(page);
-    await details.getByRole('button', { name: 'close' }).click();
+    await page.getByRole('button', { name: 'close' }).click();
     await details.waitFor({ state: 'detached' });
   }
   expect(problems).toEqual([]);

@@ -68,9 +68,11 @@ export const visit = async (page: Page, url: string): Promise<{ page: Page; prob
   return { page, problems };
 };
 
+const OFFLINE = ['--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'];
+
 /** Without `--disable-gpu`, Chromium emulates a GPU to composite each frame, which takes most of the CPU time. */
 export const startBrowser = (...args: readonly string[]): Promise<Browser> =>
-  chromium.launch({ executablePath: browserPath(), args: ['--disable-gpu', ...args] });
+  chromium.launch({ executablePath: browserPath(), args: ['--disable-gpu', ...OFFLINE, ...args] });
 
 /** Serves the playground and starts a browser for all tests of a file. Returns a function that opens a page. */
 export const playground = () => {

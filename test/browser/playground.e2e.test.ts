@@ -90,6 +90,36 @@ test('a link can be selected by keyboard and cut in one direction', async () => 
   expect(problems).toEqual([]);
 });
 
+test('the panel of a link closes with Escape and with its button, and Space opens it', async () => {
+  const { page, problems } = await open('#leader-dies');
+  const [link, panel] = [page.getByRole('button', { name: 'link between a and b' }), page.getByRole('group', { name: 'a → b' })];
+  await link.click();
+  await panel.waitFor();
+  await page.keyboard.press('Escape');
+  await panel.waitFor({ state: 'detached' });
+  await link.press('Space');
+  await page.getByRole('button', { name: 'close' }).click();
+  await panel.waitFor({ state: 'detached' });
+  expect(problems).toEqual([]);
+});
+
+test('a reload restores the step of a lesson, and the present of a custom simulation', async () => {
+  const { page, problems } = await open('#highest');
+  await stepUntil(page, '3/6');
+  await page.reload();
+  await page.getByText('3/6').waitFor();
+  await node(page, 'c').click();
+  await page.getByRole('button', { name: 'restart' }).click();
+  await page.getByRole('button', { name: /^node c:(?! down)/ }).waitFor();
+  await page.getByRole('button', { name: 'back', exact: true }).click();
+  const time = (): Promise<string> => page.locator('.time input').inputValue();
+  await page.getByRole('button', { name: 'play', exact: true }).waitFor();
+  const before = await time();
+  await page.reload();
+  await expect.poll(time).toBe(before);
+  expect(problems).toEqual([]);
+});
+
 test('the user can select quorums, and unsafe ones are refused with an explanation', async () => {
   const { page, problems } = await open('#fast');
   await more(page);
@@ -180,6 +210,24 @@ test.each([
   expect(problems).toEqual([]);
 });
 
+test.each([
+  [320, 568],
+  [375, 667],
+  [667, 375],
+])('on a phone of %i by %i, each lesson shows its caption and its whole picture', async (width, height) => {
+  const { page, problems } = await open('#decision', { viewport: { width, height } });
+  for (const { id, captions } of LESSONS) {
+    await page.getByLabel('lesson').selectOption(id);
+    await page.getByText(captions[0]?.text as string).waitFor();
+    const [caption, picture] = await page
+      .locator('.caption, .picture')
+      .evaluateAll((all) => all.map((each) => each.getBoundingClientRect().toJSON()));
+    expect(caption.bottom <= picture.top || caption.left >= picture.right, id).toBe(true);
+    expect(Math.max(caption.bottom, picture.bottom), id).toBeLessThanOrEqual(height);
+  }
+  expect(problems).toEqual([]);
+});
+
 test('the page fits a phone, and reports an invalid link', async () => {
   const { page, problems } = await open('#nonsense', { viewport: { width: 390, height: 800 } });
   await page.getByText('this link is incomplete or damaged').waitFor();
@@ -197,7 +245,11 @@ test('the counterexample for a disabled rule shows two chosen values, the messag
     await page.getByRole('button', { name: 'continue' }).waitFor();
     expect(steps).toBeLessThanOrEqual(1);
   }
-  await page.getByText('tea in step 5 (b receives “accept 1.a” from a), and coffee in step 8 (b receives “accept 1.c” from c)').waitFor();
+  await page
+    .getByText(
+      'tea by a and b in step 5 (b receives “accept 1.a” from a), and coffee by b and c in step 8 (b receives “accept 1.c” from c)',
+    )
+    .waitFor();
   await page.getByText('Disabled rule: If the promises report votes').waitFor();
   expect(await page.locator('.stage .cell.chosen').allTextContents()).toEqual([
     expect.stringContaining('tea'),
@@ -219,7 +271,9 @@ test('the user breaks Paxos in two steps if one acceptor is a quorum', async () 
     await node(page, id).click();
     await page.getByRole('button', { name: 'propose', exact: true }).click();
   }
-  await page.getByText('tea in step 1 (a client proposes tea at a), and coffee in step 2').waitFor();
+  await page.getByText('tea by a in step 1 (a client proposes tea at a), and coffee by c in step 2').waitFor();
+  await page.reload();
+  await page.getByText('Two values are chosen:').waitFor();
   expect(problems).toEqual([]);
 });
 

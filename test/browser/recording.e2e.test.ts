@@ -66,7 +66,7 @@ test('dropping the recording of a failed simulation on the page shows the violat
   await page.getByRole('button', { name: 'to the end' }).click();
   expect(await page.locator('.node.about').textContent()).toContain('✗');
   // The other nodes still have the chosen value.
-  await page.getByText(/^\w and \w have voted for client-/).waitFor();
+  await page.getByText(/^the votes of \w and \w chose client-/).waitFor();
   await page
     .getByRole('button', { name: /✗ its vote in slot \d+ was not on its disk/ })
     .first()

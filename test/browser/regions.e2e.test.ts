@@ -50,6 +50,28 @@ test.each([
   expect(problems).toEqual([]);
 });
 
+test('a rate above the limit is refused, and a renamed region gets its own round-trip times or asks for them', async () => {
+  const { page, problems } = await open('regions.html');
+  const enter = async (label: string, text: string): Promise<void> => {
+    await page.getByLabel(label).fill(text);
+    await page.getByLabel(label).press('Tab');
+  };
+  await page.getByLabel('writes per second in Paris').fill('80');
+  // Results that arrive meanwhile must not overwrite the text.
+  await page.getByText(/is fastest/).waitFor();
+  await page.getByLabel('writes per second in Paris').press('Tab');
+  await page.getByText('Enter a number from 0 to 50. The comparison still uses 5.').waitFor();
+  await enter('name of region 1', 'Tokyo');
+  await page.getByText('round-trip times: 10 to 240 ms').waitFor();
+  await enter('name of region 1', 'Lagos');
+  await page.getByText('Enter the round-trip time between Lagos and Paris, and 1 more.').waitFor();
+  expect(await page.locator('.bars li').count()).toBe(0);
+  for (const other of ['Paris', 'Frankfurt']) await enter(`round-trip time between Lagos and ${other}`, '90');
+  await page.getByText('round-trip times: 10 to 90 ms').waitFor();
+  await page.locator('.bars li').first().waitFor();
+  expect(problems).toEqual([]);
+});
+
 test('the back button undoes the last edit, and the title links to the home page', async () => {
   const { page, problems } = await open('');
   await page.getByRole('link', { name: 'which protocol suits your regions' }).click();

@@ -26,7 +26,7 @@ test('the start page plays at once; its nodes wait without a majority, and disag
   await page.getByText('They agree on').waitFor();
   await page.getByLabel('A proposal needs promises from a majority').uncheck();
   await page.getByText('They disagree:').waitFor();
-  await page.getByText('These quorums do not overlap.').waitFor();
+  await page.getByText('No node is in both.').waitFor();
   expect(await page.locator('.cell.clash').count()).toBe(2);
   await page.getByLabel('A proposal needs promises from a majority').check();
   await page.getByText('They agree on').waitFor();
@@ -100,6 +100,7 @@ test('a visitor runs the quickstart in the page, edits it, and starts the first 
   await page.getByRole('button', { name: 'run' }).click();
   await expect.poll(() => written.textContent(), SLOW_POLL).toBe('a adds 2: 2\nb adds 3: 5\nc reads : 5');
   await page.getByLabel('client code').fill("console.log(await c.of(counters).add(40)); throw new Error('enough');");
+  await page.reload();
   await page.getByRole('button', { name: 'run' }).click();
   await expect.poll(() => written.textContent(), SLOW_POLL).toBe('40\nError: enough');
   await page.getByRole('button', { name: 'run' }).waitFor();

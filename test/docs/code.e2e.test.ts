@@ -7,7 +7,6 @@ import { promisify } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { run as runCli } from '../../packages/operator/src/command/run-cli.js';
 import { parseConfig } from '../../packages/redis-store/src/config.js';
-import { REGION_PROGRAMS } from '../playground/regions/example-programs.js';
 import { BUNDLED } from '../support/program.js';
 import { API_SOURCES } from './api-examples.js';
 import { type Block, blocksOf, clearGenerated, PAGES as EVERY_PAGE, GENERATED, generate, textOf, withPackagesOfClone } from './blocks.js';
@@ -37,10 +36,8 @@ describe('code on the pages', () => {
     clearGenerated();
     for (const { name, block, program } of blocks)
       if (program !== undefined && !isQuotation(program)) paths.set(name, generate(block, programOf(block, program)));
-    // Other tests run the examples of the API reference and of the playground.
+    // Other tests run the examples of the API reference.
     for (const [file, code] of API_SOURCES) writeFileSync(join(GENERATED, file), code);
-    for (const [line, { program }] of REGION_PROGRAMS.entries())
-      generate({ page: 'regions', line, language: 'ts', code: program }, program);
   });
 
   test('each block of TypeScript is part of a program, and each program has its block', () => {

@@ -164,7 +164,11 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   // The port opens only once the node has recovered its data and joined its cluster.
   if (self.redis !== undefined) await assertProtected(self.redis, settings);
   if (whyFewer !== undefined && self.redis !== undefined) logEvent({ event: 'lets in fewer clients', reason: whyFewer });
-  const port = new OperatorPort(self, process.env, operatorAddresses(config, self), 'Redis clients are not accepted yet');
+  // The node's own count is that of batches: the server submits a client's pipelined commands together.
+  let executedCommands = (): Readonly<Record<string, number>> => ({});
+  const port = new OperatorPort(self, process.env, operatorAddresses(config, self), 'Redis clients are not accepted yet', () =>
+    executedCommands(),
+  );
   writeTransportMarkerIfNew(config, self);
   let waitReason: string | undefined;
   const onNodeEvent: EventReporter = (event) => {
@@ -196,6 +200,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   node.events$.subscribe(sendToParent);
 
   const server = new RedisServer(backend, settings);
+  executedCommands = () => ({ [backend.group]: server.executedCommands });
   setStopHandler(() => {
     port.markStopping();
     void stopAndExit(node, {

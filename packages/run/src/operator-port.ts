@@ -1,4 +1,4 @@
-import { operator } from '@synod/operator';
+import { type OperatorOptions, operator } from '@synod/operator';
 import type { ContainerModule } from 'inversify';
 import { alternateSecretOf, readSecret } from './secrets.js';
 import { ConfigError } from './settings/config-error.js';
@@ -35,6 +35,7 @@ export class OperatorPort {
     env: Environment = process.env,
     adminAddresses: Readonly<Record<string, string>> = {},
     startingReason = 'clients are not accepted yet',
+    completedCommands?: OperatorOptions['completedCommands'],
   ) {
     this.#whyNotReady = () => startingReason;
     if (at === undefined) {
@@ -53,6 +54,7 @@ export class OperatorPort {
         nodes: adminAddresses,
         ...(token && { token }),
         ...(alternateToken && { alternateToken }),
+        ...(completedCommands && { completedCommands }),
         listening,
         notReady: () => this.#whyNotReady(),
       }),

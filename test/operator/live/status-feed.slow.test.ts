@@ -89,6 +89,19 @@ test('one node streams the status of all nodes, and the reason why one does not 
   await viewer.ended;
 });
 
+test('the feed follows the members, at the addresses that they publish', async () => {
+  const { node, url, start } = await threeNodes();
+  const viewer = await Viewer.at(url('a'));
+  await viewer.receives(isStatusOf('c'));
+  await Promise.all([start('d'), node('a').members.change({ add: ['d'] }, { deadline: 60_000 })]);
+  await viewer.receives(isStatusOf('d'));
+  await node('a').members.change({ remove: ['c'] }, { deadline: 60_000 });
+  const { others } = await viewer.receives(
+    (message): message is NodesMessage => 'others' in message && 'd' in message.others && !('c' in message.others),
+  );
+  expect(others).toEqual({ b: new URL(url('b')).host, d: new URL(url('d')).host });
+});
+
 test('the page is one file, and runs no other script than its own', async () => {
   const { url } = await threeNodes();
   const page = await fetch(url('a'));
@@ -112,7 +125,7 @@ const serve = async (answer: RequestListener): Promise<number> => {
 /** A feed of only node a, which counts its status samples. */
 const countingFeed = async () => {
   const asked = { times: 0 };
-  const feed = new StatusFeed({ self: 'a', status: () => ({ times: ++asked.times }), others: [] });
+  const feed = new StatusFeed({ self: 'a', status: () => ({ times: ++asked.times }), others: async () => [] });
   onTestFinished(() => feed.close());
   let left = (): void => {};
   const isLeft = new Promise<void>((resolve) => {
@@ -174,7 +187,7 @@ test('viewers receive keep-alives between status samples', async () => {
     for (const end = performance.now() + 50; performance.now() < end; );
     return {};
   };
-  const feed = new StatusFeed({ self: 'a', status, others: [] });
+  const feed = new StatusFeed({ self: 'a', status, others: async () => [] });
   onTestFinished(() => feed.close());
   const viewer = await Viewer.at(`http://127.0.0.1:${port}`);
   await viewer.receives((message): message is NodeMessage => Object.keys(message).length === 0);

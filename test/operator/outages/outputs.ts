@@ -8,7 +8,7 @@ import type { Deployment } from './deployment.js';
 
 /** Returns the state that the live page derives from a node's feed, once the feed has reported on every node. */
 export const livePageOf = async (deployment: Deployment, self: string): Promise<LiveView> => {
-  const page = new LiveViewBuilder();
+  const page = new LiveViewBuilder(deployment.operatorOf(self));
   page.onNodes({ self, others: Object.fromEntries(deployment.ids.map((id) => [id, deployment.operatorOf(id)])) });
   const missing = new Set(deployment.ids);
   const feed = Readable.fromWeb((await deployment.get(self, '/live')).body as ReadableStream);
@@ -20,7 +20,7 @@ export const livePageOf = async (deployment: Deployment, self: string): Promise<
       const message = JSON.parse(line.slice('data: '.length));
       page.onNodeMessage(message);
       missing.delete(message.node);
-      if (missing.size === 0) return page.liveView!;
+      if (missing.size === 0) return page.build()!;
     }
     throw new Error(`the feed of ${self} ended`);
   } finally {

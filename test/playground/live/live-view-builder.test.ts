@@ -67,7 +67,10 @@ test('only a responding node is shown as up to date', () => {
   const status = statusOf('a', 0, { chosen: 9, applied: 9, executed: { a: 9, b: 9 } }, { peers: { b: 'connected' } });
   const linesWith = (problems: ReadonlyMap<string, string>): readonly string[] =>
     factsOf('b', { view: seenIn(status), findings: [], paces: new Map(), problems } as unknown as LiveView);
-  expect(linesWith(new Map())).toContain('up to date');
+  expect(factsOf('a', { view: seenIn(status), findings: [], paces: new Map(), problems: new Map() } as unknown as LiveView)).toContain(
+    'up to date',
+  );
+  expect(linesWith(new Map())).toEqual([]);
   expect(linesWith(new Map([['b', 'it is suspended']]))).toEqual(['it is suspended']);
 });
 
@@ -92,7 +95,10 @@ test('the rates of a node cover the last seconds, and are reset when the node re
   report(12_000, 6_000, 110, 920);
   expect(rates.all.get('a')).toEqual({ commands: { kv: 500 }, sync: 2 });
   report(13_000, 1, 1, 1);
-  expect(rates.all.get('a')).toEqual({ commands: {} });
+  expect(rates.all.get('a')).toBeUndefined();
+  // A large cluster is polled less often than once per window.
+  report(23_000, 101, 1, 1);
+  expect(rates.all.get('a')).toEqual({ commands: { kv: 10 } });
 });
 
 test('an election is listed once, at the time of its first report, even if the winner is gone', () => {

@@ -41,25 +41,15 @@ test('the outline of a majority excludes the other nodes', () => {
   expect(Math.max(...numbers.filter((_, i) => i % 2 === 0))).toBeGreaterThan(Math.max(b.x, c.x));
 });
 
-test('fast votes are tallied by value, even after the leader has started a classic round', () => {
+test('a tally counts the latest round of its slot, and a collision stays visible beside the next slot', () => {
   const fast = (text: string) => ({ ballot: '1.e-1', text, durable: true, step: -1 });
-  const voting = [
-    { vote: fast('milk') },
-    { vote: fast('sugar') },
-    { vote: { ballot: '1.e', text: 'milk', durable: true }, former: fast('milk') },
-  ];
-  const nodes = voting.map(
-    (cell, i) =>
-      ({
-        node: 'abc'[i],
-        cells: [
-          { at: '5', vote: fast('tea') },
-          { at: '6', ...cell },
-        ],
-      }) as unknown as NodeView,
-  );
-  expect(talliesIn(nodes)).toEqual([
-    ['milk', 2],
-    ['sugar', 1],
-  ]);
+  const classic = { vote: { ballot: '1.e', text: 'sugar', durable: true }, former: fast('sugar') };
+  const tallied = (...cells: readonly (readonly object[])[]) =>
+    talliesIn(
+      cells.map(
+        (own) => ({ cells: [{ vote: fast('tea') }, ...own].map((cell, i) => ({ at: `${5 + i}`, ...cell })) }) as unknown as NodeView,
+      ),
+    ).map(({ slot, round, counts }) => `${slot} ${round.ballot}: ${counts.flat().join(' ')}`);
+  expect(tallied([{ vote: fast('sugar') }], [{ vote: fast('milk') }], [{ vote: fast('milk') }])).toEqual(['6 1.e-1: milk 2 sugar 1']);
+  expect(tallied([{ vote: fast('milk') }], [classic, { vote: fast('milk') }])).toEqual(['6 1.e: sugar 1', '7 1.e-1: milk 1']);
 });

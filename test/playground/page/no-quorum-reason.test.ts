@@ -25,3 +25,15 @@ test.each([
   if (why === undefined) expect(reason).toBeUndefined();
   else expect(reason).toContain(`No quorum: ${why}`);
 });
+
+test('a proposer that is no acceptor needs no links between the acceptors', () => {
+  const proposer = { node: 'd', state: 'up', isWiped: false } as NodeView;
+  expect(obstacleTo([...nodes(), proposer], names, cut('a→b', 'b→c', 'c→a'), quorum)).toBeUndefined();
+});
+
+test('if a quorum of votes remains, the current leader is not said to be blocked', () => {
+  const flexible = quorumsOf({ protocol: 'synod', quorums: { kind: 'counts', phase1: 3, phase2: 1 } }, names);
+  expect(obstacleTo(nodes({ a: { state: 'down' } }), names, cut(), flexible)).toMatch(
+    /^No quorum of promises: a is down\. Only a proposer/,
+  );
+});

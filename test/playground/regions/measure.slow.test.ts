@@ -66,8 +66,8 @@ test('each node gets a valid, unique id that is derived from the name of its reg
 
 test('the round trip between any two known regions is known', () => {
   const ways = KNOWN_REGIONS.flatMap((place, i) => roundTripsTo(place, KNOWN_REGIONS.slice(0, i)));
-  expect(ways.every((ms) => ms >= 10 && ms <= 340 && ms % 5 === 0)).toBe(true);
-  expect(roundTripsTo('Sydney', ['Dublin', 'elsewhere'])).toEqual([270, 100]);
+  expect(ways.every((ms) => ms !== undefined && ms >= 10 && ms <= 340 && ms % 5 === 0)).toBe(true);
+  expect(roundTripsTo('Sydney', ['Dublin', 'elsewhere'])).toEqual([270, undefined]);
   for (const [, { places, roundTrips }] of PRESETS) expect(roundTrips.map(({ length }) => length)).toEqual(places.map((_, i) => i));
 });
 

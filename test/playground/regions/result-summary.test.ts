@@ -9,9 +9,9 @@ const contenders = contendersIn(situation);
 
 /** Returns findings in which each contender has the same latency in all regions. */
 const served = (times: readonly number[]): readonly Finding[] =>
-  times.map((median, contender) => ({
+  times.map((mean, contender) => ({
     contender,
-    took: situation.places.map(() => ({ median, p99: median })),
+    took: situation.places.map(() => ({ mean, median: 1, p99: 500 })),
     cost: { frames: 0, syncs: 0 },
   }));
 
@@ -32,7 +32,7 @@ test('the summary includes the worst outage once the loss of every region has be
   const all = lost(0, [80, 1240, 90]);
   expect(resultOf([...findings, ...all.slice(1)], contenders, situation)).not.toContain('fails');
   expect(resultOf([...findings, ...all], contenders, situation)).toMatch(
-    /\. If Paris fails, writes in the other regions stall for up to 1\.2 s\.$/,
+    /\. If Paris fails, writes in the other regions take up to 1\.2 s\.$/,
   );
   expect(resultOf([...findings, ...lost(0, [80, Number.POSITIVE_INFINITY, 90])], contenders, situation)).toMatch(
     /\. If Paris fails, at least one other region can no longer write\.$/,

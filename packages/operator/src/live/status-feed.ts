@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorBodyOf, line, text } from '../http/http-helpers.js';
@@ -27,8 +26,8 @@ export interface FeedOptions {
   readonly status: () => unknown;
   /** Returns this node's metrics history of the last hour. */
   readonly hour?: () => unknown;
-  /** The admin addresses of the other nodes. */
-  readonly others: readonly PeerAdminAddress[];
+  /** Resolves with the admin addresses of the other current members, as far as they are known. */
+  readonly others: () => Promise<readonly PeerAdminAddress[]>;
 }
 
 /**
@@ -39,6 +38,10 @@ export class StatusFeed {
   readonly #viewers = new Set<ServerResponse>();
   /** The latest message about each node, replayed to new viewers. */
   readonly #latest = new Map<string, string>();
+  /** The peers that are being polled, by name. */
+  readonly #peers = new Map<string, { readonly at: string; readonly polling: AbortController }>();
+  /** The latest message that lists the nodes. */
+  #nodesMessage: string | undefined;
   #polling: AbortController | undefined;
   #intervalMs = MIN_SAMPLE_INTERVAL_MS;
 
@@ -48,8 +51,7 @@ export class StatusFeed {
     if (this.#viewers.size >= MAX_VIEWERS)
       return text(response, 503, `the limit of ${MAX_VIEWERS} viewers is reached; connect to another node`);
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
-    const { self, others } = this.options;
-    response.write(eventOf('nodes', line({ self, others: Object.fromEntries(others.map(({ name, text: at }) => [name, at])) })));
+    if (this.#nodesMessage !== undefined) response.write(this.#nodesMessage);
     for (const message of this.#latest.values()) response.write(message);
     this.#viewers.add(response);
     response.once('close', () => {
@@ -67,23 +69,49 @@ export class StatusFeed {
   #stopPolling(): void {
     this.#polling?.abort();
     this.#polling = undefined;
+    for (const name of this.#peers.keys()) this.#removePeer(name);
+    this.#nodesMessage = undefined;
     this.#latest.clear();
   }
 
   #startPolling(): void {
     const { signal } = (this.#polling = new AbortController());
-    // Each peer adds listeners, which Node would report as a leak.
-    setMaxListeners(0, signal);
     // Samples may be far apart. The keep-alive lets viewers distinguish a node with a large status from a suspended one.
     const keepAliveTimer = setInterval(() => this.#send(ALIVE), MIN_SAMPLE_INTERVAL_MS);
     signal.addEventListener('abort', () => clearInterval(keepAliveTimer));
-    const { self, hour, others } = this.options;
+    const { self, hour } = this.options;
     void this.#pollPeriodically(signal, () => this.#publishOwnStatus());
     if (hour !== undefined) void this.#pollPeriodically(signal, () => this.#publishHistory(self, line(hour())), HISTORY_POLL_INTERVAL_MS);
-    for (const peer of others) {
-      void this.#pollPeriodically(signal, () => this.#publishPeerStatus(peer, fetchStatusText(peer, signal), signal));
-      void this.#pollPeriodically(signal, () => this.#publishPeerHistory(peer, signal), HISTORY_POLL_INTERVAL_MS);
-    }
+    void this.#pollPeriodically(signal, () => this.#followMembers(signal));
+  }
+
+  /** Starts and stops polling peers as the members and their addresses change, and announces each change. */
+  async #followMembers(signal: AbortSignal): Promise<void> {
+    const peers = await this.options.others();
+    if (signal.aborted) return;
+    for (const [name, { at }] of this.#peers) if (!peers.some((peer) => peer.name === name && peer.text === at)) this.#removePeer(name);
+    for (const peer of peers) if (!this.#peers.has(peer.name)) this.#addPeer(peer);
+    const others = Object.fromEntries(peers.map(({ name, text: at }) => [name, at]));
+    const message = eventOf('nodes', line({ self: this.options.self, others }));
+    if (message === this.#nodesMessage) return;
+    this.#nodesMessage = message;
+    // This message is not repeated, so it is also sent over a connection that is backed up.
+    for (const viewer of this.#viewers) viewer.write(message);
+  }
+
+  #addPeer(peer: PeerAdminAddress): void {
+    const polling = new AbortController();
+    const { signal } = polling;
+    this.#peers.set(peer.name, { at: peer.text, polling });
+    void this.#pollPeriodically(signal, () => this.#publishPeerStatus(peer, fetchStatusText(peer, signal), signal));
+    void this.#pollPeriodically(signal, () => this.#publishPeerHistory(peer, signal), HISTORY_POLL_INTERVAL_MS);
+  }
+
+  #removePeer(name: string): void {
+    this.#peers.get(name)?.polling.abort();
+    this.#peers.delete(name);
+    this.#latest.delete(name);
+    this.#latest.delete(`hour of ${name}`);
   }
 
   /**
@@ -107,7 +135,7 @@ export class StatusFeed {
     this.#publishStatus(this.options.self, `"asked":${now},"answered":${now},"status":${line(this.options.status())}`);
     this.#intervalMs = Math.max(
       MIN_SAMPLE_INTERVAL_MS,
-      INTERVAL_PER_PEER_MS * this.options.others.length,
+      INTERVAL_PER_PEER_MS * this.#peers.size,
       (performance.now() - startedAt) / MAX_STATUS_TIME_FRACTION,
     );
   }

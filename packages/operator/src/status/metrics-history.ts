@@ -1,5 +1,6 @@
 import type { Durations, Node } from '@synod/core';
 import { mergeHistograms, quantile } from './quantiles.js';
+import { countCompletedCommands } from './stats-window.js';
 
 /** Sampling interval in ms. `MAX_SAMPLES` samples cover one hour. */
 const SAMPLE_INTERVAL_MS = 30_000;
@@ -38,7 +39,7 @@ export interface HistoryResponse {
 
 const SERIES_NAMES: readonly (keyof HistorySample)[] = ['commands', 'median', 'slow', 'sync', 'slowSync', 'memory', 'state'];
 
-type Sums = Record<'command' | 'sync', Pick<Durations, 'count' | 'ranges'>> & { readonly at: number };
+type Sums = Record<'command' | 'sync', Pick<Durations, 'count' | 'ranges'>> & { readonly at: number; readonly completed: number };
 
 /**
  * Metrics history: samples a node twice a minute and retains the last hour. It takes a few KB, and even with a thousand groups a sample
@@ -49,7 +50,10 @@ export class MetricsHistory {
   #lastTotals: Sums;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(private readonly node: Pick<Node, 'measures' | 'status'>) {
+  constructor(
+    private readonly node: Pick<Node, 'measures' | 'status'>,
+    private readonly countCommands = countCompletedCommands,
+  ) {
     this.#lastTotals = this.#readTotals();
   }
 
@@ -69,7 +73,7 @@ export class MetricsHistory {
       return ms === undefined ? null : rounded(ms);
     };
     const point: HistorySample = {
-      commands: rounded((1000 * (now.command.count - before.command.count)) / Math.max(1, now.at - before.at)),
+      commands: rounded((1000 * (now.completed - before.completed)) / Math.max(1, now.at - before.at)),
       median: at('command', 0.5),
       slow: at('command', 0.99),
       sync: at('sync', 0.5),
@@ -88,10 +92,11 @@ export class MetricsHistory {
   }
 
   #readTotals(): Sums {
-    const { durations } = this.node.measures();
+    const measures = this.node.measures();
+    const completed = Object.values(this.countCommands(measures)).reduce((sum, count) => sum + count, 0);
     const histogramOf = (wanted: string) =>
-      mergeHistograms(durations.filter(({ name, plugin }) => name === wanted && plugin === undefined));
-    return { at: performance.now(), command: histogramOf('command'), sync: histogramOf('sync') };
+      mergeHistograms(measures.durations.filter(({ name, plugin }) => name === wanted && plugin === undefined));
+    return { at: performance.now(), completed, command: histogramOf('command'), sync: histogramOf('sync') };
   }
 }
 

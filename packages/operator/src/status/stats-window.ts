@@ -51,6 +51,11 @@ export interface RecentStats {
   readonly shedding?: Readonly<Record<string, readonly string[]>>;
 }
 
+/** Returns the number of commands of this node's callers that have completed since it started, by group. */
+export type CommandCounter = (measures: Measures) => Readonly<Record<string, number>>;
+
+export const countCompletedCommands: CommandCounter = (measures) => Object.fromEntries(sumsOf(measures, 'commands.done'));
+
 interface Sample {
   readonly at: number;
   readonly sync: Durations;
@@ -80,7 +85,10 @@ export class StatsWindow {
   /** When the process last resumed from a stall (`at`), and how long the stall lasted (`after`). */
   #lastStall = { at: Number.NEGATIVE_INFINITY, after: 0 };
 
-  constructor(private readonly node: Pick<Node, 'measures' | 'status'>) {}
+  constructor(
+    private readonly node: Pick<Node, 'measures' | 'status'>,
+    private readonly countCommands = countCompletedCommands,
+  ) {}
 
   start(): void {
     this.#tickedAt = performance.now();
@@ -135,7 +143,7 @@ export class StatsWindow {
       leaderChanges: changes.reduce((max, count) => Math.max(max, count), 0),
       ...(this.#runningForMs() < CONNECT_GRACE_MS && ({ justStarted: true } satisfies Partial<RecentStats>)),
       ...(sinceResumeMs < CONNECT_GRACE_MS && ({ stoodStill: Math.round(this.#lastStall.after) } satisfies Partial<RecentStats>)),
-      commands: Object.fromEntries(sumsOf(measures, 'commands.done')),
+      commands: this.countCommands(measures),
       ...(now.shed.length > 0 && ({ shedding: sheddingBetween(this.#samples.at(-2) ?? before, now) } satisfies Partial<RecentStats>)),
     };
   }

@@ -21,7 +21,7 @@ export const decision: Lesson = {
       sent: { from: 'a', kind: 'prepare' },
     },
     {
-      text: 'A majority: two of three, including its own. No node has voted yet, so node a is free to propose its client’s value. It sends “accept 1.a tea”.',
+      text: 'A majority: two of three, including its own. No promise reported a vote, so node a is free to propose its client’s value. It sends “accept 1.a tea”.',
       asks: 'When is tea chosen?',
       answers: ['when two accept', 'when a asks', 'when all accept'],
       when: { a: { leading: 'leads', ballot: '1.a' } },

@@ -42,7 +42,7 @@ export const noLeader: Lesson = {
       when: { a: { cells: [{ at: 'a.2', chosen: 'n + 5' }] } },
     },
     {
-      text: '10 on every node: first + 5, then × 2. Nodes a and c reported that b.2 depends on a.2, and node b needed a second round to get that dependency accepted.',
+      text: '10 on every node: first + 5, which gave a’s client 5, then × 2. Nodes a and c reported that b.2 depends on a.2, and node b needed a second round to get that dependency accepted.',
       when: {
         a: { cells: [{ at: 'b.2', isExecuted: true }] },
         b: { cells: [{ at: 'b.2', isExecuted: true }] },

@@ -19,7 +19,7 @@ export const fast: Lesson = {
   from: 1200.1,
   captions: [
     {
-      text: 'In Fast Paxos, the leader lets any node propose. Node a sends tea directly to all nodes, bypassing the leader, e. They vote at ballot “1.e fast”, just below the leader’s own ballot, 1.e.',
+      text: 'In Fast Paxos, the leader lets any node propose. Node a sends tea directly to all nodes, bypassing the leader, e. They will vote at ballot “1.e fast”, just below the leader’s own ballot, 1.e.',
       asks: 'How many votes does tea need?',
       answers: ['4', '3', '5'],
       when: { a: { cells: [{ at: '5', vote: { text: 'tea' } }] }, e: { leading: 'leads' } },
@@ -43,12 +43,12 @@ export const fast: Lesson = {
       },
     },
     {
-      text: 'Either, because neither can reach four votes any more. The leader proposes sugar at ballot 1.e, where three votes are enough, and moves milk to the next slot.',
+      text: 'Either, because neither can reach four votes any more. The leader proposes sugar for slot 6 at ballot 1.e, where three votes are enough. It also proposes milk again, in a fast round for slot 7.',
       when: {
         e: {
           cells: [
             { at: '6', vote: { ballot: '1.e', text: 'sugar' } },
-            { at: '7', vote: { text: 'milk' } },
+            { at: '7', vote: { text: 'milk', step: -1 } },
           ],
         },
       },
@@ -56,7 +56,7 @@ export const fast: Lesson = {
       answers: ['one more round', 'milk is lost'],
     },
     {
-      text: 'One more round of votes. Fast Paxos is therefore faster only when concurrent proposals are rare.',
+      text: 'One more round. Sugar is now chosen in slot 6, and milk in slot 7. Fast Paxos is therefore faster only when concurrent proposals are rare.',
       when: {
         e: {
           cells: [

@@ -29,10 +29,13 @@ export const highest: Lesson = {
       when: { a: { leading: 'leads', cells: [{ at: 'value', vote: { ballot: '1.a', text: 'tea', durable: true } }] } },
     },
     {
-      text: 'Yes. Nodes b and c form a majority and neither has voted, so tea is not chosen. Both have now promised 1.c, so tea can never be chosen at 1.a. Node c is free to propose coffee.',
+      text: 'Yes. Nodes b and c form a majority and neither has voted for tea, so tea is not chosen. Both have now promised 1.c, so tea can never be chosen at 1.a. Node c proposes coffee.',
       asks: 'If c crashes after b has voted, is coffee lost?',
       answers: ['no', 'yes'],
-      when: { c: { leading: 'leads', ballot: '1.c' } },
+      when: {
+        b: { promised: { ballot: '1.c' } },
+        c: { leading: 'leads', cells: [{ at: 'value', vote: { ballot: '1.c', text: 'coffee' } }] },
+      },
     },
     {
       text: 'No. Nodes b and c both voted for coffee before c crashed, so coffee is chosen. Node b still has its vote on disk.',

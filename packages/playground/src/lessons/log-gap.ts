@@ -29,7 +29,7 @@ export const gap: Lesson = {
       when: { c: { leading: 'leads', cells: [{ at: '5', vote: { text: 'tea' } }] } },
     },
     {
-      text: 'Slot 6. The links are restored, and nodes a and b have voted for milk in that slot. Then node c crashed, and it was the only node that had voted for tea.',
+      text: 'Slot 6. The links were restored, and node c proposed milk in that slot before it crashed. Nodes a and b have voted for milk, but only c has voted for tea.',
       asks: 'What can the next leader propose for slot 5?',
       answers: ['anything', 'only tea', 'only milk'],
       when: {
@@ -39,7 +39,7 @@ export const gap: Lesson = {
       },
     },
     {
-      text: 'Anything. Nodes a and b form a majority and neither voted in slot 5, so nothing is chosen there. Slot 6 cannot execute before slot 5, so the new leader, node b, fills the gap with a “no-op”, a command that does nothing.',
+      text: 'Anything. Nodes a and b form a majority and neither had voted in slot 5, so nothing is chosen there. Slot 6 cannot execute before slot 5, so the new leader, node b, fills the gap with a “no-op”, a command that does nothing.',
       asks: 'Is tea lost?',
       answers: ['no', 'yes'],
       when: { b: { leading: 'leads', cells: [{ at: '5', vote: { text: 'no-op' } }] } },

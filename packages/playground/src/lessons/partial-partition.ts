@@ -31,13 +31,13 @@ export const oneHearsAll: Lesson = {
       sent: { from: 'b', kind: 'probed' },
     },
     {
-      text: 'Node b relays it. The leader has now proposed milk, and the votes of b and c form a majority.',
+      text: 'Node b relays it. The leader has now proposed milk, and needs only b’s vote besides its own.',
       asks: 'How does the reply reach the client at node a?',
       answers: ['through b', 'directly from c'],
       when: { c: { leading: 'leads', cells: [{ at: '3', vote: { text: 'milk' } }] } },
     },
     {
-      text: 'Through b again. The client has just received the reply. Node a also fetches slot 3 from b, so its replica stays current.',
+      text: 'Through b again. The client has just received the reply. Node a does not have slot 3 yet, and has asked b for it.',
       when: { b: { cells: [{ at: '3', isExecuted: true }] } },
       replied: 'a',
     },

@@ -8,7 +8,7 @@ export const roles: Lesson = {
   from: 499,
   captions: [
     {
-      text: 'So far, every node had three roles: proposers run ballots, acceptors promise and vote, and learners count votes. Here the roles run on separate nodes. A client sends tea to the proposer, node a.',
+      text: 'So far, every node had three roles: proposers run ballots, acceptors promise and vote, and learners count votes. Here the acceptors are separate nodes. A client sends tea to the proposer, node a.',
       asks: 'There are five nodes. How many promises does a need?',
       answers: ['2', '3', '5'],
       when: { a: { leading: 'follows' } },

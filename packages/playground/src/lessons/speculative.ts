@@ -26,19 +26,29 @@ export const speculative: Lesson = {
     },
     {
       text: 'Node c has executed sugar in slot 1, where a and b have milk. The nodes have diverged, and neither command is chosen yet.',
-      asks: 'Which node must roll back? Select it.',
+      asks: 'Which node’s order cannot stand? Select it.',
       answers: { node: 'c' },
       when: { c: { cells: [{ at: '1', vote: { text: 'sugar' }, isExecuted: true }] } },
     },
     {
-      text: 'Node c. Node a collected every node’s log, became the leader and announced the majority’s order. Node c has rolled back sugar and executed milk first.',
+      text: 'Node c’s. Node a became the leader, and every node rolled back the commands that were not chosen. All have now executed them again in the leader’s order: milk, then sugar.',
       asks: 'When can a client receive its result?',
       answers: ['once chosen', 'once executed'],
-      when: { c: { cells: [{ at: '1', vote: { text: 'milk' }, takenBack: 'sugar' }] } },
+      when: {
+        a: { leading: 'leads', cells: [{ at: '1', vote: { text: 'milk' }, takenBack: 'milk' }] },
+        b: { cells: [{ at: '1', vote: { text: 'milk' }, takenBack: 'milk' }] },
+        c: {
+          cells: [
+            { at: '1', vote: { text: 'milk' }, takenBack: 'sugar' },
+            { at: '2', vote: { text: 'sugar' } },
+          ],
+        },
+      },
     },
     {
-      text: 'Once its command is chosen. That has just happened, because a majority has executed the same commands in the leader’s order.',
-      when: { a: { cells: [{ at: '2', chosen: 'sugar' }] } },
+      text: 'Once its command is chosen. Node a has just found out that a majority executed both commands in the leader’s order, so its client has received the results.',
+      when: {},
+      replied: 'a',
     },
   ],
   safe: 'A node can roll back a speculative command, but never a chosen one. Clients receive only chosen results, so they never observe a rollback.',

@@ -15,10 +15,10 @@ interface Measure {
 
 const MEASURES: readonly Measure[] = [
   { title: 'Commands/s', name: 'commands', text: (value) => countText(Math.round(value)) },
-  { title: 'Latency', name: 'median', above: 'slow', told: 'median / p99,', text: msText },
-  { title: 'Disk', name: 'sync', above: 'slowSync', told: 'median / p99,', text: msText },
-  { title: 'Memory', name: 'memory', text: bytesText },
-  { title: 'Data', name: 'state', text: bytesText },
+  { title: 'Command latency', name: 'median', above: 'slow', told: 'median / p99,', text: msText },
+  { title: 'Disk sync time', name: 'sync', above: 'slowSync', told: 'median / p99,', text: msText },
+  { title: 'Process memory', name: 'memory', text: bytesText },
+  { title: 'Size of the last snapshots', name: 'state', text: bytesText },
 ];
 
 const [WIDTH, HEIGHT] = [300, 60];
@@ -33,7 +33,9 @@ export const Curves = ({ seen: { hours: histories, view } }: { readonly seen: Li
   if (nodes.every(({ hour }) => hour.curves.commands.length === 0)) return null;
   return (
     <section class="curves" aria-label="the last hour">
-      <h2>The last hour</h2>
+      <h2>
+        The last hour <small>all groups, sampled every 30 s</small>
+      </h2>
       {MEASURES.map(({ title, name, above, told: legend, text }) => {
         const lines = nodes.flatMap(({ hour }, i) =>
           [name, ...(above === undefined ? [] : [above])].flatMap((each) =>

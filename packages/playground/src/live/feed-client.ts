@@ -11,11 +11,6 @@ const REQUEST_TIMEOUT_MS = 2_000;
  */
 const SILENCE_TIMEOUT_MS = 5_000;
 /**
- * Timeout in ms for the node's first response when a hidden tab becomes visible again. It is short because the page shows stale data until
- * then.
- */
-const RESUME_TIMEOUT_MS = 1_000;
-/**
  * Max number of pages that stream from one node. Browsers open at most six connections per host, each streaming page holds one, and the
  * last must stay free for pages to load at all.
  */
@@ -27,24 +22,25 @@ const TAB_DISCOVERY_MS = 100;
 
 /** The callbacks through which `follow` delivers a node's live status feed to the dashboard, and reports the loss of that feed. */
 export interface Listener {
-  readonly begin: (nodes: NodesMessage) => void;
-  readonly hear: (message: NodeMessage) => void;
+  readonly onNodes: (nodes: NodesMessage) => void;
+  readonly onNodeMessage: (message: NodeMessage) => void;
   /** Receives a node's metrics history. Nodes of older versions never send one. */
   readonly onHistory: (message: HistoryMessage) => void;
   /** Called when the node that serves the page stops responding or refuses this page, with the reason if it is known. */
-  readonly lost: (why?: string) => void;
+  readonly onLost: (why?: string) => void;
   /** Called when the node asks for a token, or rejects the page's. */
   readonly onTokenNeeded: () => void;
+  /** Returns the admin addresses of the other nodes on whose page this one may continue. */
+  readonly fallbacks: () => readonly string[];
   /** Called with the admin address of another node that responds, to continue on that node's page. */
   readonly goTo: (at: string) => void;
 }
 
 /**
- * Subscribes to the live feed of the node that serves the page, while the page is visible. If the feed ends, polls that node and the peers
- * that it listed until one responds.
+ * Subscribes to the live feed of the node that serves the page, also while the tab is hidden, since its title shows the cluster's health.
+ * If the feed ends, polls that node and the fallbacks until one responds.
  */
-export const follow = ({ begin: onNodes, hear: onNodeMessage, onHistory, lost: onLost, onTokenNeeded, goTo }: Listener): void => {
-  let others: readonly string[] = [];
+export const follow = ({ onNodes, onNodeMessage, onHistory, onLost, onTokenNeeded, fallbacks, goTo }: Listener): void => {
   let source: EventSource | undefined;
   let timer: ReturnType<typeof setTimeout> | undefined;
   let discoveryId = '';
@@ -53,41 +49,37 @@ export const follow = ({ begin: onNodes, hear: onNodeMessage, onHistory, lost: o
   siblings.onmessage = ({ data }: MessageEvent<{ readonly here?: string; readonly whoIsHere?: string }>) => {
     if (data.whoIsHere !== undefined) {
       if (source !== undefined) siblings.postMessage({ here: data.whoIsHere });
-    } else if (data.here === discoveryId && ++pages === MAX_PAGES) yieldToOtherTabs();
+    } else if (data.here === discoveryId && ++pages === MAX_PAGES) retryAfterLoss(TOO_MANY_TABS_REASON);
   };
-  const yieldToOtherTabs = (): void => {
+  const retryAfterLoss = (reason: string): void => {
     disconnect();
-    onLost(TOO_MANY_TABS_REASON);
+    onLost(reason);
     retryLater();
   };
-  const listen = (timeout = SILENCE_TIMEOUT_MS): void => {
+  const listen = (): void => {
     disconnect();
-    if (document.hidden) return;
     pages = 0;
     discoveryId = `${Math.random()}`;
     siblings.postMessage({ whoIsHere: discoveryId });
-    timer = setTimeout(() => connect(timeout), TAB_DISCOVERY_MS);
+    timer = setTimeout(connect, TAB_DISCOVERY_MS);
   };
-  const connect = (timeout: number): void => {
+  const connect = (): void => {
     let isOpen = false;
     source = new EventSource(feedUrl());
-    const waitFor = (ms: number): void => {
+    const resetSilenceTimer = (): void => {
       clearTimeout(timer);
       timer = setTimeout(() => {
         disconnect();
         onLost(isOpen ? SILENT_REASON : TIMEOUT_REASON);
         void findRespondingNode();
-      }, ms);
+      }, SILENCE_TIMEOUT_MS);
     };
-    const resetSilenceTimer = (): void => waitFor(SILENCE_TIMEOUT_MS);
-    waitFor(timeout);
+    resetSilenceTimer();
     source.addEventListener('alive', resetSilenceTimer);
     source.addEventListener('nodes', ({ data }) => {
       isOpen = true;
       resetSilenceTimer();
-      const nodes = JSON.parse(data) as NodesMessage;
-      others = Object.values(nodes.others);
-      onNodes(nodes);
+      onNodes(JSON.parse(data) as NodesMessage);
     });
     source.addEventListener('node', ({ data }) => {
       resetSilenceTimer();
@@ -117,15 +109,12 @@ export const follow = ({ begin: onNodes, hear: onNodeMessage, onHistory, lost: o
   };
   const findRespondingNode = async (): Promise<void> => {
     if (await responds('livez')) return listen();
-    for (const at of others) if (await responds(`http://${at}/livez`)) return goTo(at);
+    for (const at of fallbacks()) if (await responds(`http://${at}/livez`)) return goTo(at);
     retryLater();
   };
   const retryLater = (): void => void setTimeout(() => void findRespondingNode(), RETRY_INTERVAL_MS);
-  document.addEventListener('visibilitychange', () => {
-    if (document.hidden) disconnect();
-    // Reconnect when the tab becomes visible. Use the short timeout, because the page shows stale data until the node responds.
-    else listen(RESUME_TIMEOUT_MS);
-  });
+  // A browser may freeze a hidden tab, whose title would then keep its last state.
+  document.addEventListener('freeze', () => source && retryAfterLoss('the browser has suspended this tab'));
   listen();
 };
 

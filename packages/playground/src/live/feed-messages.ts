@@ -1,6 +1,6 @@
 import type { CliError, ClosedOperatorStatus, HistoryResponse } from '@synod/operator/internal/browser';
 
-/** The first message of the feed: the node that serves it, and the admin addresses of the others. */
+/** The node that serves the feed, and the admin addresses of the other members. It is sent again when they change. */
 export interface NodesMessage {
   readonly self: string;
   readonly others: Readonly<Record<string, string>>;

@@ -33,7 +33,8 @@ export const GroupChoice = ({ groups, group, choose }: Props) => {
         onChange={({ currentTarget }) => {
           const typed = currentTarget.value.trim();
           const found = groups.find((name) => name === typed) ?? groups.find((name) => name.includes(typed));
-          if (typed !== '' && found !== undefined) choose(found);
+          currentTarget.setCustomValidity(found === undefined ? `No group has “${typed}” in its name.` : '');
+          if (currentTarget.reportValidity() && typed !== '' && found !== undefined) choose(found);
         }}
       />
       <datalist id="groups">{options}</datalist>

@@ -1,44 +1,95 @@
-import { countText, hasProblems } from '@synod/operator/internal/browser';
+import { countText, type Finding, spanText } from '@synod/operator/internal/browser';
+import { healthOf } from './cluster-health.js';
 import { leadersText } from './leaders-text.js';
-import type { LiveView } from './live-view-builder.js';
+import type { LiveView, Sighting } from './live-view-builder.js';
 import { withSameAdvice } from './merge-findings.js';
+import { pageUrlAt } from './read-token.js';
 
-/** The health summary at the top of the page: whether the cluster is healthy and, if not, what to do. */
-export const Verdict = ({ seen: { view, findings } }: { readonly seen: LiveView }) => {
-  if (hasProblems(findings))
+const timeText = (time: number): string => new Date(time).toLocaleTimeString('en-GB');
+
+const FindingItems = ({ findings }: { readonly findings: readonly Finding[] }) => (
+  <>
+    {withSameAdvice(findings).map(({ weight, texts, advice }) => (
+      <li key={texts[0]} class={weight === 'note' ? 'note' : ''}>
+        <b>
+          {weight !== 'note' && '! '}
+          {texts.join(' ')}
+        </b>{' '}
+        {advice}
+      </li>
+    ))}
+  </>
+);
+
+/** The health summary at the top of the page: whether the cluster serves now and, if it has problems, what to do. */
+export const Verdict = ({ seen }: { readonly seen: LiveView }) => {
+  const { view, findings } = seen;
+  const { isHealthy, headline } = healthOf(seen);
+  if (!isHealthy)
     return (
       <ul class="caption verdict wrong">
-        {withSameAdvice(findings).map(({ weight, texts, advice }) => (
-          <li key={texts[0]} class={weight === 'note' ? 'note' : ''}>
-            <b>
-              {weight !== 'note' && '! '}
-              {texts.join(' ')}
-            </b>{' '}
-            {advice}
-          </li>
-        ))}
+        <li class="headline">{headline}</li>
+        <FindingItems findings={findings} />
       </ul>
     );
   return (
     <p class="caption verdict">
-      <b>✓ The cluster is healthy.</b> {leadersText(view.groups)}
+      <b>{headline}</b> {leadersText(view.groups)}
       {view.nodes.length === 1 ? 'It has one node.' : `All ${countText(view.nodes.length)} nodes can reach each other.`}
     </p>
   );
 };
 
-interface Lost {
+interface PastProps {
+  readonly seen: LiveView;
+  /** The time of the newest status, in ms since the epoch. */
+  readonly now: number;
+  readonly leave: () => void;
+}
+
+/** Marks the diagram and the figures as an earlier state, and lists the problems of that time. */
+export const PastNotice = ({ seen, now, leave }: PastProps) => (
+  <ul class="caption verdict past-notice">
+    <li>
+      <b>
+        Past view: the diagram and the figures show {timeText(seen.now)}, {spanText(now - seen.now)} before the newest status.
+      </b>{' '}
+      {seen.findings.length === 0 ? 'There were no findings then.' : 'The findings then were:'}{' '}
+      <button type="button" onClick={leave}>
+        back to the present
+      </button>
+    </li>
+    {seen.findings.map(({ text }) => (
+      <li key={text} class="note">
+        {text}
+      </li>
+    ))}
+  </ul>
+);
+
+interface LostProps {
   /** When the last status arrived, in ms since the epoch. */
   readonly since: number;
   /** The name of the node that was sending this page its live status feed until contact was lost. */
   readonly node: string;
   readonly why: string;
+  readonly sightings: readonly Sighting[];
 }
 
 /** Replaces the health summary while the page receives no data, since the last known state may be stale. */
-export const Unknown = ({ since, node, why }: Lost) => (
-  <p class="caption verdict wrong">
-    <b>✗ No data since {new Date(since).toLocaleTimeString()}.</b> The page cannot get data from node {node}: {why}. It will resume when any
-    node responds. The last known state is shown below.
-  </p>
+export const Unknown = ({ since, node, why, sightings }: LostProps) => (
+  <ul class="caption verdict wrong">
+    <li>
+      <b>✗ No data since {timeText(since)}: it is unknown whether the cluster serves reads and writes.</b> The page cannot get data from
+      node {node}: {why}. It keeps trying{sightings.length > 0 && ', and moves to another node if this browser reaches one'}. The diagram
+      shows an earlier state.
+    </li>
+    {sightings
+      .filter(({ hasFailedSince }) => !hasFailedSince)
+      .map(({ node: other, at, time }) => (
+        <li key={other}>
+          <a href={pageUrlAt(at)}>Node {other}</a> was responding as of {timeText(time)}.
+        </li>
+      ))}
+  </ul>
 );

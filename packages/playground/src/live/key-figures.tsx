@@ -1,4 +1,4 @@
-import { countText, spanText } from '@synod/operator/internal/browser';
+import { countText, formatList, spanText } from '@synod/operator/internal/browser';
 import { electionsOf } from './elections.js';
 import type { LiveView } from './live-view-builder.js';
 
@@ -22,13 +22,22 @@ export const Numbers = ({ seen, group }: Props) => {
         <div>
           <dt>leader</dt>
           <dd>
-            {leader ?? 'none'} {leader !== undefined && election !== undefined && <small>for {spanText(now - election.at)}</small>}
+            {leader ?? 'none'}{' '}
+            {leader !== undefined &&
+              (reports?.has(leader) ? (
+                election !== undefined && <small>for {spanText(now - election.at)}</small>
+              ) : (
+                <small>as the others report</small>
+              ))}
           </dd>
         </div>
       )}
       <div>
         <dt>commands per second</dt>
-        <dd>{countText(Math.round(commands))}</dd>
+        <dd>
+          {rates.size === 0 ? '–' : countText(Math.round(commands))}{' '}
+          {rates.size > 0 && <small>of callers on {formatList([...rates.keys()].sort())}</small>}
+        </dd>
       </div>
       {chosen !== undefined && (
         <div>
@@ -38,7 +47,7 @@ export const Numbers = ({ seen, group }: Props) => {
       )}
       {furthest !== undefined && (
         <div>
-          <dt>largest lag</dt>
+          <dt>largest lag, in entries</dt>
           <dd>{furthest[1] === 0 ? 'none' : `${countText(furthest[1])} (node ${furthest[0]})`}</dd>
         </div>
       )}

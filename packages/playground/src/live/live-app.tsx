@@ -1,5 +1,4 @@
-import { hasProblems, spanText } from '@synod/operator/internal/browser';
-import { useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks';
 import type { Roles } from '../history/circle-layout.js';
 import { useAddress } from '../page/use-url-fragment.js';
 import { PlaybackController } from '../viewer/playback-controller.js';
@@ -7,10 +6,11 @@ import { Viewer } from '../viewer/viewer.js';
 import { ActorInspector } from './actor-inspector.js';
 import { ActorsPanel } from './actors-panel.js';
 import { Curves } from './charts.js';
+import { healthOf } from './cluster-health.js';
 import { linesIn } from './event-lines.js';
 import { follow } from './feed-client.js';
 import { GroupChoice } from './group-selector.js';
-import { Unknown, Verdict } from './health-summary.js';
+import { PastNotice, Unknown, Verdict } from './health-summary.js';
 import { Numbers } from './key-figures.js';
 import { LiveRecorder } from './live-recorder.js';
 import { LiveViewBuilder } from './live-view-builder.js';
@@ -29,7 +29,7 @@ export const LiveApp = () => {
   const { cluster, watched, replay } = useMemo(() => {
     const liveRecorder = new LiveRecorder();
     return {
-      cluster: new LiveViewBuilder(),
+      cluster: new LiveViewBuilder(location.host),
       watched: liveRecorder,
       replay: new PlaybackController(liveRecorder, Number.POSITIVE_INFINITY),
     };
@@ -43,23 +43,25 @@ export const LiveApp = () => {
   const lastMessageAt = useRef(Date.now());
   useEffect(() => {
     follow({
-      begin: (nodes) => {
-        cluster.onNodes(nodes);
-        setLost(undefined);
-        setNeedsToken(false);
-      },
-      hear: (message) => {
-        lastMessageAt.current = Date.now();
+      onNodes: (nodes) => cluster.onNodes(nodes),
+      onNodeMessage: (message) => {
         cluster.onNodeMessage(message);
-        const { liveView } = cluster;
-        if (liveView !== undefined) watched.add(liveView);
+        const liveView = cluster.build();
+        if (liveView === undefined) return;
+        lastMessageAt.current = Date.now();
+        watched.add(liveView);
+        setLost(undefined);
         changed();
       },
       onHistory: (message) => {
         cluster.onHistory(message);
         changed();
       },
-      lost: (why = 'it does not respond') => setLost(why),
+      onLost: (why = 'it does not respond') => {
+        cluster.onLost();
+        setLost(why);
+      },
+      fallbacks: () => cluster.sightings.map(({ at }) => at),
       onTokenNeeded: () => setNeedsToken(true),
       goTo: (at) => location.replace(pageUrlAt(at)),
     });
@@ -73,17 +75,23 @@ export const LiveApp = () => {
     }),
     [newest, group],
   );
-  useEffect(() => {
-    if (newest !== undefined) document.title = `${isLost || hasProblems(newest.findings) ? '✗' : '✓'} Synod: ${newest.name}`;
-  });
+  // A hidden tab runs no animation frames, which delays other effects.
+  useLayoutEffect(() => {
+    const state = isLost ? '✗ connection lost ·' : newest && healthOf(newest).title;
+    if (state !== undefined) document.title = `${state} Synod${newest === undefined ? '' : `: ${newest.name}`}`;
+  }, [isLost, newest]);
   if (needsToken) return <TokenPrompt />;
   const seen = watched.at(replay.time);
   if (newest === undefined || seen === undefined)
     return <p class="caption">{isLost ? `No data from the node: ${lost}. Retrying.` : 'Waiting for data from the node.'}</p>;
   const isNow = replay.isAtEnd;
+  const showPresent = (): void => {
+    replay.toEnd();
+    changed();
+  };
   const hasActors = newest.view.groups.some(({ name, told }) => name === group && [...told.values()].some((each) => each.durableActors));
   return (
-    <div class={isLost && isNow ? 'stale' : ''}>
+    <div class={!isNow ? 'past' : isLost ? 'stale' : ''}>
       <header>
         <h1>
           <a href={location.pathname}>Synod: {newest.name}</a>
@@ -95,8 +103,8 @@ export const LiveApp = () => {
             choose={(name) => go(`${new URLSearchParams({ group: name })}`)}
           />
         )}
-        <span class={isLost ? 'source lost' : 'source'} role="status">
-          {isLost ? '✗ not live' : isNow ? `● live from node ${newest.self}` : `state ${spanText(newest.now - seen.now)} ago`}
+        <span class={isLost || !isNow ? 'source lost' : 'source'} role="status">
+          {isLost ? '✗ not live' : isNow ? `● live from node ${newest.self}` : 'past view'}
         </span>
       </header>
       {group !== undefined && hasActors && <ActorInspector key={group} group={group} />}
@@ -107,8 +115,13 @@ export const LiveApp = () => {
         says={
           <>
             <div aria-live="polite">
-              {isLost && isNow ? <Unknown since={lastMessageAt.current} node={newest.self} why={lost} /> : <Verdict seen={seen} />}
+              {isLost ? (
+                <Unknown since={lastMessageAt.current} node={newest.self} why={lost} sightings={cluster.sightings} />
+              ) : (
+                <Verdict seen={newest} />
+              )}
             </div>
+            {!isNow && <PastNotice seen={seen} now={newest.now} leave={showPresent} />}
             {group !== undefined && <Numbers seen={seen} group={group} />}
             {group !== undefined && <ActorsPanel seen={seen} group={group} />}
           </>

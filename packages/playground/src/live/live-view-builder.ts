@@ -7,6 +7,7 @@ import {
   findingsOf,
   type PastEvent,
   type StatusResult,
+  uncheckedNodes,
   viewOf,
 } from '@synod/operator/internal/browser';
 import type { ReceivedHistory } from './chart-points.js';
@@ -34,6 +35,27 @@ export interface LiveView {
   readonly hours: ReadonlyMap<string, ReceivedHistory>;
 }
 
+/** The last time at which another node was seen to respond. */
+export interface Sighting {
+  readonly node: string;
+  /** The node's admin address. */
+  readonly at: string;
+  /** When the page received the node's last status, in ms since the epoch. */
+  readonly time: number;
+  /** True if a later request to the node has failed. */
+  readonly hasFailedSince: boolean;
+}
+
+const NOT_CHECKED_ADVICE =
+  'Give every node an operator port that the others can reach, and the same SYNOD_SECRET. If the ports have other addresses, list them in the option "nodes" of operator().';
+
+/** Returns the findings of `synod why`, without its advice on the command's arguments. */
+const findingsIn = (view: ClusterView): readonly Finding[] => {
+  const found = findingsOf(view).map((finding) => (finding.code === 'NOBODY_ANSWERS' ? { ...finding, advice: '' } : finding));
+  const unchecked = uncheckedNodes(view).map((finding) => ({ ...finding, advice: NOT_CHECKED_ADVICE }));
+  return [...found.filter(({ weight }) => weight !== 'note'), ...unchecked, ...found.filter(({ weight }) => weight === 'note')];
+};
+
 /** Assembles a view of the cluster from the live feed of one node. */
 export class LiveViewBuilder {
   #nodes: NodesMessage | undefined;
@@ -42,15 +64,41 @@ export class LiveViewBuilder {
   readonly #progress = new ReplicationLag();
   readonly #events = new Map<string, readonly PastEvent[]>();
   readonly #histories = new Map<string, ReceivedHistory>();
+  readonly #sightings = new Map<string, Sighting>();
+  /** True once every node has responded or failed since the feed connected. */
+  #isComplete = false;
+
+  /** `ownAddress` is the address at which the browser reaches the node that serves the page. */
+  constructor(private readonly ownAddress: string) {}
 
   onNodes(nodes: NodesMessage): void {
     this.#nodes = nodes;
-    this.#answers.clear();
+    const isListed = (node: string): boolean => node === nodes.self || Object.hasOwn(nodes.others, node);
+    for (const node of this.#answers.keys()) if (!isListed(node)) this.#forget(node);
+    for (const [node, { at }] of this.#sightings) if (nodes.others[node] !== at) this.#sightings.delete(node);
+  }
+
+  /** Discards the nodes' responses, so that none of them appears in a view after the feed has resumed. */
+  onLost(): void {
+    for (const node of this.#answers.keys()) this.#forget(node);
+    this.#nodes = undefined;
+    this.#isComplete = false;
+  }
+
+  #forget(node: string): void {
+    this.#answers.delete(node);
+    this.#rateTracker.remove(node);
+  }
+
+  /** The other members that have sent a status since the page was opened. */
+  get sightings(): readonly Sighting[] {
+    return [...this.#sightings.values()];
   }
 
   onNodeMessage(message: NodeMessage): void {
     const { node } = message;
-    const text = this.#nodes?.others[node] ?? location.host;
+    const at = this.#nodes?.others[node];
+    const text = at ?? this.ownAddress;
     const address = { host: '', port: 0, text };
     const problem = 'problem' in message ? message.problem : this.#identityMismatch(message, text);
     if (problem !== undefined || 'problem' in message) {
@@ -60,6 +108,8 @@ export class LiveViewBuilder {
       });
       this.#rateTracker.remove(node);
       this.#progress.markUnresponsive(node);
+      const sighting = this.#sightings.get(node);
+      if (sighting !== undefined) this.#sightings.set(node, { ...sighting, hasFailedSince: true });
       return;
     }
     const { asked, answered, status } = message;
@@ -67,6 +117,7 @@ export class LiveViewBuilder {
     this.#rateTracker.onStatus(node, status);
     this.#progress.onStatus(message);
     this.#events.set(node, status.events ?? []);
+    if (at !== undefined) this.#sightings.set(node, { node, at, time: Date.now(), hasFailedSince: false });
   }
 
   onHistory({ node, hour }: HistoryMessage): void {
@@ -91,12 +142,12 @@ export class LiveViewBuilder {
     return answer && 'status' in answer ? answer.status : undefined;
   }
 
-  /**
-   * The current state of the cluster, for the dashboard to display; undefined until the node that serves the page has sent its own status.
-   */
-  get liveView(): LiveView | undefined {
+  /** Returns the current state of the cluster, or undefined until every node has responded or failed once. */
+  build(): LiveView | undefined {
     const own = this.#own;
     if (own === undefined) return undefined;
+    this.#isComplete ||= Object.keys(this.#nodes?.others ?? {}).every((node) => this.#answers.has(node));
+    if (!this.#isComplete) return undefined;
     const view = withNewestLeaders(this.#progress.withCorrectedLag(viewOf([...this.#answers.values()])));
     const problems = [...this.#answers].flatMap(([node, answer]): [string, string][] =>
       'problem' in answer ? [[node, answer.problem.message]] : [],
@@ -106,7 +157,7 @@ export class LiveViewBuilder {
       name: own.cluster ?? '',
       now: own.time,
       view,
-      findings: findingsOf(view),
+      findings: findingsIn(view),
       problems: new Map(problems),
       paces: this.#rateTracker.all,
       events: new Map(this.#events),

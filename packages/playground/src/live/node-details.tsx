@@ -13,7 +13,7 @@ export const NodeRows = ({ of: name, seen }: Props) => {
   const { status, place: address, heardBy, missedBy } = node;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['admin address', seen.problems.get(name) ?? (status === undefined ? 'unknown to the node that serves this page' : `${address?.text}`)],
-    ['reachable from', formatList(heardBy) || 'no node'],
+    ['reachable from', formatList(heardBy) || 'no other responding node'],
     ['unreachable from', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
     ['ready', status && (status.notReady === undefined ? 'yes' : `no: ${status.notReady}`)],
     ['disk', status && diskText(status)],
@@ -50,6 +50,6 @@ const diskText = ({ lately: { syncs, seconds }, freeBytes }: NonNullable<NodeVie
   [
     syncs.count === 0
       ? `no writes measured in the last ${seconds} s`
-      : `${msText(syncs.mean)} mean sync time, ${msText(syncs.atMost ?? 0)} max in the last ${seconds} s`,
+      : `${msText(syncs.mean)} mean sync time, at most ${msText(syncs.atMost ?? 0)} in the last ${seconds} s`,
     ...(freeBytes === undefined ? [] : [`${bytesText(freeBytes)} free`]),
   ].join('; ');

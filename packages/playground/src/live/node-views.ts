@@ -1,5 +1,5 @@
 import type { ClosedGroupStatus } from '@synod/core/internal';
-import { countText, isUp, msText, type NodeView as SeenNode } from '@synod/operator/internal/browser';
+import { countText, msText, type NodeView as SeenNode } from '@synod/operator/internal/browser';
 import { UNSEEN } from '../history/initial-node-view.js';
 import type { NodeView, StatusLine } from '../history/node-view-builder.js';
 import { truncate } from '../page/truncate.js';
@@ -19,14 +19,14 @@ export const viewsOf = (seen: LiveView, group: string | undefined): readonly Nod
 /** The phases, as named in a node's status, in which the node is campaigning to become the leader. */
 const CAMPAIGN_PHASES: readonly unknown[] = ['scouting', 'probing'];
 
-const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | undefined, { problems, view }: LiveView): Partial<NodeView> => {
+const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | undefined, { view }: LiveView): Partial<NodeView> => {
   const groupView = view.groups.find((each) => each.name === group);
   if (status === undefined) {
     // Show the node as down if no peer is in contact with it, or if it hangs: peers keep their connections to a suspended process.
     if (heardBy.length === 0 || hangs) return { state: 'down', down: '✗ no response' };
     const ballot = [...(groupView?.told.values() ?? [])].find(({ leader }) => leader === name)?.ballot;
     if (groupView?.leader === name) return { leading: 'leads', ballot: String(ballot) };
-    return { idle: problems.has(name) ? 'up, no status' : 'up' };
+    return { idle: 'no status' };
   }
   if (status.state !== 'running') return { state: 'down', down: status.state };
   const { leader, ballot, phase, noVote }: Partial<ClosedGroupStatus> = (group !== undefined && status.groups[group]) || {};
@@ -54,7 +54,7 @@ const factsOf = (
   const behind = groupView?.behind.get(name);
   const nodeRates = rates.get(name);
   const problem = problems.get(name);
-  const isSilent = problem !== undefined || !isUp(node) || node.hangs === true;
+  const isSilent = node.status === undefined;
   const ownFindings = findings.filter(({ nodes, short, code }) => nodes.includes(name) && short !== '' && code !== 'AWAY');
   const lines: (StatusLine | false | undefined)[] = [
     problem !== undefined && { text: truncate(problem.replace(/^.*: /, ''), MAX_LINE_CHARACTERS) },

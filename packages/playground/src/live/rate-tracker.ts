@@ -35,7 +35,13 @@ export class RateTracker {
 
   onStatus(node: string, { time, lately, durations }: ClosedOperatorStatus): void {
     const now = { time, commands: lately.commands ?? {}, syncs: durations?.sync ?? NONE, lags: durations?.lag ?? NONE };
-    const before = (this.#sums.get(node) ?? []).filter((sums) => sums.time > time - RATE_WINDOW_MS && sums.syncs.count <= now.syncs.count);
+    const earlier = this.#sums.get(node) ?? [];
+    const last = earlier.at(-1);
+    const hasRestarted =
+      last !== undefined &&
+      (last.syncs.count > now.syncs.count || Object.entries(last.commands).some(([group, sum]) => sum > (now.commands[group] ?? 0)));
+    // The previous report stays, because a large cluster is polled less often than once per window.
+    const before = hasRestarted ? [] : earlier.filter((sums) => sums === last || sums.time > time - RATE_WINDOW_MS);
     this.#sums.set(node, [...before, now]);
   }
 
@@ -43,8 +49,10 @@ export class RateTracker {
     this.#sums.delete(node);
   }
 
+  /** The rates of the nodes that have reported at least twice. */
   get all(): ReadonlyMap<string, NodeRates> {
-    return new Map([...this.#sums].map(([node, sums]) => [node, ratesOf(sums[0] as Sums, sums.at(-1) as Sums)]));
+    const spans = [...this.#sums].map(([node, sums]) => [node, sums[0] as Sums, sums.at(-1) as Sums] as const);
+    return new Map(spans.filter(([, first, last]) => last.time > first.time).map(([node, first, last]) => [node, ratesOf(first, last)]));
   }
 }
 
@@ -53,10 +61,9 @@ const ratesOf = (first: Sums, last: Sums): NodeRates => {
   const sync = meanOf(first.syncs, last.syncs);
   const lag = meanOf(first.lags, last.lags) ?? 0;
   return {
-    commands:
-      seconds > 0
-        ? Object.fromEntries(Object.entries(last.commands).map(([group, sum]) => [group, (sum - (first.commands[group] ?? 0)) / seconds]))
-        : {},
+    commands: Object.fromEntries(
+      Object.entries(last.commands).map(([group, sum]) => [group, (sum - (first.commands[group] ?? 0)) / seconds]),
+    ),
     ...(sync !== undefined && (isSyncInflatedByLag(sync, lag) ? { late: lag } : { sync })),
   };
 };

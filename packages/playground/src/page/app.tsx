@@ -12,7 +12,7 @@ import { Picture } from './diagram.js';
 import { type AbandonedLesson, FreeCaption } from './free-play-caption.js';
 import { Header } from './header.js';
 import { Waiting } from './held-message-list.js';
-import { initialStateOf, linkToLesson } from './initial-state.js';
+import { initialStateOf, linkToLesson, restoredStateOf, type SavedRun } from './initial-state.js';
 import { Signs } from './legend.js';
 import { Caption } from './lesson-caption.js';
 import { LinkActions } from './link-actions.js';
@@ -32,6 +32,7 @@ import type { UntimedAct } from './untimed-action.js';
 import { useDiagram } from './use-diagram.js';
 import { usePlaying } from './use-playback-loop.js';
 import { usePlayer } from './use-player.js';
+import { takeReloadState, useSavedForReload } from './use-reload-state.js';
 import { Tally, talliesIn } from './vote-tally.js';
 import { withoutMessages } from './without-messages.js';
 
@@ -51,7 +52,10 @@ interface Props {
 
 /** The playground's main page: lessons, rule challenges and free-form simulations. */
 export const App = ({ opener }: Props) => {
-  const initial = useMemo(() => initialStateOf(location.hash.slice(1)), []);
+  const initial = useMemo(() => {
+    const saved = takeReloadState<SavedRun>('run');
+    return saved === undefined ? initialStateOf(location.hash.slice(1)) : restoredStateOf(saved);
+  }, []);
   const [lesson, setLesson] = useState(initial.lesson);
   const [left, setLeft] = useState<AbandonedLesson>();
   const [guess, setGuess] = useState<Guess>();
@@ -61,6 +65,7 @@ export const App = ({ opener }: Props) => {
   const [notice, setNotice] = useState(initial.problem === undefined ? undefined : { text: initial.problem, at: initial.place.time });
   const { player, changed } = usePlayer(initial.place);
   const { scene, time, recording } = player;
+  useSavedForReload<SavedRun>('run', () => ({ place: { scene: player.scene, time: player.time }, lesson: lesson?.id }));
   /** True if playback stops at each caption, for the user to read it and continue. */
   const stopsToRead = lesson !== undefined || scene.byHand === true;
   const toggle = (): void => {
@@ -165,7 +170,7 @@ export const App = ({ opener }: Props) => {
     changed();
   };
   const choose = (what: string): void => {
-    if (answers !== undefined && 'node' in answers && guess?.of !== count && !what.includes(','))
+    if (answers !== undefined && 'node' in answers && guess?.of !== count && what !== selected && !what.includes(','))
       return answer(`node ${what}`, what === answers.node);
     select(what === selected ? undefined : what);
     setNotice(undefined);
@@ -197,7 +202,9 @@ export const App = ({ opener }: Props) => {
   );
   const isBroken = scene.byHand === true && recording.violation !== undefined && time >= recording.end;
   const problem = player.error ?? recording.violation ?? notice?.text ?? obstacle;
-  const fast = quorum === undefined ? 0 : acceptors.findIndex((_, i) => quorum.isPhase2(new Set(acceptors.slice(0, i + 1)), -1)) + 1;
+  const tallies = scene.protocol === 'fast-paxos' ? talliesIn(moment.nodes) : [];
+  const votesNeeded = (step: number): number =>
+    acceptors.findIndex((_, i) => quorum?.isPhase2(new Set(acceptors.slice(0, i + 1)), step)) + 1;
 
   return (
     <>
@@ -264,8 +271,8 @@ export const App = ({ opener }: Props) => {
           <p class="quorums">
             {majorities.length > 0 ? (
               <MajorityWords majorities={majorities} shared={sharedBy(majorities)} values={values} />
-            ) : scene.protocol === 'fast-paxos' && talliesIn(moment.nodes).length > 0 ? (
-              <Tally nodes={moment.nodes} needed={fast} values={values} />
+            ) : tallies.length > 0 ? (
+              <Tally tallies={tallies} needed={votesNeeded} values={values} />
             ) : (
               quorum?.told
             )}

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { CARD, type Point } from './geometry.js';
-import { onEnter } from './on-enter.js';
+import { onActivate } from './on-activate.js';
 
 interface Props {
   readonly name: string;
@@ -24,7 +24,7 @@ export const Card = ({ name, state, classes, place: center, choose, children }: 
     tabindex={0}
     aria-label={`node ${name}: ${state}`}
     onClick={choose}
-    onKeyDown={onEnter(choose)}
+    onKeyDown={onActivate(choose)}
   >
     <rect width={CARD.width} height={CARD.height} rx={12} />
     <text x={14} y={26}>

@@ -32,9 +32,14 @@ export const signOf = (cell: CellView): string => {
   return chosen !== undefined ? '●' : vote?.durable ? '■' : '□';
 };
 
-const annotationOf = ({ vote, note, takenBack }: CellView): string => {
+/** Returns the node's vote if it is for another value than the one that the node knows to be chosen. */
+export const dissentOf = ({ vote, chosen }: CellView): Vote | undefined =>
+  chosen !== undefined && vote?.text !== chosen ? vote : undefined;
+
+const annotationOf = (cell: CellView): string => {
+  const { vote, note, takenBack } = cell;
   if (vote !== undefined && takenBack !== undefined) return `↶ ${truncate(takenBack, MAX_VALUE_CHARACTERS)}`;
-  return note ?? (vote === undefined ? '' : ballotLabel(vote));
+  return note ?? (vote === undefined || dissentOf(cell) ? '' : ballotLabel(vote));
 };
 
 /**
@@ -58,7 +63,8 @@ export const CellRow = ({ cell, y, isFramed, isClash, isAbout, colourOf }: Props
   const name = isLarge ? '' : `${at} `;
   const [top, height] = isLarge ? [y - 13, 33] : [y - 16, ROW];
   const classes = ['cell', isLarge && 'only', isFramed && 'chosen', isClash && 'clash', isAbout && 'about'];
-  const isReplaced = former !== undefined && vote !== undefined && cell.note === undefined;
+  const dissent = dissentOf(cell);
+  const isReplaced = dissent === undefined && former !== undefined && vote !== undefined && cell.note === undefined;
   /** The node's previous vote, shown on the same line as the current one: its value, or its ballot if the value is unchanged. */
   const replaced = isReplaced && !isLarge ? (former.text === vote.text ? ballotLabel(former) : former.text) : '';
   const fits = name.length + text.length + replaced.length + annotationOf(cell).length < ROW_CHARACTERS - 4;
@@ -73,6 +79,11 @@ export const CellRow = ({ cell, y, isFramed, isClash, isAbout, colourOf }: Props
         <tspan class="ballot"> {truncate(annotationOf(cell), ROW_CHARACTERS - name.length - text.length)}</tspan>
         {isClash && ' ≠'}
       </text>
+      {dissent !== undefined && isLarge && (
+        <text class="ballot" x={14} y={y + 35}>
+          voted {truncate(dissent.text, MAX_VALUE_CHARACTERS)} {ballotLabel(dissent)}
+        </text>
+      )}
       {isReplaced && isLarge && (
         <text class="ballot replaced" x={34} y={y + 35}>
           {former.text} {ballotLabel(former)}

@@ -1,6 +1,7 @@
-import type { CellView } from '../history/cell-view.js';
+import type { CellView, Vote } from '../history/cell-view.js';
 import type { NodeView } from '../history/node-view-builder.js';
 import type { Recording } from '../history/recording.js';
+import type { Scenario } from '../history/scenario.js';
 import type { QuorumAt } from './scenario-quorums.js';
 
 /** A predicate that is true if a node's state for a slot or key holds the value that was chosen there. */
@@ -14,24 +15,38 @@ export interface Choice {
   readonly by?: { readonly nodes: readonly string[]; readonly ballot: string };
 }
 
-/** Returns the value that a node has for a slot or key: the one that it knows to be chosen, or else the one that it voted for. */
-const textIn = ({ chosen, vote }: CellView): string | undefined => chosen ?? vote?.text;
+/** In Egalitarian Paxos, a choice includes the command's dependencies, which `note` describes. */
+interface NotedChoice extends Choice {
+  readonly note: string | undefined;
+}
+
+/** Matches the name of an instance of Egalitarian Paxos, such as `b.2`, and captures its owner. */
+const INSTANCE_OWNER = /^(\w)\.\d+$/;
+
+/** Returns the test for the votes that count in a scenario. Without the rule `disk`, a vote is sent before it is durable. */
+export const countedVotesIn =
+  ({ without }: Pick<Scenario, 'without'>) =>
+  ({ durable }: Vote): boolean =>
+    durable || without === 'disk';
 
 /**
  * Tracks which values were chosen and when. A value is chosen once a quorum has durable votes for it, even if these votes are lost later.
  */
 export class ChosenValueTracker {
-  readonly #choices = new Map<string, readonly Choice[]>();
+  readonly #choices = new Map<string, readonly NotedChoice[]>();
+  /** The nodes that have ever cast each vote. A node's view has only its latest one. */
+  readonly #voters = new Map<string, Set<string>>();
   readonly #nodes = new Map<string, NodeView>();
   #processed = 0;
 
   /**
    * Tracks the chosen values in `recording`. `quorumAt` returns the quorum system for a ballot; if it returns undefined, any majority of
-   * the nodes counts as a quorum.
+   * the nodes counts as a quorum. `counts` selects the votes that an acceptor may have sent.
    */
   constructor(
     private readonly recording: Pick<Recording, 'views'>,
     private readonly quorumAt: QuorumAt,
+    private readonly counts = countedVotesIn({}),
   ) {}
 
   chosenAt(time: number): IsChosen {
@@ -40,7 +55,9 @@ export class ChosenValueTracker {
       const { at, view } = views[this.#processed] as (typeof views)[number];
       this.#processView(at, view);
     }
-    return (cell) => this.#choices.get(cell.at)?.some(({ text, at }) => at <= time && text === textIn(cell)) ?? false;
+    return ({ at: slot, chosen, vote, note }) =>
+      chosen !== undefined ||
+      (this.#choices.get(slot)?.some((choice) => choice.at <= time && choice.text === vote?.text && choice.note === note) ?? false);
   }
 
   /** Returns all values chosen up to `time`, in any slot or key. The method `chosenAt` must have been called first. */
@@ -60,25 +77,29 @@ export class ChosenValueTracker {
     if (before === view.cells) return;
     for (const cell of view.cells) {
       if (before?.includes(cell)) continue;
-      const text = textIn(cell);
-      if (text === undefined || this.#choices.get(cell.at)?.some((one) => one.text === text)) continue;
-      const nodes = this.#quorumFor(cell);
-      if (cell.chosen === undefined && nodes === undefined) continue;
-      const by = nodes && cell.vote && { nodes, ballot: cell.vote.ballot };
-      this.#choices.set(cell.at, [...(this.#choices.get(cell.at) ?? []), { text, at, ...(by && { by }) }]);
+      // A node may vote for one value although it has learned another, if a rule of Paxos is removed.
+      const { vote, chosen, note } = cell;
+      const nodes = vote && this.#countVote(view.node, cell, vote);
+      if (vote && nodes) this.#addChoice(cell.at, { text: vote.text, note, at, by: { nodes, ballot: vote.ballot } });
+      if (chosen !== undefined) this.#addChoice(cell.at, { text: chosen, note, at });
     }
   }
 
-  /** Given one node's state for a slot or key, returns all nodes that have durably cast the same vote there, if they form a quorum. */
-  #quorumFor({ at, vote, note }: CellView): readonly string[] | undefined {
-    if (!vote?.durable) return undefined;
-    const { ballot, text, step } = vote;
-    const agreeing = [...this.#nodes.values()].filter(({ cells }) =>
-      cells.some(
-        (cell) => cell.at === at && cell.vote?.durable && cell.vote.ballot === ballot && cell.vote.text === text && cell.note === note,
-      ),
-    );
-    const nodes = new Set(agreeing.map(({ node }) => node));
-    return (this.quorumAt(ballot)?.isPhase2(nodes, step) ?? nodes.size > this.#nodes.size / 2) ? [...nodes] : undefined;
+  #addChoice(slot: string, choice: NotedChoice): void {
+    const choices = this.#choices.get(slot) ?? [];
+    if (!choices.some(({ text }) => text === choice.text)) this.#choices.set(slot, [...choices, choice]);
+  }
+
+  /** Records a node's vote. Returns all nodes that have cast the same vote, if they form a quorum. */
+  #countVote(node: string, { at, note }: CellView, vote: Vote): readonly string[] | undefined {
+    if (!this.counts(vote)) return undefined;
+    const { ballot, text, step = 0 } = vote;
+    const key = JSON.stringify([at, ballot, text, note]);
+    const nodes = (this.#voters.get(key) ?? new Set<string>()).add(node);
+    this.#voters.set(key, nodes);
+    // An instance is chosen on the fast path only with the dependencies that its owner proposed.
+    const owner = step < 0 ? INSTANCE_OWNER.exec(at)?.[1] : undefined;
+    if (owner !== undefined && !nodes.has(owner)) return undefined;
+    return (this.quorumAt(ballot)?.isPhase2(nodes, step) ?? nodes.size > this.#nodes.size / 2) ? [...nodes].sort() : undefined;
   }
 }

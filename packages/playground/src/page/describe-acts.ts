@@ -1,5 +1,6 @@
 import type { Act } from '../history/scenario.js';
 import type { Choice } from './chosen-value-tracker.js';
+import { formatList } from './format-list.js';
 
 /** Returns a human-readable description of a user action. */
 export const describeAct = (act: Act): string => {
@@ -49,6 +50,8 @@ export const describeStep = (acts: readonly Act[], at: number): string => {
   return last === undefined ? 'before the first step' : `in step ${before.length} (${describeAct(last)})`;
 };
 
-/** Describes the chosen values, and the step at which each was chosen. */
+/** Describes the chosen values, each with the acceptors whose votes chose it and the step at which they did. */
 export const describeChoices = (acts: readonly Act[], choices: readonly Choice[]): string =>
-  choices.map(({ text, at }) => `${text} ${describeStep(acts, at)}`).join(', and ');
+  choices
+    .map(({ text, at, by }) => `${text}${by === undefined ? '' : ` by ${formatList(by.nodes)}`} ${describeStep(acts, at)}`)
+    .join(', and ');

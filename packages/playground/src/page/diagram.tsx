@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useMemo, useRef } from 'preact/hooks';
 import { inCircle, type Roles } from '../history/circle-layout.js';
 import type { HeldMessageView } from '../history/held-messages.js';
 import type { Moment } from '../history/recording.js';
@@ -70,8 +70,11 @@ export const Picture = (props: Props) => {
     selected,
     showsRoutine,
     about,
-    select,
   } = props;
+  // The memoized links and cards must call the current handler, which depends on more than they display.
+  const latest = useRef(props);
+  latest.current = props;
+  const select = (what: string): void => latest.current.select(what);
   const { clients, majorities = NO_MAJORITIES } = props;
   const isNarrow = useMedia(NARROW);
   const size = sizeFor(nodes.length, isNarrow);

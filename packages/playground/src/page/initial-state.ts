@@ -10,6 +10,19 @@ export interface InitialState {
   readonly problem: string | undefined;
 }
 
+/** The state of a run that survives a reload. */
+export interface SavedRun {
+  readonly place: Bookmark;
+  /** The id of the current lesson. */
+  readonly lesson: string | undefined;
+}
+
+export const restoredStateOf = ({ place, lesson: id }: SavedRun): InitialState => {
+  const lesson = LESSONS.find((each) => each.id === id);
+  // The lesson may have changed if the reload fetched a new version of the page.
+  return { place: { ...place, scene: lesson?.scene ?? place.scene }, lesson, problem: undefined };
+};
+
 /** Returns the URL fragment (the part after `#`) for a moment of a lesson. */
 export const linkToLesson = ({ id }: Lesson, time: number): string => `${id}@${Number(time.toFixed(3))}`;
 

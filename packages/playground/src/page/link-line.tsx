@@ -1,7 +1,7 @@
 import { type Point, pointOnPath } from './geometry.js';
 import type { LabeledItem } from './label-layout.js';
 import { describeLink, type LinkState, linkKey } from './link-state.js';
-import { onEnter } from './on-enter.js';
+import { onActivate } from './on-activate.js';
 
 interface Props {
   readonly ends: readonly [one: string, other: string];
@@ -53,7 +53,7 @@ export const LinkLine = ({ ends, places, links, isChosen, choose }: Props) => {
       tabindex={0}
       aria-label={`link between ${one} and ${other}${faultText}`}
       onClick={choose}
-      onKeyDown={onEnter(choose)}
+      onKeyDown={onActivate(choose)}
     >
       <title>{`the link between ${one} and ${other}${faultText}`}</title>
       <line class="reach" x1={a.x} y1={a.y} x2={b.x} y2={b.y} />

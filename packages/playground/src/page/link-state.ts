@@ -11,6 +11,8 @@ export interface LinkState {
   readonly isWorse?: boolean;
   /** True if, in a real cluster shown on the live dashboard, the receiving node gets nothing from the sender, for any reason. */
   readonly isSilent?: boolean;
+  /** True if, on the live dashboard, the receiving node has not reported the state of its connections. */
+  readonly isUnknown?: boolean;
   /** The reason why the node receives nothing over this link, if known. */
   readonly why?: string;
 }
@@ -42,7 +44,8 @@ export const linksAt = ({ acts }: Scenario, time: number): ReadonlyMap<string, L
 };
 
 /** Describes the faults of a link direction in a few words. */
-export const describeLink = ({ isCut, slower, losses, isWorse, isSilent }: LinkState): string => {
+export const describeLink = ({ isCut, slower, losses, isWorse, isSilent, isUnknown }: LinkState): string => {
+  if (isUnknown) return '? unknown';
   if (isSilent) return '✗ silent';
   if (isCut) return '✂ cut';
   const lost = losses > 0 && `${losses / 10}% loss`;

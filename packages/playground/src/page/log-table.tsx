@@ -1,6 +1,6 @@
 import type { CellView } from '../history/cell-view.js';
 import type { NodeView } from '../history/node-view-builder.js';
-import { ballotLabel, signOf } from './cell-row.js';
+import { ballotLabel, dissentOf, signOf } from './cell-row.js';
 import type { IsChosen } from './chosen-value-tracker.js';
 import { visibleSlots } from './log-slots.js';
 import { painted, type ValueColors } from './value-colors.js';
@@ -54,7 +54,7 @@ const Entry = ({ cell, isChosen, values }: Omit<Props, 'nodes'> & { readonly cel
     <td class={isChosen(cell) ? 'log-chosen' : 'log-voted'} style={painted(values.colorOf(text))} title={text}>
       {text}{' '}
       <small>
-        {signOf(cell)} {cell.vote && ballotLabel(cell.vote)}
+        {signOf(cell)} {cell.vote && !dissentOf(cell) && ballotLabel(cell.vote)}
       </small>
     </td>
   );

@@ -27,7 +27,8 @@ export const majoritiesIn = (nodes: readonly NodeView[], choices: readonly Choic
   // Outline the nodes that promised only if there are several. With no quorum of votes to compare with, also skip an outline around all
   // nodes, which would convey nothing.
   const isInformative = promisers.length > 1 && (votes.length > 0 || promisers.length < nodes.length);
-  if (!isNext || !isInformative) return alone ? votes : [];
+  // Two chosen values already have two outlines.
+  if (!isNext || !isInformative || (alone && votes.length > 1)) return alone ? votes : [];
   return [...votes, { does: 'promises', ballot, nodes: promisers }];
 };
 

@@ -1,3 +1,4 @@
+import { formatList } from './format-list.js';
 import type { Point } from './geometry.js';
 import { hullAround } from './hull.js';
 import type { Majority } from './majorities.js';
@@ -26,21 +27,18 @@ export const MajorityShapes = ({ majorities, place, values }: Props) => (
   </>
 );
 
-const formatList = (names: readonly string[]): string =>
-  names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
-
 /** Describes the outlined majorities and their intersection in a legend. */
 export const MajorityWords = ({ majorities, shared, values }: Omit<Props, 'place'> & { readonly shared: readonly string[] }) => (
   <>
     {majorities.map(({ does, ballot, nodes, text }) => (
       <span key={`${does} ${ballot} ${text}`} class={`shape ${does}`} style={painted(values?.colorOf(text))}>
-        {formatList(nodes)} {nodes.length === 1 ? 'has' : 'have'} {text === undefined ? `promised ${ballot}` : `voted for ${text}`}
+        {text === undefined
+          ? `${formatList(nodes)} have promised ${ballot}`
+          : `the ${nodes.length === 1 ? 'vote' : 'votes'} of ${formatList(nodes)} chose ${text}`}
       </span>
     ))}
     {majorities.length > 1 && (
-      <b>
-        {shared.length === 0 ? 'These quorums do not overlap.' : `${formatList(shared)} ${shared.length === 1 ? 'is' : 'are'} in both.`}
-      </b>
+      <b>{shared.length === 0 ? 'No node is in both.' : `${formatList(shared)} ${shared.length === 1 ? 'is' : 'are'} in both.`}</b>
     )}
   </>
 );

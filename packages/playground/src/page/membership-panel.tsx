@@ -1,5 +1,6 @@
 import type { Moment } from '../history/recording.js';
 import { MAX_NODES } from '../history/scenario.js';
+import { formatList } from './format-list.js';
 import type { UntimedAct } from './untimed-action.js';
 
 interface Props {
@@ -8,10 +9,6 @@ interface Props {
   readonly canChange: boolean | undefined;
   readonly act: (untimedAct: UntimedAct) => void;
 }
-
-/** Formats names as `a, b and c`. */
-const formatList = (names: readonly string[]): string =>
-  names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
 /**
  * Describes the two majorities, of the old and the new members, that are required during a membership change. A replaced node keeps its

@@ -57,6 +57,8 @@ export interface Mark extends LabeledItem {
   readonly angle: number;
   /** The ends of the message's path. Set in reduced-motion mode, where an arrow shows the whole path. */
   readonly way?: readonly [from: Point, to: Point];
+  /** The description of the message that the label names. A frame may carry others too. */
+  readonly subject: string;
   /** The full description, shown as a tooltip. */
   readonly title: string;
   /** Set if the message is held until the user delivers it. */
@@ -122,6 +124,7 @@ const markOf = (flight: RecordedFlight, at: Point, angle: number, time: number):
     angle,
     ...kindOf(flight),
     looks: isLost ? 'mark lost' : isRoutine ? 'mark routine' : 'mark',
+    subject: messages[0] as string,
     title: isLost ? `${messages.join('; ')} (${lost.why})` : messages.join('; '),
   };
 };
@@ -136,6 +139,7 @@ const waitingMark = (view: HeldMessageView, waiting: readonly HeldMessageView[],
     text: nameOf(view.text),
     form: formOf(view.kind),
     looks: 'mark waiting',
+    subject: view.text,
     title: `${view.text} (click to deliver)`,
     waits: view,
   };

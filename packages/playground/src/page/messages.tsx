@@ -2,7 +2,7 @@ import type { HeldMessageView } from '../history/held-messages.js';
 import type { Point, Size } from './geometry.js';
 import { type Label, type LabeledItem, labelsFor } from './label-layout.js';
 import type { Form, Mark } from './message-markers.js';
-import { onEnter } from './on-enter.js';
+import { onActivate } from './on-activate.js';
 import { painted, type ValueColors } from './value-colors.js';
 
 interface Props {
@@ -40,7 +40,7 @@ export const Messages = ({ marks, nodes, size, words: linkLabels, values, delive
         <MessageMark
           key={mark.id}
           mark={mark}
-          colour={values?.colorOfMentionedValue(mark.title)}
+          colour={values?.colorOfMentionedValue(mark.subject)}
           label={labels.get(mark.id)}
           deliver={deliver}
         />
@@ -114,7 +114,7 @@ const MessageMark = ({
       tabindex={0}
       aria-label={`${waits.from} → ${waits.to}: ${waits.text}`}
       onClick={arrive}
-      onKeyDown={onEnter(arrive)}
+      onKeyDown={onActivate(arrive)}
     >
       <circle class="reach" r={22} />
       {content}

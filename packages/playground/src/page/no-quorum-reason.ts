@@ -1,9 +1,7 @@
 import type { NodeView } from '../history/node-view-builder.js';
+import { formatList } from './format-list.js';
 import { type LinkState, linkKey } from './link-state.js';
 import type { ShownQuorum } from './scenario-quorums.js';
-
-const formatList = (names: readonly string[]): string =>
-  names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
 /** The reasons why a node cannot vote, with their singular and plural wording. */
 const REASONS: readonly { readonly is: (view: NodeView) => boolean; readonly one: string; readonly many: string }[] = [
@@ -11,6 +9,14 @@ const REASONS: readonly { readonly is: (view: NodeView) => boolean; readonly one
   { is: ({ state }) => state === 'down', one: 'is down', many: 'are down' },
   { is: ({ state }) => state === 'paused', one: 'is suspended', many: 'are suspended' },
 ];
+
+const describeAbsences = (acceptors: readonly NodeView[]): string =>
+  formatList(
+    REASONS.flatMap((reason) => {
+      const names = acceptors.filter((view) => REASONS.find(({ is }) => is(view)) === reason).map(({ node }) => node);
+      return names.length === 0 ? [] : [`${formatList(names)} ${names.length === 1 ? reason.one : reason.many}`];
+    }),
+  );
 
 /** Returns a human-readable reason why no quorum is available, or undefined if one is. */
 export const obstacleTo = (
@@ -20,22 +26,19 @@ export const obstacleTo = (
   quorum: Pick<ShownQuorum, 'isPhase1' | 'isPhase2'> | undefined,
 ): string | undefined => {
   if (quorum === undefined) return undefined;
-  const isQuorum = (names: readonly string[]): boolean => quorum.isPhase1(new Set(names)) && quorum.isPhase2(new Set(names));
   const acceptorViews = nodes.filter(({ node }) => acceptors.includes(node));
   const available = acceptorViews.filter((view) => !REASONS.some(({ is }) => is(view))).map(({ node }) => node);
-  if (!isQuorum(available)) {
-    let remaining = acceptorViews;
-    const reasons = REASONS.flatMap(({ is, one, many }) => {
-      const names = remaining.filter(is).map(({ node }) => node);
-      remaining = remaining.filter((view) => !is(view));
-      return names.length === 0 ? [] : [`${formatList(names)} ${names.length === 1 ? one : many}`];
-    });
-    return reasons.length === 0 ? undefined : `No quorum: ${formatList(reasons)}. No value can be chosen until a quorum is restored.`;
-  }
   const areConnected = (one: string, other: string): boolean =>
     links.get(linkKey(one, other))?.isCut !== true && links.get(linkKey(other, one))?.isCut !== true;
-  const canDecide = available.some((node) => isQuorum(available.filter((other) => other === node || areConnected(node, other))));
-  return canDecide
-    ? undefined
-    : 'No quorum: too many links are cut for any node to reach a quorum. No value can be chosen until a quorum is restored.';
+  // A proposer need not be an acceptor.
+  const reachable = nodes
+    .filter(({ state }) => state === 'up')
+    .map(({ node }) => new Set(available.filter((other) => other === node || areConnected(node, other))));
+  const isQuorum = (names: ReadonlySet<string>): boolean => quorum.isPhase1(names) && quorum.isPhase2(names);
+  if (reachable.some(isQuorum)) return undefined;
+  const reason = isQuorum(new Set(available)) ? 'too many links are cut for any node to reach a quorum' : describeAbsences(acceptorViews);
+  if (reason === '') return undefined;
+  return reachable.some((names) => quorum.isPhase2(names))
+    ? `No quorum of promises: ${reason}. Only a proposer that already has its promises can get a value chosen.`
+    : `No quorum: ${reason}. No new proposal can succeed until a quorum is restored.`;
 };

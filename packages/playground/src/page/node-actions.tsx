@@ -16,6 +16,7 @@ interface Props {
 
 /** Time in ms for which the "suspend" button pauses a node. It exceeds the timeout after which peers stop waiting for that node. */
 const PAUSE_MS = 600;
+const MAX_VALUE_CHARACTERS = 20;
 const WORDS = ['tea', 'coffee', 'milk', 'sugar', 'lemon', 'honey', 'mint', 'ginger'];
 
 /** The action buttons for the selected node. */
@@ -34,7 +35,8 @@ export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, p
         <input
           value={text}
           placeholder={wish}
-          maxLength={20}
+          pattern={`.{0,${MAX_VALUE_CHARACTERS}}`}
+          title={`At most ${MAX_VALUE_CHARACTERS} characters`}
           aria-label="value to propose"
           onInput={({ currentTarget }) => setText(currentTarget.value)}
         />

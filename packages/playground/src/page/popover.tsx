@@ -25,6 +25,12 @@ export const Popover = ({ ends, size, isNarrow, close, children }: Props) => {
       if (box?.contains(document.activeElement)) opener?.focus();
     };
   }, []);
+  useLayoutEffect(() => {
+    // After a click, the focus is outside the panel.
+    const onKeyDown = ({ key }: KeyboardEvent): unknown => key === 'Escape' && close();
+    addEventListener('keydown', onKeyDown);
+    return () => removeEventListener('keydown', onKeyDown);
+  }, [close]);
   const middle = (of: (end: Point) => number): number => ends.reduce((sum, end) => sum + of(end), 0) / ends.length;
   const [x, y] = [middle((end) => end.x), middle((end) => end.y)];
   const anchorSize = ends.length === 1 ? CARD : { width: 0, height: 0 };
@@ -37,9 +43,11 @@ export const Popover = ({ ends, size, isNarrow, close, children }: Props) => {
     [isAbove ? 'top' : 'bottom']: percent(((isAbove ? y : size.height - y) + from) / size.height),
   };
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: the keys are those of what is in it.
-    <div ref={panel} class="beside" style={style} onKeyDown={({ key }) => key === 'Escape' && close()}>
-      {children}
+    <div ref={panel} class="beside" style={style}>
+      <div>{children}</div>
+      <button type="button" class="close" aria-label="close" onClick={close}>
+        ✕
+      </button>
     </div>
   );
 };

@@ -3,7 +3,7 @@ import { eraIn } from '../history/formatted-ballots.js';
 import type { Recording } from '../history/recording.js';
 import type { Scenario } from '../history/scenario.js';
 import { clusterOf } from '../history/scenario-topology.js';
-import { ChosenValueTracker } from './chosen-value-tracker.js';
+import { ChosenValueTracker, countedVotesIn } from './chosen-value-tracker.js';
 import { clientEventsUntil, clientsAt, clientsIn } from './client-requests.js';
 import { linksAt } from './link-state.js';
 import { majoritiesIn } from './majorities.js';
@@ -44,7 +44,7 @@ export const useDiagram = (scenario: Scenario, recording: Recording, time: numbe
     [scenario, members.length, protocol],
   );
   const quorumAt = useCallback((ballot: string) => quorums[eraIn(ballot)], [quorums]);
-  const chosen = useMemo(() => new ChosenValueTracker(recording, quorumAt), [recording, quorumAt]);
+  const chosen = useMemo(() => new ChosenValueTracker(recording, quorumAt, countedVotesIn(scenario)), [recording, quorumAt]);
   const isChosen = chosen.chosenAt(time);
   const newest = chosen.newestChosen(time);
   const majorities = useMemo(

@@ -14,11 +14,20 @@ export interface PlaybackSource {
 /** Max real time in ms that one animation frame advances playback, so that it resumes where it was after the browser has paused. */
 const MAX_FRAME_MS = 100;
 
+/** True if the key press is meant for the browser, as Alt+Left is, or for the focused element. */
+const isMeantElsewhere = ({ key, altKey, ctrlKey, metaKey, shiftKey, target }: KeyboardEvent): boolean =>
+  altKey ||
+  ctrlKey ||
+  metaKey ||
+  shiftKey ||
+  // Buttons and links have no use for the arrow keys.
+  !(target as Element).matches(key === ' ' ? 'body' : 'body, button, summary, a, [role=button]');
+
 /**
- * A hook that advances playback in each animation frame and handles the keyboard: space calls `toggle`, and the arrow keys step. It
- * respects `prefers-reduced-motion`. `changed` re-renders the component.
+ * A hook that advances playback in each animation frame and handles the keyboard: space calls `toggle`, if given, and the arrow keys
+ * step. It respects `prefers-reduced-motion`. `changed` re-renders the component.
  */
-export const usePlaying = (playback: PlaybackSource, toggle: () => void, changed: () => void): void => {
+export const usePlaying = (playback: PlaybackSource, toggle: (() => void) | undefined, changed: () => void): void => {
   useEffect(() => {
     let last = performance.now();
     let frame = 0;
@@ -47,11 +56,8 @@ export const usePlaying = (playback: PlaybackSource, toggle: () => void, changed
   latestToggle.current = toggle;
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
-      // Buttons handle the space bar themselves, but not the arrow keys.
-      const keyHandlingElements =
-        event.key === ' ' ? 'input, select, textarea, button, summary, a, [role=button]' : 'input, select, textarea';
-      if ((event.target as HTMLElement).closest(keyHandlingElements) !== null) return;
-      if (event.key === ' ') latestToggle.current();
+      if (isMeantElsewhere(event)) return;
+      if (event.key === ' ' && latestToggle.current !== undefined) latestToggle.current();
       else if (event.key === 'ArrowRight') playback.step();
       else if (event.key === 'ArrowLeft') playback.back();
       else return;

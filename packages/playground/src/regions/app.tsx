@@ -2,7 +2,7 @@ import { useMemo } from 'preact/hooks';
 import { useAddress } from '../page/use-url-fragment.js';
 import { PRESETS, SOURCE, SOURCE_OF_ZONES } from './cloud-regions.js';
 import { SituationForm } from './comparison-form.js';
-import { hasWrites } from './comparison-input.js';
+import { missingInputOf } from './comparison-input.js';
 import { Bars } from './latency-chart.js';
 import { contendersIn, isNear } from './protocol-configurations.js';
 import { ranked, resultOf } from './result-summary.js';
@@ -15,10 +15,11 @@ export const Regions = () => {
   const [address, navigate] = useAddress();
   const linked = useMemo(() => situationIn(address), [address]);
   const situation = linked ?? PRESETS[0][1];
-  const { findings, runs, problem, again, stop } = useComparison(situation);
+  const { findings, runs, isStopped, problem, again, stop } = useComparison(situation);
   const contenders = useMemo(() => contendersIn(situation), [situation]);
   const simulationCount = contenders.length * (1 + situation.places.length);
   const result = resultOf(findings, contenders, situation);
+  const missing = missingInputOf(situation);
   return (
     <>
       <header>
@@ -34,11 +35,13 @@ export const Regions = () => {
       <main>
         <section class="result" aria-label="result">
           <p class="caption" role="status">
-            {hasWrites(situation) ? (result ?? 'Simulating writes with each protocol…') : 'Enter a write rate for at least one region.'}
+            {missing ??
+              result ??
+              (isStopped ? 'The comparison stopped before all protocols were measured.' : 'Simulating writes with each protocol…')}
           </p>
           <Bars situation={situation} contenders={contenders} results={ranked(findings, situation)} />
           <p class="run">
-            <button type="button" disabled={!hasWrites(situation)} onClick={runs ? stop : again}>
+            <button type="button" disabled={missing !== undefined} onClick={runs ? stop : again}>
               {runs ? 'stop' : 'compare again'}
             </button>
             <progress max={simulationCount} value={findings.length} aria-label="simulations" />{' '}
@@ -61,10 +64,11 @@ export const Regions = () => {
       <Results key={linkTo(situation)} situation={situation} contenders={contenders} findings={findings} />
       <h2>Method</h2>
       <p>
-        Round-trip times between cloud regions are rounded from the{' '}
+        The preset round-trip times between cloud regions are rounded from the{' '}
         <a href={SOURCE}>medians that Azure measured between its regions in June 2026</a>. Times between zones of one region are based on{' '}
         <a href={SOURCE_OF_ZONES}>measurements of AWS availability zones</a>. Each message has up to 10% jitter, and a disk sync takes 1 ms.
-        Messages and disk writes are totals across all regions, for one write from a region that is not the leader.{' '}
+        Network frames and disk syncs are totals across all regions, for one write from a region that is not the leader. All protocols run
+        with <code>confirm: false</code>, because some cannot confirm writes.{' '}
         {isNear(situation)
           ? 'Speculative Paxos runs over a broker that delivers all writes to all regions in the same order. '
           : 'Speculative Paxos is omitted, because it needs a broker that delivers writes to all regions in the same order, which requires nearby regions. '}

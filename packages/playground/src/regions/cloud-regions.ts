@@ -27,18 +27,29 @@ export const SOURCE_OF_ZONES = 'https://www.xkyle.com/Measuring-AWS-Region-and-A
 
 export const KNOWN_REGIONS: readonly string[] = REGIONS.map(([region]) => region);
 
+/** Returns the position of a region in `REGIONS`, ignoring case and accents, or -1. */
+const indexOf = (name: string): number =>
+  KNOWN_REGIONS.findIndex((known) => known.localeCompare(name, 'en', { sensitivity: 'base' }) === 0);
+
 /** Returns the round-trip time in ms between two regions, or undefined if either is unknown. */
 const knownRoundTrip = (one: string, other: string): number | undefined => {
-  const [first, second] = [KNOWN_REGIONS.indexOf(one), KNOWN_REGIONS.indexOf(other)].sort((a, b) => a - b) as [number, number];
+  const [first, second] = [indexOf(one), indexOf(other)].sort((a, b) => a - b) as [number, number];
   return first < 0 ? undefined : REGIONS[second]?.[1][first];
 };
 
-/** The assumed round-trip time in ms to an unknown region. */
-const DEFAULT_ROUND_TRIP_MS = 100;
+/** Returns the round-trip times from a new region to the existing ones, as far as they are known. */
+export const roundTripsTo = (region: string, others: readonly string[]): readonly (number | undefined)[] =>
+  others.map((other) => knownRoundTrip(region, other));
 
-/** Returns the round-trip times from a new region to the existing ones. */
-export const roundTripsTo = (region: string, others: readonly string[]): readonly number[] =>
-  others.map((other) => knownRoundTrip(region, other) ?? DEFAULT_ROUND_TRIP_MS);
+/** Replaces a region with another. The round-trip times of the former do not apply to it. */
+export const withRegionRenamed = (situation: Situation, index: number, name: string): Situation => {
+  const places = situation.places.map((region, i) => (i === index ? { ...region, name } : region));
+  const nameAt = (i: number): string => places[i]?.name ?? '';
+  const roundTrips = situation.roundTrips.map((row, one) =>
+    row.map((ms, other) => (one === index || other === index ? knownRoundTrip(nameAt(one), nameAt(other)) : ms)),
+  );
+  return { ...situation, places, roundTrips };
+};
 
 const situationOf = (names: readonly string[], writes: number, shared: number): Situation => ({
   places: names.map((name) => ({ name, writes })),

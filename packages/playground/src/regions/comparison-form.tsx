@@ -1,4 +1,6 @@
-import { KNOWN_REGIONS, PRESETS, roundTripsTo } from './cloud-regions.js';
+import { useState } from 'preact/hooks';
+import { CheckedField } from './checked-field.js';
+import { KNOWN_REGIONS, PRESETS, roundTripsTo, withRegionRenamed } from './cloud-regions.js';
 import { LIMITS, MAX_REGIONS, MIN_REGIONS, type Region, type Situation } from './comparison-input.js';
 
 interface Props {
@@ -6,25 +8,31 @@ interface Props {
   readonly change: (situation: Situation) => void;
 }
 
-/** The props of a number field, which accepts values from 0 to `most`. */
+/** The props of a number field, which accepts values from 0 to `max`. */
 interface Range {
   readonly label: string;
-  readonly value: number;
-  readonly most: number;
+  readonly value: number | undefined;
+  readonly max: number;
   readonly set: (value: number) => void;
 }
 
-const NumberField = ({ label, value, most, set }: Range) => (
-  <input
+const NumberField = ({ label, value, max, set }: Range) => (
+  <CheckedField
     type="number"
     step="any"
-    aria-label={label}
     min={0}
-    max={most}
-    value={value}
-    onChange={({ currentTarget }) => set(Math.min(most, Math.max(0, Number(currentTarget.value) || 0)))}
+    max={max}
+    label={label}
+    value={String(value ?? '')}
+    check={(text) => (text !== '' && Number(text) >= 0 && Number(text) <= max ? undefined : `Enter a number from 0 to ${max}.`)}
+    set={(text) => set(Number(text))}
   />
 );
+
+const MAX_NAME_CHARACTERS = 30;
+
+const checkName = (name: string): string | undefined =>
+  name !== '' && name.length <= MAX_NAME_CHARACTERS ? undefined : `Enter a name of 1 to ${MAX_NAME_CHARACTERS} characters.`;
 
 const ANOTHER = 'another region';
 
@@ -33,7 +41,10 @@ const without = <T,>(list: readonly T[], index: number): readonly T[] => list.fi
 /** The form for the regions, their round-trip times and their write load. */
 export const SituationForm = ({ situation, change }: Props) => {
   const { places, roundTrips, shared } = situation;
+  const [isOpen, setOpen] = useState(false);
   const names = places.map(({ name }) => name);
+  const known = roundTrips.flat().filter((ms) => ms !== undefined);
+  const isIncomplete = known.length < roundTrips.flat().length;
   const edit = (index: number, changes: Partial<Region>): void =>
     change({ ...situation, places: places.map((region, i) => (i === index ? { ...region, ...changes } : region)) });
   const add = (name: string): void =>
@@ -79,20 +90,20 @@ export const SituationForm = ({ situation, change }: Props) => {
           </select>
         )}
       </p>
-      <p>Regions and their writes per second:</p>
+      <p>Regions and their writes per second, up to {LIMITS.writes} each:</p>
       <ul class="places">
         {places.map(({ name, writes }, i) => (
           <li key={i}>
-            <input
-              aria-label={`name of region ${i + 1}`}
+            <CheckedField
+              label={`name of region ${i + 1}`}
               value={name}
-              maxLength={30}
-              onChange={({ currentTarget }) => edit(i, { name: currentTarget.value })}
+              check={checkName}
+              set={(text) => change(withRegionRenamed(situation, i, text))}
             />
             <NumberField
               label={`writes per second in ${name}`}
               value={writes}
-              most={LIMITS.writes}
+              max={LIMITS.writes}
               set={(value) => edit(i, { writes: value })}
             />
             {places.length > MIN_REGIONS && (
@@ -103,9 +114,10 @@ export const SituationForm = ({ situation, change }: Props) => {
           </li>
         ))}
       </ul>
-      <details>
+      <details open={isOpen || isIncomplete} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>
-          round-trip times: {[...new Set([Math.min(...roundTrips.flat()), Math.max(...roundTrips.flat())])].join(' to ')} ms
+          round-trip times:{' '}
+          {isIncomplete ? 'enter the missing ones' : `${[...new Set([Math.min(...known), Math.max(...known)])].join(' to ')} ms`}
         </summary>
         <ul class="ways">
           {roundTrips.flatMap((row, one) =>
@@ -115,7 +127,7 @@ export const SituationForm = ({ situation, change }: Props) => {
                 <NumberField
                   label={`round-trip time between ${names[other]} and ${names[one]} in ms`}
                   value={ms}
-                  most={LIMITS.ms}
+                  max={LIMITS.ms}
                   set={(value) => setRoundTrip(one, other, value)}
                 />{' '}
                 ms
@@ -128,7 +140,7 @@ export const SituationForm = ({ situation, change }: Props) => {
         <NumberField
           label="percentage of writes to the shared key"
           value={shared}
-          most={LIMITS.shared}
+          max={LIMITS.shared}
           set={(value) => change({ ...situation, shared: value })}
         />{' '}
         % of writes go to one key that all regions share

@@ -9,20 +9,27 @@ export interface Region {
 /** The input of a comparison, as entered by the user. */
 export interface Situation {
   readonly places: readonly Region[];
-  /** Round-trip times in ms: for each region, the times to the regions before it in the list. */
-  readonly roundTrips: readonly (readonly number[])[];
+  /** Round-trip times in ms: for each region, the times to the regions before it in the list; undefined until it is entered. */
+  readonly roundTrips: readonly (readonly (number | undefined)[])[];
   /** The percentage of writes that go to a key shared by all regions. The others go to keys of their own region. */
   readonly shared: number;
 }
 
-/** True if any region has writes. Otherwise there is nothing to compare. */
-export const hasWrites = ({ places }: Situation): boolean => places.some(({ writes }) => writes > 0);
+/** Asks for the input that a comparison still lacks. Returns undefined if it is complete. */
+export const missingInputOf = ({ places, roundTrips }: Situation): string | undefined => {
+  const [first, ...more] = roundTrips.flatMap((row, one) =>
+    row.flatMap((ms, other) => (ms === undefined ? `${places[other]?.name} and ${places[one]?.name}` : [])),
+  );
+  if (first !== undefined) return `Enter the round-trip time between ${first}${more.length > 0 ? `, and ${more.length} more` : ''}.`;
+  return places.some(({ writes }) => writes > 0) ? undefined : 'Enter a write rate for at least one region.';
+};
 
 /** Min and max number of regions in a comparison. */
 export const [MIN_REGIONS, MAX_REGIONS] = [2, 7];
 
 /** Max input values: writes per second in a region, round-trip time in ms, and percentage of writes to the shared key. */
 export const LIMITS = { writes: 50, ms: 1000, shared: 100 } as const;
+
 /** Returns the round-trip time in ms between two regions. */
 export const roundTrip = ({ roundTrips }: Situation, one: number, other: number): number =>
   one === other ? 0 : (roundTrips[Math.max(one, other)]?.[Math.min(one, other)] ?? 0);

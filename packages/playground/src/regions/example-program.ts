@@ -1,10 +1,10 @@
 import type { Choice } from './counter-group.js';
 
 const PACKAGES = {
-  multiPaxos: '@synod/core',
-  fastPaxos: '@synod/fast-paxos',
-  epaxos: '@synod/epaxos',
-  speculativePaxos: '@synod/speculative-paxos',
+  multiPaxos: 'synod',
+  fastPaxos: 'synod/fast-paxos',
+  epaxos: 'synod/epaxos',
+  speculativePaxos: 'synod/speculative-paxos',
 } as const;
 
 const list = (names: readonly string[]): string => `[${names.map((name) => `'${name}'`).join(', ')}]`;
@@ -39,27 +39,32 @@ const partsOf = (choice: Choice): { readonly lines: readonly string[]; readonly 
     ],
     imported: {
       ...imported,
-      ...(leaders && { election: '@synod/core/multi-paxos' }),
-      ...(quorums && { counts: '@synod/core', quorums: '@synod/core' }),
+      ...(leaders && { election: 'synod/core/multi-paxos' }),
+      ...(quorums && { counts: 'synod', quorums: 'synod' }),
     },
   };
 };
+
+const howToRun = (
+  nodes: readonly string[],
+): string => `// Enter your hosts above, save this file as main.mjs in a project that has installed synod,
+// and run it in each region with that region's name, as in: node main.mjs ${nodes[0]}`;
 
 const overTcp = (nodes: readonly string[]): string => `const peers = {
 ${indented(nodes.map((node) => `'${node}': '${node}.example.org:7101',`))}
 };
 
-// Run this in each region: node main.js NAME
+${howToRun(nodes)}
+// Give all nodes the same SYNOD_SECRET, such as the output of: openssl rand -hex 32
 const node = await startNode(
-  { self: process.argv[2] as string, cluster: colocated(Object.keys(peers)) },
-  // Add \`tls\` unless the network between the regions is private.
+  { self: process.argv[2], cluster: colocated(Object.keys(peers)) },
   tcpTransport({ listen: '0.0.0.0:7101', peers }),`;
 
 const overNats = (nodes: readonly string[]): string => `const servers = ${list(nodes.map((node) => `nats://${node}.example.org:4222`))};
 
-// Run this in each region: node main.js NAME
+${howToRun(nodes)}
 const node = await startNode(
-  { self: process.argv[2] as string, cluster: colocated(${list(nodes)}) },
+  { self: process.argv[2], name: 'counters', cluster: colocated(${list(nodes)}) },
   natsTransport({ servers }),`;
 
 /** Generates the source of the program that each node runs to replicate counters with the configuration `choice`. */
@@ -67,10 +72,10 @@ export const programFor = (choice: Choice, nodes: readonly string[]): string => 
   const parts = partsOf(choice);
   const isOverNats = choice.protocol === 'speculativePaxos';
   const imported: Readonly<Record<string, string>> = {
-    ...{ colocated: '@synod/core', group: '@synod/core', startNode: '@synod/core', state: '@synod/core' },
+    ...{ colocated: 'synod', group: 'synod', startNode: 'synod', state: 'synod' },
     ...parts.imported,
-    fileStorage: '@synod/storage-file',
-    ...(isOverNats ? { natsTransport: '@synod/transport-nats' } : { tcpTransport: '@synod/transport-tcp' }),
+    fileStorage: 'synod/storage-file',
+    ...(isOverNats ? { natsTransport: 'synod/transport-nats' } : { tcpTransport: 'synod/transport-tcp' }),
   };
   const namesOf = (module: string): string =>
     Object.keys(imported)
@@ -81,10 +86,11 @@ export const programFor = (choice: Choice, nodes: readonly string[]): string => 
 
 // The replicated state: one counter per key.
 const counter = state({
-  initial: {} as Record<string, number>,
-  apply: (all, key: string) => (all[key] = (all[key] ?? 0) + 1),
-  read: (all, key: string) => all[key] ?? 0,
+  initial: {},
+  apply: (all, key) => (all[key] = (all[key] ?? 0) + 1),
+  read: (all, key) => all[key] ?? 0,
 });
+// As in the comparison, a write is acknowledged without waiting for other replicas to confirm its result.
 const counters = group(
   'counters',
 ${indented(parts.lines)}

@@ -10,7 +10,7 @@ interface Props {
   readonly results: readonly LatencyResult[];
 }
 
-/** A bar chart of each protocol's mean write latency, with the median per region as text. */
+/** A bar chart of each protocol's mean write latency, with the mean per region as text. */
 export const Bars = ({ situation, contenders, results }: Props) => {
   const longest = Math.max(...results.map((each) => averageOf(each, situation)));
   return (
@@ -19,7 +19,7 @@ export const Bars = ({ situation, contenders, results }: Props) => {
         const average = averageOf(each, situation);
         const places = situation.places.flatMap(({ name }, at) => {
           const took = each.took[at];
-          return took === undefined ? [] : `${name} ${msText(took.median)}`;
+          return took === undefined ? [] : `${name} ${msText(took.mean)}`;
         });
         return (
           <li key={each.contender} class={i === 0 ? 'best' : ''}>

@@ -7,6 +7,7 @@ import { keysOf, writesIn } from './workload.js';
 
 /** The write latency in one region, in ms. */
 export interface Latency {
+  readonly mean: number;
   readonly median: number;
   /** The 99th percentile of the region's write latency, in ms. */
   readonly p99: number;
@@ -70,7 +71,8 @@ export function* findingsIn(situation: Situation, contenders = contendersIn(situ
     const latencies = cluster.runWrites(writes);
     const took = nodes.map((node) => {
       const all = latencies.get(node) ?? [];
-      return all.length === 0 ? undefined : { median: quantile(all, 0.5), p99: quantile(all, 0.99) };
+      if (all.length === 0) return undefined;
+      return { mean: all.reduce((sum, ms) => sum + ms, 0) / all.length, median: quantile(all, 0.5), p99: quantile(all, 0.99) };
     });
     yield { contender, took, cost: costOf(nodes, each) };
   }

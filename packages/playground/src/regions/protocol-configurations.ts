@@ -24,7 +24,8 @@ const estimateLatency = (situation: Situation, leader: number, votes: number): n
   return quorum + places.reduce((sum, { writes }, region) => sum + writes * (roundTripsMs[region] ?? 0), 0) / total;
 };
 
-export const longestRoundTrip = ({ roundTrips }: Situation): number => Math.max(...roundTrips.flat());
+export const longestRoundTrip = ({ roundTrips }: Situation): number =>
+  Math.max(...roundTrips.flat().map((ms) => ms ?? Number.POSITIVE_INFINITY));
 
 /** True if the regions are close enough for a broker to deliver writes to all of them in the same order, most of the time. */
 export const isNear = (situation: Situation): boolean => longestRoundTrip(situation) <= MAX_NEAR_ROUND_TRIP_MS;

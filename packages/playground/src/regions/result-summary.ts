@@ -5,10 +5,10 @@ import type { Contender } from './protocol-configurations.js';
 /** Formats a time in ms, with a decimal only below 10 ms. */
 export const msText = (time: number): string => `${time < 10 ? time.toFixed(1) : time.toFixed(0)} ms`;
 
-/** Returns the mean of the regions' median latencies in ms, weighted by write rate. */
+/** Returns the mean latency of all writes in ms: that of each region, weighted by its write rate. */
 export const averageOf = ({ took }: LatencyResult, { places }: Situation): number => {
   const total = places.reduce((sum, { writes }) => sum + writes, 0);
-  return places.reduce((sum, { writes }, i) => sum + writes * (took[i]?.median ?? 0), 0) / total;
+  return places.reduce((sum, { writes }, i) => sum + writes * (took[i]?.mean ?? 0), 0) / total;
 };
 
 /** Returns the latency results, fastest first. */
@@ -40,6 +40,6 @@ export const resultOf = (findings: readonly Finding[], contenders: readonly Cont
       ? ''
       : worst.ms === Number.POSITIVE_INFINITY
         ? `. If ${region} fails, at least one other region can no longer write`
-        : `. If ${region} fails, writes in the other regions stall for up to ${(worst.ms / 1000).toFixed(1)} s`;
+        : `. If ${region} fails, writes in the other regions take up to ${worst.ms < 1000 ? msText(worst.ms) : `${(worst.ms / 1000).toFixed(1)} s`}`;
   return `${title} is fastest: a write takes ${msText(averageOf(best, situation))} on average${comparison}${loss}.`;
 };

@@ -45,8 +45,8 @@ export const Results = ({ situation, contenders, findings }: Props) => {
             {places.map(({ name }, i) => (
               <th key={i}>{name}</th>
             ))}
-            <th>messages</th>
-            <th>disk writes</th>
+            <th>network frames</th>
+            <th>disk syncs</th>
           </tr>
         </thead>
         <tbody>
@@ -58,8 +58,8 @@ export const Results = ({ situation, contenders, findings }: Props) => {
                   {took[i] === undefined ? '–' : ms(took[i].median)} {took[i] !== undefined && <small>{ms(took[i].p99)}</small>}
                 </td>
               ))}
-              <td data-of="messages">{cost.frames.toFixed(0)}</td>
-              <td data-of="disk writes">{cost.syncs.toFixed(0)}</td>
+              <td data-of="network frames">{cost.frames.toFixed(0)}</td>
+              <td data-of="disk syncs">{cost.syncs.toFixed(0)}</td>
             </tr>
           ))}
         </tbody>

@@ -12,7 +12,7 @@ const isWithin = (max: number, ...values: readonly number[]): boolean => values.
 /** Decodes the inputs of a latency comparison from a URL fragment. Returns undefined if they are invalid. */
 export const situationIn = (link: string): Situation | undefined => {
   const [regionList = '', roundTripList = '', shared = Number.NaN] = link.split(';');
-  const roundTrips = roundTripList.split(',').map(Number);
+  const roundTrips = roundTripList.split(',').map((ms) => (ms === '' ? undefined : Number(ms)));
   try {
     const places = regionList.split(',').map((region) => {
       const [name = '', writes = Number.NaN] = region.split(':');
@@ -21,7 +21,7 @@ export const situationIn = (link: string): Situation | undefined => {
     const count = places.length;
     if (count < MIN_REGIONS || count > MAX_REGIONS || roundTrips.length !== (count * (count - 1)) / 2) return undefined;
     if (!isWithin(LIMITS.writes, ...places.map(({ writes }) => writes))) return undefined;
-    if (!isWithin(LIMITS.ms, ...roundTrips) || !isWithin(LIMITS.shared, Number(shared))) return undefined;
+    if (!isWithin(LIMITS.ms, ...roundTrips.filter((ms) => ms !== undefined)) || !isWithin(LIMITS.shared, Number(shared))) return undefined;
     return {
       places,
       roundTrips: places.map((_, i) => roundTrips.slice((i * (i - 1)) / 2, (i * (i + 1)) / 2)),

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { startWorker } from '../page/start-worker.js';
-import { hasWrites, type Situation } from './comparison-input.js';
+import { missingInputOf, type Situation } from './comparison-input.js';
 import type { Finding } from './measure.js';
 import type { WorkerMessage } from './worker.js';
 
@@ -8,6 +8,8 @@ export interface Comparison {
   /** The results measured so far for the regions and workload that the user entered. */
   readonly findings: readonly Finding[];
   readonly runs: boolean;
+  /** True once the comparison of the current input has ended, for any reason. */
+  readonly isStopped: boolean;
   readonly problem: string | undefined;
   /** Restarts the comparison. */
   readonly again: () => void;
@@ -22,7 +24,7 @@ const NO_FINDINGS: readonly Finding[] = [];
  * web worker, so that they never block the page.
  */
 export const useComparison = (situation: Situation): Comparison => {
-  const [found, set] = useState({ of: situation, findings: NO_FINDINGS });
+  const [found, set] = useState<{ readonly of?: Situation; readonly findings: readonly Finding[] }>({ findings: NO_FINDINGS });
   const [isRunning, setRuns] = useState(false);
   const [problem, setProblem] = useState<string>();
   /** Cancels the running comparison, so that no more results arrive from it. */
@@ -32,7 +34,7 @@ export const useComparison = (situation: Situation): Comparison => {
     setRuns(false);
   };
   const handleMessage = (workerMessage: WorkerMessage): void => {
-    if ('finding' in workerMessage) return set(({ of, findings }) => ({ of, findings: [...findings, workerMessage.finding] }));
+    if ('finding' in workerMessage) return set((before) => ({ ...before, findings: [...before.findings, workerMessage.finding] }));
     setProblem(workerMessage.problem);
     stop();
   };
@@ -40,7 +42,7 @@ export const useComparison = (situation: Situation): Comparison => {
     stop();
     set({ of: situation, findings: NO_FINDINGS });
     setProblem(undefined);
-    if (!hasWrites(situation)) return;
+    if (missingInputOf(situation) !== undefined) return;
     setRuns(true);
     let isCancelled = false;
     cancel.current = () => {
@@ -60,5 +62,13 @@ export const useComparison = (situation: Situation): Comparison => {
   useEffect(restart, [situation]);
   useEffect(() => () => cancel.current(), []);
   // Right after the user edits the input, the stored results still belong to the previous input, so return none.
-  return { findings: found.of === situation ? found.findings : NO_FINDINGS, runs: isRunning, problem, again: restart, stop };
+  const isCurrent = found.of === situation;
+  return {
+    findings: isCurrent ? found.findings : NO_FINDINGS,
+    runs: isRunning,
+    isStopped: isCurrent && !isRunning,
+    problem,
+    again: restart,
+    stop,
+  };
 };

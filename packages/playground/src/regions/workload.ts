@@ -14,7 +14,7 @@ export const keysOf =
   (node) =>
     random.chance(10 * shared) ? 'everybody' : node;
 
-/** Generates the workload: writes at random times, at each region's rate. */
+/** Generates the workload: writes at random times, at each region's rate. A region with a low rate still writes once. */
 export const writesIn = (situation: Situation): readonly Write[] => {
   const random = new SeededRandom(1);
   const keyOf = keysOf(situation, random);
@@ -23,7 +23,10 @@ export const writesIn = (situation: Situation): readonly Write[] => {
   const durationMs = Math.min(MAX_WORKLOAD_MS, (1000 * WRITES_PER_REGION * nodes.length) / total);
   return situation.places
     .flatMap(({ writes }, i) =>
-      Array.from({ length: Math.round((writes * durationMs) / 1000) }, () => ({ at: random.below(durationMs), node: nodes[i] as string })),
+      Array.from({ length: Math.max(Math.sign(writes), Math.round((writes * durationMs) / 1000)) }, () => ({
+        at: random.below(durationMs),
+        node: nodes[i] as string,
+      })),
     )
     .sort((one, other) => one.at - other.at)
     .map((write) => ({ ...write, key: keyOf(write.node) }));

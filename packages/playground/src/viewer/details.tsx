@@ -5,23 +5,17 @@ interface Props {
   /** The selected node, or the two ends of the selected link, separated by a comma. */
   readonly of: string;
   readonly links: ReadonlyMap<string, LinkState>;
-  readonly close: () => void;
   /** The content of the details panel if the selection is a node and not a link. */
   readonly children: ComponentChildren;
 }
 
 /** The details panel for the node or link that is selected in the diagram. */
-export const Details = ({ of, links, close, children }: Props) => {
+export const Details = ({ of, links, children }: Props) => {
   const [one = '', other] = of.split(',');
   const directions = other === undefined ? [] : ([[one, other] as const, [other, one] as const] as const);
   return (
     <section class="details" aria-label={other === undefined ? `details of node ${one}` : `between ${one} and ${other}`}>
-      <h2>
-        {other === undefined ? `Node ${one}` : `Between ${one} and ${other}`}
-        <button type="button" aria-label="close" onClick={close}>
-          ✕
-        </button>
-      </h2>
+      <h2>{other === undefined ? `Node ${one}` : `Between ${one} and ${other}`}</h2>
       {other === undefined && children}
       <dl>
         {directions.map(([from, to]) => {

@@ -97,6 +97,7 @@ export class PlaybackController implements PlaybackSource {
         break;
       }
     }
+    if (this.#time >= this.end) this.toEnd();
     return true;
   }
 
@@ -105,7 +106,7 @@ export class PlaybackController implements PlaybackSource {
     this.isPlaying = false;
     const from = this.#stepTarget ?? this.time;
     const next = this.#stops.find((at) => at > from);
-    if (next === undefined) return this.toEnd();
+    if (next === undefined || (this.isReducedMotion && next >= this.end)) return this.toEnd();
     this.#time = this.isReducedMotion ? next : from;
     this.#stepTarget = this.isReducedMotion ? undefined : next;
   }

@@ -55,7 +55,6 @@ export const Viewer = ({ shown, replay, changed, says: summary, detailsOf, child
   // Update the playback controller with the current recording and transcript lines. This must happen during rendering, not in an effect,
   // because `replay.time` is read below.
   useMemo(() => replay.setRecording(shown, lines), [replay, shown, lines]);
-  usePlaying(replay, () => replay.toggle(), changed);
 
   const { time } = replay;
   const recorded = recording.at(time);
@@ -64,8 +63,10 @@ export const Viewer = ({ shown, replay, changed, says: summary, detailsOf, child
   const { majorities, shared } = useMemo(() => proofIn(recorded.nodes), [recorded.nodes, proofIn]);
   const links = linksAt(time);
   const isRunning = moment.nodes.some(({ facts }) => facts !== undefined);
+  // On the page of a running cluster, the space bar scrolls. Playing would replace the present with the past.
+  usePlaying(replay, isRunning ? undefined : () => replay.toggle(), changed);
   return (
-    <main class="scene viewer" onKeyDown={({ key }) => key === 'Escape' && select(undefined)}>
+    <main class="scene viewer">
       <div class="guide">{summary}</div>
       <div class="stage">
         <Picture
@@ -84,7 +85,7 @@ export const Viewer = ({ shown, replay, changed, says: summary, detailsOf, child
           select={choose}
         >
           {selected !== undefined && (
-            <Details of={selected} links={links} close={() => choose(selected)}>
+            <Details of={selected} links={links}>
               {detailsOf(selected)}
             </Details>
           )}

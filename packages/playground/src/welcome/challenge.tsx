@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { LESSONS } from '../lessons/index.js';
+import type { Bookmark } from '../page/bookmark.js';
 import { Picture } from '../page/diagram.js';
 import { linkKey } from '../page/link-state.js';
 import { sharedBy } from '../page/majorities.js';
@@ -9,6 +10,7 @@ import type { UntimedAct } from '../page/untimed-action.js';
 import { useDiagram } from '../page/use-diagram.js';
 import { usePlaying } from '../page/use-playback-loop.js';
 import { usePlayer } from '../page/use-player.js';
+import { takeReloadState, useSavedForReload } from '../page/use-reload-state.js';
 import { withoutMessages } from '../page/without-messages.js';
 import { linkToChallenge } from '../rule-challenges/challenge-scenario.js';
 import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
@@ -24,18 +26,34 @@ const [RULE] = REMOVABLE_RULES;
 
 const list = (names: readonly string[]): string => names.join(' and ');
 
+/** The state of the challenge that survives a reload. */
+interface Progress {
+  readonly round: number;
+  /** The outcomes of the previous rounds. */
+  readonly before: { readonly agreed: number; readonly disagreed: number };
+  readonly place: Bookmark;
+}
+
+const FIRST_ROUND: Progress = {
+  round: 0,
+  before: { agreed: 0, disagreed: 0 },
+  place: { scene: roundOf(0, { down: [], cut: [] }, undefined), time: PROPOSE_AT_MS },
+};
+
 /** The welcome page's challenge: three nodes decide one value after another, and the user tries to make them disagree. */
 export const Dare = () => {
-  const [round, setRound] = useState(0);
-  /** The outcomes of the previous rounds. */
-  const [before, setBefore] = useState({ agreed: 0, disagreed: 0 });
-  const [without, setWithout] = useState<string>();
-  const { player, changed } = usePlayer({ scene: roundOf(0, { down: [], cut: [] }, undefined), time: PROPOSE_AT_MS });
+  const [initial] = useState(() => takeReloadState<Progress>('welcome') ?? FIRST_ROUND);
+  const [round, setRound] = useState(initial.round);
+  const [before, setBefore] = useState(initial.before);
+  const { player, changed } = usePlayer(initial.place);
+  useSavedForReload<Progress>('welcome', () => ({ round, before, place: { scene: player.scene, time: player.time } }));
   const togglePause = (): void => {
     player.isPlaying = !player.isPlaying;
   };
-  usePlaying(player, togglePause, changed);
+  // The page is long, so the space bar scrolls it.
+  usePlaying(player, undefined, changed);
   const { scene, time, recording } = player;
+  const { without } = scene;
   const { shown, choices, acceptors, quorum } = useDiagram(scene, recording, time);
   const { moment, links, values, majorities } = shown;
   const isBroken = choices.length > 1;
@@ -58,7 +76,6 @@ export const Dare = () => {
     player.isPlaying = true;
     setRound(round + 1);
     setBefore({ agreed, disagreed });
-    setWithout(rule);
     changed();
   };
   useEffect(() => {

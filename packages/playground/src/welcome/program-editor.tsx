@@ -1,5 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
 import { startWorker } from '../page/start-worker.js';
+import { takeReloadState, useSavedForReload } from '../page/use-reload-state.js';
 import { QUICKSTART } from './quickstart.js';
 import type { WorkerMessage } from './worker.js';
 
@@ -7,8 +8,10 @@ const linesIn = (text: string): number => text.split('\n').length;
 
 /** An editable program that runs in the page: three nodes, and the calls made to them. */
 export const Program = () => {
-  const [before, setBefore] = useState(QUICKSTART.before);
-  const [calls, setCalls] = useState(QUICKSTART.calls);
+  const [initial] = useState(() => takeReloadState<{ readonly before: string; readonly calls: string }>('program') ?? QUICKSTART);
+  const [before, setBefore] = useState(initial.before);
+  const [calls, setCalls] = useState(initial.calls);
+  useSavedForReload('program', () => ({ before, calls }));
   const [lines, setLines] = useState<readonly string[]>([]);
   const [isRunning, setRunning] = useState(false);
   const worker = useRef<Worker>();

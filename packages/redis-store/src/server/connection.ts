@@ -164,6 +164,7 @@ export class Connection {
         let isSplit = false;
         try {
           replies = await this.#sendToStore(batch);
+          this.serverState.executedCommands += replies.length;
         } catch (error) {
           // One failing read, such as an HSCAN whose reply is too large, fails the whole query. Retry the reads one by one, so that only
           // that read fails.

@@ -45,6 +45,11 @@ export class RedisServer {
     return this.#serverState.availability.probeFailure;
   }
 
+  /** The number of clients' reads and writes that the store has executed. */
+  get executedCommands(): number {
+    return this.#serverState.executedCommands;
+  }
+
   /**
    * Starts listening, and resolves with the port. Rejects with `NO_CREDENTIALS` if anyone could use it from another machine, or with the
    * system's error, such as `EADDRINUSE` if the port is in use.

@@ -38,6 +38,8 @@ export class ServerState {
   readonly failover: FailoverAnnouncer = new FailoverAnnouncer(this);
   readonly startedAt = Date.now();
   stats = new ClientStats();
+  /** The number of clients' commands that the store has executed. Unlike `stats`, it omits refused commands, and is never reset. */
+  executedCommands = 0;
   port = 0;
   /**
    * True if clients may have been directed to this node as the master by its SENTINEL replies. If the node stalls, all clients are then

@@ -1,0 +1,44 @@
+import { CAUSE_LABELS, groupByValue, groupsText } from '@synod/operator/browser';
+import { formatList, type GroupView, hasProblems } from '@synod/operator/internal/browser';
+import type { LiveView } from './live-view-builder.js';
+
+/** What the page says first about a cluster. */
+export interface ClusterHealth {
+  /** True only if every member has reported that all is well. */
+  readonly isHealthy: boolean;
+  /** Whether the cluster serves reads and writes, as one sentence with a leading mark. */
+  readonly headline: string;
+  /** The mark and a few words, for the tab's title. */
+  readonly title: string;
+}
+
+const SERVES = 'serves reads and writes';
+
+const serviceOf = ({ verdict: { reads, cause } }: GroupView): string =>
+  cause === undefined ? SERVES : `serves ${reads ? 'reads, but no writes' : 'neither reads nor writes'} (${CAUSE_LABELS[cause] ?? cause})`;
+
+const describeService = (groups: readonly GroupView[]): string => {
+  const services = [...groupByValue(groups.map((group) => [group.name, serviceOf(group)] as const))];
+  if (services.length <= 1) return services[0]?.[0] ?? 'serves neither reads nor writes (not running)';
+  const outages = services.filter(([service]) => service !== SERVES);
+  const parts = outages.map(([service, names]) => `${service} in ${groupsText(names)}`);
+  return [...parts, ...(outages.length < services.length ? [`${SERVES} in the rest`] : [])].join(', and ');
+};
+
+export const healthOf = ({ view: { nodes, groups }, findings }: Pick<LiveView, 'view' | 'findings'>): ClusterHealth => {
+  const seen = nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
+  const unseen = nodes.filter(({ status }) => status === undefined).map(({ name }) => name);
+  const serves = groups.length > 0 && groups.every(({ verdict }) => verdict.writes);
+  // A node that has just started causes no finding while its connections are missing.
+  const areConnected = nodes.every(({ status, missedBy }) => status?.state === 'running' && missedBy.length === 0);
+  if (serves && areConnected && !hasProblems(findings))
+    return { isHealthy: true, headline: `✓ The cluster is healthy: it ${SERVES}.`, title: '✓' };
+  const source = unseen.length === 0 ? '' : `, according to ${seen.length === 1 ? 'node' : 'nodes'} ${formatList(seen)}`;
+  const missing = unseen.length === 0 ? undefined : `no status from ${formatList(unseen)}`;
+  const rest = missing === undefined ? (areConnected ? '' : ' Not all nodes are connected.') : ` There is ${missing}.`;
+  return {
+    isHealthy: false,
+    headline: `${serves ? '!' : '✗'} The cluster ${describeService(groups)}${source}.${rest}`,
+    title: `✗ ${serves ? (missing ?? 'needs attention') : 'outage'} ·`,
+  };
+};
