@@ -1,5 +1,4 @@
-import { CAUSE_LABELS, groupByValue, groupsText } from '@synod/operator/browser';
-import { formatList, type GroupView, hasProblems } from '@synod/operator/internal/browser';
+import { CAUSE_LABELS, formatList, type GroupView, groupByValue, groupsText, hasProblems } from '@synod/operator/internal/browser';
 import type { LiveView } from './live-view-builder.js';
 
 /** What the page says first about a cluster. */
