@@ -62,7 +62,7 @@ const prepare = (next, notes, api) => {
   keepApi(next, api);
   console.log(`Written. Now edit CHANGELOG.md, and replace the version in the other files that "git grep -F ${version}" lists. Then:
   npm run release -- --record
-  npm run test:release -- --long
+  npm run test:release
   git add --all && git commit --message "Release ${next}" && git tag v${next} && git push origin HEAD v${next}`);
 };
 

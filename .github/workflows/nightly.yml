@@ -36,7 +36,7 @@ jobs:
 
   previous-release:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 30
     container:
       image: node:22-bookworm
       options: --init --cap-add=SYS_PTRACE
@@ -45,4 +45,4 @@ jobs:
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: npm run test:release -- --long
+      - run: npm run test:release

@@ -1,7 +1,7 @@
 /** One node with durable actors, from the build at the URL `root`. It reports each async turn and each warning, and makes the calls that its parent requests. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const { root, self, members, transport, directory, onDisk, hasCallbacks, hasOtherGroups } = JSON.parse(process.argv[2]);
+const { root, self, members, transport, directory, onDisk } = JSON.parse(process.argv[2]);
 const load = (name) => import(new URL(`packages/${name}/dist/index.js`, root));
 const { colocated, logger, replicated, silentLogger, startNode, watch$ } = await load('core');
 const { actorContext, DurableActor, durableActors } = await load('durable-actors');
@@ -12,14 +12,13 @@ const LONG = { deadline: 120_000 };
 
 class Account extends DurableActor {
   state = { calls: 0, messages: 0, timers: 0, callbacks: 0 };
-  /** Release 0.6 has no callbacks. */
-  ctx = hasCallbacks ? actorContext(this) : undefined;
+  ctx = actorContext(this);
 
   pay(to) {
     this.state.calls++;
     this.send(Account, to).receive();
     this.after(300).remind();
-    for (const _ of [1, 2]) this.ctx?.send({ onResult: 'count' }).half();
+    for (const _ of [1, 2]) this.ctx.send({ onResult: 'count' }).half();
   }
   half() {
     return 0.5;
@@ -38,16 +37,14 @@ class Account extends DurableActor {
 }
 
 const bank = durableActors({ actors: { Account }, ...(onDisk && { onDisk }) });
-const tickets =
-  hasOtherGroups &&
-  replicated({
-    name: 'tickets',
-    protocol: (await load('fast-paxos')).fastPaxos(),
-    initial: { last: 0 },
-    commands: { draw: (value) => ++value.last },
-    reads: { last: (value) => value.last },
-  });
-const locks = hasOtherGroups && (await load('coordination')).coordination();
+const tickets = replicated({
+  name: 'tickets',
+  protocol: (await load('fast-paxos')).fastPaxos(),
+  initial: { last: 0 },
+  commands: { draw: (value) => ++value.last },
+  reads: { last: (value) => value.last },
+});
+const locks = (await load('coordination')).coordination();
 const warn = (warning) => process.send({ warning: `${self}: ${warning}` });
 const isMember = members.includes(self);
 let node;
@@ -65,18 +62,14 @@ const requests = {
       ...(isMember ? [fileStorage({ directory })] : []),
       logger({ ...silentLogger, warn, error: warn }),
       bank,
-      ...(hasOtherGroups ? [tickets, locks] : []),
+      tickets,
+      locks,
     );
     actors = node.of(bank);
-    if (hasOtherGroups && !isMember)
+    if (!isMember)
       watch$(node.of(tickets), 'last').subscribe({ next: (last) => watched.push(last), error: (error) => watched.push(error.message) });
   },
   pay: (from, to) => actors.Account(from, LONG).pay(to),
-  remindOnce: (key, options = LONG) =>
-    actors
-      .Account(key, { ...options, idempotencyKey: 'request-17' })
-      .remind()
-      .catch(({ code }) => code),
   draw: () => node.of(tickets).draw(undefined, LONG),
   /** Resolves with the fencing token, and holds the lock until `release`. */
   acquire: () =>
@@ -93,7 +86,6 @@ const requests = {
   isFastPathOpen: () => node.status().groups.tickets.fast === true,
   state: (key) => actors.Account.state(key, LONG),
   stats: () => actors.stats(LONG),
-  version: () => node.status().groups.actors.version ?? 1,
   stop: () => node.stop(),
 };
 

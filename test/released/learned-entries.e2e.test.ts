@@ -11,20 +11,20 @@ import { directory } from '../support/machine.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { freePeers } from '../support/sockets.js';
 import { ReleasedBuild } from './released-build.js';
+import { LAST_RELEASE } from './releases.js';
 
 const CURRENT = { ...core, ...fast, ...file, ...tcp };
 type Synod = typeof CURRENT;
 
-const build = ReleasedBuild.of('43ee0f5f');
-const load = (name: string, path = 'index.js') => import(build.url(`packages/${name}/dist/${path}`).href);
-const RELEASE_0_11: Synod = Object.assign(
-  {},
-  ...(await Promise.all(['core', 'fast-paxos', 'storage-file', 'transport-tcp'].map((name) => load(name)))),
-);
+const load = (commit: string, name: string, path = 'index.js') =>
+  import(ReleasedBuild.of(commit).url(`packages/${name}/dist/${path}`).href);
+const loadRelease = async (commit: string): Promise<Synod> =>
+  Object.assign({}, ...(await Promise.all(['core', 'fast-paxos', 'storage-file', 'transport-tcp'].map((name) => load(commit, name)))));
+const RELEASE_0_11 = '43ee0f5f';
 const MEMBERS = ['a', 'b', 'c'];
 
 test('0.11 recovers the same promise, votes and commit index from records and checkpoints with learned entries', async () => {
-  const released: typeof acceptorLog = await load('core', 'consensus/multi-paxos/acceptor/acceptor-log.js');
+  const released: typeof acceptorLog = await load(RELEASE_0_11, 'core', 'consensus/multi-paxos/acceptor/acceptor-log.js');
   const ballot = { round: 3, node: 'b' };
   const tick = (time: number) => emptyEntry(EntryType.Tick, time);
   const records = [
@@ -40,7 +40,7 @@ test('0.11 recovers the same promise, votes and commit index from records and ch
   }
 });
 
-test('Fast Paxos nodes of 0.11 and of this version run together, and replay the logs of each other', async () => {
+test('Fast Paxos nodes of this version replay the logs of 0.11, and run beside the last release, which replays theirs', async () => {
   const [peers, data]: [Record<string, string>, string] = [await freePeers(), await directory()];
   const start = async (self: string, synod: Synod) => {
     const counter = synod.replicated(
@@ -55,8 +55,13 @@ test('Fast Paxos nodes of 0.11 and of this version run together, and replay the 
     return { halt, status: () => node.status().groups.counter!, add: () => node.of(counter).add(undefined, LONG_DEADLINE) };
   };
   let count = 0;
-  for (const released of ['', 'ab', 'c']) {
-    const nodes = await Promise.all(MEMBERS.map((id) => start(id, released.includes(id) ? RELEASE_0_11 : CURRENT)));
+  const [old, last] = [await loadRelease(RELEASE_0_11), await loadRelease(LAST_RELEASE)];
+  for (const builds of [
+    [old, old, old],
+    [CURRENT, CURRENT, CURRENT],
+    [last, last, CURRENT],
+  ]) {
+    const nodes = await Promise.all(MEMBERS.map((id, i) => start(id, builds[i]!)));
     await expect.poll(() => nodes.some(({ status }) => status().fast)).toBe(true);
     for (let round = 0; round < 5; round++) for (const { add } of nodes) expect(await add()).toBe(++count);
     await Promise.all(nodes.map(({ halt }) => halt()));

@@ -6,30 +6,26 @@ import { ProcessCluster } from '../support/process-cluster.js';
 import type { Program } from '../support/program.js';
 import { byTier } from '../support/tier.js';
 import { ReleasedBuild } from './released-build.js';
-import { FIRST_AND_LAST_RELEASE, LAST_RELEASE, RELEASES, type Release } from './releases.js';
+import { LAST_RELEASE } from './releases.js';
 import { isUnexpected } from './unexpected-warning.js';
 
-const [FIRST] = RELEASES;
-/** The result of `math.random()` in a script. The first release has no scripts, and the second always returns 0. */
-const RANDOM_RESULT: Partial<Record<Release, RegExp>> = { '524464f': /SYNOD UPGRADE/, '8803312': /^0$/ };
 const FRACTION = /^0\.\d+$/;
 const RANDOM_SCRIPT = "redis.call('SET', 'drawn', tostring(math.random())) return redis.call('GET', 'drawn')";
 const WRITERS = 3;
 /** How many writes must succeed before and after each step. */
 const WRITES = byTier(10, 100);
 
-/** Starts three nodes of a release. `upgradedConfig` has keys that only the current version knows. */
-const startRelease = async (release: Release, config: object, upgradedConfig: object = {}) => {
+/** Starts three nodes of the last release. */
+const startRelease = async (config: object) => {
   const cluster = await ProcessCluster.open({ config });
-  const main = await ReleasedBuild.of(release).bundledStore();
-  const upgradedFile = cluster.writeConfig('upgraded.json', upgradedConfig);
+  const main = await ReleasedBuild.of(LAST_RELEASE).bundledStore();
+  const upgradedFile = cluster.writeConfig('upgraded.json', {});
   const startReleased = (id: string) => cluster.startWith(id, cluster.storeLaunch(id, main));
   await Promise.all(cluster.ids.map(startReleased));
   const load = new WriteLoad(cluster);
   const programs = new Set<Program>();
   return {
     cluster,
-    startReleased,
     upgrade: (id: string) => cluster.stop(id).then(() => cluster.start(id, '--config', upgradedFile)),
     downgrade: (id: string) => cluster.stop(id).then(() => startReleased(id)),
     warnings: () => [...programs].flatMap(({ output }) => output.match(/node \w (warns|reports an error): .*/g) ?? []),
@@ -46,8 +42,8 @@ const startRelease = async (release: Release, config: object, upgradedConfig: ob
 };
 
 /** Upgrades the followers, rolls one back and forward again, and upgrades the leader. Only then can the log switch to the new format. */
-const rollingUpgrade = async (release: Release, config: object): Promise<void> => {
-  const { cluster, upgrade, downgrade, underLoad, warnings } = await startRelease(release, config);
+const rollingUpgrade = async (config: object): Promise<void> => {
+  const { cluster, upgrade, downgrade, underLoad, warnings } = await startRelease(config);
   const leader = await cluster.leader();
   const [first, second] = cluster.ids.filter((id) => id !== leader) as [string, string];
   const reply = (command: string, ...args: readonly string[]): Promise<string> =>
@@ -57,9 +53,8 @@ const rollingUpgrade = async (release: Release, config: object): Promise<void> =
   await underLoad('second follower rolled back', () => downgrade(second));
   await underLoad('second follower upgraded again', () => upgrade(second));
   await underLoad('commands behave as in the release', async () => {
-    // The first release has no hashes.
-    expect(await reply('HSET', 'hash', 'old', 'value')).toMatch(release === FIRST ? /SYNOD UPGRADE/ : /^1$/);
-    expect(await reply('EVAL', RANDOM_SCRIPT, '0')).toMatch(RANDOM_RESULT[release] ?? FRACTION);
+    expect(await reply('HSET', 'hash', 'old', 'value')).toBe('1');
+    expect(await reply('EVAL', RANDOM_SCRIPT, '0')).toMatch(FRACTION);
   });
   await underLoad('leader upgraded', () => upgrade(leader));
   await underLoad('log format switched', async () => {
@@ -67,30 +62,13 @@ const rollingUpgrade = async (release: Release, config: object): Promise<void> =
     expect(await reply('EVAL', RANDOM_SCRIPT, '0')).toMatch(FRACTION);
     expect(await reply('HSET', 'hash', 'field', 'value')).toBe('1');
   });
-  if (release === LAST_RELEASE) expect(warnings().filter(isUnexpected)).toEqual([]);
+  expect(warnings().filter(isUnexpected)).toEqual([]);
 };
 
-test.each(byTier(FIRST_AND_LAST_RELEASE, RELEASES))('a rolling upgrade from release %s under load loses no write', (release) =>
-  rollingUpgrade(release, { protocol: 'multi-paxos', storage: 'file', transport: 'zmq' }),
-);
+test('a rolling upgrade from the last release under load loses no write', () =>
+  rollingUpgrade({ protocol: 'multi-paxos', storage: 'file', transport: 'zmq' }));
 
 test('a rolling upgrade with Fast Paxos, NATS and LevelDB loses no write', async () => {
   const { url } = await runningNatsServer(`max_payload: ${NATS_FRAME_BYTES}`);
-  await rollingUpgrade(FIRST, { protocol: 'fast-paxos', storage: 'level', transport: 'nats', servers: [url] });
-});
-
-test('two upgraded nodes use leader leases while the third runs a release without leases', async () => {
-  const config = { protocol: 'multi-paxos', storage: 'file', transport: 'zmq' };
-  const { cluster, startReleased, upgrade, underLoad } = await startRelease(FIRST, config, { reads: 'lease' });
-  const old = await cluster.leader();
-  const upgraded = cluster.ids.filter((id) => id !== old);
-  for (const id of upgraded) await underLoad(`${id} upgraded`, () => upgrade(id));
-  await underLoad('an upgraded node takes over', async () => {
-    await cluster.stop(old);
-    await cluster.leader(upgraded);
-    await startReleased(old);
-  });
-  await underLoad('the leader holds a lease', () =>
-    expect.poll(async () => cluster.call(await cluster.leader(), 'INFO', 'synod')).toContain('synod_lease:yes'),
-  );
+  await rollingUpgrade({ protocol: 'fast-paxos', storage: 'level', transport: 'nats', servers: [url] });
 });

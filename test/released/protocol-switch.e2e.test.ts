@@ -9,19 +9,26 @@ import { directory } from '../support/machine.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { freePeers } from '../support/sockets.js';
 import { ReleasedBuild } from './released-build.js';
+import { LAST_RELEASE } from './releases.js';
 
 const CURRENT = { ...core, ...file, ...tcp };
 type Synod = typeof CURRENT;
 
-const build = ReleasedBuild.of('eec9f61d');
-const packages = ['core', 'storage-file', 'transport-tcp'].map((name) => import(build.url(`packages/${name}/dist/index.js`).href));
-const RELEASE_0_10: Synod = Object.assign({}, ...(await Promise.all(packages)));
+const loadRelease = async (commit: string): Promise<Synod> => {
+  const urls = ['core', 'storage-file', 'transport-tcp'].map((name) => ReleasedBuild.of(commit).url(`packages/${name}/dist/index.js`));
+  return Object.assign({}, ...(await Promise.all(urls.map(({ href }) => import(href)))));
+};
+const [RELEASE_0_10, LAST] = [await loadRelease('eec9f61d'), await loadRelease(LAST_RELEASE)];
 const MEMBERS = ['a', 'b', 'c'];
 
-test('a member of 0.10 delays a switch, a client of 0.10 writes throughout, and 0.10 opens the data only after the rollback', async () => {
+test('data of 0.10 switches its protocol beside a member and a client of the last release, and 0.10 opens it only after the rollback', async () => {
   const [peers, data]: [Record<string, string>, string] = [await freePeers(), await directory()];
   const running = new Map<string, { readonly node: core.RunningNode; add(): Promise<number> }>();
-  onTestFinished(async () => void (await Promise.all([...running.values()].map(({ node }) => node.stop()))));
+  const stopAll = async (): Promise<void> => {
+    await Promise.all([...running.values()].map(({ node }) => node.stop()));
+    running.clear();
+  };
+  onTestFinished(stopAll);
 
   const start = async (self: string, synod: Synod, protocol = synod.multiPaxos()): Promise<void> => {
     await running.get(self)?.node.stop();
@@ -42,10 +49,15 @@ test('a member of 0.10 delays a switch, a client of 0.10 writes throughout, and 
   const roll = async (ids: string, synod: Synod, protocol?: ReturnType<typeof fastPaxos>): Promise<void> => {
     for (const id of ids) await start(id, synod, protocol).then(expectServed);
   };
+  const restartAll = async (synod: Synod): Promise<void> => {
+    await stopAll();
+    await Promise.all([...MEMBERS, 'web'].map((id) => start(id, synod)));
+    await expectServed();
+  };
   const switching = fastPaxos({ startedAs: 'multiPaxos' });
 
-  await Promise.all([...MEMBERS, 'web'].map((id) => start(id, RELEASE_0_10)));
-  await expectServed();
+  await restartAll(RELEASE_0_10);
+  await restartAll(LAST);
 
   await roll('ab', CURRENT, switching);
   const waitsFor = async () => {
@@ -65,5 +77,5 @@ test('a member of 0.10 delays a switch, a client of 0.10 writes throughout, and 
 
   await roll('cab', CURRENT);
   await expect.poll(holdsFastVotes).not.toContain(true);
-  await roll('abc', RELEASE_0_10);
+  await restartAll(RELEASE_0_10);
 });

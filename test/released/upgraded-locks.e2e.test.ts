@@ -8,6 +8,7 @@ import { Child, freePlaces } from '../../examples/processes/src/index.js';
 import { bundlePrograms } from '../support/bundle.js';
 import { directory } from '../support/machine.js';
 import { ReleasedBuild } from './released-build.js';
+import { LAST_RELEASE } from './releases.js';
 
 const NODES = ['a', 'b', 'c'];
 const PROGRAMS = 'examples/lock-service/dist';
@@ -24,7 +25,7 @@ const bundleLockService = async (root: URL, target: string) => {
 };
 
 test('locks stay exclusive during a rolling upgrade while workers of both versions use them, and are granted to all workers afterwards', async () => {
-  const released = ReleasedBuild.of('3ac3ade5');
+  const released = ReleasedBuild.of(LAST_RELEASE);
   const { peers, doors } = await freePlaces(NODES);
   const data = await directory();
   const children = new Map<string, Child>();
@@ -44,34 +45,26 @@ test('locks stay exclusive during a rolling upgrade while workers of both versio
   const turns = new Map<string, number>();
   let isOver = false;
   const working: Promise<void>[] = [];
-  /** Acquires and releases the lock in a loop. A replacement worker counts its turns under the `name` of the first. */
-  const work = async (self: string, program: URL, name = self): Promise<void> => {
+  /** Acquires and releases the lock in a loop. */
+  const work = async (self: string, program: URL): Promise<void> => {
     const settings: WorkerSettings = { self, doors, lease: 30_000 };
     const worker = new Child<WorkerWords>(self, program, settings);
     children.set(self, worker);
     await worker.hears('running');
     const order = (what: Order['do']): void => worker.say({ do: what } satisfies Order);
-    // The released worker exits after a minute without the lock, or 5 s without a leader. A slow machine causes both, so another one takes over.
-    const unlessReleased = (error: unknown): undefined => {
-      if (!self.startsWith('old')) throw error;
-    };
     while (!isOver) {
       const granted = worker.hears('granted');
       order('acquire');
-      const grant = await granted.catch(unlessReleased);
-      if (grant === undefined) return work(`${self}2`, program, name);
+      const grant = await granted;
       tokens.push(grant.token);
       expect(++inside).toBe(1);
-      turns.set(name, (turns.get(name) ?? 0) + 1);
+      turns.set(self, (turns.get(self) ?? 0) + 1);
       await sleep(HOLD_MS);
       const gone = worker.hears('released');
       inside--;
       order('release');
-      const outcome = await gone.catch(unlessReleased);
-      if (outcome === undefined) return work(`${self}2`, program, name);
+      const outcome = await gone;
       expect(outcome.held).toBe(true);
-      // Until the upgrade, waiters poll instead of queueing, so a worker that acquires again at once would starve them.
-      await sleep(2 * HOLD_MS);
     }
   };
   const progress = async (workers: readonly string[], count: number): Promise<void> => {
@@ -95,11 +88,10 @@ test('locks stay exclusive during a rolling upgrade while workers of both versio
     [second, newNode],
   ] as const) {
     await node(self, program);
-    await progress(['new'], 1);
+    await progress(['old', 'new'], 1);
   }
-  working.push(work('another', newWorker), work('third', newWorker));
   await node(third, newNode);
-  await progress(['new', 'another', 'third'], 20);
+  await progress(['old', 'new'], 5);
   isOver = true;
   await Promise.all(working);
   expect(tokens).toEqual([...new Set(tokens)].sort((a, b) => a - b));

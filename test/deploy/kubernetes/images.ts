@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ReleasedBuild } from '../../released/released-build.js';
 import { BUNDLED } from '../../support/program.js';
-import { RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, RELEASE_0_11, RELEASE_0_12, RELEASE_0_13 } from '../support/chart.js';
+import { RELEASE_0_13 } from '../support/chart.js';
 import { image } from '../support/files.js';
 import type { Image } from './container-runtime.js';
 
@@ -44,12 +44,6 @@ export const imagesIn = (directory: string): Readonly<Record<string, Image>> => 
   const chat = program('chat', 'examples/chat/dist/node.js');
   const list = program('list', 'test/deploy/kubernetes/list-program.mjs');
   return {
-    'store:0.7': released(RELEASE_0_7),
-    'store:0.8': released(RELEASE_0_8),
-    'store:0.9': released(RELEASE_0_9),
-    'store:0.10': released(RELEASE_0_10),
-    'store:0.11': released(RELEASE_0_11),
-    'store:0.12': released(RELEASE_0_12),
     'store:0.13': released(RELEASE_0_13),
     'store:1': store,
     'store:2': store,

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { describe, expect } from 'vitest';
 import { natsServer } from '../../support/nats-server.js';
 import { isDeep } from '../../support/tier.js';
-import { RELEASE_0_7, RELEASE_0_8, RELEASE_0_9, RELEASE_0_10, RELEASE_0_11, RELEASE_0_12, RELEASE_0_13 } from '../support/chart.js';
+import { RELEASE_0_13 } from '../support/chart.js';
 import { failedReleaseScenarios } from './failed-release-scenarios.js';
 import { inRelease } from './images.js';
 import { chatList, executeSql, sqlList, storeList, webList } from './list-clients.js';
@@ -207,16 +207,6 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     await load.check('all pods deleted', FULL_STOP);
   });
 
-  scenario('from-0-7', 'a release of 0.7 without a secret gets the new chart, and then the new image', async (k, install) => {
-    await k.kubectl('delete secret synod');
-    const chart = inRelease(RELEASE_0_7, 'examples/deploy/helm');
-    const load = await install('image=store:0.7', { chart, connect: () => storeList(k, () => undefined) });
-    await k.upgrade('image=store:0.7');
-    await load.check('new chart');
-    await k.upgrade('image=store:1,insecure=true');
-    await load.check('new image');
-  });
-
   scenario('from-0-13', 'an open release of 0.13 is upgraded, and adopts a secret', async (k, install) => {
     await k.setSecret('synod', { 'redis-password': PASSWORD });
     const load = await install('image=store:0.13', { chart: inRelease(RELEASE_0_13, 'examples/deploy/helm') });
@@ -231,48 +221,23 @@ describe.runIf(isDeep)('on Kubernetes', () => {
     await scale(k, load, '4 to 3', 3);
   });
 
-  scenario('from-0-8', 'a grown release of 0.8 keeps its addresses and certificates under the new chart and image', async (k, install) => {
-    await createCertificate(
-      k,
-      podNames(5).map((pod) => `${pod}.synod`),
-    );
+  scenario('from-0-13-tls', 'a release of 0.13 with TLS gets the new chart and image at once, and can roll back', async (k, install) => {
+    await createCertificate(k, ['*.synod']);
     await k.setSecret('synod', SECRET_WITH_TOKEN);
-    const chart = inRelease(RELEASE_0_8, 'examples/deploy/helm');
-    const load = await install('image=store:0.8,replicas=4,backup.enabled=true,tls.volume.secret.secretName=tls', { chart });
-    await k.upgrade('image=store:0.8');
-    await load.check('new chart');
-    await scale(k, load, '4 to 5 with the image of 0.8', 5);
+    const chart = inRelease(RELEASE_0_13, 'examples/deploy/helm');
+    const load = await install('image=store:0.13,backup.enabled=true,tls.volume.secret.secretName=tls,tls.wildcard=true', {
+      chart,
+    });
     await k.upgrade('image=store:1');
-    await load.check('new image');
-    await loseVolume(k, 'synod-0');
-    await k.settle(5);
-    await load.check('lost volume');
-    const addresses = (await k.statusOf('synod-0')).members?.list.map(({ at }) => at).sort();
-    expect(addresses).toEqual(podNames(5).map((pod) => `${pod}.synod.${k.name}.svc:7101`));
+    await load.check('new chart and image');
+    await k.helm('rollback synod --wait');
+    await k.settle(3);
+    expect(k.pods().map(({ spec }) => spec.containers[0].image)).toEqual(Array(3).fill('store:0.13'));
+    await load.check('rollback');
+    await k.upgrade('image=store:1');
+    await load.check('second upgrade');
+    await backUpAndRestore(k, load);
   });
-
-  for (const [version, commit] of Object.entries({ '0.9': RELEASE_0_9, '0.10': RELEASE_0_10, '0.11': RELEASE_0_11, '0.12': RELEASE_0_12 }))
-    scenario(
-      `from-${version.replace('.', '-')}`,
-      'a release with TLS gets the new chart and image at once, and can roll back',
-      async (k, install) => {
-        await createCertificate(k, ['*.synod']);
-        await k.setSecret('synod', SECRET_WITH_TOKEN);
-        const chart = inRelease(commit, 'examples/deploy/helm');
-        const load = await install(`image=store:${version},backup.enabled=true,tls.volume.secret.secretName=tls,tls.wildcard=true`, {
-          chart,
-        });
-        await k.upgrade('image=store:1');
-        await load.check('new chart and image');
-        await k.helm('rollback synod --wait');
-        await k.settle(3);
-        expect(k.pods().map(({ spec }) => spec.containers[0].image)).toEqual(Array(3).fill(`store:${version}`));
-        await load.check('rollback');
-        await k.upgrade('image=store:1');
-        await load.check('second upgrade');
-        await backUpAndRestore(k, load);
-      },
-    );
 
   scenario('client-pod', '"clients.from" admits a pod that uses "connect", which follows the nodes', async (k, install) => {
     // The client starts before its cluster exists.

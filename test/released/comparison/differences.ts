@@ -1,11 +1,10 @@
 /** A result of the current packages that differs from the release's. */
 export interface Difference {
-  /** The path of a program, or of a test file in the release. */
+  /** The path of a program. */
   readonly file: string;
-  /** The label of a program's result, or the full name of a test. */
+  /** The label of the result. */
   readonly name: string;
   readonly before: string;
-  /** The program's current result, or the test's error message. */
   readonly now: string;
 }
 

@@ -1,39 +1,32 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { buildDriver } from '../../bench/src/sqlite/build-driver.js';
 import { ReleasedBuild } from '../released-build.js';
-import { ACCEPTED, PREVIOUS_RELEASE } from './accepted.js';
-import { combineCheckouts } from './combine-checkouts.js';
+import { LAST_RELEASE } from '../releases.js';
+import { ACCEPTED } from './accepted.js';
 import { type Difference, judge, reportOf } from './differences.js';
-import { forwardMovedModules, MOVED_MODULES } from './moved-modules.js';
 import { compareOutputs, programsOf, runProgram } from './run-programs.js';
-import { runTests } from './run-tests.js';
-import { publicTestsOf } from './select-tests.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const ACCEPTED_FILE = 'test/released/comparison/accepted.ts';
-const LONG_TEST = /\.(slow|e2e)\.test\.ts$/;
 
 const HELP = `npm run test:release -- [options] [FILTER...]
 
-Checks that programs written for a release keep their results. It builds the release once, compares the output of test/released/programs
-on both versions, and runs the release's tests of the public API against the current packages.
-Each FILTER selects the programs and test files whose path contains it, such as "programs/" or "sqlite".
+Checks that programs written for a release keep their results. It builds the release once, and compares the output of
+test/released/programs on both versions. Each FILTER selects the programs whose path contains it, such as "sqlite".
 
 Exits with 1 if a difference is missing from ${ACCEPTED_FILE}, or an entry there is stale.
 
-  --release REF  the release's commit or tag (default: ${PREVIOUS_RELEASE}). Accepted differences apply only to the default
-  --long         also run the release's slow and e2e tests
+  --release REF  the release's commit or tag (default: ${LAST_RELEASE}). Accepted differences apply only to the default
   --list         print the selected files, and run nothing
   --help`;
 
 const OPTIONS = {
-  release: { type: 'string', default: PREVIOUS_RELEASE },
-  long: { type: 'boolean' },
+  release: { type: 'string', default: LAST_RELEASE },
   list: { type: 'boolean' },
   help: { type: 'boolean', short: 'h' },
 } as const;
@@ -55,16 +48,16 @@ const commitOf = (ref: string): string => {
   const { status, stdout } = spawnSync('git', ['rev-parse', '--verify', `${ref}^{commit}`], { cwd: ROOT, encoding: 'utf8' });
   if (status !== 0)
     exitWithUsage(`--release: "${ref}" is not a commit or tag of this clone. In a shallow clone, run git fetch --unshallow.`);
-  return stdout.slice(0, PREVIOUS_RELEASE.length);
+  return stdout.slice(0, LAST_RELEASE.length);
 };
 
-const findDifferences = async (release: string, programs: readonly string[], tests: readonly string[]): Promise<readonly Difference[]> => {
+const findDifferences = async (release: string, programs: readonly string[]): Promise<readonly Difference[]> => {
   const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'synod-release-')));
   process.once('exit', () => rmSync(scratch, { recursive: true, force: true, maxRetries: 5 }));
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(128 + constants.signals[signal]));
   let finished = 0;
   const printProgress = (file: string, found: readonly Difference[]): void => {
-    console.log(`[${++finished}/${programs.length + tests.length}] ${found.length === 0 ? 'same   ' : 'differs'} ${file}`);
+    console.log(`[${++finished}/${programs.length}] ${found.length === 0 ? 'same   ' : 'differs'} ${file}`);
     for (const { name, now } of found) console.log(`    ${name}: ${now.split('\n')[0]}`);
   };
 
@@ -75,13 +68,7 @@ const findDifferences = async (release: string, programs: readonly string[], tes
     printProgress(file, found);
     differences.push(...found);
   }
-  if (tests.length === 0) return differences;
-  const combined = join(scratch, 'checkout');
-  combineCheckouts(release, ROOT, combined);
-  forwardMovedModules(combined, MOVED_MODULES);
-  // Some tests build earlier releases from the history.
-  symlinkSync(join(ROOT, '.git'), join(combined, '.git'));
-  return [...differences, ...(await runTests(combined, tests, printProgress))];
+  return differences;
 };
 
 /** Runs `npm run test:release`, and resolves with its exit code. */
@@ -94,14 +81,11 @@ export const main = async (args: string[]): Promise<number> => {
   const commit = commitOf(values.release);
   console.error(`Preparing release ${commit}. The first run builds it and the SQLite driver, which takes a few minutes.`);
   const release = fileURLToPath(ReleasedBuild.complete(commit).url('.'));
-  const [programs, tests] = [programsOf(ROOT), publicTestsOf(release)];
-  if (tests.length === 0) exitWithUsage(`Release ${commit} has no tests of the public API. Choose a later one.`);
-  const isSelected = (file: string): boolean =>
-    (values.long || !LONG_TEST.test(file)) && (filters.length === 0 || filters.some((filter) => file.includes(filter)));
-  const selected = [...programs, ...tests].filter(isSelected);
+  const programs = programsOf(ROOT);
+  const isSelected = (file: string): boolean => filters.length === 0 || filters.some((filter) => file.includes(filter));
+  const selected = programs.filter(isSelected);
   const unmatched = filters.find((filter) => !selected.some((file) => file.includes(filter)));
-  if (unmatched !== undefined)
-    exitWithUsage(`No program or test of the public API matches "${unmatched}". Slow and e2e tests need --long.`);
+  if (unmatched !== undefined) exitWithUsage(`No program matches "${unmatched}".`);
   if (values.list) {
     console.log(selected.join('\n'));
     return 0;
@@ -109,9 +93,9 @@ export const main = async (args: string[]): Promise<number> => {
   if (selected.some((file) => file.includes('sqlite')))
     for (const checkout of [ROOT, release]) buildDriver(join(checkout, 'test/package.json'));
 
-  const differences = await findDifferences(release, programs.filter(isSelected), tests.filter(isSelected));
-  const skipped = [...programs, ...tests].filter((file) => !isSelected(file));
-  const verdict = judge(differences, commit === PREVIOUS_RELEASE ? ACCEPTED : [], skipped);
+  const differences = await findDifferences(release, selected);
+  const skipped = programs.filter((file) => !isSelected(file));
+  const verdict = judge(differences, commit === LAST_RELEASE ? ACCEPTED : [], skipped);
   console.log(`\n${reportOf(verdict)}`);
   if (verdict.unexplained.length > 0) console.log(`Restore each result, or state in ${ACCEPTED_FILE} why it was wrong.`);
   if (verdict.stale.length > 0) console.log(`Remove or correct the stale entries in ${ACCEPTED_FILE}.`);

@@ -1,6 +1,6 @@
-/** One node with a replicated value, from the build at the URL `root`. It reports its warnings, and watches the keys that its parent requests. */
-const { root, self, members, transport, directory } = JSON.parse(process.argv[2]);
-const load = (name) => import(new URL(`packages/${name}/dist/index.js`, root));
+/** One node with a replicated value. It reports its warnings, and watches the keys that its parent requests. */
+const { self, members, transport, directory } = JSON.parse(process.argv[2]);
+const load = (name) => import(`@synod/${name}`);
 const { colocated, logger, replicated, silentLogger, startNode, watch$ } = await load('core');
 const { fileStorage } = await load('storage-file');
 const createTransport = (await load(`transport-${transport.kind}`))[`${transport.kind}Transport`];
