@@ -4,9 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { encodedSize } from '../../packages/durable-actors/src/encoding/format.js';
 import { commandCodec } from '../../packages/durable-actors/src/store/command-codec.js';
 import type { Command, Commit, Operation } from '../../packages/durable-actors/src/store/commands.js';
-import { jsonPacketCodec, packetCodec } from '../../packages/durable-actors/src/wire/packet-codec.js';
-import { PacketEncoder } from '../../packages/durable-actors/src/wire/packet-encoder.js';
-import { type Packet, type PacketHeader, type PacketItem, sizeOfItem } from '../../packages/durable-actors/src/wire/packets.js';
+import { encodePackets, jsonPacketCodec, packetCodec } from '../../packages/durable-actors/src/wire/packet-codec.js';
+import type { Packet, PacketHeader, PacketItem } from '../../packages/durable-actors/src/wire/packets.js';
 
 const LARGEST = Number.MAX_SAFE_INTEGER;
 const BLOB_HEADER_BYTES = 4;
@@ -84,9 +83,16 @@ const itemsWith = (s: string): PacketItem[] => {
 
 const commandOf = (operations: Operation[]): Command => ({ maxInboxMessages: 10, maxStoredBytes: LARGEST, operations, session: 's1' });
 
-const OLD_HEADER: PacketHeader = { incarnation: 'ab', isServing: true, time: 1.8e12, hosts: ['a', 'b'] };
-const HEADER: PacketHeader = { ...OLD_HEADER, code: 'cd', position: 3, appliedCommands: 2 };
-const packetOf = (items: PacketItem[], header = HEADER): Packet => ({ header, items });
+const HEADER: PacketHeader = {
+  incarnation: 'ab',
+  isServing: true,
+  time: 1.8e12,
+  hosts: ['a', 'b'],
+  code: 'cd',
+  position: 3,
+  appliedCommands: 2,
+};
+const packetOf = (items: PacketItem[]): Packet => ({ header: HEADER, items });
 
 const expectRoundTrip = (s: string): void => {
   const [command, packet] = [commandOf(operationsWith(s)), packetOf(itemsWith(s))];
@@ -101,15 +107,13 @@ test('commands and packets preserve any sequence of UTF-16 code units', () => {
   fc.assert(fc.property(fc.string({ unit, maxLength: 80, size: 'max' }), expectRoundTrip), { numRuns: 50 });
 });
 
-test.each(Object.entries(STRINGS))('the limits on sizes also hold for bytes: %s', (_, s) => {
+test.each(Object.entries(STRINGS))('the limit on the size of a state also holds for bytes: %s', (_, s) => {
   const sizeWith = (state: string): number =>
     commandCodec.encode(commandOf([{ kind: 'commit', actor: '', base: { writer: 0, revision: 0 }, writer: 1, outcome: '', state }])).length;
   expect(sizeWith(s) - sizeWith('')).toBeLessThanOrEqual(encodedSize(s) + BLOB_HEADER_BYTES);
-  const headerBytes = packetCodec.encode(packetOf([])).length;
-  for (const item of itemsWith(s)) expect(packetCodec.encode(packetOf([item])).length - headerBytes).toBeLessThanOrEqual(sizeOfItem(item));
 });
 
-test('a state is not escaped in version 2, and a command without a session keeps the encoding of release 0.6', () => {
+test('a state is not escaped in version 2, and a command without a session keeps the encoding of version 1', () => {
   const command = commandOf(operationsWith(STRINGS.JSON).slice(1, 2));
   expect(Buffer.from(commandCodec.encode(command)).includes(STRINGS.JSON)).toBe(true);
   const quoted = JSON.stringify(STRINGS.JSON);
@@ -143,30 +147,7 @@ describe.each([
   });
 });
 
-test('a peer gets bytes only while it cannot run release 0.6', () => {
-  const encoder = new PacketEncoder();
-  const versionFor = (peer: string): string =>
-    String.fromCharCode(encoder.encode(peer, packetOf([{ kind: 'ping' }]), 1000)[0]?.[0] as number);
-  const versionAfter = (bytes: Uint8Array, storeVersion: 1 | 2): string => {
-    encoder.decode('b', bytes, storeVersion);
-    return versionFor('b');
-  };
-  const [old, json, binary] = [
-    jsonPacketCodec.encode(packetOf([], OLD_HEADER)),
-    jsonPacketCodec.encode(packetOf([])),
-    packetCodec.encode(packetOf([])),
-  ];
-  expect([versionFor('b'), versionAfter(json, 1), versionAfter(json, 2), versionFor('c')]).toEqual(['1', '1', '2', '1']);
-  // A client node returns to 0.6, and another one, which has no replica, follows the member that it calls.
-  expect([versionAfter(old, 2), versionAfter(binary, 1)]).toEqual(['1', '2']);
-});
-
-test.each([
-  [1, [2, 2, 2, 2, 2, 2, 1]],
-  [2, [13]],
-] as const)('a packet of version %i has as many items as are sure to fit', (storeVersion, counts) => {
-  const encoder = new PacketEncoder();
-  encoder.decode('b', jsonPacketCodec.encode(packetOf([])), storeVersion);
-  const items = new Array<PacketItem>(13).fill({ kind: 'reply', id: 'c1', attempt: 1, status: 'logged', outcome: 'x'.repeat(10_000) });
-  expect(encoder.encode('b', packetOf(items), 128 * 1024).map((bytes) => packetCodec.decode(bytes).items.length)).toEqual(counts);
+test('a packet has as many items as fit', () => {
+  const items = new Array<PacketItem>(14).fill({ kind: 'reply', id: 'c1', attempt: 1, status: 'logged', outcome: 'x'.repeat(10_000) });
+  expect(encodePackets(packetOf(items), 128 * 1024).map((bytes) => packetCodec.decode(bytes).items.length)).toEqual([13, 1]);
 });

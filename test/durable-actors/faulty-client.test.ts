@@ -1,7 +1,8 @@
 import { calm } from '@synod/core/simulation';
 import { DurableActor, durableActors, history, remoteActors } from '@synod/durable-actors';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { PacketEncoder } from '../../packages/durable-actors/src/wire/packet-encoder.js';
+import { ActorRuntime } from '../../packages/durable-actors/src/runtime/actor-runtime.js';
+import { packetCodec } from '../../packages/durable-actors/src/wire/packet-codec.js';
 import type { ActorUpdate, Packet } from '../../packages/durable-actors/src/wire/packets.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 
@@ -29,14 +30,19 @@ const setUp = async (edit: (packet: Packet) => Packet) => {
   const web = cluster.start('web', { parts: [remote] }).of(remote);
   const requestsToClient: unknown[] = [];
   const packetsOfMembers: Packet[] = [];
-  const { encode } = PacketEncoder.prototype;
-  const spy = vi.spyOn(PacketEncoder.prototype, 'encode').mockImplementation(function (this: PacketEncoder, to, packet, ...rest) {
-    if (to === 'web') requestsToClient.push(...packet.items.filter(({ kind }) => kind === 'request'));
+  const [{ encode }, { receivePacket }] = [packetCodec, ActorRuntime.prototype];
+  const encoding = vi.spyOn(packetCodec, 'encode').mockImplementation((packet) => {
     // All members serve by now.
     if (packet.header.isServing) packetsOfMembers.push(packet);
-    return encode.call(this, to, packet.header.isServing ? packet : edit(packet), ...rest);
+    return encode(packet.header.isServing ? packet : edit(packet));
   });
-  onTestFinished(() => spy.mockRestore());
+  const receiving = vi.spyOn(ActorRuntime.prototype, 'receivePacket').mockImplementation(function (this: ActorRuntime, from, bytes) {
+    if (this.context.self === 'web') requestsToClient.push(...packetCodec.decode(bytes).items.filter(({ kind }) => kind === 'request'));
+    receivePacket.call(this, from, bytes);
+  });
+  onTestFinished(() => {
+    for (const spy of [encoding, receiving]) spy.mockRestore();
+  });
   const callMembers = () => Promise.all(ROOMS.map((key) => web.Room(`own ${key}`).post('x')));
   await callMembers();
   return { cluster, member, callMembers, requestsToClient, packetsOfMembers };

@@ -6,7 +6,6 @@ import type { PacketHeader, PacketItem } from '../../packages/durable-actors/src
 
 const PING: PacketItem = { kind: 'ping' };
 const ANSWER: PacketItem = { kind: 'pong', isAnswer: true };
-const PONG_OF_0_12: PacketItem = { kind: 'pong' };
 
 /** The directory of a client whose only host is a. */
 const start = () => {
@@ -53,13 +52,6 @@ test('a busy host is up without pongs, while it replies or acknowledges further 
 test('a host that drains is up while any of its packets arrive', () => {
   const { run, acknowledgement } = start();
   expect(run(() => [acknowledgement(3)], { isServing: false })).not.toContain(false);
-});
-
-test('any packet shows that a host of 0.12 is up, until it restarts', () => {
-  const { receive, run } = start();
-  receive([PONG_OF_0_12]);
-  expect(run(() => [PING])).not.toContain(false);
-  expect(run(() => [PING], { incarnation: 'second' }).at(-1)).toBe(false);
 });
 
 test('a host stays up on a round trip that exceeds the timeout', () => {

@@ -17,7 +17,7 @@ export const NEWEST_STORE_VERSION: StoreVersion = 4;
 
 /**
  * Returns a codec that writes the digit `version`, followed by JSON. It omits undefined fields, and reads undefined items of arrays as null.
- * Queries, answers and the packets to nodes of 0.6 keep version 1 and only gain optional fields, because a client node may be upgraded after the members.
+ * Queries and answers keep version 1 and only gain optional fields, because a client node may be upgraded after the members.
  */
 export const versionedJsonCodec = <T>(version: StoreVersion = 1): Codec<T> => ({
   encode: (value) => Buffer.from(version + JSON.stringify(value)),

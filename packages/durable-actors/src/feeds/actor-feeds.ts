@@ -14,13 +14,9 @@ const ROUND_MS = 500;
 const RETRY_MS = 200;
 const TRANSIENT_CODES: readonly string[] = ['UNAVAILABLE', 'OVERLOADED', 'STOPPED', 'NOT_RUNNING'];
 
-/** Asks the subscriber to read the actor, because a host of release 0.6 pushes nothing. */
-export const POLL = 'poll';
-export type FeedEvent = ActorUpdate | typeof POLL;
-
 interface Feed {
   /** Each subscriber, and whether it wants the state. */
-  readonly subscribers: Map<Subscriber<FeedEvent>, boolean>;
+  readonly subscribers: Map<Subscriber<ActorUpdate>, boolean>;
   stateSubscribers: number;
   /** The host that pushes the updates. */
   source: string | undefined;
@@ -48,8 +44,8 @@ export class ActorFeeds {
   }
 
   /** Completes when the node stops, and fails once it has been cut off for `timeoutMs`. */
-  watch$(actor: ActorId, wantsState: boolean, timeoutMs: number | undefined): Observable<FeedEvent> {
-    return new Observable<FeedEvent>((subscriber) => {
+  watch$(actor: ActorId, wantsState: boolean, timeoutMs: number | undefined): Observable<ActorUpdate> {
+    return new Observable<ActorUpdate>((subscriber) => {
       if (timeoutMs !== undefined) this.#cutOffs.watch(subscriber, timeoutMs);
       const feed = this.#feeds.get(actor) ?? { subscribers: new Map(), stateSubscribers: 0, source: undefined, seen: undefined };
       const isNew = feed.subscribers.size === 0 || (wantsState && feed.stateSubscribers === 0);
@@ -137,13 +133,11 @@ export class ActorFeeds {
     this.publisher.expireWatches();
     this.#cutOffs.runRound(ROUND_MS);
     if (directory.isServing) this.#checkReplica(startedAt);
-    const isPolling = directory.hasOlderPeer;
     for (const [actor, feed] of [...this.#feeds]) {
       if (feed.source === self && directory.isServing) continue;
       // Ticks find out whether a silent host is down.
       if (feed.source === undefined || directory.recentHeaderOf(feed.source, startedAt) === undefined) this.context.keepTicking();
       if (this.#feeds.get(actor) === feed) this.#requestUpdates(actor, feed);
-      if (isPolling) for (const [subscriber, wantsState] of [...feed.subscribers]) if (wantsState) subscriber.next(POLL);
     }
   }
 

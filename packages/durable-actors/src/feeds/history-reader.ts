@@ -9,7 +9,7 @@ import type { StoredEntry } from '../store/commands.js';
 import { decodeEntry } from '../store/history-entry.js';
 import type { HistoryBounds, HistoryPage, Query } from '../store/queries.js';
 import type { ActorUpdate, HistoryAppend } from '../wire/packets.js';
-import { type ActorFeeds, POLL } from './actor-feeds.js';
+import type { ActorFeeds } from './actor-feeds.js';
 import type { Batch } from './batch-iterator.js';
 import { checkTimeout } from './cut-off-detector.js';
 
@@ -116,7 +116,7 @@ export class HistoryReader {
       };
 
       const feed$ = this.feeds.watch$(this.actor, false, this.#timeoutMs);
-      subscriber.add(feed$.subscribe({ next: (event) => event !== POLL && onUpdate(event), error, complete: () => subscriber.complete() }));
+      subscriber.add(feed$.subscribe({ next: onUpdate, error, complete: () => subscriber.complete() }));
       read();
     });
   }

@@ -46,11 +46,6 @@ export class InboxScanner {
     this.context.scheduleFlush();
   }
 
-  /** Delivers the messages that a node of release 0.6 cannot handle. */
-  onHandoff(actor: ActorId): void {
-    if (this.context.directory.isServing) this.scheduler.activate(actor).queue.addInbox();
-  }
-
   /** Checks the inboxes that have changed. */
   flush(): void {
     // A node that does not serve yet needs ticks too, because it may have become a member meanwhile.

@@ -14,13 +14,13 @@ export interface LoadStatus extends FileStatus {
   readonly failingMessages: number;
   /** The number of messages that wait because the store has reached `maxStoredBytes`. */
   readonly waitingForRoom: number;
-  /** The number of idempotency keys that are kept. Release 0.8 reports neither this nor the next two fields. */
+  /** The number of idempotency keys that are kept. */
   readonly idempotencyKeys?: number;
   /** The estimated memory of these keys and their outcomes. */
   readonly idempotencyBytes?: number;
   /** The size at which this node refuses new keys. */
   readonly maxIdempotencyBytes?: number;
-  /** The smallest `maxStoredBytes` among the members. Release 0.9 reports neither this nor the next two fields. */
+  /** The smallest `maxStoredBytes` among the members. */
   readonly maxStoredBytes?: number;
   /** The number of messages in the fullest inbox. */
   readonly largestInbox?: number;

@@ -52,8 +52,8 @@ const hasSmallArgs = ({ args, outcome = '', callbacks }: StoredMessage): boolean
   args.length + outcome.length + (callbacks?.args.length ?? 0) <= MAX_LISTED_ARGS_CHARACTERS;
 
 /**
- * An operator's access to one group of durable actors. Only a deletion runs application code, a constructor. It reads the node's own replica, so it sends no query
- * that a node of an earlier release would not understand.
+ * An operator's access to one group of durable actors. Only a deletion runs application code, a constructor. It reads the node's
+ * own replica.
  */
 export class ActorsAdmin {
   constructor(
@@ -186,8 +186,7 @@ export class ActorsAdmin {
     const tables = await this.#readCurrent();
     const label = `${JSON.stringify(idOrName)} of ${labelOf(address)}`;
     const refusal = (reason: string): RefusedError => new RefusedError('CANNOT_AMEND', `${label} was not changed: ${reason}`);
-    if (tables.version === 1)
-      throw refusal('the actor store still has version 1. Upgrade every node that runs Synod 0.6, and start all members');
+    if (tables.version === 1) throw refusal('the actor store still has version 1. Start all members, so that it switches');
 
     // A callback has the name of its timer or task, and may have replaced it a moment ago. Only its id selects it.
     const isNamed = (each: StoredMessage): boolean => kindOf(each) !== 'callback' && nameOf(each) === idOrName;

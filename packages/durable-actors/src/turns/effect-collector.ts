@@ -182,10 +182,13 @@ export class EffectCollector implements TurnEffectsAccess {
     this.bytes += bytes;
   }
 
-  /** Refuses an effect that a replica of release 0.6 would not execute. */
+  /** Refuses an effect that version 1 of the store does not execute. */
   requireVersion2(): void {
     if (this.context.replica.tables.version > 1) return;
-    throw new RefusedError('NEWER_VERSION', 'histories, callbacks and tasks need every member to run Synod 0.7. Finish the upgrade first');
+    throw new RefusedError(
+      'NEWER_VERSION',
+      'histories, callbacks and tasks need version 2 of the actor store. Start all members, so that it switches',
+    );
   }
 
   #cancel(key: string): void {

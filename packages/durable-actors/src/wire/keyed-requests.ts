@@ -1,7 +1,4 @@
-/**
- * A request carries its idempotency key as a prefix of its method. A host of release 0.8 or earlier would ignore a new field, and run the
- * call without its key. It has no such method, so it answers `unsupported` instead.
- */
+/** A request carries its idempotency key as a prefix of its method. */
 import { DELETE_METHOD, EXPIRE_HISTORY_METHOD } from '../api/registered-class.js';
 import { digestArguments, type IdempotencyKey, KEY_DIGEST_CHARACTERS } from '../encoding/idempotency-key.js';
 import type { CallRequest } from './packets.js';
@@ -23,7 +20,7 @@ export const keyOfRequest = ({ method }: CallRequest): IdempotencyKey => ({
 
 export const withoutKey = (request: CallRequest): CallRequest => ({ ...request, method: request.method.slice(PREFIX_END) });
 
-/** Returns true if a request uses an internal name or mark as no method of a client does. A client of 0.9 passes on any method name. */
+/** Returns true if a request uses an internal name or mark as no method of a client does. */
 export const misusesInternalName = (request: CallRequest): boolean => {
   const hasKey = isKeyed(request);
   if (hasKey && !DIGESTS.test(request.method.slice(KEY_MARK.length, PREFIX_END))) return true;

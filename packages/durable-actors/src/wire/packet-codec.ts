@@ -1,4 +1,5 @@
 import { fields } from '@synod/core/consensus';
+import { batchesOf } from '../encoding/batches.js';
 import { versionedJsonCodec } from '../encoding/format.js';
 import { fence, listOf, number, optionalNumber, optionalText, text, token, unionOf, version2Codec } from '../store/binary-fields.js';
 import type { HistoryBounds } from '../store/queries.js';
@@ -89,13 +90,17 @@ const header = structure<PacketHeader>({
   appliedCommands: orNone(index),
 });
 
-export const itemField = unionOf<PacketItem>(
+const itemField = unionOf<PacketItem>(
   { request: requestField, reply: replyField, update },
   (item) => item.kind === 'request' && item.trace !== undefined,
 );
 
-/** The encoding that every release reads. */
+/** The encoding in which 0.13 sends its first packets to a peer. */
 export const jsonPacketCodec = versionedJsonCodec<Packet>();
 
 /** Writes bytes, and reads both encodings. */
 export const packetCodec = version2Codec(structure<Packet>({ header, items: listOf(itemField) }), jsonPacketCodec);
+
+/** Returns packets whose items take at most `maxBytes`, unless a single item is larger. */
+export const encodePackets = ({ header, items }: Packet, maxBytes: number): Uint8Array[] =>
+  Array.from(batchesOf(items, itemField.size, maxBytes), (batch) => packetCodec.encode({ header, items: batch }));

@@ -295,7 +295,7 @@ export class DiskState implements StateOnDisk {
     };
   }
 
-  /** Version 1 stays in memory, so that release 0.6 can read its checkpoints until all nodes are upgraded. */
+  /** Version 1 of the store has no file, and stays in memory. */
   #usesFile({ version }: StoreTables): boolean {
     return this.options.keepsRows && this.#files !== undefined && version > 1;
   }

@@ -1,7 +1,7 @@
 import { RefusedError } from '@synod/core';
-import { encodeFailure } from '../encoding/outcome.js';
-import type { OperationResult, RerunOperation } from './commands.js';
-import type { StoreTables } from './store-tables.js';
+import { encodeFailure } from '../../encoding/outcome.js';
+import type { OperationResult, RerunOperation } from '../commands.js';
+import type { StoreTables } from '../store-tables.js';
 
 /*
  * Version 1 of the store has no sessions. A node of release 0.6 instead records each turn that another process may have started. These rules
