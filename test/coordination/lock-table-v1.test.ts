@@ -68,7 +68,7 @@ describe('version 1 of the lock table', () => {
   test('refuses a lease of 0 ms and an empty lock name', () => {
     const table = new LockTable();
     expect(() => table.validate(acquire('one', 0))).toThrow('the lease is 0 ms; allowed is a whole number from 1');
-    expect(() => table.validate(acquire('one', 1, ''))).toThrow('the lock is ""; allowed is');
+    expect(() => table.validate(acquire('one', 1, ''))).toThrow('the lock is ""; it must be');
     expect(() => table.validate({ do: 'release', lock: 'x', token: 1 })).not.toThrow();
   });
 });

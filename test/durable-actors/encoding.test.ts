@@ -147,6 +147,11 @@ describe.each([
   });
 });
 
+test('a packet in JSON, as 0.13 sends it, is read', () => {
+  const packet = packetOf(itemsWith(STRINGS.JSON));
+  expect(packetCodec.decode(jsonPacketCodec.encode(packet))).toEqual(packet);
+});
+
 test('a packet has as many items as fit', () => {
   const items = new Array<PacketItem>(14).fill({ kind: 'reply', id: 'c1', attempt: 1, status: 'logged', outcome: 'x'.repeat(10_000) });
   expect(encodePackets(packetOf(items), 128 * 1024).map((bytes) => packetCodec.decode(bytes).items.length)).toEqual([13, 1]);

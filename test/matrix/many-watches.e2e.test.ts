@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { ClosedGroupStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
 import { expect, test, vi } from 'vitest';
 import { natsWithTlsAndNkeys, zmqWithCurve } from '../released/networks.js';
 import { isUnexpected } from '../released/unexpected-warning.js';

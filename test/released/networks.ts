@@ -24,7 +24,7 @@ const addressesOf = async (names: readonly string[], scheme = ''): Promise<Recor
   return byName(names, (_, i) => scheme + addresses[i]);
 };
 
-const plainTcp: Network = async (members, clients) => {
+export const plainTcp: Network = async (members, clients) => {
   const peers = await addressesOf(members);
   return byName([...members, ...clients], (name) => ({ kind: 'tcp', options: { peers, listen: peers[name] } }));
 };

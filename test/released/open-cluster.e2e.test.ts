@@ -5,10 +5,9 @@ import { NetworkNamespaces } from '../support/network-namespaces.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { type Program, programCalled } from '../support/program.js';
 import { ReleasedBuild } from './released-build.js';
-import type { Release } from './releases.js';
 
 /** The last release that listens beyond loopback without credentials. */
-const OPEN_RELEASE: Release = 'be8dbbf7a';
+const OPEN_RELEASE = 'be8dbbf7a';
 const [OPEN, CLOSED] = [{ SYNOD_INSECURE: '1' }, { SYNOD_SECRET: SECRET }];
 const WRITER = fileURLToPath(new URL('redis-writer.js', import.meta.url));
 const REDIS_PORT = 7001;

@@ -1,8 +1,7 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { connect } from 'node:tls';
-import type { TcpOptions, TcpTls } from '@synod/transport-tcp';
+import type { TcpOptions } from '@synod/transport-tcp';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { HandshakeLimiter } from '../../packages/transport-tcp/src/handshake-limiter.js';
 import { authority } from '../support/certificates.js';
@@ -81,11 +80,11 @@ describe.each([
   });
 });
 
-test('a surplus client of 0.9 receives no hello, which would reset its backoff, and its frames are ignored', async () => {
+test('a surplus client receives a refusal and no hello, which would reset its backoff, and its frames are ignored', async () => {
   const { a, peers, first } = await fullNode();
   const old = await dial(peers.a);
-  old.write(framed('synod-tcp/2\nold\nclient parts\ntest', 'from the surplus'));
-  expect(await buffer(old)).toHaveLength(0);
+  old.write(framed('synod-tcp/2\nold\nclient parts refusals\ntest', 'from the surplus'));
+  expect(String((await buffer(old)).subarray(4))).toMatch(/^synod-tcp\/2 refused: .* \[TOO_MANY_CLIENTS\]$/);
   await refused(a, LIMIT);
   const delivered: string[] = [];
   first.transport.send('a', bytes('last'));
@@ -98,18 +97,6 @@ test('the refusal of surplus clients omits their addresses, which would give eac
   const { a, client } = await fullNode();
   await client('second');
   expect((await reported(a, 'refused')).reason).toMatch(/^a client: node a is at its limit/);
-});
-
-test('with TLS, the connection of a surplus client of 0.9 stays open and silent, to delay its next handshake', async () => {
-  const { a, peers, tlsOf } = await fullNode(true);
-  const { key, cert, ca } = (await tlsOf('old')).tls as TcpTls;
-  const old = connect({ host: '127.0.0.1', port: Number(peers.a.split(':')[1]), key, cert, ca, checkServerIdentity: () => undefined });
-  onTestFinished(() => void old.destroy());
-  const events: string[] = [];
-  for (const event of ['data', 'end', 'error']) old.on(event, () => events.push(event));
-  old.write(framed('synod-tcp/2\nold\nclient parts\ntest'));
-  await refused(a, LIMIT);
-  expect(events).toEqual([]);
 });
 
 test('a surplus client backs off up to five seconds, even if a hello precedes the refusal', async () => {

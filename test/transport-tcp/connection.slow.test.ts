@@ -257,7 +257,7 @@ test('a peer with an unknown host name is reported with the reason, and does not
 test('an unreachable peer is reported with its address', async () => {
   const peers = await freePeers();
   const a = await started('a', { listen: peers.a, peers });
-  expect(await reported(a, 'disconnected', ({ node }) => node === 'c')).toMatchObject({ reason: `nobody answers at ${peers.c}` });
+  expect(await reported(a, 'disconnected', ({ node }) => node === 'c')).toMatchObject({ reason: `no response from ${peers.c}` });
 });
 
 test.each([100, 100_000])('a frame of %i bytes is written before send returns, because the sender may block next', async (size) => {

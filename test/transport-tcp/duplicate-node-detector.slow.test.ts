@@ -42,7 +42,7 @@ test('a node on a copy of a running node’s disk does not start at any address,
   await cp(`${data}/c`, `${data}/copy`, { recursive: true });
   const c = await start('c', { listen: peers.c, peers });
   const moved = { listen: elsewhere, peers: { ...peers, c: elsewhere } };
-  const duplicate = { code: 'DUPLICATE_NODE', message: expect.stringContaining(`node c already runs at ${peers.c}, and goes on`) };
+  const duplicate = { code: 'DUPLICATE_NODE', message: expect.stringContaining(`node c is already running at ${peers.c}`) };
   await expect(start('c', { ...moved, peers }, 'copy')).rejects.toMatchObject(duplicate);
   await expect(start('c', moved, 'copy')).rejects.toMatchObject(duplicate);
   expect(await c.of(counters).submit({ add: 2 }, LONG_DEADLINE)).toBe(3);

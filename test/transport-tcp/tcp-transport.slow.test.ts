@@ -117,7 +117,7 @@ test('whoIs reports the reason when no node answers at the address', async () =>
   await Promise.all([stranger, silent, frozen].map((server) => once(server, 'listening')));
   const at = (server: typeof stranger) => `127.0.0.1:${(server.address() as { port: number }).port}`;
   const foreign = await standalone('a', {}, 'another');
-  expect(await why(free)).toBe(`NOBODY_ANSWERS: cannot identify the node at ${free}: nobody answers at ${free}`);
+  expect(await why(free)).toBe(`NOBODY_ANSWERS: cannot identify the node at ${free}: no response from ${free}`);
   expect(await why('kv..b:7101')).toMatch(/^NOBODY_ANSWERS: .*the host name "kv\.\.b" of kv\.\.b:7101 is unknown/);
   expect(await why(at(stranger))).toMatch(/unexpected peer: it does not speak synod-tcp/);
   expect(await why(at(silent))).toMatch(/accepts connections, but closes them before the handshake/);

@@ -14,18 +14,20 @@ const made = () => {
 
 test('a refusal is counted each time, and logged once for each reason and key', () => {
   const { refusals, tally, reported, lines } = made();
-  for (let i = 0; i < 10; i++) for (const key of ['one', 'two']) refusals.record('at door: a key', key);
+  for (let i = 0; i < 10; i++) for (const key of ['one', 'two']) refusals.record('at clientBind: a key', key);
   tally.close();
-  expect(reported).toEqual([{ status: 'refused', reason: 'at door: a key (20 times)', repeated: { reason: 'at door: a key', count: 20 } }]);
-  expect(lines).toEqual(Array(2).fill('transport-zmq: refused at door: a key'));
+  expect(reported).toEqual([
+    { status: 'refused', reason: 'at clientBind: a key (20 times)', repeated: { reason: 'at clientBind: a key', count: 20 } },
+  ]);
+  expect(lines).toEqual(Array(2).fill('transport-zmq: refused at clientBind: a key'));
 });
 
 test('refusals are only counted after 1,000 distinct keys have been logged', () => {
   const { refusals, tally, reported, lines } = made();
-  for (let i = 0; i < 5_000; i++) refusals.record('at door: a key', `${i}`);
+  for (let i = 0; i < 5_000; i++) refusals.record('at clientBind: a key', `${i}`);
   tally.close();
   expect(reported).toEqual([
-    { status: 'refused', reason: 'at door: a key (5000 times)', repeated: { reason: 'at door: a key', count: 5000 } },
+    { status: 'refused', reason: 'at clientBind: a key (5000 times)', repeated: { reason: 'at clientBind: a key', count: 5000 } },
   ]);
   expect(lines).toHaveLength(1_001);
   expect(lines.at(-1)).toContain('only counted');

@@ -54,7 +54,7 @@ const MAX_LEASE_MS = 86_400_000;
 /** Throws `RangeError` unless `lock` is a valid lock name. */
 export const checkLock = (lock: unknown): void => {
   if (typeof lock === 'string' && lock !== '' && lock.length <= MAX_LOCK_NAME_CHARS) return;
-  throw new RangeError(`the lock is ${JSON.stringify(lock)}; allowed is a text of 1 to ${MAX_LOCK_NAME_CHARS} characters`);
+  throw new RangeError(`the lock is ${JSON.stringify(lock)}; it must be a string of 1 to ${MAX_LOCK_NAME_CHARS} characters`);
 };
 
 /** Throws `RangeError` unless `lease` is a whole number of ms between 1 ms and one day. */

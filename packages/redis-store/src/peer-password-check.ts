@@ -29,7 +29,7 @@ export const remarkOf = (config: KvConfig): string => (requiresPassword(config) 
 
 /**
  * Resolves with true if other members require a Redis password but this node has none, as can happen when it joins with only an address.
- * Resolves as soon as one member reports a password, or all connected ones report none. Nodes of older versions report nothing.
+ * Resolves as soon as one member reports a password, or all connected ones report none.
  */
 export const onlyPeersRequirePassword = async (
   config: KvConfig,

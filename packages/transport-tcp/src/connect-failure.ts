@@ -54,7 +54,7 @@ export const explainConnectFailure = (
       diagnosis: { code: 'TLS_UNTRUSTED' },
       certain: true,
     };
-  if (!taken) return { reason: `nobody answers at ${at}`, diagnosis: { code: 'NO_RESPONSE', at }, certain: false };
+  if (!taken) return { reason: `no response from ${at}`, diagnosis: { code: 'NO_RESPONSE', at }, certain: false };
   if (silent)
     return {
       reason: `${at} accepts connections, but sends nothing; if it is a node, its process is suspended or overloaded`,

@@ -1,6 +1,6 @@
 import { ConfigurationError } from '@synod/core';
 import type { ConnectionDiagnosis } from '@synod/core/text';
-import { isPlainName, sharedNameOf } from '@synod/core/transport';
+import { alreadyRunningError, isPlainName, sharedNameOf } from '@synod/core/transport';
 import type { SegmentedFrame } from './segmented-frame.js';
 
 /**
@@ -66,15 +66,14 @@ export const prefixed = (frame: Uint8Array): Buffer => {
 };
 
 /**
- * Prefix of a refusal message, which is sent in place of a frame to explain why the connection is closing. Older releases, which do not
- * know it, see a malformed frame.
+ * Prefix of a refusal message, which is sent in place of a frame to explain why the connection is closing.
  */
 const REFUSAL_PREFIX = `${VERSION} refused: `;
 
 /** The diagnoses of the refusals that are sent to the peer. */
 export type RefusalDiagnosis = Extract<ConnectionDiagnosis, { code: 'DUPLICATE_NODE' | 'TOO_MANY_CLIENTS' | 'SECRET_MISMATCH' }>;
 
-/** The diagnosis at the end of a refusal. Releases up to 0.8 send none, and print it as a part of the reason. */
+/** The diagnosis at the end of a refusal. */
 const REFUSAL_SUFFIX = / \[(DUPLICATE_NODE \S+ \S+|TOO_MANY_CLIENTS|SECRET_MISMATCH)\]$/;
 
 export const writeRefusal = (reason: string, diagnosis: RefusalDiagnosis): Buffer => {
@@ -90,7 +89,8 @@ export const checkRefusal = (frame: Uint8Array): void => {
   const [reason = '', suffix = ''] = text.slice(REFUSAL_PREFIX.length).split(REFUSAL_SUFFIX);
   const [code, node, at] = suffix.split(' ');
   if (code === 'TOO_MANY_CLIENTS' || code === 'SECRET_MISMATCH') throw new WireError(reason, { code });
-  throw new WireError(reason, node === undefined || at === undefined ? undefined : { code: 'DUPLICATE_NODE', node, at });
+  if (node === undefined || at === undefined) throw new WireError(reason);
+  throw new WireError(alreadyRunningError(node, at).message, { code: 'DUPLICATE_NODE', node, at });
 };
 
 /** The handshake message, which identifies the sender. */
@@ -102,7 +102,7 @@ export interface Hello {
   readonly takesParts?: boolean;
   /** True if the sender accepts a client's `instance`. */
   readonly supportsInstances?: boolean;
-  /** True if the sender understands a refusal in place of the hello. Releases up to 0.9 take it for another protocol. */
+  /** True if the sender understands a refusal in place of the hello. Otherwise a node of 0.13 sends none. */
   readonly readsRefusals?: boolean;
   /** The name of this process among the clients that share the certificate of `node`. */
   readonly instance?: string | undefined;

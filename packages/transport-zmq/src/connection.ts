@@ -217,7 +217,7 @@ export class Connection {
     if (now - this.#failingSince < UNREACHABLE_AFTER_MS) return;
     this.#failingSince = Number.POSITIVE_INFINITY;
     const { node, endpoint, report } = this.#deps;
-    report({ status: 'disconnected', node, reason: `nobody answers at ${endpoint}`, diagnosis: { code: 'NO_RESPONSE', at: endpoint } });
+    report({ status: 'disconnected', node, reason: `no response from ${endpoint}`, diagnosis: { code: 'NO_RESPONSE', at: endpoint } });
   }
 
   #onDisconnected(): void {

@@ -16,6 +16,9 @@ const RECEIVE_RETRY_DELAY_MS = 100;
  */
 export type ZapDomain = 'bind' | 'door';
 
+/** The option by which log lines name each socket. */
+export const SOCKET_OPTIONS: Readonly<Record<ZapDomain, string>> = { bind: 'bind', door: 'clientBind' };
+
 interface Verdict {
   readonly status: '200' | '400' | '500';
   readonly text: string;
@@ -79,7 +82,10 @@ export class ZapKeyAuthenticator {
     const why = this.#refusalReason(at, key);
     if (why === undefined) return { status: '200', text: 'OK', key };
     // A public key that is derived from the secret would let a reader of the log test guesses.
-    this.#refusals.record(`at ${at}: ${why}`, key, { ...(!this.#keys.fromSecret && { key }), address: address!.toString('latin1') });
+    this.#refusals.record(`at ${SOCKET_OPTIONS[at]}: ${why}`, key, {
+      ...(!this.#keys.fromSecret && { key }),
+      address: address!.toString('latin1'),
+    });
     return { status: '400', text: 'this key may not come in here' };
   }
 

@@ -7,6 +7,7 @@ import { DurableActor, durableActors } from '@synod/durable-actors';
 import { expect, test } from 'vitest';
 import { ClusterIdentity } from '../../../packages/core/src/cluster/identity/cluster-identity.js';
 import { KnownVoters } from '../../../packages/core/src/cluster/identity/known-voters.js';
+import { PeerTable } from '../../../packages/core/src/cluster/peers/peer-table.js';
 import { MemoryTransport } from '../../../packages/core/src/transport/memory-transport.js';
 import { counters } from '../../support/counters.js';
 import { part } from '../../support/part.js';
@@ -85,9 +86,10 @@ test('clients do not displace what a server knows about a quiet member', () => {
     () => undefined,
     () => [],
   );
-  const identity = new ClusterIdentity({ node: 'a', generation: 'data', cluster: 'synod' }, members, new Map([['a', 'data']]));
+  const peers = new PeerTable(() => members.members());
+  const identity = new ClusterIdentity({ node: 'a', generation: 'data', cluster: 'synod' }, members, new Map([['a', 'data']]), peers);
   const header = identity.headerIn(identity.headerMessageFor('replica'));
   identity.checkHeader('replica', header);
   for (let i = 0; i < CLIENTS; i++) identity.checkHeader(nameOf(i), header);
-  expect(['replica', nameOf(0)].map((node) => identity.supportsClusterId(node))).toEqual([true, false]);
+  expect(['replica', nameOf(0)].map((node) => peers.get(node).hasSentClusterId)).toEqual([true, undefined]);
 });

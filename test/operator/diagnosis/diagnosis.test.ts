@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { GroupStatus } from '@synod/core';
 import { nodeVerdict } from '@synod/core/internal/text';
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import { expect, onTestFinished, test } from 'vitest';
 import { statusText } from '../../../packages/operator/src/command/status-text.js';
 import { findingsOf, hasProblems } from '../../../packages/operator/src/diagnosis/diagnosis.js';
@@ -45,7 +46,7 @@ const answer = (node: string, changed: Partial<OperatorStatus> = {}, ahead = 0):
 /** Returns the result for a node that does not respond. */
 const silence = (node: string, why: string): StatusResult => ({
   place: { host: node, port: 7300, text: `${node}:7300` },
-  problem: new CliError(EXIT.noResponse, `nobody answers at ${node}:7300: ${why}`, 'NOBODY_ANSWERS', why === HANGS ? 'HUNG' : 'CLOSED'),
+  problem: new CliError(EXIT.noResponse, `no response from ${node}:7300: ${why}`, 'NOBODY_ANSWERS', why === HANGS ? 'HUNG' : 'CLOSED'),
 });
 
 const foundIn = (...answers: readonly StatusResult[]) => findingsOf(viewOf(answers));
@@ -169,10 +170,10 @@ test.each([8e8, 2e9])('a witness that uses %d of 1e9 bytes is reported, and not 
   ]);
 });
 
-test('an actor store of version 1 is explained once, with the nodes of release 0.6', () => {
+test('an actor store of version 1 is explained once', () => {
   const upgraded = (node: string) => withActors(node, { storeVersion: 1 }, { version: 1, newestVersion: 2 });
-  expect(foundIn(upgraded('a'), upgraded('b'), withActors('c', { storeVersion: undefined }))).toMatchObject([
-    { code: 'OLDER_PROGRAMS', weight: 'note', nodes: ['c'], text: expect.stringContaining('has not switched to version 2') },
+  expect(foundIn(upgraded('a'), upgraded('b'), upgraded('c'))).toMatchObject([
+    { code: 'OLDER_PROGRAMS', weight: 'note', text: expect.stringContaining('has not switched to version 2') },
   ]);
 });
 
@@ -318,9 +319,10 @@ test('a refusal is reported while it recurs, and points to the certificates if o
 });
 
 test('for a node that was started twice, the advice is to stop the second process, not to repair the network', () => {
-  const reason = 'node b already runs at 10.0.0.2:7101, and goes on; this one is refused. Either its machine or its disk was copied';
+  const reason = 'node b is already running at 10.0.0.2:7101, so this duplicate is refused';
+  const diagnosis = { code: 'DUPLICATE_NODE', node: 'b', at: '10.0.0.2:7101' } as const;
   const refused = (way: string, ago = 2_000) => ({
-    warnings: [{ event: 'transport', status: 'refused', reason: `${way}: ${reason}`, at: 1_000_000 - ago }],
+    warnings: [{ event: 'transport', status: 'refused', reason: `${way}: ${reason}`, diagnosis, at: 1_000_000 - ago }],
   });
   const groups = { counters: { roles: [], obstacle: 'waiting for a and c' } };
   const copy = answer('b', { ...refused('by a'), groups });
@@ -369,7 +371,7 @@ test('refused messages are reported once', () => {
 
 test('a node that restarted on an empty disk is not given as the reason why others need their former data', () => {
   const refusal = 'node c does not know to which cluster it belongs, since it is new, or because of lost data, and waits';
-  const obstacle = `no node leads; not connected to b (nobody answers at b:7101); this node refuses frames: ${refusal}`;
+  const obstacle = `no node leads; not connected to b (no response from b:7101); this node refuses frames: ${refusal}`;
   const [finding] = foundIn(
     answer('a', { groups: { counters: { roles: ['acceptor'], obstacle, members: NODES } }, peers: { b: 'disconnected', c: 'connected' } }),
     silence('b', NOTHING_LISTENS),
@@ -425,7 +427,9 @@ test('a node that has just resumed, and that others still miss, is not reported 
 
 test('messages lost with a connection are reported only while the connection is down', () => {
   const reason = 'cannot send to c: connection lost';
-  const warnings = [{ event: 'transport', status: 'dropped', node: 'c', reason, at: 999_000 }];
+  const warnings = [
+    { event: 'transport', status: 'dropped', node: 'c', reason, diagnosis: { code: 'CONNECTION_LOST' } as const, at: 999_000 },
+  ];
   expect(foundIn(answer('a', { warnings }), answer('b'), answer('c'))).toEqual([]);
   const peers = { b: 'connected', c: 'disconnected' } as const;
   expect(foundIn(answer('a', { warnings, peers }), answer('b'), answer('c')).map(({ code }) => code)).toContain('DROPPED');
@@ -433,16 +437,23 @@ test('messages lost with a connection are reported only while the connection is 
   expect(foundIn(answer('a', { warnings, peers }), answer('b'), answer('c', { lately })).map(({ code }) => code)).not.toContain('DROPPED');
 });
 
+test('nodes of a release before 0.13 are named, with the ways to upgrade them', () => {
+  const found = foundIn(answer('a'), answer('b', { version: '0.12.0+20261222T1430.ab12cd3' }), answer('c', { version: '0.9.0' }));
+  expect(found).toMatchObject([
+    { code: 'UNSUPPORTED_VERSION', nodes: ['b', 'c'], advice: expect.stringContaining('to 0.13 first, or stop all') },
+  ]);
+});
+
 test('different builds of one version are reported, and the older ones are named if their commit times are known', () => {
   const adviceOn = (...versions: readonly string[]) =>
     foundIn(...versions.map((version, i) => answer('abc'.charAt(i), { version }))).map(({ advice }) => advice);
-  const [old, newer] = ['0.1.0+20261222T1430.ab12cd3', '0.1.0+20270105T0900.9f9f9f9'];
+  const [old, newer] = ['0.13.0+20261222T1430.ab12cd3', '0.13.0+20270105T0900.9f9f9f9'];
   expect(adviceOn(newer, old, newer)).toEqual([expect.stringContaining('Upgrade b, which is older, to the newest')]);
-  expect(adviceOn(newer, '0.6.0+20261229T0900.1a1a1a1')).toEqual([expect.stringContaining('Upgrade a, which is older, to the newest')]);
-  expect(adviceOn('0.1.0', newer, '0.1.0')).toEqual([expect.stringContaining('Upgrade a and c, which are older, to the newest')]);
+  expect(adviceOn(newer, '0.14.0+20261229T0900.1a1a1a1')).toEqual([expect.stringContaining('Upgrade a, which is older, to the newest')]);
+  expect(adviceOn('0.13.0', newer, '0.13.0')).toEqual([expect.stringContaining('Upgrade a and c, which are older, to the newest')]);
   // A build without a commit time.
-  expect(adviceOn(newer, '0.1.0+ab12cd3')).toEqual([expect.stringContaining('"synod --version" prints the version of an installation')]);
-  expect(adviceOn(old, '0.1.0+ab12cd3', old)).toEqual([]);
+  expect(adviceOn(newer, '0.13.0+ab12cd3')).toEqual([expect.stringContaining('"synod --version" prints the version of an installation')]);
+  expect(adviceOn(old, '0.13.0+ab12cd3', old)).toEqual([]);
 });
 
 test('a node on another transport is reported as the cause, without its consequences', () => {
@@ -499,7 +510,7 @@ test('a message that fits in no frame is a problem', () => {
 test('the only advice about a removed node is to omit its address', () => {
   const reason = 'cannot send to c: connection lost';
   const left = {
-    warnings: [{ event: 'transport', status: 'dropped', node: 'c', reason, at: 999_000 }],
+    warnings: [{ event: 'transport', status: 'dropped', node: 'c', reason, diagnosis: { code: 'CONNECTION_LOST' } as const, at: 999_000 }],
     members: { list: ['a', 'b'].map((node) => ({ node, roles: [], answers: true })), leaving: [] },
     peers: {},
   };
@@ -510,17 +521,28 @@ test('the only advice about a removed node is to omit its address', () => {
 });
 
 test('nodes that are down for the same reason share one sentence, and there is no advice to start a node whose address another node uses', () => {
-  const missing = (why: (node: string) => string) => {
+  const missing = (why: (node: string) => string, diagnose: (at: string) => ConnectionDiagnosis) => {
     const groups = { counters: { roles: ['acceptor'], members: NODES, obstacle: 'no node leads' } };
     const peers = { b: 'disconnected', c: 'disconnected' } as const;
-    const a = answer('a', { peers, groups, whyDisconnected: { b: why('b'), c: why('c') } });
+    const disconnectDiagnoses = { b: diagnose('b:7101'), c: diagnose('c:7101') };
+    const a = answer('a', { peers, groups, whyDisconnected: { b: why('b'), c: why('c') }, disconnectDiagnoses });
     return foundIn(a, silence('b', NOTHING_LISTENS), silence('c', NOTHING_LISTENS)).map(({ code, text, advice }) => [code, text, advice]);
   };
-  expect(missing((node) => `nobody answers at ${node}:7101`)).toEqual([
+  expect(
+    missing(
+      (node) => `no response from ${node}:7101`,
+      (at) => ({ code: 'NO_RESPONSE', at }),
+    ),
+  ).toEqual([
     ['NO_LEADER', expect.anything(), expect.stringMatching(/^Start b and c, or/)],
     ['AWAY', 'Nodes b and c do not answer a: no response from b:7101 and c:7101.', expect.stringMatching(/^Start them/)],
   ]);
-  expect(missing(() => 'it is of another cluster')).toEqual([
+  expect(
+    missing(
+      () => 'it is of another cluster',
+      () => ({ code: 'OTHER_CLUSTER' }),
+    ),
+  ).toEqual([
     [
       'NO_LEADER',
       expect.anything(),
@@ -528,11 +550,12 @@ test('nodes that are down for the same reason share one sentence, and there is n
     ],
     ['AWAY', expect.anything(), expect.stringMatching(/^A node of another cluster runs at that address\. Correct the address/)],
   ]);
-  expect(missing((node) => `no trust between this node and ${node}:7101`)[1]).toEqual([
-    'AWAY',
-    expect.anything(),
-    expect.stringMatching(/^Check the certificates/),
-  ]);
+  expect(
+    missing(
+      (node) => `no trust between this node and ${node}:7101`,
+      () => ({ code: 'TLS_UNTRUSTED' }),
+    )[1],
+  ).toEqual(['AWAY', expect.anything(), expect.stringMatching(/^Check the certificates/)]);
 });
 
 test('a replica that is being repaired is reported with its own reason, and as an outage only if no other replica may be serving', () => {
@@ -574,9 +597,22 @@ test('a thousand groups are summarized, and the unavailable ones are named', () 
 });
 
 test('if a majority lost its data, the node that still has data is trusted, and replacing nodes is not advised', () => {
-  const without = (obstacle: string): GroupStatus => ({ roles: ['acceptor'], obstacle, members: NODES });
-  const first = without('waiting for c, which has never been here with this group: the first start needs every voting node once (a, b, c)');
-  const known = without('1 of 3 voting nodes can vote, and 2 are needed; a and b may not vote, because of lost data');
+  const without = (code: 'AWAITING_BOOTSTRAP' | 'VOTERS_LOST_DATA', nodes: string[], obstacle: string): GroupStatus => ({
+    roles: ['acceptor'],
+    obstacle,
+    obstacleDiagnosis: { code, nodes },
+    members: NODES,
+  });
+  const first = without(
+    'AWAITING_BOOTSTRAP',
+    ['c'],
+    'waiting for c, which has never been here with this group: the first start needs every voting node once (a, b, c)',
+  );
+  const known = without(
+    'VOTERS_LOST_DATA',
+    ['a', 'b'],
+    '1 of 3 voting nodes can vote, and 2 are needed; a and b may not vote, because of lost data',
+  );
   const [finding] = foundIn(
     answer('a', { groups: { counters: first } }),
     answer('b', { groups: { counters: first } }),
@@ -619,7 +655,11 @@ test('while a node starts, neither it nor the network is blamed for its silence'
 
 test('an expired certificate is reported before the nodes that it disconnects, and no firewall is blamed', () => {
   const EXPIRED = 'no trust between this node and 10.0.0.3:7101: certificate has expired';
-  const cutOff = { peers: { c: 'disconnected' }, whyDisconnected: { c: EXPIRED } } as const;
+  const cutOff = {
+    peers: { c: 'disconnected' },
+    whyDisconnected: { c: EXPIRED },
+    disconnectDiagnoses: { c: { code: 'TLS_UNTRUSTED' } },
+  } as const;
   const warning = 'node c has a certificate, tls.cert, that ran out';
   const c = {
     peers: { a: 'disconnected', b: 'disconnected' },
@@ -629,7 +669,12 @@ test('an expired certificate is reported before the nodes that it disconnects, a
   const found = foundIn(answer('a', cutOff), answer('b', cutOff), answer('c', c));
   expect(found.map(({ code }) => code)).toEqual(['CERTIFICATE_RUNS_OUT', 'CUT_OFF', 'CUT_OFF', 'CUT_OFF']);
   for (const { advice } of found.slice(1)) expect(advice).toMatch(/^Renew the certificate of c first/);
-  const refused = { event: 'refused', at: 999_000, reason: 'from 10.0.0.3: no certificate that this node believes' } as const;
+  const refused = {
+    event: 'refused',
+    at: 999_000,
+    reason: 'from 10.0.0.3: no trusted certificate',
+    diagnosis: { code: 'TLS_UNTRUSTED' },
+  } as const;
   const others = foundIn(answer('a', { ...cutOff, warnings: [refused] }), answer('b', cutOff), answer('c'));
   expect(others.map(({ advice }) => advice.split(':')[0])).toEqual(Array(2).fill('Check the certificates of both ends'));
 });
@@ -667,7 +712,7 @@ test('a node that stopped because it diverged from the majority is reported as d
   const found = foundIn(answer('a', { groups, peers }), answer('c', { groups, peers }), silence('b', NOTHING_LISTENS));
   expect(found.map(({ code, nodes }) => [code, nodes])).toEqual([['ANSWERED_ALONE', ['b']]]);
   expect(found[0]?.text).toContain('It diverged from the other nodes at slots 4 to 7 of group counters');
-  expect(found[0]?.advice).toMatch(/a query modifies the state.*run "synod members replace b"/);
+  expect(found[0]?.advice).toMatch(/a query modifies the state.*start it again/);
 });
 
 test('starting a hung node is not advised, even if the majority needs it', () => {
@@ -684,7 +729,10 @@ test('replacing members is not advised without a majority', () => {
   const group: GroupStatus = { roles: ['acceptor'], obstacle: 'no node leads', members: NODES };
   const found = foundIn(
     answer('a', { groups: { counters: group }, peers: { b: 'connected', c: 'disconnected' } }),
-    answer('b', { groups: { counters: { ...group, noVote } }, peers: { a: 'connected', c: 'disconnected' } }),
+    answer('b', {
+      groups: { counters: { ...group, noVote, noVoteDiagnosis: { code: 'DATA_REPLACED' } } },
+      peers: { a: 'connected', c: 'disconnected' },
+    }),
     silence('c', NOTHING_LISTENS),
   );
   expect(found.map(({ code }) => code)).toEqual(['NO_LEADER', 'AWAY', 'NO_VOTE']);

@@ -37,13 +37,10 @@ test('a warning of lost messages names the node that they were for', () => {
   expect(warningsAfter(event)).toMatchObject([{ reason: 'could not send to b 3 times in 10 s: connection lost' }]);
 });
 
-test.each([
-  [{ reason: 'link down', diagnosis: { code: 'NOT_CONNECTED' } }, 'link down', 'NOT_CONNECTED'],
-  [{ reason: 'not connected' }, 'not connected', 'NOT_CONNECTED'],
-  [{ reason: 'connection lost' }, 'cannot send to b: connection lost', 'CONNECTION_LOST'],
-])('a drop is classified by its code, or by its text if the transport gives no code: %j', (drop, reason, code) => {
-  expect(warningsAfter({ event: 'transport', status: 'dropped', node: 'b', count: 3, ...drop })).toMatchObject([
-    { reason, diagnosis: { code } },
+test('a warning of lost messages keeps the code of the drop', () => {
+  const diagnosis = { code: 'NOT_CONNECTED' };
+  expect(warningsAfter({ event: 'transport', status: 'dropped', node: 'b', count: 3, reason: 'link down', diagnosis })).toMatchObject([
+    { reason: 'cannot send to b: link down', diagnosis },
   ]);
 });
 

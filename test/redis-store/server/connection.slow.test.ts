@@ -147,7 +147,7 @@ test('a script that fails on an oversized reply reports that its earlier writes 
   const client = await RawClient.to(port);
   client.send(`SETRANGE large 3000000 x\r\nEVAL "redis.call('SET', 'a', 1) return redis.call('MGET', 'large', 'large')" 0\r\nGET a\r\n`);
   await client.expect(
-    ':3000001\r\n-ERR reply too large: the script has asked for more than 4 MiB with one command, and what it wrote before stays.',
+    ':3000001\r\n-ERR reply too large: the script requested more than 4 MiB with one command. Its earlier writes are not rolled back.',
   );
   await client.pass('\r\n$1\r\n1\r\n');
   expect(client.socket.destroyed).toBe(false);

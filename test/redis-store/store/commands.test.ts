@@ -263,7 +263,7 @@ test('a transaction has one reply, and its reads see its writes', () => {
 
 test('a query that would write is refused, and invalid bytes do not decode as a command', () => {
   const replica = new Replica();
-  expect(() => replica.ask('SET', 'a', '1')).toThrow('SET is no query');
+  expect(() => replica.ask('SET', 'a', '1')).toThrow('SET is not a query');
   const { command } = replica.machine.codecs;
   const good = command.encode([]);
   expect(() => command.decode(Uint8Array.of(9, 0))).toThrow('format 9');

@@ -5,7 +5,7 @@ import { checkValue } from './field-check.js';
 import { blob, text } from './field-codecs.js';
 import type { MessageCodec } from './message-codec.js';
 
-/** A message kind that a rolling plug-in adds to a role. */
+/** A message kind that a plug-in adds to a role. */
 export interface PluginMessage {
   readonly plugin: string;
   readonly kind: string;
@@ -28,7 +28,7 @@ const describe = (value: unknown): string => {
 };
 
 /**
- * Encodes all messages that rolling plug-ins add to one role. Nodes may run different plug-ins and versions, so a position in a list cannot
+ * Encodes all messages that plug-ins add to one role. Nodes may run different plug-ins and versions, so a position in a list cannot
  * identify a message. Each one starts with the name of its plug-in, its kind, and the layout of its fields.
  */
 export class PluginCodec implements MessageCodec {

@@ -36,7 +36,7 @@ interface SwitchingNode {
   readonly id: string;
   readonly components: NodeComponents;
   readonly requiredClients: GroupClients;
-  readonly upToDateMembers: readonly string[];
+  readonly contactedMembers: readonly string[];
   adminContext(): AdminContext;
 }
 
@@ -121,7 +121,7 @@ export class FormatSwitch {
     if (this.#pending.length === 0) return;
     this.runtime.components.peers.clear('isReadyToSwitchFormat');
     const address = node.addresses.of(node.identity.self, NODES, NODE_METADATA);
-    const nodes = this.runtime.upToDateMembers.filter((member) => member !== node.identity.self);
+    const nodes = this.runtime.contactedMembers.filter((member) => member !== node.identity.self);
     const message: RefreshMetadata = { kind: 'refreshMetadata', nodes, wantsAdminAddress: true, wantsFormatReadiness: true };
     node.system.deliver({ from: address, to: address, message });
   }
@@ -131,7 +131,7 @@ export class FormatSwitch {
     return gauges['synod:formatSwitch'] === 'pending';
   }
 
-  /** The request stays on this node, because a leader of an older release would take it for `upgrade()`. */
+  /** The request stays on this node, because a leader of 0.13 would take it for `upgrade()`. */
   #request(groups: readonly ResolvedGroup[]): void {
     const { identity, system } = this.runtime.adminContext();
     const message: SwitchFormat = { kind: Kind.switchFormat, origin: identity.self, hops: 0, isFormatOnly: true };

@@ -16,12 +16,9 @@ export const badAddress = (found: unknown, expected: string): SynodError => {
 export const noResponseError = (at: string, why: string): SynodError =>
   new SynodError('NOBODY_ANSWERS', `cannot identify the node at ${at}: ${why}`);
 
-/**
- * For transports: creates the error that `start` fails with if a node of the same name is already running. The TCP transport sends this
- * message to the refused peer, so it must not change.
- */
+/** For transports: creates the error that `start` fails with if a node of the same name is already running. */
 export const alreadyRunningError = (node: string, at: string): SynodError =>
   new SynodError(
     'DUPLICATE_NODE',
-    `node ${node} already runs at ${at}, and goes on; this one is refused. Either its machine or its disk was copied, or its volume is attached twice: two nodes of one name would undo each other's promises. To add a node, start it with its own name and an empty directory; to move this one, stop the other first`,
+    `node ${node} is already running at ${at}, so this duplicate is refused. Either its machine or its disk was copied, or its volume is attached twice. Two nodes with the same name could break each other's promises. To add a node, start it with its own name and an empty directory; to move this one, stop the other first`,
   );

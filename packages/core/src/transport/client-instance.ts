@@ -5,14 +5,14 @@ import { FIXED_HEADER_BYTES, senderOf } from './frame-codec.js';
 const REPLY_FIELDS: readonly string[] = ['origin', 'fromNode'];
 
 /**
- * One of the client processes that share a certificate or login, and therefore a name. The node knows only its own instance name. Servers up
- * to 0.8 cannot reply to that, so this class translates to and from the shared name, whose frames reach every instance.
+ * One of the client processes that share a certificate or login, and therefore a name. The node knows only its own instance name. Where a
+ * server or a broker knows only the shared name, this class translates to and from that name, whose frames reach every instance.
  */
 export class ClientInstance {
   /** False while a broker denies this process the frames for its own name. */
   canReceive = true;
   readonly #supporting = new Set<string>();
-  readonly #legacy = new Set<string>();
+  readonly #unsupporting = new Set<string>();
 
   private constructor(
     readonly name: string,
@@ -28,18 +28,18 @@ export class ClientInstance {
   /** Records whether the server `node` can reply to an instance name. Until then, frames to it carry the shared name. */
   recordServer(node: string, supportsInstances: boolean): void {
     this.forget(node);
-    (supportsInstances ? this.#supporting : this.#legacy).add(node);
+    (supportsInstances ? this.#supporting : this.#unsupporting).add(node);
   }
 
   /** Discards the record of a server. Call it from `Transport.forget`. */
   forget(node: string): void {
     this.#supporting.delete(node);
-    this.#legacy.delete(node);
+    this.#unsupporting.delete(node);
   }
 
-  /** True if frames for `to` carry the instance name. One legacy server rules that out, because any server may forward a request to it. */
+  /** True if frames for `to` carry the instance name. One server without support rules that out, because any server may forward a request to it. */
   usesOwnName(to: string): boolean {
-    return this.canReceive && this.#legacy.size === 0 && (to === EVERY_NODE ? this.#supporting.size > 0 : this.#supporting.has(to));
+    return this.canReceive && this.#unsupporting.size === 0 && (to === EVERY_NODE ? this.#supporting.size > 0 : this.#supporting.has(to));
   }
 
   /** Returns the frame, or its first chunk, with a sender that `to` can reply to. */

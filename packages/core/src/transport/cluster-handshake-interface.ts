@@ -26,7 +26,7 @@ export interface ClusterIdHandshake {
   headerIn(handshakeMessage: HandshakeMessage): Uint8Array | undefined;
   /**
    * Checks the cluster identification (`introduction`) in a frame from node `from`, and returns the reason for rejecting the frame, if any.
-   * `introduction` is undefined if the sender runs an older version that sends none.
+   * `introduction` is undefined if the frame has none, like those of a node that is looking for its cluster.
    */
   checkHeader(from: string, introduction: Uint8Array | undefined): HandshakeRejection | undefined;
 }

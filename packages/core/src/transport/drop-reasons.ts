@@ -4,7 +4,6 @@ import type { TransportStatus } from './transport.js';
 /** Why a transport dropped a frame: a text with a code, such as one of `DROP_REASONS`, or only a text. */
 export type DropReason = Diagnosed<ConnectionDiagnosis> | string;
 
-// Command lines up to 0.8 match these texts, so they must not change.
 /** For transports: the reasons for a drop that nodes and `synod why` treat specially. Pass them to `DropCounter.dropped`. */
 export const DROP_REASONS = {
   unknownNode: { text: 'unknown node', diagnosis: { code: 'UNKNOWN_NODE' } },

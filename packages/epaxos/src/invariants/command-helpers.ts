@@ -10,4 +10,4 @@ export const interferes = (a: Command, b: Command): boolean =>
 
 /** Returns a human-readable description of a command. */
 export const describeCommand = ({ type, life, call }: Command): string =>
-  type === 'no-op' ? 'a no-op' : `${type} ${call} of life ${life}`;
+  type === 'no-op' ? 'a no-op' : `${type} ${call} of incarnation ${life}`;

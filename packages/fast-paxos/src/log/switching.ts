@@ -74,5 +74,5 @@ export const switchingLog = (
     },
   });
   // Clients with Multi-Paxos receive `opened` too, and drop it silently only if it is the message of a plug-in.
-  return { name: log.name, rolling: true, base, wire: { proposer: { opened: wire.proposer.opened } } };
+  return { ...base, builtInPlugin: { name: log.name, messages: { proposer: { opened: wire.proposer.opened } } } };
 };

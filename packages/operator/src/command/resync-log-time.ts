@@ -64,32 +64,24 @@ const nothingToDo = (times: readonly LogTimeView[]): string => {
 
 const advanceLogTime = async (invocation: Invocation, view: ClusterView, groups: readonly string[]): Promise<LogTimeSteps> => {
   const forward: Record<string, number> = {};
-  await askLeaders(invocation.places, view, groups, async (node, address, led) => {
-    Object.assign(forward, await requestResync(invocation, node, address, led));
+  await askLeaders(invocation.places, view, groups, async (_, address, led) => {
+    Object.assign(forward, await requestResync(invocation, address, led));
   });
   return forward;
 };
 
-const requestResync = async (
-  { token }: Invocation,
-  node: string,
-  address: AdminAddress,
-  groups: readonly string[],
-): Promise<LogTimeSteps> => {
+const requestResync = async ({ token }: Invocation, address: AdminAddress, groups: readonly string[]): Promise<LogTimeSteps> => {
   const answer = await sendRequest(address, '/clocks', { method: 'POST', body: { groups }, token, within: LEADER_TIMEOUT_MS });
-  if (answer.statusCode !== 404) return (await jsonFrom<{ readonly forward: LogTimeSteps }>(address, answer)).forward;
-  answer.destroy();
-  throw olderVersionError([node], groups);
+  return (await jsonFrom<{ readonly forward: LogTimeSteps }>(address, answer)).forward;
 };
 
 /**
- * Throws `CliError` unless every group has a leader that is reachable and supports `synod clocks resync`. Only such a leader can report and
- * correct the clock skew.
+ * Throws `CliError` unless every group has a leader that is reachable. Only that node can report and correct the clock skew.
  */
 const requireKnownSkew = (times: readonly LogTimeView[]): void => {
   const withReason = (reason: LogTimeView['unknown']): readonly LogTimeView[] => times.filter(({ unknown }) => unknown === reason);
   const leaders = (groups: readonly LogTimeView[]): readonly string[] => [...new Set(groups.flatMap(({ leader }) => leader ?? []))];
-  const [leaderless, notQueried, old] = [withReason('no leader'), withReason('leader not asked'), withReason('older version')];
+  const [leaderless, notQueried] = [withReason('no leader'), withReason('leader not asked')];
   if (leaderless.length > 0)
     throw new CliError(EXIT.failure, `no node leads ${groupsText(namesOf(leaderless))}; run "synod why" for the cause`, 'NO_LEADER');
   if (notQueried.length > 0) {
@@ -100,12 +92,4 @@ const requireKnownSkew = (times: readonly LogTimeView[]): void => {
       'LEADER_NOT_ASKED',
     );
   }
-  if (old.length > 0) throw olderVersionError(leaders(old), namesOf(old));
 };
-
-const olderVersionError = (nodes: readonly string[], groups: readonly string[]): CliError =>
-  new CliError(
-    EXIT.failure,
-    `${formatList(nodes)}, which ${nodes.length === 1 ? 'leads' : 'lead'} ${groupsText(groups)}, ${nodes.length === 1 ? 'runs' : 'run'} an older version that does not support this: install this version there, or move leadership to a node that runs it ("synod transfer --to NODE")`,
-    'OLDER_VERSION',
-  );

@@ -1,6 +1,5 @@
 import { formatList } from '../text/format.js';
 import type { NodeView } from '../view/cluster-view.js';
-import { diagnosisOf } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
 import type { Check } from './finding.js';
 
@@ -20,7 +19,7 @@ interface DuplicateNode {
 export const findDuplicates = (nodes: readonly NodeView[]): readonly DuplicateNode[] => {
   const reported = nodes.flatMap(({ name: by, status }) =>
     (status?.warnings ?? []).flatMap((warning): [string, string][] => {
-      const found = diagnosisOf(warning);
+      const found = warning.diagnosis;
       const isRecent = warning.at > (status?.time ?? 0) - MAX_WARNING_AGE_MS;
       return found?.code === 'DUPLICATE_NODE' && isRecent ? [[by, JSON.stringify([found.node, found.at])]] : [];
     }),

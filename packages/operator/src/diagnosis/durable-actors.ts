@@ -72,13 +72,11 @@ function* hostFindings(group: string, reports: readonly NodeActors[]): Generator
         nodes: [node],
       };
   if (!reports.some(({ storeVersion }) => storeVersion === 1) || reports.some(({ storeVersion = 1 }) => storeVersion > 1)) return;
-  const old = reports.filter(({ storeVersion }) => storeVersion === undefined).map(({ node }) => node);
   yield {
     code: 'OLDER_PROGRAMS',
     weight: 'note',
     text: `The actor store of group ${group} has not switched to version 2, so histories, callbacks and tasks are unavailable, and operators cannot change pending messages.`,
-    advice: `It switches within seconds once all members are up, and none runs Synod 0.6.${old.length > 0 ? ` Upgrade ${formatList(old)}.` : ''}`,
-    nodes: old,
+    advice: 'It switches within seconds once all members are up.',
   };
 }
 
@@ -86,8 +84,7 @@ function* hostFindings(group: string, reports: readonly NodeActors[]): Generator
 export const actorProblems: Check = ({ groups }) =>
   groups.flatMap((group) => {
     const reports = actorReportsOf(group);
-    // A node of release 0.6 reports fewer figures, so the others complete them.
-    const newest = reports[0] && { ...reports.find(({ storeVersion }) => storeVersion !== undefined), ...reports[0] };
+    const [newest] = reports;
     const findings = newest === undefined ? [] : [...storeFindings(group.name, newest), ...hostFindings(group.name, reports)];
     const needsGroup = findings.length > 0 && groups.some((other) => other !== group && actorReportsOf(other).length > 0);
     const complete = (advice: string): string => (needsGroup ? advice.replace(/"synod actors[^"]*/g, `$& --group ${group.name}`) : advice);

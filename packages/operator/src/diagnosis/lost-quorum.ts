@@ -1,4 +1,3 @@
-import { legacyText } from '@synod/core/internal/text';
 import type { ObstacleDiagnosis } from '@synod/core/text';
 import { type ClusterView, type GroupView, isBlocked } from '../view/cluster-view.js';
 
@@ -12,7 +11,7 @@ export interface LostQuorum {
 export const lostQuorumOf = (group: GroupView): LostQuorum | undefined => {
   if (!isBlocked(group)) return undefined;
   const reasons = [...group.told.values()].flatMap(({ verdict: { cause, reason: text = '' }, obstacleDiagnosis }) =>
-    cause === 'NO_QUORUM' ? [{ text, code: obstacleDiagnosis?.code ?? legacyText.obstacle(text) }] : [],
+    cause === 'NO_QUORUM' ? [{ text, code: obstacleDiagnosis?.code ?? 'UNAVAILABLE' }] : [],
   );
   // A node without data assumes that the cluster is new and reports `AWAITING_BOOTSTRAP`, which may be wrong. So prefer any other node's
   // explanation of why the group has no leader.

@@ -72,7 +72,7 @@ const divergedFinding = (found: Finding, where: string): Finding => ({
   ...found,
   code: 'ANSWERED_ALONE',
   text: `${found.text} It diverged from the other nodes at ${where}, and stopped itself.`,
-  advice: `Its log shows where its state differs and what changed it. Usually its program has different rules from the other nodes, a query modifies the state, or "apply" uses a clock or randomness. Fix that, and start it again: it then copies the state of the others. With Synod 0.6 or earlier, start it with an empty directory instead, and run "synod members replace ${found.nodes.join(' ')}".`,
+  advice: `Its log shows where its state differs and what changed it. Usually its program has different rules from the other nodes, a query modifies the state, or "apply" uses a clock or randomness. Fix that, and start it again: it then copies the state of the others.`,
   short: 'diverged and stopped',
 });
 
@@ -231,7 +231,7 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
           const { noVote, noVoteDiagnosis } = report;
           const status = nodes.find((each) => each.name === node)?.status;
           if (noVote === undefined || status?.lacksJoin || isPlacedElsewhere(report, status?.groups ?? {})) return [];
-          return [[group.name, JSON.stringify([node, noVote, (noVoteDiagnosis ?? legacyText.noVote(noVote))?.code])]];
+          return [[group.name, JSON.stringify([node, noVote, noVoteDiagnosis?.code])]];
         }),
       ),
     ),

@@ -19,7 +19,6 @@ interface Build {
 const buildOf = (name: string, version: string): Build => {
   const [, major = '0', minor = '0', patch = '0', time, digest] = BUILD.exec(version) ?? [];
   const number = [major, minor, patch].map((part) => part.padStart(6, '0')).join('.');
-  // Older Synod builds report no source digest or commit time, so they are identified and sorted by their version number alone.
   return {
     name,
     version,
@@ -28,9 +27,25 @@ const buildOf = (name: string, version: string): Build => {
   };
 };
 
+/** Matches the versions 0.1 to 0.12, with which this release does not work. */
+const OUTDATED = /^0\.(\d|1[0-2])\./;
+
 /** Reports version skew between nodes, which is expected only during a rolling upgrade. */
 export const versionSkew: Check = ({ nodes }) => {
-  const builds = nodes.flatMap(({ name, status }) => (status === undefined ? [] : [buildOf(name, status.version ?? 'an older version')]));
+  const builds = nodes.flatMap(({ name, status }) => (status === undefined ? [] : [buildOf(name, status.version ?? 'an unknown version')]));
+  const outdated = builds.filter(({ version }) => OUTDATED.test(version));
+  if (outdated.length > 0)
+    return [
+      {
+        code: 'UNSUPPORTED_VERSION',
+        weight: 'may soon',
+        text: `This release does not support Synod before 0.13: ${outdated.map(({ name, version }) => `${name} runs ${version}`).join(', ')}.`,
+        advice:
+          'Upgrade a running cluster and its clients to 0.13 first, or stop all nodes and clients and upgrade them together (docs/upgrade.md).',
+        short: 'unsupported version',
+        nodes: outdated.map(({ name }) => name),
+      },
+    ];
   if (new Set(builds.map(({ sources }) => sources)).size < 2) return [];
   const newest = builds
     .map(({ made: sortKey }) => sortKey ?? '')

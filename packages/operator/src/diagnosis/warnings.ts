@@ -2,7 +2,7 @@ import { eventPolicyOf } from '@synod/core/internal/text';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { WarningView } from '../status/active-warnings.js';
 import { bytesText, formatList, groupsText, sentence, withCommands } from '../text/format.js';
-import { diagnosisOf, type GroupView, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';
+import { type GroupView, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
 import type { Check, Finding } from './finding.js';
 import { frameSizeFinding, peerFrameSizes } from './frame-sizes.js';
@@ -35,8 +35,8 @@ export const warnings: Check = (view) => {
       // A transport mismatch is reported once, by its own check.
       .filter(({ status: kind }) => !hasTransportMismatch || (kind !== 'refused' && kind !== 'dropped'))
       // Skip warnings about messages dropped while a peer was not connected, because the node's status has the current connection state.
-      .filter((warning) => warning.status !== 'dropped' || diagnosisOf(warning)?.code !== 'NOT_CONNECTED')
-      .filter((warning) => diagnosisOf(warning)?.code !== 'DUPLICATE_NODE')
+      .filter((warning) => warning.status !== 'dropped' || warning.diagnosis?.code !== 'NOT_CONNECTED')
+      .filter((warning) => warning.diagnosis?.code !== 'DUPLICATE_NODE')
       // Skip warnings about frames while the node still refuses some, because the `refusals` check reports those.
       .filter(({ event }) => event !== 'frame refused' || status?.refusal === undefined)
       .filter(({ event }) => event !== 'message too large' || status?.oversizedMessage === undefined)
@@ -51,7 +51,7 @@ export const warnings: Check = (view) => {
       .filter(
         (warning) =>
           warning.status !== 'dropped' ||
-          diagnosisOf(warning)?.code !== 'CONNECTION_LOST' ||
+          warning.diagnosis?.code !== 'CONNECTION_LOST' ||
           warning.node === undefined ||
           (warmedUp.includes(String(warning.node)) && status?.peers[String(warning.node)] !== 'connected'),
       )
@@ -62,7 +62,7 @@ export const warnings: Check = (view) => {
       })
       .map((warning): [string, string] => [
         name,
-        JSON.stringify([warning.status ?? warning.event, warning.reason, diagnosisOf(warning)?.code]),
+        JSON.stringify([warning.status ?? warning.event, warning.reason, warning.diagnosis?.code]),
       ]),
   );
   return [...groupByValue(reported)].map(([key, reporters]): Finding => {
@@ -154,8 +154,7 @@ const certificateFindings = (nodes: readonly NodeView[], matches: (until: number
                 code: 'CERTIFICATE_RUNS_OUT',
                 weight: 'may soon',
                 text: sentence(warning),
-                advice:
-                  'Replace the old file with a new certificate. The node loads it within a minute; an older release needs a restart for its Redis port.',
+                advice: 'Replace the old file with a new certificate. The node loads it within a minute.',
                 short: until > (status?.time ?? 0) ? 'certificate expires soon' : 'certificate expired',
                 nodes: [name],
               },

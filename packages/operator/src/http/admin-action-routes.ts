@@ -54,7 +54,6 @@ export const changeMembers: Action = async (node, request, response) => {
     ...(roles && { roles }),
     ...(quorums && { quorums }),
     force: fields.force === true,
-    // This is no field of the body, because releases up to 0.8 refuse unknown fields.
     ...(request.url?.endsWith('?automatic') && { isApprovedJoin: true }),
   };
   const deadline = numberField(fields, 'deadline');

@@ -1,5 +1,5 @@
 import type { Node, NodeEvent } from '@synod/core';
-import { type EventView, eventKindOf, eventPolicyOf, legacyText } from '@synod/core/internal/text';
+import { type EventView, eventKindOf, eventPolicyOf } from '@synod/core/internal/text';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { Subscription } from 'rxjs';
 import { eventText } from '../text/event-text.js';
@@ -41,8 +41,7 @@ export class ActiveWarnings {
     if (typeof reason !== 'string' || [event, asTransportEvent(event)].some((each) => eventPolicyOf(each).isWarning === false)) return;
     const key = keyOf(event);
     this.#active.delete(key);
-    const diagnosis = dropDiagnosisOf(event);
-    this.#active.set(key, { ...event, reason, ...(diagnosis && { diagnosis }), at: Date.now() });
+    this.#active.set(key, { ...event, reason, at: Date.now() });
     if (this.#active.size > MAX_WARNINGS) this.#active.delete(this.#active.keys().next().value as string);
   }
 }
@@ -63,14 +62,7 @@ const isClearedByStatus = (warning: WarningView, event: EventView): boolean =>
   warning.node === event.node &&
   eventPolicyOf(asTransportEvent(warning)).clearedBy?.includes(eventKindOf(asTransportEvent(event))) === true;
 
-/**
- * Returns the text to store as a warning's reason. For dropped messages it is the event's full description, which names the destination.
- * The reason for `NOT_CONNECTED` is kept as it is, because command lines up to 0.8 recognize it by its text.
- */
-const reasonOf = (event: EventView): unknown =>
-  event.status === 'dropped' && dropDiagnosisOf(event)?.code !== 'NOT_CONNECTED' ? eventText(event) : event.reason;
-
-const dropDiagnosisOf = (event: EventView): ConnectionDiagnosis | undefined =>
-  event.status === 'dropped' ? legacyText.drop(event) : undefined;
+/** Returns the text to store as a warning's reason. For dropped messages it is the event's full description, which names the destination. */
+const reasonOf = (event: EventView): unknown => (event.status === 'dropped' ? eventText(event) : event.reason);
 
 const keyOf = ({ event, status, node }: EventView): string => JSON.stringify([event, status, node]);

@@ -16,7 +16,7 @@ export interface OperatorStatus extends NodeStatus {
   readonly notReady?: string;
   readonly lately: RecentStats;
   readonly warnings: readonly Warning[];
-  /** The most recent events, oldest first. Absent if the node runs an older version. */
+  /** The most recent events, oldest first. */
   readonly events?: readonly PastEvent[];
 }
 

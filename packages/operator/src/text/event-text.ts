@@ -1,5 +1,5 @@
 import type { BuiltInEvent, NodeEvent } from '@synod/core';
-import { legacyText, oneLine } from '@synod/core/internal/text';
+import { oneLine } from '@synod/core/internal/text';
 import { spanText, withCommands } from './format.js';
 
 /**
@@ -84,10 +84,8 @@ const clockText = ({ node, by, reason }: BuiltInEvent<'clock off'>): string =>
     ? `warns: the clock of ${node} is ${spanText(Math.abs(by))} ${by > 0 ? 'ahead of' : 'behind'} the other clocks; correct it`
     : `warns: ${reason}`;
 
-const stepDownReason = ({ reason, preemptedBy }: BuiltInEvent<'stepped down'>): string => {
-  const other = preemptedBy ?? legacyText.preemptedBy(String(reason));
-  return other === undefined ? String(reason) : `${other} took over`;
-};
+const stepDownReason = ({ reason, preemptedBy }: BuiltInEvent<'stepped down'>): string =>
+  preemptedBy === undefined ? String(reason) : `${preemptedBy} took over`;
 
 const isNonMember = (members: readonly string[], self: string | undefined): boolean => self !== undefined && !members.includes(self);
 

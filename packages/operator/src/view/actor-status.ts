@@ -3,7 +3,7 @@ import type { StoreStats } from '@synod/durable-actors';
 import type { DurableActorsStatus } from '@synod/durable-actors/internal';
 import type { GroupView } from './cluster-view.js';
 
-/** The durable actors of a node. Release 0.6 reports only the totals of the store. */
+/** The durable actors of a node. */
 export type ActorStatus = StoreStats & Partial<DurableActorsStatus>;
 
 /** Returns undefined unless the node has a replica of a group of durable actors. */

@@ -1,8 +1,7 @@
 import type { ClosedGroupStatus } from '@synod/core/internal';
-import { groupVerdict, legacyText } from '@synod/core/internal/text';
+import { groupVerdict } from '@synod/core/internal/text';
 import type { ConnectionDiagnosis, Verdict } from '@synod/core/text';
 import { reportedVerdict } from '../reported-verdict.js';
-import type { Warning } from '../status/active-warnings.js';
 import type { ClosedOperatorStatus } from '../status/status.js';
 import type { AdminAddress } from './admin-address.js';
 import type { CliError } from './cli-error.js';
@@ -69,12 +68,6 @@ export const viewOf = (answers: readonly StatusResult[]): ClusterView => {
   };
 };
 
-/**
- * Returns the machine-readable diagnosis of a connection warning. For nodes of older releases, which send only a message, it is derived
- * from the text.
- */
-export const diagnosisOf = ({ diagnosis, reason }: Warning): ConnectionDiagnosis | undefined => diagnosis ?? legacyText.warning(reason);
-
 export const isHanging = ({ problem }: ClusterView['silent'][number]): boolean => problem.portState === 'HUNG';
 
 /**
@@ -98,7 +91,7 @@ const reachabilityOf = (
       .filter((other) => !canReach(other))
       .map(({ node, whyDisconnected, disconnectDiagnoses }) => {
         const why = whyDisconnected?.[name];
-        return { node, ...(why !== undefined && { why, diagnosis: disconnectDiagnoses?.[name] ?? legacyText.disconnect(why) }) };
+        return { node, ...(why !== undefined && { why, diagnosis: disconnectDiagnoses?.[name] }) };
       }),
   };
 };

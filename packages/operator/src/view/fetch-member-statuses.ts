@@ -22,7 +22,7 @@ export const fetchMemberStatuses = async (addresses: readonly AdminAddress[]): P
     const ports = await fetchPeerPorts(source.place);
     const candidates = missing.flatMap(({ node, at }) => {
       const known = Object.hasOwn(ports, node) ? (ports[node] ?? []) : [];
-      // A node of a release up to 0.7 publishes no address. Usually all nodes use the same port.
+      // A member that the source cannot reach has published no address. Usually all nodes use the same port.
       const host = hostIn(at);
       return known.length > 0 || host === undefined ? known : [`${host}:${source.place.port}`];
     });
@@ -37,7 +37,7 @@ export const fetchMemberStatuses = async (addresses: readonly AdminAddress[]): P
   return answers;
 };
 
-/** Returns no ports if the node does not respond, or runs a release without this route. */
+/** Returns no ports if the node does not respond. */
 const fetchPeerPorts = async (address: AdminAddress): Promise<PeerPorts> => {
   try {
     return await jsonFrom<PeerPorts>(address, await sendRequest(address, '/nodes'));

@@ -13,7 +13,7 @@ export interface LogTimeView {
   /** Time in ms by which the group's replicated clock (log time) lags the wall clocks. Negative if it is ahead, and 0 if it is in sync. */
   readonly behind?: number;
   /** The reason why the skew is unknown. */
-  readonly unknown?: 'no leader' | 'leader not asked' | 'older version';
+  readonly unknown?: 'no leader' | 'leader not asked';
 }
 
 /** Returns each node's clock skew: the time in ms by which its clock is ahead of the median of the known clocks. */
@@ -40,7 +40,7 @@ export const logTimesOf = (clusterView: ClusterView, groups: readonly GroupView[
       const status = reports.get(leader);
       if (status === undefined) return { group, leader, unknown: 'leader not asked' };
       const { logTimeAhead } = status;
-      if (typeof logTimeAhead !== 'number') return { group, leader, unknown: 'older version' };
+      if (typeof logTimeAhead !== 'number') return { group, unknown: 'no leader' };
       return { group, leader, behind: notableSkew(-logTimeAhead - (clocks.get(leader) ?? 0)) };
     });
 };

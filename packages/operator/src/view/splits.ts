@@ -9,7 +9,7 @@ export const isSplit = ({ verdict }: GroupView): boolean => verdict.checks.agree
 export const saveFailuresOf = ({ told }: GroupView): ReadonlyMap<string, string> =>
   new Map([...told].flatMap(([node, { saveFailure }]) => (typeof saveFailure === 'string' ? [[node, saveFailure] as const] : [])));
 
-/** Returns the latest comparison without a majority that a node reports. Nodes of Synod 0.7 and earlier report none. */
+/** Returns the latest comparison without a majority that a node reports. */
 export const splitOf = ({ told }: GroupView): SplitStatus | undefined =>
   [...told.values()].flatMap(({ split }) => split ?? []).sort((a, b) => b.at - a.at || a.missing.length - b.missing.length)[0];
 

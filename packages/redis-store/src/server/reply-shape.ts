@@ -85,7 +85,7 @@ const TOO_LARGE_IN_SCRIPT = `${REPLY_TOO_LARGE.error} script:`;
 const scriptFailure = (failure: Failure): Failure =>
   failure.error.startsWith(TOO_LARGE_IN_SCRIPT)
     ? new Failure(
-        `ERR reply too large: the script has asked for more than ${MAX_REPLY_BYTES >> 20} MiB with one command, and what it wrote before stays.` +
+        `ERR reply too large: the script requested more than ${MAX_REPLY_BYTES >> 20} MiB with one command. Its earlier writes are not rolled back.` +
           ` script:${failure.error.slice(TOO_LARGE_IN_SCRIPT.length)}`,
       )
     : failure;

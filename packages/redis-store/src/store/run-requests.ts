@@ -38,7 +38,7 @@ export const checkQuery = (requests: Requests): void => {
 };
 
 const checkRead = ({ command }: Call): void => {
-  if (command.access === 'write') throw new Error(`${command.name} is no query: submit it`);
+  if (command.access === 'write') throw new Error(`${command.name} is not a query. Submit it as a command`);
 };
 
 /**

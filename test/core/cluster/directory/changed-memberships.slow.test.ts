@@ -24,7 +24,7 @@ test('nodes without a log learn every membership soon, although each message wit
   for (const node of ['p', 'web']) expect(groupsWith('d', cluster, node)).toEqual(['g0', 'g1', 'g2', 'g3']);
 });
 
-test('a client that lists no groups, like one of 0.12, is sent the memberships of all', async () => {
+test('a client that lists no groups is sent the memberships of all', async () => {
   const cluster = new VirtualCluster({ topology: placed, parts });
   editMessagesOf<Gossip>('web', 'gossip', (gossip) => ({ ...gossip, places: gossip.places.map((each) => ({ ...each, at: '' })) }));
   await addNode(cluster.startAll());

@@ -5,8 +5,7 @@ import { TRANSPORT } from '@synod/core/transport';
 import { map, type Observable } from 'rxjs';
 import { expect, test } from 'vitest';
 import { AddressBook } from '../../../../packages/core/src/actor/address.js';
-import { ClusterIdentity } from '../../../../packages/core/src/cluster/identity/cluster-identity.js';
-import { type Gossip, isPeerAddress, NODES_WIRE } from '../../../../packages/core/src/cluster/messages/directory.js';
+import { NODES_WIRE } from '../../../../packages/core/src/cluster/messages/directory.js';
 import { FrameCodec } from '../../../../packages/core/src/transport/frame-codec.js';
 import { MemoryTransport } from '../../../../packages/core/src/transport/memory-transport.js';
 import { counters } from '../../../support/counters.js';
@@ -197,27 +196,7 @@ test('copies of the data of two clusters are not restored into one, though both 
 /** The frame codec of releases without cluster ids. */
 const older = (self: string): FrameCodec => new FrameCodec(self, 'synod', new AddressBook(), [NODES_WIRE]);
 
-test('an older node accepts every frame of a newer one, and does not mistake the cluster id for an address', () => {
-  const members = { voters: () => IDS, isNew: () => false, areNew: false };
-  const identity = new ClusterIdentity({ node: 'a', generation: 'data', cluster: 'synod' }, members);
-  const addresses = new AddressBook();
-  const newer = new FrameCodec('a', 'synod', addresses, [NODES_WIRE], identity);
-  const [from, to] = [addresses.of('a', '@nodes', 'directory'), addresses.of('b', '@nodes', 'directory')];
-  const taken: Message[] = [];
-  const refuse = (why: string): never => expect.fail(why);
-  newer.encode(
-    'b',
-    [{ from, to, message: { kind: 'topologyRequest' } }],
-    1000,
-    (frame) => older('b').decode(frame, ({ message }) => taken.push(message), refuse),
-    () => {},
-  );
-  expect(taken.map(({ kind }) => kind)).toEqual(['gossip', 'topologyRequest']);
-  const { places, groups } = taken[0] as Gossip;
-  expect([...places.map(isPeerAddress), ...groups]).toEqual([false]);
-});
-
-test('a member that sends no cluster id is refused once no older release can read the log, but a client is not', () => {
+test('a node that sends no cluster id is refused, unless it asks where it can join', () => {
   const clusters = two();
   const refused = (): unknown => clusters.node('prod-a').status().refusal;
   const sendFrom = (self: string, message: Message): void => {
@@ -241,11 +220,9 @@ test('a member that sends no cluster id is refused once no older release can rea
     transport.stop();
   };
   const news = { kind: 'gossip', ask: 'nothing', places: [], groups: [] } as Message;
-  sendFrom('visitor', news);
-  expect(refused()).toBeUndefined();
   // A member that restarts on an empty disk sends this request to join.
   sendFrom('b', { kind: 'topologyRequest' });
   expect(refused()).toBeUndefined();
-  sendFrom('b', news);
-  expect(refused()).toContain('node b sends no cluster id: it runs an older version of Synod');
+  sendFrom('visitor', news);
+  expect(refused()).toContain('node visitor sends no cluster id, so it runs a release of Synod before 0.13');
 });

@@ -3,17 +3,10 @@ import type { GroupPlacement } from '../messages/catalog.js';
 import type { AdvertisedGroups, PeerAddress } from '../messages/directory.js';
 import type { PeerTable } from '../peers/peer-table.js';
 
-/**
- * A pseudo node name: gossip carries the sender's list of groups as this pseudo node's "address". That is backward compatible, because
- * earlier releases ignore the address of an impossible node. With a new field, some would lose the rest of the frame, and with a new
- * message, all would log warnings.
- */
+/** A pseudo node name: gossip carries the sender's list of groups as this pseudo node's "address". */
 const GROUPS = '@groups';
 
-/**
- * Encodes a list of groups as the address of a pseudo node, so that it fits into address gossip. Sending even an empty list shows peers
- * that this node's release can answer requests for its groups.
- */
+/** Encodes a list of groups as the address of a pseudo node, so that it fits into address gossip. */
 export const advertisement = (groups: readonly GroupPlacement[]): PeerAddress => ({ node: GROUPS, at: encode(groups), moves: 0 });
 
 const encode = (groups: readonly GroupPlacement[] = []): string =>
@@ -26,12 +19,12 @@ const parse = (advertised: string): readonly GroupPlacement[] =>
     .filter((names) => names.every(isPlainName))
     .map(([name = '', ...members]) => ({ name, members }));
 
-/**
- * Returns the groups that a client listed among its `addresses`, or undefined if it listed none, as clients before 0.13 do. Their servers
- * ignore a client's list.
- */
+/** Returns the encoded list of groups among gossiped addresses. */
+export const groupListIn = (addresses: readonly PeerAddress[]): string | undefined => addresses.find(({ node }) => node === GROUPS)?.at;
+
+/** Returns the groups that a client listed among its `addresses`, or undefined if it listed none. */
 export const groupsOfClient = (addresses: readonly PeerAddress[]): ReadonlySet<string> | undefined => {
-  const advertised = addresses.find((address) => address.node === GROUPS)?.at;
+  const advertised = groupListIn(addresses);
   return advertised ? new Set(parse(advertised).map(({ name }) => name)) : undefined;
 };
 
@@ -45,9 +38,8 @@ export const restoreForeignGroups = (peers: PeerTable, { node, groups }: Adverti
 
 /** Records the groups that `node` gossiped as one of its `addresses`. Returns true if they have changed, and so must be persisted. */
 export const learnForeignGroups = (peers: PeerTable, node: string, addresses: readonly PeerAddress[]): boolean => {
-  const advertised = addresses.find((address) => address.node === GROUPS)?.at;
+  const advertised = groupListIn(addresses);
   const facts = peers.edit(node);
-  facts.listsGroups = advertised !== undefined;
   const before = encode(facts.foreignGroups);
   if (advertised !== undefined) facts.foreignGroups = parse(advertised);
   return encode(facts.foreignGroups) !== before;

@@ -4,7 +4,7 @@ import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import { foundersOf, type PeerAddress } from '../messages/directory.js';
 import type { PeerTable } from '../peers/peer-table.js';
 
-/** Gossip carries a node's roles as the address of a pseudo node with this prefix, because 0.3 refuses a frame with a new field. */
+/** Gossip carries a node's roles as the address of a pseudo node with this prefix. */
 const ROLES_PREFIX = '@roles:';
 
 const formatRoles = (roles: readonly string[]): string => (roles.includes(ALL_ROLES) ? 'all roles' : [...roles].sort().join('+'));

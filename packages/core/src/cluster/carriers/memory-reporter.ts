@@ -37,8 +37,7 @@ export class MemoryReporter {
         const rejection = handshake.checkHeader(from, header);
         // A restarted client has lost its reports. Its first frame is rejected, because it has lost the cluster id too.
         if (rejection !== undefined) this.peers.edit(from).memoryReportedAt = undefined;
-        // Releases without a header cannot decode a report.
-        else if (header !== undefined) this.#onFrame(from);
+        else this.#onFrame(from);
         return rejection;
       },
     };

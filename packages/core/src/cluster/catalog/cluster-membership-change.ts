@@ -80,7 +80,6 @@ export class ClusterMembershipChange {
     const firstGroup = (): string => view.catalog().groups[0]?.name ?? '';
     if (!hasQuorum)
       return this.#reportWait$(firstGroup(), { reason: `${silent.join(', ')} must answer first: too few of the voting nodes do` });
-    if (catalogs.size === 0) throw new GroupRefusedError(firstGroup(), oldNodesError());
     const deciders = view.members().filter(({ roles }) => roles.includes('acceptor') || roles.includes('leader'));
     const plan = new MembershipChangePlanner(
       view.identity().self,
@@ -162,9 +161,3 @@ export class ClusterMembershipChange {
     );
   }
 }
-
-const oldNodesError = (): RefusedError =>
-  new RefusedError(
-    'OLD_NODES',
-    'the members run an older version of Synod, which cannot list the groups of the cluster for a client. Ask for the change at a member, or upgrade one first. Nothing was changed',
-  );

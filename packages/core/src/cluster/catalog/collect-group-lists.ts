@@ -17,11 +17,8 @@ export interface LocalView {
   /** Returns the local groups that began with more or fewer nodes than the cluster did. */
   placedGroups(): readonly string[];
   members(): readonly { readonly node: string; readonly roles: readonly string[] }[];
-  /**
-   * Returns the responsive nodes whose release is too old to list their groups. Returns undefined if this node has no peer discovery
-   * (`Directory`); such nodes then look like failed ones.
-   */
-  legacyNodes(): readonly string[] | undefined;
+  /** Returns true if this node has peer discovery (`Directory`). */
+  hasDiscovery(): boolean;
 }
 
 export interface Survey {
@@ -43,7 +40,7 @@ export interface Survey {
  * stranded group unformed is awaited until `deadline`.
  *
  * The quorum is a majority of the voters, or of the voters that remain after the change. A membership change needs such a majority anyway.
- * Without peer discovery, one member's answer is enough, because nodes of earlier releases never answer and would block the change.
+ * Without peer discovery, one member's answer is enough.
  */
 export const survey$ = (
   channel: CatalogChannel,
@@ -65,10 +62,8 @@ export const survey$ = (
     const staying = voters.filter((node) => !changes.remove.includes(node) && !changes.replace.includes(node));
     const catalogs = new Map<string, Catalog>(isMemberOrJoining(identity) ? [[identity.self, localCatalog]] : []);
     const targets = new Set([...members.map(({ node }) => node), ...namedIn(changes)]);
-    const hasResponded = (node: string): boolean => catalogs.has(node) || (view.legacyNodes()?.includes(node) ?? false);
-    // A client keeps asking nodes that it believes too old to answer, because an upgraded node notifies only the members of its restart.
-    const isPending = (node: string): boolean => (isMemberOrJoining(identity) ? !hasResponded(node) : !catalogs.has(node));
-    const pending = (): readonly string[] => [...targets].filter((node) => node !== identity.self && isPending(node));
+    const hasResponded = (node: string): boolean => catalogs.has(node);
+    const pending = (): readonly string[] => [...targets].filter((node) => node !== identity.self && !hasResponded(node));
     let stranded = findStrandedGroups(catalogs, changes.remove);
     /** The nodes that only stranded groups list are not members. */
     const withoutRemoved = (nodes: readonly string[]): readonly string[] =>
@@ -77,7 +72,7 @@ export const survey$ = (
     const mayStopWaiting = (): boolean =>
       scheduler.now() - start >= RETRY_INTERVAL_MS && [...stranded.values()].every(({ silent }) => silent.length === 0);
     const hasQuorum = (): boolean =>
-      voters.length === 0 || view.legacyNodes() === undefined
+      voters.length === 0 || !view.hasDiscovery()
         ? isMemberOrJoining(identity) || members.some(({ node }) => catalogs.has(node))
         : isMajority(withoutRemoved(voters)) || isMajority(withoutRemoved(staying));
     const requestCatalogs = (nodes: readonly string[]): void => {

@@ -161,7 +161,7 @@ const requestFromNode$ = (
           () =>
             new SynodError(
               'NOBODY_ANSWERS',
-              `node ${node} at ${at} did not send its cluster's initial configuration. Check that the cluster is named ${JSON.stringify(cluster)}, that it has no running node ${self}, and that node ${node} has finished starting and does not run an older version`,
+              `node ${node} at ${at} did not send its cluster's initial configuration. Check that the cluster is named ${JSON.stringify(cluster)}, that it has no running node ${self}, and that node ${node} has finished starting`,
             ),
         ),
     }),

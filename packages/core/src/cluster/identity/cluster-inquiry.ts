@@ -136,7 +136,7 @@ export class ClusterInquiry {
     );
   }
 
-  /** Records a reply, unless it belongs to another round. Releases up to 0.8 state no round. */
+  /** Records a reply, unless it belongs to another round. */
   #accept(by: string, response: TopologyResponse): boolean {
     const { rollCall } = this.targets;
     const { data } = response;

@@ -8,15 +8,7 @@ export interface VoterSource {
   voters(): readonly string[];
   /** Returns all current members. Default: the voters. */
   members?(): readonly string[];
-  /**
-   * True if `node`, provided that it belongs to this cluster, cannot be running a release without cluster ids. A frame from it that has no
-   * cluster id is then rejected.
-   */
-  isNew(node: string): boolean;
-  /**
-   * True if some group's log uses a format so recent that releases without cluster ids cannot read it, so no member can still run such a
-   * release.
-   */
+  /** True if some group's log has a format that implies cluster ids. A storage converts its oldest data only then. */
   readonly areNew: boolean;
 }
 
@@ -34,7 +26,7 @@ export const votersOf = (topology: Topology, changed: readonly GroupMembers[]): 
 
 /** The cluster's voting nodes as far as this node knows: the initial ones, or the ones that its logs have named since. */
 export class KnownVoters implements VoterSource {
-  /** True once some group's log uses a format too recent for releases without cluster ids. Cached, because formats are never downgraded. */
+  /** Cached, because formats are never downgraded. */
   #areNew = false;
 
   /** `formats` returns the format version that each group's replicated log is in, at the point up to which this node has executed it. */
@@ -50,10 +42,6 @@ export class KnownVoters implements VoterSource {
 
   members(): readonly string[] {
     return this.directoryView()?.members ?? this.topology.nodes;
-  }
-
-  isNew(node: string): boolean {
-    return (this.topology.nodes.includes(node) || this.voters().includes(node)) && this.areNew;
   }
 
   get areNew(): boolean {

@@ -44,7 +44,6 @@ export interface Catalog {
   readonly groups: readonly CatalogEntry[];
   /** Groups that do not include this node, as last advertised by other members. */
   readonly elsewhere: readonly GroupPlacement[];
-  /** Releases up to 0.9 neither send nor read it. */
   readonly formation?: FormationReport | undefined;
 }
 
@@ -145,7 +144,7 @@ const formation = trailing(
   }),
 );
 
-/** Codecs of the messages that list a node's groups or ask it to change their members. Nodes of earlier releases drop these messages. */
+/** Codecs of the messages that list a node's groups or ask it to change their members. */
 export const catalogWire: Readonly<Record<(CatalogRequest | CatalogResponse)['kind'], MessageCodec>> = {
   listGroups: since(4, message<ListGroups>('listGroups', correlated)),
   groupList: since(4, message<GroupList>('groupList', { ...correlated, groups: list(entry, 9), elsewhere: placementsField, formation })),

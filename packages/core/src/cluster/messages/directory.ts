@@ -73,7 +73,7 @@ export interface Gossip extends GossipState {
 /** Requests the cluster's initial topology. Sent by a joining node. */
 export interface TopologyRequest {
   readonly kind: 'topologyRequest';
-  /** Requests a `DataReport`, also from a node that is still waiting for a cluster. Releases up to 0.8 ignore it. */
+  /** Requests a `DataReport`, also from a node that is still waiting for a cluster. */
   readonly round?: number | undefined;
 }
 
@@ -88,7 +88,7 @@ export interface DataReport {
   readonly isFounder: boolean;
   /**
    * Set if the sender knows data of the requester: the generation with which the requester founded the cluster, or else '' if it has
-   * advertised an address. Releases up to 0.10 neither send nor read it.
+   * advertised an address.
    */
   readonly requesterData?: string | undefined;
 }

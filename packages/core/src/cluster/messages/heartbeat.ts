@@ -17,8 +17,10 @@ export interface HeartbeatMessage {
   /** Max time in ms until the sender's next heartbeat. */
   readonly pause: number;
   readonly busy: BusyState;
-  /** The time in ms that the sender's disk needs for a sync, counting a pending one. Absent if the disk is healthy, and before 0.13. */
+  /** The time in ms that the sender's disk needs for a sync, counting a pending one. Absent if the disk is healthy. */
   readonly slowSyncMs?: number | undefined;
+  /** The newest log format that the sender reads. Releases up to 0.13 do not send it. */
+  readonly format?: number | undefined;
 }
 
 /** Local timer: send the next heartbeats, and check for silent peers. */
@@ -26,7 +28,7 @@ export interface HeartbeatTimer {
   readonly kind: 'nodeHeartbeatTimer';
 }
 
-/** Wire definition of the heartbeat group. Nodes of older versions do not know this group, and drop its messages. */
+/** Wire definition of the heartbeat group. */
 export const HEARTBEAT_WIRE: GroupWire = {
   name: HEARTBEAT_GROUP,
   fingerprint: 'pulses/2',
@@ -36,13 +38,13 @@ export const HEARTBEAT_WIRE: GroupWire = {
       kinds: [
         [
           'nodeHeartbeat',
-          withLater<Omit<HeartbeatMessage, 'slowSyncMs'>, Pick<HeartbeatMessage, 'slowSyncMs'>>(
+          withLater<Omit<HeartbeatMessage, 'slowSyncMs' | 'format'>, Pick<HeartbeatMessage, 'slowSyncMs' | 'format'>>(
             message('nodeHeartbeat', {
               incarnation: u32,
               pause: u32,
               busy: oneOf<BusyState>('nobody', 'another node', 'this node'),
             }),
-            { slowSyncMs: index },
+            { slowSyncMs: index, format: u32 },
           ),
         ],
       ],

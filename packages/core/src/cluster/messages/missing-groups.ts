@@ -12,7 +12,7 @@ export const MISSING_GROUPS = 'lacking';
 export interface MissingGroupsRequest {
   readonly kind: 'missingGroupsRequest';
   readonly groups: readonly string[];
-  /** A client's hash of the settings of each group, which requests `checks`. Releases up to 0.8 ignore it. */
+  /** A client's hash of the settings of each group, which requests `checks`. */
   readonly fingerprints?: readonly number[] | undefined;
   /** The newest log format that the client reads. Requires `fingerprints`. Releases up to 0.13 do not send it. */
   readonly format?: number | undefined;
@@ -36,7 +36,7 @@ export interface MissingGroupsResponse {
   readonly kind: 'missingGroupsResponse';
   readonly groups: readonly string[];
   readonly checks?: readonly GroupCheck[] | undefined;
-  /** Requires `checks`, which precedes it on the wire. Releases up to 0.12 ignore it. */
+  /** Requires `checks`, which precedes it on the wire. */
   readonly settings?: GroupSettings | undefined;
 }
 
@@ -48,7 +48,13 @@ export interface GroupsUnavailable {
   readonly stranded: StrandedGroups;
 }
 
-export type MissingGroupsMessage = MissingGroupsRequest | MissingGroupsResponse | GroupsUnavailable;
+/** A node-local message that makes this node find out whether `nodes` run a release before 0.13. */
+export interface ProbeReleases {
+  readonly kind: 'probeReleases';
+  readonly nodes: readonly string[];
+}
+
+export type MissingGroupsMessage = MissingGroupsRequest | MissingGroupsResponse | GroupsUnavailable | ProbeReleases;
 
 const groups = list(ascii, 1);
 const fingerprints = trailing(list(u32, 4));
@@ -60,7 +66,7 @@ const settings = trailing(
   }),
 );
 
-/** Codecs of the missing-groups messages. Older nodes that do not know these messages drop them. */
+/** Codecs of the missing-groups messages. */
 export const missingGroupsWire: Readonly<Record<'missingGroupsRequest' | 'missingGroupsResponse', MessageCodec>> = {
   missingGroupsRequest: since(3, message<MissingGroupsRequest>('missingGroupsRequest', { groups, fingerprints, format: trailing(u32) })),
   missingGroupsResponse: since(3, message<MissingGroupsResponse>('missingGroupsResponse', { groups, checks, settings })),

@@ -10,18 +10,18 @@ export const NODE_METADATA = 'remarks';
 /** Requests another node's metadata: the string in its `remark` option. */
 export interface MetadataRequest {
   readonly kind: 'metadataRequest';
-  /** True to request `adminAddress` too. It is not sent unasked, because nodes of 3ac3ade5 reject a reply with a further field. */
+  /** True to request `adminAddress` too. */
   readonly wantsAdminAddress?: boolean | undefined;
   readonly wantsFormatReadiness?: boolean | undefined;
 }
 
-/** The reply to `MetadataRequest`. It also serves as a memory report, because releases up to 0.9 would warn about a new kind of message. */
+/** The reply to `MetadataRequest`. It also serves as a memory report. */
 export interface MetadataResponse {
   readonly kind: 'metadataResponse';
   readonly text: string;
-  /** The address of the sender's operator port. Absent if it has none, or runs a release up to 0.7. */
+  /** The address of the sender's operator port. Absent if it has none. */
   readonly adminAddress?: string | undefined;
-  /** Absent if the sender has room, or runs a release up to 0.9. */
+  /** Absent if the sender has room. */
   readonly isMemoryFull?: boolean | undefined;
   /** True if the sender agrees to the automatic switch of the log format. Sent only on request. */
   readonly isReadyToSwitchFormat?: boolean | undefined;
@@ -48,9 +48,7 @@ interface MemoryPollTimer {
 
 export type MetadataMessage = MetadataRequest | MetadataResponse | RefreshMetadata | ReportMemory | MemoryPollTimer;
 
-/**
- * Codecs of the request and reply that fetch a node's metadata string (its `remark` option). Nodes of older releases drop these messages.
- */
+/** Codecs of the request and reply that fetch a node's metadata string (its `remark` option). */
 export const metadataWire: Readonly<Record<'metadataRequest' | 'metadataResponse', MessageCodec>> = {
   metadataRequest: {
     ...withLater<MetadataRequest, Omit<MetadataRequest, 'kind'>>(message<Pick<MetadataRequest, 'kind'>>('metadataRequest', {}), {

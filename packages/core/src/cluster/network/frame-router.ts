@@ -9,7 +9,6 @@ import type { NodeEventSink } from '../../api/node-event.js';
 import { withIgnoredFastMessages } from '../../consensus/multi-paxos/ignored-fast-messages.js';
 import { acceptedSenders } from '../../consensus/multi-paxos/relays.js';
 import type { ConnectionDiagnosis } from '../../status/diagnosis-codes.js';
-import { legacyText } from '../../status/legacy-message-parsing.js';
 import type { ClusterIdHandshake } from '../../transport/cluster-handshake-interface.js';
 import { type ForwardToThread, FrameCodec, type FrameRefusal, type GroupWire, kindsOf } from '../../transport/frame-codec.js';
 import type { Transport, TransportStatus } from '../../transport/transport.js';
@@ -160,14 +159,14 @@ export class FrameRouter {
     }
     // Do not report a frame to an unknown node if addresses are discovered dynamically. The condition is then transient: the node is no
     // longer a member, or has not advertised its address yet.
-    if (status.status === 'dropped' && legacyText.drop(status)?.code === 'UNKNOWN_NODE' && this.transport.reach !== undefined) return;
+    if (status.status === 'dropped' && status.diagnosis?.code === 'UNKNOWN_NODE' && this.transport.reach !== undefined) return;
     this.eventReporter.emit({ event: 'transport', ...status });
   }
 
   #onRefused(why: FrameRefusal, detail: string): void {
     this.meter.count(`frames.refused.${why}`);
     if (this.tracer.messages) this.tracer.dropFrame(`${why}: ${detail}`);
-    // Nodes may differ in their rolling plug-ins.
+    // Nodes may differ in their plug-ins.
     if (why === 'plugin') return;
     const refusal = { at: this.scheduler.now(), detail };
     if (why === 'introduction') {

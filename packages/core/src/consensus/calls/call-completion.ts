@@ -2,6 +2,7 @@ import { Observable, type Subscriber, type TeardownLogic } from 'rxjs';
 import { errorFrom, OverloadedError, RefusedError } from '../../errors.js';
 import { QueryError, ResultWithheldError } from '../../replication/client-types-and-errors.js';
 import type { Codec } from '../../replication/codec.js';
+import { rewordOutcome } from '../../replication/outcome-wording.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { withUnavailableReason } from '../stop-errors.js';
 
@@ -58,16 +59,14 @@ export const resolveAs = <Value>(settle: Settle<Value>, read: () => Value): void
  */
 export type NoResult = 'failed' | 'withheld' | 'unkept' | 'invalid' | 'refused' | 'overloaded';
 
-/** Matches the contents of a command in the outcome for a result that is no data. Outcomes are replicated, so their wording is fixed. */
-const QUOTED_COMMAND = /^the command .*(?= has an answer that is no data: )/s;
-
 /** Returns the error for the caller of a call without a result. */
-export const errorOf = (why: NoResult, reason: string, port: Pick<ClientPort, 'obstacle'>): Error => {
+export const errorOf = (why: NoResult, storedReason: string, port: Pick<ClientPort, 'obstacle'>): Error => {
+  const reason = rewordOutcome(storedReason);
   switch (why) {
     case 'failed':
       return new QueryError(reason);
     case 'withheld':
-      return new ResultWithheldError(reason.replace(QUOTED_COMMAND, 'the command'));
+      return new ResultWithheldError(reason);
     case 'unkept':
       return new RefusedError('NOT_PLAIN_DATA', reason);
     case 'invalid':

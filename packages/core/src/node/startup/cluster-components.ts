@@ -94,10 +94,10 @@ export const addCarriers = (
 ): void => {
   addNodeMetadata(system, addresses.of(identity.self, NODES, NODE_METADATA), identity.remark ?? '', memoryReports);
   const probe = addresses.of(identity.self, NODES, MISSING_GROUPS);
-  // An emptied member sends frames without a cluster id while it looks for its cluster, as the oldest releases do.
-  const supportsPolls = (node: string): boolean => peers.get(node).supportsClusterId || peers.get(node).service !== undefined;
+  // An emptied member sends frames without a cluster id while it looks for its cluster.
+  const isRunning = (node: string): boolean => peers.get(node).hasSentClusterId || peers.get(node).service !== undefined;
   // A response to a shared name would reach every client of that name, whatever its settings, and the traffic would grow quadratically.
-  const mayPoll = (node: string): boolean => supportsPolls(node) && (transport.clientInstance?.usesOwnName(node) ?? true);
+  const mayPoll = (node: string): boolean => isRunning(node) && (transport.clientInstance?.usesOwnName(node) ?? true);
   const frameBytes = transport.capabilities.frameBytesBeforeSwap ?? transport.capabilities.maxFrameBytes;
   // Like peer discovery, the polls are left out on a fixed network of known nodes, such as the simulator's.
   if (!isMemberOrJoining(identity) && (transport.reach !== undefined || identity.called !== undefined))

@@ -55,10 +55,7 @@ export class MembersAdmin implements Members {
       placedGroups: () =>
         groups.filter(({ topology }) => topology.nodes.length !== node.identity().topology.nodes.length).map(({ group }) => group.name),
       members: () => this.list(),
-      legacyNodes: () => {
-        const { silent } = node.peers.directory ?? {};
-        return silent && node.peers.all('listsGroups').flatMap(([name, lists]) => (lists || silent.includes(name) ? [] : name));
-      },
+      hasDiscovery: () => node.peers.directory !== undefined,
     };
     this.#context = { channel, scheduler, view, changeLocally, remote: new DelegatedMembershipChanges(channel, scheduler, changeLocally) };
     this.#strandedMonitor = new StrandedGroupMonitor(channel, scheduler, view);

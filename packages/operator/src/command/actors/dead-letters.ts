@@ -15,7 +15,7 @@ const lettersText = (count: number): string => counted(count, 'dead letter');
 const notStored = (id: string): CliError =>
   new CliError(EXIT.failure, `there is no dead letter ${JSON.stringify(id)}; "synod actors dead-letters" lists them`, 'NOT_STORED');
 
-/** Returns the dead letter with this id, or all of them. The class is selected here, because a node of release 0.7 would ignore it. */
+/** Returns the dead letter with this id, or all of them. */
 const fetchLetters = async (remote: RemoteActors, id: string | undefined, className: string | undefined): Promise<DeadLetterReport> => {
   const report = await remote.get<DeadLetterReport>('/actors/dead-letters', id === undefined ? {} : { id });
   const items = report.items.filter((letter) => className === undefined || letter.class === className);

@@ -1,6 +1,6 @@
 import { colocated, group, multiPaxos, type Part } from '@synod/core';
 import { ByteReader, ByteWriter, fields, MalformedError, type Message, type MessageCodec } from '@synod/core/consensus';
-import { plugin, type RoleContext, replicatedLog } from '@synod/core/multi-paxos';
+import { plugin, type RoleContext } from '@synod/core/multi-paxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { counter } from '../../../../support/counters.js';
@@ -76,17 +76,6 @@ test('f64 refuses to decode a number that is not finite', () => {
 test('the optional trailing fields are checked too', () => {
   const codec = fields.withLater<{ kind: 'report' }, { x: number }>(fields.message('report', {}), { x: u32 });
   expect(run(['a'], reporting(codec as never, [undefined, -1], 'a')).log).toEqual([expect.stringContaining('whose field x is -1')]);
-});
-
-test('the messages of a rolling variant are checked too', () => {
-  const protocol = replicatedLog({
-    ...{ name: 'variant/1', rolling: true, wire: { leader: { report: codecOf(u32) } } },
-    besides: {
-      leader: (_, { self }, effects) => ({ start: () => effects.send(self, { kind: 'report', x: -1 } as Report), report() {} }),
-    },
-  });
-  const cluster = new VirtualCluster({ topology: colocated(['a']), parts: [group('counters', protocol, counter)] }).startAll();
-  expect(cluster.log).toEqual([expect.stringContaining('plug-in variant/1 sent a message report whose field x is -1')]);
 });
 
 const throwing: fields.Field<unknown> = { size: () => 1, read: () => expect.unreachable(), write: () => JSON.parse('{') };

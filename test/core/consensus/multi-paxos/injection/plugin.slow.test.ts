@@ -6,16 +6,14 @@ import {
   election,
   Kind,
   LEADER,
-  type LogVariant,
   type PluginOptions,
   plugin,
   type RoleActor,
   type RoleContext,
-  replicatedLog,
   VotingState,
 } from '@synod/core/multi-paxos';
 import { epaxos } from '@synod/epaxos';
-import { fastPaxos, fastPaxosLog, mostVotes, recovery, twoThirds } from '@synod/fast-paxos';
+import { fastPaxos, mostVotes, recovery, twoThirds } from '@synod/fast-paxos';
 import { decorate as annotate, ContainerModule, inject, preDestroy } from 'inversify';
 import { filter, map, merge, NEVER, of, tap } from 'rxjs';
 import { beforeEach, describe, expect, test } from 'vitest';
@@ -97,22 +95,10 @@ const pinger = (role: string) =>
 const pings = (name = 'pings/1', codec = ping) =>
   plugin({ name, messages: { learner: { ping: codec } }, roles: { learner: pinger('learner') } });
 
-/** The equivalent of `pings()` as a rolling variant. */
-const pingsVariant = (base?: LogVariant): LogVariant => ({
-  ...{ name: 'pings/1', base, rolling: true, wire: { learner: { ping } } },
-  besides: {
-    learner: (_, context, effects) => {
-      const [handlers, role] = [new (pinger('learner'))(), { context, effects } as unknown as RoleContext];
-      const start = () => handlers.start(role);
-      return { start, pingDue: start, ping: (message: Ping, from: Address) => handlers.ping(message, from, role) };
-    },
-  },
-});
-
 describe.each([
-  ['Multi-Paxos', multiPaxos, undefined],
-  ['Fast Paxos', fastPaxos, fastPaxosLog()],
-])('under %s', (_, protocol, base) => {
+  ['Multi-Paxos', multiPaxos],
+  ['Fast Paxos', fastPaxos],
+])('under %s', (_, protocol) => {
   test.each(['class', 'actor'] as const)('the %s form observes and delegates the built-in messages of each role', (form) => {
     const observer = FORMS[form];
     const roles = {
@@ -153,14 +139,6 @@ describe.each([
     expect(cluster.log).toEqual([]);
   });
 
-  test('a plug-in exchanges messages with the rolling variant of the same name', () => {
-    const parts = { a: countersWith(replicatedLog(pingsVariant(base))), b: countersWith(protocol(), pings()), c: countersWith(protocol()) };
-    const cluster = new VirtualCluster({ parts: (id) => [parts[id as 'a']] }).startAll();
-    expect(distinct()).toEqual(['a>b 7', 'b>a 7']);
-    const [a, b, c] = NODES.map((id) => cluster.node(id).status().groups.counters?.protocol);
-    expect([a, b]).toEqual([`${c}+pings/1`, `${c}+pings/1`]);
-  });
-
   test('a client runs only the proposer of a plug-in, which sends messages to the other roles', () => {
     const counters = countersWith(
       protocol(),
@@ -186,33 +164,13 @@ describe.each([
     expect(distinct()).toEqual(['a>b 7', 'b>a 7']);
     expect(cluster.log).toEqual([]);
   });
-
-  test.each(['election', 'heartbeat'])('the timer "%s" of a rolling variant does not replace the built-in one', (timer) => {
-    const variant = (name: string, inner?: LogVariant): LogVariant => ({
-      ...{ name, base: inner, rolling: true },
-      besides: {
-        leader: (_, { self }, effects) => ({
-          start(): void {
-            effects.startTimer(timer, 1500, { kind: name });
-          },
-          [name]: () => seen.push(`${name} ${self.node}`),
-        }),
-      },
-    });
-    expectToServe(countersWith(replicatedLog(variant('q/1', variant('p/1', base)))));
-    expect(seen).toHaveLength(12);
-  });
 });
 
-test.each(['bound role', 'rolling variant'])('the acceptors of a %s can forward proposals to each other', (form) => {
+test('the acceptors of a bound role can forward proposals to each other', () => {
   const relay = (message: Accept, from: Address, { context, effects, delegate }: RoleContext): void => {
     if (from.role === 'leader') for (const node of NODES) if (node !== from.node) effects.send(context.address('acceptor', node), message);
     delegate(message, context.address('leader', message.ballot.node));
   };
-  const acceptor: NonNullable<LogVariant['besides']>['acceptor'] = (role, context, effects) => ({
-    accept: (message: Accept, from: Address) =>
-      relay(message, from, { context, effects, delegate: role.accept.bind(role) } as unknown as RoleContext),
-  });
   const onlyLocalAccepts = decorate(
     'leader',
     (inner) => (mailbox$, context) =>
@@ -220,11 +178,7 @@ test.each(['bound role', 'rolling variant'])('the acceptors of a %s can forward 
         filter((effect) => effect.effect !== 'send' || effect.message.kind !== Kind.accept || effect.to.node === context.self.node),
       ),
   );
-  expectToServe(
-    form === 'bound role'
-      ? countersWith(multiPaxos(), onlyLocalAccepts, constantPart(ACCEPTOR, { [Kind.accept]: relay }))
-      : countersWith(replicatedLog({ name: 'relay/1', rolling: true, besides: { acceptor } }), onlyLocalAccepts),
-  );
+  expectToServe(countersWith(multiPaxos(), onlyLocalAccepts, constantPart(ACCEPTOR, { [Kind.accept]: relay })));
 });
 
 describe.each(PAIRS)('with the forms %s and %s', (first, second) => {
@@ -287,13 +241,6 @@ describe('a plug-in', () => {
     });
     expectToServe(countersWith(multiPaxos(), pings(), ...spies));
     expect(distinct()).toEqual(['a>b 7', 'a>c 7', 'b>a 7', 'b>c 7', 'c>a 7', 'c>b 7']);
-  });
-
-  test('does not receive the timer of a rolling variant', () => {
-    const spy = plugin({ name: 'spy/1', roles: { learner: FORMS.class('spy', 'pingDue') } });
-    new VirtualCluster({ parts: [countersWith(replicatedLog(pingsVariant()), spy)] }).startAll();
-    expect(seen).not.toContain('spy');
-    expect(seen.length).toBeGreaterThan(6);
   });
 
   test('can also send itself the message of its timer, although another plug-in and a bound role use that kind', () => {
@@ -453,10 +400,8 @@ describe('a node refuses to start with', () => {
       'OVERLAPPING_PARTS',
       'two plug-ins named pings/1',
     ],
-    ['the name of a rolling variant', [countersWith(replicatedLog(pingsVariant()), pings())], 'OVERLAPPING_PARTS', 'named pings/1'],
     ['a built-in kind', [countersWith(multiPaxos(), declaring('leader', Kind.prepare))], 'BAD_OPTION', 'already uses the kind "prepare"'],
     ['a kind of Fast Paxos', [countersWith(fastPaxos(), declaring('acceptor', 'any'))], 'BAD_OPTION', 'already uses the kind "any"'],
-    ['a local kind', [countersWith(replicatedLog(pingsVariant()), declaring('learner', 'pingDue'))], 'BAD_OPTION', 'the kind "pingDue"'],
     ["another plug-in's kind", [countersWith(fastPaxos(), pings(), declaring('learner', 'ping'))], 'BAD_OPTION', 'the kind "ping"'],
     ['a register', [group('keys', register(), pings())], 'UNKNOWN_ROLE', 'has the plug-in pings/1'],
     ['EPaxos', [group('counters', epaxos(counter, undefined, { confirm: false }), pings())], 'UNKNOWN_ROLE', 'has the plug-in pings/1'],

@@ -6,7 +6,6 @@ import type { Envelope, Message } from '../../../actor/envelope.js';
 import { react } from '../../../actor/react.js';
 import { methodsOf, type RoleFactory } from '../../../actor/role.js';
 import { ConfigurationError } from '../../../errors.js';
-import { YIELDING_KINDS } from '../messages/yielding-kinds.js';
 import type { Placement } from '../shared/role-placement.js';
 import { checkedActor, inFrontOf, isAdmission, together } from './injected-actor.js';
 import { checkHandlers, injectedHandlers, refuseRole } from './injected-handlers.js';
@@ -53,7 +52,7 @@ const recordingKinds =
     const role = create(context, effects);
     for (const kind of methodsOf(role).keys()) {
       const owner = plugins.find((plugin) => plugin.kinds.includes(kind));
-      if (owner !== undefined && !YIELDING_KINDS.includes(kind))
+      if (owner !== undefined)
         throw new ConfigurationError(
           'BAD_OPTION',
           `${owner.plugin}: the ${context.self.role} already uses the kind "${kind}". Rename your message`,
@@ -126,7 +125,7 @@ interface PrivateMessage extends Message {
 }
 
 /** Returns the name under which the node runs a plug-in's timer. */
-export const pluginTimerName = (plugin: string, name: string): string => `plug-in ${plugin}: ${name}`;
+const pluginTimerName = (plugin: string, name: string): string => `plug-in ${plugin}: ${name}`;
 
 /** Makes `plugin` the owner of a timer or a private message, unless the effect has come from further down the stack. */
 const tagged = (effect: Effect, plugin: string | undefined, self: Address, { builtIn, common, declared }: RoleKinds): Effect => {

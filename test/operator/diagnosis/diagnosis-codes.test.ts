@@ -1,7 +1,7 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 import { legacyText } from '@synod/core/internal/text';
 import type { ConnectionDiagnosis } from '@synod/core/text';
-import { alreadyRunningError, DROP_REASONS } from '@synod/core/transport';
+import { alreadyRunningError } from '@synod/core/transport';
 import { describe, expect, test } from 'vitest';
 import { noVoteReason } from '../../../packages/core/src/consensus/membership/no-vote-reason.js';
 import { findingsOf } from '../../../packages/operator/src/diagnosis/diagnosis.js';
@@ -42,59 +42,39 @@ const warned = (status: string) => (reason: string, diagnosis?: ConnectionDiagno
   warnings: [{ event: 'transport', status, reason, at: TIME, ...(diagnosis && { diagnosis }) }],
 });
 
-describe('synod why draws the same conclusions from a code with any text as from the text of an older release', () => {
-  const REWORDED = 'reworded';
-  const same = (old: Partial<OperatorStatus>, coded: Partial<OperatorStatus>, neither: Partial<OperatorStatus>): void => {
-    expect(conclusions(coded)).toEqual(conclusions(old));
-    expect(conclusions(neither)).not.toEqual(conclusions(old));
-  };
+describe('synod why draws its conclusions from a code, whatever the text', () => {
+  const TEXT = 'any text';
+  const expectDifferent = (coded: Partial<OperatorStatus>, other: Partial<OperatorStatus>): void =>
+    expect(conclusions(coded)).not.toEqual(conclusions(other));
 
-  test.each([
-    ['b may not vote, because of lost data', 'VOTERS_LOST_DATA'],
-    ['waiting for c, which has never been here with this group: the first start needs every voting node once', 'AWAITING_BOOTSTRAP'],
-  ] as const)('obstacle: %s', (text, code) => {
-    const away = disconnected('nobody answers at c:7101');
-    same(
-      { ...away, ...inGroup({ obstacle: text }) },
-      { ...away, ...inGroup({ obstacle: REWORDED, obstacleDiagnosis: { code, nodes: ['c'] } }) },
-      { ...away, ...inGroup({ obstacle: text, obstacleDiagnosis: { code: 'UNAVAILABLE' } }) },
-    );
-  });
-
-  test('no vote', () => {
-    const noVote = 'the others know it by other data, which were lost or replaced';
-    same(
-      inGroup({ noVote }),
-      inGroup({ noVote: REWORDED, noVoteDiagnosis: { code: 'DATA_REPLACED' } }),
-      inGroup({ noVote, noVoteDiagnosis: { code: 'REMOVED' } }),
-    );
-  });
-
-  test.each([
-    ['it is of another cluster', 'OTHER_CLUSTER'],
-    ['it does not speak synod-tcp/2: another program is there, or a node with another transport', 'OTHER_PROTOCOL'],
-    ['no trust between this node and c:7101: CERT_HAS_EXPIRED', 'TLS_UNTRUSTED'],
-    ['whoever is at c:7101 does not use TLS, and this node does', 'TLS_MISMATCH'],
-  ] as const)('disconnect: %s', (text, code) => same(disconnected(text), disconnected(REWORDED, { code }), disconnected(REWORDED)));
-
-  test.each([
-    ['refused', 'node b already runs at b:7101, and goes on; this one is refused', { code: 'DUPLICATE_NODE', node: 'b', at: 'b:7101' }],
-    ['refused', 'from 10.0.0.3: no certificate that this node believes', { code: 'TLS_UNTRUSTED' }],
-  ] as const)('warning: %s %s', (status, text, diagnosis) =>
-    same(warned(status)(text), warned(status)(REWORDED, diagnosis), warned(status)(REWORDED)),
+  test.each(['VOTERS_LOST_DATA', 'AWAITING_BOOTSTRAP'] as const)('obstacle: %s', (code) =>
+    expectDifferent(
+      { ...disconnected(TEXT), ...inGroup({ obstacle: TEXT, obstacleDiagnosis: { code, nodes: ['c'] } }) },
+      { ...disconnected(TEXT), ...inGroup({ obstacle: TEXT, obstacleDiagnosis: { code: 'UNAVAILABLE' } }) },
+    ),
   );
 
-  test('preemption', () => {
-    const old = eventText({ event: 'stepped down', reason: 'preempted by 2:3.c' });
-    expect(eventText({ event: 'stepped down', reason: REWORDED, preemptedBy: 'c' })).toBe(old);
-  });
+  test('no vote', () =>
+    expectDifferent(
+      inGroup({ noVote: TEXT, noVoteDiagnosis: { code: 'DATA_REPLACED' } }),
+      inGroup({ noVote: TEXT, noVoteDiagnosis: { code: 'REMOVED' } }),
+    ));
+
+  test.each(['OTHER_CLUSTER', 'OTHER_PROTOCOL', 'TLS_UNTRUSTED', 'TLS_MISMATCH'] as const)('disconnect: %s', (code) =>
+    expectDifferent(disconnected(TEXT, { code }), disconnected(TEXT)),
+  );
+
+  test.each([{ code: 'DUPLICATE_NODE', node: 'b', at: 'b:7101' }, { code: 'TLS_UNTRUSTED' }] as const)('refusal: $code', (diagnosis) =>
+    expectDifferent(warned('refused')(TEXT, diagnosis), warned('refused')(TEXT)),
+  );
+
+  test('preemption', () => expect(eventText({ event: 'stepped down', reason: TEXT, preemptedBy: 'c' })).toContain('c took over'));
 });
 
-describe('messages have a code, and keep the phrases that a released synod why matches', () => {
+describe('messages have a code', () => {
   test('obstacles', () => {
-    const { obstacle = '', obstacleDiagnosis } = statusWith(['a', 'b']).groups.counters as GroupStatus;
+    const { obstacleDiagnosis } = statusWith(['a', 'b']).groups.counters as GroupStatus;
     expect(obstacleDiagnosis).toEqual({ code: 'AWAITING_BOOTSTRAP', nodes: ['c'] });
-    expect(legacyText.obstacle(obstacle)).toBe('AWAITING_BOOTSTRAP');
     expect(statusWith().groups.counters).not.toHaveProperty('obstacleDiagnosis');
   });
 
@@ -102,7 +82,7 @@ describe('messages have a code, and keep the phrases that a released synod why m
     const newest = { era: 1, members: [{ node: 'b', roles: ['acceptor'], data: 'old' }] };
     const membership = { newest, settled: { era: 1, floor: 1 } } as unknown as Parameters<typeof noVoteReason>[0];
     const { text, diagnosis } = noVoteReason(membership, { self: { node: 'b', group: 'kv', role: 'acceptor' }, generation: 'new' }, false);
-    expect([diagnosis, legacyText.noVote(text)]).toEqual([{ code: 'DATA_REPLACED' }, { code: 'DATA_REPLACED' }]);
+    expect(diagnosis).toEqual({ code: 'DATA_REPLACED' });
     expect(legacyText.withoutMemberAdvice(text)).not.toContain('members.change');
   });
 
@@ -122,17 +102,8 @@ describe('messages have a code, and keep the phrases that a released synod why m
     ['OTHER_CLUSTER', helloError('synod-tcp/2\nc\nnode\nbank')],
     ['OTHER_PROTOCOL', helloError('GET / HTTP/1.1')],
   ])('a failed TCP connection: %s', (code, error) => {
-    const { reason, diagnosis } = explainConnectFailure(
-      error,
-      { host: 'c', port: 7101 },
-      { taken: false, silent: false, credential: 'plaintext' },
-    );
+    const { diagnosis } = explainConnectFailure(error, { host: 'c', port: 7101 }, { taken: false, silent: false, credential: 'plaintext' });
     expect(diagnosis?.code).toBe(code);
-    expect(legacyText.disconnect(reason)).toEqual(diagnosis);
-  });
-
-  test('the refusal of a duplicate node, which is sent to the peer', () => {
-    expect(legacyText.warning(alreadyRunningError('b', 'b:7101').message)).toEqual({ code: 'DUPLICATE_NODE', node: 'b', at: 'b:7101' });
   });
 });
 
@@ -143,14 +114,11 @@ test('a recommended membership change becomes a command', () => {
   );
 });
 
-test.each(Object.values(DROP_REASONS))('the reason "$text" has the same code if a transport gives only its text', ({ text, diagnosis }) => {
-  expect(legacyText.drop({ reason: text })).toEqual(diagnosis);
-});
-
-test('a TCP refusal carries its diagnosis whatever its text, and older nodes still recognize it', () => {
+test('a TCP refusal carries its diagnosis whatever its text', () => {
   const diagnosis = { code: 'DUPLICATE_NODE', node: 'b', at: '[::1]:7101' } as const;
   const frameOf = (reason: string) => writeRefusal(reason, diagnosis).subarray(PREFIX_BYTES);
-  expect(() => checkRefusal(frameOf('reworded'))).toThrow(expect.objectContaining({ message: 'reworded', diagnosis }));
-  expect(legacyText.warning(frameOf(alreadyRunningError('b', diagnosis.at).message).toString())).toEqual(diagnosis);
+  expect(() => checkRefusal(frameOf('reworded'))).toThrow(
+    expect.objectContaining({ message: alreadyRunningError('b', diagnosis.at).message, diagnosis }),
+  );
   expect(() => checkRefusal(Buffer.from('synod-tcp/2 refused: no code'))).toThrow(/^no code$/);
 });
