@@ -17,11 +17,12 @@ export const UPGRADE_ADVICE =
 
 /** Call when a member has started, with the `format` of its heartbeat. */
 export const recordPeerStart = (peers: PeerTable, node: string, format: number | undefined): void => {
-  Object.assign(peers.edit(node), {
-    isOutdated: false,
-    pollsForGroups: false,
-    releaseProbesLeft: format === undefined ? MAX_RELEASE_PROBES : 0,
-  });
+  if (format === undefined) Object.assign(peers.edit(node), { pollsForGroups: false, releaseProbesLeft: MAX_RELEASE_PROBES });
+  else recordSupportedPeer(peers, node);
+};
+
+export const recordSupportedPeer = (peers: PeerTable, node: string): void => {
+  Object.assign(peers.edit(node), { isOutdated: false, pollsForGroups: false, releaseProbesLeft: 0 });
 };
 
 /** Call with the encoded list of groups in a peer's gossip. A node that is joining sends an empty one too. */
@@ -39,10 +40,11 @@ export const takeDueReleaseProbes = (peers: PeerTable): readonly string[] =>
     return node;
   });
 
-/** Logs an error, once for each start of the peer. */
+/** Logs an error, unless the peer has been reported already. */
 export const reportOutdatedPeer = (peers: PeerTable, node: string, logger: Logger): void => {
   const facts = peers.edit(node);
+  facts.releaseProbesLeft = 0;
   if (facts.isOutdated) return;
-  Object.assign(facts, { isOutdated: true, releaseProbesLeft: 0 });
+  facts.isOutdated = true;
   logger.error(`node ${node} runs a release of Synod before 0.13, which this release does not support. ${UPGRADE_ADVICE}`);
 };
