@@ -8,6 +8,7 @@ const LEGACY_IMPORTERS = [
   'core/src/consensus/multi-paxos/learner/learner-components.ts',
   'core/src/replication/replica.ts',
   'core/src/replication/values/value-state.ts',
+  'durable-actors/src/store/actor-store.ts',
   'sqlite/src/statements/sqlite-database.ts',
 ];
 

@@ -15,7 +15,7 @@ test('frames sent to a peer before it starts arrive once it is up', async () => 
 test('an unreachable peer is reported with its endpoint', async () => {
   const peers = await freePeers();
   const a = await started('a', { bind: peers.a, peers });
-  expect(await reported(a, 'disconnected', ({ node }) => node === 'c')).toMatchObject({ reason: `nobody answers at ${peers.c}` });
+  expect(await reported(a, 'disconnected', ({ node }) => node === 'c')).toMatchObject({ reason: `no response from ${peers.c}` });
 });
 
 test('a peer that accepts connections but sends nothing is reported as silent, not as refusing', async () => {

@@ -19,26 +19,26 @@ import {
 import { bytes, connected, frames, probe, received, refusals, reported, resendUntil, started, texts } from './support.js';
 
 test.each<[string, (at: Endpoints) => void, RegExp]>([
-  ['a client without a key', ({ door }) => connectWithoutCurve(door, 'DEALER'), /at door: a peer without CURVE/],
+  ['a client without a key', ({ door }) => connectWithoutCurve(door, 'DEALER'), /at clientBind: a peer without CURVE/],
   [
     'a client whose key is not on the list',
     (at) => connectAsClient(at, withKeys(keys.stranger)),
-    /at door: a key that is not in curve.clients/,
+    /at clientBind: a key that is not in curve.clients/,
   ],
   [
     'a client with the key of a listed node',
     (at) => connectAsClient(at, withKeys(keys.b)),
-    /at door: the key of node b; nodes must connect to bind/,
+    /at clientBind: the key of node b; nodes must connect to bind/,
   ],
   [
     'a client that expects another server key',
     (at) => connectAsClient(at, withKeys(keys.shop, keys.stranger.publicKey)),
-    /at door: a handshake that cannot be decrypted/,
+    /at clientBind: a handshake that cannot be decrypted/,
   ],
   [
     'a client that does not own its public key',
     (at) => connectAsClient(at, withKeys({ ...keys.stranger, publicKey: keys.shop.publicKey })),
-    /at door: /,
+    /at clientBind: /,
   ],
   ['a node without a key', ({ peers }) => connectWithoutCurve(peers.a, 'PUSH'), /at bind: a peer without CURVE/],
   ['a node whose key is not listed', (at) => connectAsNode(at, withKeys(keys.stranger)), /at bind: a key that is not in curve.nodes/],
@@ -68,7 +68,7 @@ test('the log contains the refused key and its source address', async () => {
   await refusals(a, /curve.clients/, 1);
   expect(a.log).toEqual([
     {
-      message: 'transport-zmq: refused at door: a key that is not in curve.clients',
+      message: 'transport-zmq: refused at clientBind: a key that is not in curve.clients',
       details: { key: keys.stranger.publicKey, address: '127.0.0.1' },
     },
   ]);
@@ -105,10 +105,10 @@ test('peers with and without CURVE do not connect, and both report the reason', 
   const a = await started('a', { bind: at.peers.a, peers: at.peers, clientBind: at.door });
   const shop = await started('shop', optionsOfClient(at));
   shop.transport.send('a', bytes('let me in'));
-  await refusals(a, /at door: a peer with CURVE/, 2);
+  await refusals(a, /at clientBind: a peer with CURVE/, 2);
   await refusals(shop, /by a: .* CURVE/, 2);
   expect(a.log.map(({ message }) => message)).toEqual([
-    'transport-zmq: refused at door: a peer with CURVE, or with a password. It may have SYNOD_SECRET, which this node lacks',
+    'transport-zmq: refused at clientBind: a peer with CURVE, or with a password. It may have SYNOD_SECRET, which this node lacks',
   ]);
   await deliverToA(await started('plain', { servers: { a: at.door } }), a, 'hello');
   expect(await texts(a)).toEqual(['hello']);
@@ -258,7 +258,7 @@ test('a node without its ZAP handler refuses connections', async () => {
   zap!.close();
   const shop = await started('shop', optionsOfClient(at));
   shop.transport.send('a', bytes('let me in'));
-  await refusals(a, /at door: /, 2);
+  await refusals(a, /at clientBind: /, 2);
   await a.transport.stop();
   expect(await frames(a)).toEqual([]);
 });

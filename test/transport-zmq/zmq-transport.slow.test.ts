@@ -177,7 +177,7 @@ test('whoIs reports the reason when no node answers at the address', async () =>
   const foreign = probe('a', ANY_PORT, ['a'], 'another');
   await foreign.transport.start();
   const [noListener, noHost, noNode, silent] = await Promise.all([why(free), why('tcp://kv..b:7101'), why(mail), why(reachedAt(foreign))]);
-  expect(noListener).toBe(`NOBODY_ANSWERS: cannot identify the node at ${free}: nobody answers at ${free}`);
+  expect(noListener).toBe(`NOBODY_ANSWERS: cannot identify the node at ${free}: no response from ${free}`);
   expect(noHost).toMatch(/^NOBODY_ANSWERS: .*the host name "kv..b"/);
   expect(noNode).toContain(`${mail} closes the connection: is it another kind of endpoint`);
   expect(silent).toMatch(/the handshake got no reply\. Check that it is a node of this cluster .* it can reach this node at tcp:/);

@@ -215,7 +215,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
     port.setNotReady(CLIENTS_REFUSED_REASON);
     logEvent({ event: 'lets no Redis clients in', reason: CLIENTS_REFUSED_REASON });
   };
-  // Limit the wait, because members that run older versions never report whether they require a password.
+  // Limit the wait, because a member may never report whether it requires a password.
   const refusesClients =
     self.redis !== undefined && (await Promise.race([peersRequirePassword, sleep(PASSWORD_CHECK_TIMEOUT_MS, false, { ref: false })]));
   if (refusesClients) refuseClients();

@@ -1,7 +1,5 @@
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { clock } from '@synod/core';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { CliError } from '../../../packages/operator/src/view/cli-error.js';
 import { called, runInteractively } from '../command.js';
 import { threeNodes } from '../nodes.js';
@@ -67,28 +65,4 @@ test('the leader must be among the queried nodes, and unknown actions and groups
   expect((await called('clocks', '--group', 'orders', '--at', at())).errors).toContain('there is no group "orders"');
   const json = await called('clocks', 'resync', '--yes', '--json', '--group', 'counters', '--at', at());
   expect(JSON.parse(json.out)).toEqual({ forward: { counters: expect.closeTo(HOUR, -4) } });
-});
-
-test('a leader of an older version is detected by its status or by a missing route', async () => {
-  const { at, leader } = await threeNodes();
-  const older = async (change: (status: { groups: Record<string, Record<string, unknown>> }) => void): Promise<string> => {
-    const server = createServer(async (request, response) => {
-      if (request.url !== '/status') return void response.writeHead(404).end('there is no /clocks; there are /livez, /status\n');
-      const status = await (await fetch(`http://${at(leader())}/status`)).json();
-      change(status);
-      response.end(JSON.stringify(status));
-    });
-    onTestFinished(() => void server.close());
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    return `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  };
-  const silent = await older(({ groups }) => delete groups.counters?.logTimeAhead);
-  const without = await older(({ groups }) => Object.assign(groups.counters ?? {}, { logTimeAhead: -HOUR }));
-  expect((await called('clocks', '--at', silent)).out).toContain(`unknown: ${leader()} runs an older version`);
-  for (const place of [silent, without])
-    expect(await called('clocks', 'resync', '--yes', '--at', place)).toEqual({
-      exit: 1,
-      out: '',
-      errors: `synod: ${leader()}, which leads group counters, runs an older version that does not support this: install this version there, or move leadership to a node that runs it ("synod transfer --to NODE")\n`,
-    });
 });

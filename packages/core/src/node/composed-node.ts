@@ -109,7 +109,7 @@ export class ComposedNode implements Node {
   remarks(): ReadonlyMap<string, string> {
     const { components, configuredIdentity } = this.#runtime;
     const address = components.addresses.of(configuredIdentity.self, NODES, NODE_METADATA);
-    requestMetadata(this.#runtime.runningSystem(), address, this.#runtime.upToDateMembers);
+    requestMetadata(this.#runtime.runningSystem(), address, this.#runtime.contactedMembers);
     return new Map(components.peers.all('remark'));
   }
 
@@ -117,7 +117,7 @@ export class ComposedNode implements Node {
     const { addresses, peers, scheduler } = this.#runtime.components;
     const address = addresses.of(this.#runtime.configuredIdentity.self, NODES, NODE_METADATA);
     const system = this.#runtime.runningSystem();
-    const nodes = this.members.list().flatMap(({ node, answers }) => (answers && peers.get(node).supportsClusterId ? [node] : []));
+    const nodes = this.members.list().flatMap(({ node, answers }) => (answers && peers.get(node).hasSentClusterId ? [node] : []));
     return firstValueFrom(adminAddresses$(system, address, nodes, peers, scheduler));
   }
 

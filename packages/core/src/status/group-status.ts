@@ -5,9 +5,9 @@ import type { Verdict, VerdictEvidence } from './verdict.js';
 /** The current status of one group on one node, derived from the gauges of its roles. The fields depend on the protocol. */
 export interface GroupStatus {
   readonly roles: readonly string[];
-  /** The protocol's name and version, such as `multi-paxos/2`. Absent if the node runs an older version of Synod. */
+  /** The protocol's name and version, such as `multi-paxos/2`. */
   readonly protocol?: string;
-  /** Whether the group can serve this node's callers now, and if not, why. Absent if the node runs an older version of Synod. */
+  /** Whether the group can serve this node's callers now, and if not, why. */
   readonly verdict?: Verdict;
   /** The current leader, as far as this node knows. */
   readonly leader?: string;
@@ -40,7 +40,7 @@ export interface GroupStatus {
   readonly change?: string;
   /** Human-readable reason why the other members do not let this node vote, such as lost data. Absent if there is no such reason. */
   readonly noVote?: string;
-  /** The machine-readable form of `noVote`, the reason why this node may not vote. Absent if the node runs an older version of Synod. */
+  /** The machine-readable form of `noVote`, the reason why this node may not vote. */
   readonly noVoteDiagnosis?: NoVoteDiagnosis;
   /**
    * True while the change that adds this node to the voters, or replaces it, is incomplete. An election then still needs a quorum of the
@@ -56,7 +56,7 @@ export interface GroupStatus {
   /** Human-readable reason why the group is unavailable (cannot decide), as far as this node knows. Absent if there is no such reason. */
   readonly obstacle?: string;
   /**
-   * The machine-readable form of `obstacle`, the reason why the group is unavailable. Absent if the node runs an older version of Synod.
+   * The machine-readable form of `obstacle`, the reason why the group is unavailable.
    */
   readonly obstacleDiagnosis?: ObstacleDiagnosis;
   /**

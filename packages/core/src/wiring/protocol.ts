@@ -26,7 +26,7 @@ export interface RoleDefinition {
   readonly senders?: Senders;
   /** @internal Replaces `senders` if the group has a plug-in, an implementation or a decorator for the role. */
   readonly sendersIfExtended?: Senders;
-  /** @internal The codec for the messages of rolling plug-ins, if the protocol can have any. */
+  /** @internal The codec for the messages of plug-ins, if the protocol can have any. */
   readonly plugins?: PluginCodec;
   /** True if nodes outside the topology also run the role, which is how clients reach the group. */
   readonly onClients: boolean;
@@ -196,7 +196,7 @@ export interface ClientPort {
 export interface Protocol<Client = unknown> {
   /** The protocol's name and version. Nodes that differ in this value cannot communicate. */
   readonly name: string;
-  /** @internal Replaces `name` in frames. It omits the rolling plug-ins. */
+  /** @internal Replaces `name` in frames. It omits the plug-ins. */
   readonly wireName?: string | undefined;
   /** @internal The names of the quorum rules that the protocol adds to those of Multi-Paxos. */
   readonly addedRules?: readonly string[];

@@ -67,5 +67,4 @@ const formatSkew = (behind: number, reference: string): string =>
 const UNKNOWN: Readonly<Record<Required<LogTimeView>['unknown'], (leader: string) => string>> = {
   'no leader': () => 'unknown: no node leads',
   'leader not asked': (leader) => `unknown: add the port of ${leader} to --at`,
-  'older version': (leader) => `unknown: ${leader} runs an older version`,
 };

@@ -150,7 +150,7 @@ export class StatusFeed {
     if (!signal.aborted) this.#publishStatus(name, json);
   }
 
-  /** Fetches and forwards a peer's one-hour history. Failures are ignored: the peer may run an older version or be unreachable. */
+  /** Fetches and forwards a peer's one-hour history. Failures are ignored: the peer may be unreachable. */
   async #publishPeerHistory(peer: PeerAdminAddress, signal: AbortSignal): Promise<void> {
     const json = await fetchStatusText(peer, signal, '/hour').catch(() => undefined);
     if (json !== undefined && !signal.aborted) this.#publishHistory(peer.name, json.replace(/[\r\n]+/g, ' '));

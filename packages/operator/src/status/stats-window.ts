@@ -42,7 +42,7 @@ export interface RecentStats {
    * may still have to reconnect.
    */
   readonly stoodStill?: number;
-  /** Number of commands of this node's callers that completed since it started, by group. Absent if the node runs an older version. */
+  /** Number of commands of this node's callers that completed since it started, by group. */
   readonly commands?: Readonly<Record<string, number>>;
   /**
    * For each kind of work, the groups in which the node has shed some during the last 5 to 10 s.

@@ -36,12 +36,12 @@ const DATA = {
 };
 
 const NO_DATA = {
-  function: [() => 1, 'answer is a function'],
-  method: [{ f: () => 1 }, 'answer.f is a function'],
-  error: [{ why: [new Error('bad')] }, 'answer.why[0] is an Error'],
-  symbol: [Symbol('s'), 'answer is a symbol'],
-  promise: [{ later: Promise.resolve(1) }, 'answer.later is a Promise'],
-  pattern: [new Map([['like', /x/]]), 'answer.get("like") is a RegExp'],
+  function: [() => 1, 'result is a function'],
+  method: [{ f: () => 1 }, 'result.f is a function'],
+  error: [{ why: [new Error('bad')] }, 'result.why[0] is an Error'],
+  symbol: [Symbol('s'), 'result is a symbol'],
+  promise: [{ later: Promise.resolve(1) }, 'result.later is a Promise'],
+  pattern: [new Map([['like', /x/]]), 'result.get("like") is a RegExp'],
 } as const;
 
 /** The commands return each sample directly, and also as a part of the value. */
@@ -132,11 +132,11 @@ test('a result that is not plain data is withheld with its path, although the co
   expect(answers.pop()).toBe(entries.length + 1);
   for (const [i, [name, [, place]]] of entries.entries()) {
     expect(answers[i]).toMatchObject({ name: 'ResultWithheldError', code: 'RESULT_TOO_LARGE' });
-    expect((answers[i] as Error).message).toContain(`the command has an answer that is no data: ${place}. Allowed`);
+    expect((answers[i] as Error).message).toContain(`the command returned a result that is not serializable: ${place}. A result may`);
     expect((answers[i] as Error).message).toContain('The command was executed');
     const [asked] = query(['noData', name]) as [Error];
     expect(asked).toMatchObject({ name: 'QueryError', code: 'QUERY_FAILED' });
-    expect(asked.message).toContain(`the query has an answer that is no data: ${place}. Allowed`);
+    expect(asked.message).toContain(`the query returned a result that is not serializable: ${place}. A result may`);
   }
   expect(query(['total'])).toEqual([entries.length + 1]);
   expect(cluster.log.filter((line) => line.includes('threw'))).toEqual([]);

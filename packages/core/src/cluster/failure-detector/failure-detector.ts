@@ -2,6 +2,7 @@ import type { ActorContext, NodeHeartbeat } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Role } from '../../actor/role.js';
+import { NEWEST_FORMAT } from '../../replication/log/entry.js';
 import type { NodeHeartbeatTimeout, NodeReturned } from '../../wiring/protocol.js';
 import { type BusyState, FAILURE_DETECTOR, type HeartbeatMessage, type HeartbeatTimer } from '../messages/heartbeat.js';
 import type { ReadReplicas } from '../peers/read-replicas.js';
@@ -16,7 +17,7 @@ const IDLE_HEARTBEAT_INTERVAL_MS = 1000;
 const IDLE_AFTER_MS = 1000;
 /** Time in ms without a heartbeat after which a peer that sends them at the fast rate is suspected to have failed (silent). */
 const SUSPECT_AFTER_MS = 350;
-/** Max interval in ms between heartbeats to a peer that sends none, because it is down or runs an older version. */
+/** Max interval in ms between heartbeats to a peer that sends none, because it is down. */
 const MAX_HEARTBEAT_INTERVAL_MS = 5000;
 /**
  * Time in ms after which the failure detector forgets a peer that sends no heartbeats and that no local role asks about, as it is
@@ -82,6 +83,8 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     /** The nodes that founded a group alone. After losing its data, such a node listens only briefly for calls (`FoundingGuard`). */
     private readonly loneFounders: ReadonlySet<string>,
     private readonly readReplicas: ReadReplicas,
+    /** Called with the first heartbeat of each run of a peer. */
+    private readonly onPeerStart: (node: string, format: number | undefined) => void,
     /** Called whenever the peers' liveness may have changed, such as after a heartbeat arrived or the heartbeat timer fired. */
     private readonly onChange: () => void = () => {},
   ) {
@@ -145,7 +148,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     return Math.max(this.#timerLagMs, this.context.now() - this.#nextHeartbeatAt);
   }
 
-  nodeHeartbeat({ incarnation, pause, busy, slowSyncMs = 0 }: HeartbeatMessage, { node }: Address): void {
+  nodeHeartbeat({ incarnation, pause, busy, slowSyncMs = 0, format }: HeartbeatMessage, { node }: Address): void {
     const peer = this.#peer(node);
     if (peer === undefined) return;
     const before = peer.pulse;
@@ -155,6 +158,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     peer.extensionMs = Math.max(0, pause - HEARTBEAT_INTERVAL_MS);
     peer.busy = busy;
     peer.slowSyncMs = slowSyncMs;
+    if (before?.life !== incarnation) this.onPeerStart(node, format);
     const wasSilent = peer.silent;
     peer.silent = false;
     // The peer has just started or become reachable again, so reply at once to show that this node is alive.
@@ -248,6 +252,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
       pause,
       busy: this.#busyState,
       slowSyncMs: this.context.slowSyncMs?.(this.context.self.node) || undefined,
+      format: NEWEST_FORMAT,
     });
   }
 
