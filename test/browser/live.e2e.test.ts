@@ -88,15 +88,19 @@ test('the page counts pipelined commands, leaves the browser its keys, and repor
   await page.getByText('The cluster is healthy').waitFor();
 
   const socket = connect(redisPort, '127.0.0.1').resume();
-  const writing = setInterval(() => socket.write('SET key value\r\n'.repeat(500)), 250);
-  const stopWriting = (): void => {
+  let sent = 0;
+  const writing = setInterval(() => {
+    socket.write('SET key value\r\n'.repeat(500));
+    sent += 500;
+  }, 250);
+  onTestFinished(() => {
     clearInterval(writing);
     socket.destroy();
-  };
-  onTestFinished(stopWriting);
+  });
   const rate = page.locator('.numbers div', { hasText: 'commands per second' }).locator('dd');
   await expect.poll(async () => Number.parseInt(String(await rate.textContent()).replace(',', ''), 10), SLOW_POLL).toBeGreaterThan(200);
-  stopWriting();
+  clearInterval(writing);
+  await expect.poll(async () => (await (await fetch(`${at('a')}/status`)).json()).lately.commands, SLOW_POLL).toEqual({ kv: sent });
 
   const taken = await page.evaluate(() =>
     [{ key: 'ArrowLeft', altKey: true }, { key: 'ArrowRight', metaKey: true }, { key: ' ' }].filter(

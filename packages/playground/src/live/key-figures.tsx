@@ -16,6 +16,7 @@ export const Numbers = ({ seen, group }: Props) => {
   const election = electionsOf(seen, group).find((each) => each.leader === leader);
   const commands = [...rates.values()].reduce((sum, nodeRates) => sum + (nodeRates.commands[group] ?? 0), 0);
   const furthest = [...(behind ?? [])].sort(([, a], [, b]) => b - a)[0];
+  const doAllServe = [...(behind?.keys() ?? [])].every((node) => reports?.get(node)?.verdict.reads);
   return (
     <dl class="numbers">
       {hasLeaders && (
@@ -48,7 +49,7 @@ export const Numbers = ({ seen, group }: Props) => {
       {furthest !== undefined && (
         <div>
           <dt>largest lag, in entries</dt>
-          <dd>{furthest[1] === 0 ? 'none' : `${countText(furthest[1])} (node ${furthest[0]})`}</dd>
+          <dd>{furthest[1] === 0 ? (doAllServe ? 'none' : 'unknown') : `${countText(furthest[1])} (node ${furthest[0]})`}</dd>
         </div>
       )}
     </dl>

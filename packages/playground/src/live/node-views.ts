@@ -31,7 +31,7 @@ const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | unde
   if (status.state !== 'running') return { state: 'down', down: status.state };
   const { leader, ballot, phase, noVote }: Partial<ClosedGroupStatus> = (group !== undefined && status.groups[group]) || {};
   if (leader === name) return groupView?.leader === name ? { leading: 'leads', ballot: String(ballot) } : { idle: 'stale leader' };
-  if (CAMPAIGN_PHASES.includes(phase)) return { leading: 'stands', ballot: 'votes' };
+  if (CAMPAIGN_PHASES.includes(phase)) return { idle: 'seeks election' };
   if (noVote !== undefined) return { idle: 'cannot vote' };
   // A node that reports no ballot runs a leaderless protocol, so label it "up" instead of "no leader".
   return { idle: leader !== undefined ? `follows ${leader}` : ballot === undefined ? 'up' : 'no leader' };
@@ -54,15 +54,14 @@ const factsOf = (
   const behind = groupView?.behind.get(name);
   const nodeRates = rates.get(name);
   const problem = problems.get(name);
-  const isSilent = node.status === undefined;
+  // A node without a status, or without a quorum, may lack entries that this page does not know of.
+  const isLagKnown = groupView?.told.get(name)?.verdict.reads === true;
   const ownFindings = findings.filter(({ nodes, short, code }) => nodes.includes(name) && short !== '' && code !== 'AWAY');
   const lines: (StatusLine | false | undefined)[] = [
     problem !== undefined && { text: truncate(problem.replace(/^.*: /, ''), MAX_LINE_CHARACTERS) },
     chosen !== undefined && { text: `chosen ${countText(chosen)}` },
     applied !== undefined && { text: `executed ${countText(applied)}` },
-    // Show the node's replication lag. Never call an unresponsive node "up to date", since it may not have executed all entries that it
-    // received.
-    behind !== undefined && (behind > 0 || !isSilent) && { text: behind === 0 ? 'up to date' : `${countText(behind)} behind` },
+    behind !== undefined && (behind > 0 || isLagKnown) && { text: behind === 0 ? 'up to date' : `${countText(behind)} behind` },
     nodeRates && group !== undefined && { text: `${countText(Math.round(nodeRates.commands[group] ?? 0))} commands/s` },
     nodeRates && { text: diskText(nodeRates) },
     ownFindings[0] && { text: truncate(`! ${ownFindings[0].short}`, MAX_LINE_CHARACTERS), isWrong: true },
