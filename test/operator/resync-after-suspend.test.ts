@@ -27,14 +27,16 @@ interface Hours {
 }
 
 const start = async (ids: readonly string[], parts: readonly Part[] = [lease]) => {
-  let [suspendedMs, offsetMs] = [5 * HOUR_MS, 0];
-  const cluster = new VirtualCluster({ topology: colocated(ids) });
-  cluster.startAll(ids, { parts: [...clocks, ...parts, resyncAfterSuspend(() => suspendedMs, cluster.scheduler)] }).autoAdvance();
+  let offsetMs = 0;
+  const suspendedMs = new Map(ids.map((id) => [id, 5 * HOUR_MS]));
+  const partsOf = (id: string) => [...clocks, ...parts, resyncAfterSuspend(() => suspendedMs.get(id) ?? 0)];
+  const cluster = new VirtualCluster({ topology: colocated(ids), parts: partsOf });
+  cluster.startAll().autoAdvance();
   await cluster.sleep(3000);
-  const moveClocks = ({ suspended = 0, setForward = 0 }: Hours): void => {
-    suspendedMs += suspended * HOUR_MS;
+  const moveClocks = ({ suspended = 0, setForward = 0 }: Hours, nodes = ids): void => {
+    for (const id of nodes) suspendedMs.set(id, (suspendedMs.get(id) ?? 0) + suspended * HOUR_MS);
     offsetMs += (suspended + setForward) * HOUR_MS;
-    for (const id of ids) cluster.clockOffsetsMs.set(id, offsetMs);
+    for (const id of nodes) cluster.clockOffsetsMs.set(id, offsetMs);
   };
   /** Moves the wall clocks, and resolves with the lag of each group in hours after `waitMs`. */
   const pass = async (hours: Hours, waitMs = 1000): Promise<number[]> => {
@@ -50,8 +52,8 @@ describe.each([
   ['idle', 1000],
   ['used at once', 0],
 ])('in groups that are %s after the suspend', (_, waitMs) => {
-  test('the only member corrects each suspend, and then still distrusts a clock that is set forward', async () => {
-    const { pass } = await start(['a']);
+  test.each(['a', 'abc'])('the members %s correct each suspend, and then still distrust clocks that are set forward', async (ids) => {
+    const { pass } = await start([...ids]);
     expect(await pass({ suspended: 8 }, waitMs)).toEqual([0, 0]);
     expect(await pass({})).toEqual([0, 0]);
     expect(await pass({ suspended: 3 }, waitMs)).toEqual([0, 0]);
@@ -59,17 +61,23 @@ describe.each([
     expect(await pass({ setForward: 2 }, waitMs)).toEqual([2, 2]);
   });
 
-  test('a suspend that explains only a part of the lag corrects nothing', async () => {
-    expect(await (await start(['a'])).pass({ suspended: 8, setForward: 1 }, waitMs)).toEqual([9, 9]);
-  });
-
-  test('several members leave the correction to the operator', async () => {
-    expect(await (await start(['a', 'b', 'c'])).pass({ suspended: 8 }, waitMs)).toEqual([8, 8]);
+  test('a suspend corrects only its own part of the lag', async () => {
+    expect(await (await start(['a'])).pass({ suspended: 8, setForward: 1 }, waitMs)).toEqual([1, 1]);
   });
 });
 
-test('a lease that is taken at the moment of waking lasts its full time, and nothing warns', async () => {
-  const { cluster, moveClocks } = await start(['a']);
+test.each(['a', 'b', 'c'])('a suspend that only node %s reports has no effect', async (id) => {
+  const { cluster, moveClocks } = await start(['a', 'b', 'c']);
+  const take = () => cluster.node('a').of(lease).take(30_000);
+  expect(await take()).toBe(true);
+  moveClocks({ suspended: 8 }, [id]);
+  expect(await take()).toBe(false);
+  await cluster.sleep(10_000);
+  expect(await take()).toBe(false);
+});
+
+test.each(['a', 'abc'])('a lease that is taken at the moment of waking lasts its full time, and nothing warns at %s', async (ids) => {
+  const { cluster, moveClocks } = await start([...ids]);
   const take = () => cluster.node('a').of(lease).take(30_000);
   expect(await take()).toBe(true);
   await cluster.sleep(31_000);
@@ -77,23 +85,29 @@ test('a lease that is taken at the moment of waking lasts its full time, and not
   expect(await take()).toBe(true);
   await cluster.sleep(29_000);
   expect(await take()).toBe(false);
-  expect(cluster.log.filter((line) => line.includes('log time is'))).toEqual([]);
+  expect(cluster.log.filter((line) => /log time is|the clock of/.test(line))).toEqual([]);
 });
 
 test.each([
   ['in a worker thread', lease, [simulatedThreads(1, lease)]],
   ['under Fast Paxos', fastLease, []],
-])('a group %s is not corrected, so a lease that is taken at the moment of waking has one holder', async (_, value, parts) => {
-  const { cluster, moveClocks } = await start(['a'], [value, ...parts]);
-  const take = (ms = 30_000) => cluster.node('a').of(value).take(ms);
-  expect(await take(50)).toBe(true);
+])('a group %s is corrected before its next command, and while it is idle', async (_, value, parts) => {
+  const { cluster, moveClocks } = await start(['a', 'b', 'c'], [value, ...parts]);
+  const take = () =>
+    cluster
+      .node('b')
+      .of(value)
+      .take(30_000, { deadline: 24 * HOUR_MS });
+  expect(await take()).toBe(true);
   await cluster.sleep(100);
   moveClocks({ suspended: 8 });
   expect(await take()).toBe(true);
   await cluster.sleep(10_000);
   expect(await take()).toBe(false);
-  await cluster.sleep(100);
-  expect(cluster.node('a').status().groups.lease?.logTimeAhead).toBeLessThan(-7 * HOUR_MS);
+  await cluster.sleep(5000);
+  moveClocks({ suspended: 8 });
+  await cluster.sleep(3000);
+  expect(cluster.node('a').status().groups.lease?.logTime).toBeGreaterThan(EPOCH_MS + 16 * HOUR_MS);
 });
 
 test('a read at the moment of waking brings the step into the log, so that deadlines pass', async () => {
@@ -103,6 +117,5 @@ test('a read at the moment of waking brings the step into the log, so that deadl
   await cluster.sleep(100);
   moveClocks({ suspended: 8 });
   await calls.until();
-  await cluster.sleep(1000);
   expect(cluster.node('a').status().groups.lease?.logTime).toBeGreaterThan(EPOCH_MS + 8 * HOUR_MS);
 });

@@ -35,3 +35,17 @@ test('a claim that the replica shows first is not granted while the lease has la
   lease.renew(LEASE_MS - 20);
   expect(claim.tryGrant()).toBe(true);
 });
+
+test('a suspend counts against a lease, even if the result of an earlier command arrives after it', () => {
+  const scheduler = new VirtualScheduler();
+  let suspendedMs = 0;
+  const lease = new Lease(scheduler, LEASE_MS, { totalMs: () => suspendedMs });
+  scheduler.runUntil(100);
+  lease.renew(50);
+  suspendedMs = LEASE_MS;
+  lease.renew(90);
+  expect(lease.isValid).toBe(false);
+  scheduler.runUntil(200);
+  lease.renew(150);
+  expect(lease.isValid).toBe(true);
+});

@@ -106,7 +106,7 @@ export interface Node {
   /**
    * Declares the nodes' wall clocks correct, and steps log time forward to their median at once; normally, log time follows them only
    * slowly. Everything that was due in the skipped interval of log time, such as key expiry and deadlines, then takes effect. Call this on
-   * the leader after machines were suspended or clocks were set forward.
+   * the leader after virtual machines were paused or clocks were set forward.
    *
    * Resolves with the step in ms for each group. The step is 0 if log time was correct or ahead, since it never goes backward. Protocols
    * without log time are omitted.

@@ -133,6 +133,8 @@ export interface ToThread {
   readonly compute?: readonly PlainAddress[];
   /** Offset in ms of the node's wall clock ahead of `Date.now()`. Absent if it is 0. */
   readonly clockOffset?: number;
+  /** The node's `SuspendedTime.totalMs`, if it detects suspends. */
+  readonly suspendedMs?: number;
 }
 
 /** Any error, including a `SynodError`, as plain data that can be posted to another thread. */

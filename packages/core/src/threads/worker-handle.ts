@@ -27,7 +27,7 @@ import type { ObservedGauges } from '../status/log-gauges.js';
 import type { SavedStatesLocation } from '../storage/storage.js';
 import type { FrameCodec } from '../transport/frame-codec.js';
 import type { Transport } from '../transport/transport.js';
-import type { WallClock } from '../wiring/injection-tokens.js';
+import type { SuspendedTime, WallClock } from '../wiring/injection-tokens.js';
 import { ForwardedReadTracker } from './forwarded-read-tracker.js';
 import type { AdminRequest, FromThread, LivenessView, MetricSamples, RelayedEvent, ThreadLoad, ToThread, WorkerInit } from './messages.js';
 import { pack, unpack } from './packed-buffers.js';
@@ -62,6 +62,7 @@ export interface ThreadHost {
   readonly tracer: Tracer;
   readonly logger: Logger;
   readonly wallClock: WallClock;
+  readonly suspendedTime?: SuspendedTime | undefined;
 }
 
 /** A frame and its destination node. */
@@ -254,6 +255,7 @@ export class WorkerHandle {
     if (node === undefined) return;
     const offset = offsetOf(node.wallClock);
     if (offset !== 0) next.clockOffset = offset;
+    if (node.suspendedTime !== undefined) next.suspendedMs = node.suspendedTime.totalMs();
     const frames = this.#inbox.drain(node.self, node.inner);
     if (frames.length === 0) return;
     next.frames = pack(frames);

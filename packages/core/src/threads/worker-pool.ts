@@ -181,6 +181,10 @@ export class WorkerPool implements WorkerActors {
       };
       thread.initialize(node, workerInit, savedStates);
     }
+    // Every batch carries the suspended time, which idle leaders must learn.
+    node.suspendedTime?.resumes$.subscribe(() => {
+      for (const thread of this.#threads) thread.sendLiveness();
+    });
     node.pulses.onChange = () => {
       for (const thread of this.#threads) thread.sendLiveness();
     };

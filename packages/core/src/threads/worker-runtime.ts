@@ -1,5 +1,5 @@
 import type { ContainerModule } from 'inversify';
-import { lastValueFrom, type Observable, type SchedulerLike } from 'rxjs';
+import { BehaviorSubject, lastValueFrom, type Observable, type SchedulerLike, skip } from 'rxjs';
 import type { Logger } from '../actor/logger.js';
 import { Tracer } from '../actor/tracer.js';
 import type { ModuleExports, ThreadPort } from '../api/thread-port.js';
@@ -78,6 +78,7 @@ class WorkerRuntime {
   #wiring: Promise<void> | undefined;
   #longCallNotifier: LongCallNotifier | undefined;
   #clockOffsetMs = 0;
+  readonly #suspendedMs$ = new BehaviorSubject(0);
   #reportDelayMs = REPORT_DELAY_MS;
   #unacknowledged = 0;
   #isReportScheduled = false;
@@ -106,6 +107,7 @@ class WorkerRuntime {
     if (close) return void this.#close();
     this.#unacknowledged++;
     this.#clockOffsetMs = message.clockOffset ?? 0;
+    if ((message.suspendedMs ?? 0) > this.#suspendedMs$.value) this.#suspendedMs$.next(message.suspendedMs ?? 0);
     // Reading `next` schedules a reply. The main thread waits for this acknowledgment, so it must be sent even if handling the batch fails.
     void this.#portBatcher.next;
     this.#try(() => {
@@ -177,6 +179,7 @@ class WorkerRuntime {
       random: get(container, RANDOM),
       logger: get(container, LOGGER),
       wallClock: () => wallClock.now(),
+      suspendedTime: { totalMs: () => this.#suspendedMs$.value, resumes$: this.#suspendedMs$.pipe(skip(1)) },
       tracer,
       memory: this.#memory.shareAmong(groupCount),
       isMemoryFull: () => this.#memory?.isShort(scheduler.now()) ?? false,

@@ -67,7 +67,7 @@ export class HostSession implements Session {
     this.#number = previous === undefined ? 0 : previous.#number + 1;
     this.#acquits = previous === undefined ? undefined : previous.#acquits;
     this.id = `${directory.processId}.${this.#number}`;
-    this.lease = new Lease(scheduler, options.leaseTimeout);
+    this.lease = new Lease(scheduler, options.leaseTimeout, context.suspendedTime);
     store.useSession(this);
     const replaces = replica.tables.hosts.sessionOn(self)?.id;
     const [{ code, leaseTimeout: leaseMs }, { capacityBytes }] = [options, store];

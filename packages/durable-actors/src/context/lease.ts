@@ -1,3 +1,4 @@
+import type { SuspendedTime } from '@synod/core';
 import type { SchedulerLike } from 'rxjs';
 import { LeaseMultiplier } from '../store/lease-multiplier.js';
 
@@ -10,25 +11,43 @@ export class Lease {
   renewedAt = Number.NEGATIVE_INFINITY;
   #validUntil = Number.NEGATIVE_INFINITY;
   readonly #multiplier = new LeaseMultiplier();
+  #suspendedMs: number;
+  /** When the last suspend was noticed. A command from before then may precede the suspend, and renews nothing. */
+  #resumedAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly scheduler: SchedulerLike,
     private readonly baseMs: number,
-  ) {}
+    private readonly suspendedTime?: Pick<SuspendedTime, 'totalMs'>,
+  ) {
+    this.#suspendedMs = suspendedTime?.totalMs() ?? 0;
+  }
 
   get durationMs(): number {
     return this.baseMs * this.#multiplier.value;
   }
 
   get isValid(): boolean {
+    this.#deductSuspend();
     return this.scheduler.now() < this.#validUntil;
   }
 
   /** Notes that the store has executed a command of the session that was sent at this time. */
   renew(sentAt: number): void {
     this.renewedAt = Math.max(this.renewedAt, sentAt);
+    this.#deductSuspend();
+    if (sentAt <= this.#resumedAt) return;
     // Spec rule "extendLease: the lease counts from the sending of the command"
     this.#validUntil = Math.max(this.#validUntil, sentAt + VALID_FRACTION * this.durationMs);
+  }
+
+  /** Log time counts a suspend of the machine, but the scheduler's clock does not. */
+  #deductSuspend(): void {
+    const suspendedMs = this.suspendedTime?.totalMs() ?? 0;
+    if (suspendedMs === this.#suspendedMs) return;
+    this.#validUntil -= suspendedMs - this.#suspendedMs;
+    this.#suspendedMs = suspendedMs;
+    this.#resumedAt = this.scheduler.now();
   }
 
   /** Notes that the store has accepted a claim for turns with this number of crashes. */

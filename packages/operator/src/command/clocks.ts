@@ -14,7 +14,7 @@ import { groupsIn } from './select-groups.js';
 export const clocks: Command = {
   usage: 'clocks [resync]',
   summary: 'shows the skew between the clocks and log time, which expires keys; resynchronizes it',
-  help: `Log time follows the clocks of a majority, but slowly, so that a clock that jumps expires nothing early. If all machines were suspended, or all
+  help: `Log time follows the clocks of a majority, but slowly, so that a clock that jumps expires nothing early. If virtual machines were paused, or all
 clocks were set forward, log time lags, and keys and deadlines expire late. "resync" confirms that the clocks are correct, and advances
 log time immediately. It first shows what will expire.
 

@@ -14,7 +14,11 @@ const pauses = world(0, { at: 'c', is: 'stands still', by: SKEW });
 
 const lateAmongFive: LogTimeWorld = { clocks: { a: 0, b: 0, c: 0, d: 0, e: 0 }, quorum: 3, tick: 2, most: 1, late: true, crashing: [] };
 
-const lateAndUnchosen: LogTimeWorld = { ...world(0), late: true, unchosen: true, crashing: [] };
+const slightlyLateAmongFive = { ...lateAmongFive, tolerance: SKEW };
+
+const late = { ...world(0), late: true };
+const suspends = { ...late, suspends: true };
+const lateAndUnchosen: LogTimeWorld = { ...late, tolerance: SKEW, unchosen: true, crashing: [] };
 
 test.each<[string, LogTimeWorld, number]>([
   ['correct clocks', world(0), 49],
@@ -23,9 +27,12 @@ test.each<[string, LogTimeWorld, number]>([
   ['a clock that pauses', pauses, 7154],
   ['a clock that is ahead', world(SKEW), 6067],
   ['a clock that is behind', world(-SKEW), 7063],
-  ['a delayed entry', { ...world(0), late: true }, 2490],
-  ['a delayed entry and an unchosen one', lateAndUnchosen, 966],
-  ['five acceptors and a delayed entry', lateAmongFive, 1313],
+  ['a delayed entry and suspends', suspends, 49],
+  ['a clock that pauses and suspends', { ...pauses, suspends: true }, 0],
+  ['a slightly delayed entry', { ...late, tolerance: SKEW }, 2490],
+  ['a slightly delayed entry and an unchosen one', lateAndUnchosen, 966],
+  ['five acceptors and a delayed entry', lateAmongFive, 14],
+  ['five acceptors and a slightly delayed entry', slightlyLateAmongFive, 1313],
 ])('log time never expires a lease early (model: %s)', (_, model, states) => {
   expectSafe(logTimeSpecification(model), logTimeWorld(model), states);
 });
@@ -33,7 +40,10 @@ test.each<[string, LogTimeWorld, number]>([
 /** The rules that `jumpsBack` does not need, each with a model that does. */
 const MODEL_BY_RULE: readonly (readonly [excerpt: string, world: LogTimeWorld])[] = [
   ['new entries', pauses],
-  ['voter of the last entry', lateAmongFive],
+  ['outdated', late],
+  ['time of a suspend', suspends],
+  ['repeats phase 1', suspends],
+  ['voter of the last entry', slightlyLateAmongFive],
   ['superseded entries', lateAndUnchosen],
 ];
 

@@ -82,8 +82,8 @@ export const lateCommandMutants: readonly Mutant[] = [
   {
     name: 'log-time-jumps-with-the-clocks',
     file: 'packages/core/src/consensus/log-clock.ts',
-    find: 'Math.min(wall, this.#time + elapsed * MAX_LOG_TIME_RATE)',
-    replace: 'wall',
+    find: 'Math.min(target, this.#time + elapsed * MAX_LOG_TIME_RATE)',
+    replace: 'target',
     breaks: 'log time runs at most an eighth faster than real time, so that a clock jump expires nothing at once',
   },
   {

@@ -25,6 +25,8 @@ import {
   type NodeIdentity,
   SCHEDULER,
   STORAGE,
+  SUSPENDED_TIME,
+  type SuspendedTime,
   TRANSPORT,
   WALL_CLOCK,
   type WallClock,
@@ -41,6 +43,7 @@ export class NodeComponents {
   readonly storage: Storage;
   readonly scheduler: SchedulerLike;
   readonly wallClock: WallClock;
+  readonly suspendedTime: SuspendedTime | undefined;
   readonly logger: Logger;
   readonly addresses: AddressBook;
   readonly counters: MetricsRegistry;
@@ -64,6 +67,7 @@ export class NodeComponents {
     this.storage = get(container, STORAGE);
     this.scheduler = scheduler;
     this.wallClock = get(container, WALL_CLOCK);
+    this.suspendedTime = optional(container, SUSPENDED_TIME);
     this.logger = get(container, LOGGER);
     this.eventReporter = new EventReporter(this.logger);
     this.diskMonitor = new DiskMonitor(this.eventReporter);

@@ -1,14 +1,6 @@
 import type { BoundedModel } from '../model-checker.js';
 import { subsetsOf } from '../subsets.js';
-import {
-  type Acceptor,
-  acceptorOf,
-  type LogTimes,
-  medianEstimateOf,
-  type State,
-  type Steps,
-  timeOfDayOf,
-} from './log-time-specification.js';
+import { type Acceptor, acceptorOf, type LogTimes, medianEstimateOf, type State, type Steps, targetOf } from './log-time-specification.js';
 
 /** Parameters of the bounded model of clocks. */
 export interface LogTimeWorld extends LogTimes {
@@ -16,6 +8,8 @@ export interface LogTimeWorld extends LogTimes {
   readonly fault?: { readonly at: string; readonly is: 'jumps' | 'stands still'; readonly by: number } | undefined;
   /** True if the model may deliver one log entry to acceptors a tick late, so that its timestamp is outdated when they vote. */
   readonly late?: boolean;
+  /** True if all machines may be suspended together. */
+  readonly suspends?: boolean;
   /** The acceptors that may crash; all by default. Listing fewer keeps a five-node model tractable. */
   readonly crashing?: readonly string[];
   /** True if the model may leave one log entry with too few votes to be chosen, so that later leaders can find it in phase 1. */
@@ -30,6 +24,7 @@ export const logTimeWorld = ({
   most,
   fault,
   late = false,
+  suspends = false,
   crashing,
   unchosen = false,
 }: LogTimeWorld): BoundedModel<State, Steps> => {
@@ -99,10 +94,11 @@ export const logTimeWorld = ({
         return [undefined, ...(canStop ? [fault.at] : [])].flatMap((stops) => {
           if (leader === undefined) return [{ stops }];
           const { time, at } = leader;
-          const times = stops === at ? [time - tick] : [time - most, time, time + most, timeOfDayOf(state)];
+          const times = stops === at ? [time - tick] : [time - most, time, time + most, targetOf(state, time)];
           return [...new Set(times)].map((each) => ({ time: each, stops }));
         });
       },
+      suspend: () => (suspends ? [true, false].flatMap((counts) => [true, false].map((resigns) => ({ counts, resigns }))) : []),
       set: (state) => (fault?.is === 'jumps' && acceptorOf(state, fault.at).day === 0 ? [{ at: fault.at, day: fault.by }] : []),
       crash: (state) =>
         up(state)

@@ -1,4 +1,4 @@
-import { lowerMedian } from '../../consensus/log-clock.js';
+import { lowerMedian, majorityRange } from '../../consensus/log-clock.js';
 import type { Specification } from '../specification.js';
 
 /** An acceptor's clocks. Times are offsets from real time, so they stay constant while clocks are correct. */
@@ -6,10 +6,7 @@ export interface Acceptor {
   readonly isUp: boolean;
   /** The acceptor's wall clock. */
   readonly day: number;
-  /**
-   * The acceptor's estimate of log time: the time of the newest entry that it voted for, plus the time since elapsed on its monotonic
-   * clock.
-   */
+  /** The acceptor's estimate of log time: the time of the newest entry that it voted for, plus the uptime that has elapsed since. */
   readonly log: number;
   /**
    * How far log time was ahead of the acceptor's wall clock when it voted, as persisted. It restores the estimate of log time after a
@@ -29,7 +26,7 @@ export interface State {
   last: number;
   /** The upper bound on the current log time. Above it, a key with a time to live (a lease) that was already granted would expire early. */
   latest: number;
-  /** True if no time fault has occurred so far: no clock was ever wrong, and no entry reached the acceptors late. */
+  /** True if no time fault has occurred so far: no clock was ever wrong, and no acceptor voted for a delayed entry within the tolerance. */
   areRight: boolean;
   /**
    * A log entry that only a minority voted for, with its timestamp. `isSuperseded` is true once an entry of a later leader is chosen in an
@@ -49,6 +46,8 @@ export interface Steps {
   readonly pass: { readonly time?: number | undefined; readonly stops?: string | undefined };
   /** The wall clock of node `at` jumps to `day`, an offset from real time. */
   readonly set: At & { readonly day: number };
+  /** All machines are suspended for a tick. If `counts`, the acceptors add it to their estimates. If `resigns`, the leader steps down. */
+  readonly suspend: { readonly counts: boolean; readonly resigns: boolean };
   readonly crash: At;
   /** An acceptor restarts. `log` is its new estimate of log time. */
   readonly start: At & { readonly log: number };
@@ -82,11 +81,13 @@ export interface LogTimes {
    * lease) may expire early by as much.
    */
   readonly most: number;
+  /** Max amount by which a delayed entry may be behind an acceptor's clocks, and still get its vote. 0 by default. */
+  readonly tolerance?: number;
 }
 
 /**
- * Max number of concurrent time faults under which the log time invariants hold. Each wrong clock counts as one fault, and all entries that
- * reach acceptors late together count as one.
+ * Max number of concurrent time faults under which the log time invariants hold. Each wrong clock counts as one fault, and all delayed
+ * entries that get a vote together count as one.
  */
 export const MAX_TIME_FAULTS = 1;
 
@@ -105,17 +106,25 @@ export const medianEstimateOf = (state: State, by: readonly string[]): number =>
 const foundTime = ({ last, unchosen }: State, { countsUnchosen }: Steps['lead']): number =>
   countsUnchosen && unchosen !== undefined ? Math.max(last, unchosen.time) : last;
 
-/** Returns the leader's estimate of wall-clock time: the lower median of the running acceptors' clocks. */
-export const timeOfDayOf = ({ acceptors }: State): number =>
-  lowerMedian(Object.values(acceptors).flatMap(({ isUp, day }) => (isUp ? [day] : []))) as number;
+/** Returns the time nearest to `time` that a majority of the wall clocks neither precedes nor follows. Only running acceptors report theirs. */
+export const targetOf = ({ acceptors }: State, time: number): number => {
+  const all = Object.values(acceptors);
+  const clocks = all.flatMap(({ isUp, day }) => (isUp ? [day] : []));
+  const [min = time, max = time] = majorityRange(clocks, all.length) ?? [];
+  return Math.max(min, Math.min(max, time));
+};
 
 /**
  * Specification of log time, which state machines use to expire keys (called leases here). Log time continues from leader to leader across
  * any number of restarts, given at most `MAX_TIME_FAULTS` faults. (`RULES.md` §4.6)
  *
+ * An acceptor that disagrees with an entry's timestamp cannot know whether the entry was delayed, or log time has fallen behind, as under
+ * a leader whose clock paused. It does not vote until the leader's further messages show the latter. In this model, that is the vote for an
+ * entry that is not late. Every vote thus sets the estimate, and no later leader steps over a lease.
+ *
  * This model persists `ahead` on every change. A real acceptor may skip small changes, and is then off by that much after a restart.
  */
-export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): Specification<State, Steps> => {
+export const logTimeSpecification = ({ clocks, quorum, tick, most, tolerance = 0 }: LogTimes): Specification<State, Steps> => {
   /**
    * Returns the min and max drift of the leader's log time from real time during one tick. If the leader's clocks pause, it loses the whole
    * tick.
@@ -124,6 +133,11 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
     stops !== undefined && stops === leader?.at ? [-tick, -tick] : [-most, most];
   const change = (state: State, at: string, to: Partial<Acceptor>): void => {
     state.acceptors[at] = freeze({ ...acceptorOf(state, at), ...to });
+  };
+  const advance = (state: State): void => {
+    state.last -= tick;
+    state.latest += most;
+    if (state.unchosen !== undefined) state.unchosen = freeze({ ...state.unchosen, time: state.unchosen.time - tick });
   };
 
   return {
@@ -144,25 +158,35 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
             const [lowest, highest] = driftRange(state, step);
             return leader === undefined || time === undefined || (time >= leader.time + lowest && time <= leader.time + highest);
           },
-          'log time comes as near to the lower median of the clocks as it may': (state, step) => {
+          'log time comes as near to a majority of the clocks as it may': (state, step) => {
             const { leader } = state;
             const { time } = step;
             if (leader === undefined || time === undefined) return true;
             const [lowest, highest] = driftRange(state, step);
-            const median = timeOfDayOf(state);
-            const nearest = Math.max(leader.time + lowest, Math.min(leader.time + highest, median));
-            return Math.abs(time - median) <= Math.abs(nearest - median);
+            const target = targetOf(state, leader.time);
+            const nearest = Math.max(leader.time + lowest, Math.min(leader.time + highest, target));
+            return Math.abs(time - target) <= Math.abs(nearest - target);
           },
         },
         does: (state, { time, stops }) => {
-          state.last -= tick;
-          state.latest += most;
-          if (state.unchosen !== undefined) state.unchosen = freeze({ ...state.unchosen, time: state.unchosen.time - tick });
+          advance(state);
           if (state.leader !== undefined && time !== undefined) state.leader = freeze({ ...state.leader, time });
           if (stops === undefined) return;
           const { day, log } = acceptorOf(state, stops);
           change(state, stops, { day: day - tick, log: log - tick });
           state.areRight = false;
+        },
+      },
+
+      suspend: {
+        when: {
+          'estimates include the time of a suspend': (_, { counts }) => counts,
+          'the leader repeats phase 1 before its next command': (_, { resigns }) => resigns,
+        },
+        does: (state, { counts, resigns }) => {
+          advance(state);
+          state.leader = resigns ? undefined : state.leader && freeze({ ...state.leader, time: state.leader.time - tick });
+          for (const [at, { isUp, log }] of Object.entries(state.acceptors)) if (isUp && !counts) change(state, at, { log: log - tick });
         },
       },
 
@@ -214,6 +238,8 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
       vote: {
         when: {
           'old entries tell no log time': ({ leader }, { time, learns, isLate }) => !learns || isLate === true || time === leader?.time,
+          'not for a delayed entry that is outdated by both of their clocks': (state, { by, time, isLate }) =>
+            !isLate || by.every((at) => time >= Math.min(acceptorOf(state, at).log, acceptorOf(state, at).day) - tolerance),
           // An acceptor must adopt a new entry's timestamp even if that lowers its estimate of log time. The entry may not be delayed, but
           // come from a leader whose clock paused, and that leader may grant a time to live (lease) based on it.
           'new entries tell the log time, even an earlier one than they had reckoned': ({ leader }, { time, learns }) =>
@@ -222,7 +248,7 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
             saves || !learns || by.every((at) => time - acceptorOf(state, at).day === acceptorOf(state, at).ahead),
         },
         does: (state, { by, time, learns, saves, isLate, remains }) => {
-          if (isLate === true) state.areRight = false;
+          if (isLate === true && tick <= tolerance) state.areRight = false;
           for (const at of by)
             if (learns) change(state, at, { log: time, isCurrent: true, ...(saves && { ahead: time - acceptorOf(state, at).day }) });
           if (remains === true) state.unchosen = freeze({ time, isSuperseded: false });
@@ -241,8 +267,7 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
     invariants: {
       'log time never goes back': ({ leader, last }) => leader === undefined || leader.time >= last,
       'no lease ends early': ({ leader, latest }) => leader === undefined || leader.time <= latest,
-      'where the clocks are right and no vote is late, log time is right': ({ leader, areRight }) =>
-        leader === undefined || !areRight || leader.time === 0,
+      'where the clocks are right, log time is right': ({ leader, areRight }) => leader === undefined || !areRight || leader.time === 0,
     },
   };
 };

@@ -2,24 +2,30 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { type Entry, EntryType } from '../../../replication/log/entry.js';
 import { type Ballot, ballotName, NO_BALLOT } from '../../ballot.js';
+import { MAX_LOG_TIME_SKEW_MS, uptimeOf } from '../../log-clock.js';
 import type { LogTimeSourceVote } from '../messages/leader.js';
 import { type AcceptorState, timeOffsetRecord, updatePersistsOffset } from './acceptor-log.js';
 
 /** Min change in ms before an acceptor persists the offset between log time and its wall clock again. */
 const MIN_OFFSET_CHANGE_MS = 250;
+/** Min and max time in ms between two outdated entries that show that their leader is running, and that its log time is really behind. */
+const MIN_DOUBT_MS = 500;
+const MAX_DOUBT_MS = 3000;
 
 /**
- * An acceptor's estimate of log time, based on the entries that it voted for. The next leader continues from these estimates. (`RULES.md`
- * §4.6)
+ * An acceptor's estimate of log time, from which the next leader continues. It runs on this node's uptime. Every vote for a new entry sets
+ * it, so the acceptor does not vote for one that may have been delayed. (`RULES.md` §4.6)
  */
 export class LogTimeEstimator {
-  /** Log time minus this node's monotonic clock; undefined before this incarnation's first vote. */
+  /** Log time minus this node's uptime; undefined before this incarnation's first vote. */
   #offset: number | undefined;
   #last = 0;
+  /** The timestamp of an outdated entry that was ignored since the last vote, and the uptime at its arrival. */
+  #doubt: { readonly time: number; readonly at: number } | undefined;
   #source: LogTimeSourceVote | undefined;
 
   constructor(
-    private readonly context: Pick<ActorContext, 'now' | 'wallClock'>,
+    private readonly context: Pick<ActorContext, 'now' | 'wallClock' | 'suspendedTime'>,
     private readonly effects: Effects,
     private readonly state: AcceptorState,
   ) {
@@ -41,12 +47,35 @@ export class LogTimeEstimator {
   get now(): number {
     // Until the first vote after a restart, estimate log time from the wall clock and the persisted offset.
     // Spec rule "start: by its time of day, and how far log time was ahead of that"
-    return Math.floor(this.#offset === undefined ? this.context.wallClock() + (this.state.ahead ?? 0) : this.#offset + this.context.now());
+    // Spec rule "suspend: estimates include the time of a suspend"
+    return Math.floor(
+      this.#offset === undefined ? this.context.wallClock() + (this.state.ahead ?? 0) : this.#offset + uptimeOf(this.context),
+    );
   }
 
   /** The time of the last entry that this incarnation voted for; 0 if there was none. */
   get last(): number {
     return this.#last;
+  }
+
+  /** Returns true if a timestamp is too old by both the estimate and the wall clock. Log time runs slowly while it is ahead of the clocks. */
+  isOutdated(time: number): boolean {
+    const limit = time + MAX_LOG_TIME_SKEW_MS;
+    return limit < this.now && limit < this.context.wallClock() && this.#source !== NO_SOURCE;
+  }
+
+  /** Returns true if a leader's entries must be ignored like lost ones, because they may have been delayed. The leader resends them. */
+  doubts(ballot: Ballot, first: number, entries: readonly Entry[]): boolean {
+    const entry = entries[entries.length - 1];
+    // Spec rule "vote: not for a delayed entry that is outdated by both of their clocks"
+    if (entry === undefined || !this.isOutdated(entry.time)) return false;
+    if (entry.firstBallot !== ballotName(ballot) || first + entries.length <= this.state.log.endAt(ballot)) return false;
+    const arrival = { time: entry.time, at: uptimeOf(this.context) };
+    const doubt = (this.#doubt ??= arrival);
+    const [advancedMs, waitedMs] = [arrival.time - doubt.time, arrival.at - doubt.at];
+    // The timestamps of a backlog advance faster than time. A newer entry after a long gap may have had a delay of its own.
+    if (advancedMs > waitedMs + MIN_DOUBT_MS / 2 || (advancedMs > 0 && waitedMs > MAX_DOUBT_MS)) this.#doubt = arrival;
+    return arrival.at - this.#doubt.at < MIN_DOUBT_MS;
   }
 
   /** Updates this acceptor's estimate of the current log time from the timestamps of the entries that it is about to vote for. */
@@ -64,7 +93,8 @@ export class LogTimeEstimator {
     // Spec rule "vote: new entries tell the log time, even an earlier one than they had reckoned"
     this.#last = entry.time;
     this.#source = { ballot, end: first + at + 1 };
-    this.#offset = entry.time - this.context.now();
+    this.#offset = entry.time - uptimeOf(this.context);
+    this.#doubt = undefined;
     if (!persistsOffset) return;
     const ahead = Math.round(entry.time - this.context.wallClock());
     if (Math.abs(ahead - (this.state.ahead ?? 0)) < MIN_OFFSET_CHANGE_MS) return;

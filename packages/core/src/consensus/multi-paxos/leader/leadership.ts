@@ -91,6 +91,8 @@ export class Leadership {
   #announced: string | undefined;
   /** True while the election timer is stopped, because this node is not a member. */
   #isDormant = false;
+  /** True if the last result of phase 1 was discarded, because its log time was outdated. */
+  #isRepeatingPhase1 = false;
 
   constructor(
     private readonly context: ActorContext,
@@ -106,8 +108,7 @@ export class Leadership {
     // An active leader counts as up to date, or a strategy that ranks by progress would move leadership with each report.
     const executed = (node: string): number =>
       (node === context.self.node ? this.activeLeader?.commit : undefined) ?? learners.executedBy(node);
-    // Another phase 2, such as that of Fast Paxos, may admit commands with timestamps from before the step over a suspend.
-    this.#strategies = { ...DEFAULT_STRATEGIES, ...overrides, ...(overrides.phase2 && { suspendedTime: undefined }) };
+    this.#strategies = { ...DEFAULT_STRATEGIES, ...overrides };
     this.ballots = new BallotAllocator(context, effects, membershipView, options, () => hooks.membershipView().needs(context.self.node));
     const listed = (nodes?: readonly string[]) => overrides.election?.({ group, nodes: nodes ?? membershipView.mayLead, executed });
     this.dataLosses = new DataLossTracker(context, effects, membershipView, this.ballots.rounds, listed);
@@ -381,6 +382,9 @@ export class Leadership {
     this.peers.learners.onPhase1Progress();
     const result = phase1.onPromise(voterKey(node, message.by), message);
     if (result === undefined) return;
+    // Repeat phase 1 only once, because the next may be as slow.
+    this.#isRepeatingPhase1 = !this.#isRepeatingPhase1 && phase1.mayBeOutdated(result);
+    if (this.#isRepeatingPhase1) return this.#startPhase1(eraOf(message.ballot));
     // Slow syncs have their own allowance, which ends with them.
     this.#timer.recordPhase1Duration(Math.max(0, phase1.elapsedMs - this.#electionAllowanceMs));
     this.#becomeLeader(message.ballot, result);
@@ -459,6 +463,9 @@ export class Leadership {
   onHeartbeatTimer(): void {
     const { activeLeader } = this;
     if (activeLeader === undefined) return;
+    // The election timeout lets the holders of leases notice the suspend before log time steps over it.
+    // Spec rule "suspend: the leader repeats phase 1 before its next command"
+    if (activeLeader.logTime.hasMissedSuspend) return void this.stepDown('its machine was suspended');
     const { learners, changes } = this.peers;
     const silent = activeLeader.onHeartbeatTimer(this.#timer.timeoutMs, this.overrides.phase2 === undefined);
     if (silent !== undefined) {

@@ -3,7 +3,6 @@ import type { Random } from '../../../actor/random.js';
 import { ConfigurationError } from '../../../errors.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { InitialSnapshot } from '../../../replication/log/initial-state-assembler.js';
-import type { SuspendedTime } from '../../../wiring/injection-tokens.js';
 import { ElectionTimeout, type TimeoutPolicy } from '../../election/election-timeout.js';
 import type { JointQuorum } from '../../membership/joint-quorum.js';
 import type { Request } from '../messages.js';
@@ -87,8 +86,6 @@ export interface LeaderStrategies {
   readonly commandsOf?: (entry: Entry) => readonly unknown[];
   /** @internal Returns true if an encoded batch contains a command that may grow the state. `replicatedLog` provides it. */
   readonly addsData?: (batch: Uint8Array) => boolean;
-  /** @internal The value of `SUSPENDED_TIME`. `replicatedLog` provides it. */
-  readonly suspendedTime?: SuspendedTime | undefined;
 }
 
 /** The strategies with their defaults. `LeaderPreference` has the default of `election`. */
@@ -105,7 +102,6 @@ export const DEFAULT_STRATEGIES: ResolvedStrategies = {
   newFields: () => undefined,
   commandsOf: () => [],
   addsData: () => true,
-  suspendedTime: undefined,
 };
 
 const tokenOf = (name: string) => Symbol.for(`@synod/core/log/${name}`) as ServiceIdentifier<unknown>;

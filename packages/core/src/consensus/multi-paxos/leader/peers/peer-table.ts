@@ -35,13 +35,13 @@ export interface Peer {
    */
   newcomer?: TimestampedReport<NonMemberAvailable> | undefined;
   /**
-   * The formats that the node supports, and its clock's offset from this node's. `isPrompt` is true if the reply was fast enough to assess
+   * The formats that the node supports, and its clock's offset from this node's uptime. `isPrompt` is true if the reply was fast enough to assess
    * that clock.
    */
   nodeInfo?: TimestampedReport<NodeInfoResponse, FromIncarnation & { readonly isPrompt: boolean }>;
   /** When the node was last polled for its supported formats and its clock. */
   askedAt?: number;
-  /** When the oldest poll that the node has not answered was sent. */
+  /** The uptime at which the oldest poll that the node has not answered was sent. */
   unansweredSince?: number | undefined;
   /** True if the node's clock is known to be skewed. */
   isClockSkewed?: boolean;

@@ -2,12 +2,9 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { emitEvent, logEvent } from '../../../../status/events.js';
 import { legacyText } from '../../../../status/legacy-message-parsing.js';
-import { LogClock } from '../../../log-clock.js';
+import { LogClock, MAX_LOG_TIME_SKEW_MS } from '../../../log-clock.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { ClusterClock } from './cluster-clock.js';
-
-/** Distance in ms from the wall clocks beyond which log time counts as wrong. */
-export const MAX_LOG_TIME_SKEW_MS = 2000;
 
 /** The clock with which an active leader timestamps its proposals. These timestamps (log time) are the time that the state machine sees. */
 export class LeaderLogTime {
@@ -30,7 +27,7 @@ export class LeaderLogTime {
 
   /** Returns the current log time, to be used as the timestamp of a new entry. */
   stamp(): number {
-    return this.#clock.stamp(this.clusterClock.time, this.context.now());
+    return this.clusterClock.stamp(this.#clock);
   }
 
   /** The offset in ms of log time from this node's wall clock; positive if log time is ahead. */
@@ -53,7 +50,7 @@ export class LeaderLogTime {
    *
    * Log time may be ahead because of an earlier leader's wrong clock. It then never goes back, but runs slower until the clocks catch up.
    * It also appears to be ahead while the acceptors' clock readings arrive late.
-   * It is behind if all clocks were set forward or all machines were suspended. It must not jump forward then, since everything would
+   * It is behind if all clocks were set forward or all virtual machines were paused. It must not jump forward then, since everything would
    * expire if the clocks were wrong.
    */
   #reportSkew(ahead: number): void {
@@ -66,7 +63,7 @@ export class LeaderLogTime {
     const reason =
       direction === 'ahead'
         ? `log time is ${seconds} s ahead of the clocks, or appears so because messages are delayed: if a clock was wrong earlier, absolute deadlines expire early until the clocks catch up, in about ${8 * seconds} s`
-        : `log time is ${seconds} s behind the clocks, because the clocks were set forward, all machines were suspended, or messages of the previous leader were delayed: deadlines expire late until it has caught up, in about ${8 * seconds} s; if the clocks are correct and you cannot wait, ${legacyText.BELIEVE_CLOCKS_ADVICE}`;
+        : `log time is ${seconds} s behind the clocks, because the clocks were set forward or virtual machines were paused: deadlines expire late until it has caught up, in about ${8 * seconds} s; if the clocks are correct and you cannot wait, ${legacyText.BELIEVE_CLOCKS_ADVICE}`;
     if (direction === 'ahead') emitEvent(this.effects, { event: 'log time ahead', by, reason });
     else emitEvent(this.effects, { event: 'log time behind', by, reason });
     // The event keeps the method's former name, which released command lines replace with their own command.

@@ -1,14 +1,18 @@
+import { observeOn, type Subscription } from 'rxjs';
+import type { SuspendedTime } from '../../../../actor/actor.js';
 import { type Entry, EntryType, emptyEntry } from '../../../../replication/log/entry.js';
-import type { SuspendedTime } from '../../../../wiring/injection-tokens.js';
 import type { PeerTracker } from '../peer-tracker.js';
 import type { Phase1Result } from '../phase-1/phase-1.js';
 import type { BarrierEntryProposer } from '../phase-2/barrier-entry-proposer.js';
 import type { Phase2Context } from '../phase-2/phase-2-context.js';
 import type { Phase2 } from '../phase-2/proposals.js';
-import { LeaderLogTime, MAX_LOG_TIME_SKEW_MS } from './leader-log-time.js';
+import { LeaderLogTime } from './leader-log-time.js';
 import { timeAfter } from './log-time-after-recovery.js';
 import { LogTimeResync } from './log-time-resync.js';
 import { TickScheduler } from './tick-scheduler.js';
+
+/** Max time in ms of suspends that a leader makes up for by slewing. */
+const MAX_MISSED_SUSPEND_MS = 500;
 
 /**
  * Keeps log time at an active leader: timestamps new entries, proposes ticks for the state machine's deadlines, and steps log time forward
@@ -18,31 +22,28 @@ export class LogTimeKeeper {
   readonly #clock: LeaderLogTime;
   readonly #ticks: TickScheduler;
   readonly #resync: LogTimeResync;
-  /** Undefined unless this node is the group's only member, and can detect a suspend. */
   readonly #suspendedTime: SuspendedTime | undefined;
-  /** The last reading of `#suspendedTime`. The suspends before it explain no further lag. */
-  #lastSuspendedMs: number;
-  readonly #group: string;
+  readonly #suspendedMsAtElection: number;
+  readonly #resumes: Subscription | undefined;
 
   /** `endQuiescence` restarts an idle leader's heartbeats. */
   constructor(
-    { context, effects, placement }: Phase2Context,
+    { context, effects }: Phase2Context,
     private readonly phase2: Phase2,
     private readonly barrier: BarrierEntryProposer,
     peers: PeerTracker,
     phase1: Phase1Result,
     private readonly endQuiescence: () => void,
-    suspendedTime?: SuspendedTime,
   ) {
     const { clocks, learners } = peers;
-    const members = new Set([...placement.acceptors, ...placement.learners, ...placement.leaders, ...placement.proposers]);
-    this.#group = context.self.group;
-    this.#suspendedTime = members.size === 1 ? suspendedTime : undefined;
-    this.#lastSuspendedMs = this.#suspendedMs;
-    this.#suspendedTime?.leaders.set(this.#group, () => this.#explainsLag(this.#suspendedMs - this.#lastSuspendedMs));
+    this.#suspendedTime = context.suspendedTime;
+    this.#suspendedMsAtElection = this.#suspendedTime?.totalMs() ?? 0;
+    this.#resumes = context.scheduler && this.#suspendedTime?.resumes$.pipe(observeOn(context.scheduler)).subscribe(endQuiescence);
     this.#clock = new LeaderLogTime(context, effects, clocks, timeAfter(learners.localState, phase1), phase1.time ?? clocks.time);
     this.#ticks = new TickScheduler(effects, () => this.stamp());
-    this.#resync = new LogTimeResync(context, effects, peers, this.#clock, phase2, () => this.#proposeStep());
+    // The tick records a step in the log, and lets the deadlines that it has passed take effect.
+    const proposeStep = (): void => this.#proposeTick(this.#ticks.onTimer() ?? this.stamp());
+    this.#resync = new LogTimeResync(context, effects, peers, this.#clock, phase2, proposeStep);
   }
 
   /** Returns the timestamp for a new entry. */
@@ -60,15 +61,18 @@ export class LogTimeKeeper {
     return this.#resync.isBusy;
   }
 
+  /** True if log time lacks a suspend of this machine. The leader must then repeat phase 1, in which a quorum confirms the suspend. */
+  get hasMissedSuspend(): boolean {
+    return this.#suspendedTime !== undefined && this.#suspendedTime.totalMs() - this.#suspendedMsAtElection > MAX_MISSED_SUSPEND_MS;
+  }
+
   /** Sets the log time at which the state machine wants a tick; undefined for none. */
   setDeadline(deadline: number | undefined): void {
     this.#ticks.setDeadline(deadline);
   }
 
   onHeartbeat(): void {
-    const wasResyncing = this.isResyncing;
     if (this.barrier.isChosen) this.#resync.tick();
-    if (wasResyncing && !this.isResyncing) this.#lastSuspendedMs = this.#suspendedMs;
     if (!this.isResyncing) this.#clock.checkSkew();
   }
 
@@ -85,34 +89,9 @@ export class LogTimeKeeper {
     this.#resync.start();
   }
 
-  /**
-   * At a group's only member, steps log time over a suspend that explains its whole lag. Call it before commands are timestamped, because
-   * a later step would end their leases and timeouts at once.
-   */
-  skipSuspend(): void {
-    if (this.#suspendedTime === undefined || -this.wallClockOffsetMs <= MAX_LOG_TIME_SKEW_MS) return;
-    const pauseMs = this.#suspendedMs - this.#lastSuspendedMs;
-    this.#lastSuspendedMs += pauseMs;
-    if (!this.#explainsLag(pauseMs)) return;
-    this.#clock.stepForwardTo(this.stamp() - this.wallClockOffsetMs);
-    this.#proposeStep();
-    // This renews the clock reading that log time follows, which is from before the suspend.
-    this.startResync();
-  }
-
   /** Called when the leader steps down. */
   end(): void {
-    this.#suspendedTime?.leaders.delete(this.#group);
-  }
-
-  get #suspendedMs(): number {
-    return this.#suspendedTime?.totalMs() ?? 0;
-  }
-
-  /** Returns true if log time lags, and a suspend of `pauseMs` explains the whole lag. */
-  #explainsLag(pauseMs: number): boolean {
-    const lagMs = -this.wallClockOffsetMs;
-    return Math.min(lagMs, pauseMs) > MAX_LOG_TIME_SKEW_MS && lagMs <= pauseMs + MAX_LOG_TIME_SKEW_MS;
+    this.#resumes?.unsubscribe();
   }
 
   /**
@@ -121,11 +100,6 @@ export class LogTimeKeeper {
    */
   tickEntry(time: number): Entry {
     return { ...emptyEntry(EntryType.Tick, time), firstBallot: this.barrier.firstBallot };
-  }
-
-  /** Records a step of log time in the log, and lets the deadlines that it has passed take effect. */
-  #proposeStep(): void {
-    this.#proposeTick(this.#ticks.onTimer() ?? this.stamp());
   }
 
   #proposeTick(time: number): void {
