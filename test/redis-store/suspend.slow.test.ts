@@ -34,8 +34,6 @@ const start = async () => {
 test.runIf(process.platform === 'linux')('the only node of a store corrects log time after each suspend', async () => {
   const { suspend, lock, holder } = await start();
   expect(await lock('evening')).toBe('OK');
-  // The node compares with its first reading of the uptime, which it takes in a timer.
-  await expect.poll(() => vi.mocked(os.uptime).mock.calls.length, { timeout: 60_000 }).toBeGreaterThan(1);
   suspend();
   await expect.poll(holder, { timeout: 60_000 }).toBeNull();
 

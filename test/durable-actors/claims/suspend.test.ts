@@ -1,6 +1,6 @@
 import { calm } from '@synod/core/simulation';
 import { DurableActor, durableActors } from '@synod/durable-actors';
-import { resyncAfterSuspend } from '@synod/operator';
+import { resyncAfterSuspend } from '@synod/operator/internal';
 import { expect, test } from 'vitest';
 import { EPOCH_MS } from '../../support/virtual-cluster.js';
 import { ActorCluster } from '../actor-cluster.js';

@@ -139,6 +139,8 @@ export interface Clocks {
   readonly steady: number;
   /** The wall clock, in ms since 1970. */
   readonly day: number;
+  /** The total time in ms for which the machine was suspended, which `steady` does not count. */
+  readonly suspendedMs?: number;
 }
 
 /** Returns the current clock readings of a node's machine. */

@@ -84,6 +84,8 @@ const START_WALL_CLOCK_MS = 1_704_067_200_000;
 export class Host {
   /** Clock skew: how far this machine's clock is ahead, in ms. Setting it makes the clock jump. */
   clockOffset: number;
+  /** The total time in ms for which this machine was suspended. Its wall clock includes that time, and its monotonic clock does not. */
+  suspendedMs = 0;
   /** True if the node rejects callers, as if its queue were full. */
   full = false;
   /** The number of commands that this node's replica has executed, and their digest. Reset at each restart. */
@@ -117,7 +119,8 @@ export class Host {
   get clocks(): Clocks {
     const busyMicros = Math.round(1000 * (this.#incarnation?.scheduler.busyMs ?? 0));
     const steady = this.#clock.microsAt(this.scheduler.micros + busyMicros) / 1000;
-    return { steady, day: START_WALL_CLOCK_MS + Math.floor(steady) + this.clockOffset };
+    const { suspendedMs } = this;
+    return { steady, day: START_WALL_CLOCK_MS + Math.floor(steady) + this.clockOffset + suspendedMs, suspendedMs };
   }
 
   get up(): boolean {

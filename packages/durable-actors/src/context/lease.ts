@@ -1,4 +1,4 @@
-import type { SuspendedTime } from '@synod/core';
+import type { SuspendedTime } from '@synod/core/internal';
 import type { SchedulerLike } from 'rxjs';
 import { LeaseMultiplier } from '../store/lease-multiplier.js';
 

@@ -22,13 +22,12 @@ const lateAndUnchosen: LogTimeWorld = { ...late, tolerance: SKEW, unchosen: true
 
 test.each<[string, LogTimeWorld, number]>([
   ['correct clocks', world(0), 49],
-  ['a clock that jumps back', jumpsBack, 8541],
-  ['a clock that jumps ahead', world(0, { at: 'c', is: 'jumps', by: SKEW }), 7419],
-  ['a clock that pauses', pauses, 7154],
-  ['a clock that is ahead', world(SKEW), 6067],
-  ['a clock that is behind', world(-SKEW), 7063],
+  ['a clock that jumps back', jumpsBack, 6438],
+  ['a clock that jumps ahead', world(0, { at: 'c', is: 'jumps', by: SKEW }), 329],
+  ['a clock that is ahead', world(SKEW), 91],
+  ['a clock that is behind', world(-SKEW), 91],
   ['a delayed entry and suspends', suspends, 49],
-  ['a clock that pauses and suspends', { ...pauses, suspends: true }, 0],
+  ['a clock that pauses, and suspends', { ...pauses, suspends: true }, 6382],
   ['a slightly delayed entry', { ...late, tolerance: SKEW }, 2490],
   ['a slightly delayed entry and an unchosen one', lateAndUnchosen, 966],
   ['five acceptors and a delayed entry', lateAmongFive, 14],

@@ -1,8 +1,9 @@
 import { crashes, type Fault, networkFaults, type PlannedFault, SeededRandom } from '@synod/core/simulation';
 import { z } from 'zod';
 import { blackouts, interruptions, pauses } from '../../../../packages/core/dist/simulation/faults/process.js';
+import { FREEZE, MAX_FREEZE_MS, SUSPEND } from './time-faults.js';
 
-/** The faults of idle histories. Clocks stay correct, so that the lag of log time can be checked. */
+/** The faults of idle histories, besides freezes and suspends. Clocks stay correct, so that the lag of log time can be checked. */
 export const IDLE_FAULTS: readonly Fault[] = [...networkFaults, crashes, interruptions, blackouts, pauses];
 
 const ROUNDS = 4;
@@ -64,9 +65,13 @@ const drawRounds = ({ protocol, idleMs }: Setup, random: SeededRandom): Omit<Idl
       at: start + (i === 0 ? 0 : random.below(2000)),
       lasts: random.chance(750) ? random.between(300, 1500) : random.between(1500, 8000),
     }));
+    if (random.chance(400)) faults.push({ number: plan.length + faults.length, fault: FREEZE, at: start, lasts: MAX_FREEZE_MS + 1 });
+    if (random.chance(300)) faults.push({ number: plan.length + faults.length, fault: SUSPEND, at: start + random.below(3000), lasts: 1 });
     plan.push(...faults);
     for (let left = random.between(1, 3); left > 0; left--) writes.push(random.pick(faults).at + random.pick([1, 1, random.below(1500)]));
     const end = Math.max(...writes, ...faults.map(({ at, lasts }) => at + lasts));
+    // This write shows the log time that the faults have left.
+    if (random.chance(500)) writes.push(end + random.below(3000));
     disturbances.push({ from: start, to: end });
     const next = end + (round === longRound ? idleMs : MIN_IDLE_MS) + random.below(1000);
     if (random.chance(150)) plan.push({ number: plan.length, fault: crashes.name, at: start, lasts: next - start });

@@ -49,6 +49,7 @@ const ROWS: readonly (readonly [mutant: string, file: string, title: string])[] 
   ['slots-counted-again', `${LOG}/leader/log-truncation-policy.test.ts`, 'counts a slot once'],
   ['nobody-told-of-silent-nodes', `${LOG}/leader/election/quiescence.slow.test.ts`, 'soon after the leader crashes'],
   ['quiesced-without-a-live-replica', `${LOG}/leader/election/quiescence.slow.test.ts`, 'receives nothing while its node stays alive'],
+  ['vote-for-outdated-entry', `${LOG}/leader/time/log-time.slow.test.ts`, 'reach all other acceptors late, and at once'],
   ['returned-replica-ignored', `${LOG}/leader/election/quiescence.slow.test.ts`, 'was cut off for 700 ms'],
   ['older-snapshot-installed', `${LOG}/learner/catch-up/catch-up-client.test.ts`, 'if a fetched snapshot is older than its state'],
   ['silent-donor-kept', 'simulation/snapshot-transfer.slow.test.ts', 'switches to another donor'],

@@ -94,6 +94,13 @@ export const lateCommandMutants: readonly Mutant[] = [
     breaks: 'an acceptor takes no log time from a proposal that comes again, or late',
   },
   {
+    name: 'vote-for-outdated-entry',
+    file: 'packages/core/src/consensus/multi-paxos/acceptor/log-time-estimator.ts',
+    find: 'return limit < this.now && ',
+    replace: 'return false && ',
+    breaks: 'an acceptor ignores an entry that may have been delayed, so that it does not set log time back',
+  },
+  {
     name: 'latest-clock-counts',
     file: 'packages/core/src/consensus/multi-paxos/leader/time/new-leader-log-time.ts',
     find: 'return Math.min(median, ',
