@@ -1,5 +1,4 @@
 import { memoryStorage, type Replicated, SCHEDULER, type SubmitOptions } from '@synod/core';
-import { resyncAfterSuspend } from '@synod/operator/internal';
 import { threads } from '@synod/threads';
 import { ContainerModule } from 'inversify';
 import { asyncScheduler } from 'rxjs';
@@ -16,8 +15,8 @@ test('a node executes commands in a worker thread', async () => {
   expect(await node.of(bank).pay(10, LONG_DEADLINE)).toBe(90);
 });
 
-test.each([resyncAfterSuspend, extraSnapshots])('a worker thread starts without the part %o of runNode', async (part) => {
-  const node = await startAlone(memoryStorage(), bank, threads(1, BANK), part());
+test('a worker thread starts without the extra snapshots of runNode', async () => {
+  const node = await startAlone(memoryStorage(), bank, threads(1, BANK), extraSnapshots());
   expect(await node.of(bank).pay(10, LONG_DEADLINE)).toBe(90);
 });
 

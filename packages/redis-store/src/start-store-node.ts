@@ -17,7 +17,6 @@ import {
   topology,
 } from '@synod/core';
 import { recorder, systemdWatchdog } from '@synod/operator';
-import { resyncAfterSuspend } from '@synod/operator/internal';
 import { contactsIn, flagIn, hasEntries, joinContacts, maxmemoryOf } from '@synod/run/internal/settings';
 import { ContainerModule } from 'inversify';
 import { ConfigError, type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
@@ -134,7 +133,6 @@ export const startStoreNode = async (
       ...log.parts,
       recorderOf(config, self),
       systemdWatchdog(),
-      resyncAfterSuspend(),
       ...(flagIn(process.env, 'SYNOD_AUTO_JOIN') ? [autoJoin()] : []),
       ...(flagIn(process.env, 'SYNOD_REFUSE_AUTO_JOIN') ? [refuseAutoJoin()] : []),
       new ContainerModule(({ bind }) => void bind(MEMORY).toConstantValue(memory)),

@@ -1,7 +1,7 @@
 import { calm } from '@synod/core/simulation';
 import { DurableActor, durableActors } from '@synod/durable-actors';
-import { resyncAfterSuspend } from '@synod/operator/internal';
 import { expect, test } from 'vitest';
+import { simulatedSuspend } from '../../support/simulated-suspend.js';
 import { EPOCH_MS } from '../../support/virtual-cluster.js';
 import { ActorCluster } from '../actor-cluster.js';
 
@@ -28,7 +28,7 @@ test.each([
     return durableActors({ actors: { Job } });
   };
   let suspendedMs = 0;
-  const cluster = new ActorCluster(partOf, { network: calm, parts: () => [resyncAfterSuspend(() => suspendedMs)] });
+  const cluster = new ActorCluster(partOf, { network: calm, parts: () => [simulatedSuspend(() => suspendedMs)] });
   await cluster.sleep(1000);
   await cluster.actors('a').Job('x').begin();
   await cluster.sleep(1000);

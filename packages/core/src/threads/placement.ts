@@ -45,7 +45,7 @@ const MAIN_THREAD_ONLY: readonly ServiceIdentifier[] = [
  * thread's.
  */
 const PROVIDED_IN_WORKERS: readonly ServiceIdentifier[] = [...MAIN_THREAD_ONLY, TRACING, WALL_CLOCK, RANDOM, MEMORY, GROUP, PARTITIONED];
-/** Tokens that `runNode` binds, and that groups in a worker thread do without. */
+/** Tokens that `runNode` or a simulation binds, and that groups in a worker thread do without. */
 const OPTIONAL_IN_WORKERS: readonly ServiceIdentifier[] = [EXTRA_SNAPSHOT_PAUSE, SUSPENDED_TIME];
 
 export const isPart = (value: unknown): value is ContainerModule =>

@@ -8,6 +8,7 @@ import {
   type ObservableInput,
   ReplaySubject,
   type SchedulerLike,
+  type Subscription,
   takeUntil,
   tap,
   throwError,
@@ -69,6 +70,7 @@ export class WorkerPool implements WorkerActors {
   #joinPolicy: JoinPolicy = 'warn';
   #addresses: AddressBook | undefined;
   #self = '';
+  #resumes: Subscription | undefined;
 
   /** Starts the workers. `onFailure` is called if one of them fails; the node must then stop. */
   constructor(threads: Threads, scheduler: SchedulerLike, onFailure: (error: Error) => void) {
@@ -182,7 +184,7 @@ export class WorkerPool implements WorkerActors {
       thread.initialize(node, workerInit, savedStates);
     }
     // Every batch carries the suspended time, which idle leaders must learn.
-    node.suspendedTime?.resumes$.subscribe(() => {
+    this.#resumes = node.suspendedTime?.resumes$.subscribe(() => {
       for (const thread of this.#threads) thread.sendLiveness();
     });
     node.pulses.onChange = () => {
@@ -261,6 +263,7 @@ export class WorkerPool implements WorkerActors {
 
   /** Terminates all workers, and only then closes the storage, because its lock protects the files of their state machines. */
   end$(closeStorage: () => ObservableInput<unknown> = () => EMPTY): Observable<never> {
+    this.#resumes?.unsubscribe();
     const storage$ = closeAll$(closeStorage);
     const threads$ = closeAll$(...this.#threads.map((thread) => () => thread.end()));
     return concat(

@@ -1,6 +1,7 @@
 import type { SchedulerLike } from 'rxjs';
 import { AddressBook } from '../../actor/address.js';
 import type { Logger } from '../../actor/logger.js';
+import { monotonicScheduler } from '../../actor/monotonic-scheduler.js';
 import { Tracer } from '../../actor/tracer.js';
 import { SERVICE } from '../../api/service.js';
 import { THREADS, type Threads } from '../../api/thread-port.js';
@@ -32,6 +33,7 @@ import {
   type WallClock,
 } from '../../wiring/injection-tokens.js';
 import { get, optional } from '../../wiring/resolve-dependencies.js';
+import { SuspendDetector } from '../suspend-detector.js';
 import { BackgroundServices } from './background-services.js';
 
 /**
@@ -67,7 +69,9 @@ export class NodeComponents {
     this.storage = get(container, STORAGE);
     this.scheduler = scheduler;
     this.wallClock = get(container, WALL_CLOCK);
-    this.suspendedTime = optional(container, SUSPENDED_TIME);
+    this.suspendedTime =
+      optional(container, SUSPENDED_TIME) ??
+      (scheduler === monotonicScheduler ? SuspendDetector.ofMachine(scheduler, this.wallClock) : undefined);
     this.logger = get(container, LOGGER);
     this.eventReporter = new EventReporter(this.logger);
     this.diskMonitor = new DiskMonitor(this.eventReporter);

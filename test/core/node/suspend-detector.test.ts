@@ -1,9 +1,9 @@
 import { colocated, multiPaxos, type Part, replicated } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
-import { resyncAfterSuspend } from '@synod/operator/internal';
 import { describe, expect, test } from 'vitest';
-import { simulatedThreads } from '../../packages/core/src/simulation/simulated-threads.js';
-import { EPOCH_MS, VirtualCluster } from '../support/virtual-cluster.js';
+import { simulatedThreads } from '../../../packages/core/src/simulation/simulated-threads.js';
+import { simulatedSuspend } from '../../support/simulated-suspend.js';
+import { EPOCH_MS, VirtualCluster } from '../../support/virtual-cluster.js';
 
 const HOUR_MS = 3_600_000;
 const clocks = ['one', 'other'].map((name) =>
@@ -29,7 +29,7 @@ interface Hours {
 const start = async (ids: readonly string[], parts: readonly Part[] = [lease]) => {
   let offsetMs = 0;
   const suspendedMs = new Map(ids.map((id) => [id, 5 * HOUR_MS]));
-  const partsOf = (id: string) => [...clocks, ...parts, resyncAfterSuspend(() => suspendedMs.get(id) ?? 0)];
+  const partsOf = (id: string) => [...clocks, ...parts, simulatedSuspend(() => suspendedMs.get(id) ?? 0)];
   const cluster = new VirtualCluster({ topology: colocated(ids), parts: partsOf });
   cluster.startAll().autoAdvance();
   await cluster.sleep(3000);
@@ -49,7 +49,7 @@ const start = async (ids: readonly string[], parts: readonly Part[] = [lease]) =
 };
 
 describe.each([
-  ['idle', 1000],
+  ['idle', 2000],
   ['used at once', 0],
 ])('in groups that are %s after the suspend', (_, waitMs) => {
   test.each(['a', 'abc'])('the members %s correct each suspend, and then still distrust clocks that are set forward', async (ids) => {
@@ -93,11 +93,7 @@ test.each([
   ['under Fast Paxos', fastLease, []],
 ])('a group %s is corrected before its next command, and while it is idle', async (_, value, parts) => {
   const { cluster, moveClocks } = await start(['a', 'b', 'c'], [value, ...parts]);
-  const take = () =>
-    cluster
-      .node('b')
-      .of(value)
-      .take(30_000, { deadline: 24 * HOUR_MS });
+  const take = () => cluster.node('b').of(value).take(30_000);
   expect(await take()).toBe(true);
   await cluster.sleep(100);
   moveClocks({ suspended: 8 });

@@ -1,0 +1,58 @@
+import { filter, interval, type Observable, type SchedulerLike, share } from 'rxjs';
+import type { SuspendedTime } from '../actor/actor.js';
+import type { WallClock } from '../wiring/injection-tokens.js';
+
+/** An idle leader reads no clock, so no event reports a suspend. */
+const CHECK_INTERVAL_MS = 1000;
+/** Min jump of the wall clock in ms after which the uptime is read, which takes a system call. */
+const MIN_JUMP_MS = 250;
+
+interface NodeProcess {
+  readonly platform: string;
+  getBuiltinModule?(name: 'node:os'): { uptime(): number };
+}
+
+/** Counts the suspends of a machine whose monotonic clock omits them: the jumps of its wall clock that its uptime confirms. */
+export class SuspendDetector implements SuspendedTime {
+  readonly resumes$: Observable<unknown>;
+  #totalMs = 0;
+  /** The total that `resumes$` has reported. */
+  #reportedMs = 0;
+  /** The wall clock and the uptime after the last jump, each minus the monotonic clock. */
+  #wallOffset: number;
+  #uptimeOffset: number;
+
+  constructor(
+    private readonly scheduler: SchedulerLike,
+    private readonly wallClock: WallClock,
+    private readonly uptimeMs: () => number,
+  ) {
+    this.#wallOffset = wallClock.now() - scheduler.now();
+    this.#uptimeOffset = uptimeMs() - scheduler.now();
+    const hasResumed = (): boolean => {
+      const before = this.#reportedMs;
+      this.#reportedMs = this.totalMs();
+      return this.#reportedMs > before;
+    };
+    this.resumes$ = interval(CHECK_INTERVAL_MS, scheduler).pipe(filter(hasResumed), share());
+  }
+
+  /** Returns a detector for this machine; undefined except on Linux, because the monotonic clocks of other systems count a suspend. */
+  static ofMachine(scheduler: SchedulerLike, wallClock: WallClock): SuspendDetector | undefined {
+    const { process } = globalThis as { readonly process?: NodeProcess };
+    const os = process?.platform === 'linux' ? process.getBuiltinModule?.('node:os') : undefined;
+    return os && new SuspendDetector(scheduler, wallClock, () => os.uptime() * 1000);
+  }
+
+  totalMs(): number {
+    const now = this.scheduler.now();
+    const jumpMs = this.wallClock.now() - now - this.#wallOffset;
+    if (Math.abs(jumpMs) < MIN_JUMP_MS) return this.#totalMs;
+    const uptimeJumpMs = this.uptimeMs() - now - this.#uptimeOffset;
+    this.#wallOffset += jumpMs;
+    this.#uptimeOffset += uptimeJumpMs;
+    const confirmedMs = Math.min(jumpMs, uptimeJumpMs);
+    if (confirmedMs >= MIN_JUMP_MS) this.#totalMs += confirmedMs;
+    return this.#totalMs;
+  }
+}
