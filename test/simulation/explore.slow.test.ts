@@ -24,7 +24,7 @@ test('the same seed and steps produce the same history', () => {
   expect(happens(2).hash).not.toBe(once.hash);
 });
 
-test('late votes of a fast round may hold back log time, like late votes of a classic round', async () => {
+test('late votes of a fast round keep the invariants of log time', async () => {
   const all = ['a', 'b', 'c', 'd', 'outside'];
   const steps: readonly Step[] = [
     { do: 'wait', ms: 12 },

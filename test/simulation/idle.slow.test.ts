@@ -34,8 +34,9 @@ test('an idle cluster whose nodes occasionally pause for 200 ms keeps its leader
   expect(changes.slice(before)).toEqual([]);
 });
 
-test.each(Array.from({ length: byTier(4, 200) }, (_, i) => i + 1))('idle replicas are current in idle history %i', (seed) => {
+test.each(Array.from({ length: byTier(4, 200) }, (_, i) => i + 1))('replicas and log time are current in idle history %i', (seed) => {
   const { verdict, counts } = runIdleHistory(seed, drawIdleScenario(seed));
   expect(verdict).toEqual({ verdict: 'passed' });
   expect(counts['checks of replicas']).toBeGreaterThan(0);
+  expect(counts['checks of log time']).toBeGreaterThan(0);
 });

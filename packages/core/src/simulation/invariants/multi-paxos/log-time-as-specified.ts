@@ -4,7 +4,7 @@ import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, ballotName, compareBallots, compareSteps, NO_BALLOT, type Step } from '../../../consensus/ballot.js';
 import type { Prepare } from '../../../consensus/multi-paxos/messages/acceptor.js';
-import type { Invariant, Observer, ReadClocks, Report } from '../../../consensus/simulation-observer-types.js';
+import type { Clocks, Invariant, Observer, ReadClocks, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ChooseEvent, ConsensusEvent, LeadEvent, ProposeEvent, VoteEvent } from '../../../consensus/trace-events.js';
 import { type Entry, EntryType, EXACT_FORMAT, formatOf, isSuperseded } from '../../../replication/log/entry.js';
 import { type Acceptor, logTimeSpecification, type State } from '../../../specification/multi-paxos/log-time-specification.js';
@@ -244,6 +244,12 @@ class LogTimeAsSpecified implements Observer {
     return current.length > 0 ? current : acceptors;
   }
 
+  /** Returns a node's clocks as its acceptor reads them: `steady` includes suspends. */
+  #acceptorClocks(node: string): Clocks {
+    const { steady, day, suspendedMs = 0 } = this.clocksOf(node);
+    return { steady: steady + suspendedMs, day };
+  }
+
   #acceptorOf(node: string): ObservedAcceptor {
     let observed = this.#acceptors.get(node);
     if (observed === undefined) this.#acceptors.set(node, (observed = new ObservedAcceptor()));
@@ -262,7 +268,7 @@ class LogTimeAsSpecified implements Observer {
     if (entry === undefined) return;
     const firstOwn = first + entries.findIndex(({ firstBallot }) => firstBallot === name);
     this.#firstSlots.set(name, Math.min(this.#firstSlots.get(name) ?? firstOwn, firstOwn));
-    const { steady, day } = this.clocksOf(node);
+    const { steady, day } = this.#acceptorClocks(node);
     observed.voted = { time: entry.time, steady };
     observed.source = { ballot, slot: first + entries.lastIndexOf(entry) };
     observed.persistsOffset ||= entries.some(enablesOffsetRecords);
@@ -272,7 +278,7 @@ class LogTimeAsSpecified implements Observer {
 
   #promise(node: string, ballot: Ballot): void {
     const { voted, ahead } = this.#acceptorOf(node);
-    const { steady, day } = this.clocksOf(node);
+    const { steady, day } = this.#acceptorClocks(node);
     const log = voted === undefined ? day + ahead : voted.time + steady - voted.steady;
     const name = ballotName(ballot);
     const promises = this.#promises.get(name) ?? new Map<string, ObservedPromise>();
@@ -287,7 +293,7 @@ class LogTimeAsSpecified implements Observer {
     const name = ballotName(ballot);
     const promised = this.#promises.get(name)?.get(node);
     if (promised?.day === undefined || this.#tenures.has(name)) return;
-    const { steady, day } = this.clocksOf(node);
+    const { steady, day } = this.#acceptorClocks(node);
     promised.steps.push(day - promised.day - (steady - promised.acceptor));
   }
 
@@ -329,7 +335,7 @@ class LogTimeAsSpecified implements Observer {
       if (promised === undefined) return;
       // Allow for the age of the acceptor's log time estimate: it may have been sent after the promise was traced, and then spent time in
       // transit.
-      const elapsed = this.clocksOf(at).steady - promised.acceptor + steady - promised.leader;
+      const elapsed = this.#acceptorClocks(at).steady - promised.acceptor + steady - promised.leader;
       const log = clamp(
         now.time,
         promised.log + Math.min(...promised.steps) + since * (1 - 1 / SPEC_TICK_LENGTH) - MAX_ROUNDING_ERROR_MS,

@@ -108,7 +108,7 @@ describe('log time', () => {
     'does not fall back to the last entry of an idle group if a %s acceptor received it late',
     (state) => {
       const t = ScriptedCluster.withLeader('A', ['A', 'B']).runFor(1000);
-      // In the second round, B is late again after it has already caused a tick.
+      // The second delay is as long as the first, and must not look like a lasting lag.
       for (let round = 0; round < 2; round++) {
         const late = t.holdAll('A→B', 'accept');
         write(t, 'A').runFor(30_000).heal();
@@ -122,20 +122,59 @@ describe('log time', () => {
     },
   );
 
-  test('gets one tick for an acceptor whose votes are always late, and none for prompt votes', () => {
-    const t = write(ScriptedCluster.withLeader('A').runFor(1000), 'A');
-    const chosen = (): number => Number(t.runFor(3000).gauges('A', 'acceptor').chosen);
-    const before = chosen();
-    write(t, 'A');
-    expect(chosen()).toBe(before + 1);
-    t.submit('A', 'x');
-    const voteForWrite = t.deliverPending('A→B', 'accept').hold('B→A', 'accepted');
-    expect(chosen()).toBe(before + 2);
-    const voteForTick = t.release(voteForWrite).deliverPending('A→B', 'accept').hold('B→A', 'accepted');
-    expect(voteForTick).toHaveLength(1);
-    expect(chosen()).toBe(before + 3);
-    t.release(voteForTick);
-    expect(chosen()).toBe(before + 3);
+  test.each([
+    ['at once', 0],
+    ['slowly', 200],
+  ])('does not fall back if the last entries of a crashed leader reach all other acceptors late, and %s', (_, gapMs) => {
+    const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: { election: { least: 60_000, most: 70_000 } } }).runFor(1000);
+    const backlog = Array.from({ length: 6 }, () => {
+      t.submit('A', 'x', 60_000);
+      const late = t.deliverAll('A').hold('A→B,C', 'accept');
+      t.runFor(1000, 'A').lose('*→*');
+      return late;
+    });
+    expect(backlog.flat().length).toBeGreaterThan(5);
+    t.crash('A').wait(30_000).lose('*→*');
+    for (const late of backlog) t.release(late).wait(gapMs);
+    expect(t.wait(60_000).lose('*→*').elect('B', 'C').deliverAll().leads('B')).toBe(true);
+    expect(Math.abs(ahead(write(t, 'B'), 'B'))).toBeLessThan(500);
+  });
+
+  test('does not fall back if a candidate receives its promises late', () => {
+    const t = write(ScriptedCluster.withLeader('A', ['A', 'B'], { options: { election: { least: 60_000, most: 70_000 } } }), 'A');
+    const promises = t.crash('A').holdAll('C→B', 'timeReckoned', 'promise');
+    t.wait(60_000).trigger('B', 'leader', { kind: 'electionTimer' }).runFor(20_000).heal();
+    expect(promises).not.toEqual([]);
+    expect(t.release(promises).runFor(100).leads('B')).toBe(true);
+    expect(Math.abs(ahead(write(t, 'B'), 'B'))).toBeLessThan(500);
+  });
+
+  test('does not step over a command of a leader that started behind, because a clock was set back', () => {
+    const t = write(ScriptedCluster.withLeader('A', ['A', 'B', 'C']).runFor(1000), 'A');
+    t.crash('A').crash('B').clocks.B = -HOUR_MS;
+    t.wait(60_000).lose('*→*').start('B').deliverAll().wait(1000).lose('*→*').elect('B', 'C').runFor(1000);
+    t.submit('B', 'lease');
+    expect(t.deliverAll().applied('B')).toContain('lease');
+    const before = ahead(t, 'B');
+    expect(before).toBeLessThan(-50_000);
+    t.crash('B').lose('*→*').start('A').deliverAll().wait(1000).lose('*→*').elect('A', 'C');
+    expect(ahead(write(t.runFor(1000), 'A'), 'A') - before).toBeLessThan(500);
+    expect(t.applied('A').at(-1)).toBe('x');
+  });
+
+  test('does not follow one clock that is behind while another node is down', () => {
+    const t = write(ScriptedCluster.withLeader('A', ['A', 'B']).runFor(1000), 'A');
+    t.clocks.B = -HOUR_MS;
+    expect(Math.abs(ahead(write(t.crash('C').runFor(30_000), 'A'), 'A'))).toBeLessThan(500);
+  });
+
+  test('does not jump if the clocks are set forward during a rolling restart', () => {
+    const t = write(ScriptedCluster.withLeader('A', ['A', 'B']).runFor(1000), 'A');
+    for (const node of ['B', 'C']) {
+      t.clocks[node] = HOUR_MS;
+      write(t.restart(node).runFor(500), 'A').runFor(3000);
+    }
+    expect(ahead(succeed(t, 'A', 'B', 'C'), 'B')).toBeLessThan(2000);
   });
 
   test('that ran ahead is reported, and converges without going backwards', () => {
@@ -152,7 +191,7 @@ describe('log time', () => {
     expect(before - after).toBeLessThan(2000);
   });
 
-  test('that fell behind while all machines were suspended is reported, and recovers when an operator confirms the clocks', () => {
+  test('that fell behind while all virtual machines were paused is reported, and recovers when an operator confirms the clocks', () => {
     const t = write(ScriptedCluster.withLeader('A').runFor(1000), 'A');
     for (const node of ['A', 'B', 'C']) t.clocks[node] = HOUR_MS;
     write(t.runFor(8000), 'A');
@@ -354,8 +393,10 @@ test.each(['A', 'C'])('unchosen entries of a deposed leader do not make log time
     t.submit('A', `unchosen ${i}`, 60_000);
     t.runFor(1000, 'A');
   }
-  // The first entry arrives 8 s late, so B starts 8 s behind.
-  t.release(late).lose('*→*').crash('A').restart('B').restart('C').deliverAll('B', 'C').elect('B', 'C').deliverAll('B', 'C');
+  // The clocks of B and C are set back while they are down, so B starts 8 s behind.
+  t.release(late).lose('*→*').crash('A');
+  t.clocks.B = t.clocks.C = -8000;
+  t.restart('B').restart('C').deliverAll('B', 'C').elect('B', 'C').deliverAll('B', 'C');
   expect(t.leads('B')).toBe(true);
   const before = ahead(writeAmong(t, 'B', 'B', 'C'), 'B');
   expect(before).toBeLessThan(-7000);
