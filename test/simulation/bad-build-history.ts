@@ -28,10 +28,10 @@ export interface Ledger {
 const isCorrect = ({ deposits, balance }: Ledger): boolean => balance === deposits * AMOUNT;
 
 /** The bad build loses part of each deposit. `observe` receives the state whenever the program sees it. Logs are short, so nodes need snapshots. */
-export const ledgerOf = (build: Build, observe: (state: Ledger) => void = () => {}) =>
+export const ledgerOf = (build: Build, observe: (state: Ledger) => void = () => {}, confirm = false) =>
   replicated({
     name: 'ledger',
-    protocol: multiPaxos({ tail: 4, snapshot: { slots: 8 }, changedReplay: 'accept', confirm: false }),
+    protocol: multiPaxos({ tail: 4, snapshot: { slots: 8 }, ...(!confirm && { changedReplay: 'accept', confirm }) }),
     initial: { deposits: 0, balance: 0, owner: SECRET },
     commands: {
       deposit: (value) => {
@@ -52,14 +52,17 @@ export interface HistoryOptions {
   readonly topology?: keyof typeof TOPOLOGIES;
   readonly isEncrypted?: boolean;
   readonly seed?: number;
+  /** True for the default settings. Otherwise the replicas compare their states afterwards, and accept a replay that differs. */
+  readonly confirm?: boolean;
 }
 
 /**
  * A cluster in virtual time on which an operator deploys good and bad builds. The log is in memory, and saved states are real files.
- * The replicas compare their states afterwards, instead of confirming their writes. Every step checks these invariants:
+ * Every step checks these invariants:
  *
  * - `CorrectCopySurvives`: a correct state that a snapshot has replaced with a wrong one is in a file, and stays there.
  * - `MinorityReplacesNothing`: no repair of a correct state starts by itself unless a majority of the replicas has run the bad build.
+ *   With confirmation, a tie replaces it too, unless its process is older than those of the bad build.
  * - `NoPlaintext`: the files of an encrypted storage do not show the state.
  */
 export class BadBuildHistory {
@@ -68,6 +71,8 @@ export class BadBuildHistory {
   readonly #programs = new Map<string, ReturnType<typeof ledgerOf>>();
   readonly #builds = new Map<string, Build>();
   readonly #haveRunBadBuild = new Set<string>();
+  /** The replicas that were running when the bad build was first deployed, and have not restarted since. */
+  readonly #veterans = new Set<string>();
   readonly #storages = new Map<string, MemoryStorage>();
   /** The last state that each node's program has seen since it started. */
   readonly #seen = new Map<string, Ledger>();
@@ -147,6 +152,10 @@ export class BadBuildHistory {
     return this.cluster.settle(Promise.all(reads));
   }
 
+  linearizableState(id: string): Promise<Ledger> {
+    return this.cluster.settle(this.#clientOf(id).state());
+  }
+
   /** Returns the paths of the saved states, each with its contents. */
   async saved(): Promise<ReadonlyMap<string, Ledger>> {
     const names = readdirSync(this.root, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.backup'));
@@ -179,17 +188,23 @@ export class BadBuildHistory {
   }
 
   #boot(id: string, build: Build): void {
-    const program = ledgerOf(build, (state) => {
-      const before = this.#seen.get(id);
-      // With the good build, only a snapshot turns a correct state into a wrong one.
-      if (build === 'good' && before !== undefined && isCorrect(before) && !isCorrect(state))
-        this.#owed = Math.max(this.#owed, before.deposits);
-      this.#seen.set(id, state);
-    });
+    const program = ledgerOf(
+      build,
+      (state) => {
+        const before = this.#seen.get(id);
+        // With the good build, only a snapshot turns a correct state into a wrong one.
+        if (build === 'good' && before !== undefined && isCorrect(before) && !isCorrect(state))
+          this.#owed = Math.max(this.#owed, before.deposits);
+        this.#seen.set(id, state);
+      },
+      this.options.confirm,
+    );
     this.#programs.set(id, program);
     this.#builds.set(id, build);
     this.#seen.delete(id);
     if (build === 'bad') this.#haveRunBadBuild.add(id);
+    if (this.#haveRunBadBuild.size === 0) this.#veterans.add(id);
+    else this.#veterans.delete(id);
     const plain = this.#storages.get(id) ?? Object.assign(new MemoryStorage(), { stateDirectory: join(this.root, id) });
     this.#storages.set(id, plain);
     const storage = this.options.isEncrypted ? new EncryptedStorage(plain, KEYS) : plain;
@@ -206,6 +221,7 @@ export class BadBuildHistory {
     const seen = this.#seen.get(id);
     const isResumed = this.statusOf(id)?.health?.reason?.includes('stopped before');
     if (seen === undefined || !isCorrect(seen) || this.#isOperatorRepairing || isResumed) return;
+    if (this.statusOf(id)?.health?.reason?.includes('none with a majority') && !this.#veterans.has(id)) return;
     if (this.replicas.filter((each) => this.#haveRunBadBuild.has(each)).length <= this.replicas.length / 2)
       this.#violations.push(`MinorityReplacesNothing does not hold: ${id} repairs a correct state`);
   }

@@ -15,12 +15,12 @@ const advanceLog = async (history: BadBuildHistory): Promise<void> => {
   for (const id of history.cluster.running) if (history.replicas.includes(id)) await history.deploy(id);
 };
 
-test.each(seeds(5, 300))(
-  'a random history of deploys and downtime keeps a correct copy, and a rollback restores service (seed %i)',
-  async (seed) => {
+test.each(seeds(5, 300).flatMap((seed) => [true, false].map((confirm) => [seed, confirm] as const)))(
+  'a random history of deploys and downtime keeps a correct copy, and a rollback restores service (seed %i, confirm: %s)',
+  async (seed, confirm) => {
     const random = new SeededRandom(seed);
     const topology = (['three', 'witness', 'three', 'five', 'three'] as const)[seed % 5] ?? 'three';
-    const history = await BadBuildHistory.start({ seed, topology, isEncrypted: seed % 2 === 0 });
+    const history = await BadBuildHistory.start({ seed, topology, isEncrypted: seed % 2 === 0, confirm });
     const { cluster, replicas } = history;
     const steps: readonly ((id: string) => unknown)[] = [
       (id) => history.deploy(id, 'bad').then(() => history.deposit()),
@@ -46,9 +46,9 @@ test.each(seeds(5, 300))(
   },
 );
 
-/** Node a runs the bad build, and c has copied its state. Only b is correct. */
-const copiedCanary = async (): Promise<BadBuildHistory> => {
-  const history = await BadBuildHistory.start();
+/** Node a runs the bad build, and c has copied its state. Only b is correct, until it can reach c. */
+const copiedCanary = async (options: HistoryOptions = {}, restartsCopy = false): Promise<BadBuildHistory> => {
+  const history = await BadBuildHistory.start(options);
   history.cluster.run(200).stopGracefully('c');
   await advanceLog(history);
   await history.deploy('a', 'bad');
@@ -57,6 +57,7 @@ const copiedCanary = async (): Promise<BadBuildHistory> => {
   const reconnect = history.cluster.network.partition(['b'], ['c']);
   await history.deploy('c');
   await history.wait(3000);
+  if (restartsCopy) await history.deploy('c');
   reconnect();
   await history.wait(15_000);
   return history;
@@ -76,6 +77,35 @@ test('a restart does not give a copy its vote', async () => {
   await history.deploy('c');
   await history.wait(35_000);
   expect(await history.correctness()).toEqual([false, true, false]);
+});
+
+test.each([false, true])('with confirmation, a canary and its copy lose the tie (the copy restarts: %s)', async (restartsCopy) => {
+  const history = await copiedCanary({ confirm: true }, restartsCopy);
+  expect(await history.correctness()).toEqual([true, true, true]);
+});
+
+test('with confirmation, a copy completes the majority of a replica that nothing contradicts', async () => {
+  const history = await BadBuildHistory.start({ confirm: true });
+  history.cluster.run(200).stopGracefully('c');
+  await advanceLog(history);
+  history.cluster.stopGracefully('b');
+  await history.deploy('c');
+  await history.deposit();
+  expect(await history.linearizableState('a')).toEqual({ deposits: 15, balance: 75 });
+});
+
+test('with confirmation, a canary beside a witness wins no tie, even as the leader', async () => {
+  const history = await BadBuildHistory.start({ topology: 'witness', isEncrypted: true, confirm: true });
+  await history.deploy('a', 'bad');
+  await history.cluster.settle(history.cluster.node(history.cluster.leader()).transferLeadership({ to: 'a' }));
+  await history.deposit(2);
+  await history.wait(5000);
+  expect(await history.correctness()).toEqual([true, true]);
+});
+
+test('with confirmation, a bad majority replaces a correct state only after it is saved', async () => {
+  const history = await badMajority({ confirm: true });
+  expect([...(await history.saved()).values()]).toEqual([{ deposits: 3, balance: 15 }]);
 });
 
 test('a copy votes again as soon as all hashes agree', async () => {

@@ -327,3 +327,21 @@ describe('a checkpoint', () => {
     expect(bench.log).toEqual(['one < go', 'checkpoint one', 'one < done']);
   });
 });
+
+test('lazy records are appended by themselves once 4,096 wait', () => {
+  const appended: number[] = [];
+  const journal = { append: (records: readonly JournalRecord[]) => [appended.push(records.length)], checkpoint: () => [] };
+  const gate = new DurabilityGate(
+    journal,
+    0,
+    () => {},
+    () => {},
+    () => {},
+  );
+  const owner = new PendingWrites('learner');
+  for (let i = 0; i < 10_000; i++) {
+    gate.persistLazily(owner, bytes('digest'));
+    gate.flush();
+  }
+  expect(appended).toEqual([4096, 4096]);
+});

@@ -63,6 +63,8 @@ interface Checkpoint {
  */
 const MAX_PENDING_BYTES = 64 * 1024 * 1024;
 const MAX_HELD_MESSAGES = 65_536;
+/** Number of lazy records that cause an append of their own. A node without an acceptor may never write any other record. */
+const MAX_LAZY_RECORDS = 4096;
 
 class WriteBatch {
   readonly records: JournalRecord[] = [];
@@ -137,7 +139,7 @@ export class DurabilityGate {
   }
 
   persistLazily(owner: PendingWrites, record: Uint8Array): void {
-    this.#lazyRecords.push({ owner, record });
+    if (this.#lazyRecords.push({ owner, record }) >= MAX_LAZY_RECORDS) this.#addLazyRecords();
   }
 
   /**

@@ -7,6 +7,13 @@ import { expectSafe, expectViolation } from '../assertions.js';
 
 const THREE = confirmationSpecification(3);
 const BESIDE_WITNESS = confirmationSpecification(2, 1);
+/** Two voters replace a single one, one of three is replaced, and one replaces another. */
+const MOVING = confirmationSpecification(3, 0, { leaving: 1, joining: 2 });
+const REPLACING = confirmationSpecification(4, 0, { leaving: 1, joining: 1 });
+const SWAPPING = confirmationSpecification(2, 0, { leaving: 1, joining: 1 });
+const TWO_SLOTS_AND_TIE = confirmationModel({ slots: 2, rounds: 1, replays: 0 });
+const ONE_SLOT = confirmationModel({ slots: 1, rounds: 0, replays: 0 });
+const TIE_WITHOUT_REPLAY = confirmationModel({ slots: 1, rounds: 1, replays: 0 });
 const TIE = confirmationModel({ slots: 1, rounds: 1, replays: 1 });
 const TWO_SLOTS = confirmationModel({ slots: 2, rounds: 0, replays: 1 });
 
@@ -28,11 +35,31 @@ test('three replicas and two witnesses keep every shown state', () => {
   expectSafe(confirmationSpecification(3, 2), confirmationModel({ slots: 1, rounds: 0, replays: 1 }), 1153);
 });
 
+test('a change of members keeps every shown state', () => {
+  expectSafe(REPLACING, ONE_SLOT, 2802);
+});
+
+test('a change of members keeps every shown state through a tie', () => {
+  expectSafe(MOVING, TIE_WITHOUT_REPLAY, 21_952);
+});
+
+test('a new voter keeps every shown state after a tie of the old one', () => {
+  expectSafe(SWAPPING, TWO_SLOTS_AND_TIE, 47_936);
+});
+
+test('a replica that adds another and a witness keeps every shown state before and after the change', () => {
+  expectSafe(confirmationSpecification(2, 1, { leaving: 0, joining: 2 }), TWO_SLOTS, 27_495);
+});
+
 test.runIf(isDeep)('three replicas keep every shown state through two ties', () => {
   expectSafe(THREE, confirmationModel({ slots: 1, rounds: 2, replays: 0 }), 119_110);
 });
 
 test.each(rulesOf(THREE))('removing the rule "%s: %s" violates an invariant', (action, rule) => {
-  const [specification, model] = action === 'witness' || action === 'adopt' ? [BESIDE_WITNESS, TWO_SLOTS] : [THREE, TIE];
-  expectViolation(without(specification, action, rule), model);
+  const violates = (specification: typeof THREE, model: typeof TIE) => expectViolation(without(specification, action, rule), model);
+  if (action === 'settle' || rule.includes('includes the change')) violates(MOVING, TIE_WITHOUT_REPLAY);
+  else if (rule.includes('round that confirmed')) violates(SWAPPING, TWO_SLOTS_AND_TIE);
+  else if (rule.includes('settled change')) violates(REPLACING, ONE_SLOT);
+  else if (action === 'witness' || action === 'adopt') violates(BESIDE_WITNESS, TWO_SLOTS);
+  else violates(THREE, TIE);
 });

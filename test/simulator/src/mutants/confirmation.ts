@@ -28,8 +28,8 @@ export const confirmationMutants: readonly Mutant[] = [
   {
     name: 'witness-holds-nothing',
     file: `${CONFIRMATION}/witness.ts`,
-    find: 'const record = this.#record;',
-    replace: 'const record = this.#record; record.enter(record.round, NO_CHECKSUM);',
+    find: 'if (request.vote !== undefined &&',
+    replace: 'record.enter(record.round, NO_CHECKSUM); if (request.vote !== undefined &&',
     breaks: 'a witness votes only for checksums that continue the one that it holds',
   },
 ];

@@ -17,7 +17,7 @@ const prefixesOf = (writes = ''): string[] => [...writes].map((_, i) => writes.s
 const statesOfLength = (length: number): string[] =>
   length === 0 ? [''] : statesOfLength(length - 1).flatMap((writes) => OUTCOMES.map((outcome) => writes + outcome));
 
-/** Replicas are interchangeable, and so are witnesses. */
+/** Voters are interchangeable, because each carries its roles. */
 const sorted = (voters: readonly Voter[]): Voter[] =>
   voters
     .map((voter) => ({ voter, key: fingerprint(voter) }))
@@ -57,6 +57,7 @@ export const confirmationModel = ({ slots, rounds, replays }: ConfirmationBounds
       ),
       transfer: each(isReplica, (voter, state) => sources(state, (donor) => donor !== voter && hasState(donor))),
       yield: each(isReplica, ({ promised }) => (promised < rounds ? [{ round: promised + 1 }] : [])),
+      settle: ({ isSettled }) => (isSettled ? [] : [{}]),
       win: each(hasState, ({ promised, round }) => (promised > round ? [{}] : [])),
     },
     atOnce: ['show', 'vouch'],

@@ -9,6 +9,9 @@ type Writes = string;
 /** A replica or a witness. A kill loses none of this, except that the replay may give another `state`. */
 export interface Voter {
   readonly isWitness: boolean;
+  /** Whether it is a voter before the change of members, and after it. */
+  readonly isOld: boolean;
+  readonly isNew: boolean;
   /** Undefined on a witness, and on a replica that must copy a state. */
   state: Writes | undefined;
   /** The round that its state belongs to. Each round begins with the state of one replica. */
@@ -31,6 +34,18 @@ export interface State {
   shown: Writes[];
   /** The number of replays that have given another state. */
   changedReplays: number;
+  /** The length of the state that includes the change of members, or 0 without one. */
+  readonly changeEnd: number;
+  /** The round in which the old voters first confirmed it. Every claim of it names that round or a later one. */
+  changeRound?: number;
+  /** True once the old voters are no longer needed. */
+  isSettled: boolean;
+}
+
+/** A change of members in the first slot. The first `leaving` replicas are removed, and the last `joining` voters are added. */
+export interface MembersChange {
+  readonly leaving: number;
+  readonly joining: number;
 }
 
 type At = { readonly at: number };
@@ -57,6 +72,8 @@ export interface Steps {
   readonly yield: At & { readonly round: number };
   /** A replica's state becomes the first of the round that it has promised. */
   readonly win: At;
+  /** The leader ends the change of members. */
+  readonly settle: object;
   /** A replica sends a reply, or answers a linearizable read, a watch or a feed. */
   readonly show: WithWrites;
 }
@@ -68,7 +85,15 @@ const including = (all: readonly Writes[], writes: Writes): Writes[] =>
   all.some((one) => one.startsWith(writes)) ? [...all] : [...all.filter((one) => !writes.startsWith(one)), writes].sort();
 
 const of = ({ voters }: State, at: number): Voter => voters[at] as Voter;
-const replicasOf = ({ voters }: State): readonly Voter[] => voters.filter(({ isWitness }) => !isWitness);
+const replicasIn = (voters: readonly Voter[]): readonly Voter[] => voters.filter(({ isWitness }) => !isWitness);
+const hasConfirmedChange = ({ changeEnd }: State, { confirmed }: Voter): boolean => confirmed.length >= changeEnd;
+
+/** Returns true if the replica still counts the old voters. */
+const isBeforeChange = (state: State, at: number): boolean => !state.isSettled && !hasConfirmedChange(state, of(state, at));
+
+/** Returns the voters whose votes and promises a replica counts. */
+const electorateOf = (state: State, at: number): readonly Voter[] =>
+  state.voters.filter(({ isOld, isNew }) => (isBeforeChange(state, at) ? isOld : isNew));
 
 const castVote = (voter: Voter, vote: Writes): void => {
   voter.vote = vote;
@@ -96,15 +121,18 @@ const supersedes = (source: Voter, writes: Writes | undefined, { round, vote }: 
  * Specification of confirmation: callers see a state only once a majority of the voters has vouched for it. Every execution and every
  * replay may have any outcome, and any voter may be missing for any time. Read replicas only `adopt`, `transfer` and `show`.
  */
-export const confirmationSpecification = (replicas: number, witnesses = 0): Specification<State, Steps> => ({
+export const confirmationSpecification = (replicas: number, witnesses = 0, change?: MembersChange): Specification<State, Steps> => ({
   name: 'confirmation',
   begin: () => ({
     voters: Array.from({ length: replicas + witnesses }, (_, i) => ({
       ...{ isWitness: i >= replicas, state: i < replicas ? '' : undefined },
+      ...{ isOld: i < replicas + witnesses - (change?.joining ?? 0), isNew: i >= (change?.leaving ?? 0) },
       ...{ round: 0, promises: {}, promised: 0, vote: '', sent: {}, confirmed: '' },
     })),
     shown: [],
     changedReplays: 0,
+    changeEnd: change === undefined ? 0 : 1,
+    isSettled: change === undefined,
   }),
   actions: {
     execute: { when: {}, does: (state, { at, writes }) => setState(of(state, at), writes) },
@@ -141,17 +169,27 @@ export const confirmationSpecification = (replicas: number, witnesses = 0): Spec
     confirm: {
       when: {
         'a majority has voted for its checksum in its round': (state, { at, writes }) =>
-          state.voters.filter(({ sent }) => sent[of(state, at).round]?.some((vote) => vote.startsWith(writes))).length >
-          state.voters.length / 2,
+          electorateOf(state, at).filter(({ sent }) => sent[of(state, at).round]?.some((vote) => vote.startsWith(writes))).length >
+          electorateOf(state, at).length / 2,
+        // Old votes for an outvoted state may be a majority of the new voters.
+        'it has confirmed a settled change, or counts the old voters up to it': (state, { at, writes }) =>
+          isBeforeChange(state, at)
+            ? of(state, at).isOld && writes.length <= state.changeEnd
+            : of(state, at).isNew && hasConfirmedChange(state, of(state, at)),
         'it has promised no higher round': (state, { at }) => of(state, at).promised === of(state, at).round,
       },
-      does: (state, { at, writes }) => learn(of(state, at), writes),
+      does: (state, { at, writes }) => {
+        if (isBeforeChange(state, at)) state.changeRound ??= of(state, at).round;
+        learn(of(state, at), writes);
+      },
     },
     adopt: {
       when: {
         // After a replay that differed, the state says nothing about the vote.
         'it retracts only a vote that the claim contradicts': (state, { at, writes, retractsVote }) =>
           !retractsVote || conflicts(of(state, at).vote, writes),
+        // The new voters took no part in the rounds of the old ones.
+        'it has promised the round that confirmed the change': (state, { at }) => of(state, at).promised >= (state.changeRound ?? 0),
       },
       does: (state, { at, writes, retractsVote }) => {
         const voter = of(state, at);
@@ -183,10 +221,16 @@ export const confirmationSpecification = (replicas: number, witnesses = 0): Spec
     win: {
       when: {
         'every voting replica has promised the round': (state, { at }) =>
-          replicasOf(state).every(({ promises }) => promises[of(state, at).promised] !== undefined),
+          electorateOf(state, at).includes(of(state, at)) &&
+          replicasIn(electorateOf(state, at)).every(({ promises }) => promises[of(state, at).promised] !== undefined),
+        // The old voters have promised nothing, and may have confirmed the change after the new ones promised.
+        'its state includes the change, if it counts the new voters': (state, { at }) =>
+          isBeforeChange(state, at) || confirmedPart(of(state, at), of(state, at).state).length >= state.changeEnd,
         'its state includes every claim of the promises': (state, { at }) => {
           const voter = of(state, at);
-          return replicasOf(state).every(({ promises }) => (promises[voter.promised] ?? 0) <= confirmedPart(voter, voter.state).length);
+          return replicasIn(electorateOf(state, at)).every(
+            ({ promises }) => (promises[voter.promised] ?? 0) <= confirmedPart(voter, voter.state).length,
+          );
         },
       },
       does: (state, { at }) => {
@@ -194,6 +238,16 @@ export const confirmationSpecification = (replicas: number, witnesses = 0): Spec
         voter.round = voter.promised;
         castVote(voter, voter.state as Writes);
       },
+    },
+    settle: {
+      when: {
+        'a majority of the new voters, or all their replicas, have confirmed the change': (state) => {
+          const voters = state.voters.filter(({ isNew }) => isNew);
+          const holders = replicasIn(voters).filter((voter) => hasConfirmedChange(state, voter));
+          return holders.length > voters.length / 2 || holders.length === replicasIn(voters).length;
+        },
+      },
+      does: (state) => void (state.isSettled = true),
     },
     show: {
       when: { 'the state is confirmed': (state, { at, writes }) => of(state, at).confirmed.startsWith(writes) },
@@ -204,6 +258,8 @@ export const confirmationSpecification = (replicas: number, witnesses = 0): Spec
     'no two shown states conflict': ({ shown }) => shown.length <= 1,
     'a replica holds each shown state, unless a replay has differed': ({ voters, shown, changedReplays }) =>
       changedReplays > 0 || shown.every((writes) => voters.some(({ state }) => state?.startsWith(writes))),
+    'a settled change can be learned without the old voters': (state) =>
+      !state.isSettled || state.voters.some((voter) => voter.isNew && hasConfirmedChange(state, voter)),
   },
   dangers: {
     'a replica has voted against a shown state': ({ voters, shown: [writes = ''] }) => voters.some(({ vote }) => conflicts(vote, writes)),

@@ -7,8 +7,9 @@ import type { WitnessRequest } from '../messages/confirmation.js';
 import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import { ConfirmationRecord } from '../shared/confirmation-record.js';
+import { ReplicaProbes } from '../shared/replica-probes.js';
 
-/** Number of records after which the older ones are deleted from the storage. */
+/** Number of records after which the older ones are deleted from the storage, even without a checkpoint of the acceptor. */
 const RECORDS_PER_COMPACTION = 4096;
 
 /**
@@ -23,6 +24,15 @@ export class Witness implements Role<WitnessRequest> {
     private readonly effects: Effects<MultiPaxosMessage>,
   ) {
     this.#record = new ConfirmationRecord(context, effects);
+    context.shared?.(ReplicaProbes).compactWitness.set(context.self, () => this.#compact());
+  }
+
+  /** Follows each checkpoint of the acceptor. The storage could otherwise delete no part of its log after the witness's oldest record. */
+  #compact(): void {
+    const record = this.#record;
+    if (record.sequence === 0) return;
+    record.rewrite();
+    this.effects.clearAside({ [Symbol.iterator]: () => record.retained.values() });
   }
 
   [Kind.witnessRequest](request: WitnessRequest, learner: Address): void {
@@ -32,7 +42,7 @@ export class Witness implements Role<WitnessRequest> {
       record.setVote(request.vote);
       record.setConfirmed(request.isDecisive ? request.vote : NO_CHECKSUM);
       record.write();
-      if (record.sequence % RECORDS_PER_COMPACTION === 0) this.effects.clearAside({ [Symbol.iterator]: () => record.retained.values() });
+      if (record.sequence % RECORDS_PER_COMPACTION === 0) this.#compact();
     }
     const { promised, round, vote, confirmed } = record;
     const report = { standing: 'witness', promised, round, votes: [vote], confirmed, wants: 'nothing', evidence: undefined } as const;

@@ -10,15 +10,18 @@ import { Kind } from './kinds.js';
  * - `contested`: it knows of one.
  * - `outnumbered`: its writes cannot get a majority, so it waits for a tie to be broken.
  * - `stateless`: it needs a copy of another replica's state.
+ * - `copied`: it has copied disputed writes, and does not vote for them.
  * - `passive`: it runs with `confirm: false`, and only answers requests.
  * - `witness`: it has no replica, and holds the checksum of one.
  */
-export type ConfirmationStanding = 'agreeing' | 'contested' | 'outnumbered' | 'stateless' | 'passive' | 'witness';
+export type ConfirmationStanding = 'agreeing' | 'contested' | 'outnumbered' | 'stateless' | 'copied' | 'passive' | 'witness';
 
 /** The facts from which an operator learns why replicas differ. */
 export interface DisputeEvidence {
   readonly nodeVersion: string;
   readonly timeZone: string;
+  /** The wall clock at the start of the replica. It only selects the preferred winner of a tie. */
+  readonly startedAt: number;
   /** The digest after each command of the sender's first unconfirmed slot, if that has several. */
   readonly commands: readonly number[];
 }
@@ -69,13 +72,13 @@ export type ConfirmationTimer = KindOnly<'synod:confirmationTimer'>;
 export const confirmationReportCodec = since(
   17,
   message<ConfirmationReport>(Kind.confirmationReport, {
-    standing: oneOf('agreeing', 'contested', 'outnumbered', 'stateless', 'passive', 'witness'),
+    standing: oneOf('agreeing', 'contested', 'outnumbered', 'stateless', 'passive', 'witness', 'copied'),
     promised: index,
     round: index,
     votes: list(checksumAt, 12),
     confirmed: checksumAt,
     wants: oneOf('nothing', 'report', 'subscription'),
-    evidence: orNone(structure<DisputeEvidence>({ nodeVersion: text, timeZone: text, commands: list(u32, 4) })),
+    evidence: orNone(structure<DisputeEvidence>({ nodeVersion: text, timeZone: text, startedAt: index, commands: list(u32, 4) })),
   }),
 );
 

@@ -8,9 +8,22 @@ import type { MultiPaxosMessage } from '../messages.js';
 /** The first byte of the record, which distinguishes it from the role's other auxiliary (`setAside`) storage records. */
 const CONFIRMATION_RECORD_TAG = 9;
 
-type Fields = Pick<ConfirmationRecord, 'sequence' | 'promised' | 'round' | 'vote' | 'confirmed'>;
+export type ConfirmationFields = Pick<ConfirmationRecord, 'sequence' | 'promised' | 'round' | 'vote' | 'confirmed'>;
 
-const recordField = structure<Fields>({ sequence: index, promised: index, round: index, vote: checksumAt, confirmed: checksumAt });
+const recordField = structure<ConfirmationFields>({
+  sequence: index,
+  promised: index,
+  round: index,
+  vote: checksumAt,
+  confirmed: checksumAt,
+});
+
+/** Returns the newest record among a role's auxiliary ones. Throws `MalformedError`. */
+export const confirmationIn = (aside: Iterable<Uint8Array> | undefined): ConfirmationFields | undefined =>
+  recordsIn(aside, CONFIRMATION_RECORD_TAG, recordField).reduce<ConfirmationFields | undefined>(
+    (newest, fields) => (fields.sequence > (newest?.sequence ?? 0) ? fields : newest),
+    undefined,
+  );
 
 /**
  * What a replica or witness has reported about its writes. It outlives a kill without a sync, and a power cut from the next log write
@@ -30,8 +43,7 @@ export class ConfirmationRecord {
     context: Pick<ActorContext, 'recovered'>,
     private readonly effects: Effects<MultiPaxosMessage>,
   ) {
-    for (const fields of recordsIn(context.recovered.aside, CONFIRMATION_RECORD_TAG, recordField))
-      if (fields.sequence > this.sequence) Object.assign(this, fields);
+    Object.assign(this, confirmationIn(context.recovered.aside));
   }
 
   promise(round: number): void {
@@ -60,6 +72,12 @@ export class ConfirmationRecord {
     this.#isChanged = false;
     this.sequence++;
     this.effects.setAsideUnsynced(recordOf(CONFIRMATION_RECORD_TAG, recordField, this));
+  }
+
+  /** Writes an existing record again, because no checkpoint replaces its unsynced copy, which may be encrypted with a retired key. */
+  rewrite(): void {
+    this.#isChanged ||= this.sequence > 0;
+    this.write();
   }
 
   /** The storage records that must be kept when `clearAside` deletes the others. */

@@ -11,10 +11,11 @@ describe('a client that reads a whole state', () => {
     const effects = new Effects((effect: Effect) => {
       if (effect.effect === 'send') sent.push(effect.message);
     });
+    const position = { next, time: 0 };
     const replica = {
       next,
       snapshot: () => [new Uint8Array(10), new Uint8Array(10)],
-      health: new ReplicaHealth({ next, time: 0 }),
+      health: new ReplicaHealth(position),
       stallReason: undefined,
       timesSetAside: 0,
     };
@@ -25,7 +26,7 @@ describe('a client that reads a whole state', () => {
       reads.stateRequest({ kind: 'stateRequest', transfer, fragment, atLeast }, addressOf('client', 'proposer'));
       return sent.splice(0);
     };
-    return { replica, ask };
+    return { replica, position, ask };
   };
 
   test('gets no state older than the last one that it saw', () => {
@@ -41,6 +42,14 @@ describe('a client that reads a whole state', () => {
     expect(ask(0)).toEqual([]);
     replica.health.report({ kind: 'cleared', cause: 'outvoted' });
     expect(ask(0)).toMatchObject([{ kind: 'snapshotFragment' }]);
+  });
+
+  test('gets the new state if a snapshot has replaced the one from which its withheld first fragment came', () => {
+    const { replica, position, ask } = reading();
+    ask(0);
+    replica.next = position.next = 9;
+    replica.health.report({ kind: 'loaded' });
+    expect(ask(0)).toMatchObject([{ next: 9 }]);
   });
 
   test('is refused only if there are too many readers or its snapshot is gone, and not for a duplicate request', () => {

@@ -1,11 +1,22 @@
-import { colocated, type MultiPaxosSettings, multiPaxos, replicated, type Topology, topology } from '@synod/core';
+import { colocated, decorate, type MultiPaxosSettings, multiPaxos, type Part, replicated, type Topology, topology } from '@synod/core';
+import type { Envelope } from '@synod/core/consensus';
 import { always, calm } from '@synod/core/simulation';
 import { fastPaxos } from '@synod/fast-paxos';
+import { filter } from 'rxjs';
 import { VirtualCluster } from '../../../../../support/virtual-cluster.js';
 
 export interface LedgerOptions extends MultiPaxosSettings {
   readonly isFast?: boolean;
 }
+
+export interface DeployOptions extends LedgerOptions {
+  readonly joins?: boolean;
+  readonly parts?: readonly Part[];
+}
+
+/** A part that loses the messages to a node's learner for which `isLost` returns true. */
+export const losing = (isLost: (envelope: Envelope) => boolean): Part =>
+  decorate('learner', (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter((envelope) => !isLost(envelope))), context));
 
 /** A program whose command `charge` appends `fee()`, which stands for anything outside the value. `note` is deterministic. */
 export const ledgerWith = (fee: () => number, { isFast, ...settings }: LedgerOptions = {}) =>
@@ -28,31 +39,40 @@ export const WITH_WITNESS = topology({ a: ['*'], b: ['*'], w: ['acceptor'] });
 export const MESSAGE_DELAY_MS = 5;
 const DISK = { read: always(0), write: always(0), name: always(0), sync: always(1) };
 
-/** A cluster on simulated disks, in which each process may charge another fee. Node a leads at first. */
+/** A cluster, by default on simulated disks, in which each process may charge another fee. Node a leads at first. */
 export class LedgerCluster extends VirtualCluster {
   readonly #programs = new Map<string, Ledger>();
 
   constructor(
     placed: Topology = colocated(['a', 'b', 'c']),
     private readonly options: LedgerOptions = {},
+    storage: 'disk' | 'memory' = 'disk',
   ) {
-    super({ topology: placed, network: { ...calm, delay: always(MESSAGE_DELAY_MS) }, disk: DISK, mayFail: true });
+    super({
+      topology: placed,
+      network: { ...calm, delay: always(MESSAGE_DELAY_MS) },
+      ...(storage === 'disk' && { disk: DISK }),
+      mayFail: true,
+    });
   }
 
   /** Starts the members with these fees. The default fee is 1. */
-  async boot(fees: Readonly<Record<string, number | (() => number)>> = {}): Promise<this> {
-    for (const id of this.topology.nodes) this.deploy(id, fees[id] ?? 1);
+  async boot(
+    fees: Readonly<Record<string, number | (() => number)>> = {},
+    options: Readonly<Record<string, DeployOptions>> = {},
+  ): Promise<this> {
+    for (const id of this.topology.nodes) this.deploy(id, fees[id] ?? 1, options[id]);
     this.run(3000);
     if (this.leader() !== 'a') await this.settle(this.node(this.leader()).transferLeadership({ to: 'a' }));
     return this.run(1000);
   }
 
   /** Starts a node that is not running, on the data that it had. */
-  deploy(id: string, fee: number | (() => number), options: LedgerOptions & { readonly joins?: boolean } = {}): this {
-    const { joins = false, ...settings } = options;
+  deploy(id: string, fee: number | (() => number), options: DeployOptions = {}): this {
+    const { joins = false, parts = [], ...settings } = options;
     const program = ledgerWith(typeof fee === 'number' ? () => fee : fee, { ...this.options, ...settings });
     this.#programs.set(id, program);
-    this.start(id, { parts: [program], joins });
+    this.start(id, { parts: [program, ...parts], joins });
     return this;
   }
 

@@ -191,7 +191,17 @@ describe('after a restart with an edited command', () => {
     expect(await cluster.run(3000).answer(cluster.on('c').entries())).toEqual([7, 1]);
   });
 
-  test('a single node does the same', async () => {
+  test.each([false, true])('a power cut of all nodes erases no confirmation that is a second old (Fast Paxos: %s)', async (isFast) => {
+    const cluster = await new LedgerCluster(undefined, { isFast }).boot();
+    expect(await cluster.answer(cluster.on('a').charge())).toBe(1);
+    for (const id of cluster.run(1000).crash('a', 'b', 'c').topology.nodes) {
+      cluster.disk(id).names.delete('UNSYNCED');
+      if (id !== 'a') cluster.deploy(id, 2);
+    }
+    expect(await cluster.run(8000).answer(cluster.on('c').entries(undefined, SOON))).toBeTypeOf('string');
+  });
+
+  test('a single node that is killed stops too, and recovers', async () => {
     const cluster = await new LedgerCluster(colocated(['a'])).boot();
     await cluster.answer(cluster.on('a').note(7));
     await cluster.run(1000).answer(cluster.on('a').charge());
@@ -301,6 +311,26 @@ describe('cost', () => {
   ])('with %s, a write takes no extra sync, and few extra message delays', async (_, placed, isFast, extraDelays) => {
     const alone = await costOf(await new LedgerCluster(placed, { isFast, confirm: false }).boot());
     expect(await costOf(await new LedgerCluster(placed, { isFast }).boot())).toEqual({ ...alone, delays: alone.delays + extraDelays });
+  });
+
+  test('without a fast quorum, Fast Paxos confirms as quickly as Multi-Paxos', async () => {
+    const [fast, classic] = [await new LedgerCluster(undefined, { isFast: true }).boot(), await new LedgerCluster().boot()];
+    expect(await costOf(fast.stop('c').run(5000))).toEqual(await costOf(classic.stop('c').run(5000)));
+  });
+
+  test.each([
+    ['a', 4],
+    ['b', 6],
+  ])('if the followers cannot exchange their fast votes, a write on %s takes at most %i message delays', async (id, delays) => {
+    const cluster = await new LedgerCluster(undefined, { isFast: true }).boot();
+    cluster.network.partition(['b'], ['c']);
+    const client = cluster.run(3000).node(id).of(cluster.program(id).group);
+    const delaysOfWrite = (): number => {
+      const before = cluster.run(50).scheduler.now();
+      cluster.outcome(client.submit$(['note', 1]));
+      return Math.floor((cluster.scheduler.now() - before) / MESSAGE_DELAY_MS);
+    };
+    expect(Math.max(...Array.from({ length: 60 }, delaysOfWrite).slice(10))).toBeLessThanOrEqual(delays);
   });
 
   const codec = { encode: (value: { total: number }) => Uint8Array.of(value.total), decode: ([total = 0]: Uint8Array) => ({ total }) };

@@ -17,6 +17,7 @@ export class StateStreamServer implements Role<StateRequest | SnapshotIdleTimer>
   readonly #sender: SnapshotSender;
   #isTimerRunning = false;
   #timesSetAside = 0;
+  #loadedEnd = 0;
   /** True if the snapshot has failed during the current request. */
   #hasFailed = false;
 
@@ -31,8 +32,10 @@ export class StateStreamServer implements Role<StateRequest | SnapshotIdleTimer>
   stateRequest({ transfer, fragment, atLeast }: StateRequest, requester: Address): void {
     const reader = `${requester.node} ${transfer}`;
     if (fragment === undefined) return this.#sender.end(reader);
-    if (this.#timesSetAside !== this.replica.timesSetAside) this.#sender.endAll();
-    this.#timesSetAside = this.replica.timesSetAside;
+    // Catch-up can replace unconfirmed writes too, without having found them to be wrong.
+    const [{ timesSetAside }, { loadedEnd }] = [this.replica, this.replica.health.current];
+    if (this.#timesSetAside !== timesSetAside || this.#loadedEnd !== loadedEnd) this.#sender.endAll();
+    [this.#timesSetAside, this.#loadedEnd] = [timesSetAside, loadedEnd];
     // Ignore the request while this replica may have diverged, or is behind the requested slot. The reader retries.
     if (!this.replica.health.isTrusted || this.replica.stallReason !== undefined || (fragment === 0 && this.replica.next < atLeast)) return;
     const takeSnapshot = () => ({ next: this.replica.next, pieces: this.replica.snapshot() });

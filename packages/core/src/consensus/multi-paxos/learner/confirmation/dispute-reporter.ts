@@ -38,6 +38,8 @@ interface Dispute {
 
 /** Explains a difference between replicas to the operator, and has the proposers refuse the commands that cannot be confirmed. */
 export class DisputeReporter {
+  /** See `DisputeEvidence`. */
+  readonly startedAt: number;
   #dispute: Dispute | undefined;
   #runtime: Runtime | undefined;
   /** The replicas that are down and needed to decide. */
@@ -50,7 +52,9 @@ export class DisputeReporter {
   constructor(
     private readonly voter: LocalVoter,
     private readonly log: RecentLog,
-  ) {}
+  ) {
+    this.startedAt = Math.max(0, Math.floor(voter.healthContext.context.wallClock()));
+  }
 
   get #recent(): Dispute | undefined {
     if (this.#dispute !== undefined && this.#now > this.#dispute.at + DISPUTE_TTL_MS && this.#missing.length === 0) {
@@ -65,7 +69,7 @@ export class DisputeReporter {
   }
 
   get evidence(): DisputeEvidence {
-    return { ...(this.#runtime ??= localRuntime()), commands: this.voter.chain.unconfirmed[0]?.commands ?? [] };
+    return { ...(this.#runtime ??= localRuntime()), startedAt: this.startedAt, commands: this.voter.chain.unconfirmed[0]?.commands ?? [] };
   }
 
   /** Records that `rivals` have another checksum at position `end`. */

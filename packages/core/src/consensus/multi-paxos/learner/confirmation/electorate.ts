@@ -63,7 +63,7 @@ export class Electorates {
 
   constructor(
     private readonly membershipView: MembershipView,
-    private readonly replica: Pick<Replica, 'membership' | 'chain'>,
+    private readonly replica: Pick<Replica, 'membership' | 'chain' | 'next'>,
   ) {}
 
   /** The electorate for the first unconfirmed slot. */
@@ -80,7 +80,12 @@ export class Electorates {
     return this.#executedEra > this.current.configuration.era ? this.replica.chain.membersEnd : Number.POSITIVE_INFINITY;
   }
 
-  /** A change settles only after new members have confirmed it, because they write no snapshot before. */
+  /** True if the first unconfirmed slot precedes a settled change. Its voters may be gone, and only a claim can confirm it. */
+  get precedesSettlement(): boolean {
+    const { next, chain } = this.replica;
+    return Math.min(next, (chain.unconfirmed[0]?.next ?? Number.POSITIVE_INFINITY) - 1) < this.membershipView.membership.settled.floor;
+  }
+
   get #isBeforeChange(): boolean {
     const { newest, settled } = this.membershipView.membership;
     const { confirmed, membersEnd } = this.replica.chain;

@@ -1,6 +1,8 @@
 import { type ChainState, type ChecksumAt, type ChecksumChain, checksumIn } from '../../../../replication/divergence/checksum-chain.js';
 import { ConfirmationRecord } from '../../shared/confirmation-record.js';
+import type { MultiPaxosOptions } from '../../shared/options.js';
 import type { HealthContext } from '../health/health-context.js';
+import { CopiedWrites } from './copied-writes.js';
 import { Electorates } from './electorate.js';
 import { PeerReports } from './peer-reports.js';
 
@@ -17,6 +19,7 @@ export class LocalVoter {
   readonly record: ConfirmationRecord;
   readonly peers: PeerReports;
   readonly electorates: Electorates;
+  readonly copied: CopiedWrites;
   /** True while the state has been copied or has won a tie, and is in no durable snapshot yet. A replay could not rebuild it. */
   isUnsaved = false;
   /** True after a restart that may have lost the last records, until the replica has checked what the other voters remember. */
@@ -24,14 +27,25 @@ export class LocalVoter {
   /** The position that each voter had confirmed in its first report. */
   readonly #firstClaims = new Map<string, number>();
 
-  constructor(readonly healthContext: HealthContext) {
+  constructor(
+    readonly healthContext: HealthContext,
+    private readonly changedReplay: MultiPaxosOptions['changedReplay'],
+  ) {
     const { context, effects, membershipView, replica } = healthContext;
     this.chain = replica.chain;
     this.record = new ConfirmationRecord(context, effects);
     this.peers = new PeerReports(healthContext);
     this.electorates = new Electorates(membershipView, replica);
+    this.copied = new CopiedWrites(this);
     this.mayHaveForgotten = context.mayHaveLostData === true;
     this.onSaved();
+  }
+
+  /** Call when another replica's snapshot has replaced the state. */
+  onInstalled(): void {
+    this.isUnsaved = true;
+    this.peers.restart();
+    this.copied.onInstalled();
   }
 
   /** Call when the state is in a durable snapshot. */
@@ -67,15 +81,23 @@ export class LocalVoter {
     return this.record.vote.next <= this.healthContext.replica.next && !this.honorsVote;
   }
 
+  /** True while only another replica's claim can confirm the next slot. */
+  get needsClaim(): boolean {
+    // With either option, a claim may never arrive, and replicas may replace what callers have seen anyway.
+    return this.electorates.precedesSettlement && !this.peers.hasPassive && this.changedReplay !== 'accept';
+  }
+
   get mayCount(): boolean {
     const { replica, self } = this.healthContext;
+    // Spec rule "confirm: it has confirmed a settled change, or counts the old voters up to it"
+    if (this.needsClaim) return false;
     // Spec rule "confirm: it has promised no higher round"
     return replica.health.isTrusted && !this.isUnsaved && !this.hasYielded && this.electorates.current.replicas.includes(self);
   }
 
   get mayVote(): boolean {
     // Spec rule "vouch: its state extends its last vote, or it has confirmed that far"
-    return this.mayCount && !this.mayHaveForgotten && this.hasReachedClaim && this.honorsVote;
+    return this.mayCount && !this.mayHaveForgotten && this.hasReachedClaim && this.honorsVote && this.copied.verdict === 'vote';
   }
 
   /** Writes the record, with a vote for the current state if that is allowed. Call before sending a vote or showing a state. */

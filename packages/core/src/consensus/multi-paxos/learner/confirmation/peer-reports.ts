@@ -38,6 +38,8 @@ export class Peer {
 export class PeerReports {
   readonly #peers = new Map<string, Peer>();
   readonly #startedAt: number;
+  /** True if a replica has run with `confirm: false`. It claims nothing, and sends its votes only on request. */
+  hasPassive = false;
 
   constructor(private readonly healthContext: HealthContext) {
     this.#startedAt = healthContext.context.now();
@@ -70,6 +72,7 @@ export class PeerReports {
     let peer = this.#peers.get(node);
     if (peer === undefined) this.#peers.set(node, (peer = new Peer(node, report)));
     peer.report = report;
+    this.hasPassive ||= report.standing === 'passive';
     peer.heardAt = this.healthContext.context.now();
     peer.evidence = report.evidence ?? peer.evidence;
     this.#queue(peer);

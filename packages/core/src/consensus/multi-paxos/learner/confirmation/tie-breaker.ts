@@ -9,6 +9,9 @@ const ROUND_STRIDE = 1024;
 /** Max time in ms for which a tie waits for a replica that is copying a state, and whose vote would end it. */
 const MAX_COPY_WAIT_MS = 5000;
 
+const hasNoWritesOfItsOwn = (peer: Peer | undefined): boolean =>
+  peer?.report.standing === 'stateless' || peer?.report.standing === 'copied';
+
 /**
  * Chooses one state when none can get a majority, in rounds like the ballots of Paxos. Every replica must promise to confirm nothing more,
  * and report what it has confirmed. So the winner provably holds everything that a caller has seen. (`RULES.md` §4.13, rule 6)
@@ -22,13 +25,14 @@ export class TieBreaker {
     private readonly voter: LocalVoter,
     private readonly sender: ReportSender,
     private readonly witnesses: WitnessClient,
-    private readonly host: { onTie(): void; onWon(): void },
+    private readonly host: { readonly startedAt: number; onTie(): void; onWon(): void },
   ) {}
 
   get standing(): ConfirmationStanding {
     const { chain, electorates, peers } = this.voter;
     if (!chain.isEnforced) return 'passive';
     if (!this.voter.hasState) return 'stateless';
+    if (this.voter.copied.verdict === 'abstain') return 'copied';
     if (this.voter.hasYielded) return 'outnumbered';
     let isContested = this.voter.contradictsVote;
     for (const { differsAt } of peers.all) isContested ||= differsAt > chain.confirmed.next;
@@ -41,7 +45,7 @@ export class TieBreaker {
     const { electorates, healthContext, peers } = this.voter;
     if (node === healthContext.self) return !this.voter.contradictsVote;
     if (peers.differs(node)) return false;
-    return electorates.current.witnesses.includes(node) ? this.witnesses.mayAsk : peers.get(node)?.report.standing !== 'stateless';
+    return electorates.current.witnesses.includes(node) ? this.witnesses.mayAsk : !hasNoWritesOfItsOwn(peers.get(node));
   }
 
   /** Returns true if a replica without a state may copy this one's. */
@@ -79,8 +83,10 @@ export class TieBreaker {
     if (standing !== 'outnumbered') return void (this.#tiedSince = undefined);
     const { chain, electorates, healthContext, peers, record } = this.voter;
     if (!electorates.current.replicas.includes(healthContext.self) || this.voter.mayHaveForgotten || !this.voter.hasReachedClaim) return;
+    // Spec rule "win: its state includes the change, if it counts the new voters"
+    if (this.voter.needsClaim) return;
     const rivals = this.#rivals.flatMap((node) => (peers.isDown(node) ? [] : (peers.get(node) ?? [])));
-    const isStuck = ({ report }: Peer): boolean => report.standing === 'outnumbered' || report.standing === 'stateless';
+    const isStuck = (peer: Peer): boolean => peer.report.standing === 'outnumbered' || hasNoWritesOfItsOwn(peer);
     if (rivals.length < this.#rivals.length || !rivals.every(isStuck)) return;
     const now = healthContext.context.now();
     this.#tiedSince ??= now;
@@ -98,10 +104,15 @@ export class TieBreaker {
     if (rivals.every(({ report }) => report.promised === record.promised)) this.#win();
   }
 
-  /** Only one replica should start a round. The leader comes first, because it holds the withheld replies. */
+  /**
+   * Only one replica should start a round. The process that has run longest comes first, so that a canary wins no tie. Among equals it is
+   * the leader, which holds the withheld replies.
+   */
   #isPreferred(rivals: readonly Peer[]): boolean {
     const { self } = this.voter.healthContext;
-    const nodes = [self, ...rivals.flatMap(({ node, report }) => (report.standing === 'stateless' ? [] : [node]))].sort();
+    const starts = new Map([[self, this.host.startedAt]]);
+    for (const peer of rivals) if (!hasNoWritesOfItsOwn(peer)) starts.set(peer.node, peer.evidence?.startedAt ?? Number.POSITIVE_INFINITY);
+    const nodes = [...starts.keys()].filter((node) => starts.get(node) === Math.min(...starts.values())).sort();
     return (nodes.includes(this.sender.leader) ? this.sender.leader : nodes[0]) === self;
   }
 

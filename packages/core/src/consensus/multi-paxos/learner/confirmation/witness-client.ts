@@ -25,7 +25,8 @@ export class WitnessClient {
 
   #isPresent(node: string): boolean {
     const { healthContext, peers } = this.voter;
-    return !peers.isDown(node) && !isKnownDown(healthContext.context, node) && peers.get(node)?.report.standing !== 'stateless';
+    const { standing } = peers.get(node)?.report ?? {};
+    return !peers.isDown(node) && !isKnownDown(healthContext.context, node) && standing !== 'stateless' && standing !== 'copied';
   }
 
   onResponse(node: string): void {

@@ -20,6 +20,8 @@ import { WitnessClient } from './witness-client.js';
 const TICK_MS = 100;
 /** Time in ms without progress after which the status and the log say that results are withheld. */
 const STALLED_AFTER_MS = 5000;
+/** Number of unconfirmed slots at which a replica stops executing. It keeps a checksum for each, also in its snapshots. */
+const MAX_UNCONFIRMED_SLOTS = 32_768;
 
 /** The services of the learner that owns the confirmer. */
 export interface ConfirmerHost extends ReplayPolicy {
@@ -55,21 +57,23 @@ export class WriteConfirmer {
   #requestedAt = Number.NEGATIVE_INFINITY;
   /** True if callers have seen a state that the other learners may not know to be confirmed. */
   #hasUnannounced = false;
-  /** True if a replica sends its votes only on request. */
-  #hasPassivePeer = false;
+  #isHoldingExecution = false;
+  /** The `sequence` of the record at the last snapshot. */
+  #snapshotSequence = 0;
 
   constructor(
     private readonly healthContext: HealthContext,
     private readonly host: ConfirmerHost,
   ) {
     const { context, effects, replica } = healthContext;
-    const voter = (this.voter = new LocalVoter(healthContext));
+    const voter = (this.voter = new LocalVoter(healthContext, host.changedReplay));
     this.gate = new ConfirmationGate(effects, replica.chain, (isReply) => this.#onWithheld(isReply));
     this.disputes = new DisputeReporter(voter, host.log);
     this.outvoted = new OutvotedReplica(voter, this.disputes, host);
     this.#sender = new ReportSender(voter, this.disputes);
     this.#witnesses = new WitnessClient(voter);
     this.#ties = new TieBreaker(voter, this.#sender, this.#witnesses, {
+      startedAt: this.disputes.startedAt,
       onTie: () => this.disputes.onTie(),
       onWon: () => host.saveState(),
     });
@@ -117,9 +121,9 @@ export class WriteConfirmer {
     const { chain, peers, record } = this.voter;
     const peer = peers.add(node, report);
     const { promised } = record;
+    // Spec rule "adopt: it has promised the round that confirmed the change"
     if (chain.isEnforced && this.#isTrusted(node)) record.promise(report.promised);
     if (report.standing === 'witness') this.#witnesses.onResponse(node);
-    this.#hasPassivePeer ||= report.standing === 'passive';
     this.update();
     if (report.wants !== 'nothing' || record.promised > promised) this.#sender.respond(peer);
   }
@@ -137,10 +141,29 @@ export class WriteConfirmer {
     if (!chain.isEnforced) return this.#sender.flush('passive');
     if (this.healthContext.replica.health.isTrusted) this.#confirm();
     this.outvoted.update();
-    this.#ties.update(this.#ties.standing);
-    this.#sender.flush(this.#ties.standing);
+    const { standing } = this.#ties;
+    this.#ties.update(standing);
+    this.#sender.flush(standing === 'outnumbered' ? this.#ties.standing : standing);
     if (!chain.isConfirmed && this.voter.hasState) this.#hasten();
     if (this.#isUnsettled) this.#startTimer();
+    if (this.#isHoldingExecution && !this.holdsExecution()) this.healthContext.wake();
+  }
+
+  /** Returns true while too many slots are unconfirmed, unless the replica must execute more to reach a vote or a claim. */
+  holdsExecution(): boolean {
+    const { chain, peers, record } = this.voter;
+    if (chain.unconfirmed.length < MAX_UNCONFIRMED_SLOTS) return (this.#isHoldingExecution = false);
+    const known = [...peers.all].flatMap(({ report, votedEnd }) => [report.confirmed.next, votedEnd]);
+    return (this.#isHoldingExecution = Math.max(record.vote.next, record.confirmed.next, ...known) <= this.healthContext.replica.next);
+  }
+
+  /** Call after each snapshot. Writes the record again if nothing has changed it since the previous one, and returns true if so. */
+  rewriteIdleRecord(): boolean {
+    const { record } = this.voter;
+    const isIdle = record.sequence > 0 && record.sequence === this.#snapshotSequence;
+    if (isIdle) record.rewrite();
+    this.#snapshotSequence = record.sequence;
+    return isIdle;
   }
 
   #confirm(): void {
@@ -210,7 +233,7 @@ export class WriteConfirmer {
   }
 
   #onWithheld(isReply: boolean): void {
-    if (!isReply || this.#hasPassivePeer) this.#sender.subscribe();
+    if (!isReply || this.voter.peers.hasPassive) this.#sender.subscribe();
     if (!isReply) this.#witnesses.askIfNeeded();
   }
 
@@ -280,8 +303,7 @@ export class WriteConfirmer {
   afterInstall(): void {
     this.gate.clear();
     this.outvoted.reset();
-    this.voter.isUnsaved = true;
-    this.voter.peers.restart();
+    this.voter.onInstalled();
     this.#stalledSince = undefined;
   }
 
@@ -308,6 +330,17 @@ export class WriteConfirmer {
     const { chain, isUnsaved } = this.voter;
     if (!chain.isEnforced || isUnsaved) return false;
     return !this.voter.hasReachedClaim || !this.voter.honorsVote || chain.confirmed.next < chain.membersEnd;
+  }
+
+  /**
+   * Returns how much of a snapshot of the slots below `end` may be reported to the leaders. They end a change of members on these reports,
+   * after which the old voters confirm nothing more.
+   */
+  reportableEnd(end: number): number {
+    const { chain, isUnsaved } = this.voter;
+    if (!chain.isConfirming || this.healthContext.membershipView.pendingChange === undefined) return end;
+    // Spec rule "settle: a majority of the new voters, or all their replicas, have confirmed the change"
+    return isUnsaved ? 0 : Math.min(end, (chain.unconfirmed[0]?.next ?? Number.POSITIVE_INFINITY) - 1);
   }
 
   /** True while the state has a round in which this replica may not vote yet, so that it must not be copied. */
