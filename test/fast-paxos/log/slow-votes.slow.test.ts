@@ -137,6 +137,14 @@ test('a member that is cut off from one acceptor writes through the leader, and 
   expect(trickle(cluster, 'b', 1500)).toBeLessThan(25);
 });
 
+test('with confirmation, such a member writes in about one and a half times the time of Multi-Paxos', () => {
+  const deployment = equidistant(3, 20);
+  const [classic, cluster] = [new WideAreaCluster(deployment, multiPaxos()), new WideAreaCluster(deployment, fastPaxos())];
+  cluster.world.network.partition(['b'], ['c']);
+  trickle(cluster, 'b', 1500);
+  expect(trickle(cluster, 'b', 3000) / trickle(classic, 'b', 1500)).toBeLessThan(1.6);
+});
+
 test('the loss of all proposals to one acceptor is retried ever more rarely, and not reported as collisions', () => {
   const deployment = { ...equidistant(3, 20), tracesMessages: true };
   const [classic, cluster] = [

@@ -20,14 +20,14 @@ export const confirmationMutants: readonly Mutant[] = [
   },
   {
     name: 'confirmation-not-recorded',
-    file: `${CONFIRMATION}/confirmation-record.ts`,
+    file: 'packages/core/src/consensus/multi-paxos/shared/confirmation-record.ts',
     find: 'this.effects.setAsideUnsynced(',
     replace: 'void (',
     breaks: 'a killed node remembers its votes and what it has confirmed',
   },
   {
     name: 'witness-holds-nothing',
-    file: `${CONFIRMATION}/witness.ts`,
+    file: 'packages/core/src/consensus/multi-paxos/acceptor/witness.ts',
     find: 'if (request.vote !== undefined &&',
     replace: 'record.enter(record.round, NO_CHECKSUM); if (request.vote !== undefined &&',
     breaks: 'a witness votes only for checksums that continue the one that it holds',
