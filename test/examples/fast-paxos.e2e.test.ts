@@ -20,7 +20,7 @@ test('the example reports at least four message delays for Multi-Paxos and three
   ]);
 });
 
-test('in virtual time, the example reports exactly four, three and two message delays, and four or six without a node', async () => {
+test('in virtual time, the example reports exactly four, three and two message delays, and four without a node', async () => {
   // The packages capture some timer functions when they load, so this file imports none before this call.
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
@@ -32,7 +32,7 @@ test('in virtual time, the example reports exactly four, three and two message d
   await Promise.all([import('../../examples/fast-paxos-plugin/src/latency/main.js').finally(() => (isRunning = false)), advance()]);
   expect(table.mock.calls[0]?.[0]).toMatchObject({
     'Multi-Paxos': { 'message delays': 4, 'one node stopped, delays': 4 },
-    'Fast Paxos': { 'message delays': 3, 'one node stopped, delays': 6 },
+    'Fast Paxos': { 'message delays': 3, 'one node stopped, delays': 4 },
     'confirm: false': { 'message delays': 2, 'one node stopped, delays': 4 },
   });
 });

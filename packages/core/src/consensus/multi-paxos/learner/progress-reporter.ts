@@ -46,6 +46,7 @@ export class ProgressReporter {
     private readonly membershipView: MembershipView,
     private readonly replica: Replica,
     private readonly catchUpClient: Pick<CatchUpClient, 'behind' | 'transferProgress' | 'hasLargeResponses' | 'isCopying'>,
+    private readonly reportableEnd: (snapshotEnd: number) => number = (end) => end,
   ) {}
 
   /** Sends the initial reports to the other roles of this node. */
@@ -180,7 +181,8 @@ export class ProgressReporter {
    * this may be a different machine using a member's name. If the real member returned, the snapshot would be gone, and acceptors would
    * have truncated slots that no other node holds.
    */
-  #progress(snapshotEnd: number) {
+  #progress(durableEnd: number) {
+    const snapshotEnd = this.reportableEnd(durableEnd);
     const { next: applied, format } = this.replica;
     const snapshot = this.#isAdmitted || !this.membershipView.acceptors.includes(this.context.self.node) ? snapshotEnd : 0;
     const by = impliesCapability(format, 'generationInProgress') ? this.context.generation : undefined;

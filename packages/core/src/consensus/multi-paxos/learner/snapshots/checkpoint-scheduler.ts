@@ -31,7 +31,7 @@ interface SchedulerDependencies {
   readonly supervisor: HealthSupervisor;
   /** Holds the entries whose execution is deferred. */
   readonly batcher: { flush(): void; markAwaited(): void };
-  readonly confirmer: { onStateSaved(): void };
+  readonly confirmer: { onStateSaved(): void; rewriteIdleRecord(): boolean };
   readonly hasAcceptor: boolean;
   readonly retained: Iterable<Uint8Array>;
 }
@@ -135,7 +135,8 @@ export class CheckpointScheduler {
     }
     // Delete the replay digests that the snapshot covers, unless fragments of an incoming snapshot are on disk. Both share the auxiliary
     // storage, so the digests are then deleted later, with the fragments.
-    if (replay.compact(snapshots.next) && !catchUp.hasFragmentsOnDisk) effects.clearAside(retained);
+    const hasRewritten = this.learner.confirmer.rewriteIdleRecord();
+    if ((replay.compact(snapshots.next) || hasRewritten) && !catchUp.hasFragmentsOnDisk) effects.clearAside(retained);
     if (!this.isInstallUnsaved) catchUp.onStateSaved();
     reports.reportSnapshot(snapshots.next);
     reports.broadcastProgress(snapshots.next);
