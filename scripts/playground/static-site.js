@@ -37,7 +37,7 @@ const withoutDeprecatedMembers = {
 };
 
 /**
- * A lesson has no worker threads, user actors, plug-ins, injected roles, joining by address, sampled traces or write verification. Its state
+ * A lesson has no worker threads, user actors, plug-ins, injected roles, joining by address or sampled traces. Its state
  * is in memory, and has no maps, sets, codec or migration. It runs no backup, restore, repair, watch, change feed or comparison of states in an
  * old log format. Only a node with one of these calls the listed exports of each module.
  */
@@ -51,7 +51,6 @@ const UNUSED_IN_LESSONS = {
   'injected-handlers': ['withInjectedHandlers'],
   'auto-join': ['AutoJoin', 'autoJoin', 'refuseAutoJoin'],
   'fetch-initial-topology': ['fetchTopology$'],
-  'write-verifier': ['WriteVerifier'],
   'collection-view': ['CollectionView'],
   'take-backup': ['takeBackup'],
   'skip-batch': ['skipRequestOf', 'skipInThread$'],

@@ -16,14 +16,13 @@ import {
   type QueryOptions,
   type RegisterClient,
   random,
-  type SubmitOptions,
   service,
   tracing,
 } from '@synod/core';
 import type { ActorClass, DurableActor, DurableActors } from '@synod/durable-actors';
 import { encrypted } from '@synod/encryption';
 import { operator, recorder } from '@synod/operator';
-import type { Sqlite } from '@synod/sqlite';
+import { sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { levelStorage } from '@synod/storage-level';
 import { threads } from '@synod/threads';
@@ -44,14 +43,12 @@ interface Groups extends Readonly<Record<`${Row['protocol']} ${Row['state']} ${1
   readonly cells: Group<RegisterClient<string>>;
   readonly locks: Coordination;
   readonly actors: DurableActors<{ Tally: ActorClass<DurableActor & { state: { count: number }; add(): number; read(): number }> }>;
-  readonly shop: Sqlite<{
-    book(seat: string, options: SubmitOptions): Promise<number>;
-    count(argument: undefined, options: QueryOptions): Promise<number>;
-  }>;
 }
 
 const MODULE = new URL('groups.js', import.meta.url);
 export const GROUPS = await exportOf<Groups>(MODULE, 'default');
+/** A database runs in the main thread, so it is not in that module. */
+export const SHOP = sqliteDatabase();
 
 export const KEYS = { current: 'k', keys: { k: new Uint8Array(32).fill(7) } };
 /** The clocks of all nodes are ten years ahead. */
@@ -94,7 +91,7 @@ export class Cluster extends RealTimeNodes {
 
   /** The groups that have a log, besides the ledger. */
   get otherLogs() {
-    return this.row.groups === 'one' ? [] : [GROUPS.orders, GROUPS.locks, GROUPS.shop, GROUPS.actors];
+    return this.row.groups === 'one' ? [] : [GROUPS.orders, GROUPS.locks, SHOP, GROUPS.actors];
   }
 
   /** In a row with threads, b is the only founder that has them: a cluster may mix both kinds, and each worker costs a load of all modules. */

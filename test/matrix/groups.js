@@ -8,7 +8,6 @@ import { DurableActor, durableActors } from '@synod/durable-actors';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
-import { sqlite } from '@synod/sqlite';
 import { Container } from 'inversify';
 
 /** Version 2 counts in cents. */
@@ -117,9 +116,4 @@ export default {
   cells: group('cells', register({ membersOf: 'orders-2-0' })),
   locks: coordination(),
   actors: durableActors({ actors: { Tally } }),
-  shop: sqlite({
-    schema: 'CREATE TABLE seats (seat TEXT PRIMARY KEY)',
-    write: { book: (db, seat) => db.prepare('INSERT OR IGNORE INTO seats VALUES (?)').run(seat).changes },
-    read: { count: (db) => db.prepare('SELECT count(*) FROM seats').pluck().get() },
-  }),
 };

@@ -9,6 +9,7 @@ const LEGACY_IMPORTERS = [
   'core/src/replication/replica.ts',
   'core/src/replication/values/value-state.ts',
   'durable-actors/src/store/actor-store.ts',
+  'sqlite/src/index.ts',
   'sqlite/src/statements/sqlite-database.ts',
 ];
 

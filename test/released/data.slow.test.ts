@@ -12,13 +12,14 @@ import * as sqlite from '@synod/sqlite';
 import * as storageFile from '@synod/storage-file';
 import * as storageLevel from '@synod/storage-level';
 import { firstValueFrom, from } from 'rxjs';
-import { expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import * as storageDriver from '../../examples/custom-storage/src/one-file-storage.js';
 import { recoverAcceptor } from '../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { buildDriver } from '../sqlite/driver.js';
 import { directory } from '../support/machine.js';
 import type { Packages } from './data-set.js';
 import { DATA_SETS } from './data-sets.js';
+import { NAMED_WRITES_KEYS, namedShopOf, updateAndRead } from './named-writes-data.js';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 
@@ -64,3 +65,29 @@ test.each(archives.filter(([name]) => name === 'learned'))(
     }
   },
 );
+
+describe.each([
+  ['named-writes', undefined],
+  ['named-writes-encrypted', NAMED_WRITES_KEYS],
+])('the data set "%s"', (name, keys) => {
+  beforeAll(buildDriver);
+  const withFunctions = (note?: string) => sqlite.sqliteDatabase({ from: namedShopOf(CURRENT, note)[1] });
+  const withoutFunctions = sqlite.sqliteDatabase({ name: 'shop' });
+  const expectedRows = async (): Promise<unknown> => JSON.parse(await readFile(join(HERE, '0.13.0', `${name}.json`), 'utf8')).rows;
+
+  test('needs no functions once its nodes have replayed their logs and stopped', async () => {
+    const options = { directory: await extract(name, '0.13.0'), keys };
+    await updateAndRead(CURRENT, options, withFunctions());
+    expect(await updateAndRead(CURRENT, options, withoutFunctions)).toEqual(await expectedRows());
+  });
+
+  // Only a database that is rebuilt from its log repeats calls that its node has executed before.
+  test.runIf(keys).each([
+    ['without the functions', withoutFunctions, /sqliteDatabase\(\{ from \}\)/],
+    ['with a function that writes other rows', withFunctions('changed'), /changes the state differently/],
+  ])('stops its nodes %s, and stays complete', async (_, shop, message) => {
+    const options = { directory: await extract(name, '0.13.0'), keys };
+    await expect(updateAndRead(CURRENT, options, shop)).rejects.toThrow(message);
+    expect(await updateAndRead(CURRENT, options, withFunctions())).toEqual(await expectedRows());
+  });
+});

@@ -15,7 +15,7 @@ const CONTENTS = `
 export type NamedClient = Record<'book' | 'copy' | 'fail', (seat: string, options: object) => Promise<unknown>>;
 
 /** Returns both versions of a database with named writes. With another `note`, a write has other rows and the same result. */
-export const namedShopOf = ({ sqlite: { sqlite } }: Pick<Packages, 'sqlite'>, { note = 'booked', settings = {} } = {}) => {
+export const namedShopOf = ({ sqlite: { sqlite } }: Pick<Packages, 'sqlite'>, note = 'booked', settings = {}) => {
   const write = {
     book: (db: Db, seat: string, { random }: { random(): number }) => {
       const { lastInsertRowid } = db.prepare('INSERT INTO seats (seat, big) VALUES (?, ?)').run(seat, 2n ** 62n + 1n);

@@ -1,7 +1,16 @@
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { backupCopy, colocated, MemoryNetwork, memoryTransport, type RunningNode, readData, restoreNode, startNode } from '@synod/core';
-import { sqlite, sqliteDatabase } from '@synod/sqlite';
+import {
+  backupCopy,
+  colocated,
+  MemoryNetwork,
+  memoryTransport,
+  type RunningNode,
+  type readData,
+  restoreNode,
+  startNode,
+} from '@synod/core';
+import { sqliteDatabase } from '@synod/sqlite';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { lastValueFrom } from 'rxjs';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
@@ -14,26 +23,21 @@ import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver);
 
-const items = sqlite({
-  schema: 'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT)',
-  write: { add: (db, name: string) => db.prepare('INSERT INTO items (name) VALUES (?)').run(name).lastInsertRowid },
-  read: { names: (db) => db.prepare<[], string>('SELECT name FROM items ORDER BY id').pluck().all() },
-});
+const items = sqliteDatabase();
+const add = async (node: RunningNode, name: string) =>
+  (await node.of(items).execute('INSERT INTO items (name) VALUES (?)', [name], LONG_DEADLINE)).lastInsertRowid;
 
 test('after a majority is lost, a new cluster starts from a backup and accepts writes', async () => {
   const nodes = await startOnDisk(items);
   const [a] = nodes;
-  for (const name of ['pen', 'ink']) await a.of(items).add(name, LONG_DEADLINE);
+  await a.of(items).execute('CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT)', [], LONG_DEADLINE);
+  for (const name of ['pen', 'ink']) await add(a, name);
   const pieces: Uint8Array[] = [];
   for await (const piece of a.backup()) pieces.push(piece.slice());
-  await a.of(items).add('later', LONG_DEADLINE);
+  await add(a, 'later');
   await Promise.all(nodes.map((node) => node.stop()));
 
   const backup = backupCopy('shop.backup', () => pieces);
-  const data = await readData(backup, items.group);
-  expect(data.queryOf(items.group)(['names'])).toEqual(['pen', 'ink']);
-  await data.close();
-
   const folder = await directory();
   const cluster = colocated(['a', 'b', 'c']);
   const storageOf = (self: string) => fileStorage({ directory: join(folder, self) });
@@ -43,8 +47,12 @@ test('after a majority is lost, a new cluster starts from a backup and accepts w
     parts: (self, network) => [memoryTransport(network), storageOf(self), items],
   }).startAll();
   const [, b, c] = started as [RunningNode, RunningNode, RunningNode];
-  expect(await b.of(items).add('paper', LONG_DEADLINE)).toBe(3);
-  expect(await c.of(items).names(undefined, LONG_DEADLINE)).toEqual(['pen', 'ink', 'paper']);
+  expect(await add(b, 'paper')).toBe(3);
+  expect((await c.of(items).execute('SELECT name FROM items ORDER BY id', [], LONG_DEADLINE)).values.flat()).toEqual([
+    'pen',
+    'ink',
+    'paper',
+  ]);
 });
 
 test('a new cluster starts from the data directories of a majority, which were copied without a final checkpoint', async () => {

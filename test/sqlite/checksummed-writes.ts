@@ -65,9 +65,9 @@ export const machineAfter = (format: number, schema: string, writes: readonly Wr
         if (!String((error as { code?: string }).code).startsWith('SQLITE_')) throw error;
       }
   };
-  const first = { version: 1, migrate: schema, write: { run }, read: {} };
+  const first = { version: 1, migrate: schema, write: { run } };
   const machine = new NamedWriteMachine([first, { ...first, version: 2, migrate }], new MemoryDatabaseStore(), () => {});
-  machine.verification?.setFormat?.(format);
+  machine.legacyReplay.setFormat(format);
   const { batch } = machine.codecs.command;
   // The codec marks a call as one of format 8 or later.
   const [marked] = batch?.decodeAll(batch.encodeAll([['run']])) ?? [];

@@ -1,26 +1,21 @@
-import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
-import { type Db, sqlite, sqliteDatabase } from '@synod/sqlite';
-import { fileStorage } from '@synod/storage-file';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { type Db, sqliteDatabase } from '@synod/sqlite';
+import { beforeAll, expect, test } from 'vitest';
 import { replyCodec } from '../../packages/sqlite/dist/encoded-reply.js';
 import type { DatabaseDefinition } from '../../packages/sqlite/dist/legacy/call-types.js';
-import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
-import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
 import { packTransactions } from '../../packages/sqlite/dist/statements/entry.js';
 import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';
 import { countStatements, STATEMENT_BUDGET } from '../bench/src/sqlite/statement-count.js';
-import { directory } from '../support/machine.js';
-import { LONG_DEADLINE } from '../support/single-node.js';
 import { virtualClients } from './cluster.js';
 import { buildDriver } from './driver.js';
+import { ReadableMachine } from './legacy/readable-machine.js';
 
 beforeAll(buildDriver);
 
 const ITEMS = 'CREATE TABLE items (id INTEGER PRIMARY KEY, name UNIQUE)';
 const ADD = 'INSERT INTO items (name) VALUES (?)';
 
-test.each(['statements', 'named'] as const)('a call of one statement stays within its budget of SQLite statements: %s', async (api) => {
-  const { own } = await countStatements(api);
+test('a call of one statement stays within its budget of SQLite statements', async () => {
+  const { own } = await countStatements();
   expect(own).toBeGreaterThanOrEqual(1);
   expect(own).toBeLessThanOrEqual(STATEMENT_BUDGET);
 });
@@ -63,7 +58,7 @@ test.each([
   ['a view', ['CREATE VIEW last AS SELECT last_insert_rowid() AS id'], ['UPDATE items SET name = (SELECT id FROM last)']],
 ])('in a replay, %s does not see the last insert of another transaction', (_, definitions, statements) => {
   const read = { names: (db: Db) => db.prepare('SELECT name FROM items').pluck().all() };
-  const machine = new NamedWriteMachine([{ version: 1, migrate: '', write: {}, read }], new MemoryDatabaseStore(), () => {});
+  const machine = new ReadableMachine([{ version: 1, migrate: '', write: {} }], read);
   const transactions = [[ITEMS, 'INSERT INTO items VALUES (7, 7)', ...definitions], statements].map(
     (all) => [0, new Uint8Array(16), false, all.map((sql) => [sql, encodeArguments()] as const)] as const,
   );
@@ -89,13 +84,6 @@ test.each<[string, (db: Db, nth: number) => unknown]>([
     'a caught failure',
     (db, nth) => expect(() => db.prepare('INSERT OR FAIL INTO items (name) VALUES (:nth), (:nth)').run({ nth })).toThrow(),
   ],
-  [
-    'more rows than the redo log holds',
-    (db, nth) =>
-      db
-        .prepare('WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 2500) INSERT INTO items (name) SELECT i + ? FROM n')
-        .run(nth * 1e4),
-  ],
 ])('a named write that throws leaves the earlier ones as they were, and none runs twice: %s', (_, write) => {
   const outcomeOf = (writesBeforeThrowing: boolean) => {
     let runs = 0;
@@ -110,41 +98,11 @@ test.each<[string, (db: Db, nth: number) => unknown]>([
           throw new Error('no');
         },
       },
-      read: { all: (db) => JSON.stringify(db.prepare('SELECT * FROM items').raw().all()) },
     };
-    const machine = new NamedWriteMachine([rules], new MemoryDatabaseStore(), () => {});
+    const machine = new ReadableMachine([rules], { all: (db) => JSON.stringify(db.prepare('SELECT * FROM items').raw().all()) });
     const call = (index: number) => replyCodec.decode(machine.apply(['run', index], { index, time: 1e12 + 1e4 * index }).bytes);
     const replies = [0, 1, 2, 3, 4, 5].map(call);
-    // A snapshot commits.
-    machine.snapshot();
     return { replies, rows: machine.query(['all']), digest: machine.digest(), runs };
   };
   expect(outcomeOf(true)).toEqual({ ...outcomeOf(false), runs: 6 });
-});
-
-test('a program whose active version already uses the column of a pending migration does not start', async () => {
-  const folder = await directory();
-  // Every run inserts another name, so a trial run that is not rolled back would show.
-  let runs = 0;
-  const first = (columns: string) =>
-    sqlite({
-      schema: ITEMS,
-      write: { add: (db, name: string) => db.prepare(`INSERT INTO items (${columns}) VALUES (NULL, ?)`).run(`${name}${runs++}`).changes },
-      read: { count: (db) => db.prepare('SELECT count(*) FROM items').pluck().get() },
-    });
-  const second = (before: ReturnType<typeof first>) =>
-    sqlite({ version: 2, before, migrate: 'ALTER TABLE items ADD paid', write: before.write, read: before.read });
-  const start = (shop: ReturnType<typeof first>) =>
-    startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), fileStorage({ directory: folder }), shop);
-  const old = first('id, name');
-  const node = await start(old);
-  await node.of(old).add('pen', LONG_DEADLINE);
-  await node.stop();
-
-  await expect(start(second(first('paid, name')))).rejects.toMatchObject({ code: 'BAD_VERSION' });
-
-  const next = second(old);
-  const upgraded = await start(next);
-  onTestFinished(() => upgraded.stop());
-  expect(await upgraded.of(next).count(undefined, LONG_DEADLINE)).toBe(1);
 });

@@ -210,7 +210,7 @@ test('a database that is too new for the program is left closed', async () => {
   const db = open(new DirectoryStore(path), [checkpoint]);
   db.migrate('ALTER TABLE items ADD COLUMN price', 2, db.progress.next);
   db.close();
-  const machine = new NamedWriteMachine([{ version: 1, migrate: SCHEMA, write: {}, read: {} }], new DirectoryStore(path), () => {});
+  const machine = new NamedWriteMachine([{ version: 1, migrate: SCHEMA, write: {} }], new DirectoryStore(path), () => {});
   expect(() => machine.restore([checkpoint])).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));
   expect(readdirSync(path).toSorted()).toEqual(['1.sqlite', '1.sqlite-sums']);
 });

@@ -21,7 +21,7 @@ const databaseOf = (migrate: string, next = '') => {
       }
     },
   };
-  const first = { version: 1, migrate, write, read: {} };
+  const first = { version: 1, migrate, write };
   const open = () => new NamedWriteMachine([first, { ...first, version: 2, migrate: next }], new MemoryDatabaseStore(), () => {});
   let [machine, index] = [open(), 0];
   const at = () => ({ index: index++, time: 1e12 + index * 864e5 });
@@ -30,10 +30,7 @@ const databaseOf = (migrate: string, next = '') => {
       machine.apply(['run', sql], at());
       return outcome;
     },
-    migrate: (): void => {
-      machine.tryNewest();
-      machine.switchTo(2, at());
-    },
+    migrate: (): void => machine.switchTo(2, at()),
     /** Replaces the machine by one that is restored from its snapshot. */
     reopen: (): void => {
       const pieces = [...machine.snapshot()];

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
-import { sqlite } from '@synod/sqlite';
+import { colocated, MemoryNetwork, memoryTransport, type Node, startNode } from '@synod/core';
+import { sqliteDatabase } from '@synod/sqlite';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
@@ -11,12 +11,11 @@ import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver);
 
-const items = sqlite({
-  schema: 'CREATE TABLE items (name TEXT)',
-  write: { add: (db, name: string) => db.prepare('INSERT INTO items VALUES (?)').run(name).changes },
-  read: { count: (db) => db.prepare<[], number>('SELECT count(*) FROM items').pluck().get() },
-  settings: { snapshot: { slots: 8, bytes: 1000 }, tail: 1 },
-});
+const items = sqliteDatabase({ settings: { snapshot: { slots: 8, bytes: 1000 }, tail: 1 } });
+const add = (node: Node) =>
+  node.of(items).batch(['CREATE TABLE IF NOT EXISTS items (name)', "INSERT INTO items VALUES ('pen')"], LONG_DEADLINE);
+const countOn = async (node: Node, options = LONG_DEADLINE) =>
+  (await node.of(items).execute('SELECT * FROM items', [], options)).rows.length;
 
 const startIn = (directory: string) =>
   startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), smallFileStorage(directory), items);
@@ -24,18 +23,18 @@ const startIn = (directory: string) =>
 test('status() after stop does not change the database', async () => {
   const folder = await directory();
   const first = await startIn(folder);
-  await first.of(items).add('pen', LONG_DEADLINE);
+  await add(first);
   await first.stop();
   expect(first.status().groups.sqlite?.version).toBe(1);
   const second = await startIn(folder);
   onTestFinished(() => second.stop());
-  expect(await second.of(items).count(undefined, LONG_DEADLINE)).toBe(1);
+  expect(await countOn(second)).toBe(1);
 });
 
 test('a start that fails on a corrupt checkpoint keeps the database, which is complete once the checkpoint is restored', async () => {
   const folder = await directory();
   const first = await startIn(folder);
-  for (let i = 0; i < 50; i++) await first.of(items).add('pen', LONG_DEADLINE);
+  for (let i = 0; i < 50; i++) await add(first);
   await first.stop();
 
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => basename(name).startsWith('checkpoint-'));
@@ -49,7 +48,7 @@ test('a start that fails on a corrupt checkpoint keeps the database, which is co
   for (const [path, bytes] of intact) writeFileSync(path, bytes);
   const second = await startIn(folder);
   onTestFinished(() => second.stop());
-  expect(await second.of(items).count(undefined, LONG_DEADLINE)).toBe(50);
+  expect(await countOn(second)).toBe(50);
 });
 
 test('nodes that have all lost their database report it in their status, and recover once one file is restored', async () => {
@@ -60,7 +59,7 @@ test('nodes that have all lost their database report it in their status, and rec
     });
     const nodes = await started.startAll();
     const stop = () => started.stopAll();
-    const counts = () => Promise.all(nodes.map((node) => node.of(items).count(undefined, LONG_DEADLINE)));
+    const counts = () => Promise.all(nodes.map((node) => countOn(node)));
     return { nodes, stop, counts, catchingUp: () => nodes.map((node) => node.status().groups.sqlite?.catchingUp) };
   };
   const fileOf = (id: string) => join(folder, id, 'state/sqlite/1.sqlite');
@@ -69,13 +68,13 @@ test('nodes that have all lost their database report it in their status, and rec
   // Write until the log is truncated, so that the database cannot be rebuilt from it.
   let count = 0;
   const isTruncated = () => first.nodes.every((node) => Number(node.status().groups.sqlite?.truncatedBelow) > 50);
-  for (; !isTruncated(); count++) await first.nodes[0]?.of(items).add('pen', LONG_DEADLINE);
+  for (; !isTruncated(); count++) await add(first.nodes[0]!);
   await first.stop();
   for (const id of ids) renameSync(fileOf(id), join(folder, `${id}.aside`));
 
   const second = await startAll();
   expect(second.catchingUp()).toEqual(ids.map((id) => expect.stringContaining(`${fileOf(id)} is missing`)));
-  await expect(second.nodes[0]?.of(items).count(undefined, { deadline: 2000 })).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  await expect(countOn(second.nodes[0]!, { deadline: 2000 })).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   await second.stop();
   renameSync(join(folder, 'b.aside'), fileOf('b'));
 

@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it, onTestFinished, test, vi } from 'vitest';
+import { beforeAll, describe, expect, it, test } from 'vitest';
 import type { Statement } from '../../packages/sqlite/dist/driver-types.js';
 import { type Reply, replyCodec } from '../../packages/sqlite/dist/encoded-reply.js';
 import type { Db, NamedCall } from '../../packages/sqlite/dist/legacy/call-types.js';
@@ -15,7 +15,7 @@ const TABLES = 'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT)';
 
 /** Returns a function that calls `run` as a named write on an in-memory database. */
 const machineOf = (run: (db: Db, argument: never) => unknown, migrate = TABLES): ((argument?: unknown) => Reply) => {
-  const machine = new NamedWriteMachine([{ version: 1, migrate, write: { run }, read: {} }], new MemoryDatabaseStore(), () => {});
+  const machine = new NamedWriteMachine([{ version: 1, migrate, write: { run } }], new MemoryDatabaseStore(), () => {});
   let index = 0;
   return (argument) =>
     replyCodec.decode(replyCodec.encode(machine.apply(['run', argument] as NamedCall, { index: index++, time: 1e12 }))) as Reply;
@@ -43,20 +43,6 @@ test.each([
 test('forbidden keywords are accepted in comments and values', () => {
   const call = machineOf((db, name: string) => db.prepare('REPLACE INTO items VALUES (1, ?) -- COMMIT').run(name).changes);
   expect(call('BEGIN')).toEqual({ value: 1 });
-});
-
-test('an unfinished iterator does not block later calls', () => {
-  const first = (db: Db): unknown => db.prepare('SELECT id FROM items ORDER BY id').pluck().iterate().next().value;
-  const add = (db: Db): unknown => db.prepare('INSERT INTO items VALUES (NULL, 1), (NULL, 2)').run().changes && first(db);
-  const machine = new NamedWriteMachine(
-    [{ version: 1, migrate: TABLES, write: { add }, read: { first } }],
-    new MemoryDatabaseStore(),
-    () => {},
-  );
-  for (const index of [0, 1]) {
-    expect(replyCodec.decode(replyCodec.encode(machine.apply(['add'], { index, time: 0 })))).toEqual({ value: 1 });
-    expect(machine.query(['first'])).toBe(1);
-  }
 });
 
 test('a write that returns rows can return their first column, or arrays', () => {
@@ -117,32 +103,6 @@ test('an error thrown by a write function keeps its code', () => {
     throw Object.assign(new Error('too little'), { code: 'NO_FUNDS' });
   });
   expect(call()).toEqual({ code: 'NO_FUNDS', refused: 'too little' });
-});
-
-test('a schema that is edited without a new version causes a warning', () => {
-  const logged: string[] = [];
-  const withSchema = (migrate: string): NamedWriteMachine =>
-    new NamedWriteMachine([{ version: 1, migrate, write: {}, read: {} }], new MemoryDatabaseStore(), (message) => logged.push(message));
-  const state = [...withSchema(TABLES).snapshot()];
-  withSchema(`${TABLES.replaceAll(' ', '\n ')} ; -- the same`).restore(state);
-  expect(logged).toEqual([]);
-  withSchema(`${TABLES}; CREATE TABLE others (id)`).restore(state);
-  expect(logged).toEqual([expect.stringMatching(/"schema".*add a version with "migrate"/)]);
-});
-
-test('a call that blocks its node causes one warning, which includes a remedy', () => {
-  const logged: string[] = [];
-  vi.useFakeTimers({ toFake: ['performance'] });
-  onTestFinished(() => void vi.useRealTimers());
-  const run = (_: Db, ms: number): void => void vi.advanceTimersByTime(ms);
-  const rules = { version: 1, migrate: TABLES, write: { long: run }, read: { long: run } };
-  const machine = new NamedWriteMachine([rules], new MemoryDatabaseStore(), (message) => logged.push(message));
-  for (const index of [0, 1]) machine.apply(['long', 201], { index, time: 0 });
-  machine.query(['long', 201]);
-  expect(logged).toEqual([
-    expect.stringMatching(/^write\.long took 201 ms.*several calls/),
-    expect.stringMatching(/^read\.long.*read-only transaction/),
-  ]);
 });
 
 const [LARGEST, LIMIT] = [`${2n ** 63n - 1n}`, `${2n ** 63n - 2n ** 32n}`];
@@ -218,18 +178,6 @@ test.each([
   "SELECT 'powered_by_synod' > '' -- and no pragma_table_info",
 ])('names and strings that resemble forbidden SQL are accepted: %s', (sql) => {
   expect(machineOf((db) => db.prepare(sql).pluck().get())()).toEqual({ value: 1 });
-});
-
-test('a read may run a statement recursively while it iterates over its rows', () => {
-  const migrate = 'CREATE TABLE kinds (id, parent); INSERT INTO kinds VALUES (1, 0), (2, 0), (3, 1), (4, 1), (5, 2)';
-  function* below(db: Db, parent: number): Generator<number> {
-    for (const id of db.prepare<[number], number>('SELECT id FROM kinds WHERE parent = ? ORDER BY id').pluck().iterate(parent))
-      yield* [id, ...below(db, id)];
-  }
-  const read = { all: (db: Db) => [...below(db, 0)] };
-  expect(new NamedWriteMachine([{ version: 1, migrate, write: {}, read }], new MemoryDatabaseStore(), () => {}).query(['all'])).toEqual([
-    1, 3, 4, 2, 5,
-  ]);
 });
 
 test('a write that throws a value without a text is refused', () => {

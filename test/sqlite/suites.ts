@@ -5,12 +5,11 @@ import { type StateMachinePlace, stateMachineSuite, type TestRunner } from '@syn
 import { from, lastValueFrom } from 'rxjs';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import type { EncodedReply, Reply } from '../../packages/sqlite/dist/encoded-reply.js';
-import type { DatabaseDefinition, NamedCall } from '../../packages/sqlite/dist/legacy/call-types.js';
-import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
-import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
+import type { DatabaseDefinition, Db, NamedCall } from '../../packages/sqlite/dist/legacy/call-types.js';
 import type { SqlLogEntry } from '../../packages/sqlite/dist/statements/entry.js';
+import { ReadableMachine } from './legacy/readable-machine.js';
 
-type Machine = NamedWriteMachine;
+type Machine = ReadableMachine;
 type Place = StateMachinePlace<NamedCall | SqlLogEntry, EncodedReply | Reply, NamedCall | null, unknown>;
 
 const RULES: readonly [DatabaseDefinition] = [
@@ -31,12 +30,13 @@ const RULES: readonly [DatabaseDefinition] = [
         throw new Error(`no ${seat}`);
       },
     },
-    read: {
-      all: (db) =>
-        [db.prepare('SELECT * FROM seats ORDER BY seat').all(), db.prepare('SELECT * FROM log').all()].map((rows) => JSON.stringify(rows)),
-    },
   },
 ];
+
+const READS = {
+  all: (db: Db) =>
+    [db.prepare('SELECT * FROM seats ORDER BY seat').all(), db.prepare('SELECT * FROM log').all()].map((rows) => JSON.stringify(rows)),
+};
 
 const COMMANDS: readonly NamedCall[] = [
   ...[...'abcdef'].map((seat): NamedCall => ['book', { seat, who: seat < 'd' ? 'ada' : 'ben' }]),
@@ -66,7 +66,7 @@ class RealPlace implements Place {
   }
 
   open(): Machine {
-    const machine = new NamedWriteMachine(RULES, new DirectoryStore(this.#path), () => {});
+    const machine = new ReadableMachine(RULES, READS, new DirectoryStore(this.#path));
     this.#machine = machine;
     const { onDisk } = machine;
     if (onDisk === undefined) throw new Error('it is not on disk');
@@ -117,6 +117,6 @@ export const databaseSuites = (runner: TestRunner): void => {
   stateMachineSuite(runner, {
     ...subject,
     name: 'of a database in memory',
-    create: () => ({ open: () => new NamedWriteMachine(RULES, new MemoryDatabaseStore(), () => {}), crash: () => {}, remove: () => {} }),
+    create: () => ({ open: () => new ReadableMachine(RULES, READS), crash: () => {}, remove: () => {} }),
   });
 };

@@ -98,11 +98,11 @@ export const transcript = (open: typeof connect): readonly string[] => {
       write(`${shape} kind ${sql}`, (db) => [shaped(db).readonly, shaped(db).reader]);
       write(`${shape} all ${sql}`, (db) => shaped(db).all(...values));
       write(`${shape} get ${sql}`, (db) => shaped(db).get(...values) ?? 'nothing');
-      record(`${shape} iterate ${sql}`, () => withAccess({ prepared }, (db) => [...shaped(db).iterate(...values)]));
+      write(`${shape} iterate ${sql}`, (db) => [...shaped(db).iterate(...values)]);
     }
   db.exec('CREATE VIRTUAL TABLE boxes USING rtree(id, low, high); INSERT INTO boxes VALUES (1, 0, 1), (2, 0, 2)');
   db.exec('BEGIN; ALTER TABLE t ADD COLUMN tried; ROLLBACK');
-  record('a read of a virtual table after a trial', () => withAccess({ prepared }, (db) => db.prepare('SELECT * FROM boxes').all()));
+  write('a read of a virtual table after a rollback', (db) => db.prepare('SELECT * FROM boxes').all());
   write('a write to it while it is read', (db) => db.prepare('UPDATE boxes SET high = (SELECT high FROM boxes WHERE id = 2)').run());
   const kept = db.prepare('SELECT * FROM t WHERE id = 1');
   for (const change of ['ADD COLUMN d DEFAULT 4', 'RENAME COLUMN d TO e', 'DROP COLUMN e'])

@@ -10,7 +10,6 @@ const LONGEST_FILES = [
   'core/specification/multi-paxos/specification.slow',
   'core/specification/register/specification.slow',
   'speculative-paxos/specification/specification.slow',
-  'core/node/divergence/write-verification.slow',
   'fast-paxos/specification/specification.slow',
   'simulation/elections.slow',
   'deploy/kubernetes/scenarios.e2e',

@@ -9,7 +9,7 @@ import { memoized, type Schema } from './schema-catalog.js';
 const COUNTERS = /\b(?:last_insert_rowid|changes)\b/i;
 const COUNTERS_OR_DEFINITION = /\b(?:last_insert_rowid|changes|create|alter)\b/i;
 
-export const usesCounters = (sql: string): boolean => COUNTERS.test(sql);
+const usesCounters = (sql: string): boolean => COUNTERS.test(sql);
 
 /** True if the statement may read `last_insert_rowid()` or `changes()`, or may define something through which a later statement does. */
 export const mayExposeCounters = (sql: string): boolean => COUNTERS_OR_DEFINITION.test(sql);

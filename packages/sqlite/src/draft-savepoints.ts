@@ -42,11 +42,6 @@ export class DraftSavepoints {
     return this.#open !== undefined;
   }
 
-  /** True if the draft is in another process, so that this connection sees only committed rows. */
-  get isLent(): boolean {
-    return this.#reclaim !== undefined;
-  }
-
   /** False also if SQLite has rolled the draft back, as it may on a full disk. */
   isOpenFor(owner: object): boolean {
     return this.#open?.owner === owner && this.db.inTransaction;

@@ -1,10 +1,9 @@
 /** `@synod/sqlite`: SQLite, replicated inside your own processes. */
 export { drizzleClient } from './adapters/drizzle.js';
 export { type KyselyModule, kyselyDialect } from './adapters/kysely.js';
-/** @internal */
-export { type AdminResult, type DatabaseAdmin, importRemotely, type JsonSqlValue } from './admin/database-admin.js';
 export { type Exported, type ExportOptions, exportFile } from './admin/export-file.js';
-export * from './deprecated.js';
+export type { Db } from './legacy/call-types.js';
+export { type Sqlite, sqlite } from './legacy/sqlite.js';
 export type {
   ImportProgress,
   ManualSqlTransaction,

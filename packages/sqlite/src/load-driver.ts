@@ -57,7 +57,7 @@ const load = (module?: string): LoadedDriver => {
     const reason = (cause as Error).message.split('\n')[0];
     throw new ConfigurationError(
       'MISSING_PACKAGE',
-      `sqlite({ … }) needs the package better-sqlite3, or a Node whose SQLite has serialize(): Node 24.16 or later, but not 25 or 26.0. This is Node ${node}, and the package cannot be loaded: ${reason}. Install it: npm install better-sqlite3${node.startsWith('20.') ? '@12' : ''}. pnpm skips its install script until you run "pnpm approve-builds"`,
+      `sqliteDatabase() needs the package better-sqlite3, or a Node whose SQLite has serialize(): Node 24.16 or later, but not 25 or 26.0. This is Node ${node}, and the package cannot be loaded: ${reason}. Install it: npm install better-sqlite3${node.startsWith('20.') ? '@12' : ''}. pnpm skips its install script until you run "pnpm approve-builds"`,
       { cause },
     );
   }

@@ -1,7 +1,5 @@
 import { stripCommentsAndQuoted, withoutLiterals } from './sql-text.js';
 
-// The messages of this file become replicated results of named writes, so they must not change.
-
 const PARAMETER = /\?(\d*)|(?:[@:]|(?<![\w$\P{ASCII}])\$)([\w$\P{ASCII}]+)/gu;
 
 const isPlain = (value: unknown): boolean =>
@@ -13,12 +11,20 @@ const isNamed = (value: unknown): value is Readonly<Record<string, unknown>> => 
   return prototype === Object.prototype || prototype === null;
 };
 
-/** Describes a value that SQLite cannot bind, and suggests a replacement. */
-const adviceFor = (value: unknown): string => {
-  if (typeof value === 'boolean') return 'a boolean: give Number(…) of it';
-  if (typeof value === 'bigint') return 'a bigint of more than 64 bits: give it as a string';
-  if (value instanceof Date) return 'a Date: give its toISOString() or getTime()';
-  return `${typeof value === 'object' ? 'an object' : `a ${typeof value}`}: give a number, a string, a bigint, bytes or null, such as JSON.stringify(…) of it`;
+/** The parts of the messages about arguments that do not fit a statement. */
+export interface BinderWording {
+  sql(sql: string): string;
+  /** Describes a value that SQLite cannot bind. */
+  value(value: unknown): string;
+  count(expected: number, given: number, hasObject: boolean): string;
+  missing(name: string): string;
+}
+
+const WORDING: BinderWording = {
+  sql: withoutLiterals,
+  value: (value) => `of type ${typeof value}. Pass a number, a bigint, a string, bytes or null`,
+  count: (expected, given) => `the statement has ${expected} positional parameters, but ${given} positional arguments were passed`,
+  missing: (name) => `no argument was passed for the parameter ${name}`,
 };
 
 /** The positional and named parameters of a statement. As in `better-sqlite3`, a numbered parameter uses its number as its name. */
@@ -26,10 +32,9 @@ export class ParameterBinder {
   readonly #count: number;
   readonly #names: readonly string[];
 
-  /** `describe` returns the SQL as messages show it. */
   constructor(
     private readonly sql: string,
-    private readonly describe = withoutLiterals,
+    private readonly wording = WORDING,
   ) {
     const parameters: (string | undefined)[] = [];
     for (const [, number, name = number || undefined] of stripCommentsAndQuoted(sql).matchAll(PARAMETER)) {
@@ -49,14 +54,11 @@ export class ParameterBinder {
     if (names.length === 0 && args.length === this.#count && args.every(isPlain)) return args;
     const flat = args.flat();
     const values = flat.filter((value) => !isNamed(value)).map((value, i) => this.#checkValue(`${i + 1}`, value));
-    if (values.length !== this.#count) {
-      const others = flat.length > values.length ? ', beside an object, which holds values by their names' : '';
-      this.#refuse(`this statement has ${this.#count} of "?", and was given ${values.length} values${others}`);
-    }
+    if (values.length !== this.#count) this.#refuse(this.wording.count(this.#count, values.length, flat.length > values.length));
     if (names.length === 0) return values;
     const byName = flat.find(isNamed) ?? {};
     const named = names.map((name) =>
-      Object.hasOwn(byName, name) ? [name, this.#checkValue(name, byName[name])] : this.#refuse(`no value was given for the name ${name}`),
+      Object.hasOwn(byName, name) ? [name, this.#checkValue(name, byName[name])] : this.#refuse(this.wording.missing(name)),
     );
     return [Object.fromEntries(named), ...values];
   }
@@ -64,10 +66,10 @@ export class ParameterBinder {
   #checkValue(name: string, value: unknown): unknown {
     if (value === undefined) return null;
     const fits = isPlain(value) || (typeof value === 'bigint' && BigInt.asIntN(64, value) === value);
-    return fits ? value : this.#refuse(`value ${name} is ${adviceFor(value)}`);
+    return fits ? value : this.#refuse(`value ${name} is ${this.wording.value(value)}`);
   }
 
   #refuse(what: string): never {
-    throw new Error(`${what}, in: ${this.describe(this.sql)}`);
+    throw new Error(`${what}, in: ${this.wording.sql(this.sql)}`);
   }
 }

@@ -18,7 +18,7 @@ const complete = (): Required<StateMachine> => ({
   engine: 'engine 1',
   digest: () => 'digest',
   repair: { damage: () => undefined, setAside: () => {}, scan: () => undefined },
-  verification: { end: () => 0, checksum: () => undefined, slotDigest: () => undefined },
+  legacyReplay: { setFormat: () => {}, slotDigest: () => undefined },
   writeTurn: () => undefined,
   isObserved: () => false,
   awaitedOn: () => 'all nodes',

@@ -60,7 +60,7 @@ test('the checksum does not depend on the order in which a query plan inserts ro
 });
 
 test('the checksum and the replay check cover the SQL of a migration, but not its formatting', () => {
-  const checksumOf = (migrate: string) => machineAfter(9, SCHEMAS.tables, [], migrate).verification?.slotDigest(1);
+  const checksumOf = (migrate: string) => machineAfter(9, SCHEMAS.tables, [], migrate).legacyReplay.slotDigest(1);
   expect(checksumOf('DELETE FROM items WHERE id = 1')).toBe(checksumOf('delete from items\nwhere id=1;'));
   expect(checksumOf('DELETE FROM items WHERE id = 1')).not.toBe(checksumOf('DELETE FROM items'));
 });

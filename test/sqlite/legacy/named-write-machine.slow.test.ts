@@ -21,21 +21,13 @@ const each = (db: Db, statements: readonly string[]): void => {
     } catch {}
 };
 
-const after = (db: Db, first: () => void): unknown => {
-  first();
-  return db.prepare('SELECT count(*) FROM parts').pluck().get();
-};
-
 /** Opens a machine on disk, and exposes its connection for fault injection. It commits only when the test awaits or closes it. */
 const opened = async () => {
   const folder = await directory();
   const plain = connect(':memory:');
   const pragma = vi.spyOn(Object.getPrototypeOf(plain) as Connection, 'pragma');
   plain.close();
-  const functions = {
-    write: { each },
-    read: { after },
-  };
+  const functions = { write: { each } };
   const versions = [
     { version: 1, migrate: SCHEMA, ...functions },
     { version: 2, migrate: 'PRAGMA foreign_keys = OFF; CREATE TABLE more AS SELECT zeroblob(1000000)', ...functions },
@@ -53,7 +45,7 @@ const opened = async () => {
     return other.prepare('SELECT next, (SELECT count(*) FROM _synod_results), (SELECT count(*) FROM items) FROM _synod').raw().get();
   };
   const fillDisk = (): unknown => own.pragma('max_page_count = 50');
-  return { machine, own, other, left, fillDisk };
+  return { machine, own, left, fillDisk };
 };
 
 test.each([
@@ -68,27 +60,10 @@ test.each([
   expect(left()).toEqual([0, 0, 0]);
 });
 
-test('a read fails if SQLite rolls back writes during it, and the file does not record them as applied', async () => {
-  const { machine, own, left } = await opened();
-  machine.apply(PEN, { index: 0, time: 0 });
-  expect(() => machine.query(['after', () => own.exec('ROLLBACK')])).toThrow('SQLite has rolled back writes');
-  expect(left()).toEqual([0, 0, 0]);
-});
-
 test('a full disk during an upgrade is a failure of the node, not of the migration', async () => {
   const { machine, fillDisk } = await opened();
   fillDisk();
   expect(() => machine.switchTo(2, { index: 0, time: 0 })).toThrow(expect.objectContaining({ code: 'STATE_NOT_KEPT' }));
-});
-
-test('foreign keys are still enforced after a migration trial that could not start', async () => {
-  const { machine, own, other } = await opened();
-  own.pragma('busy_timeout = 0');
-  other.exec('BEGIN IMMEDIATE');
-  expect(() => machine.tryNewest()).toThrow(expect.objectContaining({ code: 'SQLITE_BUSY' }));
-  other.exec('ROLLBACK');
-  machine.apply(['each', ['INSERT INTO parts VALUES (7)']], { index: 0, time: 0 });
-  expect(machine.query(['after', () => {}])).toBe(0);
 });
 
 test('a corrupt index stops its node instead of failing the call, because other nodes execute that call', async () => {

@@ -1,3 +1,4 @@
+import { colocated, createNode, MemoryNetwork, memoryStorage, memoryTransport, type Part } from '@synod/core';
 import { sqlite, sqliteDatabase } from '@synod/sqlite';
 import { expect, test } from 'vitest';
 
@@ -28,27 +29,18 @@ test.each([
   );
 });
 
-test.each([
-  ['CREATE TABLE t (id UNIQUE ON CONFLICT ROLLBACK)', 'Use ABORT'],
-  [`${TABLES}; CREATE TRIGGER few BEFORE INSERT ON items BEGIN SELECT RAISE (rollback, 'no'); END`, 'Use ABORT'],
-  [`${TABLES}; CREATE TABLE parts (item REFERENCES items DEFERRABLE INITIALLY DEFERRED)`, 'Remove that clause'],
-])('a schema that lets one call roll back others is refused before a node starts: %s', (sql, advice) => {
-  const before = sqlite({
-    schema: "CREATE TABLE t (id REFERENCES t NOT DEFERRABLE INITIALLY DEFERRED DEFAULT 'or rollback')",
-    ...NO_FUNCTIONS,
-  });
-  expect(() => sqlite({ schema: sql, ...NO_FUNCTIONS })).toThrow(advice);
-  expect(() => sqlite({ version: 2, before, migrate: sql, ...NO_FUNCTIONS })).toThrow(advice);
+test('a node refuses a database with named writes, and names the upgrade step', () => {
+  const shop = sqlite({ schema: TABLES, ...NO_FUNCTIONS });
+  const nodeWith = (part: Part) =>
+    createNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), part);
+  const refusal = expect.objectContaining({ code: 'BAD_OPTION', message: expect.stringContaining('sqliteDatabase({ from: database })') });
+  expect(() => nodeWith(shop)).toThrow(refusal);
+  expect(() => nodeWith(sqliteDatabase({ from: shop })).of(shop)).toThrow(refusal);
 });
 
-test.each([
-  ['PRAGMA recursive_triggers = ON', 'has PRAGMA recursive_triggers = ON'],
-  ['BEGIN TRANSACTION; DROP TABLE orders; COMMIT', 'already runs as one transaction'],
-  ['DROP TABLE orders; COMMIT TRANSACTION', 'has COMMIT TRANSACTION, but already runs as one transaction'],
-  ['CREATE TRIGGER t AFTER INSERT ON users BEGIN SELECT CASE WHEN 1 THEN 2 END; END; end;', 'has end, but'],
-  ['ROLLBACK; DROP TABLE orders', 'has ROLLBACK, but'],
-  ['DROP TABLE orders; VACUUM;', 'already runs as one transaction'],
-])('unsupported SQL in a migration is refused before a node starts: %s', (migrate, message) => {
-  const before = sqlite({ schema: TABLES, ...NO_FUNCTIONS });
-  expect(() => sqlite({ version: 2, before, migrate, ...NO_FUNCTIONS })).toThrow(message);
-});
+test.each([{ write: {} }, { schema: TABLES }, { version: 1, before: sqlite({ schema: TABLES, write: {} }), migrate: '', write: {} }])(
+  'sqlite rejects options with which no database has run: %$',
+  (options) => {
+    expect(() => sqlite(options as never)).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));
+  },
+);

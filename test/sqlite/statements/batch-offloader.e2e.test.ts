@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
-import { sqlite, sqliteDatabase } from '@synod/sqlite';
+import { sqliteDatabase } from '@synod/sqlite';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Database } from '../../../packages/sqlite/dist/database.js';
 import { DatabaseCopier } from '../../../packages/sqlite/dist/database-copier.js';
@@ -178,27 +178,4 @@ describe.each(['on disk', 'in memory'])('%s', (where) => {
       await Promise.all([db.execute(FEW_PAIRS, [1], LONG_TRANSACTION), renewed]);
       expect(await logged()).toEqual([1]);
     });
-});
-
-test('a named read sees the committed rows, and does not end the child process of an open transaction', async () => {
-  const named = sqlite({
-    schema: 'CREATE TABLE t (x); CREATE TABLE log (x); INSERT INTO t VALUES (1)',
-    write: {},
-    read: { logged: (db) => db.prepare('SELECT x FROM log').pluck().all() },
-  });
-  spawnedProcesses();
-  const both = sqliteDatabase({ from: named });
-  const storage = smallFileStorage(await directory());
-  const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, both);
-  onTestFinished(() => node.stop());
-  onTestFinished(() => void vi.restoreAllMocks());
-  await node.of(named.group).upgrade(LONG_DEADLINE);
-  const logged = () => node.of(named).logged(undefined, LONG_DEADLINE);
-  const kills = vi.spyOn(SqlProcess.prototype, 'kill');
-  await node.of(both).transaction(async (tx) => {
-    await tx.execute(FEW_PAIRS, [1]);
-    expect(await logged()).toEqual([]);
-    expect(kills).not.toHaveBeenCalled();
-  }, LONG_TRANSACTION);
-  expect(await logged()).toEqual([1]);
 });

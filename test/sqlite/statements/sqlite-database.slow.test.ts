@@ -5,7 +5,6 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../../support/machine.js';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
-import { LONG_TRANSACTION, startVirtual } from '../cluster.js';
 import { buildDriver } from '../driver.js';
 
 beforeAll(buildDriver);
@@ -25,49 +24,19 @@ const startIn = async (folder: string, ...parts: readonly Part[]): Promise<Runni
   return node;
 };
 
-const first = sqlite({
-  schema: ACCOUNTS.join(';'),
-  write: { pay: (db) => db.prepare('UPDATE accounts SET balance = balance + 1').run().changes },
-  read: {},
-});
-const named = sqlite({ version: 2, before: first, migrate: 'CREATE INDEX balances ON accounts (balance)', write: first.write, read: {} });
-
-test('a database with named writes moves to statements in place, and then needs no functions', async () => {
+test('a database that was created for named writes accepts statements only after the upgrade of an older log', async () => {
   const folder = await directory();
-  const old = await startIn(folder, named);
-  await expect.poll(() => old.status().groups.sqlite?.version).toBe(2);
-  await old.of(named).pay(undefined, LONG_DEADLINE);
-  await old.stop();
-
-  const moved = sqliteDatabase({ from: named });
-  const both = await startIn(folder, moved);
-  const tx = await both.of(moved).begin(LONG_TRANSACTION);
-  await tx.execute('UPDATE accounts SET balance = 100');
-  await both.of(named).pay(undefined, LONG_DEADLINE);
-  await expect(tx.commit()).rejects.toMatchObject({ code: 'SQLITE_BUSY' });
-  await both.of(moved).execute('UPDATE accounts SET balance = balance * 10');
-  await both.stop();
-
-  const db = (await startIn(folder, bank)).of(bank);
-  await db.execute('DELETE FROM accounts WHERE id = 2');
-  expect(await balances(db)).toEqual([20, 20]);
-});
-
-test('a log of an older format accepts named writes, and statements only after the upgrade', async () => {
-  const folder = await directory();
-  const withFormat = (format: number) => sqlite({ schema: ACCOUNTS.join(';'), write: first.write, read: {}, settings: { format } });
+  const withFormat = (format: number) => sqliteDatabase({ from: sqlite({ schema: ACCOUNTS.join(';'), write: {}, settings: { format } }) });
   const older = withFormat(7);
-  const moved = sqliteDatabase({ from: older });
-  const node = await startIn(folder, moved);
-  expect(await Promise.all([1, 2, 3].map(() => node.of(older).pay(undefined, LONG_DEADLINE)))).toEqual([3, 3, 3]);
-  await expect(node.of(moved).execute('DELETE FROM accounts')).rejects.toMatchObject({ code: 'OLD_NODES' });
+  const node = await startIn(folder, older);
+  await expect(node.of(older).execute('DELETE FROM accounts')).rejects.toMatchObject({ code: 'OLD_NODES' });
   await node.stop();
 
-  const newer = sqliteDatabase({ from: withFormat(8) });
+  const newer = withFormat(8);
   const next = await startIn(folder, newer);
   await next.of(newer.group).upgrade(LONG_DEADLINE);
   await next.of(newer).execute('DELETE FROM accounts WHERE id > 0');
-  expect(await balances(next.of(newer))).toEqual([3]);
+  expect(await balances(next.of(newer))).toEqual([0]);
 });
 
 test('an empty database upgrades a log of an older format by itself', async () => {
@@ -79,13 +48,6 @@ test('an empty database upgrades a log of an older format by itself', async () =
   const db = (await startIn(folder, bank)).of(bank);
   await db.batch(ACCOUNTS, LONG_DEADLINE);
   expect(await balances(db)).toEqual([0, 0, 0]);
-});
-
-test('a node without the functions stops at a named call, instead of skipping it', async () => {
-  const cluster = await startVirtual([first, first, bank], { mayFail: true });
-  await cluster.node('a').of(first).pay();
-  expect(cluster.run(1000).running).toEqual(['a', 'b']);
-  expect(cluster.failures).toMatchObject([{ message: expect.stringContaining('sqliteDatabase({ from })') }]);
 });
 
 test('a node without a replica cannot run statements', async () => {

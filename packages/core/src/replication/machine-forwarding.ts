@@ -15,7 +15,7 @@ const KINDS = {
   undo: 'state',
   digest: 'state',
   repair: 'state',
-  verification: 'state',
+  legacyReplay: 'state',
   writeTurn: 'state',
   isObserved: 'state',
   awaitedOn: 'state',

@@ -61,10 +61,6 @@ export abstract class MachineHost extends LogState {
     return this.machine.awaitedOn?.() ?? (this.machine.isObserved?.() ? 'this node' : 'no node');
   }
 
-  get verification(): StateMachine['verification'] {
-    return this.machine.verification;
-  }
-
   /** The state machine's hooks for detecting damage and comparing its contents, if it has any. */
   get repair(): Omit<StateRepair, 'setAside'> | undefined {
     return this.machine.repair;

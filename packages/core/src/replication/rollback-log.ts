@@ -129,7 +129,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
       this.#firstCallNumber++;
       return;
     }
-    const dependsOnFormat = call.version !== undefined || this.machine.verification !== undefined;
+    const dependsOnFormat = call.version !== undefined || this.machine.legacyReplay !== undefined;
     this.#calls.push(dependsOnFormat ? { ...call, format: this.#format } : call);
     this.#bytes += retainedBytesOf(call);
     if (this.#bytes > MAX_RETAINED_BYTES) this.#clear();
@@ -168,12 +168,12 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
   }
 
   /**
-   * Passes the log format to the state machine's write verification and replicated value, if it has them. This is needed after every
+   * Passes the log format to the state machine's `legacyReplay` and replicated value, if it has them. This is needed after every
    * restore, because a machine with several versions then replaces that value.
    */
   #applyFormat(format = this.#format): void {
     unwrapManagedState(this.machine)?.setFormat(format);
-    this.machine.verification?.setFormat?.(format);
+    this.machine.legacyReplay?.setFormat(format);
   }
 
   get #maxCopyBytes(): number {

@@ -25,7 +25,7 @@ export interface GroupStatus {
   readonly 'synod:dispute'?: DisputeStatus;
   /** The health of this node's replica. Absent if the node has none, or the protocol does not report it. */
   readonly health?: ReplicaHealthStatus;
-  /** The reason why the replica cannot answer commands for now, such as a full disk or writes that no majority has verified. */
+  /** The reason why the replica cannot answer commands for now, such as a full disk or writes that no majority has confirmed. */
   readonly stallReason?: string;
   /**
    * Human-readable description of the state or log entries that this node still lacks. Absent if the node is up to date, or the protocol

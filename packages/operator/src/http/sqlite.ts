@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Node } from '@synod/core';
-import type { DatabaseAdmin } from '@synod/sqlite';
+import type { DatabaseAdmin } from '@synod/sqlite/internal';
 import type { ServiceIdentifier } from 'inversify';
 import { BadRequest, fieldsOf, json, stringArrayField } from './http-helpers.js';
 

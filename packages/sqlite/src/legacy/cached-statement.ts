@@ -1,12 +1,25 @@
 import { digestText } from '@synod/core/internal';
-import { usesCounters } from '../connection-state-usage.js';
 import type { Statement } from '../driver-types.js';
-import { ParameterBinder } from '../parameter-binder.js';
+import { type BinderWording, ParameterBinder } from '../parameter-binder.js';
 import { isSchemaChange } from '../sql-text.js';
 import type { CallChecksum } from './call-checksum.js';
 import type { Db } from './call-types.js';
 
 type Rows = 'objects' | 'raw' | 'pluck';
+
+/** A message about arguments becomes the result of the write, which a replay must reproduce. */
+const REPLICATED_WORDING: BinderWording = {
+  sql: (text) => text,
+  value: (value) => {
+    if (typeof value === 'boolean') return 'a boolean: give Number(…) of it';
+    if (typeof value === 'bigint') return 'a bigint of more than 64 bits: give it as a string';
+    if (value instanceof Date) return 'a Date: give its toISOString() or getTime()';
+    return `${typeof value === 'object' ? 'an object' : `a ${typeof value}`}: give a number, a string, a bigint, bytes or null, such as JSON.stringify(…) of it`;
+  },
+  count: (expected, given, hasObject) =>
+    `this statement has ${expected} of "?", and was given ${given} values${hasObject ? ', beside an object, which holds values by their names' : ''}`,
+  missing: (name) => `no value was given for the name ${name}`,
+};
 
 /** A driver's prepared statement, cached by the database for all calls that use the same SQL. */
 export class CachedStatement {
@@ -15,7 +28,6 @@ export class CachedStatement {
   readonly readonly: boolean;
   readonly reader: boolean;
   readonly changesSchema: boolean;
-  readonly usesCounters: boolean;
   #rowFormat: Rows = 'objects';
   #hasBigInts = false;
 
@@ -25,12 +37,10 @@ export class CachedStatement {
     /** Present from log format 9 on. */
     readonly checksum?: CallChecksum,
   ) {
-    // The message becomes the result of the write, which must be the same in every release.
-    this.placeholders = new ParameterBinder(sql, (text) => text);
+    this.placeholders = new ParameterBinder(sql, REPLICATED_WORDING);
     this.digest = digestText(sql);
     this.reader = statement.reader;
     this.changesSchema = isSchemaChange(sql);
-    this.usesCounters = usesCounters(sql);
     // Never treat a schema change as read-only: one that `IF EXISTS` makes a no-op now may write when it runs later.
     this.readonly = statement.readonly && !this.changesSchema;
   }
@@ -49,37 +59,33 @@ export class CachedStatement {
   }
 }
 
-/** The database access that a user's read or write function runs against. */
+/** The database access that a named write runs against. */
 export interface DatabaseAccess {
   prepared(sql: string): CachedStatement;
-  /** Called after each statement that may have written. `result` is the return value of `run`, or the rows. Absent in a read. */
-  readonly onWrite?: (prepared: CachedStatement, values: readonly unknown[], how: 'run' | 'rows', result: unknown) => void;
-  /** Wraps the execution (`run`) of a statement that changes the schema. Absent while a read function runs. */
+  /** Called after each statement that may have written. `result` is the return value of `run`, or the rows. */
+  readonly onWrite: (prepared: CachedStatement, values: readonly unknown[], how: 'run' | 'rows', result: unknown) => void;
+  /** Wraps the execution (`run`) of a statement that changes the schema. */
   readonly changing?: (sql: string, run: () => unknown) => unknown;
-  /** Called when an open row iterator occupies the cached prepared statement for this SQL, so that its next use prepares a fresh one. */
-  readonly onIteratorOpened?: (sql: string) => void;
   /** Called with the error of a failed SQL statement, before the application's function can catch it. */
   readonly threw?: (error: unknown, failed?: { readonly prepared: CachedStatement; readonly values: readonly unknown[] }) => void;
 }
 
 /** The call in progress. Calls are synchronous, so there is at most one across all databases. */
-let activeCall: { readonly access: DatabaseAccess; readonly iterators: IterableIterator<unknown>[] } | undefined;
+let activeCall: DatabaseAccess | undefined;
 
-const requireActiveCall = (sql: string): NonNullable<typeof activeCall> => {
+const requireActiveCall = (sql: string): DatabaseAccess => {
   if (activeCall !== undefined) return activeCall;
   throw new Error(`the database is used after its call has ended. A write or a read must do all its work before it returns: ${sql}`);
 };
 
-/** Runs a user function, then closes the iterators that it left open, which would keep the database busy for later calls. */
+/** Runs a named write. */
 export const withAccess = <T>(access: DatabaseAccess, run: (db: Db) => T): T => {
   const outerCall = activeCall;
-  const iterators: IterableIterator<unknown>[] = [];
-  activeCall = { access, iterators };
+  activeCall = access;
   try {
     return run(DB);
   } finally {
     activeCall = outerCall;
-    for (const rows of iterators) rows.return?.();
   }
 };
 
@@ -113,14 +119,9 @@ class CallStatement implements Statement {
   }
 
   iterate(...args: unknown[]): IterableIterator<unknown> {
-    const { access, iterators } = requireActiveCall(this.sql);
-    // Inside a write function, fetch all rows up front. One of the two SQLite drivers cannot write while an iterator is open, and with the
-    // other the rows would depend on interleaved writes.
-    if (access.onWrite !== undefined) return this.all(...args).values();
-    const rows = this.#execute('iterate', args) as IterableIterator<unknown>;
-    iterators.push(rows);
-    access.onIteratorOpened?.(this.sql);
-    return rows;
+    // Fetch all rows up front. One of the two SQLite drivers cannot write while an iterator is open, and with the other the rows would
+    // depend on interleaved writes.
+    return this.all(...args).values();
   }
 
   pluck(isOn = true): this {
@@ -143,29 +144,27 @@ class CallStatement implements Statement {
   }
 
   get #prepared(): CachedStatement {
-    const { access } = requireActiveCall(this.sql);
+    const access = requireActiveCall(this.sql);
     try {
-      const prepared = access.prepared(this.sql);
-      if (access.onWrite === undefined && !prepared.readonly) throw new Error(`a read must not write: ${this.sql}`);
-      return prepared;
+      return access.prepared(this.sql);
     } catch (error) {
       access.threw?.(error);
       throw error;
     }
   }
 
-  #execute(how: 'run' | 'get' | 'all' | 'iterate', args: readonly unknown[]): unknown {
+  #execute(how: 'run' | 'get' | 'all', args: readonly unknown[]): unknown {
     const prepared = this.#prepared;
     if (how !== 'run' && !this.reader) throw new Error(`this statement returns no rows, so it has run(), and no ${how}(): ${this.sql}`);
     const values = prepared.placeholders.fill(args);
-    const { access } = requireActiveCall(this.sql);
+    const access = requireActiveCall(this.sql);
     try {
       const run = (): unknown => prepared.withRowFormat(this.#rowFormat, this.#hasBigInts)[how](...values);
       const result = prepared.changesSchema ? access.changing?.(this.sql, run) : run();
       if (this.readonly) return result;
       // Report 0 changed rows for a schema change. Drivers would report an earlier statement's count, or that of SQLite's internal rows.
       if (prepared.changesSchema) Object.assign(result as object, { changes: 0 });
-      access.onWrite?.(prepared, values, how === 'run' ? how : 'rows', result);
+      access.onWrite(prepared, values, how === 'run' ? how : 'rows', result);
       return result;
     } catch (error) {
       access.threw?.(error, { prepared, values });

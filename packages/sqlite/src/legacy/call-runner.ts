@@ -7,20 +7,16 @@ import { StatementCache } from '../statement-cache.js';
 import { CachedStatement, type DatabaseAccess } from './cached-statement.js';
 import { CallChecksum, statementDigest, unwatchedWriteTest } from './call-checksum.js';
 import { prepareForCall } from './forbidden-sql.js';
-import type { RedoLog } from './redo-log.js';
 
-/** Runs the statements of named reads and writes, and checksums them by the rules of the log's format. */
-export class CallRunner {
+/** Runs the statements of named writes, and checksums them by the rules of the log's format. */
+export class CallRunner implements DatabaseAccess {
   /** Cleared on schema changes, because a node that starts later could not prepare a statement for a dropped table. */
   readonly #statements = new StatementCache<CachedStatement>();
   #schemaEpoch = -1;
   #isFormat9 = false;
   #mayWriteUnwatched: ((sql: string) => boolean) | undefined;
 
-  constructor(
-    private readonly db: Pick<Database, 'runner' | 'failure' | 'fail'>,
-    readonly redo: RedoLog,
-  ) {}
+  constructor(private readonly db: Pick<Database, 'runner' | 'failure' | 'fail'>) {}
 
   /** True if the rules of log format 9 apply: named writes and migrations have a complete checksum. Named writes also need `useFormat8`. */
   get isFormat9(): boolean {
@@ -41,7 +37,7 @@ export class CallRunner {
   };
 
   /** Returns the cached prepared statement for this SQL, preparing it on first use. */
-  readonly #prepared = (sql: string): CachedStatement => {
+  prepared(sql: string): CachedStatement {
     const { runner, failure } = this.db;
     if (failure !== undefined) throw failure;
     if (this.#schemaEpoch !== runner.schemaEpoch) {
@@ -50,39 +46,27 @@ export class CallRunner {
       this.#statements.clear();
     }
     runner.recursion.remaining = MAX_RECURSION_STEPS;
-    this.redo.startStatement();
     const prepared = this.#statements.get(sql, this.#prepare);
     runner.rowChecksum.startStatement(prepared.checksum === undefined ? 'untyped' : 'typed');
     return prepared;
-  };
+  }
 
-  readonly readAccess: DatabaseAccess = { prepared: this.#prepared, onIteratorOpened: (sql) => this.#statements.delete(sql) };
-  readonly writeAccess: DatabaseAccess = {
-    prepared: this.#prepared,
-    onWrite: (prepared, values, how, result) => {
-      const { runner } = this.db;
-      const changes = how === 'run' ? (result as ReturnType<Statement['run']>).changes : 0;
-      if (prepared.checksum !== undefined) runner.addToDigest(prepared.checksum.ofSuccess(values, runner.rowChecksum));
-      else if (runner.isFormat8) runner.checksumWrite(values, changes > 0);
-      else runner.digest = extendDigest(runner.digest, statementDigest(prepared.digest, values, how, result));
-      this.redo.add(prepared, values, Array.isArray(result) ? result.length : changes);
-    },
-    changing: (sql, run) => this.db.runner.changeSchema(sql, run),
-    threw: (error, failed) => {
-      const { runner } = this.db;
-      // Mark the redo log as incomplete: a failed `OR FAIL` statement keeps the rows that it has already changed, and only successful
-      // statements are recorded.
-      this.redo.invalidate();
-      if (failed?.prepared.readonly === false) runner.addToDigest(failed.prepared.checksum?.ofFailure(failed.values) ?? 0);
-      if (!runner.connection.inTransaction || isLocalFailure(error)) this.db.fail(error);
-    },
-  };
+  onWrite(prepared: CachedStatement, values: readonly unknown[], how: 'run' | 'rows', result: unknown): void {
+    const { runner } = this.db;
+    const changes = how === 'run' ? (result as ReturnType<Statement['run']>).changes : 0;
+    if (prepared.checksum !== undefined) runner.addToDigest(prepared.checksum.ofSuccess(values, runner.rowChecksum));
+    else if (runner.isFormat8) runner.checksumWrite(values, changes > 0);
+    else runner.digest = extendDigest(runner.digest, statementDigest(prepared.digest, values, how, result));
+  }
 
-  /** After a failed call has rolled back the shared SQLite transaction, repeats the writes of the earlier write function calls in it. */
-  redoEarlierCalls(): void {
-    this.redo.redoEarlierCalls((statement, values) => {
-      this.db.runner.recursion.remaining = Number.POSITIVE_INFINITY;
-      statement.withRowFormat('raw', false)[statement.reader ? 'all' : 'run'](...values);
-    });
+  changing(sql: string, run: () => unknown): unknown {
+    return this.db.runner.changeSchema(sql, run);
+  }
+
+  threw(error: unknown, failed?: { readonly prepared: CachedStatement; readonly values: readonly unknown[] }): void {
+    const { runner } = this.db;
+    // A failed `OR FAIL` statement keeps the rows that it has already changed.
+    if (failed?.prepared.readonly === false) runner.addToDigest(failed.prepared.checksum?.ofFailure(failed.values) ?? 0);
+    if (!runner.connection.inTransaction || isLocalFailure(error)) this.db.fail(error);
   }
 }

@@ -9,24 +9,15 @@ import { hasDeferredKey, isSchemaChange, stripComments, stripCommentsAndQuoted, 
 const FORBIDDEN_PATTERNS = [
   {
     isIn: usesRollback,
-    problem: 'uses ROLLBACK, which would also roll back other calls. Use ABORT, which fails only the current call',
     replicatedText:
       'has ROLLBACK, which would take back other calls, too. Write ABORT instead: then the call throws, and nothing of it stays',
   },
   {
     isIn: hasDeferredKey,
-    problem:
-      'has an INITIALLY DEFERRED foreign key, which would be checked only after the call has returned. Remove that clause, and insert parent rows first',
     replicatedText:
       'has a foreign key that is INITIALLY DEFERRED, and would be checked only after callers have their answers. Leave these words out, and write rows before those that refer to them',
   },
 ] as const;
-
-/**
- * Checks for SQL that could roll back or fail the SQLite transaction that several calls share. Returns the reason and the remedy as an
- * error message without its subject ("uses ROLLBACK, …"), or undefined if there is no problem.
- */
-export const sharedTransactionProblem = (sql: string): string | undefined => FORBIDDEN_PATTERNS.find(({ isIn }) => isIn(sql))?.problem;
 
 /** Statements that a call may not run: each call is already its own transaction, and a temporary table would be gone after a restart. */
 const FORBIDDEN_STATEMENTS =
@@ -36,8 +27,8 @@ const QUOTED_TEMP = /^.temp.$/i;
 const INTERNAL_TABLES = /\b(_synod|pragma_)/i;
 
 /**
- * Prepares a statement of a named read or write. Throws if the statement is not allowed in a call. Replicas of different releases compare
- * these messages as results, so they must not change.
+ * Prepares a statement of a named write. Throws if the statement is not allowed in a call. These messages become results, which a replay
+ * must reproduce and no caller receives, so they must not change.
  */
 export const prepareForCall = (db: Connection, sql: string, limitsRecursion: boolean): Statement => {
   if (FORBIDDEN_STATEMENTS.test(stripCommentsAndQuoted(sql, QUOTED_TEMP)))

@@ -5,14 +5,10 @@ import { isError } from '../is-error.js';
 import { readSchema, reloadSchema } from '../schema-catalog.js';
 import { quoteIdentifier, stripCommentsAndQuoted } from '../sql-text.js';
 
-/** Pragmas allowed in a schema migration: migration tools emit them, and they behave the same on every node, whenever it started. */
-const HARMLESS_PRAGMAS =
-  /^(foreign_keys|defer_foreign_keys|foreign_key_check|user_version|application_id)\b|^journal_mode\s*=\s*(wal|'')\s*$/i;
 const FOREIGN_KEYS_ON = /^foreign_keys\s*[=(]\s*['"]?(on|1|true|yes)\b/i;
 const QUOTED_ON = /^['"](on|1|true|yes)['"]$/i;
 /** Matches a `CREATE TRIGGER` statement, finding its end the way SQLite does. */
 const TRIGGER = /\bcreate\s+(temp\w*\s+)?trigger\b.*?;\s*end\b/gis;
-const TRANSACTION_CONTROL = /^(begin|commit|end|rollback(?!.*\bto\b)|vacuum|attach)\b/is;
 
 const refuseInSchema = (): never => {
   throw new Error(
@@ -37,19 +33,8 @@ const statementsIn = (sql: string): readonly string[] =>
 
 const pragmasIn = (sql: string): readonly string[] => statementsIn(sql).flatMap((each) => /^pragma\b\s*(.*)/is.exec(each)?.[1] ?? []);
 
-/**
- * Checks SQL for use as a schema or migration. If it is not allowed, returns the reason and the remedy, as the rest of a sentence whose
- * subject the caller adds.
- */
-export const migrationProblem = (sql: string): string | undefined => {
-  const setting = pragmasIn(sql).find((text) => !HARMLESS_PRAGMAS.test(text));
-  if (setting !== undefined) return `has PRAGMA ${setting}, which would not take effect on every node, or would not persist. Remove it`;
-  const other = statementsIn(sql).find((each) => TRANSACTION_CONTROL.test(each));
-  return other && `has ${other}, but already runs as one transaction. Remove BEGIN, COMMIT, END, ROLLBACK, VACUUM and ATTACH`;
-};
-
 /** True if the SQL has a pragma that turns foreign keys off. */
-export const disablesForeignKeys = (sql: string): boolean =>
+const disablesForeignKeys = (sql: string): boolean =>
   pragmasIn(sql).some((text) => /^foreign_keys\s*[=(]/i.test(text) && !FOREIGN_KEYS_ON.test(text));
 
 /**
@@ -58,12 +43,7 @@ export const disablesForeignKeys = (sql: string): boolean =>
  * SQLite ignores `PRAGMA foreign_keys = OFF` inside a transaction, and rebuilding a table would then delete the rows that reference it. So
  * foreign keys are turned off before the transaction starts, and checked at the end.
  */
-export const runMigration = (
-  db: Connection,
-  sql: readonly string[],
-  option: 'schema' | 'migrate',
-  end: () => 'COMMIT' | 'ROLLBACK',
-): void => {
+export const runMigration = (db: Connection, sql: readonly string[], option: 'schema' | 'migrate', end: () => void): void => {
   const areKeysOff = sql.some(disablesForeignKeys);
   if (areKeysOff) db.pragma('foreign_keys = OFF');
   try {
@@ -77,7 +57,8 @@ export const runMigration = (
       if (areKeysOff || pragmasIn(each).some((text) => /^defer_foreign_keys/i.test(text))) checkForeignKeys(db);
       db.pragma('defer_foreign_keys = OFF');
     }
-    db.exec(end());
+    end();
+    db.exec('COMMIT');
   } catch (error) {
     if (db.inTransaction) db.exec('ROLLBACK');
     if (isError(error)) error.message = `${error.message}, in "${option}" of sqlite({ … })`;

@@ -10,35 +10,24 @@ import { definitionsDigest, initialChecksum, normalizedSqlDigest, sqlTextDigest 
 import { CallRunner } from './call-runner.js';
 import type { Db } from './call-types.js';
 import { runMigration } from './migration.js';
-import { RedoLog } from './redo-log.js';
 
-/** A database that also executes named reads and writes, and the migrations between their versions. Many calls share one transaction. */
+/** A database that also executes named writes, and the migrations between their versions. Many calls share one transaction. */
 export class NamedWriteDatabase extends Database {
   readonly calls: CallRunner;
-  /** True if the database was created with different SQL from the given `schema`. */
-  readonly hasSchemaMismatch: boolean;
-  readonly #statements: Readonly<Record<'begin' | 'rollback' | 'mark' | 'undo' | 'release', Statement>>;
+  readonly #statements: Readonly<Record<'mark' | 'undo' | 'release', Statement>>;
   /** The digest of the schema after the last applied command, which excludes drafts, and the schema epoch at which it was computed. */
   #definitions = { digest: 0, epoch: -1 };
 
   /** `schema` is the SQL that creates the tables of a new database. Rethrows SQLite's errors. */
   constructor(at: string | Uint8Array, schema: string, environment: () => SqlEnvironment) {
-    const redo = new RedoLog(environment);
-    super(
-      at,
-      () => redo.environment,
-      (db) =>
-        runMigration(db, [INTERNAL_TABLES_SQL, schema], 'schema', () => {
-          db.prepare('UPDATE _synod SET digest = ?, made = ?').run(schemaDigest(readSchema(db)), sqlTextDigest(schema));
-          return 'COMMIT';
-        }),
+    super(at, environment, (db) =>
+      runMigration(db, [INTERNAL_TABLES_SQL, schema], 'schema', () => {
+        db.prepare('UPDATE _synod SET digest = ?, made = ?').run(schemaDigest(readSchema(db)), sqlTextDigest(schema));
+      }),
     );
     const db = this.connection;
-    this.calls = new CallRunner(this, redo);
-    this.hasSchemaMismatch = db.prepare('SELECT made FROM _synod').pluck().get() !== sqlTextDigest(schema);
+    this.calls = new CallRunner(this);
     this.#statements = {
-      begin: db.prepare('BEGIN IMMEDIATE'),
-      rollback: db.prepare('ROLLBACK'),
       mark: db.prepare('SAVEPOINT call'),
       undo: db.prepare('ROLLBACK TO call'),
       release: db.prepare('RELEASE call'),
@@ -59,21 +48,8 @@ export class NamedWriteDatabase extends Database {
     this.runner.digest = initialChecksum(this.connection);
   }
 
-  /** Runs one of the application's read functions. */
-  read<T>(run: (db: Db) => T): T {
-    if (this.shortage !== undefined) this.commitWrites();
-    // A rollback would kill the child process and restart its statement, which frequent reads would then keep from ever finishing.
-    if (this.runner.drafts.isLent && this.failure === undefined) return withAccess(this.calls.readAccess, run);
-    this.rollBackDraftAndCheck();
-    try {
-      return withAccess(this.calls.readAccess, run);
-    } finally {
-      this.rollBackDraftAndCheck();
-    }
-  }
-
   /**
-   * The checksum for write verification. It includes the schema in every log format, because a new node replays the log onto the `schema`
+   * The checksum for the replay check. It includes the schema in every log format, because a new node replays the log onto the `schema`
    * of its own program, where an edited constraint can delete rows that no trigger sees.
    */
   get checksum(): number {
@@ -91,17 +67,6 @@ export class NamedWriteDatabase extends Database {
     return result;
   }
 
-  /** Also marks the redo log as incomplete, because it can reproduce only the statements of write functions. */
-  override begin(): void {
-    this.calls.redo.invalidate();
-    super.begin();
-  }
-
-  protected override afterCommit(): void {
-    this.calls.redo.endTransaction();
-    super.afterCommit();
-  }
-
   /**
    * Executes one write function call from the log. If `run` throws, its changes are rolled back and `onError` provides the result. A
    * failure of the database itself, such as a full disk, is thrown even if `run` caught it.
@@ -117,55 +82,40 @@ export class NamedWriteDatabase extends Database {
   }
 
   #execute(slot: number, run: (db: Db) => Uint8Array, onError: (error: unknown) => Uint8Array): Uint8Array {
-    const { runner, calls } = this;
-    const { redo } = calls;
-    if (!this.inTransaction) {
-      this.begin();
-      if (runner.isSchemaStateless) redo.startTransaction();
-    }
+    const { runner } = this;
+    this.begin();
     this.uncommittedEntries = undefined;
     const { digest, schemaEpoch } = runner;
-    const hasSavepoint = !redo.isComplete;
     let result: Uint8Array;
-    if (hasSavepoint) this.#statements.mark.run();
-    redo.startCall();
+    this.#statements.mark.run();
     runner.resetLastInsert();
     try {
-      result = withAccess(calls.writeAccess, run);
+      result = withAccess(this.calls, run);
     } catch (error) {
       this.rollBackDraftAndCheck();
       result = onError(error);
-      if (!redo.isCallEmpty) this.#undoCall(hasSavepoint, runner.schemaEpoch > schemaEpoch);
+      const hasChangedSchema = runner.schemaEpoch > schemaEpoch;
+      if (hasChangedSchema) runner.prepareSchemaRollback();
+      this.#statements.undo.run();
+      if (hasChangedSchema) runner.schemaRolledBack();
       runner.digest = digest;
     }
     this.rollBackDraftAndCheck();
-    if (hasSavepoint) this.#statements.release.run();
+    this.#statements.release.run();
     this.#updateDefinitions();
     this.progress.recordResult(slot, result);
     return result;
-  }
-
-  #undoCall(hasSavepoint: boolean, hasChangedSchema: boolean): void {
-    if (hasSavepoint && hasChangedSchema) this.runner.prepareSchemaRollback();
-    if (hasSavepoint) this.#statements.undo.run();
-    else {
-      this.#statements.rollback.run();
-      this.#statements.begin.run();
-    }
-    if (hasChangedSchema) this.runner.schemaRolledBack();
-    if (!hasSavepoint) this.calls.redoEarlierCalls();
   }
 
   /** Runs the schema migration `sql` to `version`, which takes effect at this log slot. If `sql` fails, the database is unchanged. */
   migrate(sql: string, version: number, slot: number): void {
     const db = this.connection;
     let digest = 0;
-    this.#runMigration([sql], () => {
+    this.#runMigration(sql, () => {
       digest = extendDigest(this.runner.digest, this.calls.isFormat9 ? normalizedSqlDigest(sql) : schemaDigest(readSchema(db)));
       db.prepare('UPDATE _synod SET version = ?').run(version);
       // Store the applied log position with the migration, so that a log replay after a restart does not execute earlier slots again.
       this.progress.write(slot + 1, digest);
-      return 'COMMIT';
     });
     this.version = version;
     this.runner.digest = digest;
@@ -188,18 +138,13 @@ export class NamedWriteDatabase extends Database {
     this.commit();
   }
 
-  /** Runs schema migrations and rolls them back, throwing any error. Either all of the migrations must turn foreign keys off, or none. */
-  dryRunMigrations(sql: readonly string[]): void {
-    this.#runMigration(sql, () => 'ROLLBACK');
-  }
-
-  #runMigration(sql: readonly string[], end: () => 'COMMIT' | 'ROLLBACK'): void {
+  #runMigration(sql: string, end: () => void): void {
     const { runner } = this;
     this.endTransaction();
     runner.resetLastInsert();
     try {
-      runner.rowChecksum.unwatchTables(sql.join());
-      runMigration(this.connection, sql, 'migrate', end);
+      runner.rowChecksum.unwatchTables(sql);
+      runMigration(this.connection, [sql], 'migrate', end);
     } finally {
       runner.schemaChanged();
       if (runner.isFormat8) runner.rowChecksum.watchTables();

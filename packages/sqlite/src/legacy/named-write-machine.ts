@@ -1,32 +1,24 @@
 import { type LogPosition, StorageError } from '@synod/core';
-import type { WriteVerification } from '@synod/core/internal';
 import { COMPLETE_CHECKSUM_FORMAT, checkKnown, contextOf } from '@synod/core/internal';
 import type { DatabaseStore } from '../database-store.js';
-import { localEnvironment, type SqlEnvironment } from '../deterministic-functions.js';
-import { type EncodedReply, encodeReply, type Reply } from '../encoded-reply.js';
-import { MemoryDatabaseStore } from '../memory-database-store.js';
+import type { SqlEnvironment } from '../deterministic-functions.js';
+import { encodeReply, type Reply } from '../encoded-reply.js';
 import { isLocalFailure, sqliteError } from '../result-codes.js';
 import { SqliteMachine } from '../sqlite-machine.js';
-import { BARRIER, type SqlLogEntry } from '../statements/entry.js';
+import type { SqlLogEntry } from '../statements/entry.js';
 import type { NodeServices } from '../statements/local-replica.js';
 import { callCodec, provesFormat8 } from './call-codec.js';
-import type { CallSampleStore } from './call-sample-store.js';
 import type { DatabaseDefinition, Db, NamedCall } from './call-types.js';
-import { disablesForeignKeys, INITIAL_SCHEMA_ENVIRONMENT } from './migration.js';
+import { INITIAL_SCHEMA_ENVIRONMENT } from './migration.js';
 import { NamedWriteDatabase } from './named-write-database.js';
-import { SlowCallMonitor } from './slow-call-monitor.js';
 
 /** Built-in error types, whose messages differ between Node versions. */
 const BUILT_IN_ERROR_TYPES = [TypeError, RangeError, ReferenceError, SyntaxError, URIError, EvalError];
 
-const SCHEMA_MISMATCH_WARNING =
-  'the "schema" of this program differs from the one that created the database, so the tables are left unchanged. To change them, restore the original "schema", and add a version with "migrate"';
+export const UPGRADE_STEP =
+  'Start the node with sqliteDatabase({ from: database }) instead, and run SQL statements through its client (docs/releases/upgrading.md)';
 
-const RETRY_MIGRATION_ADVICE =
-  'Leave that "migrate" unchanged and repair the rows. Then deploy a further version, whose "migrate" may be empty: it runs both';
-
-/** Max size in bytes of a database that is copied into memory for a trial migration. */
-const MAX_TRIAL_COPY_BYTES = 64 * 1024 * 1024;
+const FAILED_MIGRATION_ADVICE = 'Leave that "migrate" unchanged, and make the change with SQL statements';
 
 const isIterator = (value: unknown): boolean => typeof (value as Partial<Iterator<unknown>> | null | undefined)?.next === 'function';
 
@@ -34,18 +26,15 @@ type Command = NamedCall | SqlLogEntry;
 
 const isNamed = (command: Command): command is NamedCall => Array.isArray(command);
 
-/** A machine whose commands may also be calls of the application's named write functions, which run on every node. */
-export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command, NamedCall | typeof BARRIER> {
-  /** SQL statements alone need no verification, because their replay runs no application code. */
-  readonly verification: WriteVerification;
-  override readonly confirmsResults = false;
+/** A machine whose log may also hold calls of the application's named write functions, and migrations. It accepts no new call. */
+export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command> {
+  readonly legacyReplay = {
+    setFormat: (format: number): void => {
+      this.#isFormat9 = format >= COMPLETE_CHECKSUM_FORMAT;
+    },
+    slotDigest: (slot: number): number | undefined => (slot === this.#executedSlot ? this.database.checksum : undefined),
+  };
   #sqlEnvironment: SqlEnvironment = INITIAL_SCHEMA_ENVIRONMENT;
-  #isCommitQueued = false;
-  readonly #slowCallMonitor: SlowCallMonitor;
-  /** The database on which a dry run of the migration to the newest schema version has succeeded, so that it need not be repeated. */
-  #dryRunPassedOn: NamedWriteDatabase | undefined;
-  /** The slot after the last call of a named write function, or after the first command, which builds on this program's `schema`. */
-  #verificationEnd = 0;
   /** The last slot that ran a migration or named calls, rather than being answered from stored results. */
   #executedSlot = -1;
   #isFormat9 = false;
@@ -56,18 +45,8 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
     store: DatabaseStore,
     warn: (message: string) => void,
     services?: NodeServices,
-    private readonly samples?: CallSampleStore,
   ) {
     super((at) => new NamedWriteDatabase(at, rules[0].migrate, () => this.#sqlEnvironment), store, warn, services, callCodec());
-    this.verification = {
-      end: () => this.#verificationEnd,
-      checksum: (next) => (next < this.database.progress.nextAtOpen ? undefined : this.database.checksum),
-      slotDigest: (slot) => (slot === this.#executedSlot ? this.database.checksum : undefined),
-      setFormat: (format) => {
-        this.#isFormat9 = format >= COMPLETE_CHECKSUM_FORMAT;
-      },
-    };
-    this.#slowCallMonitor = new SlowCallMonitor(warn);
   }
 
   get #activeDefinition(): DatabaseDefinition {
@@ -80,8 +59,7 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
   }
 
   /**
-   * Migrates the database to version `newest`. The migration can fail despite its earlier dry run, because of rows written since. It then
-   * fails on every replica, and the previous version stays active.
+   * Migrates the database to version `newest`. A migration that fails does so on every replica, and the previous version stays active.
    */
   override switchTo(newest: number, at: LogPosition): void {
     if (newest <= this.database.failedVersion) return;
@@ -91,7 +69,7 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
     } catch (error) {
       if (error instanceof StorageError) throw error;
       this.database.abandonVersion(newest, at.index);
-      this.warn(`${(error as Error).message}. Version ${this.inForce} stays active. ${RETRY_MIGRATION_ADVICE}`);
+      this.warn(`${(error as Error).message}. Version ${this.inForce} stays active. ${FAILED_MIGRATION_ADVICE}`);
     }
   }
 
@@ -113,39 +91,9 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
     }
   }
 
-  /**
-   * Dry-runs the migration to the newest schema version, and throws if it fails. A dry run blocks the node for as long as the real
-   * migration does, so a successful one is not repeated.
-   */
   override tryNewest(): void {
     const { version } = this.rules.at(-1) as DatabaseDefinition;
-    const db = this.database;
-    if (version <= db.failedVersion) throw new Error(`the switch to version ${version} has failed. ${RETRY_MIGRATION_ADVICE}`);
-    if (this.#dryRunPassedOn === db) return;
-    this.#dryRun(version);
-    // Do not cache a successful dry run on an empty database, because replaying the log may yet add rows on which the migration fails.
-    if (db.progress.next > 0) this.#dryRunPassedOn = db;
-  }
-
-  /**
-   * Dry-runs the migrations up to `version`. Foreign keys cannot be turned off in the middle of a transaction, so if only some steps turn
-   * them off, the trial needs several transactions and runs on a copy.
-   */
-  #dryRun(version: number): void {
-    const steps = this.#pendingMigrations(version).map(({ migrate }) => migrate);
-    this.#sqlEnvironment = localEnvironment();
-    if (new Set(steps.map(disablesForeignKeys)).size <= 1) return this.database.dryRunMigrations(steps);
-    if (this.database.bytes > MAX_TRIAL_COPY_BYTES)
-      throw new Error(
-        `some of the versions up to ${version} turn foreign keys off, and the database is too large to try them at once. Deploy these versions one at a time`,
-      );
-    const copy = new NamedWriteMachine(this.rules, new MemoryDatabaseStore(), () => {});
-    try {
-      copy.restore(this.snapshot());
-      copy.#migrate(version, { index: this.database.progress.next, time: Date.now() });
-    } finally {
-      copy.close();
-    }
+    if (version <= this.database.failedVersion) throw new Error(`the switch to version ${version} has failed. ${FAILED_MIGRATION_ADVICE}`);
   }
 
   override needs(command: Command): number {
@@ -159,16 +107,8 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
   }
 
   override validate(command: Command): void {
-    if (!isNamed(command)) return super.validate(command);
-    const [name] = command;
-    const { write } = this.rules.at(-1) as DatabaseDefinition;
-    if (!Object.hasOwn(write, name))
-      throw new TypeError(`there is no write ${JSON.stringify(name)}; there are ${Object.keys(write).join(', ')}`);
-  }
-
-  override apply(command: Command, at: LogPosition): EncodedReply {
-    if (isNamed(command) || this.database.progress.next === 0) this.#verificationEnd = at.index + 1;
-    return super.apply(command, at);
+    if (isNamed(command)) throw new TypeError(`the named write ${JSON.stringify(command[0])} is no longer accepted. ${UPGRADE_STEP}`);
+    super.validate(command);
   }
 
   protected override execute(db: NamedWriteDatabase, call: Command, at: LogPosition): Uint8Array {
@@ -176,15 +116,6 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
     if (this.#isFormat9 || provesFormat8(call)) db.useFormat8();
     const context = contextOf(at, db.progress.executedCallsIn(at.index));
     this.#sqlEnvironment = context;
-    // Commit in a microtask, before the caller continues. If the write function's code is changed after a crash, the restarted node must
-    // find this call's result in the file instead of executing the call differently.
-    if (this.onDisk !== undefined && !this.#isCommitQueued) {
-      this.#isCommitQueued = true;
-      queueMicrotask(() => {
-        this.#isCommitQueued = false;
-        this.commitInBackground();
-      });
-    }
     // Count the call as a write, so that SQL transactions that any node ran on the earlier state fail the optimistic concurrency check.
     if (db.turn.entries > 0) db.turn = { ...db.turn, writes: db.turn.writes + 1, lastWrite: '' };
     this.#startApplicationCode(at.index);
@@ -192,8 +123,7 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
       at.index,
       (tables) => {
         if (db.foreignKeysOff) throw sqliteError('BUSY', 'a migration was being applied; call again');
-        const run = (): Uint8Array => encodeReply({ value: this.#run(tables, call, context) });
-        return this.samples?.record(db.version, call, run) ?? run();
+        return encodeReply({ value: this.#run(tables, call, context) });
       },
       (error) => encodeReply(this.#refusal(call, error)),
     );
@@ -203,16 +133,11 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
     const { write, version } = this.#activeDefinition;
     const run = Object.hasOwn(write, name) ? write[name] : undefined;
     if (run === undefined) throw new Error(`version ${version} has no write ${JSON.stringify(name)}`);
-    return this.#runUserFunction(`write.${name}`, () => run(db, argument as never, context));
-  }
-
-  /** Runs a user function and returns its result. Throws if the result is a promise or an iterator. */
-  #runUserFunction(name: string, run: () => unknown): unknown {
-    const value = this.#slowCallMonitor.measure(name, run);
-    if (isIterator(value)) throw new Error(`${name} returned an iterator, which ends with the call: return what all() does`);
+    const value = run(db, argument as never, context);
+    if (isIterator(value)) throw new Error(`write.${name} returned an iterator, which ends with the call: return what all() does`);
     if (!(value instanceof Promise)) return value;
     value.catch(() => {});
-    throw new Error(`${name} returned a Promise, and a transaction cannot wait: do what must be awaited before the call`);
+    throw new Error(`write.${name} returned a Promise, and a transaction cannot wait: do what must be awaited before the call`);
   }
 
   #refusal([name]: NamedCall, error: unknown): Reply {
@@ -232,21 +157,8 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
     return { refused: `write.${name} threw a ${(error as Error).name}; the log of each node has more`, code: 'THREW' };
   }
 
-  override query(query: NamedCall | typeof BARRIER): unknown {
-    if (query === BARRIER) return super.query(query);
-    const [name, argument] = query;
-    const { read, version } = this.#activeDefinition;
-    const run = Object.hasOwn(read, name) ? read[name] : undefined;
-    if (run === undefined) throw new Error(`version ${version} has no read ${JSON.stringify(name)}`);
-    this.#sqlEnvironment = localEnvironment();
-    return this.database.read((db) => this.#runUserFunction(`read.${name}`, () => run(db, argument as never)));
-  }
-
-  protected override checkRestored(db: NamedWriteDatabase, isFirst: boolean): void {
+  protected override checkRestored(db: NamedWriteDatabase): void {
     checkKnown(this, 'the database', db.version);
-    this.#sqlEnvironment = localEnvironment();
-    if (isFirst) this.samples?.check(db);
-    if (db.hasSchemaMismatch) this.warn(SCHEMA_MISMATCH_WARNING);
     this.#executedSlot = -1;
   }
 }

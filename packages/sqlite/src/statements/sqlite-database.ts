@@ -44,7 +44,7 @@ export type SqliteDatabaseOptions =
     }
   | {
       /** The newest version of the `sqlite()` database to take over. Its write functions replay the calls that are still in the log. */
-      readonly from: Sqlite<unknown>;
+      readonly from: Sqlite;
     };
 
 /** A replicated database that runs SQL statements. Add it to a node as a part, and pass it to `node.of` to get its client. */
@@ -127,7 +127,7 @@ export const sqliteDatabase = (
         'BAD_OPTION',
         'sqliteDatabase({ from }) shares the group of that database, so it takes no parts. Remove them',
       );
-    return new SqliteDatabase(from.group as Group<LogClient>, from.settings, true);
+    return new SqliteDatabase(from.group, from.settings, true);
   }
   const { name = 'sqlite', protocol, settings } = options;
   return new SqliteDatabase(

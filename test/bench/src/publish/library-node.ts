@@ -93,7 +93,7 @@ const APPLICATIONS = {
   asyncActors: () => cells('setAsync'),
   sqlite: (): Application => ({
     part: databaseOf('statements'),
-    writerAt: (node, value) => targetOf(node, 'statements', value.length).put,
+    writerAt: (node, value) => targetOf(node, value.length).put,
   }),
 };
 

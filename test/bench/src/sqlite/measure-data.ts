@@ -15,7 +15,7 @@ const rateOf = (...measured: readonly Measured[]): string => {
 /** Measures the cost of a database of the given size: startup time, memory, pauses, and the transfer to a node that has lost its disk. */
 export const measureSqliteData = async (megabytes: number, { seconds, warmup, bytes, directory }: Options): Promise<string> => {
   buildDriver();
-  const nodes = await SqliteNodes.start(directory, bytes, 'named');
+  const nodes = await SqliteNodes.start(directory, bytes);
   const leader = await nodes.leader();
   const [follower, lost] = NODES.filter((node) => node !== leader) as [NodeName, NodeName];
   const write = (seconds: number): Promise<Measured> => nodes.of(leader).run({ clients: CALLERS, seconds, bytes, reads: 0 });

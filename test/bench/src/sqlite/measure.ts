@@ -14,20 +14,7 @@ interface Slice extends Measured {
   readonly cpu: number;
 }
 
-const COLUMNS = [
-  'callers',
-  'writes/s',
-  'p50 ms',
-  'p99 ms',
-  'CPU µs',
-  'named/s',
-  'CPU µs',
-  'times',
-  'alone/s',
-  'times',
-  'dqlite/s',
-  'times',
-];
+const COLUMNS = ['callers', 'writes/s', 'p50 ms', 'p99 ms', 'CPU µs', 'alone/s', 'times', 'dqlite/s', 'times'];
 
 const median = (values: readonly number[]): number => values.toSorted((one, other) => one - other)[values.length >> 1]!;
 
@@ -42,30 +29,23 @@ const runOn = async (nodes: SqliteNodes, load: Load): Promise<Slice> => {
   return { ...measured, cpu: ((await nodes.cpuMicroseconds()) - before) / measured.operations };
 };
 
-/** Reports the statements per call of both APIs, and sets the exit code if one exceeds the budget. */
-const checkStatementBudget = async (): Promise<readonly string[]> => {
-  const lines: string[] = [];
-  for (const api of ['statements', 'named'] as const) {
-    const { own, shared } = await countStatements(api);
-    const verdict = own <= STATEMENT_BUDGET ? 'within' : 'OVER';
-    if (own > STATEMENT_BUDGET) process.exitCode = 1;
-    lines.push(
-      `${api}: ${own.toFixed(2)} SQLite statements per call, ${verdict} the budget of ${STATEMENT_BUDGET}, and ${shared.toFixed(2)} for shared commits`,
-    );
-  }
-  return lines;
+/** Reports the statements per call, and sets the exit code if they exceed the budget. */
+const checkStatementBudget = async (): Promise<string> => {
+  const { own, shared } = await countStatements();
+  const verdict = own <= STATEMENT_BUDGET ? 'within' : 'OVER';
+  if (own > STATEMENT_BUDGET) process.exitCode = 1;
+  return `${own.toFixed(2)} SQLite statements per call, ${verdict} the budget of ${STATEMENT_BUDGET}, and ${shared.toFixed(2)} for shared commits`;
 };
 
 /**
- * Measures inserts by callers in the leader's process, in alternating slices: `sqliteDatabase()`, named writes, one unreplicated database
+ * Measures inserts by callers in the leader's process, in alternating slices: `sqliteDatabase()`, one unreplicated database
  * that syncs each write, and dqlite. Each `times` column divides the rate of `sqliteDatabase()` by the rate to its left.
  */
 export const measureSqlite = async ({ clients, seconds, warmup, pairs, bytes, reads, directory }: Options): Promise<string> => {
   buildDriver();
   const counts = await checkStatementBudget();
-  const statements = await SqliteNodes.start(directory, bytes, 'statements');
-  const named = await SqliteNodes.start(directory, bytes, 'named');
-  const alone = await WorkerProcess.start({ role: 'sqlite alone', directory: named.directory, bytes });
+  const statements = await SqliteNodes.start(directory, bytes);
+  const alone = await WorkerProcess.start({ role: 'sqlite alone', directory: statements.directory, bytes });
   try {
     const rows = [rowOf(COLUMNS)];
     const notes = new Set<string>();
@@ -76,15 +56,14 @@ export const measureSqlite = async ({ clients, seconds, warmup, pairs, bytes, re
     };
     for (const callers of clients) {
       const load = { bytes, reads, seconds, clients: callers };
-      for (const nodes of [statements, named]) await runOn(nodes, { ...load, seconds: warmup });
+      await runOn(statements, { ...load, seconds: warmup });
       await alone.run({ ...load, clients: 1, seconds: Math.min(warmup, 1) });
-      const [ours, byName]: [Slice[], Slice[]] = [[], []];
+      const ours: Slice[] = [];
       const [single, dqlite]: [number[], number[]] = [[], []];
       for (let pair = 0; pair < pairs; pair++) {
         ours.push(await runOn(statements, load));
-        byName.push(await runOn(named, load));
         single.push(rateOf(await alone.run({ ...load, clients: 1 })));
-        if (notes.size === 0) dqlite.push(await dqliteRate(named.directory, load).catch(leftOut));
+        if (notes.size === 0) dqlite.push(await dqliteRate(statements.directory, load).catch(leftOut));
       }
       const ratioTo = (rates: readonly number[]): string => `×${median(ours.map((each, i) => rateOf(each) / rates[i]!)).toFixed(2)}`;
       const medianOf = (slices: readonly Slice[], of: (slice: Slice) => number, digits = 0): string =>
@@ -96,18 +75,15 @@ export const measureSqlite = async ({ clients, seconds, warmup, pairs, bytes, re
           medianOf(ours, ({ p50ms }) => p50ms, 2),
           medianOf(ours, ({ p99ms }) => p99ms, 2),
           medianOf(ours, ({ cpu }) => cpu),
-          medianOf(byName, rateOf),
-          medianOf(byName, ({ cpu }) => cpu),
-          ratioTo(byName.map(rateOf)),
           median(single).toFixed(0),
           ratioTo(single),
           ...(notes.size > 0 ? [] : [median(dqlite).toFixed(0), ratioTo(dqlite)]),
         ]),
       );
     }
-    return [...rows, ...notes, ...counts].join('\n');
+    return [...rows, ...notes, counts].join('\n');
   } finally {
     await alone.stop();
-    await Promise.all([statements.destroy(), named.destroy()]);
+    await statements.destroy();
   }
 };

@@ -3,7 +3,6 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve-ports.js';
 import { WorkerProcess } from '../worker-process.js';
-import type { Api } from './node.js';
 
 export const NODES = ['a', 'b', 'c'] as const;
 export type NodeName = (typeof NODES)[number];
@@ -16,14 +15,13 @@ export class SqliteNodes {
     readonly directory: string,
     private readonly peers: Readonly<Record<string, string>>,
     private readonly bytes: number,
-    private readonly api: Api,
   ) {}
 
-  static async start(place: string, bytes: number, api: Api): Promise<SqliteNodes> {
+  static async start(place: string, bytes: number): Promise<SqliteNodes> {
     mkdirSync(resolve(place), { recursive: true });
     const ports = await freePorts(NODES.length);
     const peers = Object.fromEntries(NODES.map((node, i) => [node, `127.0.0.1:${ports[i]}`]));
-    const nodes = new SqliteNodes(mkdtempSync(join(resolve(place), 'bench-')), peers, bytes, api);
+    const nodes = new SqliteNodes(mkdtempSync(join(resolve(place), 'bench-')), peers, bytes);
     await Promise.all(NODES.map((node) => nodes.begin(node)));
     return nodes;
   }
@@ -48,7 +46,7 @@ export class SqliteNodes {
 
   /** Resolves once the node is running. */
   async begin(self: NodeName): Promise<WorkerProcess> {
-    const options = { self, peers: this.peers, directory: join(this.directory, self), bytes: this.bytes, api: this.api };
+    const options = { self, peers: this.peers, directory: join(this.directory, self), bytes: this.bytes };
     const process = await WorkerProcess.start({ role: 'sqlite node', options });
     this.#running.set(self, process);
     return process;

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
 import { connect } from '../../../../packages/sqlite/dist/load-driver.js';
-import { type Api, databaseOf, targetOf } from './node.js';
+import { database, targetOf } from './node.js';
 
 /** Max SQLite statements that a node runs for each call of one statement. */
 export const STATEMENT_BUDGET = 2;
@@ -43,12 +43,12 @@ const executionsDuring = async (run: (counts: ReadonlyMap<Prepared, number>) => 
 };
 
 /** Counts the SQLite statements per insert at the caller's node, which runs at least as many as any other replica. */
-export const countStatements = async (api: Api): Promise<StatementCount> => {
-  const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), databaseOf(api)] as const;
+export const countStatements = async (): Promise<StatementCount> => {
+  const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), database] as const;
   const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts);
   try {
-    const target = targetOf(node, api, 1);
-    // The first transaction also sets up the database, so each named write in it needs a savepoint. A timer commits it.
+    const target = targetOf(node, 1);
+    // The first transaction also sets up the database. A timer commits it.
     await executionsDuring(async (counts) => {
       do {
         await target.put('');

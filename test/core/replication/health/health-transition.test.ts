@@ -4,7 +4,6 @@ import {
   HEALTHY,
   type Health,
   isTrusted,
-  isVerified,
   transition,
 } from '../../../../packages/core/src/replication/health/health-transition.js';
 import type { HealthCause } from '../../../../packages/core/src/status/replica-health.js';
@@ -74,22 +73,4 @@ test('a wrong state has a durable record until its replacement is saved, and an 
 test('the third repair within ten minutes fails', () => {
   const from = after([confirmed('threw'), INSTALLED, confirmed('damaged'), INSTALLED]);
   expect([599_999, 600_000].map((now) => after([confirmed('outvoted')], { from, now }).status.state)).toEqual(['failed', 'repairing']);
-});
-
-test('a loaded snapshot is unverified, whatever was verified before', () => {
-  const verified = after([{ kind: 'verified', end: 5 }]);
-  expect([5, 6].map((end) => isVerified(verified, end))).toEqual([true, false]);
-  expect(after([{ kind: 'loaded' }], { from: verified })).toMatchObject({ loadedEnd: 7, verifiedEnd: 0 });
-});
-
-const LOST_TIE: Evidence = { kind: 'confirmed', ...finding('outvoted'), donors: ['b'], isTie: true };
-
-test.each<[number, string, string, Evidence]>([
-  [9, 'lost votes', 'serving', confirmed('outvoted')],
-  [10, 'lost votes', 'failed', confirmed('outvoted')],
-  [2, 'cases of damage', 'failed', confirmed('damaged')],
-  [15, 'more ties', 'serving', LOST_TIE],
-])('after a lost tie and %i %s, a replica is %s', (length, _, state, evidence) => {
-  const repairs = Array.from({ length }, () => [evidence, INSTALLED]).flat();
-  expect(after([LOST_TIE, INSTALLED, ...repairs], { now: 5000 }).status.state).toBe(state);
 });

@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import { memoryTransport, type RunningNode } from '@synod/core';
 import { encrypted, encryptedStream } from '@synod/encryption';
 import { operator } from '@synod/operator';
-import { sqlite, sqliteDatabase } from '@synod/sqlite';
+import { sqliteDatabase } from '@synod/sqlite';
 import type { ContainerModule } from 'inversify';
 import { beforeAll, expect, test } from 'vitest';
 import { run } from '../../../../packages/operator/src/command/run-cli.js';
@@ -184,14 +184,13 @@ test('SQL needs a token, even from the same machine', async () => {
   }
 });
 
-test('one of several databases must be named, and one with named writes can only be exported', async () => {
-  const named = sqlite({ name: 'named', schema: 'CREATE TABLE t (v); INSERT INTO t VALUES (5)', write: {}, read: { one: () => 1 } });
+test('one of several databases must be named', async () => {
+  const named = sqliteDatabase({ name: 'named' });
   const { node, synod, codeOf, pathOf } = await cluster({ parts: [named] });
-  await node.of(named).one(undefined, LONG_DEADLINE);
+  await node.of(named).execute('CREATE TABLE t AS SELECT 5 AS v', [], LONG_DEADLINE);
   await writeFile(pathOf('backup'), node.backup());
   expect(await codeOf(['shell', 'SELECT 1'])).toBe('CALLED_WRONGLY');
   expect(await codeOf(['shell', 'SELECT 1', '--database', 'other'])).toBe('UNKNOWN_DATABASE');
-  expect((await synod(['shell', 'SELECT 1', '--database', 'named'])).errors).toContain('sqliteDatabase({ from })');
   expect((await synod(['export', pathOf('out'), '--from', pathOf('backup')])).errors).toContain('name one of the databases');
   expect(existsSync(pathOf('out'))).toBe(false);
   expect(await synod(['export', pathOf('out'), '--from', pathOf('backup'), '--database', 'named'])).toMatchObject({ exit: 0 });

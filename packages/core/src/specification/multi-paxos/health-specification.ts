@@ -1,4 +1,4 @@
-import { type Evidence, HEALTHY, isTrusted, isVerified, transition } from '../../replication/health/health-transition.js';
+import { type Evidence, HEALTHY, isTrusted, transition } from '../../replication/health/health-transition.js';
 import type { HealthCause, HealthState } from '../../status/replica-health.js';
 import type { BoundedModel } from '../model-checker.js';
 import type { Specification } from '../specification.js';
@@ -18,8 +18,6 @@ interface ReplicaState {
   isWrong: boolean;
   /** True if it has ever reported that the batch throws. A report may arrive at any later time. */
   hasThrown: boolean;
-  /** 1 if the later slot is verified, and otherwise 0. */
-  verifiedEnd: number;
 }
 
 /** The state of the specification of replica health, for one batch whose error may be local to a replica, and one later slot. */
@@ -32,8 +30,6 @@ export interface State {
   overrulesKnownSuccess: boolean;
   /** True if a replica has installed a state that was known to be wrong, or that the verdict does not confirm. */
   hasCopiedBadState: boolean;
-  /** True if a replica has sent a result of the later slot that a majority does not share. */
-  hasRepliedAlone: boolean;
 }
 
 type At = { readonly at: string };
@@ -62,27 +58,21 @@ export interface Steps {
   readonly diverge: At;
   /** The replicas `by` contradict a replica's digest of the later slot. */
   readonly outvote: At & { readonly by: readonly string[] };
-  /** With `verification`: the replicas `by`, including this one, have recorded its digest of the later slot. */
-  readonly verify: At & { readonly by: readonly string[] };
-  /** With `verification`: a replica sends the result of the later slot. */
-  readonly reply: At;
 }
 
-/** Specification of replica health. Replicas change their state through the `transition` function that nodes run. (`RULES.md` §4.7, §4.10, §13) */
+/** Specification of replica health. Replicas change their state through the `transition` function that nodes run. (`RULES.md` §4.7, §13) */
 export const healthSpecification = (names: readonly string[]): Specification<State, Steps> => {
   const of = ({ replicas }: State, at: string): ReplicaState => replicas[at] as ReplicaState;
   const all = ({ replicas }: State): readonly ReplicaState[] => Object.values(replicas);
   const isMajority = ({ length }: readonly unknown[]): boolean => length > names.length / 2;
-  const healthOf = ({ state, cause, verifiedEnd }: ReplicaState) => ({
+  const healthOf = ({ state, cause }: ReplicaState) => ({
     ...HEALTHY,
-    verifiedEnd,
     status: { state, ...(cause && { cause }) },
   });
   const report = (replica: ReplicaState, evidence: Evidence): void => {
-    const { status, verifiedEnd } = transition(healthOf(replica), evidence, { now: 0, next: 0, time: 0 });
+    const { status } = transition(healthOf(replica), evidence, { now: 0, next: 0, time: 0 });
     replica.state = status.state;
     replica.cause = status.cause;
-    replica.verifiedEnd = verifiedEnd;
   };
   const finding = (cause: HealthCause) => ({ cause, slot: 0, reason: '' });
   const hasExecuted = ({ effect }: ReplicaState): boolean => effect === 'executed';
@@ -91,16 +81,12 @@ export const healthSpecification = (names: readonly string[]): Specification<Sta
     name: 'replica health',
     begin: () => ({
       replicas: Object.fromEntries(
-        names.map((at) => [
-          at,
-          { state: 'serving', cause: undefined, effect: 'none', isPast: false, isWrong: false, hasThrown: false, verifiedEnd: 0 },
-        ]),
+        names.map((at) => [at, { state: 'serving', cause: undefined, effect: 'none', isPast: false, isWrong: false, hasThrown: false }]),
       ),
       requested: { skipped: false, executed: false },
       verdict: 'none',
       overrulesKnownSuccess: false,
       hasCopiedBadState: false,
-      hasRepliedAlone: false,
     }),
     actions: {
       apply: {
@@ -153,7 +139,7 @@ export const healthSpecification = (names: readonly string[]): Specification<Sta
           const { effect, isPast, isWrong, cause } = of(state, from);
           state.hasCopiedBadState ||= effect !== state.verdict || cause === 'outvoted';
           Object.assign(of(state, at), { effect, isPast, isWrong });
-          for (const kind of ['loaded', 'installed'] as const) report(of(state, at), { kind });
+          report(of(state, at), { kind: 'installed' });
         },
       },
       advance: {
@@ -176,19 +162,8 @@ export const healthSpecification = (names: readonly string[]): Specification<Sta
           report(of(state, at), { kind: 'confirmed', ...finding('outvoted'), donors: by });
         },
       },
-      verify: {
-        when: { 'a majority has recorded the same digest': (_, { by }) => isMajority(by) },
-        does: (state, { at }) => report(of(state, at), { kind: 'verified', end: 1 }),
-      },
-      reply: {
-        when: { 'the slot is verified': (state, { at }) => isVerified(healthOf(of(state, at)), 1) },
-        does: (state, { at }) => {
-          state.hasRepliedAlone ||= !isMajority(all(state).filter(({ isPast, isWrong }) => isPast && isWrong === of(state, at).isWrong));
-        },
-      },
     },
     invariants: {
-      'with verification, a majority shares every result that a caller has received': (state) => !state.hasRepliedAlone,
       'a replica that has passed the verdict agrees with it': (state) =>
         all(state).every(({ isPast, effect }) => !isPast || effect === state.verdict),
       'a skipped command threw on a majority': (state) =>
@@ -211,7 +186,7 @@ export const healthSpecification = (names: readonly string[]): Specification<Sta
   };
 };
 
-/** Builds a bounded model that tries every step that a replica can physically take. At most one replica diverges, before any verification. */
+/** Builds a bounded model that tries every step that a replica can physically take. At most one replica diverges. */
 export const healthWorld = (names: readonly string[]): BoundedModel<State, Steps> => {
   const where =
     (can: (replica: ReplicaState, state: State) => boolean) =>
@@ -235,13 +210,7 @@ export const healthWorld = (names: readonly string[]): BoundedModel<State, Steps
       copy: (state) => where((one) => one.state === 'repairing')(state).flatMap(({ at }) => names.map((from) => ({ at, from }))),
       advance: where(atVerdict),
       stop: where((one, state) => atVerdict(one, state) && one.effect !== state.verdict),
-      diverge: (state) => (Object.values(state.replicas).some(({ isWrong, verifiedEnd }) => isWrong || verifiedEnd > 0) ? [] : past(state)),
-      verify: (state) =>
-        past(state).map(({ at }) => ({
-          at,
-          by: past(state).flatMap((other) => (state.replicas[other.at]?.isWrong === state.replicas[at]?.isWrong ? [other.at] : [])),
-        })),
-      reply: past,
+      diverge: (state) => (Object.values(state.replicas).some(({ isWrong }) => isWrong) ? [] : past(state)),
       outvote: (state) =>
         past(state).flatMap(({ at }) => {
           const others = where((one) => one.isPast && one.isWrong !== state.replicas[at]?.isWrong)(state).map((other) => other.at);

@@ -27,7 +27,7 @@ Until the import has finished, its tables refuse other writes. If it is interrup
     const remote = await RemoteDatabase.connect(call);
     const { name: database, maxBytes } = remote.info;
     // Import lazily, so that no other command loads SQLite.
-    const { importRemotely } = await import('@synod/sqlite');
+    const { importRemotely } = await import('@synod/sqlite/internal');
     const progress = new ProgressLine(call.printError);
     let [rows, hasStarted] = [0, false];
     // Ctrl-C is handled only during requests, so that it ends the synchronous check of a large file at once.

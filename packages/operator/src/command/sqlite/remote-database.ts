@@ -1,4 +1,4 @@
-import type { AdminResult } from '@synod/sqlite';
+import type { AdminResult } from '@synod/sqlite/internal';
 import type { DatabaseInfo } from '../../http/sqlite.js';
 import type { AdminAddress } from '../../view/admin-address.js';
 import { type AdminRequestOptions, jsonFrom, sendRequest } from '../../view/admin-http-client.js';

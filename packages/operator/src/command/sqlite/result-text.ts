@@ -1,5 +1,5 @@
 import { oneLine } from '@synod/core/internal/text';
-import type { AdminResult, JsonSqlValue } from '@synod/sqlite';
+import type { AdminResult, JsonSqlValue } from '@synod/sqlite/internal';
 
 /**
  * Max width in characters to which a table column is padded. A longer value is printed in full, but does not widen the column for the other

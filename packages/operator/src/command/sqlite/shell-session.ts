@@ -1,5 +1,5 @@
 import { oneLine } from '@synod/core/internal/text';
-import type { AdminResult } from '@synod/sqlite';
+import type { AdminResult } from '@synod/sqlite/internal';
 import { countText } from '../../text/format.js';
 import { CliError, EXIT } from '../../view/cli-error.js';
 import type { RemoteDatabase } from './remote-database.js';

@@ -77,7 +77,6 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
     role.learnerReports.onLearnerState(message);
     role.leadershipTransferForRepair.onLearnerState(message);
   },
-  [Kind.localLearnerRequestsReproposal]: (role, message) => role.leader.onLocalLearnerRequestsReproposal(message),
 
   // The deadlines of requests
   [Kind.leaderTimeInOffice]: (role, message) => role.leader.onLeaderTimeInOffice(message),

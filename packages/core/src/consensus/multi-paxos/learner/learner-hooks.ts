@@ -17,12 +17,7 @@ export interface LearnerHooks {
   /** The replica starts to replace its state with a peer's. `isWrong` is true if that state is damaged or has diverged. */
   onRepairStart(isWrong: boolean): void;
   sendResults(proposer: Address, reply: Reply): void;
-  isReadable(index: number): boolean;
   /** Returns true while the state may turn out to be wrong, so that no snapshot of it may be written. */
   isDisputed(): boolean;
-  /** Returns the auxiliary storage records of the optional features. */
-  featureRecords(): readonly Uint8Array[];
   announceVersion(): void;
-  /** Answers a peer's request for this replica's write checksum. */
-  reportChecksum(requester: Address): void;
 }

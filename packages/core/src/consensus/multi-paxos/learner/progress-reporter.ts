@@ -113,12 +113,6 @@ export class ProgressReporter {
     this.broadcastProgress(snapshotEnd);
   }
 
-  /** Notifies the local leader role that this learner has refused its snapshot to `node`, which needs the entries from `next` on instead. */
-  snapshotRefused(node: string, next: number): void {
-    if (this.membershipView.runsRole(this.context.self.node, 'leader'))
-      this.effects.send(this.context.address('leader'), { kind: Kind.localLearnerRequestsReproposal, node, next });
-  }
-
   /** Records that the local acceptor may vote, so that progress reports may include this node's snapshot from now on. */
   admitted(): void {
     this.#isAdmitted = true;

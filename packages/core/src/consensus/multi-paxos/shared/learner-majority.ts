@@ -42,21 +42,19 @@ export const vote = (
 /**
  * Returns how many learners must agree before callers get a reply: a majority, because no other majority can then contradict them.
  *
- * Fewer suffice if the learners that are `down` or `behind` leave no majority, but the group is meant to be available without them:
+ * Fewer suffice if the learners that are `down` leave no majority, but the group is meant to be available without them:
  * learners that do not vote, members that are being added, and as many voters as the acceptors can lose.
  */
 export const availableMajority = (
   { learners, acceptors, membership, quorum }: Pick<MembershipView, 'learners' | 'acceptors' | 'membership' | 'quorum'>,
   down: readonly string[],
-  behind: readonly string[],
 ): number => {
   const isBeingAdded = (node: string): boolean =>
     membership.settled.era !== membership.newest.era && membership.before?.members.some((member) => member.node === node) === false;
   const votersIn = (nodes: readonly string[]): number => nodes.filter((node) => acceptors.includes(node) && !isBeingAdded(node)).length;
-  const absent = [...new Set([...down, ...behind])];
   const minority = Math.floor((acceptors.length - 1) / 2);
   // Weighted and flexible quorums can decide without a majority of the voters.
   const decidesWithout = votersIn(down) > minority && quorum.isPhase2(new Set(acceptors.filter((node) => !down.includes(node))));
-  const tolerated = absent.length - votersIn(absent) + (decidesWithout ? votersIn(down) : Math.min(votersIn(absent), minority));
+  const tolerated = down.length - votersIn(down) + (decidesWithout ? votersIn(down) : Math.min(votersIn(down), minority));
   return Math.min(majorityOf({ learners }), learners.length - tolerated);
 };

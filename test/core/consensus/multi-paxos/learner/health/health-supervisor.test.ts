@@ -2,20 +2,19 @@ import { describe, expect, test, vi } from 'vitest';
 import { HealthContext } from '../../../../../../packages/core/src/consensus/multi-paxos/learner/health/health-context.js';
 import { HealthRecord } from '../../../../../../packages/core/src/consensus/multi-paxos/learner/health/health-record.js';
 import { HealthSupervisor } from '../../../../../../packages/core/src/consensus/multi-paxos/learner/health/health-supervisor.js';
-import type { Reply } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import type { Evidence } from '../../../../../../packages/core/src/replication/health/health-transition.js';
 import { ReplicaHealth } from '../../../../../../packages/core/src/replication/health/replica-health.js';
-import { addressOf, membershipViewOf } from '../../../fixtures.js';
+import { membershipViewOf } from '../../../fixtures.js';
 import { RoleBench } from '../../../role-bench.js';
 
 const OUTVOTED = { cause: 'outvoted', slot: 2, reason: '' } as const;
 const SUSPECTED: Evidence = { kind: 'suspected', ...OUTVOTED };
 const CONFIRMED: Evidence = { kind: 'confirmed', donors: ['b'], ...OUTVOTED };
 
-/** Starts the supervisor of a repairable replica whose slots all need verification. */
+/** Starts the supervisor of a repairable replica. */
 const supervisorOf = (aside: Uint8Array[] = []) => {
   const t = new RoleBench('learner', 'a', { records: [], aside });
-  const replica = { next: 0, repair: {}, verification: { end: (): number => replica.next }, setAside: vi.fn() };
+  const replica = { next: 0, repair: {}, setAside: vi.fn() };
   const health = new ReplicaHealth(replica as never);
   const disk = { isLow: false };
   const healthContext = new HealthContext(
@@ -33,50 +32,8 @@ const supervisorOf = (aside: Uint8Array[] = []) => {
   const saver = { isOnlyInMemory: false, delaysStop: false, assumeSaved: () => {} };
   const supervisor = new HealthSupervisor(healthContext, record, guard, replay, saver, host);
   supervisor.start();
-  /** Executes slots, each of which has a reply whose `seq` is the position after it. */
-  const execute = (slots: number): void => {
-    for (let i = 0; i < slots; i++)
-      supervisor.sendOrWithholdReply(addressOf('b', 'proposer'), { kind: 'reply', seq: ++replica.next } as Reply);
-  };
-  const repliesAfter = (...evidence: Evidence[]): number[] => {
-    for (const each of evidence) health.report(each);
-    return t.take('reply').map(({ seq }) => seq);
-  };
-  return { t, replica, health, disk, record, guard, replay, host, supervisor, execute, repliesAfter };
+  return { t, replica, health, disk, record, guard, replay, host, supervisor };
 };
-
-describe('the reply of an unverified slot', () => {
-  test('is sent once that slot is verified, and the leader is asked to announce the slot meanwhile', () => {
-    const { t, execute, repliesAfter } = supervisorOf();
-    execute(3);
-    expect([repliesAfter(), t.take('announceCommit').length]).toEqual([[], 3]);
-    expect([2, 0, 3].map((end) => repliesAfter({ kind: 'verified', end }))).toEqual([[1, 2], [], [3]]);
-  });
-
-  test('waits while the state is in doubt', () => {
-    const { execute, repliesAfter } = supervisorOf();
-    execute(1);
-    expect([repliesAfter(SUSPECTED, { kind: 'verified', end: 1 }), repliesAfter({ kind: 'cleared', cause: 'outvoted' })]).toEqual([
-      [],
-      [1],
-    ]);
-  });
-
-  test.each<[string, Evidence[]]>([
-    ['turns out to be wrong', [CONFIRMED, { kind: 'installed' }]],
-    ['is replaced by a snapshot', [{ kind: 'loaded' }]],
-  ])('is never sent if the state %s', (_, evidence) => {
-    const { execute, repliesAfter } = supervisorOf();
-    execute(1);
-    expect(repliesAfter(...evidence, { kind: 'verified', end: 1 })).toEqual([]);
-  });
-
-  test('is dropped once 4096 later ones wait', () => {
-    const { execute, repliesAfter } = supervisorOf();
-    execute(4097);
-    expect(repliesAfter({ kind: 'verified', end: 2 })).toEqual([2]);
-  });
-});
 
 test.each<[string, Evidence, number[], number]>([
   ['is outvoted keeps its state, but discards its replay digests', SUSPECTED, [2], 0],
@@ -90,8 +47,7 @@ test.each<[string, Evidence, number[], number]>([
 
 test('a repair starts for a replica that is only behind, and starts again if its state then turns out to be wrong', () => {
   const { t, replica, health, host, guard } = supervisorOf();
-  const steps: Evidence[] = [{ kind: 'verified', end: 1 }, { ...CONFIRMED, cause: 'threw' }, { kind: 'verified', end: 2 }, CONFIRMED];
-  for (const evidence of [...steps, { kind: 'verified', end: 3 } as const]) health.report(evidence);
+  for (const evidence of [{ ...CONFIRMED, cause: 'threw' } as const, CONFIRMED]) health.report(evidence);
   expect(host.needsSnapshot.mock.calls).toEqual([[false], [true]]);
   expect([host.distrusted, replica.setAside, guard.abandonAttempt].map(({ mock }) => mock.calls.length)).toEqual([1, 1, 0]);
   expect(t.notices.filter(({ event }) => event === 'replica health')).toMatchObject([{ cause: 'threw' }, { cause: 'outvoted' }]);

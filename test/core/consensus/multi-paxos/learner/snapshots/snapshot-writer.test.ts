@@ -15,7 +15,6 @@ describe('a snapshot is due', () => {
       checkpointSync: undefined,
       onCheckpointDurable: () => {},
       bytesOnDisk: undefined,
-      verification: undefined,
       onCheckpointRequested: vi.fn(),
     };
     const node = { now: 0, written: 0, free: Number.POSITIVE_INFINITY, replica };
@@ -134,7 +133,7 @@ describe('a snapshot', () => {
   /** Executes one slot of a replica whose state is its slot number. The storage reads a checkpoint only when the test does. */
   const afterOneSlot = (fields: Partial<WriterReplica> = {}) => {
     const replica = {
-      ...{ next: 0, checkpointSync: undefined, bytesOnDisk: undefined, verification: undefined, onCheckpointDurable: vi.fn() },
+      ...{ next: 0, checkpointSync: undefined, bytesOnDisk: undefined, onCheckpointDurable: vi.fn() },
       checkpoint: (): Uint8Array[] => [Uint8Array.of(replica.next)],
       ...fields,
     };
@@ -163,9 +162,8 @@ describe('a snapshot', () => {
     expect([2, 3].map(readAt)).toEqual([[Uint8Array.of(2)], [Uint8Array.of(3)]]);
   });
 
-  test('of an on-disk or verified state is written after the first slot', () => {
-    const verification = {} as NonNullable<WriterReplica['verification']>;
-    expect([{}, { bytesOnDisk: 0 }, { verification }].map((fields) => afterOneSlot(fields).checkpoints.length)).toEqual([0, 1, 1]);
+  test('of an on-disk state is written after the first slot', () => {
+    expect([{}, { bytesOnDisk: 0 }].map((fields) => afterOneSlot(fields).checkpoints.length)).toEqual([0, 1]);
   });
 
   test('is reported to the state machine only once it is durable', () => {
@@ -183,7 +181,7 @@ describe('over 20 slots', () => {
   const writerOf = ({ slots = 1e9, bytesOnDisk, draws = [], memory }: Setup) => {
     const t = new RoleBench('learner');
     const checkpoint = () => [new Uint8Array(3000)];
-    const replica = { next: 0, checkpoint, checkpointSync: undefined, onCheckpointDurable: () => {}, bytesOnDisk, verification: undefined };
+    const replica = { next: 0, checkpoint, checkpointSync: undefined, onCheckpointDurable: () => {}, bytesOnDisk };
     let drawn = 0;
     const context = { ...t.context, random: { uint32: () => draws[drawn++] ?? 0 }, ...(memory && { memory }) };
     const writer = new SnapshotWriter(context, t.effects, { slots, bytes: 1e9 }, replica);

@@ -12,9 +12,6 @@ const LEARNER_SILENCE_TIMEOUT_MS = 2.5 * PROGRESS_REPORT_INTERVAL_MS;
 /** Time in ms after which the learners count as stuck, if none has made progress although there is more to execute. */
 const LEARNER_STALL_TIMEOUT_MS = 4 * PROGRESS_REPORT_INTERVAL_MS;
 
-/** Time in ms for which a learner must be refused a snapshot at one position before it counts as stranded there. */
-const STRANDED_AFTER_MS = 2000;
-
 /** How long an election waits for the next part of the local learner's slow transfer, as a multiple of the election timeout. */
 const FRAGMENT_TIMEOUT_FACTOR = 2;
 
@@ -95,21 +92,6 @@ export class LearnerTracker {
       isBelowTail,
       at: this.context.now(),
     };
-  }
-
-  /** Records that the local learner has refused its snapshot to `node`, which has executed the slots below `next`. */
-  onLocalLearnerRequestsReproposal(node: string, next: number): void {
-    const [peer, at] = [this.peers.of(node), this.context.now()];
-    const isRepeated = peer.refusal?.next === next && at - peer.refusal.at < LEARNER_SILENCE_TIMEOUT_MS;
-    peer.refusal = { next, since: (isRepeated ? peer.refusal?.since : undefined) ?? at, at };
-  }
-
-  /** The lowest position at which a learner gets neither entries nor a snapshot, or Infinity. Phase 1 must start there. (`RULES.md` §4.10) */
-  get strandedAt(): number {
-    const now = this.context.now();
-    const refusals = this.membershipView.learners.flatMap((node) => this.peers.of(node).refusal ?? []);
-    const lasting = refusals.filter(({ since, at }) => at - since >= STRANDED_AFTER_MS && now - at < LEARNER_SILENCE_TIMEOUT_MS);
-    return Math.min(...lasting.map(({ next }) => next));
   }
 
   /** By node, the slot below which its learner has executed everything, as last reported. */

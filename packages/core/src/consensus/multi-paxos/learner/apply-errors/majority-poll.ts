@@ -103,7 +103,7 @@ export class MajorityPoll extends Poll<Pick<ThrowReport, 'found'> & Partial<Thro
     // Callers may have the results of a batch that a replica has executed at any time.
     // Spec rule "cancel: no replica that responds has executed the batch"
     if (absent === undefined || [...this.values()].some(({ found }) => found)) return undefined;
-    const quorum = Math.max(1, availableMajority(this.healthContext.membershipView, absent, []));
+    const quorum = Math.max(1, availableMajority(this.healthContext.membershipView, absent));
     // Spec rule "cancel: a majority has thrown"
     if (voters.length < quorum) return undefined;
     const [agreeing] = groups.find(({ length }) => length >= quorum) ?? [];

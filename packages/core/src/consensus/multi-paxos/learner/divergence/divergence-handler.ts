@@ -60,7 +60,7 @@ export class DivergenceHandler {
     private readonly log: RecentLog,
     private readonly hasher: StateHasher,
     private readonly audits: Pick<AuditSchedule, 'restart' | 'onAllReported'>,
-    private readonly mayBeOutvotedBy: (voters: readonly string[], at: number) => boolean,
+    private readonly mayBeOutvoted: () => boolean,
     private readonly gate: Pick<ConfirmationGate, 'whenConfirmed'>,
   ) {
     this.hashes = new DigestTable(healthContext.membershipView, MAX_HASHES_PER_LEARNER);
@@ -205,7 +205,7 @@ export class DivergenceHandler {
   }
 
   #onOutvoted(at: number, majority: readonly string[]): void {
-    if (!this.mayBeOutvotedBy(majority, at)) return;
+    if (!this.mayBeOutvoted()) return;
     const dispute = this.#dispute ?? { kind: Kind.digestMismatch, from: at - 1, to: at - 1, others: [], most: 'differed earlier' };
     const difference = this.#differenceAt(at, majority);
     const concede = (): void => {

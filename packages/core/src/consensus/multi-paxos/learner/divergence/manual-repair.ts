@@ -98,7 +98,7 @@ export class ManualRepair {
     if (status.state === 'serving' || status.cause === 'tied' || (status.state === 'checking' && status.cause === 'outvoted'))
       return undefined;
     // The hooks cannot be reverted, and after a restart the state may be only an older checkpoint.
-    const isIntact = (replica.repair ?? replica.verification) === undefined && replica.next >= ((record ?? source)?.next ?? 0);
+    const isIntact = replica.repair === undefined && replica.next >= ((record ?? source)?.next ?? 0);
     if (status.state === 'repairing' && status.cause === 'outvoted' && isIntact) return undefined;
     return `the replica of ${self} is ${status.state}: ${status.reason}. Choose another node`;
   }

@@ -33,7 +33,7 @@ export class StateAuditor {
   constructor(
     private readonly learner: AuditorDependencies,
     readonly unmarked: UnmarkedComparisons,
-    private readonly mayBeOutvotedBy: (voters: readonly string[], at: number) => boolean,
+    private readonly mayBeOutvoted: () => boolean,
   ) {}
 
   /** Repeats the comparisons whose outcome was open when the node stopped. */
@@ -78,7 +78,7 @@ export class StateAuditor {
     const { status, repairs } = replica.health.current;
     if (repair.checkDamage() || status.cause === 'tied' || dispute.to < repairs.next) return;
     if (dispute.most === 'hold the same') return divergence.conclude('majority', dispute);
-    if (dispute.most !== 'differed earlier' && !this.mayBeOutvotedBy(dispute.others, dispute.to + 1)) return;
+    if (dispute.most !== 'differed earlier' && !this.mayBeOutvoted()) return;
     if (this.#hasMarks) divergence.compare(dispute);
     else this.unmarked.compare(dispute);
   }

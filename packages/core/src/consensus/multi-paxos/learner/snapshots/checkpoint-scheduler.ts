@@ -45,7 +45,6 @@ export class CheckpointScheduler {
   constructor(
     private readonly learner: SchedulerDependencies,
     private readonly isDisputed: () => boolean,
-    private readonly afterCheckpoint: () => void = () => {},
   ) {}
 
   /** True while a state that was installed from another node is not in a durable snapshot. */
@@ -141,7 +140,6 @@ export class CheckpointScheduler {
     reports.reportSnapshot(snapshots.next);
     reports.broadcastProgress(snapshots.next);
     this.writeIfDue();
-    this.afterCheckpoint();
     supervisor.stopIfFailed();
   }
 }

@@ -86,10 +86,7 @@ export class SnapshotWriter {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly interval: { readonly slots: number; readonly bytes: number },
-    private readonly replica: Pick<
-      Replica,
-      'next' | 'checkpoint' | 'checkpointSync' | 'onCheckpointDurable' | 'bytesOnDisk' | 'verification'
-    > &
+    private readonly replica: Pick<Replica, 'next' | 'checkpoint' | 'checkpointSync' | 'onCheckpointDurable' | 'bytesOnDisk'> &
       Partial<Pick<Replica, 'needsCheckpoint' | 'onCheckpointRequested' | 'membership' | 'changes' | 'extraSnapshotPauseMs'>>,
     private readonly logBytes = 0,
     lastSize = 0,
@@ -249,8 +246,8 @@ export class SnapshotWriter {
     const closesGap = this.#hasGap && !behind && this.#hasCooledDown;
     const isRequested = this.isRequested && this.replica.next >= this.#requestedBelow;
     // Take the first snapshot of an on-disk state immediately. Until one refers to that state, a restart would have to replay the whole
-    // log. Do the same under write verification, where a changed program might otherwise replay from another initial state.
-    const isFirst = this.#next === 0 && this.#slots > 0 && (this.replica.bytesOnDisk ?? this.replica.verification) !== undefined;
+    // log.
+    const isFirst = this.#next === 0 && this.#slots > 0 && this.replica.bytesOnDisk !== undefined;
     if (isFirst || closesGap || isRequested || this.#slots >= slots * factor || this.#bytes >= bytes * factor) return true;
     if (this.#logMemory.isExceeded(this.#jitterFactor) || this.replica.needsCheckpoint) return true;
     return this.#bytes >= Math.max(this.#headroom.leastLogged, this.size) && this.#headroom.isLow;

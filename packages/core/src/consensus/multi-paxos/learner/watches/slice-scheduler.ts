@@ -31,7 +31,6 @@ export class SliceScheduler {
   /** Requests a slice, if a read is due. The replica has executed all slots below `next`. */
   schedule(next: number): void {
     if (this.share.waiting.has(this.context.self) || !this.reads.hasWork(this.lane)) return;
-    // A fixed index keeps a stream of writes that need verification from postponing the slice.
     this.#index = Math.min(this.#index ?? next, next);
     if (this.readable.queries.isReadyAt(this.#index) && this.share.waiting.add(this.context.self).size === 1) this.#startTimer();
   }
