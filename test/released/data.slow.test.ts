@@ -81,13 +81,17 @@ describe.each([
     expect(await updateAndRead(CURRENT, options, withoutFunctions)).toEqual(await expectedRows());
   });
 
-  // Only a database that is rebuilt from its log repeats calls that its node has executed before.
-  test.runIf(keys).each([
-    ['without the functions', withoutFunctions, /sqliteDatabase\(\{ from \}\)/],
-    ['with a function that writes other rows', withFunctions('changed'), /changes the state differently/],
-  ])('stops its nodes %s, and stays complete', async (_, shop, message) => {
+  const expectRefused = async (shop: sqlite.SqliteDatabase, message: string): Promise<void> => {
     const options = { directory: await extract(name, '0.13.0'), keys };
     await expect(updateAndRead(CURRENT, options, shop)).rejects.toThrow(message);
     expect(await updateAndRead(CURRENT, options, withFunctions())).toEqual(await expectedRows());
-  });
+  };
+
+  test('stops a node that needs the functions and lacks them, and stays complete', () =>
+    expectRefused(withoutFunctions, keys === undefined ? 'sqliteDatabase({ from })' : 'has version 2 of your state machine'));
+
+  // Only a database that is rebuilt from its log repeats calls that its node has executed before.
+  test.runIf(keys)('stops a node whose function writes other rows, and stays complete', () =>
+    expectRefused(withFunctions('changed'), 'changes the state differently'),
+  );
 });

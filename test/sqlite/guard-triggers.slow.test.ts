@@ -22,7 +22,8 @@ const databaseOf = (migrate: string, next = '') => {
     },
   };
   const first = { version: 1, migrate, write };
-  const open = () => new NamedWriteMachine([first, { ...first, version: 2, migrate: next }], new MemoryDatabaseStore(), () => {});
+  const open = () =>
+    new NamedWriteMachine([first, { ...first, version: 2, migrate: next }], new MemoryDatabaseStore(), (line) => (outcome = line));
   let [machine, index] = [open(), 0];
   const at = () => ({ index: index++, time: 1e12 + index * 864e5 });
   return {
@@ -30,7 +31,11 @@ const databaseOf = (migrate: string, next = '') => {
       machine.apply(['run', sql], at());
       return outcome;
     },
-    migrate: (): void => machine.switchTo(2, at()),
+    /** Returns the warning if the migration fails. */
+    migrate: (): unknown => {
+      machine.switchTo(2, at());
+      return outcome;
+    },
     /** Replaces the machine by one that is restored from its snapshot. */
     reopen: (): void => {
       const pieces = [...machine.snapshot()];
@@ -71,7 +76,7 @@ test.each([
 ])('an expression that uses the current time is refused even on an empty table: %s', (sql) => {
   expect(() => databaseOf(`${TABLE}; ${sql}`).run('SELECT 1')).toThrow(/depends on the present time.*in "schema"/);
   const { run, migrate } = databaseOf(TABLE, sql);
-  expect(migrate).toThrow('depends on the present time');
+  expect(migrate()).toEqual(REFUSED);
   expect(run(sql)).toEqual(REFUSED);
   expect(run('INSERT INTO t (id) VALUES (1)')).toBe(1);
 });
@@ -79,7 +84,7 @@ test.each([
 test("a date index cannot be created while a row contains 'now'", () => {
   const index = 'CREATE INDEX i ON t (date(at))';
   const { run, migrate } = databaseOf(`${TABLE}; INSERT INTO t (at) VALUES ('now')`, index);
-  expect(migrate).toThrow('depends on the present time');
+  expect(migrate()).toEqual(REFUSED);
   expect(run(index)).toEqual(REFUSED);
   expect(run('DROP INDEX i')).toBe('no such index: i');
 });

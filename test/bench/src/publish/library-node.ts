@@ -24,7 +24,7 @@ import type { Target } from '../closed-loop.js';
 import { distant } from '../distance/delayed.js';
 import { customers } from '../pauses/customers.js';
 import { countForcedCollections } from '../pauses/forced-collections.js';
-import { databaseOf, targetOf } from '../sqlite/node.js';
+import { database, targetOf } from '../sqlite/node.js';
 import { bareNats, bareZmq } from './bare-transport.js';
 
 type Values = Map<string, string>;
@@ -92,7 +92,7 @@ const APPLICATIONS = {
   actors: () => cells('set'),
   asyncActors: () => cells('setAsync'),
   sqlite: (): Application => ({
-    part: databaseOf('statements'),
+    part: database,
     writerAt: (node, value) => targetOf(node, value.length).put,
   }),
 };

@@ -6,7 +6,7 @@ import { expectSafe, expectViolation } from '../assertions.js';
 const THREE = ['a', 'b', 'c'];
 
 test('replicas agree on a batch whose error may be local, and only wrong states are replaced', () => {
-  const { dangers } = expectSafe(healthSpecification(THREE), healthWorld(THREE), 5406);
+  const { dangers } = expectSafe(healthSpecification(THREE), healthWorld(THREE), 3876);
   expect(dangers.map(({ what }) => what).sort()).toEqual(['a skip overrules a silent replica', 'both verdicts are requested']);
 });
 
