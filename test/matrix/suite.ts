@@ -2,7 +2,7 @@ import { backupCopy, colocated, restoreNode } from '@synod/core';
 import { decryptedStream, encryptedStream } from '@synod/encryption';
 import { firstValueFrom } from 'rxjs';
 import { expect, vi } from 'vitest';
-import { CLOCK_OFFSET_MS, type Cluster, echo, GROUPS, KEYS, LONG_DEADLINE, type Observed } from './cluster.js';
+import { CLOCK_OFFSET_MS, type Cluster, echo, GROUPS, KEYS, LONG_DEADLINE, type Observed, SHOP } from './cluster.js';
 
 type Step = (cluster: Cluster) => Promise<void>;
 
@@ -23,7 +23,7 @@ const expectOtherLogs = async (cluster: Cluster, name: string): Promise<void> =>
   if (cluster.row.groups === 'one') return;
   const node = cluster.node(name);
   expect(await node.of(GROUPS.orders).query('ada', 'total', LONG_DEADLINE)).toBe(5);
-  expect(await node.of(GROUPS.shop).count(undefined, LONG_DEADLINE)).toBe(1);
+  expect((await node.of(SHOP).execute('SELECT * FROM seats', [], LONG_DEADLINE)).values).toEqual([['12A']]);
   expect(await node.of(GROUPS.locks).lock('door', async () => 'opened')).toBe('opened');
   expect(await node.of(GROUPS.actors).Tally('t', LONG_DEADLINE).read()).toBe(1);
 };
@@ -34,7 +34,7 @@ const calls: Step = async (cluster) => {
   if (cluster.row.groups === 'one') return;
   const node = cluster.node('a');
   expect(await node.of(GROUPS.orders).submit('ada', { id: 0, amount: 5 }, LONG_DEADLINE)).toBe(5);
-  expect(await node.of(GROUPS.shop).book('12A', LONG_DEADLINE)).toBe(1);
+  await node.of(SHOP).execute("CREATE TABLE seats AS SELECT '12A' AS seat", [], LONG_DEADLINE);
   expect(await node.of(GROUPS.actors).Tally('t', LONG_DEADLINE).add()).toBe(1);
   expect(await node.of(GROUPS.cells).setOnce('key', 'value', LONG_DEADLINE)).toMatchObject({ value: 'value' });
   await expectOtherLogs(cluster, 'b');

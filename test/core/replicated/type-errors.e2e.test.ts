@@ -9,13 +9,13 @@ const pathOf = (relative: string): string => fileURLToPath(new URL(relative, imp
 
 const DECLARATIONS = `import { type Node, replicated, watch$ } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
-import type { sqlite } from '@synod/sqlite';
+import type { SqliteDatabase } from '@synod/sqlite';
 class Account extends DurableActor {
   state = { balance: 5 };
   balance() { return this.state.balance; }
 }
 declare const node: Node;
-declare const database: ReturnType<typeof sqlite>;
+declare const database: SqliteDatabase;
 const bank = node.of(durableActors({ actors: { Account } }));
 const initial = { total: 5 };
 const counter = node.of(replicated({ initial, commands: { add: (value, by: number) => (value.total += by) }, reads: { total: (value) => value.total } }));`;

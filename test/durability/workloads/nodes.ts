@@ -17,7 +17,7 @@ import {
 } from '@synod/core';
 import { DurableActor, durableActors, history } from '@synod/durable-actors';
 import { encrypted } from '@synod/encryption';
-import { sqlite } from '@synod/sqlite';
+import { sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { levelStorage } from '@synod/storage-level';
 import type { Workload } from '../workload.js';
@@ -93,16 +93,13 @@ export const listOnDisk = applicationOf(
   ),
 );
 
-const database = sqlite({
-  schema: 'CREATE TABLE items (item INTEGER)',
-  settings: SETTINGS,
-  write: { add: (db, item: number) => db.prepare('INSERT INTO items VALUES (?)').run(item).changes },
-  read: { all: (db) => db.prepare('SELECT item FROM items ORDER BY rowid').pluck().all() as number[] },
-});
+const database = sqliteDatabase({ settings: SETTINGS });
+const CREATE_ITEMS = 'CREATE TABLE IF NOT EXISTS items (item INTEGER)';
 export const listInSqlite: Application = {
   part: database,
-  add: (node, item) => node.of(database).add(item, CALL),
-  read: (node) => node.of(database).all(undefined, CALL),
+  add: (node, item) => node.of(database).batch([CREATE_ITEMS, { sql: 'INSERT INTO items VALUES (?)', args: [item] }], CALL),
+  read: async (node) =>
+    (await node.of(database).batch([CREATE_ITEMS, 'SELECT item FROM items ORDER BY rowid'], CALL))[1]!.values.flat() as number[],
 };
 
 class List extends DurableActor {

@@ -56,7 +56,6 @@ export { backupPieces } from '../operations/backup/stream-backup-chunks.js';
 export { DURATION_BOUNDS } from '../operations/monitoring/duration-histogram.js';
 export { contextOf } from '../replication/command-context.js';
 export { surplusStates } from '../replication/divergence/saved-state-retention.js';
-export type { WriteVerification } from '../replication/divergence/write-verification.js';
 export { IdempotencyTable, KEY_RECORD_BYTES, sizeOfKeyRecord } from '../replication/idempotency/idempotency-table.js';
 export {
   canonicalText,

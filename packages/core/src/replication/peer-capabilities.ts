@@ -24,8 +24,6 @@ const FIRST_FORMAT = {
   stateComparison: 7,
   /** A value can be upgraded to tracked writes under a protocol without log formats. */
   trackedValues: 8,
-  /** A learner answers a `checksumRequest`. */
-  checksumRequests: 10,
   /** A replica takes the initial state of a value from the log, and restores a snapshot without `initial`. */
   recordedInitialState: 10,
   /** A learner hashes its state at a mark in the log, for a comparison. */

@@ -129,7 +129,7 @@ export const EXACT_FORMAT = 7;
 /** The first format in which each slot is a transaction on the replicated value, with tracked writes and an undo log. */
 export const TRACKED_FORMAT = 8;
 
-/** The first format in which the checksum of `WriteVerification` covers every write. */
+/** The first format in which the checksum of SQLite's named writes covers every write. */
 export const COMPLETE_CHECKSUM_FORMAT = 9;
 
 /** The first format in which a command that throws is an ordinary result, and one digest covers a slot's results, throws and writes. */

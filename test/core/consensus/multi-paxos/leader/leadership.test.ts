@@ -2,7 +2,7 @@ import { topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { NO_BALLOT } from '../../../../../packages/core/src/consensus/ballot.js';
 import { MAX_FOLLOWER_QUIESCE_MS } from '../../../../../packages/core/src/consensus/multi-paxos/leader/election/quiescence.js';
-import type { Nack, Prepare } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { Nack } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { EntryType } from '../../../../../packages/core/src/replication/log/entry.js';
 import { ballotOf, changingTo, settledAt } from '../../fixtures.js';
 import type { Sent } from '../../role-bench.js';
@@ -184,19 +184,6 @@ describe('a leader', () => {
     expect([truncated('1.a', 11), truncated('1.b', 12), truncated('1.a', 12)]).toEqual(['active', 'active', 'probing']);
     expect([t.receiversOf('synod:learnerStateRequest'), t.take('prepare'), t.gauges.waiting]).toEqual([['learner@a'], [], 1]);
     expect(t.receive(learnerStateOf({ next: 11 })).take('prepare')[0]).toMatchObject({ ballot: ballotOf('2.a'), from: 11 });
-  });
-
-  test('campaigns again from the position of a stranded learner, and only once if acceptors have truncated it', () => {
-    const t = LeaderBench.active();
-    const phaseAfterRefusal = (ms: number) => {
-      t.now += ms;
-      return t.receive({ kind: 'synod:localLearnerRequestsReproposal', node: 'b', next: 7 }).gauges.phase;
-    };
-    expect([0, 2000].map(phaseAfterRefusal)).toEqual(['active', 'probing']);
-    const prepare = t.receive(learnerStateOf({ next: 11 })).take('prepare')[0] as Prepare;
-    expect(prepare.from).toBe(7);
-    t.promise(prepare, 'bc', { truncated: 9 });
-    expect(phaseAfterRefusal(2000)).toBe('active');
   });
 
   test('without a learner campaigns again at once, and steps down if no learner has the slots before its first', () => {

@@ -205,7 +205,7 @@ describe('a batcher in a sustained stream', () => {
   const streaming = (batchMs = 0, format = 10) => {
     const clock = { now: 0 };
     const sent: string[] = [];
-    const replica = { next: 0, format, changes: {}, chain: {}, verification: undefined as unknown };
+    const replica = { next: 0, format, changes: {}, chain: {}, isObserved: false };
     const batcher = new ExecutionBatcher(
       { self: { node: 'a' }, now: () => clock.now, address: (_: string, node: string) => ({ node }) } as Arguments[0],
       {
@@ -249,19 +249,13 @@ describe('a batcher in a sustained stream', () => {
   test('revokes its permit even if the slot that finds the replica awaited is late', () => {
     const { batcher, clock, replica, sent } = streaming();
     clock.now += 100;
-    replica.verification = {};
+    replica.isObserved = true;
     batcher.defers(replica.next + 1, [entryOf('x')]);
     expect(sent.at(-1)).toBe('synod:followerMustKeepUp to b');
   });
 
   test('sends no permit in a log that older releases may lead', () => {
     expect(streaming(0, 9).sent).toEqual([]);
-  });
-
-  test('defers nothing under write verification', () => {
-    const { batcher, replica } = streaming();
-    replica.verification = {};
-    expect(batcher.defers(replica.next + 1, [entryOf('x')])).toBe(false);
   });
 
   test('pauses after a slow batch, for 50 times its duration', () => {

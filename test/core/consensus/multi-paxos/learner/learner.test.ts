@@ -1,4 +1,4 @@
-import { type Address, msgpack } from '@synod/core';
+import type { Address } from '@synod/core';
 import { Learner, type Reply } from '@synod/core/multi-paxos';
 import { expect, test } from 'vitest';
 import { Kind } from '../../../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
@@ -7,28 +7,17 @@ import { LOG, outvote, RepairableMachine, transfer, upToDate } from './learner-b
 import { begun, command, learning, opened } from './learner-fixtures.js';
 import { replicaOf } from './log-fixtures.js';
 
-test('a subclass can withhold results and delay queries', () => {
+test('a subclass can withhold results', () => {
   const withheld: Reply[] = [];
-  let isOpen = false;
   class GatedLearner extends Learner {
     protected override sendResults(_proposer: Address, reply: Reply): void {
       withheld.push(reply);
-    }
-
-    protected override isReadable(index: number): boolean {
-      return isOpen && super.isReadable(index);
     }
   }
   const { learner, sent } = learning({ learnerClass: GatedLearner });
   learner.decided({ kind: 'decided', first: 0, entries: [begun('1.a'), opened, command('x')], answer: true });
   expect(withheld).toMatchObject([{ status: 'executed', seq: 1 }]);
   expect(sent).not.toContainEqual(withheld[0]);
-
-  learner.query({ kind: 'query', origin: 'b', id: 1, index: 3, queries: [msgpack().encode('all')] });
-  expect(sent.map(({ kind }) => kind)).not.toContain('synod:queryResults');
-  isOpen = true;
-  learner['synod:continueExecution']();
-  expect(sent.map(({ kind }) => kind)).toContain('synod:queryResults');
 });
 
 test('the learner calls the overrides of a subclass when it starts, executes and is repaired', () => {
@@ -72,38 +61,19 @@ test('the learner calls the overrides of a subclass when it starts, executes and
   expect(calls).toEqual(['onRepairStart', 'afterInstall', 'proceed', 'afterExecution']);
 });
 
-test('a learner without write verification proceeds after a message of that feature', () => {
-  let calls = 0;
-  class ObservingLearner extends Learner {
-    override [Kind.continueExecution](): void {
-      calls++;
-      super['synod:continueExecution']();
-    }
-  }
-  const t = upToDate({ learnerClass: ObservingLearner });
-  calls = 0;
-  t.receive({ kind: 'checksumRequest' }).receive({ kind: 'synod:checksumRetryTimer' });
-  expect(calls).toBe(2);
+test('a request of 0.13 for a write checksum is refused like a transfer that does not exist', () => {
+  const t = upToDate().receive({ kind: Kind.checksumRequest }, 'learner@b');
+  expect(t.take(Kind.snapshotSizeOrGone)).toMatchObject([{ transfer: 0, bytes: 0 }]);
 });
 
-test('a subclass can prevent snapshots, and add records to those that the learner retains', () => {
-  const record = Uint8Array.of(255);
+test('a subclass can prevent snapshots', () => {
   class DisputedLearner extends Learner {
     protected override get isDisputed(): boolean {
       return true;
     }
-
-    protected override get featureRecords(): readonly Uint8Array[] {
-      return [record];
-    }
-
-    get retained(): readonly Uint8Array[] {
-      return [...this.parts.retained];
-    }
   }
   const t = upToDate({ learnerClass: DisputedLearner }).receive({ kind: 'synod:reconfigurationSnapshotRequest', below: LOG.length });
   expect(t.checkpoints).toEqual([]);
-  expect((t.role as DisputedLearner).retained).toContain(record);
 });
 
 test('the class has its exported name', () => {

@@ -13,7 +13,6 @@ import type {
   LeadershipRequest,
   LeaderTimeInOffice,
   LegacyAcceptRejected,
-  LocalLearnerRequestsReproposal,
   MultiPaxosMessage,
   Nack,
   PreVoteResponse,
@@ -83,8 +82,6 @@ export class Leadership {
   readonly #leadershipTransfer: LeadershipTransfer;
   /** The highest commit index that this node knows. Not updated while it leads. */
   #commit = 0;
-  /** The first slot of this node's last phase 1. */
-  #phase1From = 0;
   /** The ballots and times in office that other leaders have reported. */
   readonly #proposalDeadlines: ProposalDeadlines;
   /** The last leader that was announced to the proposers, used to count leader changes. */
@@ -336,8 +333,7 @@ export class Leadership {
 
   /** The slot at which a phase 1 of this node would start now. */
   get #firstNeededSlot(): number {
-    const { learners } = this.peers;
-    return Math.min(learners.executed, learners.strandedAt);
+    return this.peers.learners.executed;
   }
 
   /** The phase 1 of this candidate's ballot, while it is in progress. */
@@ -364,7 +360,7 @@ export class Leadership {
     const { membershipView } = this.peers;
     const ballot = follower && this.ballots.allocate(era);
     if (!ballot) return;
-    const from = (this.#phase1From = this.#firstNeededSlot);
+    const from = this.#firstNeededSlot;
     if (context.tracing) effects.trace({ event: 'stand', ballot, from } satisfies ConsensusEvent);
     context.meter?.count('ballots');
     const phase1 = new Phase1(context, effects, membershipView, options, ballot, from, this.#strategies.picks, this.#skipsAppendedFields);
@@ -544,13 +540,6 @@ export class Leadership {
     const { activeLeader } = this;
     if (activeLeader === undefined || !sameBallot(ballot, activeLeader.ballot)) return;
     if (activeLeader.commit < below) this.hooks.campaignAgain(`an acceptor has truncated its log below slot ${below}`);
-  }
-
-  /** Campaigns again if a stranded learner needs slots that the last phase 1 did not cover, so that they are proposed again. */
-  onLocalLearnerRequestsReproposal({ node, next }: LocalLearnerRequestsReproposal): void {
-    const { learners } = this.peers;
-    learners.onLocalLearnerRequestsReproposal(node, next);
-    if (learners.strandedAt < this.#phase1From) this.campaignAgain(`${node} needs entries that were chosen before this ballot`);
   }
 
   /** Starts phase 1 if the campaign was waiting for the local learner's state, which is now known. */

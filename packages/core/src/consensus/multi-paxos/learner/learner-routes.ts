@@ -34,10 +34,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
     role.legacyStateComparator?.onSnapshotFragment(message, from);
     role.installer.onSnapshotFragment(message, from);
   },
-  [Kind.snapshotSizeOrGone]: (role, message, from) => {
-    role.catchUp.onSnapshotSizeOrGone(message, from);
-    role.writeVerification.onSnapshotSizeOrGone(message, from);
-  },
+  [Kind.snapshotSizeOrGone]: (role, message, from) => role.catchUp.onSnapshotSizeOrGone(message, from),
   [Kind.fragmentDurable]: (role, message) => role.catchUp.onFragmentDurable(message),
 
   // Serving peers that catch up
@@ -99,9 +96,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   [Kind.confirmationReport]: (role, message, from) => role.confirmer.onConfirmationReport(message, from),
   [Kind.confirmationTimer]: (role) => role.confirmer.onConfirmationTimer(),
 
-  // Write verification
-  [Kind.checksumReport]: (role, message, from) => role.writeVerification.onChecksumReport(message, from),
-  [Kind.checksumRequest]: (role, message, from) => role.writeVerification.onChecksumRequest(message, from),
-  [Kind.checksumsDurable]: (role, message) => role.writeVerification.onChecksumsDurable(message),
-  [Kind.checksumRetryTimer]: (role) => role.writeVerification.onChecksumRetryTimer(),
+  // Learners of 0.13 that run SQLite's named writes
+  [Kind.checksumRequest]: (role, _message, from) => role.peerCatchUpRequests.onChecksumRequest(from),
+  [Kind.checksumReport]: () => {},
 };

@@ -106,14 +106,3 @@ describe('a leader that started at slot 10 and has chosen 20', () => {
     expect([stalledAt(undefined)(3001, 9, 9), stalledAt(undefined, { isRepairing: true })(3001, 9, 9)]).toEqual([false, true]);
   });
 });
-
-test('a learner is stranded after two seconds of refusals at one position, until they end', () => {
-  const { t, tracker } = trackerOf();
-  const strandedAfter = ([ms, next]: readonly [number, number?]): number => {
-    t.now += ms;
-    if (next !== undefined) tracker.onLocalLearnerRequestsReproposal('b', next);
-    return tracker.strandedAt;
-  };
-  const steps: [number, number?][] = [[0, 5], [2000, 7], [1999, 7], [1, 7], [4999], [1], [0, 7]];
-  expect(steps.map(strandedAfter)).toEqual([Infinity, Infinity, Infinity, 7, 7, Infinity, Infinity]);
-});

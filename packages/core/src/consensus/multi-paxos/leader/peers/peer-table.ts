@@ -25,8 +25,6 @@ export interface Peer {
         { readonly behind: number; readonly isBelowTail: boolean }
       >
     | undefined;
-  /** The position at which this node's learner has refused the peer a snapshot, and the times of the first and last such refusal. */
-  refusal?: { readonly next: number; readonly since: number; readonly at: number };
   /** The state machine version that the node's program supports, if that version is not active yet. */
   program?: TimestampedReport<VersionSupported, FromIncarnation>;
   /**
