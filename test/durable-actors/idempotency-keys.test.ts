@@ -216,3 +216,16 @@ describe('in a cluster', () => {
     expect(await Promise.all(keys.map((key) => cluster.actors('a').Account(key, KEYED).add(3)))).toEqual(keys.map(() => 3));
   });
 });
+
+test('the refusal of a call with a key says that an earlier attempt may have run', async () => {
+  class Till extends DurableActor {
+    state = { total: 0 };
+    add() {
+      return ++this.state.total;
+    }
+  }
+  const { actors } = await testActors(durableActors({ actors: { Till } }));
+  await actors.Till('a', { idempotencyKey: 'k' }).add();
+  const retry = actors.Till('a', { idempotencyKey: 'k', signal: AbortSignal.abort() }).add();
+  await expect(retry).rejects.toThrow('nothing happened in this attempt. An earlier call with the same idempotencyKey may have run');
+});

@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { inspect } from 'node:util';
 import { runInNewContext, runInThisContext } from 'node:vm';
-import { silentLogger } from '@synod/core';
 import { type ActorClass, DurableActor, durableActors } from '@synod/durable-actors';
 import { testActors } from '@synod/durable-actors/testing';
 import { describe, expect, test } from 'vitest';
@@ -97,21 +96,24 @@ describe('a write through a reference to the initial state', () => {
     expect(await storedBy(classOf(() => ({ list: [] as number[] }), body))).toBe('0:{"list":[1]}');
   });
 
-  test('is not inferred from a getter, or from a shared default that changes while the method awaits', async () => {
+  test('is not inferred from a getter', async () => {
+    const initial = () => ({
+      count: 0,
+      get fresh() {
+        return [];
+      },
+    });
+    expect(await storedBy(classOf(initial, async ({ state }) => void state.count++))).toBe('0:{"count":1,"fresh":[]}');
+  });
+
+  test('fails an async turn that changes a shared default instead of its state', async () => {
     const shared = { limit: 1 };
     const type = classOf(
-      () => ({
-        shared,
-        count: 0,
-        get fresh() {
-          return [];
-        },
-      }),
-      async ({ state }) => void state.count++,
+      () => ({ shared }),
+      async () => void (shared.limit += await 1),
     );
-    const storing = storedBy(type);
-    shared.limit = 2;
-    expect(await storing).toBe('0:{"shared":{"limit":1},"count":1,"fresh":[]}');
+    const { actors } = await testActors(durableActors({ actors: { Actor: type } }));
+    await expect(actors.Actor('a').run()).rejects.toMatchObject({ code: 'LOST_WRITE', message: expect.stringContaining('state.shared') });
   });
 });
 
@@ -250,23 +252,19 @@ describe('the fields of a union', () => {
   });
 });
 
-test('state$ skips a state that its node cannot load, with one warning', async () => {
+test('state$ fails as state() does if its node cannot load the state', async () => {
   const failing = classOf(() => ({ n: 0 }), () => {}, [() => JSON.parse('{')]);
-  const warnings: string[] = [];
-  const logger = { ...silentLogger, warn: (line: string) => void warnings.push(line) };
-  const first = await testActors(durableActors({ actors: { Actor: replacing({ n: 0 }, { n: 1 }) } }), { logger });
+  const first = await testActors(durableActors({ actors: { Actor: replacing({ n: 0 }, { n: 1 }) } }));
   await first.actors.Actor('a').run();
   const { actors, advance } = await first.deploy(durableActors({ actors: { Actor: failing } }));
-  const states: unknown[] = [];
-  for (let i = 0; i < 2; i++) actors.Actor.state$('a').subscribe((state) => states.push(state));
+  const errors: unknown[] = [];
+  for (let i = 0; i < 2; i++) actors.Actor.state$('a').subscribe({ error: (error) => errors.push(error) });
   await advance();
-  await actors.Actor.delete('a');
-  await advance();
-  expect(states).toEqual([undefined, undefined]);
-  expect(warnings).toEqual([expect.stringMatching(/^Actor.state\$ .* SyntaxError/)]);
+  expect(errors).toEqual([expect.any(SyntaxError), expect.any(SyntaxError)]);
+  await expect(actors.Actor.state('a')).rejects.toThrow(SyntaxError);
 });
 
-test('state$ skips a state that newer code has migrated, and state() rejects', async () => {
+test('state$ and state() fail on a state that newer code has migrated', async () => {
   const newer = classOf(
     () => ({ n: 0 }),
     ({ state }) => state.n++,
@@ -278,7 +276,7 @@ test('state$ skips a state that newer code has migrated, and state() rejects', a
   const events: unknown[] = [];
   actors.Actor.state$('a').subscribe({ next: (state) => events.push(state), error: (error) => events.push(error) });
   await advance();
-  expect(events).toEqual([]);
+  expect(events).toMatchObject([{ code: 'NEWER_VERSION' }]);
   await expect(actors.Actor.state('a')).rejects.toMatchObject({ code: 'NEWER_VERSION' });
 });
 

@@ -111,8 +111,14 @@ const setUp = async (countIn: CountIn) => {
     const name = `new-${++restores}`;
     const next = clusterOf(name);
     cpSync(join(place, 'old-files/r'), join(place, `${name}-files/a`), { recursive: true });
+    const confirmOwnFiles = countIn === atOwnPath ? ['files'] : [];
     const from = copies.map((copy) => (typeof copy === 'string' ? fileCopy({ directory: join(place, 'old', copy) }) : copy));
-    const { groups } = await restoreNode({ self: 'a', name, cluster, confirm: () => true }, from, storageOf(name, 'a'), next.counts.a.part);
+    const { groups } = await restoreNode(
+      { self: 'a', name, cluster, confirm: () => true, confirmOwnFiles },
+      from,
+      storageOf(name, 'a'),
+      next.counts.a.part,
+    );
     const count = await next.counts.a.read(await next.start('a'));
     await next.nodes.stopAll();
     return { count, report: [...groups.values()][0] ?? expect.unreachable(), state: join(place, name, 'a/state') };

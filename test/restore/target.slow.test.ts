@@ -1,4 +1,4 @@
-import { cpSync, existsSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { colocated, MemoryStorage, memoryTransport, type Part, type RestoreOptions, restoreNode, StorageError } from '@synod/core';
 import { defineStorage, STORAGE, type Storage, type StorageOwner, type StoredRecord } from '@synod/core/storage';
@@ -141,8 +141,23 @@ describe('a state machine with its own path', () => {
     for (const copies of [[copy], [backup, copy]])
       await expect(restore({}, copies)).rejects.toMatchObject({ code: 'STATE_LOST', message: expect.stringContaining('files of node a') });
     cpSync(join(place, 'old-files'), join(place, 'new-files'), { recursive: true });
-    await restore({}, [backup, copy]);
+    await restore({ confirmOwnFiles: ['files'] }, [backup, copy]);
     expect(await (await next.start('a')).of(files).query(undefined, LONG_DEADLINE)).toBe(7);
+  });
+
+  test('keeps its files until their overwriting is confirmed', async () => {
+    const { place, restore } = await setUp();
+    cpSync(join(place, 'old-files'), join(place, 'new-files'), { recursive: true });
+    const contents = () => readFileSync(join(place, 'new-files/counter.json'), 'utf8');
+    const before = contents();
+    for (const isAccepted of [false, true])
+      await expect(restore({ confirm: () => isAccepted })).rejects.toMatchObject({
+        code: 'NOT_CONFIRMED',
+        message: expect.stringContaining('SYNOD_RESTORE_OWN_FILES=files'),
+      });
+    expect(contents()).toBe(before);
+    await restore({ confirmOwnFiles: ['files'] });
+    expect(contents()).not.toBe(before);
   });
 
   test('needs no files for a backup that the caller has wrapped', async () => {

@@ -67,6 +67,50 @@ test('an empty record in an array that the turn has assigned has ordinary keys',
   expect(await run((state) => typeof (state.rows = [{}])[0]?.constructor)).toBe('undefined');
 });
 
+test.each(['constructor', '__proto__'])('%s is an ordinary key of a record with fields that the turn has assigned', async (key) => {
+  const count = (counts: Counts): number => (counts[key] = (counts[key] ?? 0) + 1);
+  const run = await actorWith(() => ({ byUser: {} as Record<string, Counts>, nested: {} as Record<string, Map<number, Counts[]>> }));
+  expect(await run(({ byUser }) => count((byUser.ada ??= { total: 0 })))).toBe(1);
+  expect(await run(({ nested }) => count((nested.all = new Map([[1, [{ total: 0 }]]])).get(1)![0]!))).toBe(1);
+  const shared = { total: 0 };
+  await run(({ byUser }) => void (byUser.bob = shared));
+  expect(Object.getPrototypeOf(shared)).toBe(Object.prototype);
+});
+
+test('in an async method, an assigned record stays ordinary until it is read from the state', async () => {
+  class Actor extends DurableActor {
+    state = { counts: {} as Counts };
+    async run() {
+      const counts = (this.state.counts = { total: 0 });
+      const wasOrdinary = Object.getPrototypeOf(counts) === Object.prototype;
+      await 0;
+      return [wasOrdinary, typeof this.state.counts.constructor, this.state.counts === counts];
+    }
+  }
+  const { actors } = await testActors(durableActors({ actors: { Actor } }));
+  expect(await actors.Actor('key').run()).toEqual([true, 'undefined', true]);
+});
+
+describe('a symbol key fails the turn', () => {
+  const key = Symbol('mark');
+  const lost = { code: 'LOST_WRITE', message: expect.stringContaining('Symbol(mark)') };
+
+  test.each<[string, (state: { record: object }) => unknown]>([
+    ['of a stored record', ({ record }) => Object.assign(record, { [key]: 1 })],
+    ['that is defined', ({ record }) => Object.defineProperty(record, key, { value: 1, enumerable: true })],
+    ['within an assigned value', (state) => (state.record = [{ [key]: 1 }])],
+    ['of a record that was assigned before', (state) => Object.assign((state.record = { a: 1 }), { [key]: 1 })],
+  ])('%s', async (_, change) => {
+    const run = await actorWith(() => ({ record: {} }));
+    await expect(run(change)).rejects.toMatchObject(lost);
+  });
+
+  test('of the initial state', async () => {
+    const run = await actorWith(() => ({ record: { [key]: 1 } }));
+    await expect(run(() => 0)).rejects.toMatchObject(lost);
+  });
+});
+
 test('a property of a Map fails the turn that sets it', async () => {
   const run = await actorWith(() => ({ byId: new Map<string, number>() }));
   await expect(run(({ byId }) => void Object.assign(byId, { ada: 1 }))).rejects.toMatchObject({ code: 'LOST_WRITE' });

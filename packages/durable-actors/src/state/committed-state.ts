@@ -1,13 +1,11 @@
 import type { QueryOptions } from '@synod/core';
-import { concatMap, EMPTY, firstValueFrom, type OperatorFunction, of } from 'rxjs';
+import { firstValueFrom } from 'rxjs';
 import { constructInTurn, constructPartially } from '../api/durable-actor.js';
 import type { RegisteredClass } from '../api/registered-class.js';
 import { runIsolated } from '../context/async-context.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 import { TurnScope } from '../context/turn-scope.js';
-import { warnOnce } from '../context/warn-once.js';
 import { type ActorId, keyOf } from '../encoding/actor-id.js';
-import { failureLogEntry, toMethodError } from '../encoding/outcome.js';
 import type { ActorRecord } from '../store/actor-record.js';
 import { LoadedState } from './loaded-state.js';
 import { freezeShared } from './read-only-objects.js';
@@ -32,19 +30,11 @@ export const decodeState = (context: RuntimeContext, actorClass: RegisteredClass
 /** The states that were decoded for streams. All subscribers of a node receive the same record of a change. */
 const decoded = new WeakMap<StateRecord, unknown>();
 
-/** Decodes a stream of records. It skips those that this node cannot read, because an unhandled error would end the process. */
-export const decodeReadableStates = (context: RuntimeContext, actorClass: RegisteredClass): OperatorFunction<StateRecord, unknown> =>
-  concatMap((record) => {
-    try {
-      if (!decoded.has(record)) decoded.set(record, freezeShared(decodeState(context, actorClass, record)));
-      return of(decoded.get(record));
-    } catch (thrown) {
-      const reason = actorClass.checkStateVersion(record.state) ?? toMethodError(thrown);
-      const kind = reason.code === 'NEWER_VERSION' ? 'are newer than its code' : 'it fails to load';
-      warnOnce(context, `${actorClass.name}.state$ on this node skips states that ${kind}: `, ...failureLogEntry(reason));
-      return EMPTY;
-    }
-  });
+/** Like `decodeState`, but returns a read-only state that all subscribers share. */
+export const decodeSharedState = (context: RuntimeContext, actorClass: RegisteredClass, record: StateRecord): unknown => {
+  if (!decoded.has(record)) decoded.set(record, freezeShared(decodeState(context, actorClass, record)));
+  return decoded.get(record);
+};
 
 /** Creates an instance for its initial state. A node that runs no actors need not have their services. */
 const createForReading = (context: RuntimeContext, actorClass: RegisteredClass, key: string): ReturnType<typeof constructPartially> => {

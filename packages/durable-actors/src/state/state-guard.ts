@@ -1,6 +1,7 @@
 import { RefusedError } from '@synod/core';
 import { InheritedMembers } from '@synod/core/internal';
 import { markPermanent } from '../encoding/permanent-error.js';
+import { isPlainObject } from '../encoding/plain-object.js';
 import { copyWithoutViews, setOwn, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
 import { type BuiltIn, disableMutators, isBuiltIn } from './read-only-objects.js';
 
@@ -8,8 +9,6 @@ type Data = Record<PropertyKey, unknown>;
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
 const GUARD = Symbol('guard');
-/** Max depth at which the empty records in an assigned value are looked for. It also ends cycles. */
-const MAX_ADOPTED_DEPTH = 4;
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
@@ -20,15 +19,31 @@ const refuseMethod = (): never => {
   throw markPermanent(new RefusedError('BAD_KEY', `${problem}. Check for it with Object.hasOwn, or keep arbitrary keys in a Map`));
 };
 
+const refuseSymbolKey = (key: symbol): never => {
+  throw markPermanent(
+    new RefusedError('LOST_WRITE', `the state stores no symbol keys, so ${String(key)} would be lost. Use a string as the key`),
+  );
+};
+
+/** Throws `RefusedError` (`LOST_WRITE`) if an object has a symbol key. Libraries hide their own marks, which are no data. */
+export const checkSymbolKeys = (object: object): void => {
+  for (const key of Object.getOwnPropertySymbols(object)) if (Object.prototype.propertyIsEnumerable.call(object, key)) refuseSymbolKey(key);
+};
+
 /** The guard of each record that has the temporary prototype. */
 const GUARDS = new WeakMap<object, StateGuard>();
-const MEMBERS = new InheritedMembers(refuseMethod, (record, value) => isObject(value) && GUARDS.get(record)?.protectEmptyRecords(value, 0));
+const MEMBERS = new InheritedMembers(refuseMethod, (record, value, key) => {
+  if (typeof key === 'symbol') refuseSymbolKey(key);
+  if (isObject(value)) GUARDS.get(record)?.protectRecords(value);
+});
 
 /**
  * Gives a method its access to a loaded state, through views that are created as it reaches each object. The views treat `constructor` and
  * `__proto__` as ordinary keys, and refuse changes once the guard is closed, also through references that the method has kept.
  *
  * An object that the method puts into the state gets no view. It keeps its identity, and may belong to other code, such as a service.
+ * Instead, its records get a temporary prototype with the same keys. An async method may pass them to libraries that check prototypes, so
+ * there a record with fields gets it only when it is read back from the state.
  */
 export class StateGuard implements ProxyHandler<Data> {
   /** The array methods that run on the array itself, because moving its items through a view would create a view for each. */
@@ -52,10 +67,15 @@ export class StateGuard implements ProxyHandler<Data> {
   #builtIns: BuiltIn[] | undefined;
   /** The assigned records that have the temporary prototype until the guard is closed. */
   #records: object[] | undefined;
+  /** The assigned objects that an async method has read back. */
+  #readBack: Set<object> | undefined;
   #refuseChange: (() => never) | undefined;
 
   /** With `refuseChange`, the guard is closed from the start. */
-  constructor(refuseChange?: () => never) {
+  constructor(
+    refuseChange?: () => never,
+    private readonly isAsync = false,
+  ) {
     this.#refuseChange = refuseChange;
     supportViewsInBuiltIns();
   }
@@ -82,8 +102,11 @@ export class StateGuard implements ProxyHandler<Data> {
     let view = this.#views.get(value);
     if (view !== undefined) return view as Value;
     if (!this.#views.has(value)) view = this.#createView(value);
-    else if (this.#refuseChange === undefined) return value;
-    else view = this.view(copyWithoutViews(value).copy);
+    else if (this.#refuseChange !== undefined) view = this.view(copyWithoutViews(value).copy);
+    else {
+      if (this.isAsync) this.protectRecords(value, 'all', (this.#readBack ??= new Set()));
+      return value;
+    }
     this.#views.set(value, view);
     return view as Value;
   }
@@ -95,7 +118,7 @@ export class StateGuard implements ProxyHandler<Data> {
     if ((value as Data)[GUARD] === this) return targetOf(value);
     if (this.#views.get(value) !== undefined) return value;
     this.#views.set(value, undefined);
-    this.protectEmptyRecords(value, 0);
+    this.protectRecords(value);
     return value;
   }
 
@@ -118,6 +141,7 @@ export class StateGuard implements ProxyHandler<Data> {
 
   set(target: Data, key: PropertyKey, value: unknown): boolean {
     const stored = this.adopt(value);
+    if (typeof key === 'symbol') refuseSymbolKey(key);
     if (Array.isArray(target) && !isArrayKey(key)) {
       const problem = `an array of the state stores only its items, so its property ${JSON.stringify(key)} would be lost`;
       throw markPermanent(new RefusedError('LOST_WRITE', `${problem}. Use an index, or keep keys in an object or Map`));
@@ -128,6 +152,7 @@ export class StateGuard implements ProxyHandler<Data> {
 
   defineProperty(target: Data, key: PropertyKey, descriptor: PropertyDescriptor): boolean {
     this.#refuseChange?.();
+    if (typeof key === 'symbol' && descriptor.enumerable) refuseSymbolKey(key);
     if (isObject(descriptor.value) && targetOf(descriptor.value) === undefined) this.adopt(descriptor.value);
     return Reflect.defineProperty(target, key, descriptor);
   }
@@ -169,13 +194,18 @@ export class StateGuard implements ProxyHandler<Data> {
     for (const item of items) Set.prototype.add.call(set, this.view(item));
   }
 
-  /** An empty record is about to get keys, as in `(this.state.counts[user] ??= {})[tag] = 1`, where no view is in between. */
-  protectEmptyRecords(object: object, depth: number): void {
-    const isArray = Array.isArray(object);
-    if ((!isArray && Object.getPrototypeOf(object) !== Object.prototype) || targetOf(object) !== undefined) return;
-    const items = Object.values(object);
-    if (depth < MAX_ADOPTED_DEPTH) for (const item of items) if (isObject(item)) this.protectEmptyRecords(item, depth + 1);
-    if (isArray || items.length > 0 || !Reflect.setPrototypeOf(object, MEMBERS.recordPrototype)) return;
+  /** Hides what the records in an assigned value inherit, as in `(this.state.counts[user] ??= {})[tag] = 1`, where no view is in between. */
+  protectRecords(object: object, which: 'empty' | 'all' = this.isAsync ? 'empty' : 'all', seen = new Set<object>()): void {
+    if (targetOf(object) !== undefined || seen.has(object) || this.#views.get(object) !== undefined) return;
+    const prototype: unknown = Object.getPrototypeOf(object);
+    const isCollection = object instanceof Map || object instanceof Set;
+    if (!isCollection && !Array.isArray(object) && !isPlainObject(object)) return;
+    seen.add(object);
+    checkSymbolKeys(object);
+    const items = isCollection ? [...object.values()] : Object.values(object);
+    for (const item of items) if (isObject(item)) this.protectRecords(item, which, seen);
+    if (prototype !== Object.prototype || (which === 'empty' && items.length > 0)) return;
+    if (!Reflect.setPrototypeOf(object, MEMBERS.recordPrototype)) return;
     GUARDS.set(object, this);
     (this.#records ??= []).push(object);
   }

@@ -4,15 +4,15 @@ import { constructInTurn, type DurableActor } from '../api/durable-actor.js';
 import type { RegisteredClass } from '../api/registered-class.js';
 import { runIsolated } from '../context/async-context.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
-import { warnOnce } from '../context/warn-once.js';
 import { markPermanent } from '../encoding/permanent-error.js';
+import { isPlainObject } from '../encoding/plain-object.js';
 import type { Fields, StoredState } from '../encoding/state-format.js';
 import { decodeValue } from '../encoding/values.js';
 import { copyWithoutViews } from '../encoding/views.js';
-import { changedFieldOf, InitialStateSnapshot, withoutPartsOf } from '../state/initial-state-snapshot.js';
+import { changedFieldOf, collectParts, InitialStateSnapshot, withoutPartsOf } from '../state/initial-state-snapshot.js';
 import { InstanceFields, ownDataFieldsOf } from '../state/instance-fields.js';
 import { LoadedState } from '../state/loaded-state.js';
-import { StateGuard } from '../state/state-guard.js';
+import { checkSymbolKeys, StateGuard } from '../state/state-guard.js';
 import { UnstableFields } from '../state/unstable-fields.js';
 import { readOnlyTask } from './effect-collector.js';
 
@@ -60,6 +60,7 @@ export class TurnState {
     private readonly stored: StoredState | undefined,
     actor: DurableActor,
     refuseChange: (() => never) | undefined,
+    isAsync: boolean,
   ) {
     const instance = actor as unknown as Instance;
     const initial = actorClass.getStateField(instance);
@@ -67,9 +68,12 @@ export class TurnState {
     this.#snapshot = new InitialStateSnapshot(initial);
     if (stored === undefined) this.#unstableFields = this.#watchUnstableFields();
     let dataFields = dataFieldsByClass.get(actorClass);
-    if (dataFields === undefined) dataFieldsByClass.set(actorClass, (dataFields = ownDataFieldsOf(instance, () => this.#newInstance())));
+    if (dataFields === undefined) {
+      for (const { object } of collectParts(initial, undefined, [])) if (isPlainObject(object)) checkSymbolKeys(object);
+      dataFieldsByClass.set(actorClass, (dataFields = ownDataFieldsOf(instance, () => this.#newInstance())));
+    }
     this.#fields = new InstanceFields(instance, dataFields);
-    this.#guard = new StateGuard(refuseChange);
+    this.#guard = new StateGuard(refuseChange, isAsync);
     this.#current = { state: this.#loaded.state };
     instance[TURN_STATE] = this;
     Object.defineProperty(instance, 'state', TurnState.#ACCESSOR);
@@ -126,10 +130,13 @@ export class TurnState {
       return;
     const subject = `${this.actorClass.name}.${method}`;
     const remedy = 'Access this.state in the method, or through a getter instead of a field';
-    // While a method awaits, any other code may change an object that all initial states share.
     const [culprit] = wasAsync ? withoutPartsOf(this.#newInitialState(), lost) : lost;
+    // While a method awaits, other code may change an object that all initial states share, so a message is retried.
     if (culprit === undefined)
-      return warnOnce(this.context, `a shared object in the initial state changed during ${subject}, and is not stored. ${remedy}`);
+      throw new RefusedError(
+        'LOST_WRITE',
+        `the shared default of state.${changedFieldOf(lost[0])} changed during ${subject}, and that change would not be stored. ${remedy}. If other code changes the default, put a structuredClone of it into the initial state`,
+      );
     const problem = `${subject} changed state.${changedFieldOf(culprit)} through a reference to the initial state, so the change would be lost`;
     throw markPermanent(new RefusedError('LOST_WRITE', `${problem}. ${remedy}`));
   }

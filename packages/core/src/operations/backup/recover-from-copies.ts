@@ -162,23 +162,39 @@ const recoveriesOf = async (
   if (purpose === 'read') refuseOwnFiles(groups);
   checkConfirmedGroups(confirmOwnFiles, groups);
   if (groups.some(hasOwnPath)) await beforeOwnFilesChange?.();
+  refuseUnconfirmedOverwrite(groups.filter(({ group }) => !confirmOwnFiles.includes(group.name)));
   const context = { scope, identity, purpose, confirmOwnFiles, stateDirectoryOf };
   return new Map(groups.map((wired) => [wired.group.name, new GroupRecovery(context, wired)]));
 };
 
 /**
  * Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if an on-disk state machine chooses its own path and already has data there. Reading a
- * data copy would overwrite these files, which may belong to a live node. A restore is exempt, because its state machine belongs to the
- * node that is being replaced.
+ * data copy would overwrite these files, which may belong to a live node.
  */
 const refuseOwnFiles = (groups: readonly WiredGroup[]): void => {
-  const refused = groups.filter((wired) => hasOwnPath(wired) && (wired.machine?.onDisk?.bytes() ?? 0) > 0);
+  const refused = closeGroupsWithOwnFiles(groups);
   if (refused.length === 0) return;
-  for (const { machine } of refused) machine?.onDisk?.close();
   throw new ConfigurationError(
     'BAD_STATE_MACHINE',
-    `the state machine of group ${refused.map(({ group }) => group.name).join(', ')} has onDisk and chooses its own path, so reading a copy would overwrite the files of a node. For this call, take the location from the factory: stateMachine(({ directory }) => new MyMachine(directory)). Nothing was written`,
+    `the state machine of group ${refused.join(', ')} has onDisk and chooses its own path, so reading a copy would overwrite the files of a node. For this call, take the location from the factory: stateMachine(({ directory }) => new MyMachine(directory)). Nothing was written`,
   );
+};
+
+/** Throws `ConfigurationError` (`NOT_CONFIRMED`). The report that `confirm` gets comes too late, because computing it changes the files. */
+const refuseUnconfirmedOverwrite = (groups: readonly WiredGroup[]): void => {
+  const refused = closeGroupsWithOwnFiles(groups);
+  if (refused.length === 0) return;
+  throw new ConfigurationError(
+    'NOT_CONFIRMED',
+    `the state machine of group ${refused.join(', ')} has files at its own path, which the restore overwrites, even if it then fails or is declined. Copy them aside, and confirm that with SYNOD_RESTORE_OWN_FILES=${refused.join()}, or in restoreNode with confirmOwnFiles: ['${refused.join("', '")}']. Nothing was written`,
+  );
+};
+
+/** Closes the state machines that have data at a path of their own, and returns the names of their groups. */
+const closeGroupsWithOwnFiles = (groups: readonly WiredGroup[]): string[] => {
+  const found = groups.filter((wired) => hasOwnPath(wired) && (wired.machine?.onDisk?.bytes() ?? 0) > 0);
+  for (const { machine } of found) machine?.onDisk?.close();
+  return found.map(({ group }) => group.name);
 };
 
 /**

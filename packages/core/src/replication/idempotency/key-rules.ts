@@ -20,6 +20,33 @@ export const checkIdempotencyKey = (key: unknown): string | undefined => {
 export const keyReusedError = (): RefusedError =>
   new RefusedError('IDEMPOTENCY_KEY_REUSED', 'this idempotencyKey was used with other arguments. Repeat these arguments, or use a new key');
 
+/** The refusals that occur before the key is looked up. */
+const REFUSED_BEFORE_LOOKUP = ['UNAVAILABLE', 'OVERLOADED', 'NO_ROOM', 'NEWER_VERSION', 'REPLICAS_DISAGREE', 'NONDETERMINISTIC_COMMAND'];
+const EARLIER_ATTEMPT = 'An earlier call with the same idempotencyKey may have run, so keep the key when you retry';
+
+const asKeyedRefusal = <Thrown>(error: Thrown): Thrown => {
+  if (!(error instanceof RefusedError) || !REFUSED_BEFORE_LOOKUP.includes(error.code) || error.message.endsWith(EARLIER_ATTEMPT))
+    return error;
+  const { message, stack } = error;
+  error.message = `${message.replace(/othing happened/g, 'othing happened in this attempt')}. ${EARLIER_ATTEMPT}`;
+  if (stack !== undefined) error.stack = stack.replace(message, () => error.message);
+  return error;
+};
+
+interface Caller {
+  resolve(result: unknown): void;
+  reject(error: Error): void;
+}
+
+/** Starts a call that has a key. Its refusals are reworded, because they say nothing about earlier calls with that key. */
+export const withKeyedRefusals = <Started>(caller: Caller, start: (caller: Caller) => Started): Started => {
+  try {
+    return start({ resolve: (result) => caller.resolve(result), reject: (error) => caller.reject(asKeyedRefusal(error)) });
+  } catch (error) {
+    throw asKeyedRefusal(error);
+  }
+};
+
 /** Returns the same text for equal plain data, whatever the order of its properties, map entries and set items is. Its digests are stored. */
 export const canonicalText = (root: unknown, textOfBytes: (bytes: Uint8Array) => string): string => {
   // The text repeats an object at each reference, so computing it each time would take exponential time.

@@ -20,7 +20,7 @@ export class InheritedMembers {
   readonly #arrayConstructor: object;
 
   /** `refuse` throws for a method that is used as data. `onAssign` is called when a record with `recordPrototype` gets a new key. */
-  constructor(refuse: () => never, onAssign: (record: object, value: unknown) => void) {
+  constructor(refuse: () => never, onAssign: (record: object, value: unknown, key: string | symbol) => void) {
     const members: Record<PropertyKey, unknown> = Object.create(null);
     this.#standInPrototype = new Proxy(members, { set: refuse });
     members[Symbol.toPrimitive] = refuse;
@@ -34,7 +34,7 @@ export class InheritedMembers {
         getOwnPropertyDescriptor: (_, key) => (key === 'constructor' ? { value: Object, configurable: true } : undefined),
         get: (_, key, receiver) => (key === 'constructor' && receiver === this.recordPrototype ? Object : this.#recordMembers[key]),
         set(_, key, value, receiver) {
-          onAssign(receiver, value);
+          onAssign(receiver, value, key);
           return Reflect.defineProperty(receiver, key, { value, writable: true, enumerable: true, configurable: true });
         },
       },

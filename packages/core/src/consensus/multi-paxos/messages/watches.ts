@@ -9,6 +9,9 @@ export const WATCH_POLL_MS = 500;
 /** An offset beyond every page of the change feed. A replica that cannot park reads responds to it with the end of its log, and no page. */
 export const NO_PAGE_OFFSET = 2 ** 40;
 
+/** The offset of a page request that only asks whether the learner is running, and of its response. */
+export const PROBE_OFFSET = NO_PAGE_OFFSET + 1;
+
 /**
  * Changes the reads of a session, and permits one response. It is appended to a `ChangePageRequest`, whose `reader` identifies the session,
  * and whose `slot` is the position that the client has seen. Releases up to 0.12 ignore it.

@@ -5,6 +5,7 @@ import type { Role } from '../../../../actor/role.js';
 import { encodeBatches } from '../../../../replication/log/executed-batch-codec.js';
 import type { Replica } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
+import { PROBE_OFFSET } from '../../messages/watches.js';
 import type { ChangePageRequest, LongPollTimer, MoreExecuted, MultiPaxosMessage } from '../../messages.js';
 import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 import { LONG_POLL_TIMEOUT_MS } from '../../shared/report-intervals.js';
@@ -26,13 +27,16 @@ export class ChangeFeedServer implements Role<ChangePageRequest | MoreExecuted |
   /** The pending requests of readers that are up to date, by node and reader id. */
   readonly #waiting = new Map<string, PendingPoll>();
 
+  /** `ungatedEffects` sends what shows nothing of the state, and so need not wait for its confirmation. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly replica: Pick<Replica, 'next' | 'changes' | 'health'>,
+    private readonly ungatedEffects = effects,
   ) {}
 
   [Kind.changePageRequest](request: ChangePageRequest, sender: Address): void {
+    if (request.at === PROBE_OFFSET) return this.#answerProbe(request, sender);
     this.replica.changes.hasConsumers = true;
     // Ignore the request while this replica may have diverged. The reader retries, here or elsewhere.
     if (!this.replica.health.isTrusted) return;
@@ -55,6 +59,20 @@ export class ChangeFeedServer implements Role<ChangePageRequest | MoreExecuted |
     const latest = this.context.now() - LONG_POLL_TIMEOUT_MS / 2;
     this.#answerDuePolls(({ since }) => since <= latest);
     if (this.#waiting.size > 0) this.effects.startTimer('nothing', LONG_POLL_TIMEOUT_MS / 2, { kind: Kind.longPollTimer });
+  }
+
+  #answerProbe({ reader, slot, at }: ChangePageRequest, sender: Address): void {
+    this.ungatedEffects.send(sender, {
+      kind: Kind.changePageChunk,
+      reader,
+      slot,
+      at,
+      size: 0,
+      first: 0,
+      next: 0,
+      end: 0,
+      bytes: new Uint8Array(),
+    });
   }
 
   #mustWait({ slot }: ChangePageRequest): boolean {

@@ -5,6 +5,7 @@ import type { Role } from '../../../../actor/role.js';
 import { concatBytes } from '../../../../encoding/concat-bytes.js';
 import type { ChangeFeedCursor } from '../../messages/cursors.js';
 import { Kind } from '../../messages/kinds.js';
+import { PROBE_OFFSET } from '../../messages/watches.js';
 import type { ChangeFeedTimer, ChangePageChunk, ChangePageRead, MultiPaxosMessage, ReadChanges } from '../../messages.js';
 import { LossDetector } from '../../shared/loss-detector.js';
 import { withoutDownNodes } from '../../shared/peer-liveness.js';
@@ -13,6 +14,8 @@ import type { Placement } from '../../shared/role-placement.js';
 
 /** Time in ms without a reply from any learner after which a read fails. */
 const READ_TIMEOUT_MS = 30_000;
+/** Time in ms without a reply after which learners are also probed. One that disputes a write withholds pages, but is not down. */
+const PROBE_AFTER_MS = READ_TIMEOUT_MS / 2;
 
 /** A page request in flight. */
 interface PageRequest {
@@ -26,7 +29,8 @@ interface PageRequest {
   donor: string;
   /** When the request was last sent. */
   askedAt: number;
-  readonly begun: number;
+  /** When the request began, or a learner that may have the changes last answered a probe. */
+  silentSince: number;
   /** The learners that no longer store the requested changes. */
   readonly evicted: Set<string>;
   /** The learners that did not reply to this request in time. */
@@ -66,7 +70,7 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     const startedAt = this.context.now();
     const { id } = reader;
     const request: PageRequest = {
-      ...{ id, reading, slot, parts: [], at: 0, donor: '', askedAt: startedAt, begun: startedAt },
+      ...{ id, reading, slot, parts: [], at: 0, donor: '', askedAt: startedAt, silentSince: startedAt },
       ...{ evicted: new Set<string>(), silent: new Set<string>() },
     };
     this.#requests.set(id, request);
@@ -75,6 +79,7 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
 
   [Kind.changePageChunk]({ reader, slot, at, size, first, next, end, bytes }: ChangePageChunk, { node }: Address): void {
     const request = this.#requests.get(reader);
+    if (request !== undefined && at === PROBE_OFFSET) request.silentSince = this.context.now();
     if (request?.slot !== slot || request.donor !== node || request.at !== at) return;
     if (first > slot) {
       request.evicted.add(node);
@@ -96,11 +101,12 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     const now = this.context.now();
     for (const request of this.#requests.values()) {
       if (!this.#lossDetector.isLost(request.askedAt, LONG_POLL_TIMEOUT_MS + 2 * this.retryMs, now)) continue;
-      if (now >= request.begun + READ_TIMEOUT_MS) {
+      if (now >= request.silentSince + READ_TIMEOUT_MS) {
         this.#finish(request, request.evicted.size > 0 ? 'forgotten' : 'silent');
         continue;
       }
       request.silent.add(request.donor);
+      if (now >= request.silentSince + PROBE_AFTER_MS) this.#probe(request);
       this.#requestFromAny(request);
     }
     this.#armTimer();
@@ -131,6 +137,12 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     request.askedAt = this.context.now();
     const { id: reader, slot, at } = request;
     this.effects.send(this.context.address('learner', donor), { kind: Kind.changePageRequest, reader, slot, at });
+  }
+
+  #probe({ id: reader, slot, evicted }: PageRequest): void {
+    for (const node of this.placement.learners)
+      if (!evicted.has(node))
+        this.effects.send(this.context.address('learner', node), { kind: Kind.changePageRequest, reader, slot, at: PROBE_OFFSET });
   }
 
   #nextLearner(node: string): string | undefined {

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { LedgerCluster } from './ledger-cluster.js';
+
+const SOON = { deadline: 3000 };
+
+test.each(['a', 'b', 'client'])(
+  'a change feed on %s survives a dispute of two minutes, and fails once no replica is running',
+  async (id) => {
+    const cluster = await new LedgerCluster().boot({ b: 2 });
+    cluster.deploy('client', 1).run(500);
+    const events: unknown[] = [];
+    cluster
+      .node(id)
+      .of(cluster.program(id).group)
+      .changes$()
+      .subscribe({ next: ({ result }) => events.push(result), error: ({ code }) => events.push(code) });
+    await cluster.run(500).answer(cluster.on('a').note(7));
+    cluster.run(500).stop('c');
+    expect(await cluster.answer(cluster.on('a').charge(undefined, SOON))).toBe('UNKNOWN_OUTCOME');
+    cluster.run(120_000);
+    expect(events).toEqual([1]);
+    cluster.deploy('c', 2).run(10_000);
+    await cluster.answer(cluster.on('a').note(8));
+    cluster.run(10_000);
+    expect(events).toEqual([1, 2, 3]);
+    if (id !== 'client') return;
+    for (const member of ['a', 'b', 'c']) cluster.stop(member);
+    cluster.run(60_000);
+    expect(events).toEqual([1, 2, 3, 'UNAVAILABLE']);
+  },
+);
+
+test('the refusal of a keyed retry does not deny that the first attempt may have run', async () => {
+  const cluster = await new LedgerCluster().boot({ b: 2 });
+  cluster.stop('c');
+  const charge = (options = {}) => cluster.on('a').charge(undefined, { ...SOON, idempotencyKey: 'order 1', ...options });
+  expect(await cluster.answer(charge())).toBe('UNKNOWN_OUTCOME');
+  const message = expect.stringMatching(/othing happened in this attempt\. An earlier call with the same idempotencyKey may have run/);
+  await expect(cluster.settle(charge())).rejects.toMatchObject({ code: 'REPLICAS_DISAGREE', message });
+  await expect(cluster.settle(charge({ signal: AbortSignal.abort() }))).rejects.toMatchObject({ code: 'UNAVAILABLE', message });
+  await expect(cluster.settle(charge({ idempotencyKey: undefined }))).rejects.toThrow(/Nothing happened$/);
+  cluster.deploy('c', 1).run(5000);
+  expect(await cluster.answer(charge())).toBe(1);
+  expect(await cluster.answer(cluster.on('a').entries())).toEqual([1]);
+});
