@@ -101,7 +101,8 @@ test.each(STORAGES)('a refused restore leaves %s usable under another name', asy
   await expect(restore({ name: 'first' }, [copy])).rejects.toMatchObject({ code: 'STATE_LOST' });
   await expect(restore({ name: 'second', confirm: () => false })).rejects.toMatchObject({ code: 'NOT_CONFIRMED' });
   expect(existsSync(join(place, 'new'))).toBe(false);
-  await restore();
+  // The declined restore has created files at the machine's own path.
+  await restore({ confirmOwnFiles: ['files'] });
   expect(await (await next.start('a')).of(files).query(undefined, LONG_DEADLINE)).toBe(3);
 });
 

@@ -112,7 +112,7 @@ test('a command that returns a Promise has no effect, and its caller gets an err
 });
 
 test('a query that modifies the value has no effect, and is reported by name', () => {
-  const { cluster, submit, query } = deployed();
+  const { submit, query } = deployed();
   submit(['join', 'eve'], ['join', 'ada']);
   for (const self of ['a', 'b'])
     expect(query(self, 'byName')).toMatchObject({
@@ -120,8 +120,7 @@ test('a query that modifies the value has no effect, and is reported by name', (
       message: expect.stringContaining('the query reads.byName changes the value'),
     });
   vi.stubEnv('NODE_ENV', 'production');
-  expect(query('a', 'byName')).toEqual(['ada', 'eve']);
-  expect(cluster.log.filter((line) => line.includes('reads.byName changes the value') && !line.includes('threw'))).toHaveLength(1);
+  expect(query('a', 'byName')).toMatchObject({ code: 'QUERY_FAILED' });
   expect(submit(['undo'])).toEqual(['ada']);
   for (const self of ['a', 'b', 'c']) expect(query(self, 'names')).toEqual(['eve']);
 });

@@ -21,7 +21,7 @@ const SAME = ['tenant-97018', 'tenant-180400'];
 
 test('a node with two groups that have the same number does not start, and names both', () => {
   const counter = (name: string) =>
-    group(name, multiPaxos(), state({ initial: 0, apply: (sum, by: number) => sum + by, read: (sum) => sum }));
+    group(name, multiPaxos(), state({ initial: { sum: 0 }, apply: ({ sum }, by: number) => sum + by, read: ({ sum }) => sum }));
   const quiet = new ContainerModule(({ bind }) => void bind(LOGGER).toConstantValue(silentLogger));
   const node = createNode(
     { self: 'a', cluster: colocated(['a']) },

@@ -161,6 +161,8 @@ export function state(given: object): StatePart<unknown, unknown, unknown, unkno
   return valuePart(given, 'state');
 }
 
+const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
+
 const STATE_OPTION_NAMES = 'apply read undo validate commandName nameOf codecs stateCodec isNew'.split(' ');
 
 /** Common wrong option names, such as the ones that `replicated` uses, mapped to the correct names. */
@@ -185,6 +187,12 @@ export const valuePart = (given: object, maker: 'state' | 'replicated'): StatePa
       'state({ … }): removes is not a function. Pass one that returns true for the commands that only remove data',
     );
   const query = readerOf(machine);
+  // A stateless machine, whose `read` does not take the state, may have any initial value.
+  if (next === undefined && !isObject(machine.initial) && query.length > 0)
+    throw new ConfigurationError(
+      'BAD_STATE_MACHINE',
+      `state({ … }): initial is ${machine.initial === null ? 'null' : typeof machine.initial}, which no command can change: "apply" modifies the state in place, and returns only the result for the caller. Start with an object, such as { value: … }`,
+    );
   const { legacyInitial = machine.read === undefined } = machine;
   if (typeof legacyInitial !== 'boolean')
     throw new ConfigurationError('BAD_STATE_MACHINE', `${maker}({ … }): legacyInitial is ${typeof legacyInitial}. Pass true or false`);
@@ -244,7 +252,6 @@ const runMigration = (
   const run = (context: CommandContext): unknown => migrate(before, context);
   const newState =
     managed?.environment === undefined ? run(migration.context) : managed.environment.migrate(version, migration.context, run);
-  const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
   if (isObject(newState) ? !(newState instanceof Promise) : !isObject(before)) return newState;
   const found = newState instanceof Promise ? 'a Promise, which is never awaited' : newState == null ? newState : `a ${typeof newState}`;
   throw new ConfigurationError(

@@ -144,6 +144,7 @@ test('a read, and a function that a command has captured, see the real globals',
   const value = replicated({ initial: {}, commands: {}, reads: { now: () => Date.now() } });
   expect(testValue(value, { now: () => 1000 }).now()).toBeGreaterThan(1000);
   expect(randomUUID()).not.toBe(randomUUID());
+  expect([randomBytes(16).length, randomInt(1)]).toEqual([16, 0]);
 });
 
 test.each<[string, () => unknown]>([

@@ -1,6 +1,6 @@
 import { entries, msgpack, state } from '@synod/core';
 import fc from 'fast-check';
-import { afterEach, expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { decodeCommands, readResults } from '../../../../packages/core/src/replication/log/batch-encoding.js';
 import { NEWEST_FORMAT } from '../../../../packages/core/src/replication/log/entry.js';
 import { Adopter } from '../../../../packages/core/src/replication/values/adopter.js';
@@ -11,8 +11,6 @@ import { CURRENT } from '../../../support/current-release.js';
 import { anyCommand, anyKinds, type Command, dump, execute, initialOf } from '../../../support/random-programs.js';
 import { LogBuilder, ReplicaDriver } from '../../../support/replica-driver.js';
 import { byTier, FIRST_SEED } from '../../../support/tier.js';
-
-afterEach(() => vi.unstubAllEnvs());
 
 const SCALE = byTier(1, 4);
 
@@ -81,7 +79,6 @@ test.each([
 
   { size: '34 MB', filler: 0, megabytes: 34, isEntries: false, runs: 1 },
 ])('with $size, a restored replica, one that never restarted, and plain JavaScript agree', ({ filler, megabytes, isEntries, runs }) => {
-  vi.stubEnv('NODE_ENV', 'production');
   const ballast = new Array<string>(megabytes).fill('x'.repeat(1024 * 1024));
   const slots = fc.array(slot, { minLength: 4, maxLength: megabytes > 2 ? 4 : 10 });
   const property = fc.property(anyKinds, slots, (kinds, history) => {
@@ -102,7 +99,8 @@ test.each([
       // The snapshot is read only after the slot has been executed.
       const late = restarts ? restarting.replica.snapshot() : undefined;
       const entry = log.batch(commands);
-      if (read !== null) steady.query(read);
+      // The read fails if it writes.
+      if (read !== null) steady.replica.query(msgpack().encode(read));
       if (late !== undefined) {
         restarting.execute(entry);
         restarting = new ReplicaDriver(CURRENT, part);

@@ -19,17 +19,16 @@ const warnings = <State, Command>(initial: State, apply: (value: State, command:
 };
 
 test.each([
-  [0, 'a number'],
-  ['', 'a string'],
+  [0, 'number'],
+  ['', 'string'],
   [null, 'null'],
   [undefined, 'undefined'],
-])('a state that no command can change is reported at startup: %j', (initial, kind) => {
-  const logged: string[] = [];
-  valueMachine({ initial, apply: (value) => value, query: (value) => value }, (message) => logged.push(message));
-  expect(logged).toEqual([expect.stringContaining(`initial is ${kind}, which no command can change`)]);
-  // A machine that never uses its state, such as a sequencer, causes no warning.
-  valueMachine({ initial, apply: (_value, _command, { index }) => index, query: () => null }, (message) => logged.push(message));
-  expect(logged).toHaveLength(1);
+])('a state that no command can change is refused: %j', (initial, kind) => {
+  expect(() => state({ initial, apply: (value) => value, read: (value) => value })).toThrow(
+    `initial is ${kind}, which no command can change`,
+  );
+  // A machine that never uses its state, such as a sequencer, is accepted.
+  expect(() => state({ initial, apply: (_value, _command, { index }) => index, read: () => null })).not.toThrow();
 });
 
 test('an object that appears twice in the initial value is copied separately', () => {

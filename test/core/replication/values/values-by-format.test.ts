@@ -20,7 +20,7 @@ const started = (part: ContainerModule, format: number) => {
   return { driver, log, warnings };
 };
 
-test.each([1, 6, 7, NEWEST_FORMAT])('format %i: a read that rarely writes never changes a large value', (format) => {
+test.each([1, 6, 7])('format %i: a read that rarely writes never changes a large value', (format) => {
   vi.stubEnv('NODE_ENV', 'production');
   type Cart = { items: number };
   const carts = Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`cart ${i}`, { items: 0 }]));

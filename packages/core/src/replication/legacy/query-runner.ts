@@ -1,5 +1,4 @@
 import type { WarnOnce } from '../values/managed-state.js';
-import { isDevelopment } from '../values/warnings.js';
 import { deepCopy } from './deep-copy.js';
 import { ReadonlyProxy } from './readonly-proxy.js';
 
@@ -69,3 +68,9 @@ export interface StateViews<State> {
   /** Returns a copy of the state that the query may mutate. */
   copy(): State;
 }
+
+/** True under the values of `NODE_ENV` that test runners and development servers set. */
+const isDevelopment = (): boolean => {
+  const { process } = globalThis as { readonly process?: { readonly env?: Readonly<Record<string, string | undefined>> } };
+  return ['development', 'test'].includes(process?.env?.NODE_ENV ?? '');
+};

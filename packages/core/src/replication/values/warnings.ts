@@ -2,15 +2,7 @@ import type { AdoptionPolicy } from './adopter.js';
 import type { WarnOnce } from './managed-state.js';
 import { kindOf } from './plain-data.js';
 
-/** The values of `NODE_ENV` that test runners and development servers set. */
-const DEVELOPMENT = ['development', 'test'];
-
-export const isDevelopment = (): boolean => {
-  const { process } = globalThis as { readonly process?: { readonly env?: Readonly<Record<string, string | undefined>> } };
-  return DEVELOPMENT.includes(process?.env?.NODE_ENV ?? '');
-};
-
-/** Builds the warning for a query that wrote to the state. */
+/** Builds the error message for a query that wrote to the state. */
 export const writingReadMessage = (name: string): string =>
   `the query ${name} changes the value that it reads. The change was rolled back. Change a copy instead: value.list.toSorted(…) or [...value.list].sort(…), not value.list.sort(…)`;
 

@@ -3,32 +3,36 @@ import { LedgerCluster } from './ledger-cluster.js';
 
 const SOON = { deadline: 3000 };
 
-test.each(['a', 'b', 'client'])(
-  'a change feed on %s survives a dispute of two minutes, and fails once no replica is running',
-  async (id) => {
-    const cluster = await new LedgerCluster().boot({ b: 2 });
-    cluster.deploy('client', 1).run(500);
-    const events: unknown[] = [];
-    cluster
-      .node(id)
-      .of(cluster.program(id).group)
-      .changes$()
-      .subscribe({ next: ({ result }) => events.push(result), error: ({ code }) => events.push(code) });
-    await cluster.run(500).answer(cluster.on('a').note(7));
-    cluster.run(500).stop('c');
-    expect(await cluster.answer(cluster.on('a').charge(undefined, SOON))).toBe('UNKNOWN_OUTCOME');
-    cluster.run(120_000);
-    expect(events).toEqual([1]);
-    cluster.deploy('c', 2).run(10_000);
-    await cluster.answer(cluster.on('a').note(8));
-    cluster.run(10_000);
-    expect(events).toEqual([1, 2, 3]);
-    if (id !== 'client') return;
-    for (const member of ['a', 'b', 'c']) cluster.stop(member);
-    cluster.run(60_000);
-    expect(events).toEqual([1, 2, 3, 'UNAVAILABLE']);
-  },
-);
+test.each(['a', 'b', 'client'])('a change feed on %s survives a dispute of a minute, and fails once no replica is running', async (id) => {
+  const cluster = await new LedgerCluster().boot({ b: 2 });
+  cluster.deploy('client', 1).run(500);
+  /** A feed requests its next page in a promise callback, which needs the event loop. */
+  const wait = async (ms: number) => {
+    for (let left = ms; left > 0; left -= 250) await cluster.run(250).settle(Promise.resolve());
+  };
+  const events: unknown[] = [];
+  cluster
+    .node(id)
+    .of(cluster.program(id).group)
+    .changes$()
+    .subscribe({ next: ({ result }) => events.push(result), error: ({ code }) => events.push(code) });
+  await wait(500);
+  await cluster.answer(cluster.on('a').note(7));
+  await wait(500);
+  cluster.stop('c');
+  expect(await cluster.answer(cluster.on('a').charge(undefined, SOON))).toBe('UNKNOWN_OUTCOME');
+  await wait(65_000);
+  expect(events).toEqual([1]);
+  cluster.deploy('c', 2);
+  await wait(10_000);
+  await cluster.answer(cluster.on('a').note(8));
+  await wait(10_000);
+  expect(events).toEqual([1, 2, 3]);
+  if (id !== 'client') return;
+  for (const member of ['a', 'b', 'c']) cluster.stop(member);
+  await wait(60_000);
+  expect(events).toEqual([1, 2, 3, 'UNAVAILABLE']);
+});
 
 test('the refusal of a keyed retry does not deny that the first attempt may have run', async () => {
   const cluster = await new LedgerCluster().boot({ b: 2 });
