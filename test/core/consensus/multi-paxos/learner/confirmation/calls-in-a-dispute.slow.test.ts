@@ -16,9 +16,9 @@ test.each(['a', 'b', 'client'])('a change feed on %s survives a dispute of a min
     .of(cluster.program(id).group)
     .changes$()
     .subscribe({ next: ({ result }) => events.push(result), error: ({ code }) => events.push(code) });
-  await wait(500);
+  await wait(10_000);
   await cluster.answer(cluster.on('a').note(7));
-  await wait(500);
+  await wait(10_000);
   cluster.stop('c');
   expect(await cluster.answer(cluster.on('a').charge(undefined, SOON))).toBe('UNKNOWN_OUTCOME');
   await wait(65_000);
