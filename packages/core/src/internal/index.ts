@@ -63,6 +63,7 @@ export {
   IDEMPOTENCY_DEFAULTS,
   keyReusedError,
   MAX_IDEMPOTENCY_RETENTION_MS,
+  withKeyedRefusals,
 } from '../replication/idempotency/key-rules.js';
 export { COMPLETE_CHECKSUM_FORMAT, sameEntry, sizeOfEntry } from '../replication/log/entry.js';
 export type { QuorumRule } from '../replication/log/membership.js';

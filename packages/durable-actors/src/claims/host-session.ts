@@ -46,6 +46,7 @@ export class HostSession implements Session {
   #stalledTicks = 0;
   /** The time of the first renewal since a command last had a result, or a renewal failed. */
   #unconfirmedSince: number | undefined;
+  #pendingRenewals = 0;
   #lastRenewalAt = Number.NEGATIVE_INFINITY;
   #lastTickAt = 0;
   /** The last time at which this process resumed after it was blocked while it had claims. */
@@ -169,9 +170,16 @@ export class HostSession implements Session {
 
   #renew(kind: 'resume' | 'renew'): void {
     const now = this.context.scheduler.now();
-    if (now - (this.#unconfirmedSince ??= now) > UNCONFIRMED_LEASE_FRACTION * this.lease.durationMs) return;
+    const windowMs = UNCONFIRMED_LEASE_FRACTION * this.lease.durationMs;
+    if (now - (this.#unconfirmedSince ??= now) > windowMs) return;
+    // Each result of a slow log restarts the window, so the renewals of one window are also the limit of those in flight.
+    if (this.#pendingRenewals > windowMs / RENEW_INTERVAL_MS) return;
     this.#lastRenewalAt = now;
-    this.context.store.queueOperation({ kind }, maxJsonBytes(0), () => (this.#unconfirmedSince = undefined));
+    this.#pendingRenewals++;
+    this.context.store.queueOperation({ kind }, maxJsonBytes(0), () => {
+      this.#pendingRenewals--;
+      this.#unconfirmedSince = undefined;
+    });
   }
 
   /** The store ends a session only for the sake of another one, so the only member keeps its claims. */

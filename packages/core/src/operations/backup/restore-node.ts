@@ -50,8 +50,9 @@ export interface RestoreOptions extends NodeOptions {
    */
   readonly confirm?: (summary: RestoreResult, mayLackWrites: boolean) => boolean | Promise<boolean>;
   /**
-   * Names groups whose state machines keep files at their own paths, and confirms that these files are in place or that the state is empty.
-   * Otherwise a restore from data directories rejects with `STATE_LOST` if `bytes()` returns 0, whatever `confirm` returns.
+   * Names groups whose state machines keep files at their own paths. It confirms that the restore may overwrite these files, and that they
+   * are in place or the state is empty. Otherwise the restore rejects with `NOT_CONFIRMED` if `bytes()` is above 0, and one from data
+   * directories with `STATE_LOST` if it is 0, whatever `confirm` returns.
    */
   readonly confirmOwnFiles?: readonly string[];
   /** @internal Called with the reason if `transport` cannot start. */
