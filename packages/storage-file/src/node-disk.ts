@@ -200,6 +200,19 @@ export class NodeDisk implements Disk {
     return new Uint8Array(buffer, byteOffset, length);
   }
 
+  readRangeNow(name: string, position: number, length: number): Uint8Array {
+    const descriptor = fs.openSync(this.#path(name), 'r');
+    try {
+      const bytes = new Uint8Array(length);
+      let filled = 0;
+      for (let read = 1; read > 0 && filled < length; filled += read)
+        read = fs.readSync(descriptor, bytes, filled, length - filled, position + filled);
+      return bytes.subarray(0, filled);
+    } finally {
+      fs.closeSync(descriptor);
+    }
+  }
+
   space(): Observable<{ free: number; total: number }> {
     return this.#unlessMoved(async () => {
       const found = await statfs(this.directory);

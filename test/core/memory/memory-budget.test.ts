@@ -8,7 +8,6 @@ const COLLECTION_MS = 10;
 /** A heap whose contents the test sets, in MiB. */
 class FakeHeap implements HeapMeter {
   systemBytes = 1000 * MIB;
-  isInContainer = false;
   heapLimitBytes = 4000 * MIB;
   live: HeapUsage = { heap: 0, external: 0 };
   objects = 0;
@@ -61,21 +60,63 @@ const budgetOf100 = (contents: Partial<FakeHeap>) => {
   return { heap, budget, isFull: (afterMs = 1): boolean => budget.isShort((heap.time += afterMs)) };
 };
 
-test("the default budget is 75% of the system's memory, the limit of earlier releases", () => {
-  expect(new MemoryBudget(undefined, new FakeHeap()).budgetBytes).toBe(750 * MIB);
+test.each([
+  [16_256, 6400],
+  [1006, 300],
+  [256, 64],
+])('a system with %i MiB has room for two states of its default budget, %i MiB', (systemMib, budgetMib) => {
+  const heap = Object.assign(new FakeHeap(), { systemBytes: systemMib * MIB });
+  expect(new MemoryBudget(undefined, heap).budgetBytes).toBe(budgetMib * MIB);
 });
 
-test.each([
-  [2048, 'limit of 2048 MiB may kill this node before it refuses writes. Set SYNOD_MAXMEMORY=659mb,'],
-  [560, 'Set SYNOD_MAXMEMORY=64mb,'],
-  [559, 'too small for any budget. Raise it to at least 560 MiB, and set SYNOD_MAXMEMORY=64mb,'],
-  [256, 'too small for any budget. Raise it to at least 560 MiB, and set SYNOD_MAXMEMORY=64mb,'],
-])('in a container of %i MiB, only the default budget has a warning', (limitMib, advice) => {
-  const heap = Object.assign(new FakeHeap(), { systemBytes: limitMib * MIB, isInContainer: true });
-  expect(new MemoryBudget(undefined, heap).containerWarning).toContain(advice);
-  expect(new MemoryBudget(100 * MIB, heap).containerWarning).toBeUndefined();
-  heap.isInContainer = false;
-  expect(new MemoryBudget(undefined, heap).containerWarning).toBeUndefined();
+test("only the default budget leaves room for a second state in V8's heap", () => {
+  const heap = Object.assign(new FakeHeap(), { systemBytes: 16_000 * MIB, heapLimitBytes: 1000 * MIB, objects: 500 });
+  const budgets = [new MemoryBudget(undefined, heap), new MemoryBudget(2000 * MIB, heap)];
+  expect(budgets.map((budget) => budget.isShort(0))).toEqual([true, false]);
+  expect(budgets.map(({ limitBytes }) => limitBytes / MIB)).toEqual([432, 750]);
+});
+
+describe('memory that the node frees by itself', () => {
+  const holders: object[] = [];
+  /** Returns a budget of 100 MiB, just after a collection. */
+  const holding = (stateMib: number, kind: 'logs' | 'queues', mebibytes: number) => {
+    const { heap, budget, isFull } = budgetOf100({ objects: stateMib, buffers: mebibytes });
+    const holder = {
+      get reclaimableBytes() {
+        return heap.buffers * MIB;
+      },
+    };
+    holders.push(holder);
+    budget.reclaimable.add(kind, holder);
+    heap.collect();
+    return { heap, budget, isFull };
+  };
+
+  test.each([
+    [60, 'logs', 30, false, Number.POSITIVE_INFINITY],
+    [60, 'logs', 55, false, 10],
+    [99, 'logs', 20, false, 6],
+    [60, 'logs', 70, true, 0],
+    [101, 'logs', 5, true, 20],
+    [90, 'queues', 90, false, Number.POSITIVE_INFINITY],
+  ] as const)('with %i MiB of state, and %s of %i MiB, full is %s and the logs may grow by %d MiB', (state, kind, size, full, headroom) => {
+    const { budget, isFull } = holding(state, kind, size);
+    expect([isFull(), budget.logHeadroomBytes / MIB]).toEqual([full, headroom]);
+    expect(budget.usedBytes > budget.limitBytes).toBe(full);
+  });
+
+  test('is not reported as used, even after it has been freed', () => {
+    const { heap, budget, isFull } = holding(60, 'logs', 55);
+    expect([isFull(), budget.usedBytes / MIB]).toEqual([false, 60]);
+    [heap.buffers, heap.garbage] = [0, 55];
+    expect([isFull(), budget.usedBytes / MIB]).toEqual([false, 60]);
+  });
+
+  test('counts the logs of all threads towards one limit', () => {
+    const { budget, isFull } = holding(60, 'logs', 30);
+    budget.otherThreads = { live: 0, recent: 0, logs: 40 * MIB };
+    expect([isFull(), budget.logHeadroomBytes]).toEqual([true, 0]);
+  });
 });
 
 test.each([0, -1, 1e6, 1e9 + 0.5, Number.NaN, '2gb'])('memoryBudget refuses %s', (bytes) => {

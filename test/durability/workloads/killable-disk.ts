@@ -45,7 +45,7 @@ export class KillableDisk {
       get: (_, method: string) => {
         const value: unknown = Reflect.get(target, method);
         if (typeof value !== 'function') return value;
-        if (method === 'readNow') return value.bind(target);
+        if (method === 'readNow' || method === 'readRangeNow') return value.bind(target);
         return (...args: unknown[]) => defer(() => this.#perform(target, method, args, fileName ?? args[0]));
       },
     });

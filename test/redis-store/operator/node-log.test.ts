@@ -10,7 +10,7 @@ const counter = group('kv', multiPaxos(), state({ initial: { n: 3 }, apply: (val
 /** Starts three nodes, and returns the log of node a. */
 const start = async () => {
   const events: StoreEvent[] = [];
-  const log = new NodeLog((event) => events.push(event), 'set a memory budget');
+  const log = new NodeLog((event) => events.push(event));
   let logger!: Logger;
   const probe = service((_, nodeLogger) => {
     logger = nodeLogger;
@@ -52,7 +52,6 @@ test('log lines without an event are printed with their level and details', asyn
 test('during startup, a warning is a reason for waiting, and lines that the store words itself are omitted', async () => {
   const { logger, events } = await start();
   logger.warn('transport-nats: waiting for a server');
-  logger.warn('set a memory budget');
   logger.error('node a failed', { code: 'NODE_FAILED' });
   logger.error('the initial roles differ');
   expect(events).toEqual([

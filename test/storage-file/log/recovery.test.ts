@@ -295,6 +295,43 @@ describe('on a disk with synchronous reads', () => {
   });
 });
 
+describe('on a disk that reads ranges synchronously', () => {
+  const CHUNKS = [3, 2_500_000, 0, 100_000, 2_000_000, 7].map((length, i) => new Uint8Array(length).fill(i));
+  const summaryOf = (chunks: Iterable<Uint8Array>) => Array.from(chunks, (chunk) => [chunk.length, chunk.at(-1)]);
+  const reopened = (alter = (bytes: Uint8Array) => bytes) => {
+    const disk = new MemoryDisk();
+    const { storage, open, idle } = storageOn(disk);
+    open();
+    storage.checkpoint('counters/learner', 0, CHUNKS).subscribe();
+    idle();
+    const reads: number[] = [];
+    const again = Object.assign(
+      disk.afterCrash(() => false),
+      {
+        readRangeNow: (name: string, position: number, length: number): Uint8Array => {
+          reads.push(length);
+          return alter(again.contents(name).slice(position, position + length));
+        },
+      },
+    );
+    return { reads, checkpoint: storageOn(again).open().roles.get('counters/learner')?.checkpoint ?? [] };
+  };
+
+  test('a large checkpoint is read piece by piece at each iteration, instead of staying in memory', () => {
+    const { reads, checkpoint } = reopened();
+    expect(reads).toEqual([]);
+    expect([summaryOf(checkpoint), summaryOf(checkpoint)]).toEqual([summaryOf(CHUNKS), summaryOf(CHUNKS)]);
+    expect(reads).toHaveLength(6);
+  });
+
+  test.each([
+    ['changed', (bytes: Uint8Array) => bytes.fill(9, 100, 101)],
+    ['been truncated', (bytes: Uint8Array) => bytes.subarray(0, 11)],
+  ])('a checkpoint that has %s since recovery is refused', (_, alter) => {
+    expect(() => [...reopened(alter).checkpoint]).toThrow(expect.objectContaining({ code: 'DAMAGED_CHECKPOINT' }));
+  });
+});
+
 test('close interrupts recovery, and the storage can be opened again', () => {
   const disk = new MemoryDisk();
   const first = storageOn(disk);

@@ -20,6 +20,9 @@ export interface MethodSignature {
 type Method = (...args: unknown[]) => unknown;
 
 const MAX_WAITING_CALLS = 10_000;
+/** Max total size of the arguments of the waiting calls. It equals the default of `queue.bytes`, which applies to them next. */
+const MAX_WAITING_BYTES = 64 * 1024 * 1024;
+const VALUE_OVERHEAD_BYTES = 16;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 const DONE = { done: true, value: undefined } as const;
 
@@ -29,6 +32,7 @@ export class ClusterWait {
   reasons: readonly string[] = [];
   #outcome: { readonly error: Error | undefined } | undefined;
   readonly #waiting = new Set<() => void>();
+  #waitingBytes = 0;
 
   constructor(
     private readonly cluster: string,
@@ -72,9 +76,12 @@ export class ClusterWait {
   /** Resolves with the arguments for the call, or with undefined if its stream has ended. A promise keeps the caller's async context. */
   #wait(signature: MethodSignature, given: readonly unknown[], cancellation: Subscription): Promise<unknown[] | undefined> {
     return new Promise((resolve, reject) => {
-      if (this.#waiting.size >= MAX_WAITING_CALLS) throw new OverloadedError(`${MAX_WAITING_CALLS} calls are waiting for the cluster`);
+      if (this.#waiting.size >= MAX_WAITING_CALLS || this.#waitingBytes >= MAX_WAITING_BYTES)
+        throw new OverloadedError(`${this.#waiting.size} calls are waiting for the cluster`);
       const { optionsAt, timeoutOf, endsOnStop } = signature;
-      const args = given.map(snapshotOf);
+      const snapshots = given.map(snapshotOf);
+      const args = snapshots.map(({ value }) => value);
+      const bytes = snapshots.reduce((sum, each) => sum + each.bytes, 0);
       const options = optionsAt === undefined ? undefined : (args[optionsAt] as SubmitOptions | undefined);
       const signal = options?.signal;
       checkSignal(signal);
@@ -91,8 +98,10 @@ export class ClusterWait {
         cancellation.unsubscribe();
       };
       this.#waiting.add(resume);
+      this.#waitingBytes += bytes;
       cancellation.add(() => {
         this.#waiting.delete(resume);
+        this.#waitingBytes -= bytes;
         resolve(undefined);
       });
       if (signal !== undefined)
@@ -116,9 +125,19 @@ export class ClusterWait {
 }
 
 /** Copies plain data, because a caller may reuse an argument as soon as the call has returned. The real client validates anything else. */
-const snapshotOf = (value: unknown): unknown => {
+const snapshotOf = (value: unknown): { readonly value: unknown; readonly bytes: number } => {
   const { copy, lost, instance } = plainCopy(value);
-  return lost === undefined && instance === undefined ? copy : value;
+  return { value: lost === undefined && instance === undefined ? copy : value, bytes: sizeOf(copy) };
+};
+
+/** Returns the approximate size of plain data in bytes. */
+const sizeOf = (value: unknown, seen = new Set<object>()): number => {
+  if (typeof value === 'string') return VALUE_OVERHEAD_BYTES + value.length;
+  if (typeof value !== 'object' || value === null || seen.has(value)) return VALUE_OVERHEAD_BYTES;
+  seen.add(value);
+  if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return VALUE_OVERHEAD_BYTES + value.byteLength;
+  const parts: unknown[] = value instanceof Map || value instanceof Set ? [...value.entries()].flat() : Object.values(value);
+  return parts.reduce<number>((sum, part) => sum + sizeOf(part, seen), VALUE_OVERHEAD_BYTES);
 };
 
 /** Unlike an async generator, this iterator can be closed while its first `next` waits. */

@@ -15,8 +15,6 @@ export interface HeapUsage {
 export interface HeapMeter {
   /** The memory limit of the container, or else the machine's memory, in bytes. */
   readonly systemBytes: number;
-  /** True if `systemBytes` is the limit of a container. */
-  readonly isInContainer?: boolean;
   /** Max bytes of live objects in V8's heap. */
   readonly heapLimitBytes: number;
   /** An upper bound on what was live at the last full garbage collection. */
@@ -37,7 +35,6 @@ const withNativeMemory = ({ heap, external }: HeapUsage): HeapUsage => ({ heap, 
 
 class V8HeapMeter implements HeapMeter {
   readonly systemBytes: number;
-  readonly isInContainer: boolean;
   readonly heapLimitBytes: number;
   #live: HeapUsage;
   readonly #v8: Builtins['node:v8'];
@@ -53,7 +50,6 @@ class V8HeapMeter implements HeapMeter {
     const machineBytes = process.getBuiltinModule('node:os').totalmem();
     // If the system sets no limit, `constrainedMemory` returns 0 or more than any machine has.
     this.systemBytes = Math.min(process.constrainedMemory?.() || Number.POSITIVE_INFINITY, machineBytes);
-    this.isInContainer = this.systemBytes < machineBytes;
     this.#live = this.#read();
     this.#incrementalCollector = new IncrementalCollector(process, (isForced) => {
       // Near its heap limit, V8 turns a minor collection into a full one, which would otherwise lead to the next without end.

@@ -27,3 +27,19 @@ export const unpack = ({ bytes, ends }: PackedBuffers): readonly Uint8Array[] =>
   }
   return arrays;
 };
+
+const MAX_COPY_BUFFER_BYTES = 4 * 1024 * 1024;
+
+/** Copies the arrays into buffers that hold no other data. It consumes them gradually, because they may be read from disk on demand. */
+export const transferableCopies = (arrays: Iterable<Uint8Array>): readonly Uint8Array[] => {
+  const copies: (readonly Uint8Array[])[] = [];
+  let [pending, bytes] = [[] as Uint8Array[], 0];
+  for (const array of arrays) {
+    pending.push(array);
+    bytes += array.length;
+    if (bytes < MAX_COPY_BUFFER_BYTES) continue;
+    copies.push(unpack(pack(pending)));
+    [pending, bytes] = [[], 0];
+  }
+  return [...copies, unpack(pack(pending))].flat();
+};

@@ -7,6 +7,8 @@ import type { JournalWriter, SharedJournal } from './shared-journal.js';
 
 /** Writes the records and checkpoints of one worker to the node's log, and acknowledges them. */
 export class WorkerJournalWriter {
+  /** The size of the chunks that the storage has not written yet. */
+  checkpointBytes = 0;
   readonly #writer: JournalWriter;
   /** The chunks received so far of each incomplete checkpoint, keyed by the id that the worker gave to the checkpoint's log position. */
   readonly #chunks = new Map<number, Uint8Array[]>();
@@ -44,12 +46,17 @@ export class WorkerJournalWriter {
       const state = this.#chunks.get(place) ?? [];
       this.#chunks.set(place, state);
       for (const chunk of unpack(bytes)) state.push(chunk);
+      this.checkpointBytes += bytes.bytes.length;
       if (!isLast) continue;
+      const size = state.reduce((sum, { length }) => sum + length, 0);
       const at = this.#positions.get(place) as number;
       for (const map of [this.#chunks, this.#positions]) map.delete(place);
       from(this.journal.checkpoint(role, at, state)).subscribe({
         error: (error) => this.onFailure(storageFailure('write a checkpoint to', error)),
-        complete: () => this.portBatcher.add('saved', role),
+        complete: () => {
+          this.checkpointBytes -= size;
+          this.portBatcher.add('saved', role);
+        },
       });
     }
   }

@@ -11,11 +11,7 @@ export class NodeLog {
   #printsEvents = false;
   #isStarting = true;
 
-  /** `omittedWarning` is a warning that the store has already reported in its own words. */
-  constructor(
-    private readonly report: (event: StoreEvent) => void,
-    private readonly omittedWarning?: string,
-  ) {}
+  constructor(private readonly report: (event: StoreEvent) => void) {}
 
   get parts(): readonly Part[] {
     const logAt = (level: Level) => (message: string, details?: object) => this.#log(level, message, details);
@@ -45,7 +41,7 @@ export class NodeLog {
   }
 
   #log(level: Level, message: string, details?: { readonly code?: unknown }): void {
-    if (message === this.omittedWarning || details?.code === 'NODE_FAILED') return;
+    if (details?.code === 'NODE_FAILED') return;
     const reason = message.replace(/^transport-\w+: /, '');
     if (level === 'warn' && this.#isStarting) this.report({ event: 'waiting', reason });
     else if (details?.code === 'CERTIFICATES_NOT_REPLACED') this.report({ event: 'certificates refused', reason });

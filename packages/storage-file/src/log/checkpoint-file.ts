@@ -33,6 +33,10 @@ const FOOTER_MARKER = 0xffff_ffff;
 const MAX_COALESCED_WRITE_BYTES = (64 << 10) + BLOCK_HEADER_BYTES;
 const FIRST_BUFFER_BYTES = 4 << 10;
 const READ_BYTES = 4 << 20;
+/** Min size of a read on demand. */
+const REREAD_BYTES = 256 << 10;
+
+type ReadRange = (position: number, length: number) => Uint8Array;
 
 const utf8 = new TextEncoder();
 const text = new TextDecoder();
@@ -139,20 +143,25 @@ export class CheckpointReader {
     return { role: text.decode(name), covers: getUint64(view, 8) };
   }
 
-  *chunks(): Steps<Uint8Array[]> {
-    const chunks: Uint8Array[] = [];
-    for (;;) {
+  /**
+   * Verifies the chunks, and returns them. With `readNow`, those of a large file are read again at each iteration, so that a node does not
+   * hold them beside the state that it restores from them. They are then valid only until the role's next checkpoint.
+   */
+  *chunks(readNow?: ReadRange): Steps<Iterable<Uint8Array>> {
+    const [chunks, offsets, seed]: [Uint8Array[], number[], number] = [[], [this.#position], this.#checksum];
+    const isReread = readNow !== undefined && this.file.size > READ_BYTES;
+    for (let count = 0; ; count++) {
       const start = this.#position;
       const header = yield* this.#readBytes(BLOCK_HEADER_BYTES, start);
-      const view = viewOf(header);
-      const length = view.getUint32(0, true);
+      const length = viewOf(header).getUint32(0, true);
       const isFooter = length === FOOTER_MARKER;
       const chunk = yield* this.#readBytes(isFooter ? FOOTER_BYTES - BLOCK_HEADER_BYTES : length, start);
-      this.#checksum = crc32(chunk, crc32(header, this.#checksum, 0, 4));
-      if (this.#checksum !== view.getUint32(4, true)) throw this.corruptionError(start);
-      if (!isFooter) chunks.push(chunk);
-      else if (getUint64(viewOf(chunk), 0) !== chunks.length || this.#position !== this.file.size) throw this.corruptionError(start);
-      else return chunks;
+      this.#checksum = verifyBlock(header, chunk, this.#checksum, start, this.corruptionError);
+      if (isFooter || start - (offsets.at(-1) as number) >= REREAD_BYTES) offsets.push(start);
+      if (!isFooter && !isReread) chunks.push(chunk);
+      if (!isFooter) continue;
+      if (getUint64(viewOf(chunk), 0) !== count || this.#position !== this.file.size) throw this.corruptionError(start);
+      return isReread ? rereadChunks(readNow, offsets, seed, this.corruptionError) : chunks;
     }
   }
 
@@ -174,3 +183,40 @@ export class CheckpointReader {
     return this.#window.subarray(this.#at - length, this.#at);
   }
 }
+
+/** Returns the checksum of the block at `offset`, which follows one with the checksum `previous`. */
+const verifyBlock = (
+  header: Uint8Array,
+  chunk: Uint8Array,
+  previous: number,
+  offset: number,
+  corruptionError: (offset: number) => Error,
+): number => {
+  const checksum = crc32(chunk, crc32(header, previous, 0, 4));
+  if (checksum !== viewOf(header).getUint32(4, true)) throw corruptionError(offset);
+  return checksum;
+};
+
+/** Reads and verifies the blocks between each pair of `offsets` on demand. `seed` is the checksum of the file's header. */
+const rereadChunks = (
+  readNow: ReadRange,
+  offsets: readonly number[],
+  seed: number,
+  corruptionError: (offset: number) => Error,
+): Iterable<Uint8Array> => ({
+  *[Symbol.iterator]() {
+    let checksum = seed;
+    for (let i = 1; i < offsets.length; i++) {
+      const [start, end] = [offsets[i - 1] as number, offsets[i] as number];
+      const window = readNow(start, end - start);
+      for (let at = 0; at < end - start; ) {
+        const header = window.subarray(at, at + BLOCK_HEADER_BYTES);
+        if (header.length < BLOCK_HEADER_BYTES) throw corruptionError(start + at);
+        const chunk = window.subarray(at + BLOCK_HEADER_BYTES, at + BLOCK_HEADER_BYTES + viewOf(header).getUint32(0, true));
+        checksum = verifyBlock(header, chunk, checksum, start + at, corruptionError);
+        at += BLOCK_HEADER_BYTES + chunk.length;
+        yield chunk;
+      }
+    }
+  },
+});

@@ -1,16 +1,17 @@
+import { errorFrom } from '@synod/core';
 import type { Disk, DiskFile } from '@synod/core/storage';
 import { EMPTY } from 'rxjs';
 import { type CheckpointHeader, CheckpointReader, CheckpointWriter } from './checkpoint-file.js';
 import { type CheckpointAllocator, isSingleUseIterable } from './checkpoint-space-admission.js';
 import type { DiskSpaceBudget } from './disk-space-budget.js';
-import { corruptCheckpointError, missingFileError } from './errors.js';
+import { corruptCheckpointError, missingFileError, storageFailed } from './errors.js';
 import { saltOf } from './frame.js';
 import { checkpointFiles, removeTemporaryFor, TEMPORARY_SUFFIX } from './log-files.js';
 import type { Manifest, ManifestData } from './manifest.js';
 import { type Steps, wait } from './observable-coroutines.js';
 
 export interface Checkpoint extends CheckpointHeader {
-  readonly pieces: readonly Uint8Array[];
+  readonly pieces: Iterable<Uint8Array>;
 }
 
 interface StoredCheckpoint extends CheckpointHeader {
@@ -65,11 +66,12 @@ export class CheckpointStore {
     const checkpoints: Checkpoint[] = [];
     for (const { number } of this.#newest.values()) {
       budget.lifecycle.check();
+      const readNow = rangeReaderOf(this.disk, checkpointFiles.name(number), this.label);
       checkpoints.push(
         yield* this.#withReader(number, function* (reader) {
           const header = yield* reader.header();
           budget.recordCheckpointSize(header.role, reader.file.size);
-          return { ...header, pieces: yield* reader.chunks() };
+          return { ...header, pieces: yield* reader.chunks(readNow) };
         }),
       );
     }
@@ -143,3 +145,16 @@ export class CheckpointStore {
     return saltOf(`${this.generation}/checkpoint`, number);
   }
 }
+
+/** Returns a function that reads a range of a file synchronously, if the disk can. */
+const rangeReaderOf = (disk: Disk, name: string, label: string) => {
+  const read = disk.readRangeNow?.bind(disk, name);
+  if (read === undefined) return undefined;
+  return (position: number, length: number): Uint8Array => {
+    try {
+      return read(position, length);
+    } catch (error) {
+      throw storageFailed(label, errorFrom(error));
+    }
+  };
+};

@@ -6,6 +6,7 @@ import { keysUnsupportedError } from '../../replication/idempotency/keyed-outcom
 import type { StateMachineCodecs } from '../../replication/state-machine.js';
 import { commandThrewError } from '../../replication/thrown-errors.js';
 import { checkCallOptions } from '../../text/typo-detector.js';
+import { CountedCalls } from '../../wiring/call-memory.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { withCallMetrics } from '../call-meter.js';
 import { CALL_OPTION_NAMES, callDeadline, consistencyOf, positionOf } from '../call-options.js';
@@ -24,7 +25,7 @@ const utf8 = new TextDecoder();
 const EVICTED_CALL_NUMBER = 0;
 
 /** The node interface that a `CallClient` needs. */
-export interface NodePort<Details> extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'replicas'> {
+export interface NodePort<Details> extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'replicas' | 'callMemory'> {
   send(message: SubmitCall<Details> | RetryCall<Details> | LocalRead<Details> | CallTooLate): void;
 }
 
@@ -52,7 +53,7 @@ type Message<Details> = SubmitCall<Details> | RetryCall<Details> | LocalRead<Det
  * results and typed errors.
  */
 export class CallClient<Details = undefined> implements ReplicatedClient {
-  readonly #waiting = new Set<Call<Details>>();
+  readonly #waiting: CountedCalls<Call<Details>>;
   readonly #memoryCheck: ReplicaMemoryCheck | undefined;
 
   constructor(
@@ -60,6 +61,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     private readonly codecs: StateMachineCodecs,
     private readonly rules: CallRules<Details>,
   ) {
+    this.#waiting = new CountedCalls(({ payload }) => payload.length, port.callMemory);
     this.#memoryCheck = port.replicas && new ReplicaMemoryCheck(port.replicas, codecs.command, (command) => rules.validate(command));
   }
 
@@ -112,6 +114,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
 
   #encodeCall(type: Call['type'], value: unknown): CallContent<Details> {
     const bytes = encodeWithinLimit(this.codecs[type], value, this.rules.commandBytes, type);
+    this.port.callMemory?.checkRoomFor(bytes.length);
     // Copy the bytes, because the caller could modify them before the call is executed.
     return { type, details: this.rules.details(type, value), payload: bytes.slice() };
   }

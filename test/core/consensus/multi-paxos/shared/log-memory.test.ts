@@ -4,6 +4,7 @@ import { logTailFor } from '../../../../../packages/core/src/consensus/multi-pax
 import {
   LogMemory,
   logShareBytes,
+  trackVotes,
   withinRetentionBudget,
 } from '../../../../../packages/core/src/consensus/multi-paxos/shared/log-memory.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
@@ -13,17 +14,23 @@ import { EntryType, emptyEntry } from '../../../../../packages/core/src/replicat
 const MIB = 1024 * 1024;
 const SNAPSHOT_BYTES = DEFAULTS.snapshot.bytes;
 
-const contextOf = (budgetMib: number, groups: number) => {
+const contextOf = (budgetMib: number, groups: number, headroomMib = Number.POSITIVE_INFINITY) => {
   let instance: unknown;
   return {
-    memory: { budgetBytes: budgetMib * MIB, groups, executed: () => {} },
+    memory: { budgetBytes: budgetMib * MIB, groups, executed: () => {}, logHeadroomBytes: () => headroomMib * MIB },
     shared: <T>(type: new () => T): T => (instance ??= new type()) as T,
   };
 };
 
 /** Executes commands of 1 MiB in the busy groups in turn, and returns the MiB that all groups hold when the first snapshot is due. */
-const loggedUntilSnapshot = ({ budgetMib = 16_000, groups = 1, busy = groups, stateMib = 0 }: Record<string, number>): number => {
-  const context = contextOf(budgetMib, groups);
+const loggedUntilSnapshot = ({
+  budgetMib = 16_000,
+  groups = 1,
+  busy = groups,
+  stateMib = 0,
+  headroomMib,
+}: Record<string, number>): number => {
+  const context = contextOf(budgetMib, groups, headroomMib);
   const logs = Array.from({ length: groups }, () => new LogMemory(context, SNAPSHOT_BYTES, () => stateMib * MIB));
   for (let total = 1; ; total++) {
     const log = logs[total % busy]!;
@@ -39,8 +46,39 @@ test.each([
   ['a small budget lowers the limit', { budgetMib: 128 }, 8],
   ['a snapshot waits for as much log as it writes', { budgetMib: 512, stateMib: 50 }, 50],
   ['the log of a large state stays within an eighth of the budget', { budgetMib: 512, stateMib: 300 }, 64],
+  ['large states share that eighth once their logs exceed the budget', { budgetMib: 512, groups: 8, stateMib: 40, headroomMib: 100 }, 57],
 ])('%s', (_, node, mebibytes) => {
   expect(loggedUntilSnapshot(node)).toBe(mebibytes);
+});
+
+test('a snapshot delays commands only while the logs exceed the budget, so that the headroom outlasts it', () => {
+  const ratesWith = (headroomMib: number) => {
+    const log = new LogMemory(contextOf(512, 1, headroomMib), SNAPSHOT_BYTES, () => 300 * MIB);
+    log.onSnapshotStarted();
+    log.onSnapshotDurable(4000);
+    const between = log.maxBytesPerSecond();
+    log.onSnapshotStarted();
+    return [between, log.maxBytesPerSecond()];
+  };
+  expect([Number.POSITIVE_INFINITY, 80, 0].map(ratesWith)).toEqual([
+    [undefined, undefined],
+    [undefined, 10 * MIB],
+    [undefined, MIB],
+  ]);
+});
+
+test('the votes are reclaimable, and so is the data that commands overwrite during a snapshot', () => {
+  const context = contextOf(512, 1);
+  const log = new LogMemory(context, SNAPSHOT_BYTES, () => 300 * MIB);
+  trackVotes(context, { bytes: 50 * MIB, size: 0 });
+  log.tail = { bytes: 20 * MIB, hasReceivers: false };
+  log.onSnapshotStarted();
+  log.addExecutedBytes(10 * MIB);
+  expect(log.reclaimableBytes / MIB).toBeCloseTo(60);
+  log.onSnapshotDurable(1);
+  expect(log.reclaimableBytes / MIB).toBe(50);
+  log.tail = { bytes: 70 * MIB, hasReceivers: true };
+  expect(log.reclaimableBytes / MIB).toBe(140);
 });
 
 test('only a group above its own share takes a snapshot, and that frees its log for the others', () => {

@@ -5,7 +5,7 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { DiskHeadroom } from '../shared/disk-headroom.js';
-import { withinRetentionBudget } from '../shared/log-memory.js';
+import { trackVotes, withinRetentionBudget } from '../shared/log-memory.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
 import { isSwitched, startedFast } from '../shared/protocol-switch.js';
 import { type AcceptorState, acceptorCheckpoint, headRecord } from './acceptor-log.js';
@@ -51,6 +51,7 @@ export class LogCompactor {
     private readonly voting: { readonly log: VotedLog; readonly promised: Ballot; readonly room: DiskHeadroom },
   ) {
     this.loggedBytes = voting.log.bytes;
+    trackVotes(context, voting.log);
     for (const { ballot } of voting.log.votes)
       if (ballot.step !== undefined && compareBallots(ballot, this.lastFastVote ?? NO_BALLOT) >= 0) this.lastFastVote = ballot;
   }

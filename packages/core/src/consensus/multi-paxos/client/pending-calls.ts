@@ -1,3 +1,4 @@
+import { CallMemory } from '../../../wiring/call-memory.js';
 import { type CommandCall, NO_INDEX, type QueryCall } from '../messages/calls.js';
 
 /** The set of pending calls. Adding and removing cost only an array access, because both happen for every command. */
@@ -6,11 +7,14 @@ export class PendingCalls {
   readonly #calls: (CommandCall | QueryCall | undefined)[] = [];
   #size = 0;
 
+  constructor(readonly memory = new CallMemory()) {}
+
   get size(): number {
     return this.#size;
   }
 
   add(call: CommandCall | QueryCall): void {
+    this.memory.bytes += call.bytes.length;
     call.place = this.#size;
     this.#calls[this.#size++] = call;
   }
@@ -22,6 +26,7 @@ export class PendingCalls {
   /** Removes a call. Returns false if it was not pending. */
   remove(call: CommandCall | QueryCall): boolean {
     if (call.place === NO_INDEX) return false;
+    this.memory.bytes -= call.bytes.length;
     const last = this.#calls[--this.#size] as CommandCall | QueryCall;
     this.#calls[this.#size] = undefined;
     if (last !== call) {
@@ -39,7 +44,10 @@ export class PendingCalls {
   removeAll(): readonly (CommandCall | QueryCall)[] {
     const calls = this.#calls.splice(0, this.#size) as (CommandCall | QueryCall)[];
     this.#size = 0;
-    for (const call of calls) call.place = NO_INDEX;
+    for (const call of calls) {
+      call.place = NO_INDEX;
+      this.memory.bytes -= call.bytes.length;
+    }
     return calls;
   }
 }

@@ -3,6 +3,7 @@ import { errorFrom, RefusedError } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
 import { plainData } from '../../../replication/values/plain-data-codec.js';
 import { checkCallOptions } from '../../../text/typo-detector.js';
+import { CountedCalls } from '../../../wiring/call-memory.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { withCallMetrics } from '../../call-meter.js';
 import { callDeadline } from '../../call-options.js';
@@ -82,7 +83,7 @@ export interface RegisterClient<State = unknown> {
 }
 
 /** The functions that the register client needs from its node. */
-export interface RegisterClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
+export interface RegisterClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'callMemory'> {
   send(message: Submit): void;
 }
 
@@ -91,14 +92,16 @@ export interface RegisterClientPort extends Pick<ClientPort, 'now' | 'soon' | 'o
  * typed errors.
  */
 export class RegisterCallClient implements RegisterClient {
-  readonly #waiting = new Set<RegisterCall>();
+  readonly #waiting: CountedCalls<RegisterCall>;
   readonly #arguments: Codec<unknown> = plainData('argument');
   #unsent: RegisterCall[] = [];
 
   constructor(
     private readonly port: RegisterClientPort,
     private readonly valueBytes: number,
-  ) {}
+  ) {
+    this.#waiting = new CountedCalls(({ work }) => ('argument' in work ? work.argument.length : 0), port.callMemory);
+  }
 
   /** @internal */
   get pendingCalls(): number {
@@ -185,6 +188,7 @@ export class RegisterCallClient implements RegisterClient {
     const bytes = this.#arguments.encode(argument ?? null, this.valueBytes + ARGUMENT_OVERHEAD_BYTES).slice();
     if (bytes.length > this.valueBytes + ARGUMENT_OVERHEAD_BYTES)
       throw new RefusedError('TOO_LARGE', `an argument of ${bytes.length} bytes exceeds the limit of ${this.valueBytes}. Nothing was sent`);
+    this.port.callMemory?.checkRoomFor(bytes.length);
     return { change, query, argument: bytes };
   }
 

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import type { Replica } from '../../../../replication/replica.js';
-import { logShareBytes, withinRetentionBudget } from '../../shared/log-memory.js';
+import { type LogMemory, logShareBytes, MIN_THROTTLED_BYTES_PER_SECOND, withinRetentionBudget } from '../../shared/log-memory.js';
 import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import { SpilledLog } from './spilled-log.js';
@@ -46,7 +46,7 @@ const RECEIVER_THROTTLE_TTL_MS = 5000;
  * When to throttle proposals while entries are retained for a learner that is fetching a snapshot: once the fraction `from` of the
  * retention limit is used. The rate makes the rest of that limit last `lasts` ms, but is at least `least` bytes per second.
  */
-const THROTTLE_POLICY = { from: 1 / 2, lasts: 30_000, least: 1024 * 1024 };
+const THROTTLE_POLICY = { from: 1 / 2, lasts: 30_000, least: MIN_THROTTLED_BYTES_PER_SECOND };
 
 /**
  * An in-memory buffer of the most recently executed entries, for slightly lagging learners. A learner that lags further needs a snapshot,
@@ -90,6 +90,15 @@ export class LogTail {
   /** The slot after the last executed entry. */
   get next(): number {
     return this.#next;
+  }
+
+  /** The memory of the entries. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  get hasReceivers(): boolean {
+    return this.#receivers.size > 0;
   }
 
   /** Returns the executed entry of a slot, if it is still retained. */
@@ -229,7 +238,7 @@ export const logTailFor = (
   context: Pick<ActorContext, 'memory'>,
   { tail, snapshot, logBytes }: Pick<MultiPaxosOptions, 'snapshot' | 'tail' | 'logBytes'>,
   replica: Pick<Replica, 'next' | 'changes'> & Partial<Pick<Replica, 'scratchSpace' | 'bytesOnDisk'>>,
-  snapshots: { readonly size: number },
+  snapshots: { readonly size: number; readonly logMemory?: LogMemory },
 ): LogTail => {
   const shareBytes = logShareBytes(context, snapshot.bytes);
   const bytesForState = (): number => withinRetentionBudget(context, snapshots.size * TAIL_SNAPSHOT_FRACTION);
@@ -246,7 +255,9 @@ export const logTailFor = (
     log: new SpilledLog(space, Math.min(MESSAGE_CHUNK_BYTES, snapshot.bytes * SPILL_BLOCK_FRACTION), stateBytes),
     maxBytes: () => stateBytes() * TAIL_SNAPSHOT_FRACTION,
   };
-  return new LogTail(replica.next, bounds, bytesForState, spill);
+  const logTail = new LogTail(replica.next, bounds, bytesForState, spill);
+  if (snapshots.logMemory !== undefined) snapshots.logMemory.tail = logTail;
+  return logTail;
 };
 
 const weightOf = (entry: Entry): number => sizeOfEntry(entry) + ENTRY_OVERHEAD_BYTES;
