@@ -1,4 +1,4 @@
-import { group, MEMORY, multiPaxos, OverloadedError, type RunningNode, register, state, synod } from '@synod/core';
+import { group, MEMORY, multiPaxos, OverloadedError, register, state, synod } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
 import { type Observable, VirtualTimeScheduler } from 'rxjs';
 import { expect, test } from 'vitest';
@@ -23,7 +23,7 @@ const METER: HeapMeter = {
 const sizes = state({
   initial: { bytes: 0 },
   apply: (value, bytes: Uint8Array) => (value.bytes += bytes.length),
-  query: (_, __: Uint8Array) => 0,
+  read: (_, __: Uint8Array) => 0,
 });
 const log = group('log', multiPaxos(), sizes);
 const other = group('other', multiPaxos(), sizes);
@@ -31,7 +31,7 @@ const leaderless = group('leaderless', epaxos({ command: () => 'bytes', query: (
 const registers = group('registers', register({ valueBytes: MIB }));
 const decree = group('decree', synod<Uint8Array>({ valueBytes: MIB }));
 
-type Call = (node: RunningNode, bytes: Uint8Array, i: number) => Observable<unknown>;
+type Call = (node: ReturnType<VirtualCluster['node']>, bytes: Uint8Array, i: number) => Observable<unknown>;
 
 test.each<[string, Call]>([
   ['commands of two groups', (node, bytes, i) => node.of(i % 2 === 0 ? log : other).submit$(bytes)],
