@@ -36,7 +36,7 @@ class Gate {
         const value: unknown = Reflect.get(target, name);
         if (typeof value !== 'function') return value;
         // A synchronous method cannot be paused.
-        if (name === 'readNow') return value.bind(target);
+        if (name === 'readNow' || name === 'readRangeNow') return value.bind(target);
         return (...given: unknown[]) => this.#pass(given[1] === 'create' ? 'create' : String(name), () => value.apply(target, given));
       },
     });

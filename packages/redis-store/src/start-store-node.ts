@@ -115,15 +115,13 @@ export const startStoreNode = async (
     );
   const storage = storageIn(config.storage, dataDirectoryOf(config, self), logger);
   const memory = new StoreMemory(maxmemory);
-  // EPaxos refuses `maxmemory`, so its operator cannot follow either advice.
-  if (memory.containerWarning !== undefined && config.protocol !== 'epaxos')
-    report({ event: 'has no maxmemory', reason: memory.containerWarning.replace('memoryBudget()', '"maxmemory"') });
-  else if (maxmemory === undefined && config.protocol !== 'epaxos' && hasHeapFlag(process.env))
+  // EPaxos refuses `maxmemory`, so its operator cannot follow this advice.
+  if (maxmemory === undefined && config.protocol !== 'epaxos' && hasHeapFlag(process.env))
     report({
       event: 'has no maxmemory',
       reason: `--max-old-space-size is set without maxmemory. Most strings are outside V8's heap, so the data may grow to ${Math.floor(memory.budgetBytes / 2 ** 20)} MiB. Set "maxmemory" or SYNOD_MAXMEMORY to limit it`,
     });
-  const log = new NodeLog(report, memory.containerWarning);
+  const log = new NodeLog(report);
   try {
     const store = await startStoreOn(
       config,

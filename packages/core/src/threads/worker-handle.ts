@@ -142,12 +142,18 @@ export class WorkerHandle {
     });
   }
 
+  get checkpointBytes(): number {
+    return this.#writer?.checkpointBytes ?? 0;
+  }
+
   initialize(node: ThreadHost, workerInit: WorkerInit, savedStates?: SavedStatesLocation): void {
     this.#node = node;
     this.#savedStates = savedStates;
     this.#groups = [...workerInit.groups.keys()];
     this.#writer = new WorkerJournalWriter(node.journal, this.#portBatcher, this.onFailure);
     this.#portBatcher.next.begin = workerInit;
+    const recovered = [...workerInit.roles.values()].flatMap(({ checkpoint = [], records }) => [...checkpoint, ...records]);
+    for (const buffer of new Set(recovered.map((bytes) => bytes.buffer))) this.#portBatcher.addTransferable(buffer);
     this.sendLiveness();
   }
 

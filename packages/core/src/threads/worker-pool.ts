@@ -34,7 +34,7 @@ import { type JoinPolicy, joinPolicyOf } from '../wiring/join-policy.js';
 import { get } from '../wiring/resolve-dependencies.js';
 import { isMemberOrJoining, offloadableRoles, type ResolvedGroup, type WiredGroup } from '../wiring/resolved-group.js';
 import type { AdminRequest, WorkerInit } from './messages.js';
-import { pack, unpack } from './packed-buffers.js';
+import { transferableCopies } from './packed-buffers.js';
 import { planPlacement, type Selection } from './placement.js';
 import { plainIdentity } from './serialize.js';
 import { signatureOf } from './worker-deployment.js';
@@ -233,6 +233,10 @@ export class WorkerPool implements WorkerActors {
   }
 
   /** True if any worker is short of memory. */
+  get snapshotBytes(): number {
+    return this.#threads.reduce((sum, { checkpointBytes }) => sum + checkpointBytes, 0);
+  }
+
   get isShortOfMemory(): boolean {
     return this.#threads.some(({ load }) => load.isShort);
   }
@@ -241,6 +245,7 @@ export class WorkerPool implements WorkerActors {
     const plus = (one: ThreadUsage, other: ThreadUsage, sign = 1): ThreadUsage => ({
       live: one.live + sign * other.live,
       recent: one.recent + sign * other.recent,
+      logs: (one.logs ?? 0) + sign * (other.logs ?? 0),
     });
     const workers = this.#threads.reduce((sum, { load }) => plus(sum, load.memory), NO_USAGE);
     for (const thread of this.#threads) thread.sendMemoryUsage(plus(plus(mainThread, workers), thread.load.memory, -1));
@@ -285,11 +290,8 @@ export class WorkerPool implements WorkerActors {
     return new Map(
       found.map(([role, { checkpoint, records }]) => [
         role,
-        { ...(checkpoint && { checkpoint: copyBuffers(checkpoint) }), records: copyBuffers(records) },
+        { ...(checkpoint && { checkpoint: transferableCopies(checkpoint) }), records: transferableCopies(records) },
       ]),
     );
   }
 }
-
-/** Copies the arrays into a buffer of their own, so that posting them to a worker clones no other data. */
-const copyBuffers = (arrays: Iterable<Uint8Array>): readonly Uint8Array[] => unpack(pack([...arrays]));

@@ -9,6 +9,7 @@ import type { BriefStatus } from '../status/group-status.js';
 import type { Gauges } from '../status/role-gauges.js';
 import type { Purpose, Salvage } from '../storage/salvage-interfaces.js';
 import type { Senders } from '../transport/frame-codec.js';
+import type { CallMemory } from './call-memory.js';
 import type { AcceptorChangeCheck } from './dependent-group.js';
 import type { Topology } from './topology.js';
 
@@ -162,6 +163,8 @@ export interface ClientPort {
   isShortOfMemory(now: number): boolean;
   /** @internal */
   readonly replicas?: RemoteReplicas;
+  /** @internal */
+  readonly callMemory?: CallMemory;
   /**
    * The messages that this node's roles send to `context.address('client')`. Completes when the node stops or fails, after which no more
    * replies arrive.

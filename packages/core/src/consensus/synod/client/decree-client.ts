@@ -2,6 +2,7 @@ import { firstValueFrom, Observable } from 'rxjs';
 import { OverloadedError, RefusedError } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
 import { checkCallOptions } from '../../../text/typo-detector.js';
+import { CountedCalls } from '../../../wiring/call-memory.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { withCallMetrics } from '../../call-meter.js';
 import { callDeadline } from '../../call-options.js';
@@ -58,7 +59,7 @@ export interface SynodClient<Value> {
 }
 
 /** The node services that the single-decree client uses: the clock, status and metrics, and sending calls to the local learner. */
-export interface DecreeClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
+export interface DecreeClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter' | 'callMemory'> {
   send(message: Propose | Learn | WatchDecision): void;
 }
 
@@ -81,7 +82,7 @@ type ClientOptions = Pick<SynodOptions, 'valueBytes' | 'timeout' | 'callers'>;
 
 /** The single-decree client. Turns calls into messages to the local learner, and the learner's replies into values and typed errors. */
 export class DecreeClient<Value> implements SynodClient<Value> {
-  readonly #waiting = new Set<Call>();
+  readonly #waiting: CountedCalls<Call>;
   readonly #watchers = new Set<Watcher>();
   #decided: Uint8Array | undefined;
 
@@ -89,7 +90,9 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     private readonly port: DecreeClientPort,
     private readonly codec: Codec<Value>,
     private readonly options: ClientOptions,
-  ) {}
+  ) {
+    this.#waiting = new CountedCalls(({ value }) => value?.length ?? 0, port.callMemory);
+  }
 
   /** @internal */
   get pendingCalls(): number {
@@ -173,6 +176,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     const call = make(this.port.now(), settle);
     if (this.#decided !== undefined) return settle.resolve(this.#decided);
     if (this.#waiting.size >= this.options.callers) throw new OverloadedError(`${this.options.callers} calls are pending on this node`);
+    this.port.callMemory?.checkRoomFor(call.value?.length ?? 0);
     this.port.send({ kind, call });
     // Track the call until it is decided or times out, even if its caller unsubscribes, because a proposed value cannot be withdrawn.
     this.#waiting.add(call);

@@ -13,7 +13,7 @@ import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
 import type { LogTail } from './log-tail.js';
 import { SnapshotSender } from './snapshot-transfer.js';
 
-/** Min interval in ms between the requests to throttle proposals that a learner sends to the leaders while it serves a snapshot. */
+/** Min interval in ms between the requests to throttle proposals that a learner sends to the leaders while it serves or writes a snapshot. */
 const RATE_LIMIT_INTERVAL_MS = 250;
 
 /**
@@ -31,7 +31,7 @@ export class CatchUpServer {
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly replica: Replica,
     private readonly tail: LogTail,
-    private readonly snapshots: Pick<SnapshotWriter, 'estimate'>,
+    private readonly snapshots: Pick<SnapshotWriter, 'estimate'> & Partial<Pick<SnapshotWriter, 'logMemory'>>,
   ) {
     this.#sender = this.#newSender();
   }
@@ -119,13 +119,17 @@ export class CatchUpServer {
   }
 
   /**
-   * Asks the leaders to throttle proposals if the entries retained for snapshot receivers are approaching their limit. Call after executing
-   * entries.
+   * Asks the leaders to throttle proposals if the entries retained for snapshot receivers are approaching their limit, or if the log
+   * would fill the memory before this node's own snapshot frees it. Call after executing entries.
    */
   throttleLeaders({ mayLead }: Pick<MembershipView, 'mayLead'>): void {
     const now = this.context.now();
-    const bytes = this.tail.maxBytesPerSecond(now);
-    if (bytes === undefined || now < this.#throttledAt + RATE_LIMIT_INTERVAL_MS) return;
+    if (now < this.#throttledAt + RATE_LIMIT_INTERVAL_MS) return;
+    const bytes = Math.min(
+      this.tail.maxBytesPerSecond(now) ?? Number.POSITIVE_INFINITY,
+      this.snapshots.logMemory?.maxBytesPerSecond() ?? Number.POSITIVE_INFINITY,
+    );
+    if (bytes === Number.POSITIVE_INFINITY) return;
     this.#throttledAt = now;
     for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: Kind.throttleForSnapshotTransfer, bytes });
   }

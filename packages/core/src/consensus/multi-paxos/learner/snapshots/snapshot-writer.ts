@@ -51,12 +51,12 @@ export function* withByteCount(chunks: Iterable<Uint8Array>, onTotal: (bytes: nu
  * the last ordinary one, which a replay of the log would otherwise have restored.
  */
 export class SnapshotWriter {
+  readonly logMemory: LogMemory;
   /** Number of slots executed since the last snapshot was started. */
   #slots = 0;
   /** Bytes of log executed since the last snapshot was started. */
   #bytes = 0;
   readonly #headroom: DiskHeadroom;
-  readonly #logMemory: LogMemory;
   readonly #stateSize: StateSizeEstimator;
   #next: number;
   /** The first slot not covered by a durable ordinary snapshot. */
@@ -97,7 +97,7 @@ export class SnapshotWriter {
     this.#ordinaryNext = (replica.extraSnapshotPauseMs && replica.changes?.first) ?? replica.next;
     this.#lastMembership = { membership: replica.membership, snapshots: PROMPT_GAP_SNAPSHOTS };
     this.#headroom = new DiskHeadroom(context, interval);
-    this.#logMemory = new LogMemory(context, interval.bytes, () => (replica.bytesOnDisk === undefined ? this.size : 0));
+    this.logMemory = new LogMemory(context, interval.bytes, () => (replica.bytesOnDisk === undefined ? this.size : 0));
     this.#jitterFactor = this.#drawJitterFactor();
   }
 
@@ -143,7 +143,7 @@ export class SnapshotWriter {
     this.#slots++;
     this.#bytes += bytes;
     this.#stateSize.addExecutedBytes(bytes);
-    this.#logMemory.addExecutedBytes(bytes);
+    this.logMemory.addExecutedBytes(bytes);
   }
 
   /** Records that the learner executed entries that are missing from the local log. */
@@ -172,7 +172,7 @@ export class SnapshotWriter {
     this.#lastMembership = { membership: this.replica.membership, snapshots: this.#snapshotsOfMembership + 1 };
     this.#slots = 0;
     this.#bytes = 0;
-    this.#logMemory.onSnapshotStarted();
+    this.logMemory.onSnapshotStarted();
     this.#jitterFactor = this.#drawJitterFactor();
     this.#write();
   }
@@ -249,7 +249,7 @@ export class SnapshotWriter {
     // log.
     const isFirst = this.#next === 0 && this.#slots > 0 && this.replica.bytesOnDisk !== undefined;
     if (isFirst || closesGap || isRequested || this.#slots >= slots * factor || this.#bytes >= bytes * factor) return true;
-    if (this.#logMemory.isExceeded(this.#jitterFactor) || this.replica.needsCheckpoint) return true;
+    if (this.logMemory.isExceeded(this.#jitterFactor) || this.replica.needsCheckpoint) return true;
     return this.#bytes >= Math.max(this.#headroom.leastLogged, this.size) && this.#headroom.isLow;
   }
 
@@ -260,6 +260,7 @@ export class SnapshotWriter {
     if (!this.#isWritingExtra) this.#ordinaryNext = this.#next;
     this.#writingBelow = undefined;
     const now = this.context.now();
+    this.logMemory.onSnapshotDurable(now - this.#startedAt);
     this.context.meter?.duration('snapshot', now - this.#startedAt);
     this.#shortCooldownUntil = now + GAP_SNAPSHOT_COOLDOWN.times * (now - this.#startedAt);
     this.#cooldownUntil = Math.max(now + GAP_SNAPSHOT_COOLDOWN.least, this.#shortCooldownUntil);
