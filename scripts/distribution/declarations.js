@@ -17,20 +17,19 @@ const withParts = (text, from) => {
   return renamed === text || /^import .*\bPart\b/m.test(text) ? renamed : `import type { Part } from '${from}';\n${renamed}`;
 };
 
-const INTERNAL_TAG = '@deprecated Internal to Synod.';
+/** A member with the tag `@internal`: its comment, its name, and its lines up to the one that closes it. */
+const INTERNAL_MEMBER =
+  /^( +)\/\*\*(?:(?!\*\/).|\n)*@internal\b(?:(?!\*\/).|\n)*\*\/\n\1(?!constructor)(?:readonly )?(\w+)(?:.*;\n|.*\n(?:\1 .*\n)*\1\S.*;\n)/gm;
 
-/** The tag `@internal` in a comment and, if that comment belongs to an `export { … }`, the rest of that statement up to its last name. */
-const INTERNAL = /(?<=\* )@internal\b(?:(.*\*\/\nexport (?:type )?\{)([^}]+))?/g;
+/** The declarations of the types that applications use. */
+const APPLICATION_API = /^core\/(api\/|operations\/backup\/restore-node)/;
 
-/** Editors ignore `@internal`, but they strike out a deprecated name and list it last. In a list of exports, each name needs its own tag. */
-const withInternalsDeprecated = (text) =>
-  text.replace(INTERNAL, (_, opening, names) =>
-    names === undefined ? INTERNAL_TAG : `@internal${opening}${names.replace(/[\w$][^,]*/g, `\n/** ${INTERNAL_TAG} */\n$&`)}`,
-  );
+/** Editors ignore `@internal`, and would offer such members. Those that other declarations select by name must stay. */
+const withoutInternalMembers = (text, others) =>
+  text.replace(INTERNAL_MEMBER, (member, _, name) => (others.some((other) => other.includes(`'${name}'`)) ? member : ''));
 
 const declarationOf = (name, path) => {
-  const built = readFileSync(join(root, 'packages', name, 'dist', path), 'utf8').replace(/^\/\/# sourceMappingURL=.*$/m, '');
-  const text = withInternalsDeprecated(built);
+  const text = readFileSync(join(root, 'packages', name, 'dist', path), 'utf8').replace(/^\/\/# sourceMappingURL=.*$/m, '');
   if (name !== 'core') return withParts(text, '@synod/core');
   return path === PART ? text : withParts(text, specifierOf(path, PART.replace('.d.ts', '.js')));
 };
@@ -50,5 +49,7 @@ export const declarations = (name) => {
     texts.set(path, text);
     for (const [, module] of text.matchAll(OWN_MODULE)) if (module !== undefined) paths.add(posix.join(path, '..', `${module}.d.ts`));
   }
+  const all = [...texts.values()];
+  for (const [path, text] of texts) if (APPLICATION_API.test(`${name}/${path}`)) texts.set(path, withoutInternalMembers(text, all));
   return texts;
 };

@@ -43,37 +43,19 @@ const lineOf = (entry, kind, name, members) => `${entry} ${kind} ${name}${member
 /** The exported roles of Multi-Paxos have a method for each message, and the messages are not public. */
 const ROLES = ['Acceptor', 'Leader', 'Learner', 'Proposer'].map((name) => `synod/core/multi-paxos ${name}`);
 
-/**
- * Returns `lines` without the internals that `released` lacks, so that a release does not commit to them. An export is internal unless
- * `visible` has it, as in `synod Address`. All members of an internal export or of a role are internal.
- */
-export const withoutNewInternals = (lines, released, visible) => {
-  const recorded = byExport(released);
-  return [...byExport(lines)].flatMap(([of, members]) => {
-    const [entry, kind, name] = of.split(' ');
-    const isVisible = visible.has(`${entry} ${name}`);
-    if (isVisible && !ROLES.includes(`${entry} ${name}`)) return lineOf(entry, kind, name, members);
-    const known = recorded.get(of);
-    const kept = members.filter((member) => known?.includes(member));
-    return known === undefined && !isVisible ? [] : lineOf(entry, kind, name, kept);
-  });
-};
-
 export const apiNow = async () => {
   const { project, kinds } = await reference();
   const lines = project.children.flatMap((module) =>
     (module.children ?? []).map((one) => {
       // Another entry point may export the same declaration.
       const target = one.isReference?.() ? one.getTargetReflectionDeep() : one;
-      const members = (target.children ?? [])
+      const members = (ROLES.includes(`${module.name} ${one.name}`) ? [] : (target.children ?? []))
         .filter(({ name }) => !name.startsWith('['))
         .map(({ name, flags }) => `${name}${flags.isOptional ? '?' : ''}`);
       return lineOf(module.name, isValue(kinds, target.kind) ? 'value' : 'type', one.name, [...new Set(members)].sort());
     }),
   );
-  const { readExports } = await import('../website/exports.js');
-  const visible = new Set(readExports().flatMap((entry) => entry.exports.map(({ name }) => `${entry.name} ${name}`)));
-  return withoutNewInternals([...new Set(lines)].sort(), apiReleased().lines, visible);
+  return [...new Set(lines)].sort();
 };
 
 /** The version of the last release, and its API. */

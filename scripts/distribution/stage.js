@@ -62,7 +62,7 @@ export const stage = ({ packages, directory, dependency, repository }) =>
         ...manifest,
         exports: { ...manifest.exports, './package.json': './package.json' },
         // The source maps contain the sources.
-        files: [...files.filter((part) => !['src', 'README.md'].includes(part)), '*.md', 'src/*.md'],
+        files: [...files.filter((part) => !['src', 'README.md'].includes(part)), '*.md'],
         dependencies: withOurs('dependencies', (other) => dependency(other, manifest.version)),
         peerDependencies: withOurs('peerDependencies', () => `^${manifest.version}`),
         peerDependenciesMeta: withOurs('peerDependenciesMeta', () => ({ optional: true })),

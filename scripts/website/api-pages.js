@@ -94,7 +94,7 @@ const entryPage = (entries, entry, featured) => {
   return page(
     '---\npageClass: exports\n---',
     `# ${entry.name} {#entry-point}`,
-    `The exports of \`${entry.name}\`. Deprecated and internal names are left out.`,
+    `The exports of \`${entry.name}\`.`,
     main.length > 0 && `These functions have their own pages: ${main.map((name) => `[${name}](/${functionPath(name)})`).join(', ')}.`,
     Object.entries(KINDS).flatMap(([kind, title]) => {
       const ofKind = others.filter((one) => one.kind === kind);

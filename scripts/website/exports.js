@@ -13,13 +13,7 @@ const KINDS = [
   [ts.SymbolFlags.Type, 'type'],
 ];
 
-const isHidden = (node) => ts.getJSDocTags(node).some(({ tagName }) => ['deprecated', 'internal'].includes(tagName.text));
-
-/** True for an export specifier that follows a `@deprecated` or `@internal` comment, or whose whole statement does. */
-const isHiddenExport = (node) =>
-  ts.isExportSpecifier(node) && [node, node.parent.parent].some((one) => /@(deprecated|internal)\b/.test(leadingTextOf(one)));
-
-const leadingTextOf = (node) => node.getFullText().slice(0, node.getLeadingTriviaWidth());
+const isHidden = (node) => ts.getJSDocTags(node).some(({ tagName }) => tagName.text === 'internal');
 
 const commentOf = (node) => {
   const documented = ts.isVariableDeclaration(node) ? node.parent.parent : node;
@@ -96,7 +90,7 @@ const describe = (checker, name, symbol) => {
   };
 };
 
-/** Returns the entry points that have visible exports, each with those exports sorted by name. Deprecated and internal ones are hidden. */
+/** Returns the public entry points, each with its exports sorted by name. */
 export const readExports = () => {
   const entries = entryPoints();
   const program = ts.createProgram(
@@ -105,15 +99,13 @@ export const readExports = () => {
   );
   const checker = program.getTypeChecker();
   const exportOf = (exported) => {
-    let symbol = exported;
-    for (; symbol?.flags & ts.SymbolFlags.Alias; symbol = checker.getImmediateAliasedSymbol(symbol))
-      if (symbol.declarations.some(isHiddenExport)) return [];
-    return (symbol?.declarations && describe(checker, exported.name, symbol)) ?? [];
+    const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+    return (symbol.declarations && describe(checker, exported.name, symbol)) ?? [];
   };
-  return entries.flatMap(({ name, file }) => {
+  return entries.map(({ name, file }) => {
     const source = program.getSourceFile(file);
     if (source === undefined) throw new Error(`${name} is not built; run npm run build`);
     const exports = checker.getExportsOfModule(checker.getSymbolAtLocation(source)).flatMap(exportOf);
-    return exports.length === 0 ? [] : { name, exports: exports.sort((a, b) => a.name.localeCompare(b.name, 'en')) };
+    return { name, exports: exports.sort((a, b) => a.name.localeCompare(b.name, 'en')) };
   });
 };

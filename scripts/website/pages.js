@@ -104,12 +104,7 @@ const NAVIGATION = {
     },
   },
   Releases: {
-    pages: pagesOf(
-      'docs/releases',
-      'README',
-      ...['0.12', '0.11', '0.10', '0.9', '0.8', '0.7'].map((release) => `upgrade-from-${release}`),
-      'deprecated',
-    ),
+    pages: pagesOf('docs/releases', 'README', 'upgrading'),
   },
 };
 

@@ -38,11 +38,8 @@ export const PAGES: readonly string[] = [
   ...pagesBelow('examples'),
 ];
 
-/** Pages that only link to their successors, because released programs print their paths. */
-export const FORWARDING_PAGES: readonly string[] = ['docs/calls.md', 'docs/choose-a-protocol.md', 'docs/deprecated.md'];
-
 /** Pages outside the navigation. */
-export const UNLISTED_PAGES: readonly string[] = ['CHANGELOG.md', 'SECURITY.md', ...FORWARDING_PAGES];
+export const UNLISTED_PAGES: readonly string[] = ['CHANGELOG.md', 'SECURITY.md'];
 
 /** The notes for maintainers that are kept beside the code. */
 export const NOTES: readonly string[] = [

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path/posix';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { FORWARDING_PAGES, NOTES, PAGES, textOf } from './blocks.js';
+import { NOTES, PAGES, textOf } from './blocks.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -54,7 +54,7 @@ test('links to the sections that the page of durable actors had in 0.6 and 0.7 s
 });
 
 test('every page of docs/ and every package is in the index', () => {
-  const linked = ['docs/README.md', ...FORWARDING_PAGES, ...linksOf('docs/README.md')];
+  const linked = ['docs/README.md', ...linksOf('docs/README.md')];
   expect(PAGES.filter((page) => /^docs\/|^packages\/[^/]+\/README/.test(page) && !linked.includes(page))).toEqual([]);
 });
 

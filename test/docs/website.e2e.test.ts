@@ -103,7 +103,7 @@ test('no page has a dead link, anchor or image', () => {
   expect([...new Set(dead.map(({ path, target }) => `${path}: ${target}`))]).toEqual([]);
 });
 
-test('the API reference has the exports of each entry point, without deprecated and internal names', () => {
+test('the API reference has the exports of each entry point, without internal names', () => {
   const core = read('api/modules/synod.html');
   expect(core).toContain(' id="TransferLeadershipOptions"');
   expect(core).not.toContain(' id="HandOverOptions"');

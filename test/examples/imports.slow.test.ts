@@ -20,11 +20,10 @@ const importsOf = (example: string) =>
     );
 
 const PROJECTS = [...textOf('tsconfig.json').matchAll(/"examples\/(\.workspace\/)?([\w-]+)/g)];
-/** `kv` only forwards released paths. */
-const EXAMPLES = PROJECTS.map(([, , name]) => name!).filter((name) => name !== 'kv');
+const EXAMPLES = PROJECTS.map(([, , name]) => name!);
 const STANDALONE = PROJECTS.filter(([, workspace]) => workspace).map(([, , name]) => name!);
 
-test('the examples import from synod, and only names that are neither internal nor deprecated', () => {
+test('the examples import from synod, and only names that are public', () => {
   const current = new Set(readExports().flatMap((entry) => entry.exports.map(({ name }) => `${entry.name} ${name}`)));
   // The API reference omits namespaces.
   current.add('synod/core/consensus fields');

@@ -12,7 +12,7 @@ const sources = readdirSync(PACKAGES)
   .flatMap((name) =>
     readdirSync(join(PACKAGES, name, 'src'), { recursive: true }).map((path) => `${name}/src/${path}`.replaceAll('\\', '/')),
   )
-  .filter((path) => /\.tsx?$/.test(path) && !/\/(index|deprecated)\.ts$/.test(path))
+  .filter((path) => /\.tsx?$/.test(path) && !/\/index\.ts$/.test(path))
   .map((path) => ({ path, code: readFileSync(join(PACKAGES, path), 'utf8').replace(/^ *(\/?\*|\/\/).*|^import [^;]*;/gm, '') }))
   .filter(({ code }) => /gauges|status/i.test(code));
 type Source = (typeof sources)[number];

@@ -7,12 +7,9 @@ interface Changes {
 interface Api {
   compareApis(before: readonly string[], now: readonly string[]): Changes;
   nextVersion(last: string, changes: Changes): string;
-  withoutNewInternals(lines: readonly string[], released: readonly string[], visible: ReadonlySet<string>): readonly string[];
 }
 
-const { compareApis, nextVersion, withoutNewInternals } = (await import(
-  new URL('../../scripts/distribution/public-api.js', import.meta.url).href
-)) as Api;
+const { compareApis, nextVersion } = (await import(new URL('../../scripts/distribution/public-api.js', import.meta.url).href)) as Api;
 const { withRelease } = (await import(new URL('../../scripts/distribution/release-notes.js', import.meta.url).href)) as {
   withRelease(changelog: string, version: string, notes: string): string;
 };
@@ -36,23 +33,6 @@ test.each([
 ])('the next version follows semver when $change', ({ now, after }) => {
   const changes = compareApis(API, now);
   for (const [last, next] of Object.entries(after)) expect(nextVersion(last, changes)).toBe(next);
-});
-
-test('the record keeps the released internals, and gains none', () => {
-  const entry = 'synod/core/multi-paxos';
-  const released = [`${entry} type Flush: kind`, `${entry} type Guard: a`, `${entry} value Leader: flush`];
-  const now = [
-    `${entry} type Flush: kind size`,
-    `${entry} type Guard: a b`,
-    `${entry} type LagReport: kind`,
-    `${entry} value Leader: flush lagReport`,
-    `${entry} value quota`,
-  ];
-  const visible = new Set(['Guard', 'Leader', 'quota'].map((name) => `${entry} ${name}`));
-  expect(compareApis(released, withoutNewInternals(now, released, visible))).toEqual({
-    gone: [],
-    added: [`${entry} type Guard.b`, `${entry} value quota`],
-  });
 });
 
 test.each([

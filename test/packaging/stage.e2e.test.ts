@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, symlink } from 'node:fs/promises';
 import { basename, join, posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { PAGES } from '../docs/blocks.js';
+import { NOTES, PAGES } from '../docs/blocks.js';
 import { downloadedPackage } from './artifacts.js';
 import { deadLinksIn } from './dead-links.js';
 import { Project } from './project.js';
@@ -141,10 +141,12 @@ describe('the distribution', () => {
 
   test('exports what the sources export, and the same values by both names, whichever is imported first', async () => {
     const entries = staged.flatMap((name) =>
-      Object.entries(manifestIn(join(ROOT, 'packages', name)).exports).map(([path, { default: file }]) => ({
-        names: [path.replace('.', `synod/${name}`), path.replace('.', `@synod/${name}`)],
-        unbundled: pathToFileURL(join(ROOT, 'packages', name, file)).href,
-      })),
+      Object.entries(manifestIn(join(ROOT, 'packages', name)).exports)
+        .filter(([path]) => !path.startsWith('./internal'))
+        .map(([path, { default: file }]) => ({
+          names: [path.replace('.', `synod/${name}`), path.replace('.', `@synod/${name}`)],
+          unbundled: pathToFileURL(join(ROOT, 'packages', name, file)).href,
+        })),
     );
     const differences = await print(`
       for (const [i, { names, unbundled }] of ${JSON.stringify(entries)}.entries()) {
@@ -176,12 +178,7 @@ describe('the distribution', () => {
     expect(lines[Number(line) - 1]?.slice(Number(column) - 1)).toMatch(/^new \w*Error\(/);
   });
 
-  test('keeps the import paths, commands and files of earlier releases', async () => {
-    const printed = await print(`
-      import { ClassicLevel } from 'synod/brought/classic-level';
-      import zeromq, { Dealer } from 'synod/brought/zeromq';
-      console.log(typeof ClassicLevel, typeof Dealer, zeromq.Dealer === Dealer);`);
-    expect(printed).toBe('function function true\n');
+  test('has its commands and the files that they start', async () => {
     await expect(project.run('node_modules/synod/dist/operator/command/main.js', '--help')).resolves.toContain('synod status');
     await expect(project.run('node_modules/@synod/redis-store/bin/redis-store.js', 'node', '--help')).resolves.toContain('Runs one node');
     const files = ['redis-store/command.js', 'redis-store/main.js', 'threads/worker.js', 'page/live.html', 'monitoring/alerts.yaml'];
@@ -232,12 +229,14 @@ describe('the distribution', () => {
     await expect(read('transport-zmq', 'README.md')).resolves.toContain('](CURVE.md');
   });
 
-  test('without a repository on the web, links the whole manual, and names the paths of other files', () => {
+  test("without a repository on the web, links the whole manual without the contributors' pages, and names the paths of other files", () => {
     const synod = join(modules, 'synod');
     const pageOf = (path: string): string => readFileSync(join(synod, path), 'utf8');
     expect(deadLinksIn(synod)).toEqual([]);
-    expect(PAGES.filter((page) => !existsSync(join(synod, page)))).toEqual([]);
+    const isShipped = (page: string): boolean => existsSync(join(synod, page));
+    expect(PAGES.filter((page) => !isShipped(page))).toEqual(['CONTRIBUTING.md']);
+    expect(NOTES.filter(isShipped)).toEqual([]);
     expect(pageOf('README.md')).toContain('](docs/install.md)');
-    expect(pageOf('CONTRIBUTING.md')).toContain('planted bug (`test/simulator/README.md#planted-bugs`)');
+    expect(pageOf('README.md')).toContain('Contributing (`CONTRIBUTING.md`)');
   });
 });

@@ -43,7 +43,7 @@ test('a group in format 9 runs both', async () => {
 
 test('only the format rules and legacy code name the formats that changed the rules of execution', () => {
   const root = new URL('../../../../packages/core/src/', import.meta.url);
-  const isExempt = (file: string): boolean => /legacy|simulation|(entry|format-rules|index|internal|deprecated)\.ts$/.test(file);
+  const isExempt = (file: string): boolean => /legacy|simulation|(entry|format-rules|index|internal)\.ts$/.test(file);
   const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts') && !isExempt(file));
   expect(files.filter((file) => /\b(EXACT|TRACKED|THROWN_RESULT)_FORMAT\b/.test(readFileSync(new URL(file, root), 'utf8')))).toEqual([]);
 });
