@@ -9,7 +9,7 @@ export type {
   Report,
   Restored,
 } from '../consensus/simulation-observer-types.js';
-export { always, type Delay } from './delay-distributions.js';
+export { always, between, type Delay } from './delay-distributions.js';
 export { appliedTwice } from './determinism-check.js';
 export type { DiskLatency } from './disk-operation-types.js';
 export {
@@ -55,10 +55,10 @@ export { type Shrunk, shrink } from './shrink.js';
 export { simulate, simulateAsync } from './simulate.js';
 export { type Definition, simulateUpgrade, type UpgradeSimulationOptions, type UpgradeSimulationResult } from './simulate-upgrade.js';
 export { quickDisk, SimulatedDisk } from './simulated-disk.js';
-export { calm, rough } from './simulated-network.js';
+export { calm, rough, SimulatedNetwork } from './simulated-network.js';
 export { simulated } from './simulated-node-modules.js';
 export type { History, HistoryResult, Run, SimulationOptions, Subject, Verdict } from './simulation-types.js';
-export type { Flight } from './trace.js';
+export { type Flight, Trace } from './trace.js';
 export { type ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
 export type { Workload } from './workload-interface.js';
 export { World } from './world.js';
