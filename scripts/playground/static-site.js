@@ -27,15 +27,6 @@ export const texts = {
   load: { filter: { id: /\?raw$/ }, handler: (id) => `export default ${JSON.stringify(readFileSync(id.slice(0, -4), 'utf8'))}` },
 };
 
-/** The only side effect of these modules is to define deprecated members. Pages use none, so they need not load every class that has one. */
-const withoutDeprecatedMembers = {
-  name: 'without-deprecated-members',
-  transform: {
-    filter: { id: /\/packages\/(core|storage-file)\/.*\/(index|deprecated)\.[jt]s$/ },
-    handler: (code) => ({ code, map: null, moduleSideEffects: false }),
-  },
-};
-
 /**
  * A lesson has no worker threads, user actors, plug-ins, injected roles, joining by address or sampled traces. Its state
  * is in memory, and has no maps, sets, codec or migration. It runs no backup, restore, repair, watch, change feed or comparison of states in an
@@ -115,7 +106,7 @@ const bundle = async (input, ...plugins) => {
     configFile: false,
     root: folder,
     logLevel: 'error',
-    plugins: [texts, withoutDeprecatedMembers, ...plugins],
+    plugins: [texts, ...plugins],
     // The first condition selects a smaller build of RxJS.
     resolve: { conditions: ['es2015', 'module', 'browser', 'production'] },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact', development: false } },

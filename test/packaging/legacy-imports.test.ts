@@ -19,7 +19,7 @@ test('only the listed files import from a legacy folder', () => {
     .flatMap((name) =>
       readdirSync(join(packages, name, 'src'), { recursive: true }).map((path) => `${name}/src/${path}`.replaceAll('\\', '/')),
     )
-    .filter((path) => /\.tsx?$/.test(path) && !/\/legacy\/|\/deprecated\.ts$/.test(path))
+    .filter((path) => /\.tsx?$/.test(path) && !/\/legacy\//.test(path))
     .filter((path) => /from '[^']*\/legacy\//.test(readFileSync(join(packages, path), 'utf8')));
   expect(importers.sort()).toEqual(LEGACY_IMPORTERS);
 });

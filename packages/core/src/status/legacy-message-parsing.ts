@@ -41,7 +41,7 @@ export const legacyText = {
    */
   withoutMemberAdvice: (text: string): string => text.replace(/: node\.members\.change.*/, ''),
 
-  /** Replaces the deprecated method in `BELIEVE_CLOCKS_ADVICE` with its current name. */
+  /** Replaces the former method in `BELIEVE_CLOCKS_ADVICE` with its current name. */
   withCurrentClockAdvice: (text: string): string =>
     text.replace(legacyText.BELIEVE_CLOCKS_ADVICE, 'call node.resyncLogTime() at the leader'),
 

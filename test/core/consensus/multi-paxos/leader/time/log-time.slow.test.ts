@@ -126,7 +126,7 @@ describe('log time', () => {
     ['at once', 0],
     ['slowly', 200],
   ])('does not fall back if the last entries of a crashed leader reach all other acceptors late, and %s', (_, gapMs) => {
-    const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: { election: { least: 60_000, most: 70_000 } } }).runFor(1000);
+    const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: { election: { min: 60_000, max: 70_000 } } }).runFor(1000);
     const backlog = Array.from({ length: 6 }, () => {
       t.submit('A', 'x', 60_000);
       const late = t.deliverAll('A').hold('A→B,C', 'accept');
@@ -141,7 +141,7 @@ describe('log time', () => {
   });
 
   test('does not fall back if a candidate receives its promises late', () => {
-    const t = write(ScriptedCluster.withLeader('A', ['A', 'B'], { options: { election: { least: 60_000, most: 70_000 } } }), 'A');
+    const t = write(ScriptedCluster.withLeader('A', ['A', 'B'], { options: { election: { min: 60_000, max: 70_000 } } }), 'A');
     const promises = t.crash('A').holdAll('C→B', 'timeReckoned', 'promise');
     t.wait(60_000).trigger('B', 'leader', { kind: 'electionTimer' }).runFor(20_000).heal();
     expect(promises).not.toEqual([]);
