@@ -157,8 +157,6 @@ export class Quiescence {
     const { acceptors, leaders, learners } = this.placement;
     // A leader without a local learner cannot quiesce, because it must monitor the learners of other nodes.
     if (!hasNodeHeartbeats(this.context) || !learners.includes(this.context.self.node)) return false;
-    // Waking restarts check-quorum, which would then never notice that this node's disk has hung.
-    if (acceptors.includes(this.context.self.node) && !isResponsive(this.context.self.node)) return false;
     // Check the liveness of every node, without stopping early, because node-level heartbeats are sent only to nodes that were checked.
     return [...acceptors, ...leaders].filter((node) => !isNodeAlive(this.context, node) && isResponsive(node)).length === 0;
   }
