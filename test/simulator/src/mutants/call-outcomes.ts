@@ -87,7 +87,7 @@ export const callOutcomeMutants: readonly Mutant[] = [
     file: 'packages/fast-paxos/src/log/fast-acceptor.ts',
     find: "if (role === 'proposer' && entries.some(({ until }) => until !== undefined && until < this.voting.logTime))",
     replace: 'if (false)',
-    also: { file: 'packages/fast-paxos/src/log/fast-acceptor.ts', find: 'timeCheck.isOutdated(time)', replace: 'false' },
+    also: { file: 'packages/fast-paxos/src/log/fast-acceptor.ts', find: 'this.voting.timeCheck.isOutdated(time)', replace: 'false' },
     breaks: 'an acceptor does not vote for an expired command, even without a leader',
     protocol: 'fast-paxos',
   },
