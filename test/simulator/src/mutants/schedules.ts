@@ -55,7 +55,7 @@ const SETTLED_WITHOUT_B: readonly Step[] = [
   release('*', 'b'),
 ];
 
-/** Votes reach a majority of five 8 s late, so that its log time falls behind. Only one of its acceptors is in the next majority. */
+/** Votes reach a majority of five 1.5 s late, so that its log time falls behind. Only one of its acceptors is in the next majority. */
 const TWO_MAJORITIES: readonly Step[] = [
   ...[
     campaign('a'),
@@ -63,7 +63,7 @@ const TWO_MAJORITIES: readonly Step[] = [
     pass(50),
     connect('abc', lost('b', '*'), lost('c', '*'), held('a', 'b'), held('a', 'c')),
     ask('a'),
-    pass(8000),
+    pass(1500),
   ],
   ...[
     release('a', '*'),
@@ -290,7 +290,7 @@ const ROWS: readonly Row[] = [
     ],
   ],
   ['latest-clock-counts', 'LogTimeAsSpecified', 'multi-paxos', 3, 1, [clocks(600_000, 'b'), ...restart('b'), campaign('b')]],
-  ['newest-voters-outvoted', 'LogTimeSteady', 'multi-paxos', 5, 1, TWO_MAJORITIES],
+  ['newest-voters-outvoted', 'LogTimeAsSpecified', 'multi-paxos', 5, 1, TWO_MAJORITIES],
   [
     'lease-ends-by-log-time',
     'LeaseKept',
@@ -299,7 +299,7 @@ const ROWS: readonly Row[] = [
     1,
     [ask('a', 12), pass(50), clocks(600_000, 'abc'), ...restart('abc'), pass(1500), ask('a', 12)],
   ],
-  ['two-lock-holders', 'LogTimeSteady', 'multi-paxos-locks', 5, 1, TWO_MAJORITIES],
+  ['two-lock-holders', 'LogTimeAsSpecified', 'multi-paxos-locks', 5, 1, TWO_MAJORITIES],
   [
     'ahead-forgotten',
     'LogTimeAsSpecified',
