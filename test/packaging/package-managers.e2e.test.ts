@@ -96,12 +96,12 @@ const SHARED = `
 `;
 /** Imports every entry point that the shared package does, so that its compilation checks all their declarations. */
 const APPLICATION = `
-  import { logOf } from 'synod';
+  import type {} from 'synod';
   import type {} from 'synod/core';
   import type {} from 'synod/storage-file';
   import { calls, counters, node } from '@theirs/shared';
   console.log(await calls.add(2), await calls.total());
-  for await (const { command, result } of node.of(logOf(counters)).changes()) {
+  for await (const { command, result } of node.of(counters.group).changes()) {
     console.log(command, result);
     break;
   }
