@@ -8,7 +8,8 @@ beforeAll(buildDriver);
 /** Runs `body` beside a node with an in-memory database and a budget of 128 MiB, and returns its result. `shell` prepares the process. */
 const resultOf = async (body: string, shell = 'true'): Promise<unknown> => {
   const program = `
-    import { colocated, memoryBudget, MemoryNetwork, memoryStorage, memoryTransport, NativeMemory, startNode } from '@synod/core';
+    import { colocated, memoryBudget, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
+    import { NativeMemory } from '@synod/core/internal';
     import { sqliteDatabase } from '@synod/sqlite';
     const [shop, MIB] = [sqliteDatabase(), 2 ** 20];
     const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), memoryBudget(128 * MIB), shop];
