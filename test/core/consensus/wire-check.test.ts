@@ -13,6 +13,6 @@ test('a message that its receiver would reject fails the test when it is sent', 
     });
   expect(send(4_075_729)).not.toThrow();
   expect(send(4_075_729.23)).toThrow(
-    'B would refuse synod:throttleForSnapshotTransfer of A: malformed: a slower from A: expected a whole number',
+    'B would refuse synod:throttleForSnapshotTransfer of A: malformed: a synod:throttleForSnapshotTransfer from A: expected a whole number',
   );
 });

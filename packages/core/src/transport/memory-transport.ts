@@ -1,4 +1,4 @@
-import { asapScheduler, defer, EMPTY, type Observable, of, type SchedulerLike, Subject, throwError } from 'rxjs';
+import { asapScheduler, defer, EMPTY, type Observable, of, Subject, throwError } from 'rxjs';
 import type { NodeScheduler } from '../actor/actor-scheduler.js';
 import { EVERY_NODE } from '../actor/address.js';
 import { ConfigurationError, StoppedError } from '../errors.js';

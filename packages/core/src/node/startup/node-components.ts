@@ -33,8 +33,8 @@ import {
   type WallClock,
 } from '../../wiring/injection-tokens.js';
 import { get, optional } from '../../wiring/resolve-dependencies.js';
-import { SuspendDetector } from '../suspend-detector.js';
 import { BackgroundServices } from './background-services.js';
+import { SuspendDetector } from './suspend-detector.js';
 
 /**
  * The components that a node has for its whole lifetime, even before it knows its cluster: transport, storage, scheduler, logger and

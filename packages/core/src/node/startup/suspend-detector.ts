@@ -1,6 +1,6 @@
 import { filter, interval, type Observable, type SchedulerLike, share } from 'rxjs';
-import type { SuspendedTime } from '../actor/actor.js';
-import type { WallClock } from '../wiring/injection-tokens.js';
+import type { SuspendedTime } from '../../actor/actor.js';
+import type { WallClock } from '../../wiring/injection-tokens.js';
 
 /** An idle leader reads no clock, so no event reports a suspend. */
 const CHECK_INTERVAL_MS = 1000;
