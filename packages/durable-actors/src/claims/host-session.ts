@@ -170,10 +170,10 @@ export class HostSession implements Session {
 
   #renew(kind: 'resume' | 'renew'): void {
     const now = this.context.scheduler.now();
-    const windowMs = UNCONFIRMED_LEASE_FRACTION * this.lease.durationMs;
-    if (now - (this.#unconfirmedSince ??= now) > windowMs) return;
-    // Each result of a slow log restarts the window, so the renewals of one window are also the limit of those in flight.
-    if (this.#pendingRenewals > windowMs / RENEW_INTERVAL_MS) return;
+    const { durationMs } = this.lease;
+    if (now - (this.#unconfirmedSince ??= now) > UNCONFIRMED_LEASE_FRACTION * durationMs) return;
+    // Overlapping renewals keep the lease on a slow log. Behind those of a whole lease, another one would be confirmed too late.
+    if (this.#pendingRenewals >= durationMs / RENEW_INTERVAL_MS) return;
     this.#lastRenewalAt = now;
     this.#pendingRenewals++;
     this.context.store.queueOperation({ kind }, maxJsonBytes(0), () => {
