@@ -105,18 +105,19 @@ test('the panel of a link closes with Escape and with its button, and Space open
 
 test('a reload restores the step of a lesson, and the present of a custom simulation', async () => {
   const { page, problems } = await open('#highest');
-  await stepUntil(page, '3/6');
+  await stepUntil(page, '2/6');
   await page.reload();
-  await page.getByText('3/6').waitFor();
-  await node(page, 'c').click();
-  await page.getByRole('button', { name: 'restart' }).click();
-  await page.getByRole('button', { name: /^node c:(?! down)/ }).waitFor();
+  await page.getByText('2/6').waitFor();
+  await node(page, 'b').click();
+  await page.getByRole('button', { name: 'crash' }).click();
+  await page.getByRole('button', { name: 'node b: down' }).waitFor();
   await page.getByRole('button', { name: 'back', exact: true }).click();
   const time = (): Promise<string> => page.locator('.time input').inputValue();
   await page.getByRole('button', { name: 'play', exact: true }).waitFor();
   const before = await time();
   await page.reload();
   await expect.poll(time).toBe(before);
+  await page.getByText('This is a custom simulation.').waitFor();
   expect(problems).toEqual([]);
 });
 
