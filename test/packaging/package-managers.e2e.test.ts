@@ -101,7 +101,7 @@ const APPLICATION = `
   import type {} from 'synod/storage-file';
   import { calls, counters, node } from '@theirs/shared';
   console.log(await calls.add(2), await calls.total());
-  for await (const { command, result } of node.of(counters.group).changes()) {
+  for await (const { command, result } of node.of(counters).changes()) {
     console.log(command, result);
     break;
   }

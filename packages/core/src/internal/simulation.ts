@@ -18,7 +18,7 @@ export { validity } from '../simulation/invariants/synod/validity.js';
 export { slotsIn, summarizeCommand } from '../simulation/playground-adapters/entry-summaries.js';
 export { logStage, stagedLog } from '../simulation/playground-adapters/log-protocol-adapter.js';
 export { multiPaxosStage } from '../simulation/playground-adapters/multi-paxos.js';
-export type { Cell, FixedQuorums, ProtocolAdapter, Reading, Staged } from '../simulation/playground-adapters/protocol-adapter.js';
+export type { Cell, FixedQuorums, OwnStep, ProtocolAdapter, Reading, Staged } from '../simulation/playground-adapters/protocol-adapter.js';
 export { registerStage } from '../simulation/playground-adapters/register.js';
 export { synodStage } from '../simulation/playground-adapters/synod.js';
 export { SimulatedNetwork } from '../simulation/simulated-network.js';

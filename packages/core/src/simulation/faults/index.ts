@@ -8,7 +8,6 @@ export * from './client.js';
 export * from './disk.js';
 export type { Fault, FaultKind } from './fault.js';
 export * from './network.js';
-export { bridges, chains, constrained, leaderOf, quorumLosses, rings } from './partial-partitions.js';
 export * from './process.js';
 
 /** All network, disk, process and client faults. */

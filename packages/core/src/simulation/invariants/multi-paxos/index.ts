@@ -28,9 +28,6 @@ import { snapshotSound } from './snapshot-sound.js';
 import { validity } from './validity.js';
 import { windowRespected } from './window-respected.js';
 
-export { evidence as multiPaxosEvidence } from './acceptor-evidence.js';
-export { multiPaxosCoverage } from './coverage.js';
-
 export interface MultiPaxosInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'> & Partial<Pick<Topology, 'nodes' | 'roles'>>;
   /** The settings given to `multiPaxos`. */

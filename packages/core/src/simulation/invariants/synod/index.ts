@@ -9,8 +9,6 @@ import { asSpecified } from './as-specified.js';
 import { oneDecision } from './one-decision.js';
 import { validity } from './validity.js';
 
-export { synodCoverage } from './coverage.js';
-
 /** Options of `synodInvariants`. */
 export interface SynodInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'>;
