@@ -3,7 +3,7 @@ import { Coordinator, LockClient } from '@synod/coordination';
 import { silentLogger } from '@synod/core';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { anySignal, whenAborted } from '../../packages/coordination/src/abort-signals.js';
-import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
 import { FakeGroup } from './fake-group.js';
 import { fakeClocks } from './fake-timers.js';
 

@@ -2,7 +2,7 @@ import { Coordinator, LockClient } from '@synod/coordination';
 import { silentLogger } from '@synod/core';
 import { describe, expect, test, vi } from 'vitest';
 import { CronSchedule } from '../../packages/coordination/src/cron-schedule.js';
-import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
 import { FakeGroup } from './fake-group.js';
 import { fakeClocks } from './fake-timers.js';
 

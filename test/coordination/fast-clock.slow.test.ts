@@ -1,7 +1,7 @@
 import type { LockCommand, LockResult } from '@synod/coordination';
 import { group, multiPaxos, SCHEDULER, stateMachine } from '@synod/core';
 import { expect, test } from 'vitest';
-import { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
+import { LockTableV1 as LockTable } from '../../packages/coordination/src/legacy/lock-table-v1.js';
 import { MachineClock } from '../../packages/core/src/simulation/machine-clock.js';
 import { constantPart } from '../support/part.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';

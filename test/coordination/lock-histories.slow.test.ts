@@ -1,8 +1,8 @@
 import type { LockCommand, QueueResult } from '@synod/coordination';
 import { allFaults, processFaults, rough, simulate } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
-import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+import { LockTableV1 as LockTable } from '../../packages/coordination/src/legacy/lock-table-v1.js';
+import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
 import { seeds } from '../support/tier.js';
 import { type LockMachine, lockSubject } from './lock-history.js';
 

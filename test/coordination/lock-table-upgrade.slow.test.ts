@@ -3,7 +3,7 @@ import { stateMachine } from '@synod/core';
 import { simulateUpgrade, type UpgradeSimulationOptions } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { expect, test } from 'vitest';
-import { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
+import { LockTableV1 as LockTable } from '../../packages/coordination/src/legacy/lock-table-v1.js';
 import { byTier, FIRST_SEED } from '../support/tier.js';
 import { A_DAY_BEFORE } from './lock-history.js';
 

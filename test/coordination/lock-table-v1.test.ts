@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
+import { LockTableV1 as LockTable } from '../../packages/coordination/src/legacy/lock-table-v1.js';
 
 const at = (time: number, index = 0) => ({ time, index });
 const acquire = (holder: string, lease = 100, lock = 'x') => ({ do: 'acquire', lock, holder, lease }) as const;

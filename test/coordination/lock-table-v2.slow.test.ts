@@ -1,8 +1,8 @@
 import type { QueueCommand } from '@synod/coordination';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
-import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+import type { LockTableV1 as LockTable } from '../../packages/coordination/src/legacy/lock-table-v1.js';
+import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
 
 const at = (time: number, index = 0) => ({ time, index });
 

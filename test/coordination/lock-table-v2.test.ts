@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { Held, LockCommand, LockResult, QueueCommand, QueueResult } from '@synod/coordination';
 import { describe, expect, test } from 'vitest';
-import { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
-import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+import { LockTableV1 as LockTable } from '../../packages/coordination/src/legacy/lock-table-v1.js';
+import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
 
 const at = (time: number, index = 0) => ({ time, index });
 const DAY = 86_400_000;

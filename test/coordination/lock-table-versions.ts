@@ -1,7 +1,7 @@
 import type { Held, QueueCommand, QueueResult } from '@synod/coordination';
 import { type StateMachinePart, stateMachine } from '@synod/core';
-import { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
-import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+import { LockTableV1 as LockTable } from '../../packages/coordination/src/legacy/lock-table-v1.js';
+import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
 
 export type LockPart = StateMachinePart<QueueCommand, QueueResult, string, Held | null>;
 

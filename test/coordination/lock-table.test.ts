@@ -2,8 +2,8 @@ import type { QueueCommand } from '@synod/coordination';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type ExpireCommand, LEASE_SUMMARY_QUERY } from '../../packages/coordination/src/leases-by-duration.js';
+import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
 import { LockTable } from '../../packages/coordination/src/lock-table.js';
-import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 
 const LEASE = 10_000;
 const HOUR = 3_600_000;

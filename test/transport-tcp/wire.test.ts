@@ -6,7 +6,7 @@ test('a hello is accepted only with the same cluster name, the same protocol ver
   for (const hello of [
     { node: 'a', kind: 'node' } as const,
     { node: 'shop', kind: 'client' } as const,
-    { node: 'a', kind: 'node', takesParts: true } as const,
+    { node: 'a', kind: 'node', acceptsFragments: true } as const,
   ])
     expect(readHello(writeHello(hello, cluster), cluster)).toEqual(hello);
   for (const other of ['another', 'our shop', `${cluster} more`, cluster.toUpperCase()])

@@ -2,10 +2,10 @@ import { localReplica, NODE_IDENTITY, SCHEDULER, StateMachinePart, stateMachine 
 import { type ClientPort, PROTOCOL } from '@synod/core/consensus';
 import { wrapProtocol } from '@synod/core/internal';
 import { LeaseExpirer, type MonitorClient } from './lease-expirer.js';
+import { LockTableV1 } from './legacy/lock-table-v1.js';
+import { LockTableV2 } from './legacy/lock-table-v2.js';
 import type { Held, QueueCommand, QueueResult } from './lock-commands.js';
 import { LockTable } from './lock-table.js';
-import { LockTableV1 } from './lock-table-v1.js';
-import { LockTableV2 } from './lock-table-v2.js';
 
 /**
  * Creates the lock state machine for a group: `group('locks', multiPaxos(), lockTable())`. The newest version activates once all nodes

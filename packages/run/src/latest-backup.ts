@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { StorageError } from '@synod/core';
-import { backupPieces } from '@synod/core/internal';
+import { backupChunks } from '@synod/core/internal';
 import { ConfigError } from './settings/config-error.js';
 
 interface Candidate {
@@ -51,7 +51,7 @@ const readAll = async (files: readonly string[], extent: 'header' | 'whole'): Pr
 const read = async (file: string, extent: 'header' | 'whole'): Promise<Candidate> => {
   let header: Candidate | undefined;
   const stream = createReadStream(file);
-  const pieces = backupPieces(file, stream, ({ cluster, time }) => {
+  const pieces = backupChunks(file, stream, ({ cluster, time }) => {
     header ??= { file, cluster, time, clusterIds: [], nextSlots: new Map() };
   });
   try {

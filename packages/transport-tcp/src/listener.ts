@@ -21,7 +21,7 @@ export interface ListenerOptions {
   readonly certificates: CertificateReloader | undefined;
   readonly keys: PreSharedKeys | undefined;
   /** TLS handshake timeout in ms. */
-  readonly patience: number;
+  readonly handshakeTimeoutMs: number;
   /** Called with each new connection, after its TLS handshake. The socket may be evicted until `admit` is called. */
   readonly accept: (socket: Socket, admit: () => void) => void;
   /** Called with the reason whenever a connection is refused. */
@@ -87,7 +87,7 @@ const handshakeFailure = (error: Error): Diagnosed<ConnectionDiagnosis> =>
 /** `handshaking` holds the keys of the connections in a TLS handshake, because a closed TLS socket does not report its address. */
 const secureServer = (
   certificates: CertificateReloader,
-  { patience, refused }: ListenerOptions,
+  { handshakeTimeoutMs, refused }: ListenerOptions,
   handshaking: Set<string>,
   accept: (socket: Socket) => void,
 ): Server => {
@@ -98,7 +98,7 @@ const secureServer = (
   let active = certificates.current();
   const server = createSecureServer(
     // Verify client certificates in the callback below, because Node would reject unauthorized clients without reporting their address.
-    { ...active, noDelay: true, requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3', handshakeTimeout: patience },
+    { ...active, noDelay: true, requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3', handshakeTimeout: handshakeTimeoutMs },
     (socket) => {
       handshaking.delete(connectionKeyOf(socket));
       if (socket.authorized) accept(socket);

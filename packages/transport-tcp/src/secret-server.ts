@@ -16,10 +16,13 @@ const MISMATCH = { code: 'SECRET_MISMATCH' } as const;
 /** Creates the server of a node that has a secret. The first bytes of a connection show whether it uses TLS. */
 export const secretServer = (
   keys: PreSharedKeys,
-  { patience, refused }: { readonly patience: number; readonly refused: (reason: string, diagnosis?: ConnectionDiagnosis) => void },
+  {
+    handshakeTimeoutMs,
+    refused,
+  }: { readonly handshakeTimeoutMs: number; readonly refused: (reason: string, diagnosis?: ConnectionDiagnosis) => void },
   accept: (socket: Socket) => void,
 ): Server => {
-  const secure = createSecureServer({ ...keys.serverOptions, handshakeTimeout: patience }, accept);
+  const secure = createSecureServer({ ...keys.serverOptions, handshakeTimeout: handshakeTimeoutMs }, accept);
   secure.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
     const from = `from ${socket.remoteAddress ?? 'an unknown address'}`;
     if (error.code?.startsWith('ERR_SSL_'))
@@ -33,7 +36,7 @@ export const secretServer = (
     else {
       refused(`from ${socket.remoteAddress}: ${why}, but this node has one: ${SECRET_MISMATCH_ADVICE}`, MISMATCH);
       socket.end(writeRefusal(`it requires a secret, but this node has none: ${SECRET_MISMATCH_ADVICE}`, MISMATCH));
-      const timer = setTimeout(() => socket.destroy(), patience);
+      const timer = setTimeout(() => socket.destroy(), handshakeTimeoutMs);
       socket.once('close', () => clearTimeout(timer));
     }
     socket.resume();

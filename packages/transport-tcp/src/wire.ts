@@ -99,7 +99,7 @@ export interface Hello {
   /** The sender's kind. A node listens for connections; a client does not. */
   readonly kind: 'node' | 'client';
   /** True if the sender accepts fragmented frames. */
-  readonly takesParts?: boolean;
+  readonly acceptsFragments?: boolean;
   /** True if the sender accepts a client's `instance`. */
   readonly supportsInstances?: boolean;
   /** True if the sender understands a refusal in place of the hello. Otherwise a node of 0.13 sends none. */
@@ -116,9 +116,12 @@ const REFUSALS_CAPABILITY = 'refusals';
  * Encodes the handshake message: one line each for the protocol version, the node name and its kind (node or client), then the cluster
  * name. Later versions may append words to the kind line.
  */
-export const writeHello = ({ node, kind, takesParts, supportsInstances, readsRefusals, instance }: Hello, cluster: string): Uint8Array => {
+export const writeHello = (
+  { node, kind, acceptsFragments, supportsInstances, readsRefusals, instance }: Hello,
+  cluster: string,
+): Uint8Array => {
   const capabilities = [
-    takesParts && FRAGMENTS_CAPABILITY,
+    acceptsFragments && FRAGMENTS_CAPABILITY,
     supportsInstances && INSTANCES_CAPABILITY,
     readsRefusals && REFUSALS_CAPABILITY,
   ];
@@ -148,7 +151,7 @@ export const readHello = (hello: Uint8Array, cluster: string): Hello => {
   return {
     node,
     kind: what === 'client' ? 'client' : 'node',
-    ...(more.includes(FRAGMENTS_CAPABILITY) && { takesParts: true }),
+    ...(more.includes(FRAGMENTS_CAPABILITY) && { acceptsFragments: true }),
     ...(more.includes(INSTANCES_CAPABILITY) && { supportsInstances: true }),
     ...(more.includes(REFUSALS_CAPABILITY) && { readsRefusals: true }),
     ...(instance !== undefined && { instance }),

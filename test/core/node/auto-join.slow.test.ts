@@ -172,15 +172,15 @@ describe('a cluster with refuseAutoJoin', () => {
     expect(refusing().wipe('a').startAll(['a']).run(4000).crash('b').add('a', 3)).toBe(3);
   });
 
-  test.each(['this release', '0.8'])('lets a node of %s resume its addition', (release) => {
-    const cluster = refusing().startAll(['d'], { join: ['a'], ...(release === '0.8' && { parts: [counters, second] }) });
+  test.each([true, false])('lets a node resume its addition (its request is approved: %s)', (isApproved) => {
+    const cluster = refusing().startAll(['d'], { join: ['a'], ...(!isApproved && { parts: [counters, second] }) });
     cluster.outcome(
       cluster
         .node('a')
         .of(counters)
         .changeMembers$({ add: ['d'] }),
     );
-    if (release === '0.8') cluster.change('d', { add: ['d'], unlessRemoved: true });
+    if (!isApproved) cluster.change('d', { add: ['d'], unlessRemoved: true });
     expect(cluster.run(4000).members('a')).toEqual(['abcd', 'abcd']);
   });
 });

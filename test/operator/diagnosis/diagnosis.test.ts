@@ -270,7 +270,7 @@ test('a difference between two clocks is reported once, without blaming either',
 });
 
 test('log time that is behind is reported with the command that resynchronizes it', () => {
-  const reason = 'log time is 90 s behind the clocks; if you cannot wait, call node.believeClocks() at the node that leads';
+  const reason = 'log time is 90 s behind the clocks; if you cannot wait, call node.resyncLogTime() at the leader';
   const [finding] = foundIn(answer('a', { warnings: [{ event: 'log time behind', reason, at: 1 }] }), answer('b'), answer('c'));
   expect(finding).toMatchObject({
     code: 'LOG_TIME_BEHIND',

@@ -188,9 +188,6 @@ export const message = <M extends Message>(kind: M['kind'], fields: FieldsOf<M>)
  * Extends a message codec with optional trailing fields; only ever append to them. Absent fields after the last present one are omitted, so
  * a message without any keeps its original encoding. The message must be correct without these fields, since older nodes neither send nor
  * read them. If it would not be, define a new message kind.
- *
- * Nodes built before commit 402fed79 lose the rest of the frame after such a field. While they may run alongside newer nodes, send the
- * information in a new message (`since`).
  */
 export const withLater = <M extends Message, Later extends object>(
   codec: MessageCodec<M>,

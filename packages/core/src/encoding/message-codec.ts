@@ -30,7 +30,7 @@ export interface MessageCodec<M extends Message = Message> {
    * True if the message bypasses the cluster id check: it is also accepted from nodes of other clusters, and from nodes that do not know
    * their cluster yet.
    */
-  readonly forStrangers?: true;
+  readonly isAcceptedFromAnyCluster?: true;
   /** @internal Returns false if `role` may send this kind, but not with this content. The message is then dropped. */
   isValidFrom?(role: string, message: M): boolean;
   /**

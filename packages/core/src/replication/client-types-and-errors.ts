@@ -118,11 +118,11 @@ export interface MemberChanges {
    * then lost permanently before the change completes, no further change is possible. A single-member group can only grow with this option.
    */
   readonly force?: boolean;
-  /** @internal Refuses the change if it would bring back a node that was removed meanwhile. Leaders of releases up to 0.7 ignore it. */
+  /** @internal Refuses the change if it would bring back a node that was removed meanwhile. */
   readonly unlessRemoved?: boolean;
   /**
    * Marks an automatic addition that `refuseAutoJoin` does not refuse: a resumed one, or one by a job with the operator's token. It still
-   * waits until the majority does not depend on the new node. Leaders of releases up to 0.8 ignore it.
+   * waits until the majority does not depend on the new node.
    * @internal
    */
   readonly isApprovedJoin?: boolean;

@@ -47,6 +47,6 @@ export const legacyText = {
 
   // Message phrases that one package writes, and another package searches for or removes. Both packages use these constants.
   DEADLINE_ADVICE: '; calls with a longer { deadline } wait for that',
-  BELIEVE_CLOCKS_ADVICE: 'call node.believeClocks() at the node that leads',
+  BELIEVE_CLOCKS_ADVICE: 'call node.resyncLogTime() at the leader',
   NO_PROPOSER_ANSWERED: 'no proposer answered in time',
 } as const;

@@ -20,15 +20,15 @@ export interface ClusterIdHandshake {
   /** Returns the message that identifies this node's cluster at the start of a frame to `node`, which may be `EVERY_NODE`. */
   headerMessageFor(node: string): HandshakeMessage | undefined;
   /**
-   * Returns the bytes that identify the sender's cluster (its introduction), read from the first message of a frame. Returns undefined if
+   * Returns the bytes that identify the sender's cluster, read from the first message of a frame. Returns undefined if
    * that message is of another kind. Throws `MalformedError`.
    */
   headerIn(handshakeMessage: HandshakeMessage): Uint8Array | undefined;
   /**
-   * Checks the cluster identification (`introduction`) in a frame from node `from`, and returns the reason for rejecting the frame, if any.
-   * `introduction` is undefined if the frame has none, like those of a node that is looking for its cluster.
+   * Checks the cluster-id header in a frame from node `from`, and returns the reason for rejecting the frame, if any.
+   * `encodedHeader` is undefined if the frame has none, like those of a node that is looking for its cluster.
    */
-  checkHeader(from: string, introduction: Uint8Array | undefined): HandshakeRejection | undefined;
+  checkHeader(from: string, encodedHeader: Uint8Array | undefined): HandshakeRejection | undefined;
 }
 
 /** Disables the handshake: sends no cluster id and accepts every sender. */

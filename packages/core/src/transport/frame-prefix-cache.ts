@@ -13,7 +13,7 @@ interface SentPrefix {
 interface ReceivedPrefix {
   readonly bytes: Uint8Array;
   readonly from: string;
-  readonly introduction: Uint8Array;
+  readonly encodedHeader: Uint8Array;
 }
 
 /**
@@ -48,8 +48,12 @@ export class FramePrefixCache {
   }
 
   /** Remembers a valid prefix. The bytes are copied, because a transport may reuse its buffer. */
-  add(bytes: Uint8Array, from: string, introduction: Uint8Array): void {
-    remember(this.#received, this.#hashOfSender(bytes), { bytes: new Uint8Array(bytes), from, introduction: new Uint8Array(introduction) });
+  add(bytes: Uint8Array, from: string, encodedHeader: Uint8Array): void {
+    remember(this.#received, this.#hashOfSender(bytes), {
+      bytes: new Uint8Array(bytes),
+      from,
+      encodedHeader: new Uint8Array(encodedHeader),
+    });
   }
 
   #hashOfSender(frame: Uint8Array): number {

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { ConfigurationError } from '@synod/core';
-import { backupPieces } from '@synod/core/internal';
+import { backupChunks } from '@synod/core/internal';
 import { decodeEntry, timeOfEntry } from '../store/history-entry.js';
 import { decodeChunk, type SnapshotChunk } from '../store/snapshot.js';
 import { addressOf, describeMessage, describeState, statusOf, timeText } from './describe-stored.js';
@@ -51,7 +51,7 @@ function* recordsOf([table, rows]: SnapshotChunk, group: string): Generator<Expo
 
 /**
  * Streams the durable actors in a backup as batches of JSON records, with bounded memory. It reads the named groups, or all if `groups` is
- * empty. The record `end` follows only a complete backup. Throws the errors of `backupPieces`, or `ConfigurationError` (`UNKNOWN_GROUP`).
+ * empty. The record `end` follows only a complete backup. Throws the errors of `backupChunks`, or `ConfigurationError` (`UNKNOWN_GROUP`).
  */
 export async function* exportActors(
   label: string,
@@ -60,7 +60,7 @@ export async function* exportActors(
 ): AsyncGenerator<readonly ExportRecord[]> {
   const found = new Set<string>();
   let records = 0;
-  for await (const { group, index, piece } of backupPieces(label, backup)) {
+  for await (const { group, index, piece } of backupChunks(label, backup)) {
     if (groups.length > 0 && !groups.includes(group)) continue;
     if (index === 1 && STORE_HEADER.test(Buffer.from(piece.subarray(0, STORE_HEADER_BYTES)).toString('latin1'))) found.add(group);
     if (!found.has(group)) continue;

@@ -3,7 +3,7 @@ import fs, { createReadStream, type Stats } from 'node:fs';
 import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { backupPieces, retryIfBlocked } from '@synod/core/internal';
+import { backupChunks, retryIfBlocked } from '@synod/core/internal';
 import { CliError, ConnectionLostError, EXIT, usageError } from '../view/cli-error.js';
 
 const BACKUP_EXTENSION = '.backup';
@@ -44,7 +44,7 @@ export const writeChecked = async (
     } finally {
       await handle.close();
     }
-    for await (const _ of backupPieces(file, createReadStream(tempFile)));
+    for await (const _ of backupChunks(file, createReadStream(tempFile)));
     await retryIfBlocked(() => rename(tempFile, file));
     await syncParentDirectory(file);
     return size;
@@ -116,10 +116,10 @@ export const deleteOld = async (
   return deleted;
 };
 
-type BackupExtent = ReturnType<typeof backupPieces> extends AsyncGenerator<unknown, infer Extent> ? Extent : never;
+type BackupExtent = ReturnType<typeof backupChunks> extends AsyncGenerator<unknown, infer Extent> ? Extent : never;
 
 const extentOf = async (file: string): Promise<BackupExtent> => {
-  const pieces = backupPieces(file, createReadStream(file));
+  const pieces = backupChunks(file, createReadStream(file));
   for (;;) {
     const { done, value } = await pieces.next();
     if (done) return value;

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { backupPieces, retryIfBlockedSync } from '@synod/core/internal';
+import { backupChunks, retryIfBlockedSync } from '@synod/core/internal';
 import { syncDirectory } from '../database-file-handles.js';
 import { WAL_FLAG_OFFSETS } from '../database-store.js';
 import { connect, sqliteVersion } from '../load-driver.js';
@@ -78,7 +78,7 @@ const writePages = async (backup: AsyncIterable<Uint8Array>, file: number, optio
   const databases: string[] = [];
   let { database } = options;
   let bytes = 0;
-  for await (const { group, index, piece } of backupPieces(label, backup)) {
+  for await (const { group, index, piece } of backupChunks(label, backup)) {
     // In a backup, chunk 0 of each consensus group is its snapshot header. A SQLite database's pages follow, starting with the magic bytes.
     const isFirstPage = index === 1 && FILE_MAGIC.equals(piece.subarray(0, FILE_MAGIC.length));
     if (isFirstPage) {

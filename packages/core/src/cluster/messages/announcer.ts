@@ -55,5 +55,5 @@ export type AnnouncerMessage =
   | CheckpointDurable;
 
 export const announcerWire: Readonly<Record<'clusterIdAnnouncement', MessageCodec>> = {
-  clusterIdAnnouncement: { ...message<ClusterIdAnnouncement>('clusterIdAnnouncement', {}), forStrangers: true },
+  clusterIdAnnouncement: { ...message<ClusterIdAnnouncement>('clusterIdAnnouncement', {}), isAcceptedFromAnyCluster: true },
 };

@@ -169,8 +169,8 @@ const data = trailing(
 
 const wire: WireMessages<Gossip | TopologyRequest | TopologyResponse> = {
   gossip: gossipWire,
-  topologyRequest: { ...message<TopologyRequest>('topologyRequest', { round: trailing(index) }), forStrangers: true },
-  topologyResponse: { ...message<TopologyResponse>('topologyResponse', { ...news, founders, data }), forStrangers: true },
+  topologyRequest: { ...message<TopologyRequest>('topologyRequest', { round: trailing(index) }), isAcceptedFromAnyCluster: true },
+  topologyResponse: { ...message<TopologyResponse>('topologyResponse', { ...news, founders, data }), isAcceptedFromAnyCluster: true },
 };
 
 /** The id of the directory's group in frames. It is a constant, so that a node that knows nothing about the cluster can send requests. */

@@ -17,7 +17,7 @@ export interface Placement extends InitialMembers {
    */
   readonly told: readonly string[];
   /** True if votes go to all learners, including any added by a reconfiguration. */
-  readonly tellsAll: boolean;
+  readonly notifiesAllLearners: boolean;
 }
 
 /** Derives a group's placement from the topology. Throws `ConfigurationError` (`BAD_QUORUMS`). */
@@ -34,7 +34,7 @@ export const placementOf = (
     acceptors,
     learners,
     told: learning === 'all' ? learners : learning.distinguished,
-    tellsAll: learning === 'all',
+    notifiesAllLearners: learning === 'all',
     quorum: quorumsOf(acceptors, rule),
     began: topology,
     joins,

@@ -73,16 +73,16 @@ export const createDirectoryBinding = (
 
 export const directoryContextOf = (
   { configuredIdentity, identity, groups }: StartupContext,
-  { toldBy }: InitialTopology,
+  { joinedThrough }: InitialTopology,
   clusterIdentity: ClusterIdentity,
   readReplicas: ReadReplicas,
 ): DirectoryContext => ({
   topology: identity.topology,
   given: configuredIdentity.topology.nodes,
-  joinedThrough: toldBy,
+  joinedThrough,
   groups: new Map(groups.map(({ group, topology }) => [group.name, topology.nodes])),
   readReplicas,
-  takesPart: isMemberOrJoining(identity),
+  participates: isMemberOrJoining(identity),
   joined: configuredIdentity.join !== undefined,
   dataReport: (requester, isAdvertised) => clusterIdentity.dataReportFor(requester, isAdvertised),
 });

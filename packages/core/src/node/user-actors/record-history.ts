@@ -1,5 +1,5 @@
 import type { RecoveredRole } from '../../actor/actor.js';
-import { encodeCommands as joinPieces, decodeCommands as splitPieces } from '../../replication/log/batch-encoding.js';
+import { encodeCommands as joinChunks, decodeCommands as splitChunks } from '../../replication/log/batch-encoding.js';
 
 /** The first byte of each stored entry of a user actor, which marks the entry as a record or as a checkpoint. */
 const RECORD = 0;
@@ -35,7 +35,7 @@ export class RecordHistory {
 
   /** Replaces the history with a checkpoint. Returns the entry to persist. */
   addCheckpoint(chunks: readonly Uint8Array[]): Uint8Array {
-    return this.#add(entryOf(CHECKPOINT, joinPieces(chunks)));
+    return this.#add(entryOf(CHECKPOINT, joinChunks(chunks)));
   }
 
   /**
@@ -49,7 +49,7 @@ export class RecordHistory {
   recovered(): RecoveredRole {
     const contents = this.#entries.map((entry) => entry.slice(1));
     if (this.#entries[0]?.[0] !== CHECKPOINT) return { records: contents };
-    return { checkpoint: splitPieces(contents[0] as Uint8Array), records: contents.slice(1) };
+    return { checkpoint: splitChunks(contents[0] as Uint8Array), records: contents.slice(1) };
   }
 
   #add(entry: Uint8Array): Uint8Array {

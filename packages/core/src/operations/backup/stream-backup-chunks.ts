@@ -3,7 +3,7 @@ import { BackupReader } from '../../encoding/backup-reader.js';
 import type { BackupMetadata } from '../../encoding/backup-writer.js';
 
 /** One chunk of a group's snapshot in a backup. */
-export interface BackupPiece {
+export interface BackupChunk {
   readonly group: string;
   /** The position in the group's snapshot, from 0. */
   readonly index: number;
@@ -22,11 +22,11 @@ interface BackupExtent {
  * Streams the chunks of a backup with bounded memory. Only the end of the iteration shows that the backup is complete. Fails with the
  * `StorageError`s of `backupCopy`, or with the error of `bytes`. `onMetadata` is called repeatedly, also if the rest is damaged.
  */
-export async function* backupPieces(
+export async function* backupChunks(
   label: string,
   bytes: AsyncIterable<Uint8Array>,
   onMetadata?: (metadata: BackupMetadata) => void,
-): AsyncGenerator<BackupPiece, BackupExtent, undefined> {
+): AsyncGenerator<BackupChunk, BackupExtent, undefined> {
   const reader = new BackupReader(label);
   const counts = new Map<string, number>();
   for await (const chunk of bytes) {

@@ -1,5 +1,4 @@
 import { colocated } from '@synod/core';
-import type { Message } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { LogTruncationPolicy } from '../../../../../packages/core/src/consensus/multi-paxos/leader/log-truncation-policy.js';
 import { ScriptedCluster } from '../../scripted-cluster.js';
@@ -174,15 +173,5 @@ describe('an acceptor that has truncated slots for a later leader', () => {
     t.release(late).deliver('B→A', 'accepted').deliverAll('A');
     expect(t.gauges('B', 'acceptor')).toMatchObject({ promised: '1.A', truncatedBelow: t.gauges('C', 'acceptor').truncatedBelow });
     expect([t.outcome(x), t.applied('A')]).toEqual([undefined, ['hello from A']]);
-  });
-
-  test('does not vote there if it runs an older version: the leader learns the chosen value with another ballot', () => {
-    const t = ScriptedCluster.withLeader('A', ['A']).cut('A→B,C');
-    const x = t.submit('A', 'x');
-    t.heal()
-      .lose('*→*')
-      .send('B→A', 'acceptor', 'leader', { kind: 'truncated', ballot: { round: 1, node: 'A' }, below: 9 } as Message);
-    t.deliverAll();
-    expect([t.outcome(x), t.leads('A'), t.gauges('B', 'acceptor').promised]).toEqual([2, true, '2.A']);
   });
 });

@@ -1,10 +1,9 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import { Kind } from '../messages/kinds.js';
-import type { CatchUpRequest, CatchUpResponse, MultiPaxosMessage, SnapshotOffer } from '../messages.js';
+import type { CatchUpRequest, CatchUpResponse, MultiPaxosMessage } from '../messages.js';
 import type { MembershipView } from '../shared/membership-view.js';
 import type { CatchUpClient } from './catch-up/catch-up-client.js';
 import type { ReplicaRetentionPolicy } from './replica-retention-policy.js';
@@ -14,7 +13,7 @@ interface ProbeDependencies {
   readonly context: ActorContext;
   readonly effects: Effects<MultiPaxosMessage>;
   readonly membershipView: Pick<MembershipView, 'catchUpSources'>;
-  readonly replica: Pick<Replica, 'next' | 'format'>;
+  readonly replica: Pick<Replica, 'next'>;
   readonly catchUp: Pick<CatchUpClient, 'commit' | 'learnCommit' | 'requestSoon'>;
   readonly retention: Pick<ReplicaRetentionPolicy, 'isDormant' | 'hasDecidedLocally'>;
   readonly batcher: { flush(): void };
@@ -28,8 +27,6 @@ export class CommitIndexProbe {
   #nonce: number | undefined;
   /** The highest commit index that a peer has answered with. */
   #target: number | undefined;
-  /** By node, the slot in the request that it has not answered yet. */
-  readonly #pending = new Map<string, number>();
   #isTimerRunning = false;
 
   constructor(
@@ -55,7 +52,6 @@ export class CommitIndexProbe {
   onCommitIndexProbeTimer(): void {
     this.#isTimerRunning = false;
     if (this.#needsAnswer) this.start();
-    else this.#pending.clear();
   }
 
   /** Answers the request if it is a peer's probe, and returns true in that case. */
@@ -68,22 +64,14 @@ export class CommitIndexProbe {
     return true;
   }
 
-  /** Returns true if the response answers a probe, even one of an earlier incarnation. Up to 0.12, peers send entries and no nonce. */
-  onCatchUpResponse({ first, commit, nonce }: CatchUpResponse, peer: Address): boolean {
-    const isAnswer = nonce === undefined ? first === this.#pending.get(peer.node) : nonce === this.#nonce;
-    if (isAnswer) this.#onAnswer(commit, peer);
-    return isAnswer || nonce !== undefined;
-  }
-
-  /** Returns true if the offer is the answer of a peer of 0.12 or earlier. It must start no copy, since the local log may suffice. */
-  onSnapshotOffer({ next }: SnapshotOffer, peer: Address): boolean {
-    if (!this.#pending.has(peer.node)) return false;
-    this.#onAnswer(next, peer);
+  /** Returns true if the response answers a probe, even one of an earlier incarnation. */
+  onCatchUpResponse({ commit, nonce }: CatchUpResponse, peer: Address): boolean {
+    if (nonce === undefined) return false;
+    if (nonce === this.#nonce) this.#onAnswer(commit, peer);
     return true;
   }
 
-  #onAnswer(commit: number, { node, role }: Address): void {
-    this.#pending.delete(node);
+  #onAnswer(commit: number, { role }: Address): void {
     this.#target = Math.max(this.#target ?? 0, commit);
     // If only a witness is up, this node may have to lead. Its phase 1 then fetches the same entries.
     if (role !== 'learner') return;
@@ -94,16 +82,9 @@ export class CommitIndexProbe {
   }
 
   #ask(peer: Address): void {
-    const { context, effects, replica, catchUp } = this.learner;
-    // Older peers ignore the nonce, and answer only a request for a slot that they have. That slot identifies their answer, so a retry
-    // repeats it, in case the answer takes longer. An acceptor is asked for the newest slot, because it ignores a truncated one.
-    const repeated = peer.role === 'learner' ? this.#pending.get(peer.node) : undefined;
-    const next = repeated ?? Math.max(catchUp.commit, replica.next, 1) - 1;
+    const { context, effects, replica } = this.learner;
     this.#nonce ??= context.random.uint32();
-    this.#pending.set(peer.node, next);
-    // In a log of an old format, a peer may refuse a request with a nonce.
-    const isOldLog = replica.next > 0 && !impliesCapability(replica.format, 'appendedFields');
-    effects.send(peer, { kind: Kind.catchUpRequest, next, nonce: isOldLog ? undefined : this.#nonce });
+    effects.send(peer, { kind: Kind.catchUpRequest, next: replica.next, nonce: this.#nonce });
   }
 
   /** The only replica of a group needs no answer, and neither does one whose own node has decided entries as leader. */

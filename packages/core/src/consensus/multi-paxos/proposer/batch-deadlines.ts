@@ -1,6 +1,4 @@
 import { isLowerBallot } from '../../../replication/log/entry.js';
-import { impliesCapability } from '../../../replication/peer-capabilities.js';
-import { ballotNamed } from '../../ballot.js';
 import type { LeaderTimeInOffice, Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
 import { LogTimeDeadlines, type ProposalDeadline, ProposalDeadlines } from '../shared/proposal-deadlines.js';
@@ -16,17 +14,12 @@ const EMPTY_BYTES = new Uint8Array();
 
 /**
  * Computes the deadlines after which a proposer's batches can no longer take effect. Each request carries its deadline, either on the
- * target leader's clock or in log time. Log time is used by older leaders and by receivers other than the leader. (`RULES.md` §4.6)
+ * target leader's clock or in log time. Log time is used by receivers other than the leader, and until a leader has reported its clock. (`RULES.md` §4.6)
  */
 export class BatchDeadlines {
   readonly #proposalDeadlines: ProposalDeadlines;
   readonly #logTimeDeadlines: LogTimeDeadlines;
-  /** The leaders that have reported the time since their election, and so can check deadlines on their own clock. */
-  readonly #reportingNodes = new Set<string>();
-  /** The leaders that left a request unanswered and never reported their clock. They may run a release that only checks log time. */
-  readonly #legacyNodes = new Set<string>();
-  /** True if the log's format is so new that every node able to run it supports deadlines on the leader's clock. */
-  #excludesLegacyNodes = false;
+  #hasClockReport = false;
 
   constructor(options: Pick<MultiPaxosOptions, 'clockDrift' | 'election'>) {
     this.#proposalDeadlines = new ProposalDeadlines(options);
@@ -45,7 +38,7 @@ export class BatchDeadlines {
 
   /** True if every request for a new batch can have its deadline on the leader's clock, whichever node leads. */
   get hasLeaderClock(): boolean {
-    return this.hasLogTime && this.#excludesLegacyNodes;
+    return this.hasLogTime && this.#hasClockReport;
   }
 
   /** Returns the newest ballot whose leader has reported its clock. */
@@ -60,19 +53,8 @@ export class BatchDeadlines {
 
   /** Records a leader's report of the time since its election, received at local time `at`. Returns false if a later leader is known. */
   recordLeaderClock(clock: LeaderTimeInOffice, at: number): boolean {
-    const { node } = ballotNamed(clock.ballot);
-    this.#reportingNodes.add(node);
-    this.#legacyNodes.delete(node);
-    this.#excludesLegacyNodes ||= impliesCapability(clock.format, 'leaderClockDeadlines');
+    this.#hasClockReport = true;
     return this.#proposalDeadlines.recordLeaderClock(clock, at);
-  }
-
-  /**
-   * Records that `leader` did not respond. Unless it has reported its clock before, it may run an older version, so requests to it may fall
-   * back to deadlines in log time.
-   */
-  markLeaderSilent(leader: string): void {
-    if (!this.#reportingNodes.has(leader)) this.#legacyNodes.add(leader);
   }
 
   /**
@@ -84,13 +66,12 @@ export class BatchDeadlines {
   }
 
   /**
-   * Returns the request fields for a leader that checks deadlines on its own clock; undefined if it uses log time. After the batch's
+   * Returns the request fields with a deadline on the leader's clock; undefined if there is none yet. After the batch's
    * deadline, the request only asks for the outcome.
    */
   fieldsForLeaderClock(batch: Batch): (TimedPayload & ProposalDeadline) | undefined {
     const proposalDeadline = this.#proposalDeadlines.toLeaderDeadline(batch.deadline);
-    const usesLogTime = !this.canExpire(batch) || (this.#legacyNodes.has(batch.sentTo) && !this.#excludesLegacyNodes);
-    if (proposalDeadline === undefined || usesLogTime) return undefined;
+    if (proposalDeadline === undefined || !this.canExpire(batch)) return undefined;
     const until = batch.last?.ballot === proposalDeadline.ballot ? batch.last.until : 0;
     // Send the commands only until the batch's deadline. After it, send an empty payload, which only asks for the outcome.
     // Spec rule "send: until its deadline"

@@ -19,14 +19,14 @@ const EARLY_CHECKPOINT_FRACTION = 1 / 32;
 export class DiskHeadroom {
   readonly #reserve: number;
   /** Min bytes by which the log must grow between two checkpoints, even when disk space is low. */
-  readonly leastLogged: number;
+  readonly minLoggedBytes: number;
 
   constructor(
     private readonly context: Pick<ActorContext, 'freeBytes'>,
     { bytes }: Pick<MultiPaxosOptions['snapshot'], 'bytes'>,
   ) {
     this.#reserve = bytes * DISK_RESERVE_FRACTION;
-    this.leastLogged = bytes * EARLY_CHECKPOINT_FRACTION;
+    this.minLoggedBytes = bytes * EARLY_CHECKPOINT_FRACTION;
   }
 
   /** True if only the reserve is left. It is kept for votes on in-flight commands, for elections, and for checkpoints that free space. */

@@ -35,7 +35,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   members({ membership }: MembershipUpdate): void {
     this.#voter.learn(membership);
-    if (this.placement.tellsAll)
+    if (this.placement.notifiesAllLearners)
       this.#learners = membersWithRole(this.#members.membership.newest, 'learner').map(({ node }) => this.context.address('learner', node));
   }
 

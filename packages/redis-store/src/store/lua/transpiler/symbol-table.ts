@@ -3,7 +3,7 @@ const [MAX_LOCALS, MAX_UPVALUES] = [180, 55];
 
 interface Func {
   readonly blocks: Map<string, string>[];
-  readonly takesRest: boolean;
+  readonly isVariadic: boolean;
   readonly upvalues: Set<string>;
   locals: number;
   /** Number of temporary JavaScript variables that the translation of this function needs, for operands that are used twice. */
@@ -26,9 +26,9 @@ export class SymbolTable {
   /** True if `arg` is used within a function that takes `...`. Lua 5.1 declares a hidden local of that name there. */
   usesImplicitArg = false;
 
-  /** Opens a variable scope for a Lua function, or for the script itself. `takesRest` is true if the function accepts varargs (`...`). */
-  enterFunction(takesRest: boolean): void {
-    this.#functions.push({ blocks: [new Map()], takesRest, upvalues: new Set(), locals: 0, places: 0 });
+  /** Opens a variable scope for a Lua function, or for the script itself. `isVariadic` is true if the function accepts varargs (`...`). */
+  enterFunction(isVariadic: boolean): void {
+    this.#functions.push({ blocks: [new Map()], isVariadic, upvalues: new Set(), locals: 0, places: 0 });
   }
 
   /** Closes the scope of a function, and returns the names of its temporaries. */
@@ -65,7 +65,7 @@ export class SymbolTable {
 
   /** Returns the JavaScript name of a local, or undefined if no such local is in scope. */
   find(name: string): string | undefined {
-    this.usesImplicitArg ||= name === 'arg' && this.#functions.some(({ takesRest }) => takesRest);
+    this.usesImplicitArg ||= name === 'arg' && this.#functions.some(({ isVariadic }) => isVariadic);
     for (let at = this.#functions.length - 1; at >= 0; at--) {
       const { blocks } = this.#functions[at]!;
       for (let i = blocks.length - 1; i >= 0; i--) {
@@ -110,8 +110,8 @@ export class SymbolTable {
     return [...this.#changedByCalls].some((local) => this.#beforeCalls.has(local));
   }
 
-  get takesRest(): boolean {
-    return this.#current.takesRest;
+  get isVariadic(): boolean {
+    return this.#current.isVariadic;
   }
 
   get #current(): Func {

@@ -370,7 +370,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     if (this.tokenReader.skip('false')) return { js: 'false', kind: 'test' };
     if (this.tokenReader.skip('function')) return { js: this.#functionBody([]), kind: 'value' };
     if (this.tokenReader.is('{')) return this.#table();
-    if (this.tokenReader.skip('...')) return this.#symbolTable.takesRest ? { js: 'rest$', kind: 'rest' } : fail();
+    if (this.tokenReader.skip('...')) return this.#symbolTable.isVariadic ? { js: 'rest$', kind: 'rest' } : fail();
     return this.#suffixed();
   }
 
@@ -378,20 +378,20 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   #functionBody(implicitParameters: readonly string[]): string {
     this.tokenReader.expect('(');
     const parameters = [...implicitParameters];
-    let takesRest = false;
-    for (let hasMore = !this.tokenReader.is(')'); hasMore; hasMore = !takesRest && this.tokenReader.skip(',')) {
-      takesRest = this.tokenReader.skip('...');
-      if (!takesRest) parameters.push(this.tokenReader.name());
+    let isVariadic = false;
+    for (let hasMore = !this.tokenReader.is(')'); hasMore; hasMore = !isVariadic && this.tokenReader.skip(',')) {
+      isVariadic = this.tokenReader.skip('...');
+      if (!isVariadic) parameters.push(this.tokenReader.name());
     }
     this.tokenReader.expect(')');
-    this.#symbolTable.enterFunction(takesRest);
+    this.#symbolTable.enterFunction(isVariadic);
     const locals = parameters.map((name) => this.#symbolTable.declare(name));
     const body = this.#function(() => {
       const block = this.#block();
       this.tokenReader.expect('end');
       return block;
     });
-    return `function (${[...locals, ...(takesRest ? ['...rest$'] : [])].join(', ')}) {${body}}`;
+    return `function (${[...locals, ...(isVariadic ? ['...rest$'] : [])].join(', ')}) {${body}}`;
   }
 
   #table(): Expression {

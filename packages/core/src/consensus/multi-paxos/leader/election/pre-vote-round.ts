@@ -26,7 +26,6 @@ export class PreVoteRound {
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly membershipView: MembershipView,
     private readonly ballots: BallotAllocator,
-    private readonly skipsAppendedFields = (_node: string): boolean => true,
   ) {
     this.#era = ballots.era;
     this.#jointQuorum = membershipView.electorate(this.#era);
@@ -46,11 +45,10 @@ export class PreVoteRound {
     this.#jointQuorum = this.membershipView.electorate(this.#era);
     const supporters = this.#supporters();
     // Round up the time for which an acceptor must have had no leader contact, because the message encodes it as whole ms.
-    const probe = { kind: Kind.preVote, nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined } as const;
+    const probe = { kind: Kind.preVote, nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined, from } as const;
     for (const node of this.#jointQuorum.nodes) {
       if (this.#jointQuorum.hasAnswered(node, supporters)) continue;
-      const message = this.skipsAppendedFields(node) ? { ...probe, from } : probe;
-      this.membershipView.sendWithMembership(node, message, this.context, this.effects);
+      this.membershipView.sendWithMembership(node, probe, this.context, this.effects);
     }
   }
 

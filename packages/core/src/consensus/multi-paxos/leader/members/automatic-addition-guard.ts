@@ -64,7 +64,7 @@ export class AutomaticAdditionGuard {
 
   #unapprovedNodeIn(request: ChangeMembers): string | undefined {
     const node = request.isApprovedJoin ? undefined : this.newcomerIn(request);
-    // The addition has begun in another group. A node of release 0.8 does not report that in its request.
+    // The addition has begun in another group.
     return node !== undefined && [...this.#localMemberships].some(({ members }) => members.includes(node)) ? undefined : node;
   }
 }

@@ -47,7 +47,7 @@ interface Transfer {
    */
   size: number;
   /** Min time in ms for which the snapshot's sender may be silent before the transfer is abandoned. */
-  readonly patience: number;
+  readonly minTimeoutMs: number;
   readonly startedAt: number;
   lastResponseAt: number;
   /** Number of requests sent since the snapshot's sender last responded. */
@@ -60,8 +60,8 @@ interface Transfer {
   readonly early: Map<number, SnapshotFragment>;
 }
 
-const donorTimeoutMsOf = ({ patience, startedAt, lastResponseAt }: Transfer): number =>
-  Math.max(patience, Math.min((lastResponseAt - startedAt) * DONOR_TIMEOUT.part, DONOR_TIMEOUT.most));
+const donorTimeoutMsOf = ({ minTimeoutMs, startedAt, lastResponseAt }: Transfer): number =>
+  Math.max(minTimeoutMs, Math.min((lastResponseAt - startedAt) * DONOR_TIMEOUT.part, DONOR_TIMEOUT.most));
 
 /**
  * The receiving side of a snapshot transfer: fetches another learner's state fragment by fragment. A sliding window limits how far the
@@ -263,7 +263,7 @@ export class SnapshotFetcher {
       receiver,
       ackedBelow: receiver.expected,
       size: 0,
-      patience: minTimeoutMs,
+      minTimeoutMs,
       startedAt: now,
       lastResponseAt: now,
       asked: 0,

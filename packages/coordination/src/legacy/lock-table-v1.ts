@@ -1,7 +1,7 @@
 import { type LogPosition, msgpack, type StateMachine } from '@synod/core';
-import { ExpiryQueue } from './expiry-queue.js';
-import { tokenFloorAfterRestore } from './fencing-tokens.js';
-import { checkLease, checkLock, type Held, type LockCommand, type LockResult } from './lock-commands.js';
+import { ExpiryQueue } from '../expiry-queue.js';
+import { tokenFloorAfterRestore } from '../fencing-tokens.js';
+import { checkLease, checkLock, type Held, type LockCommand, type LockResult } from '../lock-commands.js';
 
 /**
  * Version 1 of the lock state machine, exported as `LockTable`. Leases expire by log time, and job names are never evicted. Existing logs

@@ -1,7 +1,7 @@
 import { type LogPosition, msgpack, type StateMachine } from '@synod/core';
-import { ExpiryQueue } from './expiry-queue.js';
-import { tokenFloorAfterRestore } from './fencing-tokens.js';
-import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from './lock-commands.js';
+import { ExpiryQueue } from '../expiry-queue.js';
+import { tokenFloorAfterRestore } from '../fencing-tokens.js';
+import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from '../lock-commands.js';
 import { snapshotCodecV1 as firstContents, type LockTableV1 } from './lock-table-v1.js';
 
 /** A waiter's ticket in the queue of a lock. */
