@@ -41,12 +41,8 @@ export const legacyText = {
    */
   withoutMemberAdvice: (text: string): string => text.replace(/: node\.members\.change.*/, ''),
 
-  /** Replaces the former method in `BELIEVE_CLOCKS_ADVICE` with its current name. */
-  withCurrentClockAdvice: (text: string): string =>
-    text.replace(legacyText.BELIEVE_CLOCKS_ADVICE, 'call node.resyncLogTime() at the leader'),
-
   // Message phrases that one package writes, and another package searches for or removes. Both packages use these constants.
   DEADLINE_ADVICE: '; calls with a longer { deadline } wait for that',
-  BELIEVE_CLOCKS_ADVICE: 'call node.resyncLogTime() at the leader',
+  RESYNC_ADVICE: 'call node.resyncLogTime() at the leader',
   NO_PROPOSER_ANSWERED: 'no proposer answered in time',
 } as const;

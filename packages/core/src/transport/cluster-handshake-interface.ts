@@ -1,6 +1,6 @@
 /**
- * The reason why the cluster id check rejects the messages of a frame. Messages marked `MessageCodec.forStrangers` are accepted from any
- * cluster, even then.
+ * The reason why the cluster id check rejects the messages of a frame. Messages marked `MessageCodec.isAcceptedFromAnyCluster`
+ * are delivered even then.
  */
 export interface HandshakeRejection {
   readonly why: 'cluster' | 'introduction';

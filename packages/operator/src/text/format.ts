@@ -88,7 +88,7 @@ export const counted = (count: number, noun: string): string => `${countText(cou
 export const withCommands = (text: string): string =>
   legacyText
     .withMemberCommands(text, (change, nodes) => `"synod members ${change} ${nodes.join(' ')}"`)
-    .replace(legacyText.BELIEVE_CLOCKS_ADVICE, 'run "synod clocks resync"')
+    .replace(legacyText.RESYNC_ADVICE, 'run "synod clocks resync"')
     .replace(legacyText.DEADLINE_ADVICE, '');
 
 /**
