@@ -14,7 +14,7 @@ export const PROBE_OFFSET = NO_PAGE_OFFSET + 1;
 
 /**
  * Changes the reads of a session, and permits one response. It is appended to a `ChangePageRequest`, whose `reader` identifies the session,
- * and whose `slot` is the position that the client has seen. Releases up to 0.12 ignore it.
+ * and whose `slot` is the position that the client has seen.
  */
 export interface WatchRequest {
   /** 0 opens the session. */
