@@ -10,8 +10,8 @@ import {
 import { silentLogger, UnknownOutcomeError } from '@synod/core';
 import { concatMap, from, of, throwError } from 'rxjs';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
-import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+import { LockTableV1 as LockTable } from '../../packages/coordination/src/legacy/lock-table-v1.js';
+import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
 import { FakeGroup } from './fake-group.js';
 import { eventually, fakeClocks, sleep } from './fake-timers.js';
 import { type Instance, instances, untilQueuesAreSupported } from './instances.js';

@@ -3,7 +3,7 @@ import { colocated, group, type LogPosition, multiPaxos, type ReplicatedClient, 
 import { type Invariant, multiPaxosInvariants, type Operation, type Report, type Subject, type Workload } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { tap } from 'rxjs';
-import { LockTableV1 as LockTable } from '../../packages/coordination/dist/lock-table-v1.js';
+import { LockTableV1 as LockTable } from '../../packages/coordination/dist/legacy/lock-table-v1.js';
 
 type Locks = ReplicatedClient<LockCommand, LockResult, string, Held | null>;
 export type LockMachine = StateMachine<LockCommand, LockResult, string, Held | null>;

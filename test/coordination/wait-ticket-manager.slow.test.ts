@@ -1,6 +1,6 @@
 import { LockClient } from '@synod/coordination';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
 import { FakeGroup } from './fake-group.js';
 import { fakeClocks } from './fake-timers.js';
 

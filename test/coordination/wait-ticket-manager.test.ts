@@ -2,8 +2,8 @@ import { Coordinator, type Grant, type Held, LockClient, type QueueCommand, type
 import { type StateMachine, silentLogger, UnknownOutcomeError } from '@synod/core';
 import { defer } from 'rxjs';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { LockTableV1 as LockTable } from '../../packages/coordination/src/lock-table-v1.js';
-import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+import { LockTableV1 as LockTable } from '../../packages/coordination/src/legacy/lock-table-v1.js';
+import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
 import { WATCH } from '../../packages/core/src/replication/watchable.js';
 import { type Delays, FakeGroup } from './fake-group.js';
 import { fakeClocks } from './fake-timers.js';

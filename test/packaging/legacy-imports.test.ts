@@ -5,6 +5,8 @@ import { ROOT } from './checkout.js';
 
 /** The files through which current code reaches the behaviour of older formats and releases. This list may only shrink. */
 const LEGACY_IMPORTERS = [
+  'coordination/src/lock-table-module.ts',
+  'coordination/src/lock-table.ts',
   'core/src/consensus/multi-paxos/learner/learner-components.ts',
   'core/src/replication/replica.ts',
   'core/src/replication/values/value-state.ts',

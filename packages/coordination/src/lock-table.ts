@@ -9,8 +9,8 @@ import {
   type LeaseSummary,
   LeasesByDuration,
 } from './leases-by-duration.js';
+import { type LockTableV2, snapshotCodecV2 as secondContents } from './legacy/lock-table-v2.js';
 import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from './lock-commands.js';
-import { type LockTableV2, snapshotCodecV2 as secondContents } from './lock-table-v2.js';
 
 /** A client's hold on a lock, or its place in the lock's wait queue (a ticket). Both last as long as their lease. */
 interface Claim extends Lease {

@@ -252,14 +252,14 @@ describe('changes', () => {
     expect(read.commands).toEqual(['before', 'after']);
   });
 
-  test('end with an error if all nodes run a version without a change feed', async () => {
+  test('end with an error if no replica responds', async () => {
     const handle = texts();
     const cluster = new VirtualCluster();
-    const older = decorate(
+    const silent = decorate(
       'learner',
       (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter(({ message }) => message.kind !== 'synod:changePageRequest')), context),
     );
-    for (const self of ['a', 'b', 'c']) cluster.start(self, { parts: [handle, older] });
+    for (const self of ['a', 'b', 'c']) cluster.start(self, { parts: [handle, silent] });
     cluster.start('client', { parts: [handle] });
     await advance(cluster, 2000);
     const read = reading(cluster.node('client').of(handle).changes());

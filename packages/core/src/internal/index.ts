@@ -52,7 +52,7 @@ export { MemoryBudget } from '../memory/memory-budget.js';
 export { NativeMemory } from '../memory/native-memory.js';
 export { programStateReporter } from '../node/program-probation.js';
 export { startClient } from '../node/start-client.js';
-export { backupPieces } from '../operations/backup/stream-backup-chunks.js';
+export { backupChunks } from '../operations/backup/stream-backup-chunks.js';
 export { DURATION_BOUNDS } from '../operations/monitoring/duration-histogram.js';
 export { contextOf } from '../replication/command-context.js';
 export { surplusStates } from '../replication/divergence/saved-state-retention.js';

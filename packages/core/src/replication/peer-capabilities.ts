@@ -14,10 +14,6 @@ const FIRST_FORMAT = {
   generationInProgress: 5,
   /** Progress reports carry the digests of slots. */
   digestReports: 6,
-  /** A node skips the appended fields that it does not know, instead of refusing the rest of the frame. */
-  appendedFields: 7,
-  /** A leader checks the deadlines of requests on its own clock. */
-  leaderClockDeadlines: 7,
   /** An acceptor reads the records of its clock's offset from log time. */
   clockOffsetRecords: 7,
   /** A learner sends its live state for a comparison (`comparisonStateRequest`). */

@@ -29,7 +29,7 @@ const MAX_IDLE_REPLICA_INTERVAL_MS = EVICT_AFTER_MS / 2;
 
 interface PeerState {
   /** The last heartbeat received from the peer. */
-  pulse: NodeHeartbeat | undefined;
+  heartbeat: NodeHeartbeat | undefined;
   /** Extra time (ms) for which the last heartbeat stays valid, because the peer announced a longer interval. */
   extensionMs: number;
   busy: BusyState;
@@ -99,8 +99,8 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   /** Returns the last heartbeat received from a peer, if any; implements `ActorContext.lastHeartbeat`. */
   lastHeartbeat(node: string): NodeHeartbeat | undefined {
     const peer = this.#peer(node);
-    if (peer?.pulse === undefined || peer.extensionMs === 0) return peer?.pulse;
-    return { life: peer.pulse.life, at: this.#aliveUntil(peer, peer.pulse) };
+    if (peer?.heartbeat === undefined || peer.extensionMs === 0) return peer?.heartbeat;
+    return { life: peer.heartbeat.life, at: this.#aliveUntil(peer, peer.heartbeat) };
   }
 
   /**
@@ -109,7 +109,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
    */
   lastHeartbeatOf(node: string): readonly [incarnation: number, at: number, extensionMs: number] | undefined {
     const peer = this.#peer(node);
-    return peer?.pulse && [peer.pulse.life, peer.pulse.at, peer.extensionMs];
+    return peer?.heartbeat && [peer.heartbeat.life, peer.heartbeat.at, peer.extensionMs];
   }
 
   /** Returns the `slowSyncMs` of a peer's last heartbeat, or 0. */
@@ -151,10 +151,10 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   nodeHeartbeat({ incarnation, pause, busy, slowSyncMs = 0, format }: HeartbeatMessage, { node }: Address): void {
     const peer = this.#peer(node);
     if (peer === undefined) return;
-    const before = peer.pulse;
+    const before = peer.heartbeat;
     const at = this.context.now();
     const aliveUntil = before && this.#aliveUntil(peer, before);
-    peer.pulse = { life: incarnation, at };
+    peer.heartbeat = { life: incarnation, at };
     peer.extensionMs = Math.max(0, pause - HEARTBEAT_INTERVAL_MS);
     peer.busy = busy;
     peer.slowSyncMs = slowSyncMs;
@@ -185,7 +185,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     this.#hadWork = false;
     this.#updateBusyState(now);
     for (const [node, peer] of this.#peers) {
-      const { pulse: heartbeat } = peer;
+      const { heartbeat } = peer;
       if (heartbeat !== undefined && !peer.silent && !isLate && now - this.#aliveUntil(peer, heartbeat) >= SUSPECT_AFTER_MS) {
         peer.silent = true;
         // Two read replicas that suspect each other must not wait for their long interval.
@@ -202,7 +202,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
 
   /** Determines whether this node or any peer has work, and selects the fast heartbeat interval if so, or else the slow idle one. */
   #updateBusyState(now: number): void {
-    const peers = [...this.#peers.values()].filter(({ pulse: heartbeat, silent }) => heartbeat !== undefined && !silent);
+    const peers = [...this.#peers.values()].filter(({ heartbeat, silent }) => heartbeat !== undefined && !silent);
     const before = this.#busyState;
     if (now - this.#lastWorkAt < IDLE_AFTER_MS) this.#busyState = 'this node';
     else this.#busyState = peers.some(({ busy }) => busy === 'this node') ? 'another node' : 'nobody';
@@ -222,7 +222,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     let peer = this.#peers.get(node);
     if (peer === undefined) {
       peer = {
-        pulse: undefined,
+        heartbeat: undefined,
         extensionMs: 0,
         busy: 'nobody',
         slowSyncMs: 0,
@@ -238,7 +238,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   }
 
   #send(node: string, peer: PeerState, now: number): void {
-    const isResponsive = peer.pulse !== undefined && !peer.silent;
+    const isResponsive = peer.heartbeat !== undefined && !peer.silent;
     const maxPause = this.loneFounders.has(node) ? IDLE_HEARTBEAT_INTERVAL_MS : MAX_HEARTBEAT_INTERVAL_MS;
     peer.pause = isResponsive ? this.#intervalMs : Math.min(2 * peer.pause, maxPause);
     // Make the next heartbeat due half an interval early, so that it is not missed if the heartbeat timer fires early.

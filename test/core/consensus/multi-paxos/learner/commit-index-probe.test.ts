@@ -12,8 +12,8 @@ const probing = (): { t: RoleBench; nonce: number } => {
   const t = feed(startLearner({ isProbeAnswered: false }), 0, 2).clear();
   const requests = t.fire('commitIndexProbe').take('catchUp');
   expect(requests).toMatchObject([
-    { next: 0, to: 'learner@b' },
-    { next: 0, to: 'learner@c' },
+    { next: 2, to: 'learner@b' },
+    { next: 2, to: 'learner@c' },
   ]);
   return { t, nonce: requests[0]?.nonce as number };
 };
@@ -42,30 +42,6 @@ describe('a learner that has started', () => {
     expect(t.gauges.catchingUp).toBe('it lacks 2 slots of the log');
     expect(feed(t, 2, 4).gauges.catchingUp).toBeUndefined();
     expect([t.fire('commitIndexProbe').take('catchUp'), t.timers.commitIndexProbe]).toEqual([[], undefined]);
-  });
-
-  test.each([
-    ['entries', { kind: 'synod:catchUpResponse', first: 0, entries: LOG, commit: 4 }],
-    ['a snapshot offer', { kind: 'snapshotOffer', next: 4 }],
-  ] as const)('takes only the commit index from %s with which a peer of 0.12 answers', (_, answer) => {
-    const { t } = probing();
-    t.receive(answer, 'learner@b');
-    expect([t.gauges.catchingUp, t.take('snapshotRequest')]).toEqual(['it lacks 2 slots of the log', []]);
-    expect(feed(t, 2, 4).gauges.catchingUp).toBeUndefined();
-  });
-
-  test('accepts the answer of a peer of 0.12 that takes longer than a retry, while the log grows', () => {
-    const t = startLearner({ isProbeAnswered: false });
-    const first = t.take('catchUp')[0]?.next as number;
-    feed(t, 0, 2).fire('commitIndexProbe');
-    expect(
-      t.receive({ kind: 'synod:catchUpResponse', first, entries: LOG.slice(0, 1), commit: 1 }, 'learner@b').gauges.catchingUp,
-    ).toBeUndefined();
-  });
-
-  test('asks a witness for the newest slot, because one of 0.12 ignores a request for a truncated slot', () => {
-    const t = startLearner({ placed: topology({ a: ALL, b: ALL, c: ['acceptor'] }), isProbeAnswered: false });
-    expect(feed(t, 0, 2).clear().fire('commitIndexProbe').take('catchUp')).toMatchObject([{ next: 0 }, { next: 1, to: 'acceptor@c' }]);
   });
 
   test('asks a peer at once that has started later', () => {

@@ -143,7 +143,7 @@ export class LogCompactor {
   get #checkpointThreshold(): number {
     const { bytes } = this.voting.log;
     return this.voting.room.isLow
-      ? Math.max(this.voting.room.leastLogged, MIN_CHECKPOINT_GAIN_FACTOR * bytes)
+      ? Math.max(this.voting.room.minLoggedBytes, MIN_CHECKPOINT_GAIN_FACTOR * bytes)
       : Math.max(this.options.snapshot.bytes / 2, bytes);
   }
 

@@ -114,8 +114,8 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
     role.divergenceDetector.onLocalReplicaRepaired();
   },
 
-  // Older releases. They do not depend on a reply to the last two
-  [Kind.legacyAcceptRejected]: (role, message) => role.leader.onLegacyAcceptRejected(message),
+  // Kinds that only keep their numbers on the wire
+  [Kind.legacyAcceptRejected]: () => {},
   [Kind.logTime]: () => {},
   [Kind.votedTimeResponse]: () => {},
 };

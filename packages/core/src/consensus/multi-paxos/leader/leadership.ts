@@ -1,7 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import { emitEvent, logEvent } from '../../../status/events.js';
 import type { TransferBlockedReason, TransferLeadership } from '../../../wiring/protocol.js';
 import { type Ballot, compareBallots, eraOf, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
@@ -12,7 +11,6 @@ import type {
   LeaderHeartbeat,
   LeadershipRequest,
   LeaderTimeInOffice,
-  LegacyAcceptRejected,
   MultiPaxosMessage,
   Nack,
   PreVoteResponse,
@@ -43,7 +41,6 @@ import { DEFAULT_STRATEGIES, type LeaderStrategies, type ResolvedStrategies } fr
 
 /** The leader's calls to its own role, [`Leader`](./leader.ts), which a subclass can intercept. */
 export interface LeaderHooks {
-  campaignAgain(reason: string): void;
   transferLeadership(request: TransferLeadership): void;
   writeSkipMark(request: WriteSkipMark): void;
   membershipView(): MembershipView;
@@ -98,7 +95,7 @@ export class Leadership {
     private readonly peers: PeerTracker,
     private readonly overrides: LeaderStrategies,
     private readonly features: readonly LeaderFeatureClass[],
-    private readonly hooks: Pick<LeaderHooks, 'campaignAgain' | 'membershipView'>,
+    hooks: Pick<LeaderHooks, 'membershipView'>,
   ) {
     const { membershipView, learners } = peers;
     const { group } = context.self;
@@ -317,19 +314,10 @@ export class Leadership {
   }
 
   #preVote(follower: Follower, silence: number): void {
-    const round =
-      this.#candidate?.preVote ??
-      new PreVoteRound(this.context, this.effects, this.peers.membershipView, this.ballots, this.#skipsAppendedFields);
+    const round = this.#candidate?.preVote ?? new PreVoteRound(this.context, this.effects, this.peers.membershipView, this.ballots);
     this.#state = new Candidate(follower, { name: 'pre-vote', round });
     round.requestVotes(this.#timer.timeoutMs + this.#electionAllowanceMs, silence, this.#firstNeededSlot);
   }
-
-  /** False if the node's report, or else the format of the log, indicates release 0.3 or earlier. */
-  readonly #skipsAppendedFields = (node: string): boolean => {
-    const { next, format } = this.peers.learners.localState;
-    const supported = this.peers.nodeInfo.formatOf(node) ?? (next > 0 ? format : undefined);
-    return supported === undefined || impliesCapability(supported, 'appendedFields');
-  };
 
   /** The slot at which a phase 1 of this node would start now. */
   get #firstNeededSlot(): number {
@@ -363,7 +351,7 @@ export class Leadership {
     const from = this.#firstNeededSlot;
     if (context.tracing) effects.trace({ event: 'stand', ballot, from } satisfies ConsensusEvent);
     context.meter?.count('ballots');
-    const phase1 = new Phase1(context, effects, membershipView, options, ballot, from, this.#strategies.picks, this.#skipsAppendedFields);
+    const phase1 = new Phase1(context, effects, membershipView, options, ballot, from, this.#strategies.picks);
     this.#state = new Candidate(follower, { name: 'phase 1', phase1 });
     phase1.sendPrepares();
     this.peers.learners.onPhase1Progress();
@@ -530,16 +518,6 @@ export class Leadership {
     // Keep the waiting requests, because their proposers stay with this leader and would not resend them soon.
     for (const request of waiting) this.forwarding.onRequest(request);
     for (const read of reads) this.forwarding.onReadIndexRequest(read);
-  }
-
-  /**
-   * Starts a new phase 1 when an acceptor reports truncated slots. Acceptors of older versions do not vote in such slots, and may have
-   * truncated them under a higher ballot, which proves nothing about this leader's proposals there.
-   */
-  onLegacyAcceptRejected({ ballot, below }: LegacyAcceptRejected): void {
-    const { activeLeader } = this;
-    if (activeLeader === undefined || !sameBallot(ballot, activeLeader.ballot)) return;
-    if (activeLeader.commit < below) this.hooks.campaignAgain(`an acceptor has truncated its log below slot ${below}`);
   }
 
   /** Starts phase 1 if the campaign was waiting for the local learner's state, which is now known. */

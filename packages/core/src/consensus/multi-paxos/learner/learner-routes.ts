@@ -27,9 +27,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   [Kind.catchUpResponse]: (role, message, from) => {
     if (!role.commitProbe.onCatchUpResponse(message, from)) role.learner.onCatchUpResponse(message, from);
   },
-  [Kind.snapshotOffer]: (role, message, from) => {
-    if (!role.commitProbe.onSnapshotOffer(message, from)) role.installer.onSnapshotOffer(message, from);
-  },
+  [Kind.snapshotOffer]: (role, message, from) => role.installer.onSnapshotOffer(message, from),
   [Kind.snapshotFragment]: (role, message, from) => {
     role.legacyStateComparator?.onSnapshotFragment(message, from);
     role.installer.onSnapshotFragment(message, from);

@@ -15,7 +15,7 @@ export const hasNodeHeartbeats = (context: HeartbeatContext): boolean => context
 export const isNodeAlive = (context: LivenessContext, node: string): boolean =>
   node === context.self.node || context.now() - (lastHeartbeatOf(context, node)?.at ?? Number.NEGATIVE_INFINITY) < NODE_HEARTBEAT_TTL_MS;
 
-/** Returns true if the node's heartbeats have stopped. Clients receive none, and old releases send none, so their peers never count as down. */
+/** Returns true if the node's heartbeats have stopped. Clients receive none, so their peers never count as down. */
 export const isKnownDown = (context: LivenessContext, node: string): boolean =>
   lastHeartbeatOf(context, node) !== undefined && !isNodeAlive(context, node);
 

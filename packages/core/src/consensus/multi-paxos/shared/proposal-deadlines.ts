@@ -71,8 +71,8 @@ export class ProposalDeadlines {
 const GRACE_ELECTION_TIMEOUTS = 1 / 4;
 
 /**
- * Computes proposal deadlines in log time, for leaders that run release 0.3 or earlier. Newer leaders check deadlines on their own
- * clock; see `ProposalDeadlines`.
+ * Computes proposal deadlines in log time, for requests that cannot have one on the leader's clock (`ProposalDeadlines`): those to other
+ * receivers, and those that are sent before a leader has reported its clock.
  */
 export class LogTimeDeadlines {
   /** The log time of the last reply, and the local time at which that reply arrived. */

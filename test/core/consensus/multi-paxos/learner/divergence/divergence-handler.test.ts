@@ -80,15 +80,6 @@ describe('a learner that has executed two marks', () => {
     expect(gauges).toMatchObject({ health: { state: 'serving' }, isSplit: true, split: { at: 4, states: [['a'], ['b'], ['c']] } });
   });
 
-  test('does not let an older release end a split, because its state may be a copy', () => {
-    const { learner, gauges, clock, receive } = twiceMarked();
-    receive(4, 'other');
-    clock.now = 10_000;
-    learner['synod:comparisonRetryTimer']();
-    receive(4, 'other', 'other');
-    expect(gauges).toMatchObject({ health: { state: 'serving' }, split: { states: [['b', 'c'], ['a']] } });
-  });
-
   test('waits for the second if it is outvoted at the first, and serves again if a majority agrees there', () => {
     const { gauges, receive } = twiceMarked();
     receive(3, 'other', 'other');

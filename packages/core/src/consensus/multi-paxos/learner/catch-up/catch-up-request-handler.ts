@@ -12,7 +12,6 @@ interface AdmissionDependencies {
   readonly catchUpServer: CatchUpServer;
   readonly repair: ReplicaRepair;
   readonly confirmer: { readonly forbidsCopy: boolean };
-  readonly divergence: { wouldBreakTie(node: string): boolean };
 }
 
 /** Passes the peers' requests for entries and snapshots to the `CatchUpServer`, unless this replica's state must not be copied. */
@@ -25,7 +24,6 @@ export class CatchUpRequestHandler {
   }
 
   onSnapshotRequest(request: SnapshotRequest, sender: Address): void {
-    if (this.learner.divergence.wouldBreakTie(sender.node)) return;
     if (this.learner.confirmer.forbidsCopy) return;
     // Serve no snapshot of a state that may be wrong. The check is needed here because a learner under repair requests a snapshot without
     // waiting for an offer. Older formats also compare states through this request.

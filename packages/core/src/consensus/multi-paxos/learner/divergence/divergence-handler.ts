@@ -47,8 +47,6 @@ export class DivergenceHandler {
   #comparison: { readonly at: number; readonly next: number; readonly progressedAt: number } | undefined;
   /** The position after the last mark that this replica has executed, or 0. */
   #lastMarkAt = 0;
-  /** The learners whose last hash came from a release up to 0.7. */
-  readonly #olderPeers = new Set<string>();
   /** The position after the last mark with a verdict, which supersedes those of earlier marks. */
   #decidedAt = 0;
   #hasRecheckedSplit = false;
@@ -78,7 +76,7 @@ export class DivergenceHandler {
   /** Starts a comparison at a new mark, to settle `dispute` or as a periodic audit. */
   compare(dispute?: DigestMismatch): void {
     const { health, digestLog } = this.healthContext.replica;
-    // Only hashes end a split, because the digests of an older release do not show whether its state is a copy.
+    // Only hashes end a split.
     if (isOutvoted(dispute) && health.current.split.isOpen && digestLog.isStateHashCanonical) return this.#recheckSplit();
     // The digests in the reports were already those of the states, and a repair needs no explanation of the difference.
     if (dispute?.most === 'hold another state' && this.healthContext.replica.repair) return this.conclude('minority', dispute);
@@ -99,12 +97,6 @@ export class DivergenceHandler {
   get allies(): readonly string[] {
     const { groups } = this.hashes.vote(this.#lastMarkAt);
     return (groups.length > 1 && groups.find((nodes) => nodes.includes(this.healthContext.self))) || [];
-  }
-
-  /** Returns true if `node` has another state in a tie, and runs a release that would replace it with the leader's. */
-  wouldBreakTie(node: string): boolean {
-    const isOpponent = this.split?.states.some((nodes) => nodes.includes(node) && !nodes.includes(this.healthContext.self));
-    return isOpponent === true && this.#olderPeers.has(node);
   }
 
   /** Call after each slot. */
@@ -163,10 +155,7 @@ export class DivergenceHandler {
     node: string,
   ): void {
     this.hashes.of(node).set(at, digest);
-    if (isCopy === undefined) this.#olderPeers.add(node);
-    else this.#olderPeers.delete(node);
-    // An older release does not know whether its state is a copy, so its vote must not end a split.
-    if (isCopy ?? this.healthContext.replica.health.current.split.isOpen) this.hashes.markCopy(node, at);
+    if (isCopy) this.hashes.markCopy(node, at);
     if (value.length > 0) this.#values.of(node).set(at, value);
     if (wantsReply) this.#sendHash(at, false, [node]);
     const vote = this.hashes.vote(at);

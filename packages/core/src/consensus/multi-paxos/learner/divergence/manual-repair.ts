@@ -18,7 +18,7 @@ const REQUEST_TTL_MS = 60_000;
 
 /** Why a replica has not copied the state, by its last response. */
 const OBSTACLES: Readonly<Record<Exclude<CopyResponse['stage'], 'copied'> | 'silent', string>> = {
-  silent: 'has not responded. Start it, or upgrade it if it runs Synod 0.7 or earlier',
+  silent: 'has not responded. Start it',
   copying: 'has not received the state in time',
   unsaved: 'cannot save its own state first. Make room on its disk, because the next repair replaces that state without saving it',
   busy: 'cannot copy a state now. See "synod why"',

@@ -250,7 +250,7 @@ export class SnapshotWriter {
     const isFirst = this.#next === 0 && this.#slots > 0 && this.replica.bytesOnDisk !== undefined;
     if (isFirst || closesGap || isRequested || this.#slots >= slots * factor || this.#bytes >= bytes * factor) return true;
     if (this.logMemory.isExceeded(this.#jitterFactor) || this.replica.needsCheckpoint) return true;
-    return this.#bytes >= Math.max(this.#headroom.leastLogged, this.size) && this.#headroom.isLow;
+    return this.#bytes >= Math.max(this.#headroom.minLoggedBytes, this.size) && this.#headroom.isLow;
   }
 
   /** Records that the snapshot being written is durable. */
