@@ -74,7 +74,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'checkpoint-not-checked',
     file: checkpoint,
-    find: 'if (this.#checksum !== view.getUint32(4, true))\n                throw this.corruptionError(start);',
+    find: 'if (checksum !== viewOf(header).getUint32(4, true))\n        throw corruptionError(offset);',
     replace: '',
     breaks: 'a checkpoint counts if it is as it was written',
   },
