@@ -91,6 +91,3 @@ export const joinContacts = ({ seeds, ...others }: Contacts, join: readonly stri
   ...others,
   join: [...join, ...seeds.filter((seed) => seed !== address)],
 });
-
-/** Reads the addresses in SYNOD_SEEDS, for the store of 0.8. */
-export const seedsIn = (env: Environment, allowsNames: boolean): readonly string[] => contactsIn(env, allowsNames).seeds;
