@@ -1,5 +1,8 @@
 import { colocated, multiPaxos, type Part, replicated } from '@synod/core';
+import { SUSPENDED_TIME } from '@synod/core/internal';
 import { fastPaxos } from '@synod/fast-paxos';
+import { ContainerModule } from 'inversify';
+import { Subject } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { simulatedThreads } from '../../../packages/core/src/simulation/simulated-threads.js';
 import { simulatedSuspend } from '../../support/simulated-suspend.js';
@@ -114,4 +117,15 @@ test('a read at the moment of waking brings the step into the log, so that deadl
   moveClocks({ suspended: 8 });
   await calls.until();
   expect(cluster.node('a').status().groups.lease?.logTime).toBeGreaterThan(EPOCH_MS + 8 * HOUR_MS);
+});
+
+test('a node that stops while it leads no longer checks for suspends, so its process can exit', async () => {
+  const resumes$ = new Subject<void>();
+  const suspendedTime = new ContainerModule(({ bind }) => void bind(SUSPENDED_TIME).toConstantValue({ totalMs: () => 0, resumes$ }));
+  const cluster = new VirtualCluster({ topology: colocated(['a']), parts: () => [lease, suspendedTime] });
+  cluster.startAll().autoAdvance();
+  await cluster.until(() => resumes$.observed);
+  cluster.stop('a');
+  await cluster.sleep(1000);
+  expect(resumes$.observed).toBe(false);
 });

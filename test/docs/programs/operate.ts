@@ -118,7 +118,7 @@ for (const each of nodes) await each.stop();`,
     {
       before: "import { replicated } from '@synod/core';\nimport { fastPaxos } from '@synod/fast-paxos';",
       after: 'export const observed = customers.commands;',
-      expected: ['synod:timeoutNow'],
+      expected: ['takeOver'],
     },
     {
       before: `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode } from '@synod/core';

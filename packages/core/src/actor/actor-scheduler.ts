@@ -1,4 +1,4 @@
-import { type SchedulerAction, type SchedulerLike, Subscription } from 'rxjs';
+import { Observable, observeOn, type SchedulerAction, type SchedulerLike, Subscription } from 'rxjs';
 import type { Address } from './address.js';
 import { runAs } from './current-actor.js';
 
@@ -33,6 +33,16 @@ export class ActorScheduler implements SchedulerLike {
 
   schedule<T>(work: Work<T>, delay = 0, state?: T): Subscription {
     return new ActorAction(this, work).schedule(state, delay);
+  }
+
+  /** Delivers the values of `source$` in the actor, and unsubscribes when the actor ends. */
+  observe<T>(source$: Observable<T>): Observable<T> {
+    return new Observable<T>((subscriber) => {
+      if (this.#closed) return;
+      const pending = (this.#pending ??= new Set()).add(subscriber);
+      subscriber.add(() => pending.delete(subscriber));
+      return source$.pipe(observeOn(this)).subscribe(subscriber);
+    });
   }
 
   /** Cancels all pending actions and ignores later ones. */

@@ -1,4 +1,4 @@
-import { observeOn, type Subscription } from 'rxjs';
+import type { Subscription } from 'rxjs';
 import type { SuspendedTime } from '../../../../actor/actor.js';
 import { type Entry, EntryType, emptyEntry } from '../../../../replication/log/entry.js';
 import type { PeerTracker } from '../peer-tracker.js';
@@ -38,7 +38,7 @@ export class LogTimeKeeper {
     const { clocks, learners } = peers;
     this.#suspendedTime = context.suspendedTime;
     this.#suspendedMsAtElection = this.#suspendedTime?.totalMs() ?? 0;
-    this.#resumes = context.scheduler && this.#suspendedTime?.resumes$.pipe(observeOn(context.scheduler)).subscribe(endQuiescence);
+    this.#resumes = this.#suspendedTime?.resumes$.subscribe(endQuiescence);
     this.#clock = new LeaderLogTime(context, effects, clocks, timeAfter(learners.localState, phase1), phase1.time ?? clocks.time);
     this.#ticks = new TickScheduler(effects, () => this.stamp());
     // The tick records a step in the log, and lets the deadlines that it has passed take effect.
