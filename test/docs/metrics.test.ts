@@ -21,6 +21,7 @@ test('the page names every event that a node or a role emits, and no other', () 
 });
 
 test('the page lists every Prometheus metric, and no other', () => {
-  const documented = [...textOf(PAGE).matchAll(/^\| `(synod_\w+)(?:\{[\w,]+\})?` \|/gm)].map(([, name]) => name).sort();
+  const cells = textOf(PAGE).match(/^\| `synod_[^|]+/gm) ?? [];
+  const documented = cells.flatMap((cell) => cell.match(/synod_\w+/g) ?? []).sort();
   expect(documented).toEqual(listed(...namesInSources(/'(synod_\w+)'/g, 'operator/src/metrics/catalogue.ts')));
 });
