@@ -8,7 +8,7 @@ import { textOf } from './blocks.js';
 
 /** Returns the messages in the page's table. */
 const documentedSteps = (): readonly string[] => {
-  const [, section = ''] = textOf('docs/design/architecture.md').split('\n## The life of a command\n');
+  const [, section = ''] = textOf('packages/core/src/WALKTHROUGHS.md').split('\n## The life of a command\n');
   const rows = [...section.matchAll(/^\| (\w+) → (\w+) \| `([\w:]+)` \| (nothing)?/gm)];
   return rows.map(([, from, to, kind, nothing]) => describeStep(from, to === 'itself' ? from : to, kind, nothing === undefined));
 };
