@@ -47,6 +47,10 @@ export class ConfirmedClaims {
     return this.#claims.some(({ next }) => next === position);
   }
 
+  covers(slot: number): boolean {
+    return this.#claims.some(({ next }) => next > slot);
+  }
+
   /** Returns the snapshots that have neither lost a tie nor are contradicted. */
   withoutOutvoted<Snapshot extends SnapshotFacts>(snapshots: readonly Snapshot[]): readonly Snapshot[] {
     const possible = snapshots.filter(({ chain, next }) => this.agreesWith(chain, next) !== false);

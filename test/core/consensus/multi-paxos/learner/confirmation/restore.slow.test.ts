@@ -1,4 +1,4 @@
-import { MemoryStorage, memoryStorage, restoreNode } from '@synod/core';
+import { MemoryStorage, memoryStorage, restoreNode, watch$ } from '@synod/core';
 import { Kind } from '@synod/core/multi-paxos';
 import type { Recovered } from '@synod/core/storage';
 import { expect, test } from 'vitest';
@@ -33,6 +33,16 @@ test.each([
   expect(await cluster.answer(cluster.on('a').charge())).toBe(1);
   cluster.run(500);
   for (const ids of ['abc', 'cb']) expect(await restored(cluster, ids)).toEqual([1]);
+});
+
+test('a restore follows the confirmed checksum if only the outvoted node has saved its digest of the last write', async () => {
+  const cluster = await new LedgerCluster(undefined, {}, 'memory').boot({ c: 2 }, { c: missing(Kind.snapshotFragment) });
+  // The watch makes c learn of the difference before the others write their digests.
+  watch$(cluster.on('c'), 'entries').subscribe({ error: () => {} });
+  expect(await cluster.run(200).answer(cluster.on('a').charge())).toBe(1);
+  cluster.runUntil(() => cluster.log.some((line) => line.includes('differently')), 1000, 1).run(15);
+  expect(await restored(cluster, 'abc')).toEqual([1]);
+  await expect(restored(cluster, 'abc', 2)).rejects.toMatchObject({ code: 'REPLAY_DIFFERS' });
 });
 
 test('a restore replays the log if only later slots show whether the newest snapshot was outvoted', async () => {
