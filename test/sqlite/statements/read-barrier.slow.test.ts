@@ -77,3 +77,23 @@ describe('on a leader that computes other rows than the majority', () => {
     expect((await a.execute(READ)).values).toEqual([['right']]);
   });
 });
+
+const INSERT = "INSERT INTO items (name) VALUES ('new')";
+
+test.each([
+  ['a statement', (client: SqlClient) => client.execute(INSERT)],
+  ['a transaction', (client: SqlClient) => client.transaction((tx) => tx.execute(INSERT))],
+])('%s on a follower does not return a row ID that the majority has not assigned', async (_, insert) => {
+  const shop = sqliteDatabase();
+  const { cluster, clients } = await virtualClients(shop);
+  await clients[0].execute('CREATE TABLE items (id INTEGER PRIMARY KEY, name)');
+  await cluster.sleep(1000);
+  const follower = cluster.node(cluster.follower());
+  const db = LocalReplica.find(await follower.of(shop.group).query(BARRIER))!.database();
+  db.commit();
+  db.connection.exec("INSERT INTO items VALUES (7, 'wrong')");
+
+  await expect(insert(follower.of(shop))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
+  runUntilRepaired(cluster);
+  expect((await follower.of(shop).execute('SELECT * FROM items')).values).toEqual([[1, 'new']]);
+});

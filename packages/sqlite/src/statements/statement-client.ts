@@ -296,14 +296,16 @@ export class StatementClient implements SqlClient {
         job = jobOf(limits, true, start, resolve as TransactionJob['resolve'], reject);
       });
       const results = await this.#enqueue(writer, job, answer);
-      return results.some(({ columns }) => columns.length > 0) ? await this.#confirmRows(results, db, limits.deadlineMs) : results;
+      // The digest of the writes covers row IDs and counts, but not the other columns that a statement returns.
+      const isConfirmed = writer.matchesLastReply(db) && results.every(({ columns }) => columns.length === 0);
+      return isConfirmed ? results : await this.#confirmRows(results, db, limits.deadlineMs);
     } finally {
       this.#pendingWrites.release(bytes);
     }
   }
 
-  /** The reply to a write may come from another replica, so it does not confirm the rows that `db` has returned. */
-  async #confirmRows(results: RawResult[], db: Database, deadline: number): Promise<RawResult[]> {
+  /** The reply to a write may come from another replica, so it does not confirm what `db` has returned. */
+  async #confirmRows<T>(results: T, db: Database, deadline: number): Promise<T> {
     const retry = (options?: QueryOptions) => this.#confirmRows(results, db, options?.deadline ?? deadline);
     const isConfirmed = await this.#barrier.confirm(db, deadline).catch((cause) => Promise.reject(unconfirmedRowsError(retry, cause)));
     if (isConfirmed) return results;
@@ -353,7 +355,11 @@ export class StatementClient implements SqlClient {
     let job!: TransactionJob;
     const started = new Promise<TransactionHandle>((onStarted, onFailed) => {
       const outcome: Promise<unknown> = new Promise((resolve, reject) => {
+        let db!: Database;
+        const confirm = (value: unknown): void =>
+          resolve(writer.matchesLastReply(db) ? value : this.#confirmRows(value, db, limits.deadlineMs));
         const start: TransactionJob['start'] = (session) => {
+          db = writer.replica.database();
           const execute: TransactionHandle['execute'] = async (sql, args, statementOptions) => {
             if (readOnly) requireRead(sql);
             const result = session.execute(requestOf(sql, args, statementOptions));
@@ -361,7 +367,7 @@ export class StatementClient implements SqlClient {
           };
           onStarted({ execute, commit: (value) => session.commit(value), rollback: (error) => session.rollback(error), outcome });
         };
-        job = jobOf(limits, false, start, resolve, reject);
+        job = jobOf(limits, false, start, confirm, reject);
       });
       outcome.catch(onFailed);
     });

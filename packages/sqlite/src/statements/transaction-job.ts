@@ -84,7 +84,7 @@ export const disputedError = (): Error =>
 /** Creates the error for a transaction that has committed, but has returned rows that a majority has not confirmed. */
 export const unconfirmedRowsError = (retry: (options?: SubmitOptions) => Promise<unknown>, cause?: unknown): Error =>
   new UnknownOutcomeError(
-    'the transaction has committed, but the other nodes have not confirmed the rows that it returned on this node. Read them again',
+    'the transaction has committed, but the other nodes have not confirmed what it returned on this node. Read the rows again',
     (options) => timer(DISPUTED_RETRY_DELAY_MS).pipe(mergeMap(() => retry(options))),
     { cause },
   );
