@@ -47,3 +47,11 @@ test('an edited replica does not contradict the writes that the other made besid
   ];
   expect(await expectKept({ witnesses: 1, steps })).toContain('reply');
 });
+
+test('a replica that has copied the writes of a removed member abstains, and the two that remain break the tie', async () => {
+  const steps: Step[] = [
+    { do: 'crash', nodes: ['b', 'c'], at: 119, ms: 457 },
+    { do: 'remove', nodes: ['b'], at: 372, ms: 1328 },
+  ];
+  expect((await run(100_318, { ...EDIT, difference: 'coin', thinkMs: 1000, steps })).verdict).toEqual({ verdict: 'passed' });
+});

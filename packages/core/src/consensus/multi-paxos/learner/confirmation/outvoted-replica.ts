@@ -96,7 +96,8 @@ export class OutvotedReplica {
     if (this.#since === undefined) return undefined;
     const { electorates, healthContext, peers } = this.voter;
     const isRepeated = healthContext.replica.health.current.repairs.unseen > MAX_PROMPT_REPAIRS;
-    const isAgreeing = (node: string): boolean => ['agreeing', 'witness'].includes(peers.get(node)?.report.standing ?? '');
+    // A witness does not count. It holds no state, so the pause could leave the confirmed one in the memory of a single process.
+    const isAgreeing = (node: string): boolean => peers.get(node)?.report.standing === 'agreeing';
     const hasRound = [...peers.all].every(({ report }) => report.round <= this.voter.record.round);
     const isSpare = hasRound && electorates.current.isMajority((node) => !peers.isDown(node) && isAgreeing(node));
     return isRepeated && isSpare && healthContext.context.now() < this.#since + REPAIR_PAUSE_MS ? [] : this.voter.donors;

@@ -36,8 +36,21 @@ export class TieBreaker {
     if (this.voter.hasYielded) return 'outnumbered';
     let isContested = this.voter.contradictsVote;
     for (const { differsAt } of peers.all) isContested ||= differsAt > chain.confirmed.next;
-    if (!isContested) return 'agreeing';
-    return electorates.current.isMajority((node) => this.#mayAgree(node)) ? 'contested' : 'outnumbered';
+    if (!isContested && !this.#hasAbstention) return 'agreeing';
+    if (!electorates.current.isMajority((node) => this.#mayAgree(node))) return 'outnumbered';
+    return isContested ? 'contested' : 'agreeing';
+  }
+
+  /**
+   * True if a replica abstains, which can prevent a majority although no vote differs. False while one is down: no tie could be broken
+   * then, and the other would keep abstaining because of this replica's standing.
+   */
+  get #hasAbstention(): boolean {
+    const { chain, peers } = this.voter;
+    if (chain.isConfirmed) return false;
+    for (const { report } of peers.all)
+      if (report.standing === 'copied' && report.round === chain.round) return !this.#rivals.some((node) => peers.isDown(node));
+    return false;
   }
 
   /** Returns true if a voter may still vote for this replica's writes without copying a state. */

@@ -18,9 +18,11 @@ export class WitnessClient {
 
   /** True if more replicas share this one's writes than contradict them, not counting those that are down. */
   get mayAsk(): boolean {
-    const { electorates, peers } = this.voter;
+    const { electorates, healthContext, peers } = this.voter;
     const present = electorates.current.replicas.filter((node) => this.#isPresent(node));
-    return present.length > 2 * present.filter((node) => peers.differs(node)).length;
+    // The others judge this replica by its vote, and must come to the same answer.
+    const differs = (node: string): boolean => (node === healthContext.self ? this.voter.contradictsVote : peers.differs(node));
+    return present.length > 2 * present.filter(differs).length;
   }
 
   #isPresent(node: string): boolean {

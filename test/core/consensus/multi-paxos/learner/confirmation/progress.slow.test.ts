@@ -1,0 +1,31 @@
+import { topology } from '@synod/core';
+import { expect, test } from 'vitest';
+import { LedgerCluster, losing, WITH_WITNESS } from './ledger-cluster.js';
+
+const SOON = { deadline: 3000 };
+
+test('replicas whose replay contradicts their votes break the tie, instead of waiting for a witness that nobody asks', async () => {
+  let isLosing = false;
+  const parts = [losing(({ message }) => isLosing && message.kind === 'synod:confirmationReport')];
+  const placed = topology({ a: ['*'], b: ['*'], c: ['*'], d: ['*'], w: ['acceptor'] });
+  const cluster = await new LedgerCluster(placed).boot({ a: 2, b: 2 }, { a: { parts }, b: { parts }, c: { parts }, d: { parts } });
+  await cluster.answer(cluster.on('a').note(7));
+  cluster.run(1000).stop('w');
+  isLosing = true;
+  expect(await cluster.answer(cluster.on('a').charge(undefined, SOON))).toBe('UNKNOWN_OUTCOME');
+  cluster.kill('c', 'd');
+  isLosing = false;
+  cluster.deploy('c', 2).deploy('d', 2).run(1000).deploy('w', 2).run(3000);
+  expect(await cluster.answer(cluster.on('a').entries(undefined, SOON))).toEqual([7, 2]);
+});
+
+test('beside a witness, a repeatedly outvoted replica copies the state at once, so that it survives a kill of the other', async () => {
+  const cluster = await new LedgerCluster(WITH_WITNESS).boot({ b: 2 });
+  for (let ties = 0; ties < 2; ties++) expect(await cluster.run(500).answer(cluster.on('a').charge())).toBe(1);
+  const heal = cluster.run(500).isolate('b');
+  expect(await cluster.answer(cluster.on('a').charge())).toBe(1);
+  heal();
+  cluster.run(1000).kill('a').deploy('a', 3).run(5000);
+  expect(await cluster.answer(cluster.on('b').entries(undefined, SOON))).toEqual([1, 1, 1]);
+  expect(cluster.failures).toEqual([]);
+});
