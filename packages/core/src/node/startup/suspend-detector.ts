@@ -6,6 +6,8 @@ import type { WallClock } from '../../wiring/injection-tokens.js';
 const CHECK_INTERVAL_MS = 1000;
 /** Min jump of the wall clock in ms after which the uptime is read, which takes a system call. */
 const MIN_JUMP_MS = 250;
+/** Max time in ms between readings of the clocks that count as simultaneous. */
+const MAX_READING_MS = 100;
 
 interface NodeProcess {
   readonly platform: string;
@@ -49,6 +51,8 @@ export class SuspendDetector implements SuspendedTime {
     const jumpMs = this.wallClock.now() - now - this.#wallOffset;
     if (Math.abs(jumpMs) < MIN_JUMP_MS) return this.#totalMs;
     const uptimeJumpMs = this.uptimeMs() - now - this.#uptimeOffset;
+    // A pause of the process between these readings, such as a garbage collection, looks like a suspend. The next call reads them again.
+    if (this.scheduler.now() - now >= MAX_READING_MS) return this.#totalMs;
     this.#wallOffset += jumpMs;
     this.#uptimeOffset += uptimeJumpMs;
     const confirmedMs = Math.min(jumpMs, uptimeJumpMs);

@@ -142,7 +142,7 @@ describe('log time', () => {
 
   test('does not fall back if a candidate receives its promises late', () => {
     const t = write(ScriptedCluster.withLeader('A', ['A', 'B'], { options: { election: { min: 60_000, max: 70_000 } } }), 'A');
-    const promises = t.crash('A').holdAll('C→B', 'timeReckoned', 'promise');
+    const promises = t.crash('A').holdAll('C→B', 'synod:logTimeEstimateReport', 'promise');
     t.wait(60_000).trigger('B', 'leader', { kind: 'electionTimer' }).runFor(20_000).heal();
     expect(promises).not.toEqual([]);
     expect(t.release(promises).runFor(100).leads('B')).toBe(true);
