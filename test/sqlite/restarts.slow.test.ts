@@ -62,7 +62,6 @@ test('nodes that have all lost their database report it in their status, and rec
     const counts = () => Promise.all(nodes.map((node) => countOn(node)));
     return { nodes, stop, counts, catchingUp: () => nodes.map((node) => node.status().groups.sqlite?.catchingUp) };
   };
-  const fileOf = (id: string) => join(folder, id, 'state/sqlite/1.sqlite');
 
   const first = await startAll();
   // Write until the log is truncated, so that the database cannot be rebuilt from it.
@@ -70,6 +69,10 @@ test('nodes that have all lost their database report it in their status, and rec
   const isTruncated = () => first.nodes.every((node) => Number(node.status().groups.sqlite?.truncatedBelow) > 50);
   for (; !isTruncated(); count++) await add(first.nodes[0]!);
   await first.stop();
+  // A node that fell behind has installed a snapshot, whose file has a higher number.
+  const folderOf = (id: string) => join(folder, id, 'state/sqlite');
+  const names = new Map(ids.map((id) => [id, readdirSync(folderOf(id)).findLast((name) => name.endsWith('.sqlite'))!]));
+  const fileOf = (id: string) => join(folderOf(id), names.get(id)!);
   for (const id of ids) renameSync(fileOf(id), join(folder, `${id}.aside`));
 
   const second = await startAll();

@@ -67,7 +67,7 @@ test('if two nodes with the same name connect, the first is accepted and the sec
   await reported(
     copy,
     'disconnected',
-    ({ node, reason }) => node === 'a' && reason?.includes(`node b already runs at ${peers.b}`) === true,
+    ({ node, reason }) => node === 'a' && reason?.includes(`node b is already running at ${peers.b}`) === true,
   );
   await resendUntil(() => b.transport.send('a', bytes('of the first')), received(a, 'of the first'));
   expect([...delivered]).toEqual(['of the first']);
