@@ -80,7 +80,10 @@ test('a curve has gaps where nothing was measured, and ends where the node stopp
   expect(segmentsOf(hour, 'median', 0).map((dots) => dots.map(([, value]) => value))).toEqual([[4, 5], [7]]);
   expect(segmentsOf(hour, 'median', 1_800_000).at(-1)).toEqual([[0.5, 7]]);
   expect(segmentsOf(hour, 'median', 3_601_000)).toEqual([]);
-  expect([newestOf(hour, 'median', 0), newestOf(hour, 'median', 300_000)]).toEqual([7, undefined]);
+  const responding = { status: {} } as Parameters<typeof newestOf>[0];
+  expect([newestOf(responding, hour, 'median', 0), newestOf(responding, hour, 'median', 300_000)]).toEqual([7, undefined]);
+  // A node that has just stopped responding has no current value either.
+  expect(newestOf({} as typeof responding, hour, 'median', 0)).toBeUndefined();
 });
 
 test('the rates of a node cover the last seconds, and are reset when the node restarts', () => {

@@ -1,6 +1,7 @@
 import { SeededRandom } from '@synod/core/simulation';
 import { type Act, nodesOf, Recording, type Scenario, ScenarioRunner, stageOf } from '@synod/playground/history';
 import { LESSONS, type Lesson, momentsOf } from '@synod/playground/lessons';
+import { describeOutcome, settledTimeOf } from '@synod/playground/page/all-rules-outcome';
 import { ChosenValueTracker, countedVotesIn } from '@synod/playground/page/chosen-value-tracker';
 import { quorumIn } from '@synod/playground/page/scenario-quorums';
 import { REMOVABLE_RULES } from '@synod/playground/rule-challenges';
@@ -29,6 +30,16 @@ const play = (without: string, next: (recording: Recording, step: number) => obj
   tracker.chosenAt(recording.end);
   return { recording, choices: tracker.chosenUpTo(recording.end) };
 };
+
+/** Returns proposals at a and c, followed by deliveries, each given as sender, receiver and message. */
+const duelWith = (deliveries: readonly string[]): readonly object[] => [
+  { do: 'propose', node: 'a', text: 'tea' },
+  { do: 'propose', node: 'c', text: 'coffee' },
+  ...deliveries.map((text) => {
+    const [from, to, ...what] = text.split(' ');
+    return { do: 'deliver', from, to, what: what.join(' ') };
+  }),
+];
 
 const randomUser =
   (random: SeededRandom, crashes: boolean) =>
@@ -59,13 +70,25 @@ test.each([
   ['promised', [], '1.a'],
   ['voted at', ['b c promise 1.c', 'c b accept 1.c'], '1.c'],
 ])('with "ignore promises", a lower ballot reaches an acceptor that has %s a higher one, as the text says', (_, more, voted) => {
-  const deliveries = ['a b prepare 1.a', 'b a promise 1.a', 'c b prepare 1.c', ...more, 'a b accept 1.a'].map((text) => {
-    const [from, to, ...what] = text.split(' ');
-    return { do: 'deliver', from, to, what: what.join(' ') };
-  });
-  const acts = [{ do: 'propose', node: 'a', text: 'tea' }, { do: 'propose', node: 'c', text: 'coffee' }, ...deliveries];
+  const acts = duelWith(['a b prepare 1.a', 'b a promise 1.a', 'c b prepare 1.c', ...more, 'a b accept 1.a']);
   const { recording } = play('promises', (_, step) => acts[step]);
   expect(recording.at(recording.end).nodes[1]?.cells[0]?.vote?.ballot).toBe(voted);
+});
+
+test('the same steps with all rules show what the last step chooses, and nothing until it is simulated', () => {
+  const deliveries = ['a b prepare 1.a', 'b a promise 1.a', 'c b prepare 1.c', 'b c promise 1.c', 'a b accept 1.a', 'c b accept 1.c'];
+  const acts = duelWith(deliveries).map((act, step) => ({ ...act, at: 500 + step * STEP_MS }) as Act);
+  const scene: Scenario = { protocol: 'synod', nodes: 3, seed: 1, byHand: true, acts };
+  const [runner, recording] = [new ScenarioRunner(scene, stageOf('synod')), new Recording(NODES)];
+  const tracker = trackerOf(scene, recording);
+  const lastStepAt = acts.at(-1)?.at as number;
+  const time = settledTimeOf(scene, lastStepAt);
+  const outcomes = [lastStepAt, time + 1].map((until) => {
+    recording.add(runner.run(until));
+    tracker.chosenAt(time);
+    return describeOutcome(recording, time, tracker.chosenUpTo(time));
+  });
+  expect(outcomes).toEqual(['The steps are still being simulated', 'Only coffee is chosen']);
 });
 
 test('in Egalitarian Paxos, a command is shown as chosen only with the dependencies that are final', () => {

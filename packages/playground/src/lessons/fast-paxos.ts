@@ -43,7 +43,7 @@ export const fast: Lesson = {
       },
     },
     {
-      text: 'Either, because neither can reach four votes any more. The leader proposes sugar for slot 6 at ballot 1.e, where three votes are enough. It also proposes milk again, in a fast round for slot 7.',
+      text: 'Either, because neither can reach four votes any more. The leader proposes sugar for slot 6 at ballot 1.e, where three votes are enough. The same messages also propose milk again, in a fast round for slot 7.',
       when: {
         e: {
           cells: [

@@ -1,4 +1,4 @@
-import type { HistoryResponse, HistorySample } from '@synod/operator/internal/browser';
+import type { HistoryResponse, HistorySample, NodeView } from '@synod/operator/internal/browser';
 
 /** A node's metrics history, and when the page received it, in ms since the epoch. */
 export interface ReceivedHistory extends HistoryResponse {
@@ -29,9 +29,10 @@ export const segmentsOf = (
   return segments.filter(({ length }) => length > 0);
 };
 
-/** Returns the newest value of a series, or undefined if it is older than three sampling intervals, as for an unresponsive node. */
+/** Returns the newest value of a node's series, or undefined if the node has no status or the value is older than three intervals. */
 export const newestOf = (
+  { status }: Pick<NodeView, 'status'>,
   { every, age, receivedAt, curves }: ReceivedHistory,
   name: keyof HistorySample,
   now: number,
-): number | undefined => (now - receivedAt + age > 3 * every ? undefined : (curves[name]?.at(-1) ?? undefined));
+): number | undefined => (status === undefined || now - receivedAt + age > 3 * every ? undefined : (curves[name]?.at(-1) ?? undefined));

@@ -5,16 +5,15 @@ import type { LiveView } from './live-view-builder.js';
 interface Measure {
   readonly title: string;
   readonly name: keyof HistorySample;
-  /**
-   * An optional second metric on the same chart, drawn above the first, such as the p99 above the median. `told` is the legend for both.
-   */
+  /** An optional second metric on the same chart, drawn above the first, such as the p99 above the median. */
   readonly above?: keyof HistorySample;
+  /** The legend, which names the statistics. */
   readonly told?: string;
   readonly text: (value: number) => string;
 }
 
 const MEASURES: readonly Measure[] = [
-  { title: 'Commands/s', name: 'commands', text: (value) => countText(Math.round(value)) },
+  { title: 'Commands/s', name: 'commands', told: 'mean over 30 s,', text: (value) => countText(Math.round(value)) },
   { title: 'Command latency', name: 'median', above: 'slow', told: 'median / p99,', text: msText },
   { title: 'Disk sync time', name: 'sync', above: 'slowSync', told: 'median / p99,', text: msText },
   { title: 'Process memory', name: 'memory', text: bytesText },
@@ -26,9 +25,9 @@ const [WIDTH, HEIGHT] = [300, 60];
 /** Charts of the nodes' metrics over the last hour. Nodes that report no history have no line. */
 export const Curves = ({ seen: { hours: histories, view } }: { readonly seen: LiveView }) => {
   const now = Date.now();
-  const nodes = view.nodes.flatMap(({ name }) => {
-    const hour = histories.get(name);
-    return hour === undefined ? [] : [{ name, hour }];
+  const nodes = view.nodes.flatMap((node) => {
+    const hour = histories.get(node.name);
+    return hour === undefined ? [] : [{ node, hour }];
   });
   if (nodes.every(({ hour }) => hour.curves.commands.length === 0)) return null;
   return (
@@ -58,11 +57,11 @@ export const Curves = ({ seen: { hours: histories, view } }: { readonly seen: Li
               ))}
             </svg>
             <p>
-              {nodes.map(({ name: node, hour }, i) => {
-                const values = [name, ...(above === undefined ? [] : [above])].map((each) => newestOf(hour, each, now));
+              {nodes.map(({ node, hour }, i) => {
+                const values = [name, ...(above === undefined ? [] : [above])].map((each) => newestOf(node, hour, each, now));
                 return (
-                  <small key={node}>
-                    <b class={`node${i % 3}`}>{node}</b> {values.map((value) => (value === undefined ? '–' : text(value))).join(' / ')}
+                  <small key={node.name}>
+                    <b class={`node${i % 3}`}>{node.name}</b> {values.map((value) => (value === undefined ? '–' : text(value))).join(' / ')}
                   </small>
                 );
               })}

@@ -49,7 +49,7 @@ const programsText = ({ groups }: NonNullable<NodeView['status']>): string | und
 const diskText = ({ lately: { syncs, seconds }, freeBytes }: NonNullable<NodeView['status']>): string =>
   [
     syncs.count === 0
-      ? `no writes measured in the last ${seconds} s`
+      ? `no sync time for the last ${seconds} s: the disk was idle, or the process was starting or too busy to measure it`
       : `${msText(syncs.mean)} mean sync time, at most ${msText(syncs.atMost ?? 0)} in the last ${seconds} s`,
     ...(freeBytes === undefined ? [] : [`${bytesText(freeBytes)} free`]),
   ].join('; ');

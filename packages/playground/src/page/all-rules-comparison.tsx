@@ -1,6 +1,7 @@
 import { useEffect, useMemo } from 'preact/hooks';
 import type { Scenario } from '../history/scenario.js';
 import { challengeOf } from '../rule-challenges/challenge-scenario.js';
+import { describeOutcome, settledTimeOf } from './all-rules-outcome.js';
 import { describeProof } from './challenge-caption.js';
 import { Picture } from './diagram.js';
 import { useDiagram } from './use-diagram.js';
@@ -22,7 +23,8 @@ interface Props {
  * A control experiment for a challenge in which a rule of Paxos is removed: a second diagram that replays the user's steps, in sync, on
  * nodes that keep all rules.
  */
-export const ControlRun = ({ scene, time, isStill, isBroken, repair }: Props) => {
+export const ControlRun = ({ scene, time: userTime, isStill, isBroken, repair }: Props) => {
+  const time = isBroken ? settledTimeOf(scene, userTime) : userTime;
   const controlScene = useMemo(() => challengeOf(undefined, scene.acts), [scene]);
   const { player } = usePlayer({ scene: controlScene, time });
   useEffect(() => {
@@ -45,8 +47,7 @@ export const ControlRun = ({ scene, time, isStill, isBroken, repair }: Props) =>
       />
       {isBroken && (
         <p>
-          <b>{choices.length === 0 ? 'Nothing is chosen yet' : `Only ${choices.map(({ text }) => text).join(' and ')} is chosen`}.</b> Can
-          other steps break it?{' '}
+          <b>{describeOutcome(recording, time, choices)}.</b> Can other steps break it?{' '}
           {proof === undefined ? 'The search is still running' : `An exhaustive search shows that they cannot: ${describeProof(proof)}`}.{' '}
           <button type="button" onClick={repair}>
             try it yourself

@@ -25,6 +25,7 @@ import { Actions } from './node-actions.js';
 import { stopsIn } from './playback-stops.js';
 import { PROTOCOLS } from './protocols.js';
 import type { Guess } from './question.js';
+import { describeCurrentQuorums } from './scenario-quorums.js';
 import { isShared } from './share.js';
 import { Controls } from './simulation-controls.js';
 import { Transcript } from './transcript.js';
@@ -274,7 +275,7 @@ export const App = ({ opener }: Props) => {
             ) : tallies.length > 0 ? (
               <Tally tallies={tallies} needed={votesNeeded} values={values} />
             ) : (
-              quorum?.told
+              describeCurrentQuorums(quorum, moment.members)
             )}
           </p>
           {lesson === undefined && !scene.byHand && <Members moment={moment} canChange={canChange} act={act} />}

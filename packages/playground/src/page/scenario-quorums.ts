@@ -1,5 +1,6 @@
 import type { QuorumSystem } from '@synod/core';
 import type { FixedQuorums } from '@synod/core/internal/simulation';
+import type { MembersView } from '../history/membership-view-builder.js';
 import type { Scenario } from '../history/scenario.js';
 import { describeQuorums, quorumsOf } from '../history/selectable-quorums.js';
 
@@ -32,6 +33,10 @@ export const quorumIn = (scenario: Scenario, acceptors: readonly string[], fixed
     return undefined;
   }
 };
+
+/** Describes the current quorums. While the members change, a quorum of the new ones cannot elect a leader on its own. */
+export const describeCurrentQuorums = (quorum: ShownQuorum | undefined, members: MembersView | undefined): string | undefined =>
+  members?.isSettled === false ? 'the members are changing' : quorum?.told;
 
 /** A function that returns the quorum system that applies to a ballot. Quorums differ between ballots if the cluster's members change. */
 export type QuorumAt = (ballot: string) => Pick<QuorumSystem, 'isPhase2'> | undefined;
