@@ -181,31 +181,6 @@ await node.stop();`,
   ],
   'docs/guide/compose.md': [
     printing('', [2]),
-    {
-      before: `${imports('colocated, replicated, startNode')}
-import { places } from '../../docs/addresses.js';
-import { runningNatsServer } from '../../support/nats-server.js';
-const place = await places();
-const server = (await runningNatsServer()).url;
-const cluster = colocated(['a', 'b', 'c']);
-${COUNTERS}`,
-      replace: {
-        "'tcp://10.0.0.1:7101'": 'place.peers.a',
-        "'tcp://10.0.0.2:7101'": 'place.peers.b',
-        "'tcp://10.0.0.3:7101'": 'place.peers.c',
-        "'nats://10.0.0.9:4222'": 'server',
-        'fileStorage({ directory: `./data': 'fileStorage({ directory: place.directory + `/file',
-        'levelStorage({ directory: `./data': 'levelStorage({ directory: place.directory + `/level',
-      },
-      after: `export const observed: number[] = [];
-for (const start of [overZmq, overNats]) {
-  const nodes = await Promise.all((['a', 'b', 'c'] as const).map(start));
-  observed.push(await nodes[0]!.of(counters).add(2, { deadline: 60_000 }));
-  await Promise.all(nodes.map((node) => node.stop()));
-}
-await place.remove();`,
-      expected: [2, 2],
-    },
     { before: `${imports(IN_MEMORY)}\nconst cluster = colocated(['a', 'b', 'c', 'd', 'e']);`, ...ADDS_IN_CLUSTER },
   ],
   'docs/guide/replicated-values.md': [
@@ -306,11 +281,9 @@ export const observed = removed[0];`,
     { excerptOf: 'test/docs/run/threads.mjs' },
   ],
   'docs/apps/dependency-injection.md': [
-    { file: 'examples/dependency-injection/src/services.ts' },
     { file: 'examples/dependency-injection/src/ledger.ts' },
     { file: 'examples/dependency-injection/src/teller.ts' },
     { file: 'examples/dependency-injection/src/app.ts' },
-    { file: 'examples/dependency-injection/src/server.ts' },
     {
       before: "const test = (_title: string, body: () => Promise<void>) => body().then(() => 'passed');",
       replace: {

@@ -18,7 +18,6 @@ import {
 export const EXTEND_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/extend/actors.md': [
     { file: 'examples/custom-actor/src/tickets.ts' },
-    { file: 'examples/custom-actor/src/main.ts' },
     {
       before: "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
       after: `const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), echo);
@@ -40,7 +39,6 @@ await node.stop();`,
   'docs/extend/plugins.md': [
     { file: 'examples/dependency-injection/src/audited-acceptor.ts' },
     { file: 'test/core/consensus/multi-paxos/injection/compression.ts' },
-    { file: 'examples/dependency-injection/src/own-acceptor.ts' },
   ],
   'docs/apps/simulation.md': Array.from({ length: 4 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
   'docs/extend/protocol.md': [

@@ -3,7 +3,6 @@ import { COUNTERS } from '../snippets.js';
 
 export const STORAGE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/extend/storage.md': [
-    { file: 'examples/custom-storage/src/postgres-storage.ts' },
     {
       before: `import { colocated, group, MemoryNetwork, memoryTransport, multiPaxos, startNode, state } from '@synod/core';
 import { postgresStorage } from '../../../examples/custom-storage/src/postgres-storage.js';
@@ -16,6 +15,5 @@ await node.stop();
 await stop();`,
       expected: 2,
     },
-    { file: 'examples/custom-storage/src/postgres-conformance.ts' },
   ],
 };

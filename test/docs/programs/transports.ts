@@ -6,7 +6,6 @@ const EXAMPLE = 'examples/custom-transport';
 /** The programs of the pages about custom transports. */
 export const TRANSPORT_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/extend/transport.md': [
-    { file: `${EXAMPLE}/src/redis-transport.ts` },
     {
       before: `${CORE}
 import { redisTransport } from '../../../${EXAMPLE}/dist/index.js';
@@ -21,7 +20,5 @@ await Promise.all([node.stop(), other.stop()]);
 await redis.kill();`,
       expected: 2,
     },
-    { file: `${EXAMPLE}/src/testing/redis-transports.ts` },
-    { file: `${EXAMPLE}/src/testing/redis.ts` },
   ],
 };

@@ -132,10 +132,7 @@ export const observed = [count, await actors.Cart.state('ada')];`,
   'docs/guide/write-a-fast-paxos-plugin.md': [
     { file: 'examples/fast-paxos-plugin/src/index.ts' },
     { file: 'examples/fast-paxos-plugin/src/lag-reports.ts' },
-    { file: 'examples/fast-paxos-plugin/src/simulate.ts' },
   ],
-  // `examples/protocol-switch.e2e.test.ts` runs these files as processes.
-  'docs/guide/roll-out-a-plugin.md': ['deployment', 'transport', 'node', 'client'].map((name) => ({
-    file: `examples/fast-paxos-plugin/src/trial/${name}.ts`,
-  })),
+  // `examples/protocol-switch.e2e.test.ts` runs this deployment as processes.
+  'docs/guide/roll-out-a-plugin.md': [{ excerptOf: 'examples/fast-paxos-plugin/src/trial/deployment.ts' }],
 };
