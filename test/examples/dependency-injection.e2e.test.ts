@@ -11,7 +11,12 @@ test('three nodes share a container, which closes last', async () => {
 
 test('the server prints the output that its page shows, and stops cleanly', async () => {
   const cluster = await ProcessCluster.open();
-  const env = { PORT: `${cluster.clientPort('a')}`, SYNOD_OPERATOR: '127.0.0.1:0', KUBERNETES_SERVICE_HOST: '' };
+  const env = {
+    PORT: `${cluster.clientPort('a')}`,
+    SYNOD_OPERATOR: '127.0.0.1:0',
+    KUBERNETES_SERVICE_HOST: '',
+    SYNOD_DATA: cluster.directory,
+  };
   const path = fileURLToPath(new URL('../../examples/dependency-injection/dist/server.js', import.meta.url));
   const server = cluster.spawn([process.execPath, path], env, cluster.directory);
   await server.prints('has started');

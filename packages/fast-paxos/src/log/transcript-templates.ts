@@ -15,7 +15,8 @@ export const fastPaxosPhrases: Phrasebook = {
     ...multiPaxosPhrases.events,
     open: 'opens {ballot} to proposers from slot {from}',
     fastChoose: 'learns that a fast quorum has chosen slot {slot} at {ballot}',
-    collided: (fields) => `settles slot ${fields.slot}, ${fields.forced === true ? 'where one value may be chosen' : 'where none can be'}`,
+    collided: (fields) =>
+      `settles slot ${fields.slot}, ${fields.forced === true ? 'where one value may be chosen' : 'where no value can have been chosen'}`,
     lost: 'reproposes the entries that lost their slots',
     fallBack: 'closes {ballot}: {reason}',
     recover: 'recovers at {ballot} in slot {slot}',
