@@ -26,18 +26,6 @@ test.each([false, true])('a subclass overrides a handler, and calls it through s
   expect(eras).toEqual([0, 1]);
 });
 
-test('a subclass intercepts the campaign that follows a report of truncated slots', () => {
-  const reasons: string[] = [];
-  class StayingLeader extends Leader {
-    override standAgain(reason: string): void {
-      reasons.push(reason);
-    }
-  }
-  const t = LeaderBench.active({ leaderClass: StayingLeader });
-  t.receive({ kind: 'truncated', ballot: t.ballot, below: 99 }, 'acceptor@b');
-  expect([reasons, t.gauges.phase]).toEqual([['an acceptor has truncated its log below slot 99'], 'active']);
-});
-
 test('a subclass intercepts the transfer that a repair of the local learner requests once per ballot and repair', () => {
   const requests: TransferLeadership[] = [];
   class StayingLeader extends Leader {

@@ -6,7 +6,7 @@ import type { Nack } from '../../../../../packages/core/src/consensus/multi-paxo
 import { EntryType } from '../../../../../packages/core/src/replication/log/entry.js';
 import { ballotOf, changingTo, settledAt } from '../../fixtures.js';
 import type { Sent } from '../../role-bench.js';
-import { ALL_ACCEPTORS, LeaderBench, learnerStateOf, requestOf } from './leader-bench.js';
+import { ALL_ACCEPTORS, LeaderBench, requestOf } from './leader-bench.js';
 
 const nack = (ballot: string, promised: string): Nack => ({ kind: 'nack', ballot: ballotOf(ballot), promised: ballotOf(promised) });
 
@@ -176,20 +176,8 @@ describe('a leader', () => {
     expect(t.receive({ kind: 'members', membership: settledAt(5, membership) }).notices).toMatchObject([{ reason: 'its era has ended' }]);
   });
 
-  test('campaigns again, from the new position of its learner, if an acceptor has truncated a slot that is open here', () => {
-    const t = LeaderBench.active({ options: { window: { slots: 1, bytes: 1000 } } })
-      .receive(requestOf(1))
-      .receive(requestOf(2));
-    const truncated = (ballot: string, below: number) => t.receive({ kind: 'truncated', ballot: ballotOf(ballot), below }).gauges.phase;
-    expect([truncated('1.a', 11), truncated('1.b', 12), truncated('1.a', 12)]).toEqual(['active', 'active', 'probing']);
-    expect([t.receiversOf('synod:learnerStateRequest'), t.take('prepare'), t.gauges.waiting]).toEqual([['learner@a'], [], 1]);
-    expect(t.receive(learnerStateOf({ next: 11 })).take('prepare')[0]).toMatchObject({ ballot: ballotOf('2.a'), from: 11 });
-  });
-
-  test('without a learner campaigns again at once, and steps down if no learner has the slots before its first', () => {
+  test('without a learner steps down if no learner has the slots before its first', () => {
     const options = { topology: topology({ a: ['leader', 'acceptor'], b: ['*'], c: ['*'] }) };
-    const t = LeaderBench.active(options).receive({ kind: 'truncated', ballot: ballotOf('1.a'), below: 99 });
-    expect(t.gauges.phase).toBe('scouting');
     const stalled = new LeaderBench(options).elect({ truncated: 10 }).vote().beat(41).clear().progress('b', 9).beat(1);
     expect(stalled.notices).toMatchObject([{ event: 'stepped down', reason: expect.stringContaining('no learner has the entries') }]);
   });
