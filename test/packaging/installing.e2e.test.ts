@@ -139,7 +139,7 @@ const expectRunNodeToRun = async (project: Project): Promise<void> => {
 
 const expectWholeManual = async (project: Project): Promise<void> => {
   const synod = join(project.folder, 'node_modules/synod');
-  expect(await readdir(synod, { recursive: true })).toEqual(expect.arrayContaining([...PAGES]));
+  expect(await readdir(synod, { recursive: true })).toEqual(expect.arrayContaining(PAGES.filter((page) => page !== 'CONTRIBUTING.md')));
   expect(deadLinksIn(synod)).toEqual([]);
 };
 

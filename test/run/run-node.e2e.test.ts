@@ -61,8 +61,9 @@ test('SIGBREAK stops a program gracefully', async () => {
 });
 
 test('a misspelled option is refused with the nearest name', async () => {
-  const { program } = await (await open()).start('misspelled');
+  const program = (await open()).spawn('misspelled');
   await program.prints('runNode has no option "closeTimout". Did you mean "closeTimeout"?');
+  expect(await program.code).toBe(1);
 });
 
 test('two programs on one machine do not compete for the default operator port', async () => {
