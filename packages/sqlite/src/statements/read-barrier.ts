@@ -1,4 +1,4 @@
-import { ConfigurationError, type LogClient, type QueryOptions, RefusedError } from '@synod/core';
+import { ConfigurationError, type LogClient, type QueryOptions, RefusedError, StoppedError } from '@synod/core';
 import type { Database } from '../database.js';
 import { isLocalFailure } from '../result-codes.js';
 import { BARRIER, type SqlLogEntry } from './entry.js';
@@ -70,7 +70,7 @@ export class ReadBarrier {
         result = await read(replica);
       } catch (error) {
         // Most errors depend on the rows or the schema.
-        if (isLocalFailure(error) || (await this.confirm(db, options.deadline))) throw error;
+        if (error instanceof StoppedError || isLocalFailure(error) || (await this.confirm(db, options.deadline))) throw error;
         continue;
       }
       let isConfirmed = false;
