@@ -7,7 +7,7 @@ import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js
 import { countStatements, STATEMENT_BUDGET } from '../bench/src/sqlite/statement-count.js';
 import { virtualClients } from './cluster.js';
 import { buildDriver } from './driver.js';
-import { ReadableMachine } from './legacy/readable-machine.js';
+import { ReadableMachine } from './suites.js';
 
 beforeAll(buildDriver);
 

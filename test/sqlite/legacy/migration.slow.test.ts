@@ -7,7 +7,7 @@ import { directory } from '../../support/machine.js';
 import { EPOCH_MS } from '../../support/virtual-cluster.js';
 import { startVirtual } from '../cluster.js';
 import { buildDriver } from '../driver.js';
-import { ReadableMachine } from './readable-machine.js';
+import { ReadableMachine } from '../suites.js';
 
 beforeAll(buildDriver);
 
