@@ -51,14 +51,15 @@ test.each(NETWORKS.slice(byTier(1, 0)))(
       await Promise.all([nodes[id]!.stop().then(() => start(id)), changeAll()]);
       await changeAll();
     }
-    const holdsWatches = (status: ClosedGroupStatus): boolean => status['synod:watches']?.parked === WATCHES.web;
+    // Both clients may choose the same replica.
+    const holdsWatches = (status: ClosedGroupStatus): boolean =>
+      [WATCHES.web, WATCHES.web + WATCHES.worker].includes(status['synod:watches']?.parked ?? 0);
     for (const isVictim of [({ leader }: ClosedGroupStatus, id: string) => leader === id, holdsWatches]) {
       await findMember(holdsWatches);
       const victim = await findMember(isVictim);
       await nodes[victim]!.kill();
       await changeAll();
       await start(victim);
-      // The victim now receives the entries that were queued for it. A failover at that moment sets log time back, as the manual states.
       await changeAll();
     }
     await findMember(holdsWatches);
