@@ -5,6 +5,9 @@ export const OTHER_NAMES = {
     ['synod', 'NodeStatus', 'the state of a node and of its groups.'],
     ['synod', 'NodeEvent', 'an event of `node.events$`.'],
     ['synod', 'ofEvent', 'selects events of `node.events$` by name, and types their fields.'],
+    ['synod', 'clientToken', 'returns the Inversify token of a client.'],
+    ['synod/run', 'sendEvents', 'sends an Observable or a history to a page, as server-sent events.'],
+    ['synod/run', 'httpStatus', 'returns the HTTP status of an error.'],
   ],
   'Replicated state': [
     ['synod', 'watch$', 'emits the result of a read, now and after changes.'],

@@ -19,7 +19,7 @@ test('the page names every code of an error that is thrown, and no other', () =>
     'packages/operator/src/view/',
     'packages/playground/',
   ]);
-  const others = ['DAMAGED_LOG', 'DAMAGED_CHECKPOINT', 'NO_LOCK'];
+  const others = ['DAMAGED_LOG', 'DAMAGED_CHECKPOINT', 'NO_LOCK', 'BAD_RANGE'];
   // A system error, SQLite's own result codes, and an error that never leaves its package.
   const foreign = ['ENOSPC', 'SQLITE_CORRUPT', 'SQLITE_INTERRUPT', 'SQLITE_MISUSE', 'TLS'];
   expect(onThePage).toEqual(listed(...thrown, ...others).filter((code) => !foreign.includes(code)));

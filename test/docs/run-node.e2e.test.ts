@@ -57,8 +57,8 @@ test('server-sent events end with their node, and resume from the last id after 
 
   await start('nats', { NATS_URL: (await runningNatsServer()).url });
   await fetch(`${url}/two`, { method: 'POST' });
-  expect((await read('"two"\n\n', /^id: (.+)/.exec(text)![1])).text).toMatch(/^id: \S+\ndata: "two"\n\n$/);
-  expect((await read('\n\n', 'abc-1')).text).toBe('id:\nevent: reset\ndata: null\n\n');
+  expect((await read('"two"\n\n', /^id: (.+)/m.exec(text)![1])).text).toMatch(/^retry: \d+\n\nid: \S+\ndata: "two"\n\n$/);
+  expect((await read('"two"\n\n', 'abc-1')).text).toMatch(/\nid:\nevent: reset\ndata: null\n\nid: \S+\ndata: "one"\n/);
 });
 
 test('the encrypted storage keeps a post across a restart, and refuses another key', async () => {

@@ -167,9 +167,9 @@ describe('history$', () => {
     expect([live.entries(), live.error, resumed.entries(), resumed.error]).toMatchObject([['old'], reset, [], reset]);
   });
 
-  test.each(['', '12', 7])('refuses the cursor %j', async (after) => {
+  test.each(['', '12', 7, Object.create(null)])('treats the malformed cursor %j as a reset', async (after) => {
     const { Room } = await start();
-    expect(follow(Room.history$('r', 'posts', { after: after as string })).error).toMatchObject({ code: 'BAD_OPTION' });
+    expect(follow(Room.history$('r', 'posts', { after: after as string })).error).toMatchObject({ code: 'HISTORY_RESET' });
   });
 });
 

@@ -78,9 +78,17 @@ describe('a page of a history', () => {
       await expect(page({ limit: 5, ...options })).rejects.toMatchObject({ code: 'HISTORY_RESET' });
   });
 
-  test.each([{ limit: 0 }, { limit: 1.5 }, { before: '7' }, { timeout: 0 }, { after: 'a-1', before: 'b-2' }])(
-    'refuses the options %j',
-    async (options) => await expect((await start()).page(options)).rejects.toMatchObject({ code: 'BAD_OPTION' }),
+  test.each([
+    [{ limit: 0 }, 'BAD_RANGE'],
+    [{ limit: 1.5 }, 'BAD_RANGE'],
+    [{ limit: Object.create(null) }, 'BAD_RANGE'],
+    [{ last: Number.NaN }, 'BAD_RANGE'],
+    [{ before: '7' }, 'HISTORY_RESET'],
+    [{ after: 'a-1', before: 'b-2' }, 'HISTORY_RESET'],
+    [{ timeout: 0 }, 'BAD_OPTION'],
+  ])(
+    'refuses the options %j with %s',
+    async (options, code) => await expect((await start()).page(options)).rejects.toMatchObject({ code }),
   );
 });
 

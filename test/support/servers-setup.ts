@@ -10,6 +10,7 @@ export const setup = (): void => {
     'redis-server': findProgram('redis-server') === undefined,
     postgresql: findPostgresProgram('initdb') === undefined,
     pgbouncer: findProgram('pgbouncer') === undefined,
+    'nginx-light': findProgram('nginx') === undefined,
     procps: findProgram('ps') === undefined,
     iproute2: findProgram('ip') === undefined,
     strace: findProgram('strace') === undefined,

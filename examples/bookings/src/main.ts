@@ -1,8 +1,6 @@
 import { createServer, type IncomingMessage } from 'node:http';
 import { parseArgs } from 'node:util';
-import { isCallError } from 'synod';
-import { runNode } from 'synod/run';
-import { TransactionError } from 'synod/sqlite';
+import { httpStatus, runNode } from 'synod/run';
 import { allSeats, book, cancel, MIGRATIONS, migrate, shop } from './shop.js';
 
 const HELP = `One node of a booking service. Specify the node: a, b, c
@@ -63,13 +61,6 @@ const answer = async (db: Database, { method, url = '/' }: IncomingMessage): Pro
   return [405, 'use GET, PUT or DELETE'];
 };
 
-/** 409: the database refused the write. 504: the outcome is unknown, so read to check. 503: nothing happened, so try another node. */
-const statusOf = (error: unknown): number => {
-  if (error instanceof TransactionError) return error.code.startsWith('SQLITE_CONSTRAINT') ? 409 : 503;
-  if (!isCallError(error)) return 500;
-  return error.code === 'UNKNOWN_OUTCOME' ? 504 : 503;
-};
-
 const http = Number(values.http ?? 7601 + NODES.indexOf(self));
 await runNode(
   [shop],
@@ -78,7 +69,7 @@ await runNode(
     await migrated(db, stopping);
     return createServer((request, response) => {
       answer(db, request)
-        .catch((error: unknown) => [statusOf(error), (error as Error).message] as const)
+        .catch((error: unknown) => [httpStatus(error), (error as Error).message] as const)
         .then(([status, body]) => response.writeHead(status, { 'content-type': 'application/json' }).end(`${JSON.stringify(body)}\n`));
     }).listen(http, '127.0.0.1');
   },

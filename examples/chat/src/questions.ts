@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { isCallError } from 'synod';
 import type { ActorCollection } from 'synod/durable-actors';
+import { httpStatus } from 'synod/run';
 import { DEADLINE_MS } from './connection.js';
 import type { Conversation } from './conversation.js';
 
@@ -27,7 +27,6 @@ export const serveQuestions = async (
       response.writeHead(204).end();
     }
   } catch (error) {
-    // 409: the conversation refused the question. 503: it may or may not have been asked.
-    response.writeHead(isCallError(error) ? 503 : 409).end(`${(error as Error).message}\n`);
+    response.writeHead(httpStatus(error, { METHOD_THREW: 409 })).end(`${(error as Error).message}\n`);
   }
 };

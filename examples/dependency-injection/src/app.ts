@@ -2,7 +2,7 @@ import { Container, ContainerModule } from 'inversify';
 import { METRICS, parentContainer, service } from 'synod';
 import { ledger } from './ledger.js';
 import { Statistics, Tariff } from './services.js';
-import { NODE, Teller } from './teller.js';
+import { Teller } from './teller.js';
 
 export const createApp = () => {
   const container = new Container();
@@ -14,10 +14,7 @@ export const createApp = () => {
     bind(METRICS).to(Statistics).inSingletonScope();
   });
 
-  const lifecycle = service((node) => {
-    container.bind(NODE).toConstantValue(node);
-    return { start: async () => {}, stop: () => container.unbindAllAsync() };
-  });
+  const lifecycle = service(() => ({ start: async () => {}, stop: () => container.unbindAllAsync() }));
 
   return { container, parts: [parentContainer(container), statistics, lifecycle, ledger] };
 };

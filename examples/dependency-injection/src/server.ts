@@ -1,5 +1,5 @@
 import { createServer } from 'node:http';
-import { runNode } from 'synod/run';
+import { httpStatus, runNode } from 'synod/run';
 import { createApp } from './app.js';
 import { Teller } from './teller.js';
 
@@ -13,7 +13,7 @@ await runNode(parts, () => {
     if (request.method !== 'POST') return void response.writeHead(405).end();
     teller.deposit(10).then(
       (balance) => response.end(`${balance}\n`),
-      () => response.writeHead(503).end(),
+      (error) => response.writeHead(httpStatus(error)).end(),
     );
   }).listen(Number(process.env.PORT ?? 8080), '127.0.0.1');
 });

@@ -1,18 +1,16 @@
 import { inject, injectable } from 'inversify';
-import { type Node, watch$ } from 'synod';
+import { type ClientOf, clientToken, watch$ } from 'synod';
 import { ledger } from './ledger.js';
-
-export const NODE = Symbol('node');
 
 @injectable()
 export class Teller {
-  constructor(@inject(NODE) private readonly node: Node) {}
+  constructor(@inject(clientToken(ledger)) private readonly client: ClientOf<typeof ledger>) {}
 
   deposit(amount: number): Promise<number> {
-    return this.node.of(ledger).submit({ deposit: amount }, { deadline: 30_000 });
+    return this.client.submit({ deposit: amount }, { deadline: 30_000 });
   }
 
   balance$() {
-    return watch$(this.node.of(ledger), 'balance');
+    return watch$(this.client, 'balance');
   }
 }

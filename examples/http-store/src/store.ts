@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { entries, isCallError, type RunningNode, replicated } from 'synod';
+import { httpStatus } from 'synod/run';
 
 interface Value {
   readonly text: string;
@@ -86,7 +87,6 @@ export const httpStore = (node: RunningNode): Server =>
   createServer((request, response) => {
     answer(node, request, response).catch((error: unknown) => {
       if (!isCallError(error)) return response.destroy(error as Error);
-      // 504: the outcome is unknown. 503: nothing happened, so the client may try another node.
-      return response.writeHead(error.code === 'UNKNOWN_OUTCOME' ? 504 : 503).end(`${error.message}\n`);
+      return response.writeHead(httpStatus(error)).end(`${error.message}\n`);
     });
   });

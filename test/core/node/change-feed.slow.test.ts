@@ -401,6 +401,6 @@ describe('a position', () => {
     await advance(cluster, 5000);
     expect(beyond.error).toMatchObject({ name: 'RefusedError', code: 'BEYOND_THE_LOG' });
     for (const after of ['', 'x/1', 7, {}])
-      expect(() => client.changes({ after: after as string })).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));
+      expect(() => client.changes({ after: after as string })).toThrow(expect.objectContaining({ code: 'OTHER_LOG' }));
   });
 });

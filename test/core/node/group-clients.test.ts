@@ -88,7 +88,7 @@ describe('a call fails', () => {
       message: 'consistency is "strong"; expected linearizable, sequential, local',
     });
     for (const atLeast of [-1, 0.5, '7'])
-      expect(follow(client.query$('total', { atLeast: atLeast as never })).error).toMatchObject({ code: 'BAD_OPTION' });
+      expect(follow(client.query$('total', { atLeast: atLeast as never })).error).toMatchObject({ code: 'BAD_RANGE' });
     for (const deadline of ['5s', Number.NaN])
       expect(follow(client.submit$({ add: 1 }, { deadline: deadline as never })).error).toMatchObject({ code: 'BAD_OPTION' });
   });

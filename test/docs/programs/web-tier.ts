@@ -53,14 +53,17 @@ const ended: string[] = [];
 export const observed: unknown[] = [];`,
       replace: {
         '8080': '0',
-        'item).subscribe': 'item).pipe(finalize(() => ended.push(item))).subscribe',
-        'console.error(error)': 'observed.push(error.code)',
+        'item));': 'item).pipe(finalize(() => ended.push(item))), { onError: (error) => observed.push(Object(error).code) });',
       },
       after: `await once(pages, 'listening');
 const visit = async (item: string) => {
   const { body } = await fetch(\`http://127.0.0.1:\${(pages.address() as AddressInfo).port}/?item=\${item}\`);
   const reader = body!.pipeThrough(new TextDecoderStream()).getReader();
-  return { next: async () => (await reader.read()).value ?? 'end', leave: () => reader.cancel() };
+  const next = async (): Promise<string> => {
+    const { done, value } = await reader.read();
+    return done ? 'end' : (/^data: .*/m.exec(value)?.[0] ?? next());
+  };
+  return { next, leave: () => reader.cancel() };
 };
 const [pens, ink] = [await visit('pens'), await visit('ink')];
 observed.push(await pens.next(), await ink.next());
@@ -72,7 +75,23 @@ observed.push(await (await visit('glue')).next());
 await node.stop();
 observed.push(await ink.next(), ended);
 pages.close();`,
-      expected: ['data: 7\n\n', 'data: 3\n\n', 'data: 6\n\n', 'QUERY_FAILED', 'end', 'end', ['pens', 'glue', 'ink']],
+      expected: ['data: 7', 'data: 3', 'data: 6', 'QUERY_FAILED', 'data: {"status":500}', 'end', ['pens', 'glue', 'ink']],
+    },
+    // `browser/event-stream.e2e.test.ts` runs this block in a browser.
+    {
+      before: `export const observed: string[] = [];
+const [show, clear] = [(_: unknown) => {}, () => {}];
+class EventSource extends EventTarget {
+  static CLOSED = 2;
+  readyState = 0;
+  onmessage?: (event: { data: string; lastEventId: string }) => void;
+  onerror?: () => void;
+  constructor(url: string) {
+    super();
+    observed.push(url);
+  }
+}`,
+      expected: ['/?item=pens&lastEventId='],
     },
     {
       before: `${CLIENT}

@@ -1,8 +1,8 @@
 import { ConfigurationError } from '../errors.js';
 
-const throwBadOption = (option: string, found: unknown, allowed: string): never => {
+const throwBadOption = (option: string, found: unknown, allowed: string, code = 'BAD_OPTION'): never => {
   const formatted = typeof found === 'string' ? JSON.stringify(found) : String(found);
-  throw new ConfigurationError('BAD_OPTION', `${option} is ${formatted}; expected ${allowed}`);
+  throw new ConfigurationError(code, `${option} is ${formatted}; expected ${allowed}`);
 };
 
 /**
@@ -12,11 +12,11 @@ const throwBadOption = (option: string, found: unknown, allowed: string): never 
 export const callDeadline = (now: number, deadline = 5000): number =>
   typeof deadline === 'number' && !Number.isNaN(deadline) ? now + deadline : throwBadOption('deadline', deadline, 'a number of ms');
 
-/** Validates the read option `atLeast`, the min log position that the read must reflect. Throws `ConfigurationError` (`BAD_OPTION`). */
+/** Validates the read option `atLeast`, the min log position that the read must reflect. Throws `ConfigurationError` (`BAD_RANGE`). */
 export const positionOf = (given = 0): number =>
   Number.isSafeInteger(given) && given >= 0
     ? given
-    : throwBadOption('atLeast', given, 'a numeric position returned by a client of the same group');
+    : throwBadOption('atLeast', given, 'a numeric position returned by a client of the same group', 'BAD_RANGE');
 
 const CONSISTENCIES = ['linearizable', 'sequential', 'local'] as const;
 

@@ -4,6 +4,7 @@ import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 import { ConfigurationError, MemoryFullError, messageOf, SynodError } from '../errors.js';
 import { applyFailedMessage } from '../replication/apply-errors.js';
 import { bugFramesOf, linkFrames } from '../replication/bug-stacks.js';
+import { queryFailureText } from '../replication/client-types-and-errors.js';
 import { type Codec, msgpack } from '../replication/codec.js';
 import { CommandRunner } from '../replication/command-runner.js';
 import { describeCommands } from '../replication/describe-commands.js';
@@ -315,7 +316,7 @@ export class CommandExecutor {
       // For an argument in the lossless encoding, the client takes `failed` to mean that this replica cannot decode it, and resends it in
       // the older encoding. An upgraded replica can decode it, so it reports the query's error as `threw` instead.
       const outcome = this.#isUpgraded && query.olderLogs?.cannotHold(payload) ? 'threw' : 'failed';
-      const failure = failedOutcome(outcome, messageOf(error));
+      const failure = failedOutcome(outcome, queryFailureText(error));
       linkFrames(failure.value, bugFramesOf(error));
       return failure;
     }

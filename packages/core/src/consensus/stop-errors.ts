@@ -37,7 +37,7 @@ export class StopErrors {
    */
   unresolvable(): StoppedError {
     const text = `the node has ${this.#verb}, and no other node can resolve the outcome of this call: read from another node to see whether it took effect${this.#causeSuffix}`;
-    return new StoppedError('STOPPED', text, this.#options);
+    return Object.assign(new StoppedError('STOPPED', text, this.#options), { isInDoubt: true });
   }
 }
 

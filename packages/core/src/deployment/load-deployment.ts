@@ -52,6 +52,7 @@ import { type Mode, type Steps, step } from '../wiring/setup-steps.js';
 import { ALL_ROLES, type Topology, UNKNOWN_TOPOLOGY } from '../wiring/topology.js';
 import { BackupArchive } from './backup-archive.js';
 import { checkInjectedRoles } from './check-group-parts.js';
+import { bindClients, type ClientSource } from './client-token.js';
 import { memoryStorage } from './in-memory-modules.js';
 import { inheritMembership } from './inherit-membership.js';
 
@@ -95,6 +96,7 @@ export interface Deployment {
   readonly mode: Mode;
   readonly container: Container;
   readonly identity: NodeIdentity;
+  readonly clientSource: ClientSource;
   /**
    * The warning to log if a node was given a storage although it is only a client, which needs none. Dropped if the stored data shows that
    * the node is a member or is joining.
@@ -120,6 +122,7 @@ export function* deploymentOf(
 ): Steps<Deployment> {
   const { container } = scope;
   yield* loadParts(scope, 'the node', parts);
+  const clientSource = bindClients(scope, parts);
   const isGivenStorage = container.isBound(STORAGE);
   // A node that joins by address and has no storage is a client.
   const identity = given.join !== undefined && !isGivenStorage ? { ...given, joins: false } : given;
@@ -152,6 +155,7 @@ export function* deploymentOf(
     scope,
     mode,
     container,
+    clientSource,
     identity: withAddressesFor(transport, self === identity.self ? identity : { ...identity, self, called: identity.self }),
     ...(isClient && isGivenStorage && { doubt: clientWithStorageWarning(identity) }),
   };

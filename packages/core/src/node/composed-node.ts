@@ -64,6 +64,7 @@ export class ComposedNode implements Node {
     this.status$ = concat(timer(0, STATUS_INTERVAL_MS, scheduler).pipe(takeUntil(this.#lifecycle.ended$)), of(undefined)).pipe(
       map(() => this.status()),
     );
+    deployment.clientSource.node = this;
   }
 
   start$(): Observable<never> {

@@ -1,5 +1,5 @@
 import type { Observable } from 'rxjs';
-import { ConfigurationError } from '../errors.js';
+import { ConfigurationError, RefusedError } from '../errors.js';
 import type { LogPosition } from './state-machine.js';
 
 /** An executed command, as delivered by a group's change feed. */
@@ -137,12 +137,12 @@ export const readBeginOption = (given: ChangesOptions['begin'] = 'first'): (type
   throw new ConfigurationError('BAD_OPTION', `begin is ${shown(given)}; expected one of ${BEGIN_OPTIONS.join(', ')}`);
 };
 
-/** Parses a change feed position. Throws `ConfigurationError` (`BAD_OPTION`) if it is invalid. */
+/** Parses a change feed position, which may come from a request. Throws `RefusedError` (`OTHER_LOG`) if it is malformed. */
 export const readPosition = (text: string): Position => {
   const [, log, slot, index, suffix] = (typeof text === 'string' && /^(.+)\/(\d{1,16})\.(\d{1,10})(s?)$/.exec(text)) || [];
   if (log !== undefined && Number.isSafeInteger(Number(slot)))
     return { log, slot: Number(slot), index: Number(index), needsState: suffix === 's' };
-  throw new ConfigurationError('BAD_OPTION', `after is ${shown(text)}. Pass the unmodified position of a change of this group, or omit it`);
+  throw new RefusedError('OTHER_LOG', 'after is malformed. Pass the unmodified position of a change of this group, or omit it');
 };
 
 const shown = (value: unknown): string => (typeof value === 'string' ? JSON.stringify(value) : String(value));

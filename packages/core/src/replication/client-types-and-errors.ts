@@ -1,6 +1,6 @@
 import { firstValueFrom, type Observable } from 'rxjs';
 import { brandClass } from '../duplicate-package-support.js';
-import { SynodError } from '../errors.js';
+import { messageOf, SynodError } from '../errors.js';
 import type { ChangeSource } from './change-feed-types.js';
 
 /** The members of an `AbortSignal` that a call uses. */
@@ -163,7 +163,19 @@ export class UnknownOutcomeError<Result = unknown> extends SynodError {
   }
 }
 
-/** The state machine's `query` threw. The state is unchanged. */
+/** Encodes the error of a query for `QueryError`: its message, followed by a zero and its `code` if the application has given it one. */
+export const queryFailureText = (thrown: unknown): string => {
+  const message = messageOf(thrown).replaceAll('\0', '\uFFFD');
+  try {
+    const { code } = thrown as { code?: unknown };
+    return thrown instanceof SynodError || !['string', 'number'].includes(typeof code) ? message : `${message}\0${code}`;
+  } catch {
+    // The value is null or a revoked proxy, or its getter has thrown.
+    return message;
+  }
+};
+
+/** The state machine's `query` threw. The state is unchanged. If the thrown error had a `code`, that is `cause.code`. */
 export class QueryError extends SynodError {
   static {
     brandClass(QueryError, 'QueryError');
@@ -171,8 +183,9 @@ export class QueryError extends SynodError {
 
   override readonly name = 'QueryError';
 
-  constructor(message: string) {
-    super('QUERY_FAILED', message);
+  constructor(text: string) {
+    const [message = '', code] = text.split('\0');
+    super('QUERY_FAILED', message, code === undefined ? undefined : { cause: Object.assign(new Error(message), { code }) });
   }
 }
 

@@ -2,7 +2,7 @@ import { ConfigurationError } from '@synod/core';
 import { markPermanent } from '../encoding/permanent-error.js';
 
 /** Returns the error for a wrong argument of an actor's method or of the client. A retry cannot cure it. */
-export const badOption = (problem: string): ConfigurationError => markPermanent(new ConfigurationError('BAD_OPTION', problem));
+export const badOption = (problem: string, code = 'BAD_OPTION'): ConfigurationError => markPermanent(new ConfigurationError(code, problem));
 
 /** Throws unless `options` is an object without other keys than `known`. */
 export function checkOptionNames(subject: string, options: unknown, known: readonly string[]): asserts options is object {
@@ -12,7 +12,20 @@ export function checkOptionNames(subject: string, options: unknown, known: reado
 }
 
 /** Returns an optional integer, or throws if it is out of range. */
-export const checkInteger = (name: string, value: unknown, min: number, max = Number.MAX_SAFE_INTEGER): number | undefined => {
+export const checkInteger = (
+  name: string,
+  value: unknown,
+  min: number,
+  max = Number.MAX_SAFE_INTEGER,
+  code?: string,
+): number | undefined => {
   if (value === undefined || (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max)) return value;
-  throw badOption(`${name} is ${String(value)}. Use an integer from ${min} to ${max}`);
+  throw badOption(
+    `${name} is ${typeof value === 'object' && value !== null ? 'an object' : String(value)}. Use an integer from ${min} to ${max}`,
+    code,
+  );
 };
+
+/** Like `checkInteger`, for a bound of a page. It often comes from a request, so its error has a code of its own. */
+export const checkRange = (name: string, value: unknown, min: number): number | undefined =>
+  checkInteger(name, value, min, undefined, 'BAD_RANGE');

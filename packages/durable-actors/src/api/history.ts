@@ -1,4 +1,4 @@
-import { checkInteger, checkOptionNames } from './check-options.js';
+import { checkInteger, checkOptionNames, checkRange } from './check-options.js';
 import { type DurableActor, type HistoryOptions, turnIfAny, turnOf } from './durable-actor.js';
 import { checkName } from './registered-class.js';
 
@@ -47,8 +47,8 @@ export class History<Entry> {
     checkOptionNames('read', options, ['from', 'last', 'limit']);
     const { histories } = turnOf(this.#actor);
     const { first, next } = histories.rangeOf(this.name);
-    const from = Math.max(first, checkInteger('from', options.from, 0) ?? 0, next - (checkInteger('last', options.last, 0) ?? next));
-    return histories.read(this.name, from, Math.min(next, from + (checkInteger('limit', options.limit, 0) ?? next))) as Entry[];
+    const from = Math.max(first, checkRange('from', options.from, 0) ?? 0, next - (checkRange('last', options.last, 0) ?? next));
+    return histories.read(this.name, from, Math.min(next, from + (checkRange('limit', options.limit, 0) ?? next))) as Entry[];
   }
 
   /** Removes the entries whose numbers are below `before`. */

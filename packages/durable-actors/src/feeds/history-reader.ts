@@ -1,6 +1,6 @@
 import { RefusedError } from '@synod/core';
 import { EMPTY, ignoreElements, Observable, of, repeat, type Subscriber, tap } from 'rxjs';
-import { badOption, checkInteger, checkOptionNames } from '../api/check-options.js';
+import { checkOptionNames, checkRange } from '../api/check-options.js';
 import { checkName } from '../api/registered-class.js';
 import type { HistoryItem, HistoryStreamOptions } from '../calls/client-types.js';
 import type { ActorId } from '../encoding/actor-id.js';
@@ -19,11 +19,14 @@ const CURSOR = /^([0-9a-f]+)-(\d{1,15})$/;
 /** The approximate memory that an item needs besides its entry. */
 const ITEM_OVERHEAD_BYTES = 100;
 
+const resetError = (problem: string): RefusedError =>
+  new RefusedError('HISTORY_RESET', `${problem}. Discard the entries of the history, and start without a cursor`);
+
 const parseCursor = (option: string, cursor: unknown): readonly [epoch: string, number: number] | undefined => {
   if (cursor === undefined || cursor === null) return undefined;
   const [, epoch, number] = (typeof cursor === 'string' && CURSOR.exec(cursor)) || [];
   if (epoch !== undefined) return [epoch, Number(number)];
-  throw badOption(`${option} is ${JSON.stringify(String(cursor))}. Pass the cursor of an entry, or undefined`);
+  throw resetError(`${option} is not the cursor of an entry`);
 };
 
 const batchOf = (epoch: string, from: number, entries: readonly StoredEntry[], isAtEnd: boolean): Batch<Item> => ({
@@ -59,7 +62,7 @@ export class HistoryReader {
   /** The number of commands that the last read or update reflects. */
   #appliedCommands = 0;
 
-  /** Throws `ConfigurationError` (`BAD_OPTION`). */
+  /** Throws `ConfigurationError` (`BAD_OPTION`, `BAD_RANGE`), or `RefusedError` (`HISTORY_RESET`) for a malformed cursor. */
   constructor(
     private readonly feeds: ActorFeeds,
     private readonly actor: ActorId,
@@ -69,9 +72,9 @@ export class HistoryReader {
     checkName('the name of a history', name);
     checkOptionNames('a stream of a history', options, ['after', 'before', 'last', 'limit', 'timeout']);
     const [after, before] = [parseCursor('after', options.after), parseCursor('before', options.before)];
-    if (after && before && after[0] !== before[0]) throw badOption('after and before are cursors of different histories. Omit one');
-    const last = checkInteger('last', options.last, 0);
-    this.#limit = checkInteger('limit', options.limit, 1) ?? Number.POSITIVE_INFINITY;
+    if (after && before && after[0] !== before[0]) throw resetError('after and before are cursors of different histories');
+    const last = checkRange('last', options.last, 0);
+    this.#limit = checkRange('limit', options.limit, 1) ?? Number.POSITIVE_INFINITY;
     this.#timeoutMs = checkTimeout(options.timeout);
     this.#epoch = (after ?? before)?.[0];
     this.#next = after && after[1] + 1;
@@ -172,10 +175,7 @@ export class HistoryReader {
     const next = this.#next as number;
     const subject = `the history ${this.name} of ${JSON.stringify(this.actor)}`;
     if ((this.#epoch ??= bounds?.epoch) !== bounds?.epoch || next > (bounds?.next ?? 0))
-      throw new RefusedError(
-        'HISTORY_RESET',
-        `${subject} was deleted or restored from a backup, or the cursor is not its own. Discard its entries, and start without a cursor`,
-      );
+      throw resetError(`${subject} was deleted or restored from a backup, or the cursor is not its own`);
     if (bounds !== undefined && next < bounds.first)
       throw new RefusedError(
         'HISTORY_TRIMMED',
