@@ -1,4 +1,4 @@
-import type { Container, ServiceIdentifier } from 'inversify';
+import type { ServiceIdentifier } from 'inversify';
 import type { ClientProvider, Node } from '../api/node.js';
 import { sharedByCopies } from '../duplicate-package-support.js';
 import { ConfigurationError, StoppedError } from '../errors.js';
