@@ -78,6 +78,8 @@ export class StoppedError extends SynodError {
   }
 
   override readonly name = 'StoppedError';
+  /** @internal True if the refused call was a `retry()`, so that the original call may have taken effect. */
+  declare readonly isInDoubt?: boolean;
 }
 
 /** The storage contains data that this node must not use, or failed to make a write durable. The node does not run. */
