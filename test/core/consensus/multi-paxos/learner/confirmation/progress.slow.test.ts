@@ -29,3 +29,21 @@ test('beside a witness, a repeatedly outvoted replica copies the state at once, 
   expect(await cluster.answer(cluster.on('b').entries(undefined, SOON))).toEqual([1, 1, 1]);
   expect(cluster.failures).toEqual([]);
 });
+
+test.each([
+  ['is down for good', (cluster: LedgerCluster) => cluster.kill('b')],
+  ['cannot reach it', (cluster: LedgerCluster) => cluster.network.partition(['b'], ['c'])],
+])('a copy of disputed writes votes for them after a while, if the replica that differs %s', async (_, fault) => {
+  const cluster = await new LedgerCluster(undefined, { tail: 2, snapshot: { slots: 4 } }).boot({ b: 2 });
+  cluster.stop('c');
+  for (let i = 0; i < 20; i++) await cluster.run(200).answer(cluster.on('a').note(7));
+  // A restarted replica can offer only a snapshot.
+  for (const [id, fee] of Object.entries({ a: 1, b: 2 })) cluster.stopGracefully(id).deploy(id, fee).run(3000);
+  expect(await cluster.answer(cluster.on('a').charge(undefined, SOON))).toBe('UNKNOWN_OUTCOME');
+  fault(cluster);
+  // With a third fee, c could join no majority by executing the command.
+  cluster.deploy('c', 3).run(3000);
+  expect(await cluster.answer(cluster.on('a').entries(undefined, SOON))).toBe('UNAVAILABLE');
+  expect(await cluster.run(6000).answer(cluster.on('a').note(8, SOON))).toBe(22);
+  expect((await cluster.settle(cluster.on('c').entries())).slice(20)).toEqual([1, 8]);
+});
