@@ -1,6 +1,8 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { runDeployHistory } from '../simulator/src/deploys/history.js';
 import { drawScenario, type Scenario, type Step } from '../simulator/src/deploys/scenario.js';
+import { ShownStates } from '../simulator/src/deploys/shown-states.js';
+import { StateCopies } from '../simulator/src/deploys/state-copies.js';
 import { seeds } from '../support/tier.js';
 
 const run = (seed: number, overrides?: Partial<Scenario>) => runDeployHistory(seed, drawScenario(seed, overrides));
@@ -38,6 +40,41 @@ test('a rolling deploy under Fast Paxos shows only the states of a majority', as
 
 test('nodes that are all killed and edited stop, and the previous release recovers every write', async () => {
   expect(await expectKept({ steps: [{ do: 'kill', nodes: ['a', 'b', 'c'], release: 1, at: 1000, ms: 50 }] })).toContain('REPLAY_DIFFERS');
+});
+
+test('if all nodes are killed after a command that does not repeat, they stop, and a restore accepts the new results', async () => {
+  const steps: Step[] = [{ do: 'kill', nodes: ['a', 'b', 'c'], at: 2000, ms: 50 }];
+  expect(await expectKept({ difference: 'counter', hasShortLog: true, steps })).toEqual(
+    expect.arrayContaining(['REPLAY_DIFFERS', 'restored']),
+  );
+});
+
+test('a cluster that has removed one of three voters loses no disk', () => {
+  expect(drawScenario(200_094).steps.map((step) => step.do)).not.toContain('remove');
+});
+
+describe('a shown state counts as lost', () => {
+  const stamp = (after: string) => ({ command: 'stamp', id: 'x', before: '', after });
+  /** Node a computes a shown entry, is killed, and replays another. `event` precedes the kill. */
+  const isLostAfter = (event: (copies: StateCopies) => void, replayed = 'x 2'): boolean => {
+    const [copies, shown] = [new StateCopies(), new ShownStates(expect.unreachable)];
+    copies.onExecuted('a', stamp('x 1'));
+    shown.show('a', { length: 1, last: 'x 1' });
+    event(copies);
+    copies.onKilled('a');
+    if (replayed) copies.onExecuted('a', stamp(replayed));
+    return copies.isLost(shown);
+  };
+
+  test('if its only copy is killed, and the replay differs', () => {
+    expect([isLostAfter(() => {}), isLostAfter(() => {}, 'x 1'), isLostAfter(() => {}, '')]).toEqual([true, false, false]);
+  });
+
+  test.each<[string, (copies: StateCopies) => void]>([
+    ['a snapshot may hold it', (copies) => copies.keep('a')],
+    ['another process has computed it', (copies) => copies.onExecuted('b', stamp('x 1'))],
+    ['another process may have copied it', (copies) => copies.onSnapshotReceived('b', 'a')],
+  ])('unless %s', (_, event) => expect(isLostAfter(event)).toBe(false));
 });
 
 test('an edited replica does not contradict the writes that the other made beside a witness', async () => {

@@ -22,7 +22,7 @@ export class Callers {
 
   constructor(
     private readonly cluster: DeployedCluster,
-    private readonly shown: ShownStates,
+    readonly shown: ShownStates,
   ) {
     this.#random = cluster.world.random.split('callers');
   }
@@ -45,7 +45,7 @@ export class Callers {
   #write(node: string, next: () => void): void {
     const isClosing = this.mode === 'closing';
     const name = !isClosing && this.#random.chance(this.cluster.scenario.share) ? this.#random.pick(DIFFERING_COMMANDS) : 'append';
-    const [id, minLength] = [`${node}${++this.#calls}`, this.shown.length];
+    const [id, minLength] = [`${this.cluster.isRestored ? 'restored-' : ''}${node}${++this.#calls}`, this.shown.length];
     const onReply = (receipt: unknown, source: string): void => {
       this.shown.show(source, receipt as Receipt, minLength);
       if (isClosing) this.#readAll(node);

@@ -1,12 +1,16 @@
-import { createNode, type Node, type SynodError, topology } from '@synod/core';
+import { createNode, MemoryStorage, memoryStorage, type Node, restoreNode, type SynodError, topology } from '@synod/core';
 import { between } from '@synod/core/internal/simulation';
 import { calm, type NodeParts, rough, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { filter, retry, takeUntil, timer } from 'rxjs';
+import { copyFrom } from '../explore/restored.js';
 import { type Log, type Program, programOf } from './program.js';
 import { NEWCOMER, rolesOf, type Scenario, type Step } from './scenario.js';
+import { StateCopies } from './state-copies.js';
 
 const CLIENT = 'web';
+/** The name of the cluster that a restore creates, and the node that gets its data. */
+const RESTORED = { name: 'restored', self: 'a' };
 const MAX_EVENTS = 2_000_000;
 /** Max number of crash points that a node passes before a `crash` step kills it. */
 const MAX_CRASH_POINTS = 30;
@@ -24,6 +28,7 @@ export class DeployedCluster {
   readonly serving: Set<string>;
   /** The number of node failures by code, and of replicas that were outvoted. */
   readonly counts: Record<string, number> = {};
+  readonly copies = new StateCopies();
   /** The releases that each machine has had, oldest first. */
   readonly #releases = new Map<string, number[]>();
   readonly #programs = new Map<string, Program>();
@@ -32,6 +37,7 @@ export class DeployedCluster {
     seed: number,
     readonly scenario: Scenario,
     readonly write?: Write,
+    private readonly restoredData?: MemoryStorage,
   ) {
     const cluster = topology(rolesOf(scenario));
     const mayJoin = scenario.steps.some((step) => step.do === 'add');
@@ -44,6 +50,22 @@ export class DeployedCluster {
     });
     const settings = this.world.random.split('settings');
     for (const node of nodes) this.#releases.set(node, [scenario.difference === 'setting' ? settings.pick([0, 0, 1, 2]) : 0]);
+    for (const [node, { ended$ }] of this.world.hosts) ended$.subscribe(() => this.copies.onKilled(node));
+  }
+
+  get isRestored(): boolean {
+    return this.restoredData !== undefined;
+  }
+
+  /** Follows the manual's steps to accept the new results of a replay: it restores the data directories, and returns the new cluster. */
+  async restore(write?: Write): Promise<DeployedCluster> {
+    const { world, scenario } = this;
+    for (const node of world.up) world.crash(node, 'kill');
+    const copies = world.members.map((node) => copyFrom(node, world.host(node).disk.copy()));
+    const program = programOf(scenario, { release: 0, random: world.random.split('restore'), changedReplay: 'accept' });
+    const storage = new MemoryStorage();
+    await restoreNode({ ...RESTORED, cluster: world.cluster, confirm: () => true }, copies, memoryStorage(storage), program);
+    return new DeployedCluster(world.options.seed, { ...scenario, steps: [] }, write, storage);
   }
 
   isClient(node: string): boolean {
@@ -90,10 +112,14 @@ export class DeployedCluster {
       world.scheduler.schedule(() => world.restart(id), downMs);
     });
     const kill = (): void => void world.scheduler.schedule(() => ended.closed || world.crash(id, 'kill'));
+    const exit = (): void => {
+      this.copies.keep(id);
+      kill();
+    };
     if (how === 'crash') host.crashAfter(world.random.between(1, MAX_CRASH_POINTS), 'kill');
     else if (how !== 'stop') world.crash(id, how);
     else if (host.paused || !host.running) kill();
-    else (host.node as Node & { stopGracefully$: Node['stop$'] }).stopGracefully$().subscribe({ error: kill, complete: kill });
+    else (host.node as Node & { stopGracefully$: Node['stop$'] }).stopGracefully$().subscribe({ error: exit, complete: exit });
   }
 
   #changeMembers(change: 'add' | 'remove' | 'replace', nodes: readonly string[], downMs: number): void {
@@ -103,6 +129,7 @@ export class DeployedCluster {
       this.serving.delete(node);
       if (change !== 'replace') continue;
       world.wipe(node);
+      this.copies.onWiped(node);
       world.scheduler.schedule(() => world.restart(node), downMs);
     }
     const { node, ended$ } = world.host(CLIENT);
@@ -115,23 +142,34 @@ export class DeployedCluster {
   #create(parts: NodeParts): Node {
     const { id } = parts;
     const releases = this.#releases.get(id) as number[];
-    const program = programOf(this.scenario, releases.at(-1) as number, parts.random.split('program'));
+    const program = programOf(this.scenario, {
+      release: releases.at(-1) as number,
+      random: parts.random.split('program'),
+      onExecuted: (execution) => this.copies.onExecuted(id, execution),
+    });
     this.#programs.set(id, program);
     this.write?.(id, `starts with release ${releases.at(-1)}`);
     const logged = (_node: string, level: string, message: string): void => this.write?.(id, `${level}: ${message}`);
+    const restored = id === RESTORED.self && this.restoredData;
+    const joins = id === NEWCOMER || this.world.wiped.has(id);
     const node = createNode(
-      { self: id, cluster: this.world.cluster, joins: id === NEWCOMER || this.world.wiped.has(id) },
+      { self: id, cluster: this.world.cluster, joins, ...(this.isRestored && { name: RESTORED.name }) },
       simulated({ ...parts, observer: { ...parts.observer, logged } }),
-      ...(this.isClient(id) ? [] : [logStorage({ disk: parts.disk, segmentBytes: 65_536 })]),
+      ...(this.isClient(id) ? [] : [restored ? memoryStorage(restored) : logStorage({ disk: parts.disk, segmentBytes: 65_536 })]),
       program,
     );
     node.failure$.subscribe((error) => {
       this.#count((error as SynodError).code);
+      this.copies.keep(id);
       // The error asks the operator for the program that wrote the log.
       if (releases.length > 1) releases.pop();
     });
     node.trace$.pipe(filter(({ event }) => event === 'stand')).subscribe(() => {
       if (this.#count('elections') > MAX_ELECTIONS) this.world.report('Restless', `there were more than ${MAX_ELECTIONS} elections`);
+    });
+    node.trace$.subscribe((trace) => {
+      if (trace.event === 'snapshot' || trace.event === 'snapshotted') this.copies.keep(id);
+      if (trace.event === 'snapshot installed') this.copies.onSnapshotReceived(id, String(trace.from));
     });
     // In other histories an outvoted replica is a bug, so the host stops it at this event.
     const isOutvoted = ({ event }: { readonly event: string }): boolean => event === 'outvoted';

@@ -1,3 +1,4 @@
+import { SynodError } from '@synod/core';
 import { InvariantViolation } from '@synod/core/internal/simulation';
 import type { Verdict } from '@synod/core/simulation';
 import { Transcript } from '@synod/core/tracing';
@@ -13,6 +14,8 @@ const STARTUP_MS = 1500;
 const AFTERMATH_MS = 1000;
 /** Max time in ms in which every node must then serve again. */
 const RECOVERY_MS = 60_000;
+/** The part of that time for which nodes are restarted although their state is lost. They must show no other state meanwhile. */
+const RESTARTS_MS = 10_000;
 /** The virtual time in ms between two turns of the event loop. Feeds need them, because they use promises. */
 const TURN_MS = 25;
 
@@ -23,47 +26,76 @@ export interface DeployRun {
   readonly counts: Readonly<Record<string, number>>;
 }
 
-/** Runs a deploy history. If `write` is given, it receives the transcript, with the nodes' logs and the callers' answers. */
-export const runDeployHistory = async (seed: number, scenario: Scenario, write?: (line: string) => void): Promise<DeployRun> => {
-  const note = write && ((node: string, line: string): void => write(`${world.now().toFixed(3).padStart(10)}  ${node.padEnd(11)} ${line}`));
-  const cluster: DeployedCluster = new DeployedCluster(seed, scenario, note);
-  const { world } = cluster;
-  const transcript = write && new Transcript(write);
-  world.trace.sink = transcript && ((event) => transcript.tell(event));
-  const callers = new Callers(cluster, new ShownStates((violation) => world.report('ShownStateKept', violation)));
+/** Returns true if the nodes have stopped because the faults destroyed a shown state that no release can rebuild. */
+const needsRestore = ({ scenario, counts, copies }: DeployedCluster, shown: ShownStates): boolean =>
+  scenario.difference !== 'edit' && scenario.difference !== 'setting' && 'REPLAY_DIFFERS' in counts && copies.isLost(shown);
+
+/** Takes the steps of a cluster's scenario under load. Resolves with the nodes that do not serve in the end. */
+const play = async (cluster: DeployedCluster, callers: Callers): Promise<readonly string[]> => {
+  const { world, scenario } = cluster;
   const runFor = async (ms: number, isDone = (): boolean => false): Promise<void> => {
     for (const end = world.now() + ms; world.now() < end && !isDone(); await turn()) world.runFor(TURN_MS);
   };
-  const play = async (): Promise<void> => {
-    world.boot();
-    world.runFor(STARTUP_MS);
-    for (const node of cluster.serving) callers.start(node);
-    for (const step of scenario.steps)
-      world.scheduler.schedule(() => {
-        note?.('STEP', JSON.stringify(step));
-        if (step.do !== 'idle') return cluster.take(step);
-        callers.mode = 'idle';
-        world.scheduler.schedule(() => void (callers.mode = 'busy'), step.ms);
-      }, step.at);
-    await runFor(Math.max(0, ...scenario.steps.map(({ at, ms }) => at + ms)) + AFTERMATH_MS);
-    callers.mode = 'closing';
-    world.heal();
-    const waiting = (): string[] => [...cluster.serving].filter((node) => !callers.closed.has(node));
-    await runFor(RECOVERY_MS, () => waiting().length === 0);
-    if (waiting().length === 0) return;
-    world.report('EventualProgress', `${waiting().join(', ')} did not serve within ${RECOVERY_MS} ms after the last step`);
-    world.runFor(0);
+  world.boot();
+  world.runFor(STARTUP_MS);
+  for (const node of cluster.serving) callers.start(node);
+  for (const step of scenario.steps)
+    world.scheduler.schedule(() => {
+      cluster.write?.('STEP', JSON.stringify(step));
+      if (step.do !== 'idle') return cluster.take(step);
+      callers.mode = 'idle';
+      world.scheduler.schedule(() => void (callers.mode = 'busy'), step.ms);
+    }, step.at);
+  await runFor(Math.max(0, ...scenario.steps.map(({ at, ms }) => at + ms)) + AFTERMATH_MS);
+  callers.mode = 'closing';
+  world.heal();
+  const waiting = (): string[] => [...cluster.serving].filter((node) => !callers.closed.has(node));
+  const isServing = (): boolean => waiting().length === 0;
+  await runFor(RESTARTS_MS, isServing);
+  if (!isServing() && !needsRestore(cluster, callers.shown)) await runFor(RECOVERY_MS - RESTARTS_MS, isServing);
+  return waiting();
+};
+
+/** Runs a deploy history. If `write` is given, it receives the transcript, with the nodes' logs and the callers' answers. */
+export const runDeployHistory = async (seed: number, scenario: Scenario, write?: (line: string) => void): Promise<DeployRun> => {
+  const note =
+    write && ((node: string, line: string) => write(`${cluster.world.now().toFixed(3).padStart(10)}  ${node.padEnd(11)} ${line}`));
+  let cluster: DeployedCluster = new DeployedCluster(seed, scenario, note);
+  const transcript = write && new Transcript(write);
+  const counts: Record<string, number> = {};
+  const serve = async (required?: readonly string[]) => {
+    const { world } = cluster;
+    world.trace.sink = transcript && ((event) => transcript.tell(event));
+    const callers = new Callers(cluster, new ShownStates((violation) => world.report('ShownStateKept', violation), required));
+    try {
+      return { waiting: await play(cluster, callers), shown: callers.shown };
+    } finally {
+      for (const [name, count] of Object.entries({ ...callers.counts, ...cluster.counts })) counts[name] = (counts[name] ?? 0) + count;
+    }
   };
   let verdict: Verdict = { verdict: 'passed' };
   try {
-    await play();
+    let { waiting, shown } = await serve();
+    if (waiting.length > 0 && needsRestore(cluster, shown)) {
+      counts.restored = 1;
+      // These commands add an entry whatever else they compute.
+      const kept = cluster.copies.writersOf(shown.last).filter(({ command }) => command === 'append' || command === 'stamp');
+      cluster = await cluster.restore(note);
+      ({ waiting } = await serve(kept.map(({ id }) => id)));
+    }
+    const since = cluster.isRestored ? 'the restore' : 'the last step';
+    if (waiting.length > 0)
+      cluster.world.report('EventualProgress', `${waiting.join(', ')} did not serve within ${RECOVERY_MS} ms after ${since}`);
+    cluster.world.runFor(0);
   } catch (error) {
-    if (!(error instanceof InvariantViolation)) throw error;
-    verdict = { verdict: 'violated', invariant: error.code, what: error.message, at: world.now() };
+    // A restore that the product refuses is no remedy.
+    if (!(error instanceof SynodError) || (!(error instanceof InvariantViolation) && counts.restored === undefined)) throw error;
+    const invariant = error instanceof InvariantViolation ? error.code : 'Restored';
+    verdict = { verdict: 'violated', invariant, what: error.message, at: cluster.world.now() };
   } finally {
     transcript?.end();
   }
-  return { seed, verdict, counts: { ...callers.counts, ...cluster.counts } };
+  return { seed, verdict, counts };
 };
 
 /** Removes each step, and each kind of complication, without which the history still violates the same invariant. */

@@ -18,6 +18,22 @@ interface Journal {
   entries: string[];
 }
 
+/** One execution of a call, with the last entry before and after it. They are the same if the command declined or threw. */
+export interface Execution {
+  readonly command: string;
+  readonly id: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+interface ProcessOptions {
+  /** Its version of the code, or its value of a setting. */
+  readonly release: number;
+  readonly random: SeededRandom;
+  readonly changedReplay?: 'accept';
+  onExecuted?(execution: Execution): void;
+}
+
 /** The commands that use something outside the state. `append` does not. */
 export const DIFFERING_COMMANDS = ['stamp', 'book', 'check'] as const;
 
@@ -33,8 +49,11 @@ const append = (journal: Journal, id: string, stamp = 0): Receipt => {
 /** Returns the id of the call that wrote an entry. */
 export const idOf = (entry: string): string => entry.slice(0, entry.indexOf(' '));
 
-/** Builds the program of one process. `release` is its version of the code, or its value of a setting. */
-export const programOf = ({ protocol, difference, confirm, hasShortLog }: Scenario, release: number, random: SeededRandom) => {
+/** Builds the program of one process. */
+export const programOf = (
+  { protocol, difference, confirm, hasShortLog }: Scenario,
+  { release, random, changedReplay, onExecuted }: ProcessOptions,
+) => {
   let counter = 0;
   const outside = {
     edit: () => release,
@@ -43,20 +62,35 @@ export const programOf = ({ protocol, difference, confirm, hasShortLog }: Scenar
     coin: () => random.below(2),
     random: () => random.below(1_000_000),
   }[difference];
-  const log = { ...(hasShortLog && { tail: 4, snapshot: { slots: 16 } }), ...(!confirm && { confirm }) };
+  const log = {
+    ...(hasShortLog && { tail: 4, snapshot: { slots: 16 } }),
+    ...(!confirm && { confirm }),
+    ...(changedReplay && { changedReplay }),
+  };
+  const observed =
+    (command: string, run: (journal: Journal, id: string) => Receipt) =>
+    (journal: Journal, id: string): Receipt => {
+      const before = viewOf(journal).last;
+      let receipt: Receipt | undefined;
+      try {
+        return (receipt = run(journal, id));
+      } finally {
+        onExecuted?.({ command, id, before, after: receipt?.last ?? before });
+      }
+    };
   return replicated({
     name: 'journal',
     protocol: protocol === 'fast' ? fastPaxos(log) : multiPaxos({ ...log, reads: protocol }),
     initial: { entries: [] } as Journal,
     commands: {
-      append: (journal, id: string) => append(journal, id),
-      stamp: (journal, id: string) => append(journal, id, outside()),
-      book: (journal, id: string): Receipt => (outside() % 2 === 0 ? append(journal, id) : { ...viewOf(journal), declined: id }),
-      check: (journal, id: string) => {
+      append: observed('append', (journal, id) => append(journal, id)),
+      stamp: observed('stamp', (journal, id) => append(journal, id, outside())),
+      book: observed('book', (journal, id) => (outside() % 2 === 0 ? append(journal, id) : { ...viewOf(journal), declined: id })),
+      check: observed('check', (journal, id) => {
         const receipt = append(journal, id);
         if (outside() % 2 === 1) throw new Error(`${id} is not allowed`);
         return receipt;
-      },
+      }),
     },
     reads: { view: viewOf, entries: ({ entries }) => entries },
   });

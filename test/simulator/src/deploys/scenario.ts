@@ -111,7 +111,10 @@ const drawSteps = (setup: Setup, random: SeededRandom): Step[] => {
     const loss = { nodes: [random.pick(members)], ...when() };
     const isApart = ({ at, ms }: Step): boolean => at + ms + RELEARN_MS < loss.at || at > loss.at + loss.ms + RELEARN_MS;
     steps = steps.filter((step) => setup.overlapsLoss || isApart(step));
-    steps.push(random.chance(300) ? { do: 'replace', ...loss } : { do: 'power cut', release: random.below(3), ...loss });
+    const isWiped = random.chance(300);
+    // Two voters tolerate no failure, so the loss of either disk needs a restore.
+    if (isWiped && setup.nodes === 3) steps = steps.filter((step) => step.do !== 'remove' || step.at > loss.at);
+    steps.push(isWiped ? { do: 'replace', ...loss } : { do: 'power cut', release: random.below(3), ...loss });
   }
   return (random.chance(200) ? withIdlePeriod(steps, random) : steps).sort((a, b) => a.at - b.at);
 };

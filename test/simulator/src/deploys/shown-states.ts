@@ -11,7 +11,20 @@ export class ShownStates {
   /** The source of each answer that a call has no entry, by the id of the call. */
   readonly #absent = new Map<string, string>();
 
-  constructor(private readonly report: (violation: string) => void) {}
+  /** `required` lists calls that the whole journal must include. */
+  constructor(
+    private readonly report: (violation: string) => void,
+    private readonly required: readonly string[] = [],
+  ) {}
+
+  /** The last entry of the longest state that a caller was shown. */
+  get last(): string {
+    return this.#entries.get(this.length)?.entry ?? '';
+  }
+
+  isAbsent(id: string): boolean {
+    return this.#absent.has(id);
+  }
 
   /** `source` describes the answer. `minLength` is the greatest length that was shown before its call began. */
   show(source: string, { length, last, declined }: Receipt, minLength = 0): void {
@@ -30,6 +43,8 @@ export class ShownStates {
   /** Compares a whole journal with everything that was shown. */
   showAll(source: string, entries: readonly string[], minLength: number): void {
     this.show(source, { length: entries.length, last: entries.at(-1) ?? '' }, minLength);
+    const ids = new Set(entries.map(idOf));
+    for (const id of this.required) if (!ids.has(id)) this.report(`call ${id} was shown before the restore, but is missing in ${source}`);
     for (const [i, last] of entries.entries()) {
       this.show(source, { length: i + 1, last });
       const denial = this.#absent.get(idOf(last));

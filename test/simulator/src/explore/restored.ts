@@ -33,7 +33,7 @@ export const someOf = (nodes: readonly string[], random: SeededRandom): readonly
   return random.shuffle(all).slice(0, MAX_SETS);
 };
 
-const copyFrom = (id: string, copy: DiskCopy): DataCopy => {
+export const copyFrom = (id: string, copy: DiskCopy): DataCopy => {
   const disk = new SimulatedDisk(id, new SeededRandom(0), undefined, CONDITIONS.disk);
   disk.restoreCurrent(copy);
   const whose = { cluster: 'synod', node: id };

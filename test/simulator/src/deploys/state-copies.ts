@@ -1,0 +1,74 @@
+import type { Execution } from './program.js';
+import type { ShownStates } from './shown-states.js';
+
+class Machine {
+  /** What its process has computed or received. */
+  readonly memory = new Set<Execution>();
+  /** What a kill does not destroy. */
+  readonly disk = new Set<Execution>();
+  /** What it may ever have put into a snapshot for another node. */
+  readonly known = new Set<Execution>();
+
+  learn(executions: Iterable<Execution>): void {
+    for (const execution of executions) for (const set of [this.memory, this.known]) set.add(execution);
+  }
+}
+
+/**
+ * Tracks which machines may hold the outcome of each execution, without asking the nodes. It errs on the side of a copy: only an injected
+ * fault destroys one. What a node discards, overwrites or takes along when it stops still counts, so no such bug can pass as a loss.
+ */
+export class StateCopies {
+  readonly #machines = new Map<string, Machine>();
+  /** The execution that wrote each entry. */
+  readonly #writers = new Map<string, Execution>();
+
+  #on(node: string): Machine {
+    if (!this.#machines.has(node)) this.#machines.set(node, new Machine());
+    return this.#machines.get(node) as Machine;
+  }
+
+  onExecuted(node: string, execution: Execution): void {
+    this.#on(node).learn([execution]);
+    if (execution.after !== execution.before) this.#writers.set(execution.after, execution);
+  }
+
+  onSnapshotReceived(node: string, donor: string): void {
+    this.#on(node).learn(this.#on(donor).known);
+  }
+
+  /** Call when a node begins or completes a snapshot, and when it ends by itself or gracefully. */
+  keep(node: string): void {
+    const { memory, disk } = this.#on(node);
+    for (const execution of memory) disk.add(execution);
+  }
+
+  onKilled(node: string): void {
+    this.#on(node).memory.clear();
+  }
+
+  onWiped(node: string): void {
+    this.onKilled(node);
+    this.#on(node).disk.clear();
+  }
+
+  /** Returns the executions that wrote the journal which ends with the entry `last`, newest first. */
+  writersOf(last: string): readonly Execution[] {
+    const writers: Execution[] = [];
+    for (let writer = this.#writers.get(last); writer !== undefined; writer = this.#writers.get(writer.before)) writers.push(writer);
+    return writers;
+  }
+
+  /** Returns true if a shown outcome has no copy left, and the machines that have executed its call on the same state got another. */
+  isLost(shown: ShownStates): boolean {
+    const writers = this.writersOf(shown.last);
+    const entries = new Map(writers.map(({ id, after }) => [id, after]));
+    const earlierStates = new Set(writers.map(({ before }) => before));
+    const isShown = ({ id, before }: Execution): boolean => earlierStates.has(before) || (before === shown.last && shown.isAbsent(id));
+    const isSame = ({ id, before, after }: Execution): boolean => after === (entries.get(id) ?? before);
+    const held = [...this.#machines.values()].flatMap(({ memory, disk }) => [...memory, ...disk]).filter(isShown);
+    const keyOf = ({ id, before }: Execution): string => `${id} ${before}`;
+    const kept = new Set(held.filter(isSame).map(keyOf));
+    return held.some((execution) => !kept.has(keyOf(execution)));
+  }
+}
