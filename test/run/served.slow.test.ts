@@ -36,3 +36,19 @@ test('an RxJS Subscription is unsubscribed', async () => {
   await work!.close();
   expect(subscription.closed).toBe(true);
 });
+
+test('a job or singleton is stopped', async () => {
+  const stop = vi.fn(async () => {});
+  const [work] = workOf([{ stop }]);
+  await work!.close();
+  expect(stop).toHaveBeenCalledOnce();
+});
+
+test.each([
+  [[() => {}, [undefined, 8080]], 'returned a value of type number as element [1][1], which'],
+  [[Promise.resolve()], 'returned an instance of Promise as element [0], which'],
+  [null, 'returned null, which'],
+  [{ stop: () => {}, stop$: () => NEVER }, 'returned the node, which'],
+])('a result that cannot be closed is named: %#', (served, message) => {
+  expect(() => workOf(served)).toThrow(message);
+});

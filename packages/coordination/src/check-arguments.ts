@@ -2,6 +2,7 @@ import { ConfigurationError } from '@synod/core';
 
 const MAX_NAME_CHARS = 200;
 const MAX_LEASE_MS = 86_400_000;
+const MAX_RETRIES = 10;
 
 const throwBadOption = (call: string, problem: string): never => {
   throw new ConfigurationError('BAD_OPTION', `${call}: ${problem}`);
@@ -25,6 +26,12 @@ export const checkArguments = (call: string, name: unknown, work: unknown, lease
 /** Throws `ConfigurationError` (`BAD_OPTION`) unless `timeout` is a non-negative number. */
 export const checkTimeout = (call: string, timeout: unknown): void => {
   if (typeof timeout !== 'number' || !(timeout >= 0)) throwBadOption(call, `timeout is ${formatValue(timeout)}; it must be a number of ms`);
+};
+
+/** Throws `ConfigurationError` (`BAD_OPTION`) unless `retries` is a whole number up to `MAX_RETRIES`. */
+export const checkRetries = (retries: number): void => {
+  if (!Number.isInteger(retries) || retries < 0 || retries > MAX_RETRIES)
+    throwBadOption('every', `retries is ${formatValue(retries)}; it must be a whole number from 0 to ${MAX_RETRIES}`);
 };
 
 /** Throws `ConfigurationError` (`BAD_OPTION`) unless `signal` is undefined or an `AbortSignal`. */

@@ -1,13 +1,13 @@
 import { ConfigurationError, errorFrom, type Logger, StoppedError, SynodError } from '@synod/core';
-import { brandClass } from '@synod/core/internal';
+import { brandClass, captureContext } from '@synod/core/internal';
 import { checkCallOptions, oneLine } from '@synod/core/internal/text';
 import { anySignal, pause, whenAborted } from './abort-signals.js';
-import { checkArguments, checkSignal } from './check-arguments.js';
+import { checkArguments, checkRetries, checkSignal } from './check-arguments.js';
 import { CronSchedule } from './cron-schedule.js';
 import { JobTimer } from './job-timer.js';
 import { type JobContext, LeaseKeeper, LeaseLostError, type LockContext } from './lease-keeper.js';
 import type { Grant, LockClient } from './lock-client.js';
-import { nodeOf } from './lock-commands.js';
+import { nodeOf, type Outcome } from './lock-commands.js';
 
 /** Options shared by locks, singletons and scheduled jobs. */
 export interface LeaseOptions {
@@ -30,6 +30,11 @@ export interface LockOptions extends LeaseOptions {
 export interface ScheduleOptions extends LeaseOptions {
   /** The time zone of the schedule, such as `Europe/Berlin`. Default: UTC, which is the same on all instances. */
   readonly timezone?: string;
+  /**
+   * How often a run that throws is repeated, from 0 to 10. The first retry waits 1 s, and each further one twice as long. The instance
+   * holds the job's lock meanwhile. Default: 0.
+   */
+  readonly retries?: number;
 }
 
 /** The lock did not become free within the caller's `timeout`. The work was not started. */
@@ -65,12 +70,23 @@ export interface Standby {
 
 type Work<Result> = (turn: LockContext) => Result | Promise<Result>;
 
+/** What a job or a singleton records in the lock table. */
+interface Reports {
+  /** The due time of a job's run, which is marked done unless the work was aborted. */
+  readonly run?: number;
+  /** Returns the outcome for a renewal. */
+  readonly progress?: () => Outcome | undefined;
+  /** Returns the outcome of work that has ended without being aborted. */
+  readonly end?: (hasFailed: boolean) => Outcome;
+}
+
 /** Prefix of the lock names used by each method. */
 const LOCK_PREFIXES = { lock: 'lock', singleton: 'singleton', every: 'job' } as const;
 
 const DEFAULT_LEASE_MS = 10_000;
 /** Backoff in ms after a singleton fails, before this instance tries to run it again. Doubles from `least` up to `most`. */
 const RESTART_BACKOFF_MS = { least: 1_000, most: 30_000 };
+const FIRST_RETRY_DELAY_MS = 1_000;
 /** Max timer delay in ms. A timer with a longer delay would fire immediately. */
 const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
 
@@ -125,9 +141,16 @@ export class Coordinator {
       for (let backoffMs = RESTART_BACKOFF_MS.least; ; backoffMs = Math.min(backoffMs * 2, RESTART_BACKOFF_MS.most)) {
         const grant = (await this.locks.acquire(`${LOCK_PREFIXES.singleton}/${name}`, { lease, signal })) as Grant;
         const startedAt = performance.now();
-        const failure = await this.#runWithLock(name, grant, lease, signal, async (turn) => {
+        const hasLasted = (): boolean => performance.now() - startedAt > RESTART_BACKOFF_MS.most;
+        let hasReturned = false;
+        const hold = async (turn: LockContext): Promise<void> => {
           await work(turn);
+          hasReturned = true;
           await waitForAbort(turn.signal);
+        };
+        const failure = await this.#runWithLock(name, grant, lease, signal, hold, {
+          progress: () => (hasReturned || hasLasted() ? { hasFailed: false } : undefined),
+          end: (hasFailed) => ({ hasFailed }),
         }).then(
           () => undefined,
           (error) => errorFrom(error),
@@ -136,7 +159,7 @@ export class Coordinator {
         this.logger.warn(
           `coordination: ${JSON.stringify(name)} ended on this instance, and another instance may take over: ${messageOf(failure)}`,
         );
-        if (performance.now() - startedAt > RESTART_BACKOFF_MS.most) backoffMs = RESTART_BACKOFF_MS.least;
+        if (hasLasted()) backoffMs = RESTART_BACKOFF_MS.least;
         if (!(failure instanceof LeaseLostError)) await pause(backoffMs, signal);
       }
     });
@@ -144,15 +167,20 @@ export class Coordinator {
 
   /**
    * Runs `work` on a cron schedule, once per due time across all instances. If the instance running it dies, stops or is cut off, another
-   * starts it again, so a run may execute partially and then be repeated. If `work` throws, the error is logged and the job is not retried
-   * until it is next due. Due times that pass during a run are coalesced into one run afterwards. Throws `ConfigurationError`
+   * starts it again, so a run may execute partially and then be repeated. If `work` throws and has no `retries` left, the error is
+   * logged, and the status shows the job as failing. Due times that pass during a run are coalesced into one run afterwards. Throws `ConfigurationError`
    * (`BAD_SCHEDULE`, `BAD_OPTION`, `SAME_NAME`).
    */
   every(schedule: string, name: string, work: (turn: JobContext) => unknown, options?: ScheduleOptions): Standby {
-    checkCallOptions(options, ['lease', 'timezone'], 'every');
-    const { lease = DEFAULT_LEASE_MS, timezone = 'UTC' } = options ?? {};
+    checkCallOptions(options, ['lease', 'timezone', 'retries'], 'every');
+    const { lease = DEFAULT_LEASE_MS, timezone = 'UTC', retries = 0 } = options ?? {};
     const cronSchedule = new CronSchedule(schedule, timezone);
     checkArguments('every', name, work, lease);
+    checkRetries(retries);
+    const end = (hasFailed: boolean): Outcome => {
+      const now = Date.now();
+      return { hasFailed, nextInMs: (cronSchedule.next(now) ?? now) - now };
+    };
     return this.#startStandby('every', name, async (signal) => {
       const timer = new JobTimer(cronSchedule, (message) => this.logger.warn(`coordination: job ${JSON.stringify(name)} ${message}`));
       for (let run = await timer.awaitNextRun(signal); run !== undefined; run = await timer.awaitNextRun(signal)) {
@@ -170,8 +198,9 @@ export class Coordinator {
             continue;
           }
           timer.onAccepted(due);
+          const attempt = ({ token, signal }: LockContext): unknown => work({ token, signal, due: new Date(due) });
           if (grant !== undefined)
-            await this.#runWithLock(name, grant, lease, signal, ({ token, signal }) => work({ token, signal, due: new Date(due) }), due);
+            await this.#runWithLock(name, grant, lease, signal, this.#withRetries(name, retries, attempt), { run: due, end });
         } catch (error) {
           signal.throwIfAborted();
           const at = new Date(due).toISOString();
@@ -251,24 +280,38 @@ export class Coordinator {
     };
   }
 
-  /**
-   * Runs `work` while the lock is held, then releases the lock. `run` identifies a job's run, which is marked done unless the work was
-   * aborted.
-   */
+  #withRetries(name: string, retries: number, work: Work<unknown>): Work<unknown> {
+    return async (turn) => {
+      for (let failures = 0; ; failures++)
+        try {
+          return await work(turn);
+        } catch (error) {
+          if (failures === retries || turn.signal.aborted) throw error;
+          const delayMs = FIRST_RETRY_DELAY_MS * 2 ** failures;
+          this.logger.warn(
+            `coordination: job ${JSON.stringify(name)} is retried in ${delayMs} ms, after attempt ${failures + 1} of ${retries + 1} failed: ${messageOf(errorFrom(error))}`,
+          );
+          await pause(delayMs, turn.signal);
+        }
+    };
+  }
+
+  /** Runs `work` while the lock is held, then releases the lock. */
   async #runWithLock<Result>(
     name: string,
     grant: Grant,
     lease: number,
     stopSignal: AbortSignal,
     work: Work<Result>,
-    run?: number,
+    { run, progress, end }: Reports = {},
   ): Promise<Result> {
-    const leaseKeeper = new LeaseKeeper(this.locks, name, lease, grant);
+    const leaseKeeper = new LeaseKeeper(this.locks, name, lease, grant, progress);
     const free = whenAborted(stopSignal, () => leaseKeeper.abortWork(stopSignal.reason));
-    const [done] = await Promise.allSettled([(async () => work(leaseKeeper))()]);
+    // Each run has its own copy of the async context, so that its `enterWith` does not reach the next one.
+    const [done] = await Promise.allSettled([captureContext()(async () => work(leaseKeeper))]);
     free();
     const isCompleted = !leaseKeeper.isLost && !leaseKeeper.signal.aborted;
-    await leaseKeeper.release(isCompleted ? run : undefined);
+    await (isCompleted ? leaseKeeper.release(run, end?.(done.status === 'rejected')) : leaseKeeper.release());
     if (done.status === 'rejected') throw done.reason;
     if (leaseKeeper.isLost) throw new LeaseLostError(name);
     return done.value;

@@ -1,6 +1,7 @@
 import { SynodError } from '@synod/core';
-import { brandClass } from '@synod/core/internal';
+import { brandClass, captureContext } from '@synod/core/internal';
 import { type Grant, type LockClient, SAFE_LEASE_FRACTION } from './lock-client.js';
+import type { Outcome } from './lock-commands.js';
 
 /** The lease expired before the work ended, so others may have held the lock in the meantime. */
 export class LeaseLostError extends SynodError {
@@ -45,6 +46,8 @@ const readWallClockLeadMs = (): number => Date.now() - performance.now();
 export class LeaseKeeper implements LockContext {
   readonly token: number;
   readonly #abortController = new AbortController();
+  /** Runs the signal's listeners in the context of the lock's caller, not in that of the code that stops the work. */
+  readonly #runInContext = captureContext();
   #grant: Grant;
   #expiryTimer: NodeJS.Timeout | undefined;
   #renewalTimer: NodeJS.Timeout | undefined;
@@ -58,6 +61,8 @@ export class LeaseKeeper implements LockContext {
     private readonly name: string,
     private readonly lease: number,
     grant: Grant,
+    /** Returns the outcome that a renewal reports. */
+    private readonly progress?: () => Outcome | undefined,
   ) {
     this.token = grant.token;
     this.#grant = grant;
@@ -76,18 +81,18 @@ export class LeaseKeeper implements LockContext {
 
   /** Asks the work that holds the lock to stop, by aborting its `AbortSignal`. The lock stays held until `release` is called. */
   abortWork(reason: Error): void {
-    this.#abortController.abort(reason);
+    this.#runInContext(() => this.#abortController.abort(reason));
   }
 
   /**
    * Releases the lock after the work has ended, and marks `run` as done if it is given. Afterwards `isLost` is final: false if the lock was
    * held throughout.
    */
-  async release(run?: number): Promise<void> {
+  async release(run?: number, outcome?: Outcome): Promise<void> {
     const wasLost = this.isLost;
     const isLate = Date.now() >= this.#wallClockExpiry;
     this.#stop();
-    const released = this.locks.release(this.#grant, this.lease, run);
+    const released = this.locks.release({ ...this.#grant, outcome }, this.lease, run);
     // This node considers the lease lost, but a renewal may have succeeded without a reply and kept the lock held. So the `release` command
     // is still sent, but not awaited.
     if (wasLost) return void released.catch(() => {});
@@ -117,7 +122,7 @@ export class LeaseKeeper implements LockContext {
     // Under overload, the turns of other callers can delay a command for four fifths of its timeout (`RoundRobin`). That must end with the
     // grant. A still shorter timeout would let the leader shed the renewal like the commands that miss their deadlines.
     const timeoutMs = (this.#grant.until - performance.now()) / SAFE_LEASE_FRACTION;
-    const renewed = await this.locks.renew(this.#grant, this.lease, timeoutMs).catch(() => undefined);
+    const renewed = await this.locks.renew({ ...this.#grant, outcome: this.progress?.() }, this.lease, timeoutMs).catch(() => undefined);
     if (this.#isStopped) return;
     if (renewed === undefined) this.#onLeaseLost();
     else this.#adoptGrant(renewed, wallClockLeadMs);
@@ -126,7 +131,7 @@ export class LeaseKeeper implements LockContext {
   #onLeaseLost(): void {
     this.#stop();
     this.#isLost = true;
-    this.#abortController.abort(new LeaseLostError(this.name));
+    this.abortWork(new LeaseLostError(this.name));
   }
 
   #stop(): void {

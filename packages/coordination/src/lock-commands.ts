@@ -1,3 +1,14 @@
+/** What the holder of a job's or a singleton's lock reports about its work. `nextInMs` is the time until a job is due again. */
+export interface Outcome {
+  readonly hasFailed: boolean;
+  readonly nextInMs?: number;
+}
+
+/** Extends `renew` and `release`. The lock table ignores an outcome before log format 11, as release 0.13 does. */
+export interface WithOutcome {
+  readonly outcome?: Outcome;
+}
+
 /** A command on a lock. Times are in ms. `lease` is how long the lock is held unless it is renewed. */
 export type LockCommand =
   /**

@@ -1,6 +1,8 @@
 import { KeyTracker, type LogPosition, msgpack, type StateMachine } from '@synod/core';
+import { CONFIRMED_FORMAT, type JobStatus } from '@synod/core/internal';
 import { type CompletedRun, CompletedRuns } from './completed-runs.js';
 import { tokenFloorAfterRestore } from './fencing-tokens.js';
+import { JobOutcomes } from './job-outcomes.js';
 import {
   type ExpireCommand,
   type ExpireResult,
@@ -10,7 +12,15 @@ import {
   LeasesByDuration,
 } from './leases-by-duration.js';
 import { type LockTableV2, snapshotCodecV2 as secondContents } from './legacy/lock-table-v2.js';
-import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from './lock-commands.js';
+import {
+  type Acquire,
+  checkCommand,
+  type Held,
+  type Next,
+  type QueueCommand,
+  type QueueResult,
+  type WithOutcome,
+} from './lock-commands.js';
 
 /** A client's hold on a lock, or its place in the lock's wait queue (a ticket). Both last as long as their lease. */
 interface Claim extends Lease {
@@ -33,7 +43,14 @@ const MAX_CHUNK_ENTRIES = 500;
 
 const snapshotCodecV3 =
   msgpack<
-    [count: number, revision: number, isMigrating: boolean, claims: readonly Claim[], runs: readonly (readonly [string, CompletedRun])[]]
+    [
+      count: number,
+      revision: number,
+      isMigrating: boolean,
+      claims: readonly Claim[],
+      runs: readonly (readonly [string, CompletedRun])[],
+      outcomes?: readonly JobStatus[],
+    ]
   >();
 
 /**
@@ -55,6 +72,9 @@ export class LockTable
   #waitQueues = new Map<string, Map<number, QueuedTicket>>();
   #leases = new LeasesByDuration<Claim>();
   #runs = new CompletedRuns();
+  #outcomes = new JobOutcomes();
+  /** False before log format 11, while replicas of 0.13 may hold the same state. */
+  #recordsOutcomes = false;
   /** Keeps the watches of other locks from running again after each command. */
   readonly #keys = new KeyTracker();
   #counter = 0;
@@ -65,14 +85,22 @@ export class LockTable
    */
   #isMigrating = false;
 
-  apply(command: QueueCommand | ExpireCommand, { time }: LogPosition): QueueResult | ExpireResult {
+  readonly legacyReplay = {
+    setFormat: (format: number): void => {
+      this.#recordsOutcomes = format >= CONFIRMED_FORMAT;
+    },
+  };
+
+  apply(command: (QueueCommand | ExpireCommand) & WithOutcome, { time }: LogPosition): QueueResult | ExpireResult {
     this.#runs.prune(time);
+    this.#outcomes.prune(time);
     if (command.do === 'acquire') return this.#acquire(command, time);
     if (command.do === 'stay') return this.#renewTickets(command.places, time);
     if (command.do === 'expire') return this.#expire(command);
     const held = this.#held.get(command.lock);
     if (command.do === 'leave') return this.#leaveQueue(command, held);
     if (held === undefined || held.token !== command.token) return { is: 'lost' };
+    if (this.#recordsOutcomes && command.outcome) this.#outcomes.record(command.lock, held.holder, command.outcome, time);
     if (command.do === 'renew') {
       this.#renew(held, command.lease, time);
       return { is: 'renewed' };
@@ -91,6 +119,10 @@ export class LockTable
     if (held === undefined) return null;
     const { holder, token, until, place } = held;
     return { holder, token, until, waiting: this.#waitQueues.get(query)?.size ?? 0, ...(place !== undefined && { place }) };
+  }
+
+  jobStatuses(): readonly JobStatus[] | undefined {
+    return this.#outcomes.statuses;
   }
 
   deadline(): number | undefined {
@@ -123,9 +155,13 @@ export class LockTable
     const head = [this.#counter, this.#revision, this.#isMigrating] as const;
     const claims = [...this.#held.values(), ...[...this.#waitQueues.values()].flatMap((queue) => [...queue.values()])];
     const runs = this.#runs.entries;
+    const outcomes = this.#outcomes.records;
     return (function* () {
       for (let from = 0; from === 0 || from < Math.max(claims.length, runs.length); from += MAX_CHUNK_ENTRIES)
         yield snapshotCodecV3.encode([...head, claims.slice(from, from + MAX_CHUNK_ENTRIES), runs.slice(from, from + MAX_CHUNK_ENTRIES)]);
+      // Outcomes have chunks of their own, so that a table without any has the snapshot of 0.13.
+      for (let from = 0; from < outcomes.length; from += MAX_CHUNK_ENTRIES)
+        yield snapshotCodecV3.encode([...head, [], [], outcomes.slice(from, from + MAX_CHUNK_ENTRIES)]);
     })();
   }
 
@@ -137,6 +173,7 @@ export class LockTable
     this.#waitQueues = new Map();
     this.#leases = new LeasesByDuration();
     this.#runs = new CompletedRuns(decoded.flatMap(([, , , , runs]) => runs));
+    this.#outcomes = new JobOutcomes(decoded.flatMap(([, , , , , outcomes = []]) => outcomes));
     const claims = decoded.flatMap(([, , , claims]) => claims);
     for (const claim of claims) this.#storeClaim(claim);
     for (const claim of claims.sort(byRevision)) this.#leases.add(claim);

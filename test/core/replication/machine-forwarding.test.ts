@@ -20,6 +20,7 @@ const complete = (): Required<StateMachine> => ({
   repair: { damage: () => undefined, setAside: () => {}, scan: () => undefined },
   legacyReplay: { setFormat: () => {}, slotDigest: () => undefined },
   writeTurn: () => undefined,
+  jobStatuses: () => undefined,
   isObserved: () => false,
   awaitedOn: () => 'all nodes',
   takeWriteDigest: () => 42,

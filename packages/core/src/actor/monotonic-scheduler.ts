@@ -1,5 +1,6 @@
 import { type SchedulerAction, type SchedulerLike, Subscription, type Unsubscribable } from 'rxjs';
 import type { NodeScheduler } from './actor-scheduler.js';
+import { runDetached } from './async-context.js';
 import { CoalescedTimer, coalescedTimer } from './coalesced-timer.js';
 import { HAS_NEXT_ITERATION, inMicrotask, inNextIteration, runTimer } from './event-loop-deferral.js';
 
@@ -48,7 +49,7 @@ class TimerAction<T> extends Subscription implements SchedulerAction<T> {
   #run(generation: number, state: T | undefined): void {
     if (this.closed || generation !== this.#generation) return;
     try {
-      this.work(state);
+      runDetached(() => this.work(state));
     } catch (error) {
       // Tasks share callbacks, so throwing here would drop the other tasks.
       throwUncaught(error);
@@ -79,7 +80,7 @@ const schedulerOf = (now: () => number, startTimer: StartTimer): SchedulerLike =
 /**
  * Returns a real-time scheduler on the clock `now`. Work without a delay normally runs in a microtask, work with a delay of up to 1 ms in the
  * next iteration of the event loop, and other work on a timer. An error that work throws becomes an uncaught exception, and does not affect
- * other work.
+ * other work. Work shares its callback with other work, so it runs in no caller's async context.
  */
 export const schedulerOn = (now: () => number): NodeScheduler => {
   const scheduler = { ...schedulerOf(now, startCoalescedTimer), exact: schedulerOf(now, startExactTimer) };

@@ -2,6 +2,7 @@
 
 export type { ActorDecorator } from '../actor/actor.js';
 export { isNodeName } from '../actor/address.js';
+export { captureContext, inSubscriberContext } from '../actor/async-context.js';
 export { schedulerOn } from '../actor/monotonic-scheduler.js';
 export { extended } from '../actor/role.js';
 export { ClusterWait, type MethodSignature } from '../api/cluster-wait.js';
@@ -65,7 +66,7 @@ export {
   MAX_IDEMPOTENCY_RETENTION_MS,
   withKeyedRefusals,
 } from '../replication/idempotency/key-rules.js';
-export { COMPLETE_CHECKSUM_FORMAT, sameEntry, sizeOfEntry } from '../replication/log/entry.js';
+export { COMPLETE_CHECKSUM_FORMAT, CONFIRMED_FORMAT, sameEntry, sizeOfEntry } from '../replication/log/entry.js';
 export type { QuorumRule } from '../replication/log/membership.js';
 export { convertForDeepEqual } from '../replication/values/deep-equal-support.js';
 export { InheritedMembers } from '../replication/values/inherited-members.js';
@@ -75,6 +76,7 @@ export { losslessData } from '../replication/values/value-codecs.js';
 export { checkKnown } from '../replication/versioned-machine.js';
 export type { GaugeSet, SavingGauges, SynodProposerGauges, VoterGauges } from '../status/built-in-gauges.js';
 export type { ClosedGroupStatus, ClosedGroups, ProtocolStatus } from '../status/closed-status.js';
+export type { JobStatus } from '../status/job-status.js';
 export type { LeaderGauges, LearnerGauges } from '../status/log-gauges.js';
 export type { SplitStatus } from '../status/replica-health.js';
 export { reportedGauges, SAVING_GAUGES } from '../status/reported-gauges.js';

@@ -17,6 +17,7 @@ const KINDS = {
   repair: 'state',
   legacyReplay: 'state',
   writeTurn: 'state',
+  jobStatuses: 'state',
   isObserved: 'state',
   awaitedOn: 'state',
   takeWriteDigest: 'state',

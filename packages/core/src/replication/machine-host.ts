@@ -1,5 +1,6 @@
 import type { ObservableInput } from 'rxjs';
 import { StorageError } from '../errors.js';
+import type { JobStatus } from '../status/job-status.js';
 import type { WriteTurnStatus } from '../status/replica-health.js';
 import { ApplyError, formatThrown } from './apply-errors.js';
 import type { StateArchive } from './divergence/state-archive.js';
@@ -50,6 +51,10 @@ export abstract class MachineHost extends LogState {
 
   get writeTurn(): WriteTurnStatus | undefined {
     return this.machine.writeTurn?.();
+  }
+
+  get jobs(): readonly JobStatus[] | undefined {
+    return this.machine.jobStatuses?.();
   }
 
   get isObserved(): boolean {

@@ -1,4 +1,5 @@
 import type { NoVoteDiagnosis, ObstacleDiagnosis } from './diagnosis-codes.js';
+import type { JobStatus } from './job-status.js';
 import type { DisputeStatus, QuarantinedBatch, ReplicaHealthStatus } from './replica-health.js';
 import type { Verdict, VerdictEvidence } from './verdict.js';
 
@@ -23,6 +24,8 @@ export interface GroupStatus {
   readonly quarantined?: QuarantinedBatch;
   /** Present for ten minutes after the writes of the replicas have differed. */
   readonly 'synod:dispute'?: DisputeStatus;
+  /** On a replica of `coordination()`: up to 100 jobs and singletons, the failing ones first. */
+  readonly 'synod:jobs'?: readonly JobStatus[];
   /** The health of this node's replica. Absent if the node has none, or the protocol does not report it. */
   readonly health?: ReplicaHealthStatus;
   /** The reason why the replica cannot answer commands for now, such as a full disk or writes that no majority has confirmed. */

@@ -64,7 +64,7 @@ export interface InternalLeaderGauges {
 }
 
 export interface ReportedLearnerGauges
-  extends StatusGauges<'catchingUp' | 'isCopyingState' | 'health' | 'stallReason' | 'quarantined' | 'synod:dispute'> {
+  extends StatusGauges<'catchingUp' | 'isCopyingState' | 'health' | 'stallReason' | 'quarantined' | 'synod:dispute' | 'synod:jobs'> {
   logTime: number;
   format: number;
   /** The state machine's active version. */

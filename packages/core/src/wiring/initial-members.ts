@@ -1,4 +1,5 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
+import { withKind } from './inherited-parts.js';
 import type { NodeIdentity } from './injection-tokens.js';
 import { ALL_ROLES, colocated, type Topology, topologyOf } from './topology.js';
 
@@ -13,9 +14,7 @@ export const INITIAL_MEMBERS = Symbol.for('@synod/core/begins-with') as ServiceI
  */
 export const initialMembers = (nodes: readonly string[]): ContainerModule => {
   const names = colocated(nodes).nodes;
-  return new ContainerModule(({ bind }) => {
-    bind(INITIAL_MEMBERS).toConstantValue(names);
-  });
+  return withKind({ name: 'initialMembers' }, new ContainerModule(({ bind }) => void bind(INITIAL_MEMBERS).toConstantValue(names)));
 };
 
 /**

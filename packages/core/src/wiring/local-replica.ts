@@ -1,4 +1,5 @@
 import { ContainerModule, type ResolutionContext, type ServiceIdentifier } from 'inversify';
+import { withKind } from './inherited-parts.js';
 
 /** Token in a group's container: the argument of each `localReplica(…)` among its parts. */
 export const LOCAL_REPLICA = Symbol.for('@synod/core/local-replica') as ServiceIdentifier<boolean>;
@@ -12,7 +13,7 @@ export type LocalReplicaPolicy = 'always' | 'until removed' | 'never';
  * If a group has several such parts, `true` wins.
  */
 export const localReplica = (isKept = true): ContainerModule =>
-  new ContainerModule(({ bind }) => void bind(LOCAL_REPLICA).toConstantValue(isKept));
+  withKind({ name: 'localReplica' }, new ContainerModule(({ bind }) => void bind(LOCAL_REPLICA).toConstantValue(isKept)));
 
 export const localReplicaPolicyOf = (group: Pick<ResolutionContext, 'getAll'>): LocalReplicaPolicy => {
   const choices = group.getAll(LOCAL_REPLICA, { optional: true });

@@ -61,13 +61,15 @@ const fits = (configuration: VotersAndRule, named: QuorumRule): boolean => {
 };
 
 /** Returns the quorums of a program with `startedAs`. `rule` is that of its `quorums(…)` part. */
-export const programQuorums = (startedFast: boolean, initial: Quorums, rule: Quorums | undefined): ProgramQuorums => {
+export const programQuorums = (startedFast: boolean, initial: Quorums, rule: Quorums | undefined, isInherited = false): ProgramQuorums => {
   const [describeInitial, describeWanted] = [describer(initial), describer(rule ?? fastMajority)];
   return {
     wanted(configuration) {
       const { quorums } = configuration;
       // A program without a rule of its own leaves an operator's choice among the fast rules alone.
-      if (rule === undefined && quorums !== undefined && !quorums.byProgram && isFastRule(quorums)) return quorums;
+      if ((rule === undefined || isInherited) && quorums !== undefined && !quorums.byProgram && isFastRule(quorums)) return quorums;
+      // In release 0.13, a later version of a value inherited no rule, and so switched its group to the default. The stored rule wins.
+      if (isInherited && quorums?.name === 'fastMajority') return quorums;
       const wanted = describeWanted(configuration);
       return typeof wanted === 'string' ? wanted : { ...wanted, byProgram: true };
     },

@@ -57,7 +57,7 @@ export const switchingLog = (
     ...log,
     quorumsOf: (voters, rule = initial) =>
       ((startedFast && rule === initial) || isFastSystem(rule(voters)) ? log.quorumsOf : quorumsOf)(voters, rule),
-    protocolSwitch: { initial, programOf: (rule) => programQuorums(startedFast, initial, rule) },
+    protocolSwitch: { initial, programOf: (rule, isInherited) => programQuorums(startedFast, initial, rule, isInherited) },
   };
   if (startedFast) return switching;
   // The fingerprint of Multi-Paxos cannot ensure that all nodes have the same number of steps.

@@ -1,4 +1,5 @@
 import { hasProblems } from '../diagnosis/diagnosis.js';
+import { failingJobsOf, failureText } from '../diagnosis/failing-jobs.js';
 import type { Finding } from '../diagnosis/finding.js';
 import { writeTurnOf } from '../diagnosis/long-write-locks.js';
 import { switchLines } from '../diagnosis/protocol-switch.js';
@@ -24,6 +25,7 @@ export const statusText = (clusterView: ClusterView, findings: readonly Finding[
     ...switchLines(clusterView.groups),
     ...clusterView.groups.flatMap(writeTurnLines),
     ...clusterView.groups.flatMap(actorLines),
+    ...clusterView.groups.flatMap((group) => failingJobsOf(group).map((job) => `${group.name}: ${failureText(job)}`)),
     ...(clusterView.silent.length > 0 ? ['', ...unresponsiveText(clusterView.silent)] : []),
     ...(others.length > 0
       ? [

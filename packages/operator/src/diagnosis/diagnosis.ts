@@ -4,6 +4,7 @@ import { divergedReplicas } from './divergence.js';
 import { duplicateNodes } from './duplicate-nodes.js';
 import { actorProblems } from './durable-actors.js';
 import { engineMismatches } from './engine-versions.js';
+import { failingJobs } from './failing-jobs.js';
 import { type Check, type Finding, SEVERITIES } from './finding.js';
 import { pendingFormatSwitch } from './format-switch.js';
 import { foundingWaits } from './founding-waits.js';
@@ -78,6 +79,7 @@ const CHECKS: readonly Check[] = [
   longWriteTurns,
   actorBudgets,
   actorProblems,
+  failingJobs,
   frequentElections,
   refusals,
   longLogs,

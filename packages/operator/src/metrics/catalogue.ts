@@ -1,5 +1,5 @@
 import type { Durations, Measures, NodeStatus } from '@synod/core';
-import type { ClosedGroupStatus } from '@synod/core/internal';
+import type { ClosedGroupStatus, JobStatus } from '@synod/core/internal';
 import type { DurableActorsStatus } from '@synod/durable-actors/internal';
 import { bottlenecksOf } from '../bottlenecks.js';
 import { isPlacedElsewhere } from '../group-placement.js';
@@ -51,6 +51,16 @@ const perGroup =
       const found = value(each, status);
       return found === undefined ? [] : [{ labels: { group }, value: found }];
     });
+
+/** The label is not called `job`, because Prometheus adds one of that name. */
+const JOB = ['group', 'kind', 'name'];
+
+const perJob =
+  (value: (job: JobStatus) => number) =>
+  ({ status }: MetricsSnapshot): readonly Value[] =>
+    Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, { 'synod:jobs': jobs = [] }]) =>
+      jobs.map((job) => ({ labels: { group, kind: job.kind, name: job.name }, value: value(job) })),
+    );
 
 const number = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);
 
@@ -369,6 +379,18 @@ export const METRICS: readonly Metric[] = [
   gauge('synod_actors_inbox_limit_messages', 'Size of an inbox at which calls cannot send to it', GROUP, ofActors('maxInboxMessages')),
   gauge('synod_actors_stuck_turns', 'Turns on this node that have used over half of their timeout', GROUP, ofActors('stuckTurns')),
   gauge('synod_actors_longest_turn_seconds', 'Age of the oldest running turn on this node', GROUP, ofActors('longestTurnMs', 1000)),
+  gauge(
+    'synod_job_consecutive_failures',
+    'Runs of a job or singleton that have thrown since its last success',
+    JOB,
+    perJob((job) => job.consecutiveFailures),
+  ),
+  gauge(
+    'synod_job_last_success_timestamp_seconds',
+    'Log time of the last success of a job or singleton; 0 if none is recorded',
+    JOB,
+    perJob(({ lastSuccessAt = 0 }) => lastSuccessAt / 1000),
+  ),
   counter('synod_actors_turns_total', 'Turns of durable actors on this node', ['group', 'event'], countsByPrefix('actors', 'event')),
   seconds('synod_command_duration_seconds', 'Latency of commands, as seen by callers', GROUP, 'command'),
   seconds('synod_read_duration_seconds', 'Latency of reads, as seen by callers', GROUP, 'read'),

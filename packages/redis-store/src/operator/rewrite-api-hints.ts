@@ -14,6 +14,6 @@ export const withCliCommands = (text: string, hasOperators: boolean): string =>
 /** Rewrites the library's advice about a protocol switch in terms of the configuration file. */
 export const withConfigKeys = (text: string): string =>
   text
-    .replace(/fastPaxos\(\{ startedAs: '(multi|fast)Paxos' \}\)(, with initialQuorums .*…\))?/, '"startedAs": "$1-paxos"')
+    .replace(/fastPaxos\(\{ startedAs: '(multi|fast)Paxos' \}\)(, with initialQuorums .*inheritParts: false)?/, '"startedAs": "$1-paxos"')
     .replace('fastPaxos({ startedAs })', '"startedAs"')
     .replace(/add quorums\(\w+\), and then remove that and startedAs/, 'set "protocol" to that value, and then remove "startedAs"');

@@ -1,4 +1,5 @@
 import { Observable, type Subscriber, type TeardownLogic } from 'rxjs';
+import { captureContext, type RunInContext } from '../../actor/async-context.js';
 import { errorFrom, OverloadedError, RefusedError } from '../../errors.js';
 import { QueryError, ResultWithheldError } from '../../replication/client-types-and-errors.js';
 import type { Codec } from '../../replication/codec.js';
@@ -14,17 +15,21 @@ export interface Settle<Value = unknown> {
   reject(error: Error): void;
 }
 
-/** Creates an observable for a call that starts on subscription. `begin` returns the teardown to run when the caller stops waiting. */
-export const outcome$ = <Value>(begin: (settle: Settle<Value>) => TeardownLogic): Observable<Value> =>
-  new Observable((subscriber) => begin(settleOf(subscriber)));
+/**
+ * Creates an observable for a call that starts on subscription. `begin` returns the teardown to run when the caller stops waiting. `run`
+ * replaces the subscriber's async context.
+ */
+export const outcome$ = <Value>(begin: (settle: Settle<Value>) => TeardownLogic, run?: RunInContext): Observable<Value> =>
+  new Observable((subscriber) => begin(settleOf(subscriber, run)));
 
-/** Adapts an RxJS subscriber to `Settle`. */
-export const settleOf = <Value>(subscriber: Subscriber<Value>): Settle<Value> => ({
-  resolve(value) {
-    subscriber.next(value);
-    subscriber.complete();
-  },
-  reject: (error) => subscriber.error(error),
+/** Adapts an RxJS subscriber to `Settle`. The subscriber is called through `run`, by default in the current async context. */
+export const settleOf = <Value>(subscriber: Subscriber<Value>, run = captureContext()): Settle<Value> => ({
+  resolve: (value) =>
+    run(() => {
+      subscriber.next(value);
+      subscriber.complete();
+    }),
+  reject: (error) => run(() => subscriber.error(error)),
 });
 
 /** Encodes a command or query. Throws `RefusedError` (`TOO_LARGE`) if it exceeds `maxBytes` bytes. */

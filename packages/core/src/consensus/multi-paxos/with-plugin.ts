@@ -1,14 +1,13 @@
 import { PluginCodec } from '../../encoding/plugin-codec.js';
 import { ConfigurationError } from '../../errors.js';
 import type { PluginWire } from './injection/plugin-tokens.js';
+import { withoutVersion } from './injection/plugin-tokens.js';
 import type { LogProtocol } from './log-protocol-interface.js';
 import { Kind } from './messages/kinds.js';
 import { laterWire } from './messages.js';
 
 /** Cache of `withPlugin`. Thousands of groups may have the same protocol and plug-ins, and then share their codecs. */
 const combined = new WeakMap<LogProtocol, WeakMap<PluginWire, LogProtocol>>();
-
-const withoutVersion = (name: string): string => name.replace(/\/\d[\d.]*$/, '');
 
 /**
  * Adds the name and the messages of a plug-in to `base`, and keeps the wire format of `base`. Throws `ConfigurationError`

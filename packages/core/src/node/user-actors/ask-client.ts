@@ -1,5 +1,6 @@
 import { firstValueFrom, Observable, type SchedulerLike, type Subscriber } from 'rxjs';
 import { isNodeName } from '../../actor/address.js';
+import { inSubscriberContext } from '../../actor/async-context.js';
 import type { Message } from '../../actor/envelope.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { brandClass } from '../../duplicate-package-support.js';
@@ -72,7 +73,7 @@ export class AskClient {
     return {
       send: (message, options) => this.#send(name, message, this.#nextReplyRole(), options),
       ask: (message, options) => firstValueFrom(this.#ask$(name, message, options)),
-      ask$: (message, options) => this.#ask$(name, message, options),
+      ask$: (message, options) => inSubscriberContext(this.#ask$(name, message, options)),
     };
   }
 

@@ -1,4 +1,5 @@
 import { defer, EMPTY, ignoreElements, lastValueFrom, type Observable, type SchedulerLike } from 'rxjs';
+import { inSubscriberContext } from '../../actor/async-context.js';
 import type { ChangeProgress, Member, Members } from '../../api/members.js';
 import type { ClosedNodeStatus } from '../../api/node-status.js';
 import type { CatalogChannel } from '../../cluster/catalog/catalog-channel.js';
@@ -146,7 +147,7 @@ export class MembersAdmin implements Members {
         checked,
         deadline === undefined ? undefined : callDeadline(this.scheduler.now(), deadline),
       ).run$();
-    });
+    }).pipe(inSubscriberContext);
   }
 
   #validate(changes: MemberChanges): SerializedMemberChanges {

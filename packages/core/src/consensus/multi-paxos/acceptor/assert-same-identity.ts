@@ -22,7 +22,7 @@ export const assertSameIdentity = (self: Address, { formed, quorums: stored }: A
   const { message, code, diagnosis } = changedQuorums(self, stored, fingerprint);
   throw new ConfigurationError(
     formed || isSameProtocol ? code : 'CHANGED_PROTOCOL',
-    `${message}. To switch the protocol or the quorums by a rolling restart, use ${switchOptionOf(stored)}, with initialQuorums if the group started with quorums(…)`,
+    `${message}. To switch the protocol or the quorums by a rolling restart, use ${switchOptionOf(stored)}, with initialQuorums if the group started with quorums(…). To keep a version from inheriting quorums, set inheritParts: false`,
     { diagnosis },
   );
 };

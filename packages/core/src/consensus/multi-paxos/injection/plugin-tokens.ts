@@ -31,3 +31,5 @@ export const PLUGIN_ROLES = {
   acceptor: token('acceptor'),
   learner: token('learner'),
 };
+
+export const withoutVersion = (pluginName: string): string => pluginName.replace(/\/\d[\d.]*$/, '');

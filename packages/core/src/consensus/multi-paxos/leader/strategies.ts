@@ -3,6 +3,7 @@ import type { Random } from '../../../actor/random.js';
 import { ConfigurationError } from '../../../errors.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { InitialSnapshot } from '../../../replication/log/initial-state-assembler.js';
+import { withKind } from '../../../wiring/inherited-parts.js';
 import { ElectionTimeout, type TimeoutPolicy } from '../../election/election-timeout.js';
 import type { JointQuorum } from '../../membership/joint-quorum.js';
 import type { Request } from '../messages.js';
@@ -118,7 +119,7 @@ export const strategyTokens = (): readonly (readonly [part: string, token: Servi
  */
 export const defineStrategy = <Strategy>(name: string): ((value: Strategy) => ContainerModule) => {
   STRATEGY_NAMES.add(name);
-  return (value) => new ContainerModule(({ bind }) => void bind(tokenOf(name)).toConstantValue(value));
+  return (value) => withKind({ name }, new ContainerModule(({ bind }) => void bind(tokenOf(name)).toConstantValue(value)));
 };
 
 /**

@@ -9,7 +9,8 @@ export type VotersAndRule = Pick<Configuration, 'members' | 'quorums'>;
 export interface ProtocolSwitch {
   /** The rule that the group started with. */
   readonly initial: Quorums;
-  programOf(rule: Quorums | undefined): ProgramQuorums;
+  /** `isInherited` is true if the rule is that of an earlier version of the group's value. */
+  programOf(rule: Quorums | undefined, isInherited?: boolean): ProgramQuorums;
 }
 
 /** The quorums that this node's program asks for. They have no effect until the log has chosen them. */

@@ -1,4 +1,5 @@
 import { firstValueFrom, Observable } from 'rxjs';
+import { captureContext } from '../../../actor/async-context.js';
 import { errorFrom, RefusedError } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
 import { plainData } from '../../../replication/values/plain-data-codec.js';
@@ -109,7 +110,11 @@ export class RegisterCallClient implements RegisterClient {
   }
 
   change$(key: string, change: Closures['change'], query: Closures['query'] = versionedValue, options?: ChangeOptions): Observable<never> {
-    return this.#call$(key, () => ({ change, query }), options) as Observable<never>;
+    const inCallerContext = (): Closures => {
+      const run = captureContext();
+      return { change: (...args) => run(() => change(...args)), query: (...args) => run(() => query(...args)) };
+    };
+    return this.#call$(key, inCallerContext, options) as Observable<never>;
   }
 
   call$(key: string, change: string, argument?: unknown, options?: CallOptions): Observable<unknown> {

@@ -1,4 +1,5 @@
 import { firstValueFrom, Observable } from 'rxjs';
+import { inSubscriberContext } from '../../../actor/async-context.js';
 import { OverloadedError, RefusedError } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
 import { checkCallOptions } from '../../../text/typo-detector.js';
@@ -137,7 +138,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     this.port.send({ kind: 'watch' });
     this.#watchers.add(watcher);
     return () => this.#watchers.delete(watcher);
-  });
+  }).pipe(inSubscriberContext);
 
   /** Handles a message from the local learner. */
   onMessage(message: ClientMessage): void {

@@ -1,4 +1,5 @@
 import { defer, type MonoTypeOperatorFunction, map, type Observable, retry, type SchedulerLike, throwError, timer } from 'rxjs';
+import { runDetached } from '../../../../actor/async-context.js';
 import type { Random } from '../../../../actor/random.js';
 import { SynodError } from '../../../../errors.js';
 import { encodeOutcomes, type Outcome } from '../../../../replication/log/batch-encoding.js';
@@ -54,6 +55,7 @@ export class WatchCalls {
   }
 
   call$(begin: (settle: Settle) => Call): Observable<unknown> {
+    // Subscribers share these reads, so a series of them must not keep the async context of the first.
     return outcome$((settle) => {
       const call = begin(settle);
       this.pending++;
@@ -61,7 +63,7 @@ export class WatchCalls {
         this.pending--;
         this.calls.stopWaitingFor(call);
       };
-    });
+    }, runDetached);
   }
 
   retryWithBackoff<T>(): MonoTypeOperatorFunction<T> {
