@@ -1,4 +1,5 @@
 import { concat, defer, firstValueFrom, map, type Observable, of, takeUntil, throwIfEmpty, timer } from 'rxjs';
+import { inSubscriberContext } from '../actor/async-context.js';
 import type { Envelope } from '../actor/envelope.js';
 import type { TracedEvent } from '../actor/tracer.js';
 import type {
@@ -57,18 +58,19 @@ export class ComposedNode implements Node {
     this.#lifecycle = new NodeLifecycle(this.#runtime, deployment, groups);
     const { scheduler, eventReporter, tracer } = this.#runtime.components;
     this.id = this.#runtime.id;
-    this.events$ = eventReporter.events$;
-    this.trace$ = tracer.events$;
-    this.deadLetters$ = this.#lifecycle.deadLetters$;
-    this.failure$ = this.#lifecycle.failure$;
+    this.events$ = inSubscriberContext(eventReporter.events$);
+    this.trace$ = inSubscriberContext(tracer.events$);
+    this.deadLetters$ = inSubscriberContext(this.#lifecycle.deadLetters$);
+    this.failure$ = inSubscriberContext(this.#lifecycle.failure$);
     this.status$ = concat(timer(0, STATUS_INTERVAL_MS, scheduler).pipe(takeUntil(this.#lifecycle.ended$)), of(undefined)).pipe(
       map(() => this.status()),
+      inSubscriberContext,
     );
     deployment.clientSource.node = this;
   }
 
   start$(): Observable<never> {
-    return this.#lifecycle.start$(this);
+    return inSubscriberContext(this.#lifecycle.start$(this));
   }
 
   waitForFirstContact(): Promise<void> {
@@ -76,7 +78,7 @@ export class ComposedNode implements Node {
   }
 
   stop$(): Observable<never> {
-    return this.#lifecycle.stop$();
+    return inSubscriberContext(this.#lifecycle.stop$());
   }
 
   stopGracefully$(): Observable<never> {

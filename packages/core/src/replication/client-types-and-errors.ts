@@ -1,4 +1,5 @@
 import { firstValueFrom, type Observable } from 'rxjs';
+import { inSubscriberContext } from '../actor/async-context.js';
 import { brandClass } from '../duplicate-package-support.js';
 import { messageOf, SynodError } from '../errors.js';
 import type { ChangeSource } from './change-feed-types.js';
@@ -137,17 +138,20 @@ export class UnknownOutcomeError<Result = unknown> extends SynodError {
   override readonly name = 'UnknownOutcomeError';
   declare readonly code: 'UNKNOWN_OUTCOME';
 
+  /**
+   * Requests the outcome again. This cannot execute the command twice, because the retry has the same sequence number. Starts on
+   * subscription, and fails with the same errors as the original call. A retry made while another is in flight shares its response, and
+   * the outcome is cached once known.
+   */
+  readonly retry$: (options?: SubmitOptions) => Observable<Result>;
+
   constructor(
     message: string,
-    /**
-     * Requests the outcome again. This cannot execute the command twice, because the retry has the same sequence number. Starts on
-     * subscription, and fails with the same errors as the original call. A retry made while another is in flight shares its response, and
-     * the outcome is cached once known.
-     */
-    readonly retry$: (options?: SubmitOptions) => Observable<Result>,
+    retry$: (options?: SubmitOptions) => Observable<Result>,
     options?: { cause?: unknown; settledIn?: number | undefined },
   ) {
     super('UNKNOWN_OUTCOME', message, options);
+    this.retry$ = (given) => inSubscriberContext(retry$(given));
     this.settledIn = options?.settledIn;
   }
 
