@@ -1,4 +1,5 @@
 import type { Reporter, TestModule } from 'vitest/node';
+import { failuresOf } from './failures.js';
 
 const MAX_ERROR_CHARS = 4000;
 
@@ -9,15 +10,10 @@ const abridge = (text: string): string =>
 /** A Vitest reporter that prints a file's errors as soon as the file ends. The built-in reporters print them only after the whole run. */
 export class EarlyFailureReporter implements Reporter {
   onTestModuleEnd(module: TestModule): void {
-    const failures = [
-      ...module.errors().map((error) => ({ name: 'outside its tests', error })),
-      ...[...module.children.allSuites()].flatMap((suite) => suite.errors().map((error) => ({ name: suite.fullName, error }))),
-      ...[...module.children.allTests('failed')].flatMap((test) =>
-        (test.result().errors ?? []).map((error) => ({ name: test.fullName, error })),
-      ),
-    ];
-    for (const { name, error } of failures) {
-      const details = [error.stack ?? error.message, String(error.diff ?? '')].map(abridge).join('\n');
+    for (const { name, errors } of failuresOf(module)) {
+      const details = errors
+        .map((error) => [error.stack ?? error.message, String(error.diff ?? '')].map(abridge).join('\n'))
+        .join('\nCaused by: ');
       process.stderr.write(`FAILED ${module.relativeModuleId} > ${name}\n${details}\n`);
     }
   }
