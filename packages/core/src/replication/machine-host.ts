@@ -160,10 +160,15 @@ export abstract class MachineHost extends LogState {
     return this.machine.onDisk?.stalled?.();
   }
 
+  /** False if the state is in memory. Unlike `bytesOnDisk`, it may be read after the machine has closed its files. */
+  get isOnDisk(): boolean {
+    const { onDisk } = this.machine;
+    return onDisk !== undefined && !onDisk.isInMemory?.();
+  }
+
   /** Size in bytes of an on-disk state. Undefined if the state is in memory. */
   get bytesOnDisk(): number | undefined {
-    const { onDisk } = this.machine;
-    return onDisk?.isInMemory?.() ? undefined : onDisk?.bytes();
+    return this.isOnDisk ? this.machine.onDisk?.bytes() : undefined;
   }
 
   /** Migrates the state machine to `version`. Throws `ApplyError` or `StorageError`. */

@@ -14,6 +14,7 @@ describe('a snapshot is due', () => {
       checkpoint: () => [new Uint8Array(state)],
       checkpointSync: undefined,
       onCheckpointDurable: () => {},
+      isOnDisk: false,
       bytesOnDisk: undefined,
       onCheckpointRequested: vi.fn(),
     };
@@ -134,6 +135,7 @@ describe('a snapshot', () => {
   const afterOneSlot = (fields: Partial<WriterReplica> = {}) => {
     const replica = {
       ...{ next: 0, checkpointSync: undefined, bytesOnDisk: undefined, onCheckpointDurable: vi.fn() },
+      isOnDisk: fields.bytesOnDisk !== undefined,
       checkpoint: (): Uint8Array[] => [Uint8Array.of(replica.next)],
       ...fields,
     };
@@ -174,6 +176,19 @@ describe('a snapshot', () => {
   });
 });
 
+test('reports the memory of its log after an on-disk state has closed, for the status of a stopped node', () => {
+  const replica = {
+    ...{ next: 0, checkpoint: () => [], checkpointSync: undefined, onCheckpointDurable: () => {}, isOnDisk: true },
+    get bytesOnDisk(): number {
+      throw new Error('the database is closed');
+    },
+  };
+  const { context, effects } = new RoleBench('learner');
+  const { logMemory } = new SnapshotWriter(context, effects, { slots: 1e9, bytes: 1e9 }, replica);
+  logMemory.tail = { bytes: 500, hasReceivers: true };
+  expect(logMemory.reclaimableBytes).toBe(500);
+});
+
 describe('over 20 slots', () => {
   type Setup = { slots?: number; bytesOnDisk?: number; draws?: number[]; memory?: ActorContext['memory'] };
 
@@ -181,7 +196,14 @@ describe('over 20 slots', () => {
   const writerOf = ({ slots = 1e9, bytesOnDisk, draws = [], memory }: Setup) => {
     const t = new RoleBench('learner');
     const checkpoint = () => [new Uint8Array(3000)];
-    const replica = { next: 0, checkpoint, checkpointSync: undefined, onCheckpointDurable: () => {}, bytesOnDisk };
+    const replica = {
+      next: 0,
+      checkpoint,
+      checkpointSync: undefined,
+      onCheckpointDurable: () => {},
+      isOnDisk: bytesOnDisk !== undefined,
+      bytesOnDisk,
+    };
     let drawn = 0;
     const context = { ...t.context, random: { uint32: () => draws[drawn++] ?? 0 }, ...(memory && { memory }) };
     const writer = new SnapshotWriter(context, t.effects, { slots, bytes: 1e9 }, replica);

@@ -86,7 +86,7 @@ export class SnapshotWriter {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly interval: { readonly slots: number; readonly bytes: number },
-    private readonly replica: Pick<Replica, 'next' | 'checkpoint' | 'checkpointSync' | 'onCheckpointDurable' | 'bytesOnDisk'> &
+    private readonly replica: Pick<Replica, 'next' | 'checkpoint' | 'checkpointSync' | 'onCheckpointDurable' | 'isOnDisk' | 'bytesOnDisk'> &
       Partial<Pick<Replica, 'needsCheckpoint' | 'onCheckpointRequested' | 'membership' | 'changes' | 'extraSnapshotPauseMs'>>,
     private readonly logBytes = 0,
     lastSize = 0,
@@ -97,7 +97,7 @@ export class SnapshotWriter {
     this.#ordinaryNext = (replica.extraSnapshotPauseMs && replica.changes?.first) ?? replica.next;
     this.#lastMembership = { membership: replica.membership, snapshots: PROMPT_GAP_SNAPSHOTS };
     this.#headroom = new DiskHeadroom(context, interval);
-    this.logMemory = new LogMemory(context, interval.bytes, () => (replica.bytesOnDisk === undefined ? this.size : 0));
+    this.logMemory = new LogMemory(context, interval.bytes, () => (replica.isOnDisk ? 0 : this.#stateSize.measured));
     this.#jitterFactor = this.#drawJitterFactor();
   }
 
