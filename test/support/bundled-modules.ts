@@ -28,7 +28,7 @@ interface Manifest {
 
 /** Dependencies that consist of many modules, each with the only one that the packages import. */
 const LIBRARIES = ['inversify/lib/index.js', 'zod/index.js'];
-const COMMON_JS_LIBRARIES = ['@opentelemetry/api/build/src/index.js', 'prom-client/index.js'];
+const COMMON_JS_LIBRARIES = ['@opentelemetry/api/build/src/index.js', '@prometheus-io/client/index.js'];
 
 /** Imports and re-exports of a package's own modules, as the compiler writes them. A list of names may contain comments. */
 const STATIC_IMPORT = /^(?:(?:import|export) (?:[^'\n]*|\{(?:[^}/]|\/\*(?:[^*]|\*(?!\/))*\*\/)*\} )from |import )'(\.[^']+)'/gm;

@@ -93,7 +93,7 @@ export const runningNatsServer = async (configuration = ''): Promise<NatsServer>
 };
 
 /** Starts `count` servers that form a NATS cluster. */
-export const runningNatsCluster = async (count: number): Promise<NatsServer[]> => {
+export const runningNatsCluster = async (count: number, configuration = ''): Promise<NatsServer[]> => {
   const ports = await freePorts(2 * count);
   const routes = ports.slice(count);
   const servers = await Promise.all(
@@ -101,6 +101,7 @@ export const runningNatsCluster = async (count: number): Promise<NatsServer[]> =
       natsServerAt(
         port,
         `server_name: "s${i}"
+         ${configuration}
          cluster { name: test, listen: "127.0.0.1:${routes[i]}", routes: [${routes.map((route) => `"nats://127.0.0.1:${route}"`).join(', ')}] }`,
       ),
     ),

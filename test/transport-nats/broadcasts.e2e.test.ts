@@ -1,7 +1,7 @@
+import { connect } from '@nats-io/transport-node';
 import { colocated, type Group, group, memoryStorage, type ReplicatedClient, type RunningNode, startNode, state } from '@synod/core';
 import { speculativePaxos } from '@synod/speculative-paxos';
 import { type NatsOptions, natsTransport } from '@synod/transport-nats';
-import { connect } from 'nats';
 import { expect, onTestFinished, test } from 'vitest';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { bytes, NODES, type Probe, received, reported, resendUntil, runningNatsServer, started } from './support.js';

@@ -3,13 +3,29 @@ import { writeFile } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer as createPlainServer } from 'node:net';
 import { join } from 'node:path';
 import { createServer } from 'node:tls';
-import { nkeys, usernamePasswordAuthenticator } from 'nats';
+import * as nats3 from '@nats-io/transport-node';
+import * as nats2 from 'nats';
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
 import { Dialer } from '../../packages/transport-nats/src/dialer.js';
+import { probe as readGreeting } from '../../packages/transport-nats/src/server-probe.js';
 import { authority, EXPIRED, THIS_ADDRESS, THIS_NAME } from '../support/certificates.js';
 import { operator, tlsConfiguration } from './server-configuration.js';
-import { bytes, directory, freePorts, natsServer, probe, received, reported, resendUntil, runningNatsServer, started } from './support.js';
+import {
+  bytes,
+  directory,
+  freePorts,
+  type NatsServer,
+  natsServer,
+  probe,
+  received,
+  reported,
+  resendUntil,
+  runningNatsCluster,
+  runningNatsServer,
+  started,
+  WAIT_TIMEOUT_MS,
+} from './support.js';
 
 /** Checks that two nodes with these options connect and exchange a frame. */
 const expectAccepted = async (options: Parameters<typeof started>[1]) => {
@@ -27,7 +43,6 @@ const BAD_CREDENTIALS = { code: 'NOT_AUTHORIZED', message: expect.stringMatching
 test('authenticates with a user and a password', async () => {
   const { url: servers } = await runningNatsServer('authorization { user: synod, password: secret }');
   await expectAccepted({ servers, user: 'synod', pass: 'secret' });
-  await expectAccepted({ servers, authenticator: usernamePasswordAuthenticator('synod', 'secret') });
   await expect(startWith({ servers })).rejects.toMatchObject(BAD_CREDENTIALS);
   await expect(startWith({ servers, user: 'synod', pass: 'wrong' })).rejects.toMatchObject(BAD_CREDENTIALS);
 });
@@ -39,11 +54,11 @@ test('authenticates with a token', async () => {
 });
 
 test('authenticates with an nkey', async () => {
-  const key = nkeys.createUser();
+  const key = nats3.nkeys.createUser();
   const seed = (of: typeof key) => new TextDecoder().decode(of.getSeed());
   const { url: servers } = await runningNatsServer(`authorization { users: [{ nkey: ${key.getPublicKey()} }] }`);
   await expectAccepted({ servers, nkey: seed(key) });
-  await expect(startWith({ servers, nkey: seed(nkeys.createUser()) })).rejects.toMatchObject(BAD_CREDENTIALS);
+  await expect(startWith({ servers, nkey: seed(nats3.nkeys.createUser()) })).rejects.toMatchObject(BAD_CREDENTIALS);
 });
 
 test('authenticates with the credentials of an operator’s account', async () => {
@@ -51,6 +66,16 @@ test('authenticates with the credentials of an operator’s account', async () =
   const { url: servers } = await runningNatsServer(configuration);
   await expectAccepted({ servers, creds });
   await expect(startWith({ servers, creds: (await operator()).creds })).rejects.toMatchObject(BAD_CREDENTIALS);
+});
+
+test.each([
+  ['nats 2', nats2],
+  ['@nats-io/transport-node 3', nats3],
+])('authenticates with an authenticator of %s', async (_, { credsAuthenticator }) => {
+  const { configuration, creds } = await operator();
+  const { url: servers } = await runningNatsServer(configuration);
+  await expectAccepted({ servers, authenticator: credsAuthenticator(bytes(creds)) });
+  await expect(startWith({ servers, authenticator: credsAuthenticator(bytes('no credentials')) })).rejects.toMatchObject(BAD_CREDENTIALS);
 });
 
 test('tls.ca is enough to connect over TLS', async () => {
@@ -68,6 +93,25 @@ test('tls: null selects plain text on a server where TLS is optional', async () 
     code: 'TLS_FAILED',
     message: expect.stringContaining('null selects plain text'),
   });
+});
+
+test('tls: null fails the start on a server that requires TLS', async () => {
+  const { url: servers } = await runningNatsServer(await tlsConfiguration(await authority()));
+  await expect(startWith({ servers, tls: null })).rejects.toMatchObject({ code: 'TLS_FAILED' });
+});
+
+test('with tls.ca, a node fails over to a server that is advertised before the TLS handshake', async () => {
+  const trusted = await authority();
+  const [first, second] = (await runningNatsCluster(2, await tlsConfiguration(trusted))) as [NatsServer, NatsServer];
+  // A server that learns of another after the node has connected also advertises it over TLS.
+  await expect
+    .poll(() => readGreeting(`127.0.0.1:${first.port}`, undefined, WAIT_TIMEOUT_MS, new AbortController().signal), {
+      timeout: WAIT_TIMEOUT_MS,
+    })
+    .toContain(`127.0.0.1:${second.port}`);
+  const a = await started('a', { servers: first.url, tls: { ca: trusted.certificate } });
+  await first.kill();
+  await reported(a, 'listening', ({ at }) => at === second.url);
 });
 
 test.each([

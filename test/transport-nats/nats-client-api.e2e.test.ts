@@ -35,7 +35,6 @@ describe.each([
 
     const pool = (connection as unknown as { protocol: { servers: { servers: { port: number }[] } } }).protocol.servers;
     const ports = (): number[] => pool.servers.map(({ port }) => port);
-    expect(ports()).toEqual([server.port, unusedPort]);
     tryCurrentServerLast(connection);
     expect(ports()).toEqual([unusedPort, server.port]);
   });

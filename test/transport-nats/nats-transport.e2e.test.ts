@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
+import { connect, headers } from '@nats-io/transport-node';
 import { memoryStorage, type RunningNode, StoppedError, SynodError, startNode } from '@synod/core';
 import { natsTransport } from '@synod/transport-nats';
-import { connect, headers } from 'nats';
 import { firstValueFrom, Subject, skip, timeout, toArray } from 'rxjs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { cluster, counters } from '../support/counters.js';

@@ -1,6 +1,6 @@
+import { credsAuthenticator, nkeyAuthenticator, nkeys } from '@nats-io/transport-node';
 import { ConfigurationError, colocated } from '@synod/core';
 import type { NatsOptions } from '@synod/transport-nats';
-import { credsAuthenticator, nkeyAuthenticator, nkeys } from 'nats';
 import { describe, expect, test } from 'vitest';
 import { NatsTransport } from '../../packages/transport-nats/src/nats-transport.js';
 import { checkOptions } from '../../packages/transport-nats/src/options.js';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { encodeAccount, encodeOperator, encodeUser, fmtCreds } from '@nats-io/jwt';
-import { nkeys } from 'nats';
+import { nkeys } from '@nats-io/transport-node';
 import type { AltName, Authority, EXPIRED } from '../support/certificates.js';
 import { directory } from './support.js';
 

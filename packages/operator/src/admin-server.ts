@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo, isIPv6 } from 'node:net';
+import type { Registry } from '@prometheus-io/client';
 import { ConfigurationError, type Logger, type Node } from '@synod/core';
 import { isLoopback } from '@synod/core/internal/text';
-import type { Registry } from 'prom-client';
 import type { Credentials } from './credentials.js';
 import { acceptTls } from './http/accept-tls.js';
 import type { ActorRoutes } from './http/actor-routes.js';

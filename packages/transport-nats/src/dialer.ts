@@ -2,13 +2,13 @@ import { lookup } from 'node:dns/promises';
 import { setMaxListeners } from 'node:events';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { connect } from '@nats-io/transport-node';
 import { randomBelow, SynodError, systemRandom } from '@synod/core';
 import { DnsResolver, describeDnsError } from '@synod/core/transport';
-import { connect } from 'nats';
 import { abandon, isConnectionLimit, isPlainTextReply, isTlsFailure, isUnauthorized, type NatsConnection } from './nats-client-api.js';
 import type { ServerAccess } from './options.js';
 import { hostAndPort } from './server-addresses.js';
-import { offersTls, probe, readRefusal } from './server-probe.js';
+import { advertisedIn, offersTls, probe, readRefusal } from './server-probe.js';
 import { tlsFor } from './tls.js';
 
 /** Max time in ms to connect to one server, allowing for TLS and a slow network. */
@@ -169,14 +169,14 @@ export class Dialer {
     const { host } = hostAndPort(target.server);
     const at = endpointOf(target);
     const aliases = this.#aliasesOf(target.server);
-    const tlsOptions = tls === null ? null : await tlsFor(tls ?? {}, host, target.address, aliases);
+    const tlsOptions = tls === null ? null : await tlsFor(tls ?? {}, host, aliases);
     const greeting = await probe(at, tlsOptions?.handshakeFirst === true ? tlsOptions : undefined, CONNECT_TIMEOUT_MS, signal).catch(
       (error: unknown) => (isTlsFailure(error) ? throwExplained(error, at, signal) : Promise.reject(error)),
     );
     onGreeting();
     // The client is given only an IP address, so it also needs the host name if TLS is the server's choice.
     const secure = tls !== undefined || (offersTls(greeting) && tlsOptions?.servername !== undefined) ? { tls: tlsOptions } : {};
-    return connect({
+    const connection = await connect({
       ...serverAccess,
       ...secure,
       servers: [at],
@@ -189,6 +189,9 @@ export class Dialer {
       if (offersTls(greeting) && isPlainTextReply(error)) throw new ConnectionLimitError();
       return throwExplained(error, at, signal);
     });
+    // The client ignores servers that are advertised before TLS starts. A forged one cannot have a certificate from the user's own authority.
+    if (tls?.ca !== undefined || tls?.caFile !== undefined) this.setAdvertisedServers(advertisedIn(greeting));
+    return connection;
   }
 
   /** Servers advertise IP addresses, which certificates rarely list. Such a server may present a configured host name instead. */

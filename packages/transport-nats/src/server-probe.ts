@@ -8,7 +8,7 @@ const REFUSAL_TIMEOUT_MS = 250;
 
 /**
  * Checks that a NATS server is responsive, and resolves to its first line. This check keeps the NATS client away from a stalled server,
- * because that client leaks the socket of an attempt that times out. `tls` is for a server that expects the TLS handshake first.
+ * because an attempt of that client cannot be aborted. `tls` is for a server that expects the TLS handshake first.
  */
 export const probe = (server: string, tls: ConnectionOptions | undefined, timeout: number, signal: AbortSignal): Promise<string> =>
   new Promise((resolve, reject) => {
@@ -57,3 +57,7 @@ export const readRefusal = (server: string, signal: AbortSignal): Promise<string
 
 /** True if a server's first line makes the NATS client start TLS. */
 export const offersTls = (greeting: string): boolean => /"tls_(required|available)":\s*true/.test(greeting);
+
+/** Returns the servers that a server's first line advertises. */
+export const advertisedIn = (greeting: string): readonly string[] | undefined =>
+  /"connect_urls":\["(.*?)"\]/.exec(greeting)?.[1]?.split('","');

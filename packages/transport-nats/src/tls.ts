@@ -2,14 +2,13 @@ import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
+import type { TlsOptions } from '@nats-io/transport-node';
 import { pemOfFile } from '@synod/core/text';
 import { type Certificate, certificatesOf } from '@synod/core/transport';
-import type { TlsOptions } from 'nats';
 
 /** Additional options of Node's TLS, which the NATS client passes through. */
 interface NodeTlsOptions extends TlsOptions {
   readonly servername?: string;
-  readonly host?: string;
   readonly checkServerIdentity?: typeof checkServerIdentity;
 }
 
@@ -39,19 +38,14 @@ const read = async (option: string, path: string): Promise<string> => {
 };
 
 /**
- * Builds the `tls` option for one server, so that its certificate is verified against its own host. For a server given by IP address, the
- * client would verify against `localhost`. The certificate may name one of `aliases` instead.
- *
- * Files are read here, before connecting. While the client reads them it has no error listener on its socket, so a socket error would crash
- * the process.
+ * Builds the `tls` option for one server. The client is given only an IP address, so this adds the host name to verify. The certificate may
+ * name one of `aliases` instead. Files are read here, because the client accepts neither UTF-16 nor a byte order mark.
  */
 export const tlsFor = async (
   { certFile, keyFile, caFile, ...tls }: NodeTlsOptions,
   host: string,
-  address: string,
   aliases: readonly string[],
 ): Promise<NodeTlsOptions> => ({
-  host: address,
   ...(isIP(host) === 0 && { servername: host }),
   ...(aliases[0] !== undefined &&
     tls.servername === undefined && {

@@ -61,7 +61,7 @@ export const PACKAGES_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
       expected: 2,
     },
     {
-      before: [CORE, FILE, NATS, "import { connect } from 'nats';", NATS_PLACES, COUNTERS, NATS_OTHERS].join('\n'),
+      before: [CORE, FILE, NATS, "import { connect } from '@nats-io/transport-node';", NATS_PLACES, COUNTERS, NATS_OTHERS].join('\n'),
       replace: { "'./data/a'": 'place.directory', "name: 'shop', ": '' },
       after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}\nawait connection.close();`,
       expected: 2,

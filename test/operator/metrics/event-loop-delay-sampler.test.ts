@@ -32,6 +32,16 @@ test('the event loop is sampled from the first scrape, which has real values, un
   expect(disable.mock.contexts).toEqual([enable.mock.contexts.at(-1)]);
   await scrape();
   vi.runOnlyPendingTimers();
-  // prom-client's own monitor has not woken the process meanwhile.
+  // The library's own monitor has not woken the process meanwhile.
   expect(dormant?.count).toBe(0);
+});
+
+test('the library neither wakes an idle process for the event loop utilization, nor serves it unsampled', () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const registry = prometheus(() => expect.unreachable());
+  const start = Date.now();
+  vi.advanceTimersToNextTimer();
+  expect(Date.now() - start).toBeGreaterThan(3_600_000);
+  expect(registry.getMetricsAsArray().filter(({ name }) => name.includes('eventloop_utilization'))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** The same as prom-client's. Every sample includes the resolution, so alert thresholds depend on it. */
+/** The same as the Prometheus client's. Every sample includes the resolution, so alert thresholds depend on it. */
 const RESOLUTION_MS = 10;
 /** The monitor records its first sample after two intervals. An empty histogram has a mean of NaN and a minimum of 2^63. */
 const WARM_UP_INTERVALS = 3;

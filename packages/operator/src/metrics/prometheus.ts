@@ -1,10 +1,10 @@
+import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from '@prometheus-io/client';
 import type { Durations } from '@synod/core';
 import { DURATION_BOUNDS } from '@synod/core/internal';
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import { type Distribution, type HistogramMetric, type Labels, METRICS, type MetricsSnapshot, type ScalarMetric } from './catalogue.js';
 import { type EventLoopDelay, EventLoopDelaySampler } from './event-loop-delay-sampler.js';
 
-/** prom-client cannot turn off its event loop monitor, so the monitor gets an interval in which it costs nothing. */
+/** The library cannot turn off its two event loop monitors, so they get an interval in which they cost nothing. */
 const DORMANT_MONITOR_INTERVAL_MS = 24 * 3_600_000;
 const DELAY_HELP: Readonly<Record<keyof EventLoopDelay, string>> = {
   min: 'Minimum',
@@ -16,11 +16,16 @@ const DELAY_HELP: Readonly<Record<keyof EventLoopDelay, string>> = {
   p99: '99th percentile',
 };
 
-/** Creates a prom-client registry with all metrics of a node and its process, for export in the Prometheus format. */
+/** Creates a registry with all metrics of a node and its process, for export in the Prometheus format. */
 export const prometheus = (takeSnapshot: () => MetricsSnapshot): Registry => {
   const registers = [new Registry()] as const;
   const [registry] = registers;
-  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: DORMANT_MONITOR_INTERVAL_MS });
+  collectDefaultMetrics({
+    register: registry,
+    eventLoopMonitoringPrecision: DORMANT_MONITOR_INTERVAL_MS,
+    eventLoopUtilizationTimeout: DORMANT_MONITOR_INTERVAL_MS,
+  });
+  for (const type of ['summary', 'histogram']) registry.removeSingleMetric(`nodejs_eventloop_utilization_${type}`);
   replaceEventLoopGauges(registry);
   // All metrics of one scrape share a single snapshot of the node.
   let cached: MetricsSnapshot | undefined;
@@ -39,7 +44,7 @@ export const prometheus = (takeSnapshot: () => MetricsSnapshot): Registry => {
   return registry;
 };
 
-/** Replaces the gauges of prom-client's event loop monitor with ones that cost nothing while the node is not scraped. */
+/** Replaces the gauges of the library's event loop delay monitor with ones that cost nothing while the node is not scraped. */
 const replaceEventLoopGauges = (registry: Registry): void => {
   const sampler = new EventLoopDelaySampler();
   for (const statistic of Object.keys(DELAY_HELP) as (keyof EventLoopDelay)[]) {
@@ -83,10 +88,10 @@ const registerScalar = (
 };
 
 /**
- * A histogram that exposes the buckets that the node has already counted. prom-client's own histograms do their own counting, at a
+ * A histogram that exposes the buckets that the node has already counted. The library's own histograms do their own counting, at a
  * noticeable cost per command.
  */
-class PrecountedHistogram extends Histogram {
+class PrecountedHistogram extends Histogram<string> {
   constructor(
     private readonly metric: HistogramMetric,
     private readonly snapshot: () => MetricsSnapshot,
@@ -94,17 +99,16 @@ class PrecountedHistogram extends Histogram {
     super({ name: metric.name, help: metric.help, labelNames: metric.labels, registers: [] });
   }
 
-  override async get(): ReturnType<Histogram['get']> {
+  override async get(): ReturnType<Histogram<string>['get']> {
     const { name, help, unit } = this.metric;
     const values = this.metric
       .read(this.snapshot())
       .flatMap((distribution) => bucketsOf(name, distribution, unit === 'seconds' ? 1000 : 1));
-    // prom-client declares the metric type as a number, but its code uses a string.
-    return { name, help, type: 'histogram' as never, values, aggregator: 'sum', collect: () => undefined };
+    return { name, help, type: 'histogram', values, aggregator: 'sum', collect: () => undefined };
   }
 
-  /** Returns the histogram's samples, exactly as `get` does. prom-client's registry calls this method instead of `get` if it exists. */
-  getForPromString(): ReturnType<Histogram['get']> {
+  /** Returns the histogram's samples, exactly as `get` does. The library's registry calls this method instead of `get` if it exists. */
+  getForPromString(): ReturnType<Histogram<string>['get']> {
     return this.get();
   }
 }

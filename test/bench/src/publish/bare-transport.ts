@@ -1,6 +1,6 @@
+import { connect } from '@nats-io/transport-node';
 import { TRANSPORT, type Transport } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
-import { connect } from 'nats';
 import { NEVER, Subject } from 'rxjs';
 import { Pull, Push } from 'zeromq';
 
