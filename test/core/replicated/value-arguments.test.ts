@@ -27,6 +27,12 @@ test('a lone surrogate arrives unchanged, and an instance with only getters is r
   }
 });
 
+test('format 7 still accepts -0, holes and a Uint8Array, and converts them as earlier releases do', async () => {
+  const client = await echoIn(7);
+  for (const call of [client.echo, client.read])
+    expect(await call([-0, new Array(1), Uint8Array.of(1)])).toStrictEqual([0, [undefined], Buffer.of(1)]);
+});
+
 test('format 7 still accepts a lone surrogate, and replaces it as earlier releases do', async () => {
   const client = await echoIn(7);
   for (const call of [client.echo, client.read]) expect(await call(HALF)).toMatch(/^\uFFFD+$/);

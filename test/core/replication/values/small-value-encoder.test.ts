@@ -23,7 +23,7 @@ test('a value that the fast path encodes passes validation, and has the bytes of
 });
 
 test('values at the limits are encoded exactly, or left to MessagePack', () => {
-  const tails = [-0, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, '', 'ab', true, [], {}, { a: {} }, new Array(15).fill(0)];
+  const tails = [0, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, '', 'ab', true, [], {}, { a: {} }, new Array(15).fill(0)];
   for (const tail of tails)
     for (let length = 0; length < 32; length++) {
       const value = ['x'.repeat(31), 'y'.repeat(length), tail];
@@ -34,7 +34,7 @@ test('values at the limits are encoded exactly, or left to MessagePack', () => {
 test('everything that needs validation or another encoding is left out', () => {
   const cycle: unknown[] = [];
   cycle.push(cycle);
-  const others = [undefined, -1, 0.5, 2 ** 32, 'é', 'x'.repeat(32), new Array(16).fill(0), cycle, [].values(), { toJSON: () => 1 }];
+  const others = [undefined, -0, -1, 0.5, 2 ** 32, 'é', 'x'.repeat(32), new Array(16).fill(0), cycle, [].values(), { toJSON: () => 1 }];
   for (const other of [...others, JSON.parse('{"__proto__":1}'), Object.create({ inherited: 1 }), new Set(), new Uint8Array(1)])
     expect(encodeSmall([other])).toBeUndefined();
 });

@@ -76,7 +76,7 @@ const isOrdinaryPrimitive = (data: unknown): boolean => {
 };
 
 /** A set of visited objects. Most data has only a few objects, for which an array is faster than a `Set`. */
-class VisitedSet {
+export class VisitedSet {
   readonly #list: object[] = [];
   #set: Set<object> | undefined;
 

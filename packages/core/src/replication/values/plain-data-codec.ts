@@ -1,8 +1,11 @@
+import { areNative } from '../../encoding/native-bytes.js';
 import { RefusedError } from '../../errors.js';
 import { type Codec, msgpack } from '../codec.js';
 import { hiddenContents } from './adopter.js';
 import { hiddenFieldsOf } from './hidden-fields.js';
+import { VisitedSet } from './lossless-encoding.js';
 import { encodeFromAnyRealm, inThisRealm } from './other-realms.js';
+import { kindOf } from './plain-data.js';
 import { stepTo, stepToKey } from './property-paths.js';
 
 const ALLOWED_TYPES_HINT =
@@ -32,8 +35,8 @@ export const plainData = <T>(subject: string, maps: 'as objects' | 'refused' = '
 };
 
 /**
- * Validates a value, throwing the same errors as `plainData`. Returns true if plain MessagePack cannot encode it, because it contains a
- * `Map`, a `Set` or a lone surrogate.
+ * Validates a value, throwing the same errors as `plainData`. With the policy `exact`, returns true if plain MessagePack would alter
+ * it, as it does a `Map`, a lone surrogate, `-0`, a hole, a shared object or a `Uint8Array`.
  */
 export const checkSendable = (value: unknown, subject: string, maxBytes: number | undefined, collections: CollectionPolicy): boolean => {
   const byteBudget = new ByteBudget(maxBytes ?? Number.POSITIVE_INFINITY, subject, collections);
@@ -54,6 +57,7 @@ export const checkSendable = (value: unknown, subject: string, maxBytes: number 
 class ByteBudget {
   needsTree = false;
   #remaining: number;
+  #visited: VisitedSet | undefined;
 
   constructor(
     private readonly maxBytes: number,
@@ -65,6 +69,10 @@ class ByteBudget {
 
   noteString(text: string): void {
     if (this.collections === 'exact' && !text.isWellFormed()) this.needsTree = true;
+  }
+
+  noteObject(object: object): void {
+    if (this.collections === 'exact') this.needsTree ||= !(this.#visited ??= new VisitedSet()).add(object);
   }
 
   consume(bytes: number): void {
@@ -97,6 +105,9 @@ const findLoss = (value: unknown, byteBudget: ByteBudget): string | undefined =>
       byteBudget.consume(value.length);
       byteBudget.noteString(value);
       return undefined;
+    case 'number':
+      if (Object.is(value, -0)) byteBudget.needsTree = true;
+      return undefined;
     case 'object':
       return value === null ? undefined : findLossInObject(value, byteBudget);
     case 'function':
@@ -110,12 +121,14 @@ const findLoss = (value: unknown, byteBudget: ByteBudget): string | undefined =>
 };
 
 const findLossInObject = (value: object, byteBudget: ByteBudget): string | undefined => {
+  byteBudget.noteObject(value);
   if (Array.isArray(value)) return findLossInItems(value, byteBudget);
   const kind: unknown = value.constructor;
   // Treat the value as a plain object only if it is not iterable, because the `constructor` of an iterator is also `Object`.
   if ((kind === Object || kind === undefined) && !(Symbol.iterator in value)) return findLossInProperties(value, byteBudget);
   if (ArrayBuffer.isView(value)) {
     byteBudget.consume(value.byteLength);
+    if (!areNative(value) && kindOf(value) === 'Uint8Array') byteBudget.needsTree = true;
     return undefined;
   }
   const local = inThisRealm(value);
@@ -129,7 +142,9 @@ const findLossInObject = (value: object, byteBudget: ByteBudget): string | undef
   }
   // Refuse types that would be decoded as an array, because an `apply` that expects the original type would stop every replica.
   for (const [type, name, instead] of ARRAY_LIKE_TYPES) if (value instanceof type) return ` is ${name} (send ${instead} instead)`;
-  return value instanceof ArrayBuffer || hasToJSON(value) ? undefined : findLossInInstance(value, byteBudget);
+  if (!(value instanceof ArrayBuffer)) return hasToJSON(value) ? undefined : findLossInInstance(value, byteBudget);
+  byteBudget.needsTree = true;
+  return undefined;
 };
 
 const findLossInCollection = (
@@ -159,7 +174,8 @@ const findLossInItems = (items: readonly unknown[], byteBudget: ByteBudget): str
   byteBudget.consume(items.length);
   for (let i = 0; i < items.length; i++) {
     const item = items[i];
-    if (typeof item === 'number') continue;
+    if (typeof item === 'number' && item !== 0) continue;
+    if (item === undefined && !(i in items)) byteBudget.needsTree = true;
     const lost = findLoss(item, byteBudget);
     if (lost !== undefined) return `[${i}]${lost}`;
   }

@@ -15,11 +15,14 @@ const UNSUPPORTED = MAX_SMALL_VALUE_BYTES + 1;
 const scratch = new Uint8Array(MAX_SMALL_VALUE_BYTES + 8);
 /** Reentrancy guard: a getter in the value may submit another command. */
 let isEncoding = false;
+/** The first `objectCount` items are the nested objects that were written so far. */
+const objects = new Array<object | undefined>(MAX_SMALL_VALUE_BYTES).fill(undefined);
+let objectCount = 0;
 
 /**
  * Fast path for encoding typical commands: up to 64 bytes of unsigned integers, short ASCII strings, booleans, `null`, arrays and plain
  * objects. Returns exactly the same bytes as `msgpack()`, whose per-call setup costs more than encoding such a value. Returns undefined for
- * any other value. A value that this function encodes needs no further validation. The result must not be modified.
+ * any other value, and for one with a shared object. A value that this function encodes needs no further validation. The result must not be modified.
  */
 export const encodeSmall = (value: unknown): Uint8Array | undefined => {
   if (isEncoding) return undefined;
@@ -32,6 +35,7 @@ export const encodeSmall = (value: unknown): Uint8Array | undefined => {
     for (let i = 0; i < length; i++) bytes[i] = scratch[i] as number;
     return bytes;
   } finally {
+    while (objectCount > 0) objects[--objectCount] = undefined;
     isEncoding = false;
   }
 };
@@ -53,13 +57,19 @@ const write = (value: unknown, at: number): number => {
     scratch[at] = value === null ? NIL : value ? TRUE : FALSE;
     return at + 1;
   }
-  if (typeof value !== 'object') return UNSUPPORTED;
+  if (typeof value !== 'object' || (at > 0 && isRepeated(value))) return UNSUPPORTED;
   if (Array.isArray(value)) return value.constructor === Array ? writeArray(value, at) : UNSUPPORTED;
   return value.constructor === Object && !(Symbol.iterator in value) ? writeObject(value, at) : UNSUPPORTED;
 };
 
+const isRepeated = (object: object): boolean => {
+  for (let i = 0; i < objectCount; i++) if (objects[i] === object) return true;
+  objects[objectCount++] = object;
+  return false;
+};
+
 const writeNumber = (value: number, at: number): number => {
-  if (value >>> 0 !== value) return UNSUPPORTED;
+  if (!Object.is(value >>> 0, value)) return UNSUPPORTED;
   if (value <= MAX_FIXINT) {
     scratch[at] = value;
     return at + 1;

@@ -9,7 +9,7 @@ import { checkSendable, plainData } from './plain-data-codec.js';
 import { encodeSmall } from './small-value-encoder.js';
 
 /*
- * The default codecs of `replicated` and `state`. Data without a `Map`, `Set` or lone surrogate is plain MessagePack, which every release
+ * The default codecs of `replicated` and `state`. Data that plain MessagePack preserves is encoded as that, which every release
  * reads. Other data is `TREE_MARK` followed by a lossless tree (`lossless-encoding.ts`). A batch that contains such a command is `TREE_MARK`
  * followed by the length-prefixed commands. No MessagePack value starts with that byte, so earlier releases reject both forms.
  */
