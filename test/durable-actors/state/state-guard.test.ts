@@ -164,3 +164,41 @@ test('a state can be cloned, printed and frozen', async () => {
   expect(await run(({ config }) => ++Object.freeze(config).limits.max)).toBe(2);
   expect(await run(({ config }) => config)).toStrictEqual({ limits: { max: 2 } });
 });
+
+describe('an object in two places', () => {
+  type Item = { count: number };
+  const initial = () => ({ items: [{ count: 0 }], other: [] as Item[] });
+
+  test.each<[string, (state: ReturnType<typeof initial>) => unknown]>([
+    ['pushed', ({ items, other }) => other.push(items[0] as Item)],
+    ['copied into a new array', (state) => void (state.other = [...state.items])],
+    ['added to an array after that was stored', (state) => (state.other = []).push(state.items[0] as never)],
+    ['new', (state) => void (state.other[0] = state.items[0] = { count: 0 })],
+  ])('remains one object of the state if it is %s', async (_, share) => {
+    const run = await actorWith(initial);
+    await run(share);
+    for (const count of [1, 2])
+      expect(await run(({ items, other }) => [++(items[0] as Item).count, other[0]?.count])).toEqual([count, count]);
+  });
+
+  test('is two objects if the initial state has it', async () => {
+    const empty: number[] = [];
+    const run = await actorWith(() => ({ open: empty, done: empty }));
+    await run(({ open }) => open.push(1));
+    expect(await run(({ done }) => done.length)).toBe(0);
+  });
+
+  test('remains one object in arguments and results, which also keep -0, holes and the class of bytes', async () => {
+    class Echo extends DurableActor {
+      state = {};
+      echo(first: unknown, second: unknown) {
+        return [first, second];
+      }
+    }
+    const echo = (await testActors(durableActors({ actors: { Echo } }))).actors.Echo('key');
+    for (const data of [{ count: 1 }, [-0], new Array(2), Uint8Array.of(1), Buffer.of(1)]) {
+      const [first, second] = await echo.echo(data, data);
+      expect([inspect(first), first === second]).toEqual([inspect(data), true]);
+    }
+  });
+});

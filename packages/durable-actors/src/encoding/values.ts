@@ -4,7 +4,7 @@ import { inThisRealm, losslessData } from '@synod/core/internal';
 import { encodedSize } from './format.js';
 import { markPermanent } from './permanent-error.js';
 import { isPlainObject } from './plain-object.js';
-import { copyWithoutViews } from './views.js';
+import { copyWithoutViews, sharesObjects } from './views.js';
 
 /** A state, a result or a list of arguments. It is JSON if that preserves it, empty if undefined, or else `LOSSLESS_PREFIX` followed by base64. */
 export type EncodedValue = string;
@@ -23,13 +23,27 @@ const CODECS = {
   entry: losslessData('entry'),
 };
 
+/** Spares the search for shared objects in a value that is known to have none. JSON copies any that it has. */
+export interface SharingHint {
+  readonly mayShare: boolean;
+}
+
+export const MAY_SHARE: SharingHint = { mayShare: true };
+export const UNSHARED: SharingHint = { mayShare: false };
+
 /**
  * Encodes plain data, in which a `RefusedError` counts as a plain object. Throws `RefusedError`: `NOT_PLAIN_DATA` with the path, or
  * `TOO_LARGE` with the size.
  */
-export const encodeValue = (subject: keyof typeof CODECS, value: unknown, maxBytes = Number.POSITIVE_INFINITY): EncodedValue => {
+export const encodeValue = (
+  subject: keyof typeof CODECS,
+  value: unknown,
+  maxBytes = Number.POSITIVE_INFINITY,
+  hint = MAY_SHARE,
+): EncodedValue => {
   if (value === undefined) return '';
-  if (minJsonSize(value, 0) <= MAX_ENCODED_BYTES) return checkSize(subject, JSON.stringify(value), maxBytes);
+  if (minJsonSize(value, 0) <= MAX_ENCODED_BYTES && !(hint.mayShare && sharesObjects(value)))
+    return checkSize(subject, JSON.stringify(value), maxBytes);
   try {
     return checkSize(subject, encodeLosslessly(subject, value), maxBytes);
   } catch (thrown) {
@@ -80,9 +94,11 @@ export const checkSize = (subject: string, encoded: EncodedValue, maxBytes: numb
   throw subject === 'state' ? error : markPermanent(error);
 };
 
+export const isLossless = (encoded: EncodedValue): boolean => encoded[0] === LOSSLESS_PREFIX;
+
 export const decodeValue = (encoded: EncodedValue): unknown => {
   if (encoded === '') return undefined;
-  return encoded[0] === LOSSLESS_PREFIX ? CODECS.state.decode(Buffer.from(encoded.slice(1), 'base64')) : JSON.parse(encoded);
+  return isLossless(encoded) ? CODECS.state.decode(Buffer.from(encoded.slice(1), 'base64')) : JSON.parse(encoded);
 };
 
 const isJsonObject = (value: unknown): value is Record<string, unknown> => {

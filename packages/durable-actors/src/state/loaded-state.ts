@@ -13,7 +13,7 @@ import {
   splitChanges,
   versionOf,
 } from '../encoding/state-format.js';
-import { decodeValue, type EncodedValue, encodeValue } from '../encoding/values.js';
+import { decodeValue, type EncodedValue, encodeValue, isLossless, MAY_SHARE, UNSHARED } from '../encoding/values.js';
 
 const hasKeys = (fields: Fields, expected: readonly string[]): boolean => {
   let count = 0;
@@ -53,7 +53,7 @@ export class LoadedState {
     this.#version = actorClass.migrations.length;
     this.#declared = Object.keys(initial);
     if (stored === undefined) {
-      this.encoded = encodeValue('state', { ...initial });
+      this.encoded = encodeValue('state', { ...initial }, undefined, UNSHARED);
       this.state = decodeValue(this.encoded) as Fields;
       this.derivation = 'initial';
       return;
@@ -75,16 +75,17 @@ export class LoadedState {
     const hidden = entries.filter(([field]) => !isVisible(field));
     const defaults = Object.entries(initial).filter(([field]) => !Object.hasOwn(fields, field) && !changes.removed.includes(field));
     this.#hidden = hidden.length > 0 ? Object.fromEntries(hidden) : undefined;
-    this.encoded = this.encode(Object.fromEntries([...defaults, ...entries.filter(([field]) => isVisible(field))]));
+    this.encoded = this.encode(Object.fromEntries([...defaults, ...entries.filter(([field]) => isVisible(field))]), UNSHARED);
     this.state = decodeValue(this.encoded) as Fields;
     if (version < this.#version || defaults.length > 0) this.derivation = `version ${version} with ${defaults.length} defaults`;
   }
 
-  /** Encodes a state with its declared fields first, so that their order does not count as a change. */
-  encode(state: Fields): EncodedValue {
-    if (hasKeys(state, this.#declared)) return encodeValue('state', state);
+  /** Encodes a state with its declared fields first, so that their order does not count as a change. `changes` covers what was done to the loaded state. */
+  encode(state: Fields, changes = MAY_SHARE): EncodedValue {
+    const hint = isLossless(this.encoded) ? MAY_SHARE : changes;
+    if (hasKeys(state, this.#declared)) return encodeValue('state', state, undefined, hint);
     const names = [...this.#declared.filter((field) => Object.hasOwn(state, field)), ...Object.keys(state)];
-    return encodeValue('state', Object.fromEntries(names.map((field) => [field, state[field]])));
+    return encodeValue('state', Object.fromEntries(names.map((field) => [field, state[field]])), undefined, hint);
   }
 
   /** Returns the stored form of the state that a turn has left. `encoded` is the result of `encode(state)`. */

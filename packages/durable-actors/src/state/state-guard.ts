@@ -2,7 +2,7 @@ import { RefusedError } from '@synod/core';
 import { InheritedMembers } from '@synod/core/internal';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
-import { copyWithoutViews, setOwn, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
+import { copyWithoutViews, setOwn, sharesObjects, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
 import { type BuiltIn, disableMutators, isBuiltIn } from './read-only-objects.js';
 
 type Data = Record<PropertyKey, unknown>;
@@ -69,6 +69,8 @@ export class StateGuard implements ProxyHandler<Data> {
   #records: object[] | undefined;
   /** The assigned objects that an async method has read back. */
   #readBack: Set<object> | undefined;
+  /** The objects and views that the method has assigned. */
+  #assigned: object[] | undefined;
   #refuseChange: (() => never) | undefined;
 
   /** With `refuseChange`, the guard is closed from the start. */
@@ -78,6 +80,11 @@ export class StateGuard implements ProxyHandler<Data> {
   ) {
     this.#refuseChange = refuseChange;
     supportViewsInBuiltIns();
+  }
+
+  /** False if the method has put no object into a second place. It reaches those of the loaded state only through views. */
+  get mayShare(): boolean {
+    return sharesObjects(this.#assigned, true);
   }
 
   /** From now on, each change calls `refuseChange`. */
@@ -115,6 +122,7 @@ export class StateGuard implements ProxyHandler<Data> {
   adopt(value: unknown): unknown {
     this.#refuseChange?.();
     if (!isObject(value)) return value;
+    (this.#assigned ??= []).push(value);
     if ((value as Data)[GUARD] === this) return targetOf(value);
     if (this.#views.get(value) !== undefined) return value;
     this.#views.set(value, undefined);
@@ -153,7 +161,7 @@ export class StateGuard implements ProxyHandler<Data> {
   defineProperty(target: Data, key: PropertyKey, descriptor: PropertyDescriptor): boolean {
     this.#refuseChange?.();
     if (typeof key === 'symbol' && descriptor.enumerable) refuseSymbolKey(key);
-    if (isObject(descriptor.value) && targetOf(descriptor.value) === undefined) this.adopt(descriptor.value);
+    if (isObject(descriptor.value)) this.adopt(descriptor.value);
     return Reflect.defineProperty(target, key, descriptor);
   }
 

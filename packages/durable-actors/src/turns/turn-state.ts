@@ -97,7 +97,7 @@ export class TurnState {
     const state = this.actorClass.getStateField(this.#current);
     // Encoding reads every field.
     const needsCommit = hasOtherEffects || this.#mustStoreInitialState;
-    const encoded = loaded.encode(state);
+    const encoded = loaded.encode(state, this.#guard);
     this.#guard.checkBuiltIns();
     this.#checkForLostWrites(state, method, wasAsync);
     this.#checkFields(state, method);
