@@ -51,6 +51,9 @@ const hideRows = (bytes: Buffer): void => {
   flip(bytes, offset, bytes.readUInt8(offset) & -bytes.readUInt8(offset));
 };
 
+/** Skips the check at startup, so that damage is found as if it had occurred later. */
+const accept = (): void => writeFileSync(pathOf('-accepted'), '');
+
 beforeEach(() => {
   vi.clearAllMocks();
   folder = mkdtempSync(join(tmpdir(), 'synod-scrub-'));
@@ -64,15 +67,27 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a flipped bit in the header of a page, which hides records, condemns the file and keeps it', async () => {
+test('a start refuses a file in which a flipped bit of a page header hides records, until the operator accepts it', async () => {
+  const refusal = { code: 'STATE_LOST', message: expect.stringContaining(`records instead of ${ROWS + 2}`) };
+  await expect(restart(hideRows)).rejects.toMatchObject(refusal);
+  await expect(restart()).rejects.toMatchObject(refusal);
+  accept();
+  await restart();
+  expect(file.reader.get(keyOf(3000))).toEqual(['state 3000;']);
+});
+
+test('the scrub condemns a file with hidden records, and keeps it', async () => {
+  accept();
   await restart(hideRows);
   run(PASS_MS);
   expect(onFailure.mock.calls).toEqual([['STATE_LOST', expect.stringContaining(`records instead of ${ROWS + 2}`)]]);
-  await expect(restart()).rejects.toMatchObject({ code: 'STATE_LOST' });
+  rmSync(pathOf('-accepted'));
+  await expect(restart()).rejects.toMatchObject({ code: 'STATE_LOST', message: expect.stringContaining('an earlier run') });
   expect(directory.list()).toEqual([reference.name]);
 });
 
 test('a pass resumes with its count after each restart, although no run is long enough for it', async () => {
+  accept();
   await restart(hideRows);
   for (let runs = 0; onFailure.mock.calls.length === 0; runs++) {
     expect(runs).toBeLessThan(ROWS / 500);

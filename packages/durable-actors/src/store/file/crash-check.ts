@@ -52,7 +52,7 @@ try {
 process.exit(0);`;
 
 /** Throws if the disk cannot deliver a part of the file. */
-const readWholeFile = (path: string): void => {
+export const readWholeFile = (path: string): void => {
   const [descriptor, buffer] = [openSync(path, 'r'), Buffer.allocUnsafe(READ_BYTES)];
   try {
     while (readSync(descriptor, buffer) > 0);

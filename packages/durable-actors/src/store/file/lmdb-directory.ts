@@ -19,7 +19,7 @@ import { ConfigurationError, errorFrom, type Logger } from '@synod/core';
 import { blockBytes, createDurableDirectory, otherSpellingOf, retryIfBlockedSync, syncDirectory } from '@synod/core/internal';
 import { requireFrom } from '@synod/core/transport';
 import type { RootDatabase, Transaction } from 'lmdb';
-import { type Attempt, CrashCheck, LMDB_OPTIONS, MARKER_SUFFIX } from './crash-check.js';
+import { type Attempt, CrashCheck, LMDB_OPTIONS, MARKER_SUFFIX, readWholeFile } from './crash-check.js';
 import {
   DamagedFileError,
   type FileDirectory,
@@ -36,6 +36,8 @@ const FILE_NAME = /^actors-[\da-f-]+\.lmdb$/;
 const LOCK_SUFFIX = '-lock';
 const LOCK_FILE_BYTES = 16 * 1024;
 const CONDEMNED_SUFFIX = '-damaged';
+/** With this marker, the operator accepts a file that has lost records. */
+const ACCEPTED_SUFFIX = '-accepted';
 const NOTE_SUFFIX = '-scrub';
 const SET_ASIDE_SUFFIX = '.left';
 /** The markers of release 0.7. */
@@ -132,7 +134,8 @@ export class LmdbDirectory implements FileDirectory {
     const path = join(this.path, name);
     const size = statSync(path, { throwIfNoEntry: false })?.size;
     if (!size) throw new DamagedFileError(size === 0 ? 'it is empty' : 'it is missing');
-    if (existsSync(path + CONDEMNED_SUFFIX)) throw new DamagedFileError('an earlier run has found it damaged');
+    if (existsSync(path + CONDEMNED_SUFFIX) && !existsSync(path + ACCEPTED_SUFFIX))
+      throw new DamagedFileError('an earlier run has found it damaged');
     // The library reports no reliable error for a file that it may not open.
     accessSync(path, constants.R_OK | constants.W_OK);
     return this.#open(name, size);
@@ -160,7 +163,7 @@ export class LmdbDirectory implements FileDirectory {
   }
 
   remove(name: string): void {
-    for (const suffix of [LOCK_SUFFIX, NOTE_SUFFIX, MARKER_SUFFIX, ...OBSOLETE_SUFFIXES, '', CONDEMNED_SUFFIX])
+    for (const suffix of [LOCK_SUFFIX, NOTE_SUFFIX, MARKER_SUFFIX, ...OBSOLETE_SUFFIXES, '', CONDEMNED_SUFFIX, ACCEPTED_SUFFIX])
       rmSync(join(this.path, name + suffix), { force: true });
   }
 
@@ -201,6 +204,7 @@ export class LmdbDirectory implements FileDirectory {
     try {
       db = loadLmdb().open({ path, ...LMDB_OPTIONS });
       if (size < statsOf(db).bytes && check.crashedAt !== '') checkNow('the file of the durable actors may be truncated');
+      if (Number.isFinite(size) && !hasUnreadablePage && !existsSync(path + ACCEPTED_SUFFIX)) this.#verifyCount(path, db);
       this.#pad(path, db);
       this.#upgrade(path);
       return this.#fileOf(name, db, check, hasUnreadablePage);
@@ -208,6 +212,14 @@ export class LmdbDirectory implements FileDirectory {
       this.#closeAfter(undefined, db, check);
       throw classify(error);
     }
+  }
+
+  /** A damaged page header can hide records, which no lookup would notice. */
+  #verifyCount(path: string, db: Database): void {
+    // LMDB reads one page at a time, so a sequential read fills the page cache first.
+    this.#attempt('read the file of the durable actors', () => readWholeFile(path));
+    const [found, { entries }] = [db.getKeysCount(), statsOf(db)];
+    if (found !== entries) throw new DamagedFileError(`it has ${found} records instead of ${entries}`);
   }
 
   /** Release 0.7 made its files readable by all users. */
