@@ -33,11 +33,11 @@ export interface RecoveredGroupData {
    */
   readonly source?: CopyName;
   /**
-   * True if the state must come from another copy.
+   * True if the state must come from this copy.
    *
    * @internal
    */
-  readonly skipsCheckpoint?: boolean;
+  readonly isBase?: boolean;
   /**
    * Called after the state machine has loaded this data's checkpoint, and before the replay. It may throw.
    *
@@ -117,8 +117,8 @@ export interface SalvageReport {
    */
   readonly outdatedCopies?: readonly CopyName[];
   /**
-   * The copies whose state machine files were left out, although they may be newer than the restored state. Only a custom state machine on
-   * disk has these, because the position of its files is unknown. Absent if there are none.
+   * The copies whose state machine files were left out, although they may be newer than the restored state. Their position is unknown, as
+   * with a custom state machine, or they may contradict a confirmed write. Absent if there are none.
    */
   readonly possiblyNewerFiles?: readonly CopyName[];
 }
@@ -127,6 +127,12 @@ export interface SalvageReport {
 export interface Salvaged extends SalvageReport {
   /** Queries the state, as the client's `query` would. Rethrows errors of the state machine. */
   query(query: unknown): unknown;
+  /**
+   * The position up to which the state is known to hold the writes that a majority has confirmed.
+   *
+   * @internal
+   */
+  readonly confirmedEnd?: number;
   /**
    * The copies whose checkpoint was not used, but whose files may be ahead of the recovered log: that of a node that does not vote, and the
    * one that a backup has displaced. `isCovered` is true if a quorum of directories makes that improbable.

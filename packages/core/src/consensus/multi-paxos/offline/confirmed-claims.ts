@@ -11,6 +11,10 @@ export interface SnapshotFacts {
   readonly hasFiles: boolean;
 }
 
+/** Returns true if the node was outvoted, and has saved no repaired state since. */
+const hasOutvotedFiles = ({ hasFiles, record, chain }: SnapshotFacts): boolean =>
+  hasFiles && record?.isOutvoted === true && record.round === chain.round && chain.confirmed.next < record.confirmed.next;
+
 /**
  * The checksums that copies of nodes' data claim to be confirmed. A snapshot may end with writes that were outvoted later, so a restore
  * judges the snapshots and its replay by these. Only the claims of the highest round count, because its state includes all earlier ones.
@@ -53,16 +57,25 @@ export class ConfirmedClaims {
 
   /** Returns the snapshots that have neither lost a tie nor are contradicted. */
   withoutOutvoted<Snapshot extends SnapshotFacts>(snapshots: readonly Snapshot[]): readonly Snapshot[] {
-    const possible = snapshots.filter(({ chain, next }) => this.agreesWith(chain, next) !== false);
+    const possible = snapshots.filter((each) => this.agreesWith(each.chain, each.next) !== false && !hasOutvotedFiles(each));
     const round = Math.max(...possible.map(({ chain }) => chain.round));
     return possible.filter(({ chain }) => chain.round === round);
+  }
+
+  /** Returns the last claimed position that a state is known to include, once a replay from `snapshot` has reached `next` uncontradicted. */
+  confirmedEnd(snapshot: SnapshotFacts | undefined, next: number): number {
+    return Math.max(this.#lastClaimUpTo(next)?.next ?? 0, snapshot?.hasFiles ? this.#ownEnd(snapshot.record) : 0);
+  }
+
+  /** Returns the position up to which a replica has found its own writes confirmed, or -1. */
+  #ownEnd(record: ConfirmationFields | undefined): number {
+    return record?.round === this.#round && !record.isOutvoted ? record.confirmed.next : -1;
   }
 
   /** Returns true if a snapshot that is not contradicted can conflict with no claim. Otherwise only a replay shows that. */
   isProven({ chain, next, record, hasFiles }: SnapshotFacts): boolean {
     if (this.#claims.every((claim) => claim.next <= chain.confirmed.next)) return true;
-    // An outvoted replica records a claim without a vote for it.
-    const ownEnd = record?.round === this.#round && record.vote.next >= record.confirmed.next ? record.confirmed.next : -1;
+    const ownEnd = this.#ownEnd(record);
     if (hasFiles) return this.#claims.every((claim) => claim.next <= ownEnd);
     return Math.max(chain.confirmed.next, ownEnd, this.#lastClaimUpTo(next)?.next ?? 0) >= chain.head.next;
   }

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { index, structure } from '../../../encoding/field-codecs.js';
+import { flag, index, structure } from '../../../encoding/field-codecs.js';
 import { type ChecksumAt, checksumAt, NO_CHECKSUM } from '../../../replication/divergence/checksum-chain.js';
 import { recordOf, recordsIn } from '../../storage-records.js';
 import type { MultiPaxosMessage } from '../messages.js';
@@ -8,7 +8,7 @@ import type { MultiPaxosMessage } from '../messages.js';
 /** The first byte of the record, which distinguishes it from the role's other auxiliary (`setAside`) storage records. */
 const CONFIRMATION_RECORD_TAG = 9;
 
-export type ConfirmationFields = Pick<ConfirmationRecord, 'sequence' | 'promised' | 'round' | 'vote' | 'confirmed'>;
+export type ConfirmationFields = Pick<ConfirmationRecord, 'sequence' | 'promised' | 'round' | 'vote' | 'confirmed' | 'isOutvoted'>;
 
 const recordField = structure<ConfirmationFields>({
   sequence: index,
@@ -16,6 +16,7 @@ const recordField = structure<ConfirmationFields>({
   round: index,
   vote: checksumAt,
   confirmed: checksumAt,
+  isOutvoted: flag,
 });
 
 /** Returns the newest record among a role's auxiliary ones. Throws `MalformedError`. */
@@ -36,6 +37,8 @@ export class ConfirmationRecord {
   round = 0;
   vote = NO_CHECKSUM;
   confirmed = NO_CHECKSUM;
+  /** True if `confirmed` is a claim that contradicts the saved state. Only a restore reads it, so it is written with the next change. */
+  isOutvoted = false;
   #isChanged = false;
 
   /** Throws `MalformedError`. */

@@ -104,7 +104,10 @@ export class LocalVoter {
   persist(): void {
     const { chain, record } = this;
     if (this.mayVote) record.setVote(chain.head);
-    if (this.hasState && record.round === chain.round && this.hasReachedClaim) record.setConfirmed(chain.confirmed);
+    if (this.hasState && record.round === chain.round && this.hasReachedClaim) {
+      record.setConfirmed(chain.confirmed);
+      record.isOutvoted &&= this.isUnsaved;
+    }
     // Spec rule "recover: its vote was recorded before it was sent"
     record.write();
   }

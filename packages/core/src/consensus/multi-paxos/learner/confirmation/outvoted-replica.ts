@@ -50,6 +50,7 @@ export class OutvotedReplica {
     if (this.voter.honorsVote) record.setVote(NO_CHECKSUM);
     // A restart then finds the difference again, unless its program computes the confirmed state.
     if (claim.next > record.confirmed.next) record.setConfirmed(claim);
+    record.isOutvoted = true;
     record.write();
     this.disputes.onDifference([node], claim.next);
     return this.#repair(isReplay ? 'replay differs' : 'outvoted', this.disputes.difference);
