@@ -16,6 +16,7 @@ import {
 } from '@synod/core';
 import { decryptedCopy, decryptedStream, encrypted, encryptedStream, type KeySource } from '@synod/encryption';
 import { fileCopy, fileStorage } from '@synod/storage-file';
+import { lastValueFrom } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 const texts = group(
@@ -108,6 +109,17 @@ describe('an encrypted data directory', () => {
     const again = await start(directory, keys);
     expect(await again.of(texts).query('all', LONG_DEADLINE)).toEqual(['before', 'after']);
     await again.stop();
+  });
+
+  test('needs only the new key after one start with both', async () => {
+    const directory = await written({ current: 'one', keys: { one } });
+    await lastValueFrom((await start(directory, { current: 'two', keys: { one, two } })).stop$(), { defaultValue: undefined });
+    const keys = { current: 'two', keys: { two } };
+    expect((await readData(decryptedCopy(fileCopy({ directory }), keys), texts)).queryOf(texts)('all')).toHaveLength(20);
+    await expect(readData(fileCopy({ directory }), texts)).rejects.toMatchObject({ code: 'ENCRYPTED' });
+    const node = await start(directory, keys);
+    expect(await node.of(texts).submit('after', LONG_DEADLINE)).toBe(21);
+    await node.stop();
   });
 
   test('can be read with decryptedCopy after the node has stopped', async () => {

@@ -62,9 +62,9 @@ export class Cipher {
 
   /**
    * Encrypts `plain`. `location` names the location of the data and is authenticated as associated data: decryption requires the same string,
-   * so a ciphertext cannot be moved elsewhere.
+   * so a ciphertext cannot be moved elsewhere. `isUnsynced` marks a record of `Storage.keepUnsynced`, in the counter's unused first byte.
    */
-  encrypt(plain: Uint8Array, location: string): Uint8Array {
+  encrypt(plain: Uint8Array, location: string, isUnsynced = false): Uint8Array {
     const { current, keys } = this.#reloadKeys();
     if (++this.#uses > MAX_ENCRYPTIONS_PER_SALT) {
       this.#salt = randomBytes(SALT_BYTES);
@@ -78,6 +78,7 @@ export class Cipher {
     header.set(name, 2);
     header.set(this.#salt, 2 + name.length);
     new DataView(header.buffer).setBigUint64(header.length - COUNTER_BYTES, BigInt(this.#uses));
+    header[header.length - COUNTER_BYTES] = Number(isUnsynced);
     const key = keys[current] as Uint8Array;
     // Compare the bytes, because the key source may overwrite the previous key in place.
     if (this.#activeKey === undefined || Buffer.compare(this.#activeKey.key, key) !== 0)
@@ -91,6 +92,10 @@ export class Cipher {
     output.set(encrypted, header.length);
     output.set(cipher.getAuthTag(), header.length + encrypted.length);
     return output;
+  }
+
+  get currentKeyName(): string {
+    return this.#reloadKeys().current;
   }
 
   /** Returns true if the ciphertext holds an empty plaintext. */
@@ -107,7 +112,7 @@ export class Cipher {
         `cannot decrypt ${location}: it is not encrypted. Nothing was changed. ${ENABLE_ENCRYPTION_ADVICE}`,
       );
     const header = bytes.subarray(0, length);
-    const name = ascii.decode(header.subarray(2, length - SALT_BYTES - COUNTER_BYTES));
+    const name = keyNameOf(bytes);
     const { keys } = this.#reloadKeys();
     const key = Object.hasOwn(keys, name) ? keys[name] : undefined;
     if (key === undefined)
@@ -148,6 +153,15 @@ const ENABLE_ENCRYPTION_ADVICE =
   'To encrypt the data of a running cluster, replace its nodes one by one (docs/membership.md). With fewer than three voters, back up and restore instead';
 
 const headerLength = (bytes: Uint8Array): number => 2 + (bytes[1] ?? 0) + SALT_BYTES + COUNTER_BYTES;
+
+export const keyNameOf = (bytes: Uint8Array): string => ascii.decode(bytes.subarray(2, 2 + (bytes[1] ?? 0)));
+
+export const isUnsynced = (bytes: Uint8Array): boolean => bytes[headerLength(bytes) - COUNTER_BYTES] === 1;
+
+/** Returns a chunk that is no ciphertext. It begins like one, so that a node without encryption recognizes the data. */
+export const separatorFor = (keyName: string): Uint8Array => Uint8Array.of(FORMAT_MARKER, keyName.length, ...utf8.encode(keyName));
+
+export const isSeparator = (bytes: Uint8Array): boolean => bytes[0] === FORMAT_MARKER && bytes.length === 2 + (bytes[1] ?? 0);
 
 /** Builds the AES-GCM nonce from the counter at the end of a ciphertext's header. */
 const nonceIn = (header: Uint8Array): Uint8Array => {

@@ -1,5 +1,6 @@
-import type { Recovered } from '@synod/core/storage';
+import type { Recovered, RecoveredRole } from '@synod/core/storage';
 import type { Cipher } from './cipher.js';
+import { splitRecords } from './key-rotation.js';
 
 /** The node that owns the encrypted data. */
 export interface Owner {
@@ -20,13 +21,8 @@ export const chunkAssociatedData = ({ cluster, node }: Owner, role: string, inde
  * data. Throws `StorageError`.
  */
 export const decryptedRoles = (cipher: Cipher, owner: Owner, roles: Recovered['roles']): Recovered['roles'] => {
-  const decrypted = [...roles].map(([role, { checkpoint, records }]) => {
-    const plain = {
-      ...(checkpoint && {
-        checkpoint: decryptLazily(checkpoint, (chunk, i) => cipher.decrypt(chunk, chunkAssociatedData(owner, role, i))),
-      }),
-      records: decryptLazily(records, (record) => cipher.decrypt(record, recordAssociatedData(owner, role))),
-    };
+  const decrypted = [...roles].map(([role, stored]) => {
+    const plain = convertRole(owner, role, splitRecords(stored), (bytes, location) => cipher.decrypt(bytes, location));
     for (const _ of plain.checkpoint ?? []);
     for (const _ of plain.records);
     return [role, plain] as const;
@@ -34,10 +30,20 @@ export const decryptedRoles = (cipher: Cipher, owner: Owner, roles: Recovered['r
   return new Map(decrypted);
 };
 
-/** Decrypts on each iteration without caching the plaintext, because a node's data may be large. */
-const decryptLazily = (bytes: Iterable<Uint8Array>, decrypt: (bytes: Uint8Array, index: number) => Uint8Array): Iterable<Uint8Array> => ({
+/** Applies `convert` to the chunks and records of a role. It does so on each iteration, because a node's data may be large. */
+export const convertRole = (
+  owner: Owner,
+  role: string,
+  { checkpoint, records }: RecoveredRole,
+  convert: (bytes: Uint8Array, location: string) => Uint8Array,
+): RecoveredRole => ({
+  ...(checkpoint && { checkpoint: mapLazily(checkpoint, (chunk, i) => convert(chunk, chunkAssociatedData(owner, role, i))) }),
+  records: mapLazily(records, (record) => convert(record, recordAssociatedData(owner, role))),
+});
+
+const mapLazily = (items: Iterable<Uint8Array>, convert: (bytes: Uint8Array, index: number) => Uint8Array): Iterable<Uint8Array> => ({
   *[Symbol.iterator]() {
     let index = 0;
-    for (const ciphertext of bytes) yield decrypt(ciphertext, index++);
+    for (const bytes of items) yield convert(bytes, index++);
   },
 });

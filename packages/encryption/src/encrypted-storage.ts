@@ -1,10 +1,23 @@
 import { type Logger, silentLogger } from '@synod/core';
-import { IS_NEW } from '@synod/core/internal';
-import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
-import { catchError, concat, concatMap, EMPTY, from, ignoreElements, type Observable, type ObservableInput, of, throwError } from 'rxjs';
-import { Cipher } from './cipher.js';
-import { chunkAssociatedData, decryptedRoles, type Owner, recordAssociatedData } from './decrypt-recovered-data.js';
+import { IS_NEW, isFormatHeld } from '@synod/core/internal';
+import type { LogRecord, Recovered, RecoveredRole, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
+import {
+  catchError,
+  concat,
+  concatMap,
+  defer,
+  EMPTY,
+  from,
+  ignoreElements,
+  type Observable,
+  type ObservableInput,
+  of,
+  throwError,
+} from 'rxjs';
+import { Cipher, separatorFor } from './cipher.js';
+import { chunkAssociatedData, convertRole, decryptedRoles, type Owner, recordAssociatedData } from './decrypt-recovered-data.js';
 import { encryptPart } from './encrypted-stream.js';
+import { endsUnsynced, mergeRecords, usesOtherKey } from './key-rotation.js';
 import type { KeySource } from './keys.js';
 
 /** Encryption at rest: wraps another storage and encrypts all data passed to it. Role names, sizes and times remain visible there. */
@@ -40,27 +53,44 @@ export class EncryptedStorage implements Storage {
 
   /**
    * Opens the wrapped storage. In addition to its errors, fails with `NOT_ENCRYPTED`, `UNKNOWN_KEY` or `WRONG_KEY`, before anything is
-   * written.
+   * written. Then it replaces the data of old keys.
    */
   open(identity: StorageIdentity): Observable<Recovered> {
     const { cluster, node } = identity;
     this.#owner = { cluster, node };
     return from(this.storage.open(identity)).pipe(
-      concatMap((recovered) => {
-        try {
-          return of({ ...recovered, roles: decryptedRoles(this.#cipher, this.#owner, recovered.roles) });
-        } catch (error) {
-          // Close the wrapped storage here, because the caller does not close a storage that failed to open.
-          const closed$ = from(this.storage.close()).pipe(
-            ignoreElements(),
-            catchError(() => EMPTY),
-          );
-          return concat(
-            closed$,
-            throwError(() => error),
-          );
-        }
+      concatMap((recovered) =>
+        defer(() => {
+          const roles = decryptedRoles(this.#cipher, this.#owner, recovered.roles);
+          return concat(this.#replaceOldKeys(recovered, roles), of({ ...recovered, roles }));
+        }).pipe(
+          catchError((error) => {
+            // Close the wrapped storage here, because the caller does not close a storage that failed to open.
+            const closed$ = from(this.storage.close()).pipe(
+              ignoreElements(),
+              catchError(() => EMPTY),
+            );
+            return concat(
+              closed$,
+              throwError(() => error),
+            );
+          }),
+        ),
+      ),
+    );
+  }
+
+  /** Encrypts each role that uses an old key anew. Release 0.13 cannot read the result. */
+  #replaceOldKeys({ position, roles }: Recovered, plainRoles: Recovered['roles']): Observable<never> {
+    const [cipher, current] = [this.#cipher, this.#cipher.currentKeyName];
+    return from(isFormatHeld() ? [] : [...roles].filter(([, stored]) => usesOtherKey(stored, current))).pipe(
+      concatMap(([role, stored]) => {
+        const plain = plainRoles.get(role) as RecoveredRole;
+        if (endsUnsynced(stored)) this.keepUnsynced({ role, bytes: [...plain.records].at(-1) as Uint8Array });
+        const encrypted = convertRole(this.#owner, role, plain, (bytes, location) => cipher.encrypt(bytes, location));
+        return this.storage.checkpoint(role, position, mergeRecords(encrypted, separatorFor(current)));
       }),
+      ignoreElements(),
     );
   }
 
@@ -74,11 +104,11 @@ export class EncryptedStorage implements Storage {
   }
 
   keepUnsynced(record: LogRecord): boolean {
-    return this.storage.keepUnsynced?.(this.#encrypted(record)) ?? false;
+    return this.storage.keepUnsynced?.(this.#encrypted(record, true)) ?? false;
   }
 
-  #encrypted({ role, bytes }: LogRecord): LogRecord {
-    return { role, bytes: this.#cipher.encrypt(bytes, recordAssociatedData(this.#owner, role)) };
+  #encrypted({ role, bytes }: LogRecord, isUnsynced = false): LogRecord {
+    return { role, bytes: this.#cipher.encrypt(bytes, recordAssociatedData(this.#owner, role), isUnsynced) };
   }
 
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): ObservableInput<unknown> {

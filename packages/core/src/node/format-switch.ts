@@ -40,7 +40,7 @@ interface SwitchingNode {
   adminContext(): AdminContext;
 }
 
-const isHeldByVariable = (): boolean => {
+export const isFormatHeld = (): boolean => {
   const { process } = globalThis as { readonly process?: { readonly env?: Readonly<Record<string, string | undefined>> } };
   // The switch is irreversible, so a value that is not understood holds it.
   return !['', '0', 'false'].includes(process?.env?.SYNOD_HOLD_FORMAT ?? '');
@@ -51,7 +51,7 @@ const isHeldByVariable = (): boolean => {
  * operator's request. Unlike `upgrade()`, it activates no version of the application.
  */
 export class FormatSwitch {
-  readonly #isHeld = isHeldByVariable();
+  readonly #isHeld = isFormatHeld();
   #startedAt: number | undefined;
   #checks = 0;
   #pending: readonly ResolvedGroup[] = [];
