@@ -2,11 +2,13 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer as createPlainServer } from 'node:net';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 import { createServer } from 'node:tls';
 import * as nats3 from '@nats-io/transport-node';
+import { silentLogger } from '@synod/core';
 import * as nats2 from 'nats';
 import { filter, firstValueFrom } from 'rxjs';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Dialer } from '../../packages/transport-nats/src/dialer.js';
 import { probe as readGreeting } from '../../packages/transport-nats/src/server-probe.js';
 import { authority, EXPIRED, THIS_ADDRESS, THIS_NAME } from '../support/certificates.js';
@@ -266,19 +268,38 @@ test('a running node does not reconnect without TLS, or to a server with an untr
   }
 });
 
-test('tls.handshakeFirst connects through a proxy that sends nothing before the TLS handshake', async () => {
-  const trusted = await authority();
-  const { port } = await runningNatsServer();
-  const { certificate: cert, key } = await trusted.issue('proxy', 'server');
-  const proxy = createServer({ cert, key }, (near) => {
-    const far = connect(port, '127.0.0.1');
-    // The client expects a server that is reached over TLS to announce it.
-    far.on('data', (data) => near.write(data.toString('latin1').replace(/^INFO \{/, 'INFO {"tls_required":true,'), 'latin1'));
-    near.pipe(far);
-    for (const socket of [near, far]) socket.on('error', () => {}).on('close', () => (socket === near ? far : near).destroy());
+describe('behind a proxy that terminates TLS', () => {
+  const ADVICE = /tls\.handshakeFirst.*"tls \{\}" and "allow_non_tls: true"/;
+  const DOCUMENTED = 'tls {}\nallow_non_tls: true';
+
+  const proxied = async (configuration: string) => {
+    const trusted = await authority();
+    const { port } = await runningNatsServer(configuration);
+    const { certificate: cert, key } = await trusted.issue('proxy', 'server');
+    const proxy = createServer({ cert, key }, (near) => pipeline(near, connect(port, '127.0.0.1'), near, () => {}));
+    onTestFinished(() => void proxy.close());
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    return { servers: `tls://127.0.0.1:${(proxy.address() as AddressInfo).port}`, ca: trusted.certificate };
+  };
+
+  test('nodes connect with tls.handshakeFirst', async () => {
+    const { servers, ca } = await proxied(DOCUMENTED);
+    await expectAccepted({ servers, tls: { ca, handshakeFirst: true } });
   });
-  onTestFinished(() => void proxy.close());
-  await once(proxy.listen(0, '127.0.0.1'), 'listening');
-  const servers = `tls://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-  await expectAccepted({ servers, tls: { ca: trusted.certificate, handshakeFirst: true } });
+
+  test('a node without tls.handshakeFirst logs the settings that it needs', async () => {
+    const { servers, ca } = await proxied(DOCUMENTED);
+    const warn = vi.fn();
+    const a = probe('a', { servers, tls: { ca } }, { logger: { ...silentLogger, warn } });
+    await Promise.race([reported(a, 'unreachable'), a.transport.start()]);
+    expect(warn).toHaveBeenCalledWith(expect.stringMatching(ADVICE));
+    expect(warn).not.toHaveBeenCalledWith(expect.stringContaining('Start one'));
+  });
+
+  test('a server without TLS settings fails the start with the settings that it needs', async () => {
+    const { servers, ca } = await proxied('');
+    const starting = startWith({ servers, tls: { ca, handshakeFirst: true } });
+    await expect(starting).rejects.toMatchObject({ code: 'TLS_FAILED', message: expect.stringMatching(ADVICE) });
+    await expect(starting).rejects.not.toThrow('plain text');
+  });
 });

@@ -5,10 +5,18 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@nats-io/transport-node';
 import { randomBelow, SynodError, systemRandom } from '@synod/core';
 import { DnsResolver, describeDnsError } from '@synod/core/transport';
-import { abandon, isConnectionLimit, isPlainTextReply, isTlsFailure, isUnauthorized, type NatsConnection } from './nats-client-api.js';
+import {
+  abandon,
+  isConnectionLimit,
+  isPlainTextReply,
+  isTlsFailure,
+  isTlsUnavailable,
+  isUnauthorized,
+  type NatsConnection,
+} from './nats-client-api.js';
 import type { ServerAccess } from './options.js';
 import { hostAndPort } from './server-addresses.js';
-import { advertisedIn, offersTls, probe, readRefusal } from './server-probe.js';
+import { advertisedIn, NoGreetingError, offersTls, probe, readRefusal } from './server-probe.js';
 import { tlsFor } from './tls.js';
 
 /** Max time in ms to connect to one server, allowing for TLS and a slow network. */
@@ -20,6 +28,10 @@ const MIN_BACKOFF_MS = 20;
 const MAX_BACKOFF_MS = 1_000;
 /** The backoff in ms of a client after a server was full. It is longer, so that members have a better chance at a free connection. */
 const SURPLUS_BACKOFF_MS = 5_000;
+
+const TLS_PROXY =
+  'Behind a proxy that terminates TLS, set tls.handshakeFirst (SYNOD_NATS_TLS_FIRST=true), and give the server "tls {}" and "allow_non_tls: true"';
+const ENABLE_TLS = `Enable TLS on the server. ${TLS_PROXY}`;
 
 const hostNames = new DnsResolver(async (host) => (await lookup(host, { all: true })).map(({ address }) => address));
 
@@ -36,7 +48,7 @@ export interface Failure {
 }
 
 /** A server has refused the connection, because it or this user's account has too many. */
-export class ConnectionLimitError extends Error {
+class ConnectionLimitError extends Error {
   constructor() {
     super('the server or the account is at its connection limit (max_connections)');
   }
@@ -48,15 +60,20 @@ export const permanentErrorOf = ({ server, error }: Failure): SynodError | undef
     return new SynodError('NOT_AUTHORIZED', `the NATS server ${server} rejected this user: ${error.message}. Check the credentials`, {
       cause: error,
     });
-  if (isTlsFailure(error))
-    return new SynodError(
-      'TLS_FAILED',
-      `no trusted TLS connection to the NATS server ${server}: ${error.message}. Check the option tls (null selects plain text, if the server allows it)`,
-      {
-        cause: error,
-      },
-    );
-  return undefined;
+  if (!isTlsFailure(error)) return undefined;
+  const advice = isTlsUnavailable(error) ? ENABLE_TLS : 'Check the option tls (null selects plain text, if the server allows it)';
+  return new SynodError('TLS_FAILED', `no trusted TLS connection to the NATS server ${server}: ${error.message}. ${advice}`, {
+    cause: error,
+  });
+};
+
+/** Returns what to do after every one of `servers` has failed. */
+export const adviceFor = (failures: readonly Failure[], servers: string): string => {
+  if (failures.some(({ error }) => error instanceof ConnectionLimitError)) return 'Run fewer clients, or raise the limit';
+  if (failures.some(({ error }) => isTlsUnavailable(error))) return ENABLE_TLS;
+  if (failures.some(({ error }) => error instanceof NoGreetingError))
+    return `It accepts connections, so it is stalled, or expects the TLS handshake first. ${TLS_PROXY}`;
+  return `Start one, or correct the option servers, which is ${servers}`;
 };
 
 /**

@@ -1,6 +1,6 @@
 import { SynodError, silentLogger } from '@synod/core';
 import { logStatus } from '@synod/core/transport';
-import { ConnectionLimitError, Dialer, type Failure, permanentErrorOf } from './dialer.js';
+import { adviceFor, Dialer, type Failure, permanentErrorOf } from './dialer.js';
 import { abandon, type NatsConnection } from './nats-client-api.js';
 import { NodeConnection } from './node-connection.js';
 import type { ServerAccess } from './options.js';
@@ -137,9 +137,7 @@ export class ManagedUplink implements Uplink {
     if (phase === 'first') for (const failure of failures) throwIfAny(permanentErrorOf(failure));
     const reasons = failures.map(({ server, error }) => `${server}: ${describeError(error)}`).sort();
     const [at, reason] = [this.#dialer.servers, [...new Set(reasons)].join('; ')];
-    const isFull = failures.some(({ error }) => error instanceof ConnectionLimitError);
-    const advice = isFull ? 'Run fewer clients, or raise the limit' : `Start one, or correct the option servers, which is ${at}`;
-    this.#reportUnreachable(at, reason, `waiting for a NATS server: ${reason}. ${advice}`);
+    this.#reportUnreachable(at, reason, `waiting for a NATS server: ${reason}. ${adviceFor(failures, at)}`);
   }
 
   #reportUnreachable(at: string, reason: string, problem = `reconnecting, after using ${at}: ${reason}`): void {

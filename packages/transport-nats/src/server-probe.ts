@@ -6,6 +6,9 @@ const MAX_GREETING_LENGTH = 64 * 1024;
 /** Max time in ms to wait for a server's refusal, which it sends unprompted. */
 const REFUSAL_TIMEOUT_MS = 250;
 
+/** A server has accepted a plain connection, and sent nothing. It is stalled, or expects the TLS handshake first. */
+export class NoGreetingError extends Error {}
+
 /**
  * Checks that a NATS server is responsive, and resolves to its first line. This check keeps the NATS client away from a stalled server,
  * because an attempt of that client cannot be aborted. `tls` is for a server that expects the TLS handshake first.
@@ -22,7 +25,10 @@ export const probe = (server: string, tls: ConnectionOptions | undefined, timeou
       else reject(error);
     };
     const onAbort = (): void => end(new Error('stopped'));
-    const timer = setTimeout(() => end(new Error(`no answer within ${timeout} ms`)), timeout);
+    const timer = setTimeout(() => {
+      const isMute = tls === undefined && !socket.connecting && greeting === '';
+      end(new (isMute ? NoGreetingError : Error)(`no answer within ${timeout} ms`));
+    }, timeout);
     socket.on('data', (bytes) => {
       greeting = (greeting + bytes).slice(0, MAX_GREETING_LENGTH);
       // Wait for the complete first line, as the client does.
