@@ -239,6 +239,7 @@ test('stop during a reconnect closes the new connection', async () => {
     deliver: () => {},
     reportStatus: () => {},
     onBroadcastsDenied: () => {},
+    onFrameSplit: () => {},
     isolatedFrom: () => [],
     fail: () => {},
   };

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { connect, headers } from '@nats-io/transport-node';
-import { memoryStorage, type RunningNode, StoppedError, SynodError, startNode } from '@synod/core';
+import { memoryStorage, type RunningNode, StoppedError, SynodError, silentLogger, startNode } from '@synod/core';
 import { natsTransport } from '@synod/transport-nats';
 import { firstValueFrom, Subject, skip, timeout, toArray } from 'rxjs';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -200,12 +200,17 @@ test('frames sent just before stop arrive', async () => {
   await received(b, 'the last');
 });
 
-test('a node starts on a server whose max_payload is below maxFrameBytes, and sends frames of that size', async () => {
+test('a node starts on a server whose max_payload is below maxFrameBytes, and warns once when it splits frames', async () => {
   const options = { servers: (await runningNatsServer('max_payload: 4096')).url, maxFrameBytes: 8192 };
-  const [a, b] = [await started('a', options), await started('b', options)];
-  const text = 'x'.repeat(8192);
-  a.transport.send('b', bytes(text));
-  await received(b, text);
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (message: string) => void (message.includes('max_payload') && warnings.push(message)) };
+  const [a, b] = [await started('a', options, { logger }), await started('b', options)];
+  expect(warnings).toEqual([]);
+  for (const text of ['x'.repeat(8192), 'y'.repeat(5000)]) {
+    a.transport.send('b', bytes(text));
+    await received(b, text);
+  }
+  expect(warnings).toEqual([expect.stringContaining('4096 bytes are split')]);
 });
 
 test('unwrap returns the NATS connection only while the transport runs', async () => {

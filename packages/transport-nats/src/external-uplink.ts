@@ -5,7 +5,7 @@ import { Subscription } from 'rxjs';
 import { knowsOtherServers, type NatsConnection, reconnectsByItself, socketOf, tryCurrentServerLast } from './nats-client-api.js';
 import { type LinkStateChange, NodeConnection } from './node-connection.js';
 import { MAX_SILENT_TICKS, REPORT_AFTER_TICKS, silentTicks$ } from './server-silence.js';
-import { duplicateNodeError, listeningStatus, type Uplink, type UplinkContext, warnOfDuplicate, warnOfPayload } from './uplink.js';
+import { duplicateNodeError, listeningStatus, type Uplink, type UplinkContext, warnOfDuplicate } from './uplink.js';
 
 /** Interval in ms for checking whether the application's disconnected NATS connection has reached a server. */
 const POLL_INTERVAL_MS = 50;
@@ -37,7 +37,6 @@ export class ExternalUplink implements Uplink {
     const { signal, self, reportStatus } = this.#context;
     try {
       await this.#flushWithRetry();
-      warnOfPayload(this.#context, link);
       if (await link.isIdTaken()) throw duplicateNodeError(self, link);
       link.answerPresenceRequests();
       link.listen();
@@ -101,7 +100,6 @@ export class ExternalUplink implements Uplink {
     if (state === 'online') this.#isSilent = false;
     this.#reportState();
     if (state !== 'online') return;
-    warnOfPayload(this.#context, this.link);
     warnOfDuplicate(this.#context, this.link);
   }
 

@@ -5,7 +5,7 @@ import { abandon, type NatsConnection } from './nats-client-api.js';
 import { NodeConnection } from './node-connection.js';
 import type { ServerAccess } from './options.js';
 import { ServerMonitor } from './server-monitor.js';
-import { duplicateNodeError, listeningStatus, type Uplink, type UplinkContext, warnOfDuplicate, warnOfPayload } from './uplink.js';
+import { duplicateNodeError, listeningStatus, type Uplink, type UplinkContext, warnOfDuplicate } from './uplink.js';
 
 /** Time in ms after which a connection counts as stable. Losing a stable connection triggers an immediate reconnect. */
 const STABLE_CONNECTION_MS = 1_000;
@@ -17,7 +17,6 @@ type Time = 'first' | 'again';
  * only logs that.
  */
 const openForNode = async (context: UplinkContext, link: NodeConnection, phase: Time): Promise<void> => {
-  warnOfPayload(context, link);
   // Answer duplicate-id checks before sending this node's own, so that two nodes that start at once see each other. This is safe because
   // the connection does not echo its own messages.
   link.answerPresenceRequests();

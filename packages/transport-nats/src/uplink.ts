@@ -36,14 +36,6 @@ export const duplicateNodeError = (self: string, link: NodeConnection): SynodErr
     `a node ${JSON.stringify(self)} is already connected to the NATS server ${link.connection.getServer()}. Stop it first, or choose another id`,
   );
 
-/** Logs a warning if frames may exceed the server's payload limit. */
-export const warnOfPayload = ({ limits, logger }: UplinkContext, { connection, maxPayload }: NodeConnection): void => {
-  if (maxPayload < limits.maxFrameBytes)
-    logger.warn(
-      `transport-nats: the NATS server ${connection.getServer()} accepts messages of up to ${maxPayload} bytes, but maxFrameBytes is ${limits.maxFrameBytes}. Larger frames are split, and nodes and clients of 0.13 cannot receive them. If there are any, raise the server's max_payload`,
-    );
-};
-
 /** Logs an error if another node with this id started while this one was disconnected, since it is too late to stop it from starting. */
 export const warnOfDuplicate = ({ self, logger, tally }: UplinkContext, link: NodeConnection): void => {
   link.isIdTaken().then(
