@@ -53,8 +53,10 @@ export const stage = ({ packages, directory, dependency, repository }) =>
   [...packages].map(([name, dist]) => {
     const to = join(directory, name);
     const { files, devDependencies: _, ...manifest } = readPackage(name);
-    const ours = Object.keys(manifest.dependencies).filter((other) => other.startsWith('@synod/'));
-    const withOurs = (field, value) => ({ ...manifest[field], ...Object.fromEntries(ours.map((other) => [other, value(other)])) });
+    const withOurs = (field, value) => {
+      const ours = Object.keys({ ...manifest.dependencies, ...manifest[field] }).filter((other) => other.startsWith('@synod/'));
+      return { ...manifest[field], ...Object.fromEntries(ours.map((other) => [other, value(other)])) };
+    };
     layOut({
       folder: `packages/${name}`,
       to,

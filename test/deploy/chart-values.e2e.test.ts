@@ -76,6 +76,16 @@ test('only the listed clients may reach the port of the peers, and a mistyped se
   expect(() => clientRules([{ podSelector: { app: 'web' } }])).toThrow(/podSelector/);
 });
 
+test('the transport values become variables, and open the client port of ZeroMQ', () => {
+  const swap = ['transport.name=zmq', 'transport.from=nats'];
+  const ofKind = renderChart('synod', ...swap, 'transport.natsUrl=nats://nats:4222', 'clients.from[0].ipBlock.cidr=10.1.0.0/16');
+  expect(variablesOf(ofKind)).toMatchObject({ SYNOD_TRANSPORT: 'zmq', SYNOD_TRANSPORT_FROM: 'nats', SYNOD_NATS_URL: 'nats://nats:4222' });
+  expect(JSON.stringify(nodesOf(ofKind))).toContain('nats-token');
+  expect(ofKind('NetworkPolicy')[0]!.spec.ingress[2].ports).toEqual([{ port: 'peers' }, { port: 27101 }]);
+  expect(() => renderChart('synod', ...swap)).toThrow(/transport.natsUrl/);
+  expect(JSON.stringify(nodesOf(renderChart('synod')))).not.toMatch(/SYNOD_(TRANSPORT|NATS)/);
+});
+
 test('the update check is skipped in a rollback and by the override, and no job changes members while all pods stop', () => {
   const ofKind = renderChart('synod', 'replicas=5');
   expect(actionsOf(ofKind)).toEqual({

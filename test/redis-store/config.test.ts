@@ -214,7 +214,6 @@ describe('a configuration', () => {
       'kv.json: nodes[1].roles: found with the protocol "epaxos", whose nodes all have every role; remove "roles"',
     ],
     ['an unknown transport', file({ transport: 'udp' }), 'kv.json: transport: found "udp"; expected "zmq", "tcp" or "nats"'],
-    ['NATS without servers', nats({ servers: undefined }), 'kv.json: servers: found nothing; expected a list of NATS servers'],
     [
       'an invalid NATS server',
       nats({ servers: ['http://localhost'] }),

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startNode, swapTransport } from '@synod/core';
 import { DurableActor, durableActors } from '@synod/durable-actors';
-import { runNode } from '@synod/run';
+import { connect, runNode } from '@synod/run';
 import { natsTransport } from '@synod/transport-nats';
 import { tcpTransport } from '@synod/transport-tcp';
 import { zmqTransport } from '@synod/transport-zmq';
@@ -31,7 +31,7 @@ const write = async (node, stopping) => {
   }
 };
 
-if (join === undefined) {
+if (self === undefined) {
   const swapOf = ({ listen, peers, tls }) =>
     swapTransport({ from: from === 'tcp' ? tcpTransport({ listen, peers, tls }) : transportOf(from), to: transportOf(to), step });
   await runNode(step === 0 ? [counters] : (settings) => [counters, swapOf(settings)], (node, stopping) => {
@@ -45,7 +45,7 @@ if (join === undefined) {
 } else {
   const stopping = new AbortController();
   process.once('SIGTERM', () => stopping.abort());
-  const node = await startNode({ self, name: 'synod', join }, transportOf(to), counters);
+  const node = await (join === undefined ? connect([counters]) : startNode({ self, name: 'synod', join }, transportOf(to), counters));
   process.once('SIGUSR2', async () => {
     const totals = await Promise.all(Array.from({ length: 40 }, (_, i) => add(node, `${i}`, 0)));
     console.log(`totals ${JSON.stringify(totals)}`);

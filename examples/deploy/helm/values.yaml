@@ -49,7 +49,16 @@ secretName: ""
 # open cluster is upgraded, or adopts a secret. See docs/reference/helm-chart.md.
 insecure: false
 
-# Programs that connect to the nodes' port 7101 as Synod clients, such as a web tier. A client is as trusted as a member.
+# The transport between the nodes, and to their Synod clients.
+transport:
+  # tcp, nats or zmq. ZeroMQ uses the ports 17101 and 27101, which cluster-secret closes.
+  name: tcp
+  # To change the transport of a running cluster, set this to the previous name. Clear it in any upgrade after the clients have moved.
+  from: ""
+  # The NATS servers, separated by commas. Their login is the secret's key nats-token, or nats-user and nats-password.
+  natsUrl: ""
+
+# Programs that connect to the nodes as Synod clients, such as a web tier. A client is as trusted as a member.
 clients:
   # The sources to admit, as in a NetworkPolicy: [{ podSelector: { matchLabels: { app: web } } }]. Empty admits none.
   from: []

@@ -104,7 +104,7 @@ const nats = z.strictObject(
   {
     ...common,
     transport: z.literal('nats', TRANSPORT),
-    servers: z.array(server, allowed('a list of NATS servers')).nonempty(allowed('at least one NATS server')),
+    servers: z.array(server, allowed('a list of NATS servers')).nonempty(allowed('at least one NATS server')).optional(),
     nodes: nodes({}, 'id, and over NATS optionally redis, announce, operator, roles'),
   },
   allowed(

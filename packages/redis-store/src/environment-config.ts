@@ -1,4 +1,4 @@
-import { dataParentIn, type Environment, nonEmpty, PLACEMENT_VARIABLES, placementIn } from '@synod/run/internal/settings';
+import { dataParentIn, type Environment, nonEmpty, PLACEMENT_VARIABLES, placementIn, transportsIn } from '@synod/run/internal/settings';
 import { ConfigError, type KvConfig, parseConfig } from './config.js';
 import { storeLaunch } from './default-config.js';
 
@@ -23,6 +23,8 @@ These variables also apply with --config and --join:
   SYNOD_MAXMEMORY  the node's memory budget, such as 2gb. It overrides "maxmemory" in a file
   SYNOD_TLS_KEY, SYNOD_TLS_CERT, SYNOD_TLS_CA   paths as in "tls" of a file
   SYNOD_TLS_WILDCARD   true if the nodes share a wildcard certificate
+  SYNOD_TRANSPORT  tcp, nats or zmq. With SYNOD_TRANSPORT_FROM, it swaps the transport in one rolling restart
+  SYNOD_NATS_URL   the NATS servers. packages/run/README.md lists the credentials of NATS and ZeroMQ
   SYNOD_TOKEN      the token for operators
   SYNOD_REDIS_PASSWORD_ALTERNATE, SYNOD_TOKEN_ALTERNATE   a second password or token that is accepted during a rotation
   SYNOD_AUTO_JOIN  true if the node adds itself when it is new, and replaces itself when it has lost its data
@@ -49,11 +51,11 @@ export const isInEnvironment = ({ SYNOD_PEERS }: Environment): boolean => nonEmp
  * which names the variables.
  */
 export const environmentConfig = (env: Environment, id: string, directory = process.cwd()): KvConfig => {
-  const { peers, isJoining, address, listen } = placementIn(env, id);
+  const { peers, isJoining, address, listen } = placementIn(env, id, transportsIn(env).join() === 'nats');
+  const hasOnlyNames = address === id;
   const self = {
     id,
-    address,
-    listen,
+    ...(!hasOnlyNames && { address, listen }),
     redis: nonEmpty(env.SYNOD_REDIS),
     announce: nonEmpty(env.SYNOD_ANNOUNCE),
     operator: nonEmpty(env.SYNOD_OPERATOR),
@@ -61,7 +63,8 @@ export const environmentConfig = (env: Environment, id: string, directory = proc
   const deployment = {
     cluster: nonEmpty(env.SYNOD_CLUSTER) ?? 'demo',
     data: dataParentIn(env, id, storeLaunch(directory)),
-    nodes: isJoining ? [self] : peers.map((peer) => (peer.id === id ? self : peer)),
+    nodes: isJoining ? [self] : peers.map((peer) => (peer.id === id ? self : hasOnlyNames ? { id: peer.id } : peer)),
+    ...(hasOnlyNames && { transport: 'nats' }),
   };
   const config = parseWithVariableNames(deployment, directory, isJoining);
   return isJoining ? { ...config, join: peers.map((peer) => peer.address) } : config;

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
+import { TRANSPORT_VARIABLES } from '@synod/core/internal/text';
 import { alternateSecretOf, readSecret } from '@synod/run/internal';
-import { describeValue, type Environment, pathsIn, peerTlsIn, TLS_VARIABLES } from '@synod/run/internal/settings';
+import { describeValue, type Environment, pathsIn, peerTlsIn, TLS_VARIABLES, transportsIn } from '@synod/run/internal/settings';
 import { ConfigError, type KvConfig, type NodeConfig } from './config.js';
 import { type RedisSettings, redisSettings } from './redis-settings-schema.js';
 
@@ -17,10 +18,12 @@ export const SECURITY_VARIABLES = [
 ];
 
 /**
- * Environment overrides that unset the password and TLS variables. A `ThrowawayStore` (a temporary local cluster) must not inherit them from
+ * Environment overrides that unset the password, TLS and transport variables. A `ThrowawayStore` (a temporary local cluster) must not inherit them from
  * another store, since its clients have no password.
  */
-export const NO_SECURITY_ENV: Environment = Object.fromEntries(SECURITY_VARIABLES.map((name) => [name, undefined]));
+export const NO_SECURITY_ENV: Environment = Object.fromEntries(
+  [...SECURITY_VARIABLES, ...TRANSPORT_VARIABLES].map((name) => [name, undefined]),
+);
 
 /**
  * Returns the password that the environment sets for a node's Redis port. Throws `ConfigError` if the variable is set but empty, so that a
@@ -55,8 +58,11 @@ export const withSecuritySettings = (config: KvConfig, self: NodeConfig, env: En
     throw new ConfigError(`${PASSWORD}: conflicts with another password in ${file} (redis). Set only one of them`);
   const alternatePassword = self.redis && alternateSecretOf(env, PASSWORD, password ?? configuredPassword);
   const tls = peerTlsIn(env, directory, config.tls);
-  if (tls !== undefined && transport !== 'tcp')
-    throw new ConfigError(`SYNOD_TLS_KEY: found with the transport "${transport}", but only "tcp" uses these certificates`);
+  const names = transportsIn(env, transport, tls !== undefined);
+  if (transport !== 'tcp' && (!names.includes(transport) || names.some((name) => name !== transport && name !== 'nats')))
+    throw new ConfigError(
+      `SYNOD_TRANSPORT: found ${names.join(' and ')}, but ${file} has only the addresses of "${transport}". Give the nodes TCP addresses, and remove "transport"`,
+    );
   const redisTls = pathsIn<NonNullable<RedisSettings['tls']>>(env, REDIS_TLS, directory, 'ca');
   if (redisTls !== undefined && !isDeepStrictEqual(redisTls, redis?.tls ?? redisTls))
     throw new ConfigError(`${REDIS_TLS.cert}: conflicts with redis.tls in ${file}. Set only one of them`);

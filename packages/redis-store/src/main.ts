@@ -70,7 +70,7 @@ FILE is JSON, and may contain comments:
 for Redis clients. "listen" overrides the listen address if "address" is not local, such as "tcp://0.0.0.0:7101". "roles" (optional) is a
 list of proposer, leader, acceptor, learner.
 
-Nodes use TCP unless "transport" is "zmq" or "nats"; all nodes must use the same transport at any time. With ZeroMQ a node may have
+Nodes use TCP unless "transport" is "zmq" or "nats", or SYNOD_TRANSPORT selects one. With ZeroMQ a node may have
 "client", an endpoint for client nodes. With NATS nodes have no "address", and the file has "servers", a list such as
 ["nats://127.0.0.1:4222"]. "protocol" is "multi-paxos" (default), "fast-paxos" or "epaxos". To switch a running store between the first
 two, also set "startedAs" to the protocol that it first started with, and restart the nodes one at a time.

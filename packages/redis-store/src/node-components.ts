@@ -12,13 +12,10 @@ import {
 } from '@synod/core';
 import { EVERY_KEY, epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
-import { peerTlsOf } from '@synod/run/internal';
-import type { PeerTls } from '@synod/run/internal/settings';
+import { peerTlsOf, transportFromVariables } from '@synod/run/internal';
 import { fileStorage } from '@synod/storage-file';
 import { levelStorage } from '@synod/storage-level';
-import { natsTransport } from '@synod/transport-nats';
-import { type TcpOptions, tcpTransport } from '@synod/transport-tcp';
-import { zmqTransport } from '@synod/transport-zmq';
+import type { ZmqOptions } from '@synod/transport-zmq';
 import type { ContainerModule } from 'inversify';
 import type { ConsensusSettings, KvConfig, LogProtocolName, NodeConfig, StorageName } from './config.js';
 import { maxPeerConnections } from './server/connection-limits.js';
@@ -30,8 +27,7 @@ import type { Requests } from './store/request-types.js';
 import type { TimestampedMachine } from './store/timestamped-machine.js';
 
 /**
- * Max bytes of one message between nodes over NATS, enough for a 4 MiB value or a batch of replies. The NATS servers' `max_payload` must be
- * at least this, or nodes do not start.
+ * Max bytes of one message between nodes over NATS, enough for a 4 MiB value or a batch of replies.
  */
 export const NATS_FRAME_BYTES = 9 * 1024 * 1024;
 
@@ -75,42 +71,31 @@ export const egalitarian = (
 ): ProtocolPart<ReplicatedClient<Requests, readonly Reply[], Requests, readonly Reply[]>> =>
   epaxos(stateMachine(machine), { command: conflictKeys, query: conflictKeys }, { commandBytes: LOG_LIMITS.commandBytes });
 
-const nats = (servers: readonly string[]): ContainerModule => natsTransport({ servers, maxFrameBytes: NATS_FRAME_BYTES });
-
 /** Maps each node's id to its address for peers (`address`) or for client nodes (`client`), omitting nodes that have no such address. */
 const addressesByNode = (nodes: readonly NodeConfig[], key: 'address' | 'client'): Readonly<Record<string, string>> =>
   Object.fromEntries(nodes.flatMap(({ id, [key]: address }) => (address === undefined ? [] : [[id, address]])));
 
-const encryption = (tls: PeerTls | undefined, node: string): Pick<TcpOptions, 'tls'> =>
-  tls === undefined ? {} : { tls: peerTlsOf(tls, node) };
+/** The variables may select another transport than the configuration, and supply its credentials. */
+const transportAt = (config: KvConfig, place: Parameters<typeof transportFromVariables>[1], zmq: ZmqOptions): ContainerModule => {
+  const { transport: name, servers, tls } = config;
+  return transportFromVariables(process.env, place, {
+    name,
+    tcp: { maxConnections: maxPeerConnections(), tls: tls && peerTlsOf(tls, place.self) },
+    nats: servers && { servers, maxFrameBytes: NATS_FRAME_BYTES },
+    zmq: name === 'zmq' ? zmq : undefined,
+  });
+};
 
-/** Returns the transport component for a node of the deployment. */
-export const transportOf = (
-  { transport, servers = [], nodes, join, tls }: KvConfig,
-  { id, address = '', listen = address, client }: NodeConfig,
-): ContainerModule => {
-  if (transport === 'nats') return nats(servers);
-  if (transport === 'tcp')
-    return tcpTransport({
-      listen,
-      peers: join === undefined ? addressesByNode(nodes, 'address') : { [id]: address },
-      maxConnections: maxPeerConnections(),
-      ...encryption(tls, id),
-    });
-  const clientEndpoint = client !== undefined && { clientBind: client };
+/** Returns the transport component for a node of the deployment. Throws `ConfigError`. */
+export const transportOf = (config: KvConfig, { id, address = '', listen = address, client }: NodeConfig): ContainerModule => {
   // A joining node learns the other nodes' addresses from the cluster.
-  return join === undefined
-    ? zmqTransport({ bind: listen, peers: addressesByNode(nodes, 'address'), ...clientEndpoint })
-    : zmqTransport({ bind: listen, peers: { [id]: address }, ...clientEndpoint });
+  const peers = config.join === undefined ? addressesByNode(config.nodes, 'address') : { [id]: address };
+  return transportAt(config, { self: id, listen, peers }, { bind: listen, peers, ...(client !== undefined && { clientBind: client }) });
 };
 
-/** Returns the transport component for a client node of the deployment. */
-export const clientTransportOf = ({ transport, servers = [], nodes, tls }: KvConfig, id: string): ContainerModule => {
-  if (transport === 'nats') return nats(servers);
-  return transport === 'tcp'
-    ? tcpTransport({ peers: addressesByNode(nodes, 'address'), ...encryption(tls, id) })
-    : zmqTransport({ servers: addressesByNode(nodes, 'client') });
-};
+/** Returns the transport component for a client node of the deployment. Throws `ConfigError`. */
+export const clientTransportOf = (config: KvConfig, self: string): ContainerModule =>
+  transportAt(config, { self, peers: addressesByNode(config.nodes, 'address') }, { servers: addressesByNode(config.nodes, 'client') });
 
 /** Returns the storage component. `logger` gets reports of data truncated during recovery, and of a disk that is filling up. */
 export const storageIn = (storage: StorageName, directory: string, logger: Logger = silentLogger): ContainerModule => {

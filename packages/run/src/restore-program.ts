@@ -27,7 +27,7 @@ export const restoreProgramIfRequested = (deployment: Deployment, env: Environme
 const restoreProgram = async (deployment: Deployment, env: Environment, parts: readonly Part[], from: readonly string[]): Promise<void> => {
   const { self, cluster: name, directory } = deployment.settings;
   const storage = await partThatBinds(STORAGE, parts);
-  const bareTransport = (await partThatBinds(TRANSPORT, parts)) ?? defaultTransport(deployment, new TlsVariables(env, self));
+  const bareTransport = (await partThatBinds(TRANSPORT, parts)) ?? defaultTransport(deployment, env, new TlsVariables(env, self));
   const transport = new ContainerModule(async (options) => {
     for (const part of [environmentPart(env), bareTransport]) await part.load(options);
   });

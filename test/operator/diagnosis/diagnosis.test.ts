@@ -495,11 +495,27 @@ test('a transport swap is a note, unless a step is too early or the new transpor
     {
       weight: 'note',
       text: expect.stringMatching(/a is at step 2 .*b is at step 1 .*c is only on TCP/),
-      advice: expect.stringContaining('shop'),
+      advice: 'Next: restart c at step 1, one at a time.',
     },
   ]);
   expect(among({ waiting: 'c is behind' })[0]).toMatchObject({ code: 'SWAP_STEP_TOO_EARLY', nodes: ['a'] });
   expect(among({ membersOnlyOnOld: ['b', 'c'] })[0]?.text).toBe('Node a reaches b over TCP, but not over NATS.');
+});
+
+test('the note on an automatic swap names the members, then the clients, and then the variable to unset', () => {
+  const on = (from: string, to: string, more = {}) => ({
+    transport: to,
+    transportSwap: { step: 2 as const, isAutomatic: true, from, to, membersOnlyOnOld: [], clientsOnOld: [], ...more },
+  });
+  const swapped = on('NATS', 'ZeroMQ');
+  const adviceWith = (b: object, a = swapped) => foundIn(answer('b', b), answer('a', a), answer('c', swapped)).map(({ advice }) => advice);
+  for (const earlier of [{ transport: 'NATS' }, on('TCP', 'NATS')])
+    expect(adviceWith(earlier, on('NATS', 'ZeroMQ', { membersOnlyOnOld: ['b'] }))).toEqual([
+      'Next: restart b with the settings that swap NATS for ZeroMQ, one at a time.',
+    ]);
+  expect(adviceWith(on('NATS', 'ZeroMQ', { clientsOnOld: ['web'] }))).toEqual([expect.stringMatching(/restart these clients.*: web/)]);
+  for (const b of [swapped, { transport: 'ZeroMQ' }])
+    expect(adviceWith(b)).toEqual([expect.stringContaining('unset SYNOD_TRANSPORT_FROM')]);
 });
 
 test('a message that fits in no frame is a problem', () => {

@@ -66,7 +66,7 @@ test('a secret with a remote NATS server is refused with the remedies that the s
   onTestFinished(() => void vi.unstubAllEnvs());
   const { refusal } = await deployment();
   const message = await refusal({ transport: 'nats', servers: ['nats.invalid:4222'], nodes: [{ id: 'a' }] });
-  expect(message).toMatch(/^kv\.json: servers: NO_CREDENTIALS: .*the store has no NATS login.*SYNOD_INSECURE=peer$/);
+  expect(message).toMatch(/^NO_CREDENTIALS: .*SYNOD_INSECURE=peer.*SYNOD_NATS_USER/);
 });
 
 test('data is refused under other acceptors, another protocol or another cluster name, and stays intact', async () => {

@@ -46,6 +46,11 @@ if [ "$NAMESPACE" != {{ quote .Release.Namespace }} ]; then echo "The chart was 
 {{ (.Values.restore).cluster | default .Values.cluster }}
 {{- end }}
 
+{{/* The transport and, during a swap, the old one, separated by a comma. */}}
+{{- define "synod.transports" -}}
+{{ (.Values.transport).name | default "tcp" }}{{ with (.Values.transport).from }},{{ . }}{{ end }}
+{{- end }}
+
 {{/* The number of pods. */}}
 {{- define "synod.replicas" -}}
 {{ if (.Values.restore).from }}0{{ else }}{{ int .Values.replicas }}{{ end }}

@@ -37,6 +37,17 @@
   "SYNOD_TOKEN_ALTERNATE" "operator-token-alternate"
   "SYNOD_REDIS_PASSWORD" "redis-password"
   "SYNOD_REDIS_PASSWORD_ALTERNATE" "redis-password-alternate" }}
+{{- $transports := include "synod.transports" $ | splitList "," }}
+{{- /* A program with its own transport refuses these variables, so the default sets none. */}}
+{{- if ne (join "," $transports) "tcp" }}{{ $values = set $values "SYNOD_TRANSPORT" (first $transports) }}{{ end }}
+{{- with ($.Values.transport).from }}
+{{- if eq . (first $transports) }}{{ fail "transport.from equals transport.name. Set it to the previous transport, or clear it" }}{{ end }}
+{{- $values = set $values "SYNOD_TRANSPORT_FROM" . }}
+{{- end }}
+{{- if has "nats" $transports }}
+{{- $values = set $values "SYNOD_NATS_URL" (required "NATS needs its servers in transport.natsUrl" $.Values.transport.natsUrl) }}
+{{- $secrets = merge $secrets (dict "SYNOD_NATS_TOKEN" "nats-token" "SYNOD_NATS_USER" "nats-user" "SYNOD_NATS_PASSWORD" "nats-password") }}
+{{- end }}
 {{- range $.Values.env }}
 {{- if and ($.Values.restore).cluster (has .name (list "SYNOD_CLUSTER" "SYNOD_DATA")) }}
 {{- fail (printf "env sets %s, which restore.cluster must control. Remove it from env" .name) }}

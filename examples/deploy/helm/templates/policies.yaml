@@ -32,4 +32,7 @@ spec:
     - from: {{ toJson . }}
       ports:
         - { port: peers }
+        {{- if contains "zmq" (include "synod.transports" $) }}
+        - { port: 27101 }
+        {{- end }}
     {{- end }}

@@ -28,7 +28,7 @@ const RULES: readonly Rule[] = [
     'has an invisible or undecodable character. Save the env file as UTF-8, with LF or CRLF line endings',
   ],
 ];
-const SECRET_NAME = /^SYNOD_(SECRET|TOKEN|KEY|REDIS_PASSWORD)(_ALTERNATE)?$/;
+const SECRET_NAME = /^SYNOD_(SECRET|TOKEN|KEY|REDIS_PASSWORD|NATS_PASSWORD|NATS_TOKEN)(_ALTERNATE)?$/;
 const UNEXPANDED = /^\$(\{\w+(:?[-?].*)?\}|\(\w+\))$/;
 const INPUT_FILE_NAME = /_(FILE|TLS_(KEY|CERT|CA)|RESTORE)$/;
 

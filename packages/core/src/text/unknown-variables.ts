@@ -2,6 +2,15 @@ import { nearest } from './option-names.js';
 
 const SECRETS = ['SECRET', 'SECRET_ALTERNATE', 'TOKEN', 'TOKEN_ALTERNATE', 'KEY', 'REDIS_PASSWORD', 'REDIS_PASSWORD_ALTERNATE'];
 
+const NATS = ['URL', 'USER', 'PASSWORD', 'PASSWORD_FILE', 'TOKEN', 'TOKEN_FILE', 'NKEY_FILE', 'CREDS_FILE'];
+
+/** The variables that select and configure a transport other than the default. */
+export const TRANSPORT_VARIABLES = [
+  ...['TRANSPORT', 'TRANSPORT_FROM', 'MAX_FRAME_BYTES'],
+  ...[...NATS, 'TLS_CA', 'TLS_CERT', 'TLS_KEY', 'TLS_FIRST'].map((name) => `NATS_${name}`),
+  ...['ZMQ_PORT_OFFSETS', 'ZMQ_SECRET_KEY_FILE', 'ZMQ_PUBLIC_KEYS_FILE'],
+].map((name) => `SYNOD_${name}`);
+
 /** The variables of all of Synod's programs. A node, its clients and the `synod` command often share one environment. */
 const KNOWN_VARIABLES = [
   ...['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUSTER', 'DATA', 'OPERATOR', 'ROLES', 'MAXMEMORY', 'AT'],
@@ -10,7 +19,9 @@ const KNOWN_VARIABLES = [
   ...['TLS_KEY', 'TLS_CERT', 'TLS_CA', 'TLS_WILDCARD', 'INSECURE'],
   ...['REDIS', 'ANNOUNCE', 'REDIS_MAXCLIENTS', 'REDIS_TLS_KEY', 'REDIS_TLS_CERT', 'REDIS_TLS_CA'],
   ...SECRETS.flatMap((name) => [name, `${name}_FILE`]),
-].map((name) => `SYNOD_${name}`);
+]
+  .map((name) => `SYNOD_${name}`)
+  .concat(TRANSPORT_VARIABLES);
 
 const TEST_TOOL_VARIABLE = /^SYNOD_(TESTS|FUZZ|SIMULATION|MUTATION|BROWSER)(_|$)/;
 

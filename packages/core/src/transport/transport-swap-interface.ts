@@ -3,6 +3,8 @@ import type { Unsubscribable } from 'rxjs';
 /** A node's progress in a swap of transports. */
 export interface TransportSwapStatus {
   readonly step: 1 | 2 | 3;
+  /** True if the swap takes a single restart. `step` is then 2. */
+  readonly isAutomatic?: boolean;
   /** The kind of the old transport. */
   readonly from: string;
   /** The kind of the new transport. */
@@ -21,6 +23,7 @@ export const SWAP: unique symbol = Symbol.for('@synod/core/transport-swap');
 /** The node's view of a transport that `swapTransport` has created. */
 export interface TransportSwap {
   readonly listensOnBoth: boolean;
+  readonly isAutomatic: boolean;
   /** Starts probing the members on each transport. */
   watch(members: () => readonly string[]): Unsubscribable;
   status(): TransportSwapStatus;

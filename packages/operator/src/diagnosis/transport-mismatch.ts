@@ -43,7 +43,7 @@ export const transportMismatches: Check = ({ nodes }) => {
       code: 'SEVERAL_TRANSPORTS',
       weight: 'may soon',
       text: `The nodes use different transports, so they cannot communicate: ${transports.map(([transport, names]) => `${formatList(names)} ${transport}`).join(', ')}. ${explanation}.`,
-      advice: `Start ${hasMajority ? `${formatList(minority)} with ${commonTransport}` : 'all nodes with the same transport'}: check "transport" and the keys in the configuration, or the transport part in the program.`,
+      advice: `Start ${hasMajority ? `${formatList(minority)} with ${commonTransport}` : 'all nodes with the same transport'}: check SYNOD_TRANSPORT and the keys, "transport" in the configuration, or the transport part in the program. A running cluster needs SYNOD_TRANSPORT_FROM to change it.`,
       short: 'transport mismatch',
       nodes: hasMajority ? minority : [...largest, ...minority],
     },

@@ -9,6 +9,7 @@ export const listensOnBoth = ({ status }: NodeView): boolean => status?.transpor
 const stepText = ({ status }: NodeView): string => {
   if (status === undefined) return 'at an unknown step';
   const { transportSwap: swap, transport = 'one transport' } = status;
+  if (swap?.isAutomatic) return `on both ${swap.from} and ${swap.to}`;
   return swap === undefined ? `only on ${transport}` : `at step ${swap.step} of 3 from ${swap.from} to ${swap.to}`;
 };
 
@@ -25,7 +26,8 @@ const problemsOf = ({ name, status }: NodeView, nodes: readonly NodeView[]): rea
       short: 'swap step too early',
       nodes: [name],
     });
-  const unreachable = swap.membersOnlyOnOld.filter((member) => nodes.some((node) => node.name === member && listensOnBoth(node)));
+  const hasNew = (node: NodeView): boolean => listensOnBoth(node) && node.status?.transportSwap?.to === swap.to;
+  const unreachable = swap.membersOnlyOnOld.filter((member) => nodes.some((node) => node.name === member && hasNew(node)));
   if (unreachable.length > 0)
     findings.push({
       code: 'NEW_TRANSPORT_UNREACHABLE',
@@ -38,22 +40,43 @@ const problemsOf = ({ name, status }: NodeView, nodes: readonly NodeView[]): rea
   return findings;
 };
 
-/** Reports each member's step in a swap of transports, and the obstacles to the next step. */
+type Swap = NonNullable<NonNullable<NodeView['status']>['transportSwap']>;
+
+const nextStepOf = (nodes: readonly NodeView[], swaps: readonly Swap[]): string => {
+  // Some members may still have the settings of the previous swap.
+  const { from, to, isAutomatic } = swaps.find((swap) => !swaps.some((later) => later.from === swap.to)) ?? swaps[0]!;
+  const stepOf = ({ status }: NodeView): number => {
+    if (status?.transportSwap === undefined) return status?.transport === to ? 3 : 0;
+    return status.transportSwap.to === to ? status.transportSwap.step : 0;
+  };
+  const silent = nodes.filter(({ status }) => status === undefined).map(({ name }) => name);
+  const step = Math.min(...nodes.filter(({ status }) => status !== undefined).map(stepOf));
+  const behind = formatList(nodes.filter((node) => node.status !== undefined && stepOf(node) === step).map(({ name }) => name));
+  const restart = (how: string): string => `Next: restart ${behind} ${how}, one at a time.`;
+  if (step < 2) return restart(isAutomatic ? `with the settings that swap ${from} for ${to}` : `at step ${step + 1}`);
+  if (silent.length > 0) return `Next: make sure that ${formatList(silent)} can run on ${to}. Keep ${from} until then.`;
+  const current = swaps.filter((swap) => swap.to === to);
+  const unreached = [...new Set(current.flatMap(({ membersOnlyOnOld }) => membersOnlyOnOld))];
+  if (unreached.length > 0) return `Next: wait until all members reach ${formatList(unreached)} over ${to}. Keep ${from} until then.`;
+  const clients = [...new Set(current.flatMap(({ clientsOnOld }) => clientsOnOld))];
+  if (clients.length > 0)
+    return `Next: restart these clients on ${to}, unless they have exited, because they used ${from} in the last 40 s: ${formatList(clients)}.`;
+  if (isAutomatic) return `All traffic uses ${to}. Next: unset SYNOD_TRANSPORT_FROM in any later deployment, which closes ${from}.`;
+  return step === 2 ? restart('at step 3') : 'Next: replace swapTransport with the new transport in any later deployment.';
+};
+
+/** Reports each member's step in a swap of transports, the next step, and the obstacles to it. */
 export const transportSwaps: Check = ({ nodes }) => {
   const swaps = nodes.flatMap(({ status }) => status?.transportSwap ?? []);
   if (swaps.length === 0) return [];
   const steps = [...groupByValue(nodes.map((node) => [node.name, stepText(node)] as const))];
-  const clients = [...new Set(swaps.flatMap(({ clientsOnOld }) => clientsOnOld))];
   return [
     ...nodes.flatMap((node) => problemsOf(node, nodes)),
     {
       code: 'TRANSPORT_SWAP',
       weight: 'note',
       text: `Transport swap: ${steps.map(([step, names]) => `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} ${step}`).join('; ')}.`,
-      advice:
-        clients.length === 0
-          ? ''
-          : `Before step 3, move the clients that used the old transport in the last 40 s, unless they have exited: ${formatList(clients)}.`,
+      advice: nextStepOf(nodes, swaps),
       short: 'transport swap',
       nodes: nodes.filter(listensOnBoth).map(({ name }) => name),
     },

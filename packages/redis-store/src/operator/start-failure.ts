@@ -89,10 +89,6 @@ const translateConfigurationError = (error: ConfigurationError, config: KvConfig
   const { file, nodes } = config;
   if (error.code === 'CANNOT_LISTEN')
     return listenFailure((error.cause as NodeJS.ErrnoException | undefined)?.code ?? error.message, config, self, 'operator');
-  if (error.code === 'NO_CREDENTIALS' && config.transport === 'nats')
-    return new ConfigError(
-      `${file}: servers: NO_CREDENTIALS: NATS does not use SYNOD_SECRET, and the store has no NATS login, so anyone who can reach these servers could change the data. Use "tcp", or a NATS leaf node on loopback that has the login. To leave the store open, set SYNOD_INSECURE=peer`,
-    );
   if (error.code === 'NO_CREDENTIALS' || error.code === 'BAD_CREDENTIALS') return new ConfigError(textOf(error));
   if (error.code === 'BAD_TLS') return new ConfigError(`${file}: ${textOf(error.cause ?? error)}`);
   if (error.code === 'BAD_SERVER') return new ConfigError(`${file}: servers: ${textOf(error)}`);

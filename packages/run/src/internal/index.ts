@@ -7,3 +7,4 @@ export { restoreData, restoreIfRequested } from '../restore.js';
 export { isBackup } from '../restore-sources.js';
 export { completenessText } from '../restore-text.js';
 export { alternateSecretOf, readSecret } from '../secrets.js';
+export { transportFromVariables } from '../transport/transport-from-variables.js';

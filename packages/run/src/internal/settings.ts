@@ -10,6 +10,7 @@ export { formatHostPort, type ListenAddress, operatorAddressesOf, splitHostPort 
 export { MAXMEMORY_EXPECTED, maxmemoryBytesOf, maxmemoryOf } from '../settings/maxmemory.js';
 export { readPem } from '../settings/pem-file.js';
 export { placementIn } from '../settings/placement.js';
+export { transportsIn } from '../settings/transport-choice.js';
 export {
   type Environment,
   flagIn,

@@ -34,6 +34,9 @@ const networkOf = (name: string, overrides: object = {}) => {
     });
 };
 
+/** Stands for `swapTransport` without a step. */
+const AUTOMATIC = -1;
+
 /** Step 4 stands for the new transport without `swapTransport`. */
 const setUp = (
   old: object = {},
@@ -46,7 +49,7 @@ const setUp = (
   const cluster = new VirtualCluster(options);
   let total = 0;
   const start = (id: string, step: number, given: StartOptions = {}) => {
-    const transport = step === 4 ? to(id) : swapTransport({ from: from(id), to: to(id), step });
+    const transport = step === 4 ? to(id) : swapTransport({ from: from(id), to: to(id), ...(step !== AUTOMATIC && { step }) });
     const joining = FOUNDERS.includes(id) ? {} : { join: ['old-a'] };
     cluster.restart(id, { ...joining, parts: [transport, counters, ...(given.isClient ? [] : [autoJoin()])], ...given });
   };
@@ -105,6 +108,27 @@ describe.each([
     for (const id of ['c', 'd', 'e']) write(id);
   });
 
+  test('without a step, each roll can be taken and rolled back, with members that joined later', () => {
+    const { roll } = setUp(kind, kind);
+    roll(0, ['d', 'e']);
+    for (const step of [AUTOMATIC, 0, AUTOMATIC, 4, AUTOMATIC]) roll(step, ALL);
+  });
+
+  test('without a step, a member that was down returns on the old transport, and lost disks are replaced halfway', () => {
+    const { cluster, roll, start, write } = setUp(kind, kind);
+    start('early', 0, { isClient: true });
+    roll(0, ['d', 'e']);
+    cluster.crash('c');
+    roll(AUTOMATIC, ['a', 'd']);
+    roll(0, ['c']);
+    for (const id of ['b', 'e']) {
+      cluster.wipe(id);
+      roll(AUTOMATIC, [id]);
+    }
+    cluster.crash('a', 'b');
+    write('early');
+  });
+
   test('clients on either transport discover all members', () => {
     const { cluster, roll, start, write } = setUp(kind, kind);
     start('early', 0, { isClient: true });
@@ -141,7 +165,7 @@ test.each([
   ['with Fast Paxos', NO_BROADCASTS, {}, [fastPaxos(), counter]],
 ])('a swap %s serves at every step', (_, old, next, parts) => {
   const { roll } = setUp(old, next, parts);
-  for (const step of [1, 2, 3, 4]) roll(step);
+  for (const step of [AUTOMATIC, 0, 1, 2, 3, 4]) roll(step);
 });
 
 test.each([

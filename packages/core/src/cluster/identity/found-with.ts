@@ -1,6 +1,7 @@
 import { ConfigurationError } from '../../errors.js';
 import { addressesOfKind } from '../../transport/dual-address.js';
 import type { Transport } from '../../transport/transport.js';
+import { SWAP } from '../../transport/transport-swap-interface.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import { isPlainName } from '../../wiring/name-validation.js';
 
@@ -32,7 +33,8 @@ export const withAddressesFor = (transport: Transport, identity: NodeIdentity): 
       'BAD_OPTION',
       `the transport of node ${self} has a fixed set of peers, so it cannot ask the nodes of "foundWith". Remove that option, or use a transport that supports membership changes`,
     );
-  const findsByName = addressesOfKind(transport.reachedAt ?? '', transport.kind).includes(self);
+  // During an automatic swap, some members may be reachable only at their addresses.
+  const findsByName = !transport[SWAP]?.isAutomatic && addressesOfKind(transport.reachedAt ?? '', transport.kind).includes(self);
   const addressOf = (at: string): string => (findsByName ? (namesByAddress?.get(at) ?? at) : at);
   const listed = typeof foundWith === 'object' ? foundWith.map(({ node, at }) => ({ node, at: findsByName ? node : at })) : undefined;
   const further = listed?.flatMap(({ node, at }) => (node === self ? [] : (at ?? []))) ?? [];

@@ -46,20 +46,21 @@ export class SwapAddresses {
 
   /**
    * A single address goes to the first transport that accepts it. It normally belongs to the preferred one: in step 1 to a peer that has
-   * not begun the swap, and in step 2 to a peer that has finished it.
+   * not begun the swap, and in step 2 to a peer that has finished it. In an automatic swap both kinds of peer exist, so both get it.
    */
   reach(node: string, at: string): void {
     this.#inUse.set(node, at);
     const isDual = parseDualAddress(at) !== undefined;
     const errors: unknown[] = [];
-    for (const [side, address] of this.#candidates(at))
+    const candidates = this.#candidates(at);
+    for (const [side, address] of candidates)
       try {
         this.plan[side].reach?.(node, address);
-        if (!isDual) return;
+        if (!isDual && !this.plan.isAutomatic) return;
       } catch (error) {
         errors.push(error);
       }
-    if (errors.length > 0) throw errors[0];
+    if (errors.length > 0 && (isDual || errors.length === candidates.length)) throw errors[0];
   }
 
   forget(node: string): void {

@@ -28,6 +28,7 @@ interface Peer {
 /** Tracks on which transport each peer is reachable, and whether this node has taken its step too early. */
 export class SwapMonitor implements TransportSwap {
   readonly listensOnBoth: boolean;
+  readonly isAutomatic: boolean;
   readonly #peers = new Map<string, Peer>();
   #otherMembers = (): readonly string[] => [];
   #round = 0;
@@ -40,7 +41,8 @@ export class SwapMonitor implements TransportSwap {
     private readonly scheduler: SchedulerLike,
   ) {
     this.listensOnBoth = plan.sides.length > 1;
-    this.#isStepConfirmed = plan.step === 1 || plan.isClient;
+    this.isAutomatic = plan.isAutomatic;
+    this.#isStepConfirmed = plan.step === 1 || plan.isClient || plan.isAutomatic;
   }
 
   watch(members: () => readonly string[]): Unsubscribable {
@@ -88,6 +90,7 @@ export class SwapMonitor implements TransportSwap {
     const waiting = this.#checkStep();
     return definedFields<TransportSwapStatus>({
       step,
+      isAutomatic: this.isAutomatic || undefined,
       from: from.kind ?? 'the old transport',
       to: to.kind ?? 'the new transport',
       membersOnlyOnOld: this.listensOnBoth ? members.filter((node) => this.#isUp(node) && !this.#answersOnNew(node)) : [],

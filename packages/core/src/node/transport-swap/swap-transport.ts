@@ -16,19 +16,22 @@ export interface SwapTransportOptions {
   readonly from: ContainerModule;
   /** The new transport part. */
   readonly to: ContainerModule;
-  /** 0: use only `from`. 1: also listen on `to`. 2: send on `to`, and still listen on `from`. 3: use only `to`. */
-  readonly step: number;
+  /**
+   * 0: use only `from`. 1: also listen on `to`. 2: send on `to`, and still listen on `from`. 3: use only `to`. Without a step, a member
+   * listens on both, and sends on `to` to each member that answers there. A client then uses only `to`.
+   */
+  readonly step?: number;
 }
 
 /**
- * A transport part that moves a running cluster to another transport, with one rolling restart for each step. Groups keep the size limits
+ * A transport part that moves a running cluster to another transport, with one rolling restart, or one for each step. Groups keep the size limits
  * that they have on `from`. Throws `ConfigurationError` (`BAD_OPTION`), as does the node's start if the frames of `to` are too small.
  *
  *     swapTransport({ from: tcpTransport({ listen, peers }), to: natsTransport({ servers, maxFrameBytes }), step: 1 })
  */
 export const swapTransport = (options: SwapTransportOptions): ContainerModule => {
   for (const side of SIDES) if (typeof options?.[side]?.load !== 'function') throw notTransportError(side);
-  const { step } = options;
+  const { step = 2 } = options;
   if (step === 0) return options.from;
   if (step !== 1 && step !== 2 && step !== 3)
     throw optionError(`step is ${typeof step === 'string' ? JSON.stringify(step) : String(step)}; allowed: the numbers 0, 1, 2 and 3`);
@@ -46,7 +49,9 @@ export const swapTransport = (options: SwapTransportOptions): ContainerModule =>
     if (step === 3 && to.capabilities.maxFrameBytes > maxFrameBytes)
       logger?.info(`to keep the groups' size limits when you remove swapTransport, give the new transport maxFrameBytes: ${maxFrameBytes}`);
     const isClient = !isMemberOrJoining(identity);
-    return new DualTransport({ from, to, step, isClient, sides: sidesOf(step, isClient) }, identity, scheduler ?? monotonicScheduler);
+    const isAutomatic = options.step === undefined && !isClient;
+    const plan = { from, to, step, isAutomatic, isClient, sides: sidesOf(step, isClient) } as const;
+    return new DualTransport(plan, identity, scheduler ?? monotonicScheduler, logger);
   };
 
   return new ContainerModule((container) => {

@@ -1,0 +1,87 @@
+import { ConfigurationError } from '@synod/core';
+import type { Transport } from '@synod/core/transport';
+import type { NatsConnection, NatsServersOptions } from '@synod/transport-nats';
+import { defer, lastValueFrom } from 'rxjs';
+import { ConfigError } from '../settings/config-error.js';
+import { clientContactsIn } from '../settings/contacts.js';
+import { type Environment, flagIn, nonEmpty, pathsIn } from '../settings/variables.js';
+import { nodeSecretIn, optionalPart, type TransportPlan } from './transport-plan.js';
+
+const CERTIFICATE_PATHS = { certFile: 'SYNOD_NATS_TLS_CERT', keyFile: 'SYNOD_NATS_TLS_KEY' };
+
+const loginIn = (env: Environment, self: string): Pick<NatsServersOptions, 'user' | 'pass' | 'token' | 'nkey' | 'creds'> => {
+  const secret = (name: string) => nodeSecretIn(env, `SYNOD_NATS_${name}`, self);
+  const user = nonEmpty(env.SYNOD_NATS_USER)?.replaceAll('{node}', self);
+  const login = { user, pass: secret('PASSWORD'), token: secret('TOKEN'), nkey: secret('NKEY'), creds: secret('CREDS') };
+  if (login.pass !== undefined && user === undefined) throw new ConfigError('SYNOD_NATS_PASSWORD: found without SYNOD_NATS_USER; set both');
+  return Object.fromEntries(Object.entries(login).filter(([, value]) => value !== undefined));
+};
+
+const tlsIn = (env: Environment, self: string): NatsServersOptions['tls'] => {
+  const paths = Object.entries({
+    ...pathsIn<Record<keyof typeof CERTIFICATE_PATHS, string>>(env, CERTIFICATE_PATHS, process.cwd()),
+    ...pathsIn<{ caFile: string }>(env, { caFile: 'SYNOD_NATS_TLS_CA' }, process.cwd()),
+  });
+  const tls = Object.fromEntries(paths.map(([name, path]) => [name, path.replaceAll('{node}', self)]));
+  if (flagIn(env, 'SYNOD_NATS_TLS_FIRST')) return { ...tls, handshakeFirst: true };
+  return paths.length > 0 ? tls : undefined;
+};
+
+const LOGIN_HINT =
+  'The login comes from SYNOD_NATS_USER and SYNOD_NATS_PASSWORD, SYNOD_NATS_TOKEN, SYNOD_NATS_NKEY_FILE or SYNOD_NATS_CREDS_FILE';
+/** The transport's errors name its options. */
+const HINTS_BY_CODE: Readonly<Record<string, string>> = {
+  NO_CREDENTIALS: LOGIN_HINT,
+  NOT_AUTHORIZED: LOGIN_HINT,
+  TLS_FAILED: 'The TLS options come from SYNOD_NATS_TLS_CA, SYNOD_NATS_TLS_CERT, SYNOD_NATS_TLS_KEY and SYNOD_NATS_TLS_FIRST',
+};
+
+const checkedStart = (transport: Transport, mustBeClosed: boolean): Transport['start'] => {
+  const open = transport.start.bind(transport);
+  let isChecked = !mustBeClosed;
+  return async () => {
+    await lastValueFrom(defer(open), { defaultValue: undefined }).catch((error) => {
+      if (error.code in HINTS_BY_CODE) error.message += `. ${HINTS_BY_CODE[error.code]}`;
+      throw error;
+    });
+    if (isChecked) return;
+    // A server without authorization ignores a login, so only its greeting shows whether it admits anyone.
+    const connection = transport.unwrap() as NatsConnection;
+    isChecked = Boolean(connection.info?.auth_required || connection.info?.tls_verify);
+    if (!isChecked)
+      throw new ConfigurationError(
+        'NO_CREDENTIALS',
+        `the swap would open the cluster, because the NATS server ${connection.getServer()} admits clients without a login. Configure its authorization`,
+      );
+  };
+};
+
+/** Reads the SYNOD_NATS variables. With `mustBeClosed`, the start fails unless the server demands a login. Throws `ConfigError`. */
+export const natsPlan = (env: Environment, self: string, given: Partial<NatsServersOptions>, mustBeClosed: boolean): TransportPlan => {
+  const url = nonEmpty(env.SYNOD_NATS_URL);
+  const servers = url ?? given.servers;
+  if (servers === undefined)
+    throw new ConfigError('SYNOD_NATS_URL: not set, but required for NATS. Example: SYNOD_NATS_URL=nats://nats-1:4222,nats://nats-2:4222');
+  if (url?.includes('@'))
+    throw new ConfigError('SYNOD_NATS_URL: found a login in it. Move that to SYNOD_NATS_USER and SYNOD_NATS_PASSWORD, or SYNOD_NATS_TOKEN');
+  const login = loginIn(env, self);
+  const tls = tlsIn(env, self);
+  const { namesByAddress } = clientContactsIn(env);
+  const part = optionalPart(
+    'nats',
+    async () => {
+      // A bundler tolerates a missing package only if the import has a handler.
+      const { natsTransport } = await import('@synod/transport-nats').catch((error) => Promise.reject(error));
+      return natsTransport({ ...given, servers, ...login, ...(tls && { tls }) });
+    },
+    (transport) => {
+      const [reach, whoIs] = [transport.reach!.bind(transport), transport.whoIs!.bind(transport)];
+      return {
+        reach: (node) => reach(node, node),
+        whoIs: (at) => whoIs(namesByAddress.get(at) ?? at),
+        start: checkedStart(transport, mustBeClosed),
+      };
+    },
+  );
+  return { part, isClosed: Object.keys(login).length > 0 || tls?.certFile !== undefined };
+};

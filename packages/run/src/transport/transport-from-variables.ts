@@ -1,0 +1,83 @@
+import { service, swapTransport } from '@synod/core';
+import { portAccessOf } from '@synod/core/internal/text';
+import { type TcpOptions, tcpTransport } from '@synod/transport-tcp';
+import type { ZmqOptions } from '@synod/transport-zmq';
+import { ContainerModule } from 'inversify';
+import { ConfigError } from '../settings/config-error.js';
+import { describeValue } from '../settings/describe-value.js';
+import { type TransportName, transportsIn, transportVariablesIn } from '../settings/transport-choice.js';
+import { type Environment, nonEmpty } from '../settings/variables.js';
+import { natsPlan } from './nats-variables.js';
+import type { TransportPlace, TransportPlan } from './transport-plan.js';
+import { zmqPlan } from './zmq-variables.js';
+
+/** Settings that come from elsewhere than the transport variables, such as the store's configuration file. */
+interface GivenTransports {
+  /** The transport without SYNOD_TRANSPORT. */
+  readonly name?: TransportName;
+  readonly tcp?: Pick<TcpOptions, 'tls' | 'maxConnections'>;
+  readonly nats?: { readonly servers: readonly string[]; readonly maxFrameBytes: number } | undefined;
+  readonly zmq?: ZmqOptions | undefined;
+}
+
+/** The default of TCP and ZeroMQ. NATS gets it too, so that the groups' size limits survive every swap. */
+const DEFAULT_FRAME_BYTES = 16 * 1024 * 1024;
+
+const HOW_TO_CLOSE: Readonly<Record<TransportName, string>> = {
+  tcp: 'Set SYNOD_SECRET without SYNOD_INSECURE, or the SYNOD_TLS variables',
+  nats: 'Require a login on the NATS servers, and set SYNOD_NATS_USER and SYNOD_NATS_PASSWORD, SYNOD_NATS_TOKEN or SYNOD_NATS_CREDS_FILE',
+  zmq: 'Set SYNOD_SECRET without SYNOD_INSECURE, or SYNOD_ZMQ_SECRET_KEY_FILE and SYNOD_ZMQ_PUBLIC_KEYS_FILE',
+};
+
+const limitsIn = (env: Environment): { readonly maxFrameBytes?: number } => {
+  const text = nonEmpty(env.SYNOD_MAX_FRAME_BYTES);
+  if (text === undefined) return {};
+  if (/^\d+$/.test(text)) return { maxFrameBytes: Number(text) };
+  throw new ConfigError(`SYNOD_MAX_FRAME_BYTES: found ${describeValue(text)}; expected a number of bytes, such as 1048576`);
+};
+
+/** Returns a warning about variables that are left from another transport. Throws `ConfigError` if SYNOD_TRANSPORT may be forgotten. */
+const unusedWarning = (env: Environment, names: readonly (TransportName | undefined)[]): string | undefined => {
+  const isUnused = (variable: string): boolean =>
+    (['nats', 'zmq'] as const).some((name) => variable.startsWith(`SYNOD_${name.toUpperCase()}_`) && !names.includes(name));
+  const unused = transportVariablesIn(env).filter(isUnused).join(', ');
+  if (unused === '') return undefined;
+  if (nonEmpty(env.SYNOD_TRANSPORT) !== undefined) return `${unused}: unused, because SYNOD_TRANSPORT is ${names[0]}`;
+  throw new ConfigError(`${unused}: found, but the transport is ${names[0]}. Set SYNOD_TRANSPORT to the one that you mean`);
+};
+
+/**
+ * Returns the transport part that the variables select. During a swap, a member has both transports, and a client only the new one. Throws
+ * `ConfigError`.
+ */
+export const transportFromVariables = (env: Environment, place: TransportPlace, given: GivenTransports): ContainerModule => {
+  const names = transportsIn(env, given.name, given.tcp?.tls !== undefined);
+  const { self, listen, peers } = place;
+  const warning = unusedWarning(env, names);
+  const limits = limitsIn(env);
+  const { secret, isInsecure } = portAccessOf('peer', {}, env);
+  const hasSecret = secret !== undefined && !isInsecure;
+  const planOf = (name: TransportName, mustBeClosed = false): TransportPlan => {
+    if (name === 'nats') return natsPlan(env, self, { maxFrameBytes: DEFAULT_FRAME_BYTES, ...given.nats, ...limits }, mustBeClosed);
+    if (name === 'zmq') return zmqPlan(env, place, limits, hasSecret, given.zmq);
+    const part = tcpTransport({ ...(listen !== undefined && { listen }), ...(peers && { peers }), ...given.tcp, ...limits });
+    return { part, isClosed: hasSecret || given.tcp?.tls !== undefined };
+  };
+
+  const from = listen !== undefined && names[1] !== undefined ? planOf(names[1]) : undefined;
+  const to = planOf(names[0], from?.isClosed);
+  if (from?.isClosed && !to.isClosed)
+    throw new ConfigError(
+      `SYNOD_TRANSPORT: the swap would open the cluster, because ${names[1]} requires credentials and ${names[0]} has none. ${HOW_TO_CLOSE[names[0]]}`,
+    );
+  const part = from === undefined ? to.part : swapTransport({ from: from.part, to: to.part });
+  if (warning === undefined) return part;
+  return new ContainerModule(async (options) => {
+    await warningPart(warning).load(options);
+    await part.load(options);
+  });
+};
+
+/** A part that logs a warning when its node starts. */
+export const warningPart = (warning: string): ContainerModule =>
+  service((_, logger) => ({ start: async () => logger.warn(warning), stop: async () => {} }));
