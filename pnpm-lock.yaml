@@ -541,6 +541,13 @@ importers:
       rxjs:
         specifier: ^7.8.2
         version: 7.8.2
+    devDependencies:
+      '@synod/transport-nats':
+        specifier: workspace:^
+        version: link:../transport-nats
+      '@synod/transport-zmq':
+        specifier: workspace:^
+        version: link:../transport-zmq
 
   packages/speculative-paxos:
     dependencies:
