@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { follow } from '../../../../../support/follow.js';
 import { LedgerCluster } from './ledger-cluster.js';
 
 const SOON = { deadline: 3000 };
@@ -32,6 +33,17 @@ test.each(['a', 'b', 'client'])('a change feed on %s survives a dispute of a min
   for (const member of ['a', 'b', 'c']) cluster.stop(member);
   await wait(60_000);
   expect(events).toEqual([1, 2, 3, 'UNAVAILABLE']);
+});
+
+test('a change feed fails once a dispute has lasted five minutes', async () => {
+  const cluster = await new LedgerCluster().boot({ b: 2 });
+  const feed = follow(cluster.node('a').of(cluster.program('a').group).changes$());
+  await cluster.settle(cluster.sleep(500));
+  expect(await cluster.stop('c').answer(cluster.on('a').charge(undefined, SOON))).toBe('UNKNOWN_OUTCOME');
+  await cluster.run(290_000).settle(Promise.resolve());
+  expect(feed.error).toBeUndefined();
+  await cluster.run(15_000).settle(Promise.resolve());
+  expect(feed.error).toMatchObject({ code: 'UNAVAILABLE' });
 });
 
 test('the refusal of a keyed retry does not deny that the first attempt may have run', async () => {

@@ -245,7 +245,7 @@ const isRefused = ({ ok, withheld }: Outcome): boolean => !ok && withheld === un
 const noReplyError = (): RefusedError =>
   new RefusedError(
     'UNAVAILABLE',
-    'no replica responded to the request for changes: the replicas are down or unreachable. Resume from the last position later',
+    'no replica responded to the request for changes: the replicas are down or unreachable, or cannot confirm their writes. Resume from the last position later',
   );
 
 const forgottenError = (slot: number): RefusedError =>

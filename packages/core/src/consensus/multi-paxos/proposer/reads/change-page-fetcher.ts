@@ -16,12 +16,15 @@ import type { Placement } from '../../shared/role-placement.js';
 const READ_TIMEOUT_MS = 30_000;
 /** Time in ms without a reply after which learners are also probed. One that disputes a write withholds pages, but is not down. */
 const PROBE_AFTER_MS = READ_TIMEOUT_MS / 2;
+/** Time in ms after which a read fails although learners answer its probes. */
+const MAX_READ_MS = 300_000;
 
 /** A page request in flight. */
 interface PageRequest {
   readonly id: number;
   readonly reading: ChangeFeedCursor;
   readonly slot: number;
+  readonly startedAt: number;
   parts: readonly Uint8Array[];
   /** Number of bytes of the change-feed page received so far, which is the offset of its next part. */
   at: number;
@@ -70,7 +73,7 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     const startedAt = this.context.now();
     const { id } = reader;
     const request: PageRequest = {
-      ...{ id, reading, slot, parts: [], at: 0, donor: '', askedAt: startedAt, silentSince: startedAt },
+      ...{ id, reading, slot, startedAt, parts: [], at: 0, donor: '', askedAt: startedAt, silentSince: startedAt },
       ...{ evicted: new Set<string>(), silent: new Set<string>() },
     };
     this.#requests.set(id, request);
@@ -101,7 +104,7 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     const now = this.context.now();
     for (const request of this.#requests.values()) {
       if (!this.#lossDetector.isLost(request.askedAt, LONG_POLL_TIMEOUT_MS + 2 * this.retryMs, now)) continue;
-      if (now >= request.silentSince + READ_TIMEOUT_MS) {
+      if (now >= Math.min(request.silentSince + READ_TIMEOUT_MS, request.startedAt + MAX_READ_MS)) {
         this.#finish(request, request.evicted.size > 0 ? 'forgotten' : 'silent');
         continue;
       }
