@@ -187,6 +187,7 @@ describe('after a restart with an edited command', () => {
     for (const id of cluster.kill('a', 'b', 'c').topology.nodes) cluster.deploy(id, 2);
     expect(await cluster.run(8000).answer(cluster.on('c').entries(undefined, SOON))).toBeTypeOf('string');
     expect(new Set(cluster.failureCodes)).toEqual(new Set(['REPLAY_DIFFERS']));
+    expect(String(cluster.failures[0])).toContain('If no program can repeat those results, restore the cluster');
     for (const id of cluster.kill('a', 'b', 'c').topology.nodes) cluster.deploy(id, 1);
     expect(await cluster.run(3000).answer(cluster.on('c').entries())).toEqual([7, 1]);
   });

@@ -76,7 +76,7 @@ export const describeMismatch = (replica: Replica, entry: Entry, mismatch: 'resu
 export const replayDivergedError = (mismatch: string, where: 'node' | 'copy'): ApplyError => {
   const advice =
     where === 'node'
-      ? REPLAY_ADVICE
+      ? `${REPLAY_ADVICE}. If no program can repeat those results, restore the cluster from its data directories with that option`
       : "Nothing was written. To keep the results that callers received, read or restore this data with the previous program. Only if those results may change, set the protocol option changedReplay: 'accept', and remove it before you start the nodes (docs/upgrade-your-application.md)";
   return new ApplyError(
     'REPLAY_DIFFERS',
