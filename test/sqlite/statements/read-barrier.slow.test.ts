@@ -97,3 +97,16 @@ test.each([
   runUntilRepaired(cluster);
   expect((await follower.of(shop).execute('SELECT * FROM items')).values).toEqual([[1, 'new']]);
 });
+
+test('the writes of one batch that return rows share a confirming query', async () => {
+  const shop = sqliteDatabase();
+  const { cluster, clients } = await virtualClients(shop);
+  await clients[0].execute('CREATE TABLE items (id INTEGER PRIMARY KEY, name)');
+  const follower = cluster.node(cluster.follower());
+  const query = vi.spyOn(follower.of(shop.group), 'query');
+  const results = await Promise.all(Array.from({ length: 64 }, () => follower.of(shop).execute(`${INSERT} RETURNING id`)));
+  expect(new Set(results.flatMap(({ values }) => values.flat())).size).toBe(64);
+  const confirming = query.mock.calls.filter(([, options]) => String(options?.consistency) === 'synod:confirmed');
+  expect(confirming.length).toBeGreaterThan(0);
+  expect(confirming.length).toBeLessThanOrEqual(4);
+});

@@ -29,6 +29,8 @@ export class ReadBarrier {
   replica: LocalReplica | undefined;
   /** The last state that is known to be confirmed. */
   #confirmed: DatabaseState | undefined;
+  /** A confirming query that has not been sent yet. The writes of one batch share it. */
+  #unsent: { readonly db: Database; readonly deadline: number; readonly outcome: Promise<boolean> } | undefined;
 
   constructor(
     private readonly log: Pick<LogClient<SqlLogEntry, unknown, typeof BARRIER, unknown>, 'query'>,
@@ -93,8 +95,16 @@ export class ReadBarrier {
    * Waits until the replica's state is confirmed, including the writes that this node's callers have made. Returns false if `db` has been
    * replaced by then. This needs no message to another node, unless a vote is missing.
    */
-  async confirm(db: Database, deadline: number): Promise<boolean> {
+  confirm(db: Database, deadline: number): Promise<boolean> {
+    if (this.#unsent?.db !== db || this.#unsent.deadline !== deadline)
+      this.#unsent = { db, deadline, outcome: this.#confirm(db, deadline) };
+    return this.#unsent.outcome;
+  }
+
+  async #confirm(db: Database, deadline: number): Promise<boolean> {
     const state = stateOf(db);
+    await Promise.resolve();
+    this.#unsent = undefined;
     await this.log.query(BARRIER, { consistency: CONFIRMED, deadline });
     if (this.replica?.database() !== db) return false;
     this.#confirmed = state;
