@@ -1,9 +1,11 @@
 import {
+  clientToken,
   group,
   logger,
   memoryStorage,
   memoryTransport,
   type Part,
+  parentContainer,
   register,
   replicated,
   SCHEDULER,
@@ -16,6 +18,7 @@ import { remoteActors } from '@synod/durable-actors';
 import { fastSynod } from '@synod/fast-paxos';
 import { whyNotReady } from '@synod/operator';
 import { connect } from '@synod/run';
+import { Container } from 'inversify';
 import { firstValueFrom, lastValueFrom, toArray } from 'rxjs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { ignoredRejections } from '../support/ignored-rejections.js';
@@ -64,6 +67,18 @@ describe('while the cluster is down', () => {
     expect(ends).toEqual([100, 200, 300, 400, 500, 600, 700, 5000, 5000].map((ms) => ['UNAVAILABLE', ms]));
     expect(whyNotReady(node.status())).toBeDefined();
     expect(() => node.of(locks)).toThrow(expect.objectContaining({ code: 'UNKNOWN_GROUP' }));
+  });
+
+  test('injected clients wait for the cluster', async () => {
+    const app = new Container();
+    const { startServers } = await connectEarly([parentContainer(app), remote, counters, locks]);
+    const calls = [
+      app.get(clientToken(remote)).Account('ada').topUp(1),
+      app.get(clientToken(counters)).add(2),
+      app.get(clientToken(locks)).lock('import', () => 3),
+    ];
+    startServers();
+    expect(await Promise.all(calls)).toEqual([1, 2, 3]);
   });
 
   test('the client keeps trying, and then runs the calls that still wait, with their original arguments', async () => {

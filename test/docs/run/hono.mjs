@@ -1,5 +1,5 @@
 import { serve } from '@hono/node-server';
-import { runNode } from '@synod/run';
+import { httpStatus, runNode } from '@synod/run';
 import { Hono } from 'hono';
 import { chat } from './room.mjs';
 
@@ -8,5 +8,6 @@ const { PORT, HOST } = process.env;
 await runNode([chat], (node) => {
   const app = new Hono();
   app.get('/rooms/:name', async (c) => c.json(await node.of(chat).Room(c.req.param('name')).recent()));
+  app.onError((error) => error.getResponse?.() ?? new Response(error.message, { status: httpStatus(error) }));
   return serve({ fetch: app.fetch, port: Number(PORT), hostname: HOST });
 });

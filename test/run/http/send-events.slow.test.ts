@@ -165,6 +165,17 @@ describe.each(Object.entries(SERVERS))('with %s', (name, start) => {
   });
 });
 
+test('a page that reconnects to a closing server does not keep it open', async () => {
+  const { server, open } = await SERVERS['node:http2']!(NEVER);
+  await open();
+  vi.spyOn(server, 'listening', 'get').mockReturnValue(false);
+  const read = readerOf(await open());
+  tick(1);
+  expect(await read()).toBe(START);
+  const { headers } = sendEvents(new Request('http://localhost/'), of(1), { signal: AbortSignal.abort() });
+  expect(headers.get('connection')).toBe('close');
+});
+
 test('a visitor who has left before the call is never subscribed', async () => {
   const values$ = new Subject<number>();
   const server = createServer();

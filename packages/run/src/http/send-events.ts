@@ -54,6 +54,9 @@ const refuse = (problem: string): never => {
 const lastIdOf = (header: unknown, url = ''): string =>
   String(header || (new URLSearchParams(/\?.*/.exec(url)?.[0]).get('lastEventId') ?? ''));
 
+/** Distinguishes a closing server from one that never listens, because another process passes it its connections. */
+const hasListened = new WeakSet<Server>();
+
 const sendToNode = (response: ServerResponse, events: Events, options: SendEventsOptions): void => {
   const { socket, headers, url, method, httpVersionMajor } = response.req;
   // The visitor has left while the handler awaited something, so no `close` event will follow.
@@ -61,10 +64,10 @@ const sendToNode = (response: ServerResponse, events: Events, options: SendEvent
   // A connection that outlived its stream would delay the server's close.
   response.writeHead(200, httpVersionMajor === 1 ? { ...HEADERS, connection: 'close' } : HEADERS);
   if (method === 'HEAD') return void response.end();
-  // A server that receives its connections from another process never listens.
   const { server } = socket as { server?: Server };
-  const wasListening = server?.listening === true;
-  writeEvents(response, events, lastIdOf(headers['last-event-id'], url), options, () => wasListening && !server.listening);
+  if (server?.listening) hasListened.add(server);
+  const isClosing = (): boolean => server?.listening === false && hasListened.has(server);
+  writeEvents(response, events, lastIdOf(headers['last-event-id'], url), options, isClosing);
 };
 
 const sendToFetch = (request: Request, events: Events, options: SendEventsOptions): Response => {
@@ -79,7 +82,9 @@ const sendToFetch = (request: Request, events: Events, options: SendEventsOption
     else controller.enqueue(value);
   };
   writeEvents(body, events, lastIdOf(request.headers.get('last-event-id'), request.url), options, () => request.signal.aborted);
-  return new Response(new ReadableStream({ pull, cancel: () => void body.destroy() }, { highWaterMark: 0 }), { headers: HEADERS });
+  // A browser that kept reconnecting through the same connection would keep a closing server open.
+  const headers = options.signal?.aborted ? { ...HEADERS, connection: 'close' } : HEADERS;
+  return new Response(new ReadableStream({ pull, cancel: () => void body.destroy() }, { highWaterMark: 0 }), { headers });
 };
 
 const logUnexpected = (error: unknown): void => {
