@@ -11,7 +11,7 @@ const STALL_THRESHOLD_MS = 2_000;
 /** Time in ms that a node and its peers may need to connect after it has started. */
 const CONNECT_GRACE_MS = 3_000;
 /** Min number of recent event-loop lag measurements needed to conclude that a process has recovered from overload. */
-const MIN_LAG_SAMPLES = 20;
+const MIN_LAG_SAMPLES = 5;
 /** The prefix of the counts of work that a node has dropped under overload. */
 const SHED_PREFIX = 'shed.';
 

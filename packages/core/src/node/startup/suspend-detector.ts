@@ -1,9 +1,7 @@
-import { filter, interval, type Observable, type SchedulerLike, share } from 'rxjs';
+import { type SchedulerLike, Subject } from 'rxjs';
 import type { SuspendedTime } from '../../actor/actor.js';
 import type { WallClock } from '../../wiring/injection-tokens.js';
 
-/** An idle leader reads no clock, so no event reports a suspend. */
-const CHECK_INTERVAL_MS = 1000;
 /** Min jump of the wall clock in ms after which the uptime is read, which takes a system call. */
 const MIN_JUMP_MS = 250;
 /** Max time in ms between readings of the clocks that count as simultaneous. */
@@ -16,7 +14,7 @@ interface NodeProcess {
 
 /** Counts the suspends of a machine whose monotonic clock omits them: the jumps of its wall clock that its uptime confirms. */
 export class SuspendDetector implements SuspendedTime {
-  readonly resumes$: Observable<unknown>;
+  readonly resumes$ = new Subject<void>();
   #totalMs = 0;
   /** The total that `resumes$` has reported. */
   #reportedMs = 0;
@@ -31,12 +29,6 @@ export class SuspendDetector implements SuspendedTime {
   ) {
     this.#wallOffset = wallClock.now() - scheduler.now();
     this.#uptimeOffset = uptimeMs() - scheduler.now();
-    const hasResumed = (): boolean => {
-      const before = this.#reportedMs;
-      this.#reportedMs = this.totalMs();
-      return this.#reportedMs > before;
-    };
-    this.resumes$ = interval(CHECK_INTERVAL_MS, scheduler).pipe(filter(hasResumed), share());
   }
 
   /** Returns a detector for this machine; undefined except on Linux, because the monotonic clocks of other systems count a suspend. */
@@ -44,6 +36,12 @@ export class SuspendDetector implements SuspendedTime {
     const { process } = globalThis as { readonly process?: NodeProcess };
     const os = process?.platform === 'linux' ? process.getBuiltinModule?.('node:os') : undefined;
     return os && new SuspendDetector(scheduler, wallClock, () => os.uptime() * 1000);
+  }
+
+  check(): void {
+    const before = this.#reportedMs;
+    this.#reportedMs = this.totalMs();
+    if (this.#reportedMs > before) this.resumes$.next();
   }
 
   totalMs(): number {

@@ -1,4 +1,4 @@
-import { type SchedulerLike, type Subscription, timer } from 'rxjs';
+import { defer, repeat, type SchedulerLike, type Subscription, timer } from 'rxjs';
 import type { BriefStatus } from '../../status/group-status.js';
 import type { Verdict } from '../../status/verdict.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
@@ -7,7 +7,7 @@ import type { EventReporter } from './event-reporter.js';
 import type { MetricsRegistry } from './metrics-registry.js';
 import { StallDetector } from './stall-detector.js';
 
-/** Interval in ms between measurements of event-loop lag. */
+/** Interval in ms between measurements of event-loop lag. An idle node measures it only once per check. */
 const LAG_SAMPLE_INTERVAL_MS = 250;
 /** Number of lag measurements per check of the groups and certificates. */
 const SAMPLES_PER_CHECK = 4;
@@ -43,15 +43,23 @@ export class HealthMonitor {
     return this.#lag;
   }
 
-  start(groups: readonly ResolvedGroup[]): Subscription {
+  /** While `isIdle` returns true, the monitor wakes the CPU only for its checks. */
+  start(groups: readonly ResolvedGroup[], isIdle: () => boolean): Subscription {
     const { scheduler } = this;
-    let due = scheduler.now() + LAG_SAMPLE_INTERVAL_MS;
-    return timer(LAG_SAMPLE_INTERVAL_MS, LAG_SAMPLE_INTERVAL_MS, scheduler).subscribe((count) => {
+    let due = 0;
+    let samplesUntilCheck = 1;
+    const nextSample$ = defer(() => {
+      const samples = isIdle() ? samplesUntilCheck : 1;
+      samplesUntilCheck -= samples;
+      due = scheduler.now() + samples * LAG_SAMPLE_INTERVAL_MS;
+      return timer(samples * LAG_SAMPLE_INTERVAL_MS, scheduler);
+    });
+    return nextSample$.pipe(repeat()).subscribe(() => {
       const now = scheduler.now();
       this.#lag = Math.max(0, now - due);
       this.metricsRegistry.duration('lag', this.#lag);
-      due = now + LAG_SAMPLE_INTERVAL_MS;
-      if (count % SAMPLES_PER_CHECK !== 0) return;
+      if (samplesUntilCheck > 0) return;
+      samplesUntilCheck = SAMPLES_PER_CHECK;
       for (const monitor of this.monitors) monitor.check(now);
       this.#checkGroups(groups, now);
       this.diskMonitor.check(now, this.#unavailable.size === 0);
