@@ -277,19 +277,11 @@ test('the number of a checkpoint without chunks is not reused after a restart', 
   expect(await outcome(at)).toMatchObject({ checkpoint: ['state'] });
 });
 
-test('format 1 data is upgraded only once a rollback to an older release is ruled out', async () => {
+test('format 1 data is upgraded when it is opened', async () => {
   const at = await stopped();
   rmSync(join(at, 'CONTENTS'));
   await edit(at, (db) => db.put('identity', sealJson('identity', { format: 1, cluster: 'shop', node: 'a', generation: 'old' })));
-  let isPastReturn = false;
-  const storage = new LevelStorage({ directory: at });
-  onTestFinished(() => storage.close());
-  await storage.open({ ...IDENTITY, isPastReturn: () => isPastReturn });
-  await storage.checkpoint(LEARNER, 0, []);
-  expect(filesIn(at, 'CONTENTS')).toEqual([]);
-  isPastReturn = true;
-  await storage.checkpoint(LEARNER, 0, []);
-  await storage.close();
+  await withStorage(at, () => {});
   expect(readFileSync(join(at, 'CONTENTS'), 'latin1')).toContain('"position":5');
   await withStorage(at, (_, recovered) => expect(recovered.generation).toBe('old'));
   rmSync(join(at, 'CONTENTS'));

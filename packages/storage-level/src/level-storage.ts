@@ -61,11 +61,6 @@ export class LevelStorage implements Storage {
   #database: Database | undefined;
   #directory: LockedDirectory | undefined;
   #ackWatermark: AckWatermark | undefined;
-  /**
-   * Upgrades the data from storage format 1. It does nothing while the node may still be rolled back to a release that reads only that
-   * format. Undefined if no upgrade is pending.
-   */
-  #upgrade: (() => Promise<void>) | undefined;
   #diskSpaceBudget: DiskSpaceBudget<{ check: () => void }> | undefined;
   #state: Omit<RecoveredState, 'roles' | 'sizes'> = { position: 0, counts: new Map(), heads: new Map(), nextNumber: 0 };
   readonly #compaction = new RangeCompactor(({ gte, lt }) => this.#run(() => this.#db.compactRange(gte, lt)));
@@ -127,7 +122,6 @@ export class LevelStorage implements Storage {
           'INVALID_CHECKPOINT',
           `the checkpoint of ${role} covers all records below ${covers}, but the log ends at ${position}. A checkpoint may cover only durable records`,
         );
-      await this.#upgrade?.();
       const number = this.#state.nextNumber++;
       const records = await this.#countBelow(role, covers);
       const pieces = await this.#writeChunks(role, number, state);
@@ -190,15 +184,10 @@ export class LevelStorage implements Storage {
         for (const [role, bytes] of sizes) budget.recordCheckpointSize(role, bytes);
         await this.#ackWatermark?.save(progressOf(found));
         this.#state = found;
-        const { newGeneration, isPastReturn = () => true } = identity;
-        if (isOldFormat)
-          this.#upgrade = async () => {
-            if (generation !== newGeneration && !isPastReturn()) return;
-            this.#upgrade = undefined;
-            this.#ackWatermark = await AckWatermark.create(location, progressOf(this.#state));
-            await upgrade(db, identity, generation);
-          };
-        await this.#upgrade?.();
+        if (isOldFormat) {
+          this.#ackWatermark = await AckWatermark.create(location, progressOf(found));
+          await upgrade(db, identity, generation);
+        }
         const unsynced = (this.#unsynced = new UnsyncedRecords(lockedDirectory.disk, generation));
         const names = await firstValueFrom(from(lockedDirectory.disk.list()));
         await runSteps(() => unsynced.open(names));

@@ -81,11 +81,7 @@ test('no table of a server keeps the name of every client that has crashed', asy
 });
 
 test('clients do not displace what a server knows about a quiet member', () => {
-  const members = new KnownVoters(
-    topology({ a: ['leader', 'acceptor'], replica: ['learner'] }),
-    () => undefined,
-    () => [],
-  );
+  const members = new KnownVoters(topology({ a: ['leader', 'acceptor'], replica: ['learner'] }), () => undefined);
   const peers = new PeerTable(() => members.members());
   const identity = new ClusterIdentity({ node: 'a', generation: 'data', cluster: 'synod' }, members, new Map([['a', 'data']]), peers);
   const header = identity.headerIn(identity.headerMessageFor('replica'));

@@ -88,69 +88,32 @@ test('a manifest that is missing or has two corrupt copies is refused', () => {
   }
 });
 
-test('format 1 data is not upgraded while a rollback to an older release is possible', () => {
-  const disk = inFormat1(diskAfter(...single(2)).afterCrash(() => true));
-  let isPastReturn = false;
-  const identity = { ...IDENTITY, isPastReturn: () => isPastReturn };
-  const format = (): string | undefined => /format (\d)/.exec(Buffer.from(disk.contents('IDENTITY')).toString())?.[1];
-  const { storage, open } = storageOn(disk);
-  const { position } = open(identity);
-  now(storage.checkpoint('counters/acceptor', position, pieces('all')));
-  expect([format(), now(disk.list()).includes('CONTENTS')]).toEqual(['1', false]);
-  isPastReturn = true;
-  now(storage.checkpoint('counters/acceptor', position, pieces('all')));
-  expect([format(), now(disk.list()).includes('CONTENTS')]).toEqual(['2', true]);
-  now(storage.close());
-  expect(storageOn(disk).open(identity).position).toBe(position);
-});
-
-test('format 1 segments are deleted in order, so that a crash leaves no hole in the log', () => {
-  const disk = inFormat1(diskAfter(...single(9)).afterCrash(() => true));
-  const identity = { ...IDENTITY, isPastReturn: () => false };
-  const { storage, open } = storageOn(disk);
-  open(identity);
-  disk.fails = (operation) => operation === `remove ${segment(3)}`;
-  now(storage.checkpoint('counters/acceptor', 9, pieces('all')));
-  // Only the oldest unsynced change is lost.
-  let isOldest = true;
-  const after = disk.afterCrash(() => !isOldest || (isOldest = false));
-  expect(checkpointOf(storageOn(after).open(identity))).toEqual(['all']);
-});
-
 test('a format 1 log that starts with a gap marker after a crash is recovered', () => {
   const disk = new MemoryDisk();
   const first = storageOn(disk);
   first.open();
   for (const role of ['rare', 'often', 'often', 'often']) now(first.storage.append([record('x'.repeat(800), role)]));
   now(first.storage.checkpoint('often', 3, pieces('below 3')));
-  const old = inFormat1(disk.afterCrash(() => true));
-  const identity = { ...IDENTITY, isPastReturn: () => false };
+  const old = disk.afterCrash(() => true);
   const { storage, open } = storageOn(old);
-  open(identity);
+  open();
   old.fails = (operation) => operation === `remove ${segment(2)}`;
   now(storage.checkpoint('rare', 1, pieces('below 1')));
-  const after = old.afterCrash(() => false);
+  const after = inFormat1(old.afterCrash(() => false));
   expect([...after.names.keys()]).not.toContain(segment(1));
-  expect(contents(storageOn(after).open(identity), 'often')).toEqual(['x'.repeat(800)]);
+  expect(contents(storageOn(after).open(), 'often')).toEqual(['x'.repeat(800)]);
 });
 
 test('a crash at any step of the upgrade from format 1 loses nothing', () => {
   for (let steps = 0, isComplete = false; !isComplete; steps++) {
     const disk = inFormat1(diskAfter(...single(9)).afterCrash(() => true));
-    let isPastReturn = false;
-    const identity = { ...IDENTITY, isPastReturn: () => isPastReturn };
-    const { storage, open } = storageOn(disk);
-    open(identity);
     disk.hold();
-    const checkpoint = follow(storage.checkpoint('counters/acceptor', 9, pieces('all')));
-    while (checkpoint.state === 'running') disk.release();
-    isPastReturn = true;
-    follow(storage.checkpoint('counters/learner', 9, pieces('more')));
+    follow(storageOn(disk).storage.open(IDENTITY));
     for (let i = 0; i < steps; i++) disk.release();
     isComplete = disk.held === 0;
     let isOldest = true;
     const after = disk.afterCrash(() => !isOldest || (isOldest = false));
-    expect(checkpointOf(storageOn(after).open(identity)), `after ${steps} steps`).toEqual(['all']);
+    expect(storageOn(after).open().position, `after ${steps} steps`).toBe(9);
   }
 });
 

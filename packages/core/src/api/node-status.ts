@@ -50,11 +50,6 @@ export interface NodeStatus {
    */
   readonly addition?: 'unfinished' | 'awaits rollout';
   /**
-   * True while `addition` is `unfinished`. Kept for programs that were written for 0.8.
-   * @internal
-   */
-  readonly isAddingItself?: boolean;
-  /**
    * The reason why the change that `autoJoin` makes is not complete, or why a starting client has not found its cluster.
    * @internal
    */

@@ -89,18 +89,13 @@ export class AutoJoin {
   }
 
   /** Returns the fields of the node's status. They follow from the memberships, and so are right immediately after a restart. */
-  statusFor(groups: ClosedGroups): Pick<ClosedNodeStatus, 'addition' | 'isAddingItself' | 'joinWaitReason' | 'isProgramUnproven'> {
+  statusFor(groups: ClosedGroups): Pick<ClosedNodeStatus, 'addition' | 'joinWaitReason' | 'isProgramUnproven'> {
     const program: Partial<ClosedNodeStatus> = this.#isProgramUnproven ? { isProgramUnproven: true } : {};
     if (this.#step === 'done') return program;
     const isUnfinished = this.#step === 'add' || this.#step === 'resume' || this.#isInterrupted(this.#logsIn(groups));
     const progress = this.#blockedBy === 'rollout' ? 'awaits rollout' : 'unfinished';
     const addition = isUnfinished && this.#blockedBy !== 'refusal' ? progress : undefined;
-    return definedFields<Partial<ClosedNodeStatus>>({
-      ...program,
-      addition,
-      isAddingItself: addition === 'unfinished' || undefined,
-      joinWaitReason: this.#waitReason,
-    });
+    return definedFields<Partial<ClosedNodeStatus>>({ ...program, addition, joinWaitReason: this.#waitReason });
   }
 
   #change$(step: Change, logs: readonly Log[]): Observable<never> {

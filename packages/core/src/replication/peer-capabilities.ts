@@ -8,8 +8,6 @@
 const FIRST_FORMAT = {
   /** Replies to a client can carry the log time. */
   logTimeInReplies: 2,
-  /** Frames carry the cluster's id. */
-  clusterIds: 5,
   /** Progress reports name the learner's data directory. */
   generationInProgress: 5,
   /** Progress reports carry the digests of slots. */

@@ -1,5 +1,6 @@
 import type { TracedEvent } from '../actor/tracer.js';
 import { ConfigurationError } from '../errors.js';
+import { refuseRenamedOption } from '../text/typo-detector.js';
 import { between } from './delay-distributions.js';
 import type { Fault } from './faults/fault.js';
 import { LivenessHistory } from './liveness/liveness-history.js';
@@ -56,6 +57,7 @@ export const simulateAsync = async <Client>(
 /** Sets up a history. Iterating over `steps` performs it, and yields each time in ms by which the caller must advance the world. */
 const prepare = <Client>(...[options, onEvent, onFrame]: Parameters<typeof simulate<Client>>) => {
   const { seed, duration, recovery, faults = [], plan = drawnPlan(seed, duration, faults) } = { ...HISTORY_DEFAULTS, ...options };
+  refuseRenamedOption('simulate', options, 'mostDrift', 'maxDrift');
   const overload = typeof options.overload === 'function' ? options.overload(new SeededRandom(seed).split('overload')) : options.overload;
   if (overload) checkOverload(overload);
   if (options.liveness) checkLivenessSetting(options);

@@ -1,3 +1,4 @@
+import { refuseRenamedOption } from '../text/typo-detector.js';
 import { checkpointCases } from './storage/checkpoints.js';
 import { crashCases } from './storage/crashes.js';
 import { recordCases } from './storage/records.js';
@@ -18,6 +19,7 @@ import type { TestRunner } from './test-runner-interface.js';
  * Each time the storage is opened, the recovered data is compared with all earlier writes and with the subset that was acknowledged.
  */
 export const storageSuite = (runner: TestRunner, subject: StorageUnderTest): void => {
+  refuseRenamedOption('storageSuite', subject, 'patience', 'timeout');
   runner.describe(`the storage ${subject.name}`, () => {
     const storageCases = new StorageCases(runner, subject);
     recordCases(storageCases);

@@ -1,3 +1,4 @@
+import { refuseRenamedOption } from '../text/typo-detector.js';
 import type { TestRunner } from './test-runner-interface.js';
 import { broadcastCases } from './transport/broadcasts.js';
 import { brokerCases } from './transport/broker.js';
@@ -23,6 +24,7 @@ import type { TransportUnderTest } from './transport-under-test.js';
  * or deliver one that was never sent.
  */
 export const transportSuite = (runner: TestRunner, subject: TransportUnderTest): void => {
+  refuseRenamedOption('transportSuite', subject, 'patience', 'timeout');
   runner.describe(`the transport ${subject.name}`, () => {
     const transportCases = new TransportCases(runner, subject);
     deliveryCases(transportCases);

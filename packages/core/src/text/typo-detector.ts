@@ -24,6 +24,12 @@ export const refuseUnknownOptions = (subject: string, options: object, known: re
       );
 };
 
+/** Throws `ConfigurationError` (`BAD_OPTION`) if `options`, which may have members of the user's own, has one by its name in 0.13. */
+export const refuseRenamedOption = (subject: string, options: object, oldName: string, name: string): void => {
+  if (Reflect.get(options, oldName) !== undefined)
+    throw new ConfigurationError('BAD_OPTION', `${subject} has no option "${oldName}". Rename it to "${name}".`);
+};
+
 /** Returns true if `given` can be the options of a call, rather than data that was meant as a further argument. */
 export const isOptionsObject = (given: unknown): given is object =>
   typeof given === 'object' && given !== null && !(Symbol.iterator in given) && Object.prototype.toString.call(given) === '[object Object]';

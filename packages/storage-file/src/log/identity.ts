@@ -14,7 +14,7 @@ import { type Steps, wait } from './observable-coroutines.js';
  *     crc32 0badf00d
  *
  * The file is written last during the first `open`, so its presence implies that the other files exist. Format 1 data has no `CONTENTS`.
- * This version creates it and rewrites the identity file once a rollback to a version that only reads format 1 is ruled out.
+ * `open` creates it, and then rewrites the identity file.
  */
 const FORMAT = 2;
 

@@ -48,7 +48,6 @@ export class Manifest<Facts extends object> {
   /** Number of requested manifest saves that are durable. */
   #durableSaves = 0;
   #writing: AsyncSubject<void> | undefined;
-  #isWriteEnabled = true;
   /** The first write error. Nothing is written after it, because the other copy may be the only intact one. */
   #failure: { readonly error: unknown } | undefined;
 
@@ -56,20 +55,10 @@ export class Manifest<Facts extends object> {
     private readonly location: ManifestLocation,
     /** The manifest's contents in memory. After changing them, call `save` or `saveBothCopies` to write them to disk. */
     readonly facts: Facts,
-    /** The open manifest file. Undefined until the manifest is first written to disk. */
+    /** The open manifest file. Undefined while it is being replaced by a larger one. */
     private file: DiskFile | undefined,
     private version: number,
   ) {}
-
-  /**
-   * Creates an in-memory manifest that writes no file until `enableWrites` is called. It is for data that an older release may still
-   * reopen, because that release would leave the manifest file out of date.
-   */
-  static unwritten<Facts extends object>(location: ManifestLocation, facts: Facts): Manifest<Facts> {
-    const manifest = new Manifest(location, facts, undefined, 0);
-    manifest.#isWriteEnabled = false;
-    return manifest;
-  }
 
   /** Creates the manifest in a new file, replacing any existing one. */
   static *create<Facts extends object>(location: ManifestLocation, facts: Facts): Steps<Manifest<Facts>> {
@@ -91,7 +80,6 @@ export class Manifest<Facts extends object> {
 
   /** Completes once the current values are durable. Calls made during a write share the next write. */
   *save(): Steps<void> {
-    if (!this.#isWriteEnabled) return;
     const requested = ++this.#requestedSaves;
     while (this.#durableSaves < requested) {
       if (this.#writing) yield* wait(this.#writing);
@@ -106,12 +94,6 @@ export class Manifest<Facts extends object> {
   *saveBothCopies(): Steps<void> {
     yield* this.save();
     yield* this.save();
-  }
-
-  /** Starts persisting a manifest that was kept only in memory (see `unwritten`), and writes both of its redundant copies. */
-  *enableWrites(): Steps<void> {
-    this.#isWriteEnabled = true;
-    yield* this.saveBothCopies();
   }
 
   *close(): Steps<void> {

@@ -72,8 +72,7 @@ export class SegmentDropper {
     yield* this.manifest.saveBothCopies();
     for (const { number } of dead) {
       yield* take(() => disk.remove(segmentFiles.name(number)));
-      // Make each deletion durable before the next, so that a crash leaves no hole in the log. Data without a manifest (storage format 1)
-      // is read from the first segment found.
+      // Make each deletion durable before the next, so that a crash leaves no hole in the log.
       yield* take(() => disk.syncDirectory());
     }
     this.sealed.splice(0, dead.length);

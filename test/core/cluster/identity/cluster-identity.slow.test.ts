@@ -27,7 +27,7 @@ class Handshakes {
 
   /** `generation` identifies the data of the node, and changes when they are lost. */
   begin(node: string, generation = `${node}-data`, founding?: BootstrapSet): void {
-    const members = { voters: () => this.seenBy.get(node) ?? this.voters, areNew: false };
+    const members = { voters: () => this.seenBy.get(node) ?? this.voters };
     const identity = new ClusterIdentity({ node, generation, cluster: 'synod' }, members, founding);
     identity.onChange = () => {
       if (identity.text !== undefined) this.adopted.add(identity.text);

@@ -1,4 +1,3 @@
-import { impliesCapability } from '../../replication/peer-capabilities.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import type { DirectoryView, GroupMembers } from '../messages/directory.js';
 
@@ -8,8 +7,6 @@ export interface VoterSource {
   voters(): readonly string[];
   /** Returns all current members. Default: the voters. */
   members?(): readonly string[];
-  /** True if some group's log has a format that implies cluster ids. A storage converts its oldest data only then. */
-  readonly areNew: boolean;
 }
 
 /** Name of the voting role in all protocols. */
@@ -26,14 +23,9 @@ export const votersOf = (topology: Topology, changed: readonly GroupMembers[]): 
 
 /** The cluster's voting nodes as far as this node knows: the initial ones, or the ones that its logs have named since. */
 export class KnownVoters implements VoterSource {
-  /** Cached, because formats are never downgraded. */
-  #areNew = false;
-
-  /** `formats` returns the format version that each group's replicated log is in, at the point up to which this node has executed it. */
   constructor(
     private readonly topology: Topology,
     private readonly directoryView: () => DirectoryView | undefined,
-    private readonly formats: () => Iterable<unknown>,
   ) {}
 
   voters(): readonly string[] {
@@ -42,10 +34,5 @@ export class KnownVoters implements VoterSource {
 
   members(): readonly string[] {
     return this.directoryView()?.members ?? this.topology.nodes;
-  }
-
-  get areNew(): boolean {
-    this.#areNew ||= [...this.formats()].some((format) => typeof format === 'number' && impliesCapability(format, 'clusterIds'));
-    return this.#areNew;
   }
 }

@@ -15,7 +15,6 @@ import { MISSING_GROUPS } from '../../cluster/messages/missing-groups.js';
 import { NODE_METADATA, type ReportMemory } from '../../cluster/messages/node-metadata.js';
 import { codecOf } from '../../cluster/network/frame-router.js';
 import type { ReadReplicas } from '../../cluster/peers/read-replicas.js';
-import type { ObservedGauges } from '../../status/log-gauges.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { FrameCodec } from '../../transport/frame-codec.js';
 import { isMemberOrJoining } from '../../wiring/resolved-group.js';
@@ -23,10 +22,9 @@ import { ACTORS_WIRE } from '../user-actors/messages.js';
 import type { StartupContext } from './startup-context.js';
 
 export const createClusterIdentity = (
-  { components: { addresses, peers }, configuredIdentity, identity, groups }: StartupContext,
+  { components: { peers }, configuredIdentity, identity }: StartupContext,
   { isFounding }: InitialTopology,
   recovered: Recovered,
-  system: () => ActorSystem,
 ): ClusterIdentity =>
   new ClusterIdentity(
     {
@@ -38,11 +36,7 @@ export const createClusterIdentity = (
       isClient: !isMemberOrJoining(identity),
       isFounding,
     },
-    new KnownVoters(
-      identity.topology,
-      () => peers.directory,
-      () => groups.map(({ group }) => (system().gauges(addresses.of(identity.self, group.name, 'learner')) as ObservedGauges).format),
-    ),
+    new KnownVoters(identity.topology, () => peers.directory),
     storedBootstrapSet(recovered),
     peers,
   );

@@ -1,4 +1,5 @@
 import { StorageError } from '../../errors.js';
+import { refuseRenamedOption } from '../../text/typo-detector.js';
 import { check, checkErrorType } from '../assertions.js';
 import type { StoragePlace } from '../storage-under-test.js';
 import { yieldToEventLoop } from '../waiter.js';
@@ -132,6 +133,7 @@ const injectFailure = async (place: StoragePlace): Promise<void> => {
 
 /** Ends an injected failure. Returns false if the place cannot do that. */
 const repair = async (place: StoragePlace): Promise<boolean> => {
+  refuseRenamedOption('a storage under test', place, 'mend', 'repair');
   await place.repair?.();
   return place.repair !== undefined;
 };

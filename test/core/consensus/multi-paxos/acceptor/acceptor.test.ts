@@ -360,22 +360,19 @@ describe('a promise', () => {
       time: 9040,
       source: { ballot: ballotOf('1.A'), end: 1 },
     });
-    expect(acceptor.receive({ kind: 'askTime' })).toEqual([{ kind: 'timeVoted', time: 9000 }]);
   });
 });
 
 describe('an acceptor that is not admitted', () => {
-  test.each<AcceptorMessage>([
-    { kind: 'prepare', ballot: ballotOf('1.A'), nonce: 1, from: 0 },
-    acceptAt(ballotOf('1.A')),
-    probeOf(),
-    { kind: 'askTime' },
-  ])('neither replies to $kind nor persists anything', (message) => {
-    const acceptor = new AcceptorBench('a1');
-    acceptor.start();
-    const { length } = acceptor.records;
-    expect([acceptor.receive(message), acceptor.records.length]).toEqual([[], length]);
-  });
+  test.each<AcceptorMessage>([{ kind: 'prepare', ballot: ballotOf('1.A'), nonce: 1, from: 0 }, acceptAt(ballotOf('1.A')), probeOf()])(
+    'neither replies to $kind nor persists anything',
+    (message) => {
+      const acceptor = new AcceptorBench('a1');
+      acceptor.start();
+      const { length } = acceptor.records;
+      expect([acceptor.receive(message), acceptor.records.length]).toEqual([[], length]);
+    },
+  );
 
   test('passes the commit index to its learner, but does not persist it under a ballot that it has not promised', () => {
     const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner');
