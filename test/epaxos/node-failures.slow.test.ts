@@ -155,8 +155,10 @@ test('a node stops resending an expired read, and still resends other reads', ()
 test('a node resends a forwarded read until it is answered', () => {
   const s = new Schedule('A,B,C').sendBetween('C', 'A', 'leader', { kind: 'greet' });
   const [greeted] = s.take(({ message }) => message.kind === 'greeted').map(({ message }) => message as ForwardHelloReply);
-  const { life, guest } = greeted as ForwardHelloReply;
+  const { life, forwarderId } = greeted as ForwardHelloReply;
   const command: Command = { type: 'read', classes: [1], life: 7, call: 8, time: 0, payloads: [new Uint8Array(0)] };
-  s.sendBetween<ForwardCommand>('C', 'A', 'leader', { kind: 'carry', life, guest, floor: 8, command }).lose().fire('A', 'resend', 'leader');
+  s.sendBetween<ForwardCommand>('C', 'A', 'leader', { kind: 'carry', life, forwarderId, floor: 8, command })
+    .lose()
+    .fire('A', 'resend', 'leader');
   expect(s.onWire()).toContain('A→B.acceptor survey');
 });

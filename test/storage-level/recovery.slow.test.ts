@@ -14,7 +14,6 @@ import {
   directory,
   done,
   filesIn,
-  IDENTITY,
   LEARNER,
   pieces,
   stopped,

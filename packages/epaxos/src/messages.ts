@@ -190,7 +190,7 @@ export interface SnapshotInstalled {
   readonly beyond: readonly number[];
 }
 
-// ── between leaders: a guest, which may not vote or is not a member, and the host that leads its commands ──────────────
+// ── between leaders: a forwarder, which may not vote or is not a member, and the host that leads its commands ──────────────
 
 export interface ForwardHello {
   readonly kind: 'greet';
@@ -205,13 +205,13 @@ export interface ClockReading {
   readonly clock: number;
 }
 /**
- * The reply to `ForwardHello`: the member is ready to accept forwarded commands. `guest` is the number by which it identifies the
+ * The reply to `ForwardHello`: the member is ready to accept forwarded commands. `forwarderId` is the number by which it identifies the
  * forwarding node until it restarts.
  */
 export interface ForwardHelloReply {
   readonly kind: 'greeted';
   readonly life: number;
-  readonly guest: number;
+  readonly forwarderId: number;
 }
 /**
  * Asks a member to propose a command on behalf of the sender, which may not vote or is not a member. The sender knows the outcomes of all
@@ -220,7 +220,7 @@ export interface ForwardHelloReply {
 export interface ForwardCommand {
   readonly kind: 'carry';
   readonly life: number;
-  readonly guest: number;
+  readonly forwarderId: number;
   readonly floor: number;
   readonly command: Command;
   /**
@@ -232,7 +232,7 @@ export interface ForwardCommand {
 export interface ForwardResult {
   readonly kind: 'carried';
   readonly life: number;
-  readonly guest: number;
+  readonly forwarderId: number;
   readonly call: number;
   readonly outcomes: readonly CallOutcome[];
 }
@@ -243,7 +243,7 @@ export interface ForwardResult {
 export interface ForwardRefused {
   readonly kind: 'notCarried';
   readonly life: number;
-  readonly guest: number;
+  readonly forwarderId: number;
   readonly call: number;
   readonly isLost: boolean;
 }

@@ -29,15 +29,15 @@ const hosting = (resultBytes = 1024) => {
   /** The commands that the host has led, as the guest's incarnation and the call number. */
   const led: string[] = [];
   const sent: unknown[] = [];
-  const address = new AddressBook(['guest']).of('guest', 'g', 'leader');
+  const address = new AddressBook(['forwarderId']).of('forwarderId', 'g', 'leader');
   const record = (effect: Effect): void => {
     if (effect.effect === 'send') sent.push(effect.message);
   };
   const clock = { time: 0, now: () => clock.time };
   const guests = new ForwardedCommandHandler(clock, new Effects(record), 7, resultBytes, ({ life, call }) => led.push(`${life}.${call}`));
   const greet = (): void => guests.onHello(address);
-  const carry = (call: number, { life = 9, guest = 1, floor = 1, until = undefined as number | undefined } = {}): unknown => {
-    guests.onForward({ kind: 'carry', life: 7, guest, floor, command: commandOf(life, call), until }, address);
+  const carry = (call: number, { life = 9, forwarderId = 1, floor = 1, until = undefined as number | undefined } = {}): unknown => {
+    guests.onForward({ kind: 'carry', life: 7, forwarderId, floor, command: commandOf(life, call), until }, address);
     return sent.at(-1);
   };
   greet();
@@ -109,25 +109,25 @@ test('an active guest is not evicted by guests that only register', () => {
 test('the memory for the outcomes of inactive guests is bounded', () => {
   const { guests, greet, carry } = hosting(2 ** 20);
   const value = new Uint8Array(2 ** 20);
-  for (let guest = 1; guest <= 100; guest++) {
+  for (let forwarderId = 1; forwarderId <= 100; forwarderId++) {
     greet();
-    carry(1, { guest, life: guest });
-    guests.onCommandEnded(commandOf(guest, 1), [{ outcome: 'done', value }]);
+    carry(1, { forwarderId, life: forwarderId });
+    guests.onCommandEnded(commandOf(forwarderId, 1), [{ outcome: 'done', value }]);
   }
-  expect(carry(1, { guest: 1, life: 1 })).toMatchObject({ kind: 'notCarried', guest: 1, isLost: true });
-  expect(carry(1, { guest: 100, life: 100 })).toMatchObject({ kind: 'carried', guest: 100 });
+  expect(carry(1, { forwarderId: 1, life: 1 })).toMatchObject({ kind: 'notCarried', forwarderId: 1, isLost: true });
+  expect(carry(1, { forwarderId: 100, life: 100 })).toMatchObject({ kind: 'carried', forwarderId: 100 });
 });
 
 test('a new incarnation of a guest does not receive the outcomes of the previous one, even with the same guest number', () => {
   const { guests, led, carry } = hosting();
   carry(1);
   guests.onCommandEnded(commandOf(9, 1), DONE);
-  expect(carry(1, { life: 10 })).toMatchObject({ kind: 'notCarried', guest: 1, call: 1, isLost: true });
+  expect(carry(1, { life: 10 })).toMatchObject({ kind: 'notCarried', forwarderId: 1, call: 1, isLost: true });
   expect(led).toEqual(['9.1']);
 });
 
 test('a guest ignores outcomes that were meant for its previous incarnation', () => {
-  const book = new AddressBook(['guest', 'host']);
+  const book = new AddressBook(['forwarderId', 'host']);
   const host = book.of('host', 'g', 'leader');
   const ended: number[] = [];
   const carried: number[] = [];
@@ -137,7 +137,7 @@ test('a guest ignores outcomes that were meant for its previous incarnation', ()
   };
   const guestOf = (life: number): CommandForwarder => {
     const context = {
-      self: book.of('guest', 'g', 'leader'),
+      self: book.of('forwarderId', 'g', 'leader'),
       random: { uint32: () => 0 },
       now: () => 0,
       address: () => host,
@@ -147,19 +147,19 @@ test('a guest ignores outcomes that were meant for its previous incarnation', ()
       withdrawIfMemoryFull: () => false,
       onBatchEnded: () => ended.push(life),
     } as unknown as CallBatcher;
-    const hosts = new CommandForwarder(context, new Effects(record), ['guest', 'host'], calls);
+    const hosts = new CommandForwarder(context, new Effects(record), ['forwarderId', 'host'], calls);
     hosts.forwardOrQueue({ type: 'query', classes: [1], life, call: 1, time: 0, payloads: [new Uint8Array(1)] });
     // Both incarnations receive the same hello reply, because it is duplicated.
-    hosts.onHelloReply({ kind: 'greeted', life: 7, guest: 2 }, host);
+    hosts.onHelloReply({ kind: 'greeted', life: 7, forwarderId: 2 }, host);
     return hosts;
   };
   const hosts = [guestOf(8), guestOf(9)][1] as CommandForwarder;
   const outcomes = [{ outcome: 'done', value: new Uint8Array(1) }] as const;
   const [before, now] = carried as [number, number];
-  hosts.onResult({ kind: 'carried', life: 7, guest: 1, call: now, outcomes });
-  hosts.onResult({ kind: 'carried', life: 7, guest: 2, call: before, outcomes });
+  hosts.onResult({ kind: 'carried', life: 7, forwarderId: 1, call: now, outcomes });
+  hosts.onResult({ kind: 'carried', life: 7, forwarderId: 2, call: before, outcomes });
   expect(ended).toEqual([]);
-  hosts.onResult({ kind: 'carried', life: 7, guest: 2, call: now, outcomes });
+  hosts.onResult({ kind: 'carried', life: 7, forwarderId: 2, call: now, outcomes });
   expect(ended).toEqual([9]);
 });
 
@@ -182,8 +182,8 @@ test('an expired query is neither queued for a host nor resent', () => {
   expect(sentAgain()).toEqual([]);
 });
 
-test("a guest reads a host's clock again after possible drift, unless the host runs an older version", () => {
-  const book = new AddressBook(['guest', 'host']);
+test("a forwarderId reads a host's clock again after possible drift, unless the host runs an older version", () => {
+  const book = new AddressBook(['forwarderId', 'host']);
   const host = book.of('host', 'g', 'leader');
   const sent: string[] = [];
   const record = ({ message }: { readonly message: object }): void => {
@@ -191,7 +191,7 @@ test("a guest reads a host's clock again after possible drift, unless the host r
     sent.push(until === undefined ? kind : `${kind} until ${until}`);
   };
   const clock = { time: 0, now: () => clock.time };
-  const self = book.of('guest', 'g', 'leader');
+  const self = book.of('forwarderId', 'g', 'leader');
   const context = { self, random: { uint32: () => 0 }, now: clock.now, address: () => host } as unknown as ActorContext;
   const calls = {
     isAbandoned: () => false,
@@ -207,7 +207,7 @@ test("a guest reads a host's clock again after possible drift, unless the host r
   const newer = new CommandForwarder(context, effects, ['host'], calls);
   lead(newer, 1);
   newer.onClockReading({ kind: 'clockIs', life: 7, clock: 50_000 });
-  newer.onHelloReply({ kind: 'greeted', life: 7, guest: 1 }, host);
+  newer.onHelloReply({ kind: 'greeted', life: 7, forwarderId: 1 }, host);
   expect(sent).toEqual(['greet', 'carry until 50900']);
   clock.time = 1000;
   expect(lead(newer, 2)).toBe('carry until 51800');
@@ -216,20 +216,20 @@ test("a guest reads a host's clock again after possible drift, unless the host r
 
   const older = new CommandForwarder(context, effects, ['host'], calls);
   lead(older, 1);
-  older.onHelloReply({ kind: 'greeted', life: 7, guest: 1 }, host);
+  older.onHelloReply({ kind: 'greeted', life: 7, forwarderId: 1 }, host);
   clock.time = 1_000_000;
   expect(lead(older, 2)).toBe('carry');
 });
 
 describe('a guest whose host does not reply', () => {
-  const book = new AddressBook(['guest', 'silent', 'other']);
+  const book = new AddressBook(['forwarderId', 'silent', 'other']);
   /** The guest has sent a command to the first host, timed out, and then received this hello reply from the second. */
-  const after = (greeting: Pick<ForwardHelloReply, 'life' | 'guest'>) => {
+  const after = (greeting: Pick<ForwardHelloReply, 'life' | 'forwarderId'>) => {
     const carried: ForwardCommand[] = [];
     const record = (effect: Effect): void => {
       if (effect.effect === 'send' && effect.message.kind === 'carry') carried.push(effect.message as unknown as ForwardCommand);
     };
-    const self = book.of('guest', 'g', 'leader');
+    const self = book.of('forwarderId', 'g', 'leader');
     const context = { self, random: { uint32: () => 0 }, now: () => 0, address: (role: string, node: string) => book.of(node, 'g', role) };
     const unknown: number[] = [];
     const calls = {
@@ -250,7 +250,7 @@ describe('a guest whose host does not reply', () => {
       hosts.forwardOrQueue(commandOf(8, call));
       return carried.at(-1) as ForwardCommand;
     };
-    hosts.onHelloReply({ kind: 'greeted', life: 7, guest: 1 }, book.of('silent', 'g', 'leader'));
+    hosts.onHelloReply({ kind: 'greeted', life: 7, forwarderId: 1 }, book.of('silent', 'g', 'leader'));
     const first = lead(1);
     for (let i = 0; i < 5; i++) hosts.resend();
     hosts.onHelloReply({ kind: 'greeted', ...greeting }, book.of('other', 'g', 'leader'));
@@ -258,31 +258,31 @@ describe('a guest whose host does not reply', () => {
   };
 
   test('advances its floor at the next host, although a command at the first is still open', () => {
-    const { hosts, lead } = after({ life: 9, guest: 1 });
+    const { hosts, lead } = after({ life: 9, forwarderId: 1 });
     const { command } = lead(2);
-    hosts.onResult({ kind: 'carried', life: 9, guest: 1, call: command.call, outcomes: [] });
+    hosts.onResult({ kind: 'carried', life: 9, forwarderId: 1, call: command.call, outcomes: [] });
     expect(lead(3).floor).toBeGreaterThan(command.call);
   });
 
   test('forwards a refused command to another host, and reports an unknown outcome for a lost one', () => {
-    const { hosts, lead, carried, unknown } = after({ life: 9, guest: 1 });
-    const refused = (call: number, isLost: boolean): void => hosts.onRefused({ kind: 'notCarried', life: 9, guest: 1, call, isLost });
+    const { hosts, lead, carried, unknown } = after({ life: 9, forwarderId: 1 });
+    const refused = (call: number, isLost: boolean): void => hosts.onRefused({ kind: 'notCarried', life: 9, forwarderId: 1, call, isLost });
     const [second, third] = [lead(2).command, lead(3).command];
     // Refusals for another host incarnation or guest number do not apply.
-    hosts.onRefused({ kind: 'notCarried', life: 7, guest: 1, call: second.call, isLost: true });
-    hosts.onRefused({ kind: 'notCarried', life: 9, guest: 2, call: second.call, isLost: true });
+    hosts.onRefused({ kind: 'notCarried', life: 7, forwarderId: 1, call: second.call, isLost: true });
+    hosts.onRefused({ kind: 'notCarried', life: 9, forwarderId: 2, call: second.call, isLost: true });
     expect(unknown).toEqual([]);
     refused(second.call, true);
     expect(unknown).toEqual([2]);
     refused(third.call, false);
     hosts.resend();
-    hosts.onHelloReply({ kind: 'greeted', life: 11, guest: 5 }, book.of('silent', 'g', 'leader'));
-    expect(carried.at(-1)).toMatchObject({ life: 11, guest: 5, command: { payloads: third.payloads } });
+    hosts.onHelloReply({ kind: 'greeted', life: 11, forwarderId: 5 }, book.of('silent', 'g', 'leader'));
+    expect(carried.at(-1)).toMatchObject({ life: 11, forwarderId: 5, command: { payloads: third.payloads } });
     expect(unknown).toEqual([2]);
   });
 
   test('keeps its floor if the next hello reply is a duplicate from the same host', () => {
-    const { lead, first } = after({ life: 7, guest: 1 });
+    const { lead, first } = after({ life: 7, forwarderId: 1 });
     expect(lead(2).floor).toBe(first.command.call);
   });
 });

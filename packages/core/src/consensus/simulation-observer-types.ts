@@ -79,7 +79,7 @@ export interface Observer {
   /** The events for which `traced` is called; by default all. Events that no observer wants cost nothing. */
   readonly traces?: readonly string[];
   /** The kinds of message for which `received` is called; by default all. */
-  readonly hears?: readonly string[];
+  readonly messageKinds?: readonly string[];
   booted?(node: string, incarnation: number): void;
   crashed?(node: string, how: Crash): void;
   /** A node lost its disk, and with it all its promises. It must not promise or vote again. */
@@ -178,10 +178,10 @@ const METHODS = [
 
 /** Returns a new observer that behaves like `observer`, except for the callbacks and filters that `overrides` replaces. */
 export const overrideObserver = (observer: Observer, overrides: Observer): Observer => {
-  const { traces, hears } = observer;
+  const { traces, messageKinds } = observer;
   const methods = METHODS.flatMap((name) => {
     const method: ((...args: never[]) => unknown) | undefined = observer[name];
     return method === undefined ? [] : [[name, method.bind(observer)] as const];
   });
-  return { ...(traces && { traces }), ...(hears && { hears }), ...Object.fromEntries(methods), ...overrides };
+  return { ...(traces && { traces }), ...(messageKinds && { messageKinds }), ...Object.fromEntries(methods), ...overrides };
 };

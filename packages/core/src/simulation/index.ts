@@ -24,7 +24,7 @@ export {
   processFaults,
 } from './faults/index.js';
 export { Host, type NodeParts } from './host.js';
-export type { AcceptorEvidence, Memory, Told } from './invariants/ballots/acceptor-evidence.js';
+export type { AcceptorEvidence, AcceptorReply, Memory } from './invariants/ballots/acceptor-evidence.js';
 export { ballotInvariants } from './invariants/ballots/ballot-invariants.js';
 export { eventCoverage } from './invariants/ballots/event-coverage.js';
 export { type ChangingMembers, following, MembershipTracker } from './invariants/ballots/membership-tracker.js';

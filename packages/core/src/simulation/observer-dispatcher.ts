@@ -7,7 +7,7 @@ import type { Applied, Crash, LogLevel, Observer, Operation, Restored, Sample } 
 type ObserversWith<Method extends keyof Observer> = readonly Required<Pick<Observer, Method>>[];
 
 /** Dispatches simulation events to all observers. Each is called only for the events and messages that it subscribes to. */
-export class ObserverDispatcher implements Required<Omit<Observer, 'traces' | 'hears'>> {
+export class ObserverDispatcher implements Required<Omit<Observer, 'traces' | 'messageKinds'>> {
   readonly #applied: ObserversWith<'applied'>;
   readonly #sampled: ObserversWith<'sampled'>;
   /** The subscribed observers, by trace event name. */
@@ -63,7 +63,7 @@ export class ObserverDispatcher implements Required<Omit<Observer, 'traces' | 'h
     const { kind } = envelope.message;
     let interested = this.#received.get(kind);
     if (interested === undefined) {
-      interested = withMethod(subscribedTo(this.observers, 'hears', kind), 'received');
+      interested = withMethod(subscribedTo(this.observers, 'messageKinds', kind), 'received');
       this.#received.set(kind, interested);
     }
     for (const observer of interested) observer.received(envelope);
@@ -101,5 +101,5 @@ export class ObserverDispatcher implements Required<Omit<Observer, 'traces' | 'h
 const withMethod = <Method extends keyof Observer>(observers: readonly Observer[], method: Method): ObserversWith<Method> =>
   observers.filter((observer) => observer[method] !== undefined) as unknown as ObserversWith<Method>;
 
-const subscribedTo = (observers: readonly Observer[], list: 'traces' | 'hears', name: string): readonly Observer[] =>
+const subscribedTo = (observers: readonly Observer[], list: 'traces' | 'messageKinds', name: string): readonly Observer[] =>
   observers.filter((observer) => observer[list]?.includes(name) ?? true);

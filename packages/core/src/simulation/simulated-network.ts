@@ -270,7 +270,7 @@ export class SimulatedNetwork {
     this.trace.mix('send', from, to, digest);
     this.#replaySample?.offer({ from, to, bytes, digest, messages });
     const frame = new FrameInFlight(this, link, from, to, bytes, digest, messages);
-    const sender = this.#transports.get(from)?.life;
+    const sender = this.#transports.get(from)?.processScheduler;
     const bandwidth = this.bandwidthOf?.(from, to);
     const transmit = (waitMs = 0): void =>
       this.#transmit(frame, () => this.scheduler.micros + Math.round((waitMs + link.now.delay(random)) * 1000));
@@ -323,8 +323,8 @@ export class SimulatedNetwork {
 
   /** Forwards a broadcast from the simulated broker to every subscribed node whose link from the original sender is not cut. */
   #forwardBroadcast({ from, bytes, digest, messages }: FrameInFlight): void {
-    for (const [to, { hears }] of this.#transports) {
-      if (!hears) continue;
+    for (const [to, { receivesBroadcasts }] of this.#transports) {
+      if (!receivesBroadcasts) continue;
       const link = this.#link(this.isCut(from, to) ? from : EVERY_NODE, to);
       this.#transmit(new FrameInFlight(this, link, from, to, bytes, digest, messages), () => this.scheduler.micros);
     }
@@ -342,9 +342,9 @@ export class SimulatedNetwork {
     const transport = this.#transports.get(to);
     if (frame.owner === undefined) {
       link.queued--;
-      if (transport?.life.paused === true) {
+      if (transport?.processScheduler.paused === true) {
         // The destination process is paused, so deliver the frame when it resumes, as if the kernel had buffered it.
-        frame.owner = transport.life;
+        frame.owner = transport.processScheduler;
         this.scheduler.post(frame, 0);
         return;
       }

@@ -18,13 +18,13 @@ export class SimulatedTransport<Network extends Carrier = Carrier> implements Tr
   readonly #status = new Subject<TransportStatus>();
   #listening = false;
   /** True if this transport receives broadcasts. */
-  hears = false;
+  receivesBroadcasts = false;
   readonly broadcast?: (frame: Uint8Array) => boolean;
 
   constructor(
     private readonly network: Network,
     readonly node: string,
-    readonly life: ChildScheduler,
+    readonly processScheduler: ChildScheduler,
   ) {
     this.capabilities = { maxFrameBytes: network.maxFrameBytes, clients: true };
     if (network.hasBroker) this.broadcast = (frame) => this.send(EVERY_NODE, frame);
@@ -34,7 +34,7 @@ export class SimulatedTransport<Network extends Carrier = Carrier> implements Tr
   readonly status$: Observable<TransportStatus> = this.#status.asObservable();
 
   get listening(): boolean {
-    return this.#listening && this.life.alive;
+    return this.#listening && this.processScheduler.alive;
   }
 
   start(): Observable<never> {
@@ -44,12 +44,12 @@ export class SimulatedTransport<Network extends Carrier = Carrier> implements Tr
   }
 
   send(node: string, frame: Uint8Array): boolean {
-    this.life.markCrashPoint();
+    this.processScheduler.markCrashPoint();
     return this.listening && node !== this.node && this.network.send(this.node, node, frame);
   }
 
   hearBroadcasts(): void {
-    this.hears = true;
+    this.receivesBroadcasts = true;
   }
 
   stop(): Observable<never> {

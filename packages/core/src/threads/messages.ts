@@ -240,7 +240,7 @@ export interface FromThread {
   readonly unsynced?: Map<string, Uint8Array>;
   /** Parts of saved states for the main thread to encrypt, because only it has the keys. */
   readonly plainParts?: readonly (readonly [part: Uint8Array, index: number])[];
-  readonly told?: readonly RelayedEvent[];
+  readonly relayed?: readonly RelayedEvent[];
   readonly gauges?: readonly ActorGauges[];
   readonly computed?: readonly ComputedGauges[];
   /**

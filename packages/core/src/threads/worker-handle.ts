@@ -274,7 +274,7 @@ export class WorkerHandle {
     const node = this.#node;
     // Keep forwarding log lines during shutdown, because deactivation handlers may log.
     if (this.#hasEnded) {
-      for (const told of message.told ?? []) if (told.kind === 'log') node?.logger[told.level](told.message, told.details);
+      for (const each of message.relayed ?? []) if (each.kind === 'log') node?.logger[each.level](each.message, each.details);
       return;
     }
     this.#watchdog?.reset(message.isInBulkWork === true);
@@ -319,8 +319,11 @@ export class WorkerHandle {
     }
   }
 
-  #applyReports({ told = [], gauges = [], computed = [], measured = [], watched = [], isBusy, load }: FromThread, node: ThreadHost): void {
-    for (const each of told) this.#relayEvent(each, node);
+  #applyReports(
+    { relayed = [], gauges = [], computed = [], measured = [], watched = [], isBusy, load }: FromThread,
+    node: ThreadHost,
+  ): void {
+    for (const each of relayed) this.#relayEvent(each, node);
     for (const update of gauges) this.#gauges.update(node.addresses.of(...update.actor), update);
     for (const { actor, results } of computed) this.#gauges.setResults(node.addresses.of(...actor), results);
     for (const each of measured) recordSamples(each, node.counters);

@@ -168,7 +168,7 @@ class WorkerRuntime {
     if (workerInit.isMonitored) this.#longCallNotifier = new LongCallNotifier(this.port);
     for (const { group, machine } of groups) if (machine && workerInit.groups.has(group.name)) this.#longCallNotifier?.instrument(machine);
     const tracer = new Tracer(identity.self, workerInit.tracing, () => scheduler.now());
-    if (tracer.rules) tracer.events$.subscribe((event) => this.#portBatcher.add('told', { kind: 'trace', event: { ...event } }));
+    if (tracer.rules) tracer.events$.subscribe((event) => this.#portBatcher.add('relayed', { kind: 'trace', event: { ...event } }));
     const wallClock = get(container, WALL_CLOCK);
     const { budgetBytes, groupCount } = workerInit;
     this.#memory = new NodeMemory(budgetBytes === undefined ? get(container, MEMORY) : new MemoryBudget(budgetBytes), scheduler);
@@ -202,7 +202,7 @@ class WorkerRuntime {
     };
     const actors = new ThreadActors(identity, groups, workerInit, systemParts, out, (error) => this.#fail(error));
     actors.system.notices$.subscribe(({ from, notice }) =>
-      this.#portBatcher.add('told', { kind: 'notice', from: plainAddress(from), notice }),
+      this.#portBatcher.add('relayed', { kind: 'notice', from: plainAddress(from), notice }),
     );
     this.#actors = actors;
     this.#report();
@@ -213,7 +213,7 @@ class WorkerRuntime {
     const relayAt =
       (level: keyof Logger): Logger['info'] =>
       (message, details) =>
-        this.#portBatcher.add('told', { kind: 'log', level, message, details: plainDetails(details) });
+        this.#portBatcher.add('relayed', { kind: 'log', level, message, details: plainDetails(details) });
     return { debug: relayAt('debug'), info: relayAt('info'), warn: relayAt('warn'), error: relayAt('error') };
   }
 

@@ -28,7 +28,7 @@ export const asSpecified: Invariant = {
 
 class AsSpecified implements Observer {
   readonly traces = ['start', 'promise', 'vote', 'fast path', 'slow path', 'pick', 'commit'];
-  readonly hears = ['learn'];
+  readonly messageKinds = ['learn'];
   #members: readonly string[] = [];
   #traceValidator = new TraceValidator(egalitarianPaxosSpecification(0));
 

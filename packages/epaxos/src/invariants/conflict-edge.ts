@@ -10,7 +10,7 @@ import { interferes } from './command-helpers.js';
 export const conflictEdge: Invariant = { name: 'ConflictEdge', overhears: ['learner'], watch: (report) => new ConflictEdge(report) };
 
 class ConflictEdge implements Observer {
-  readonly hears = ['learn'];
+  readonly messageKinds = ['learn'];
   readonly #commits = new Map<number, LearnDecision>();
 
   constructor(private readonly report: Report) {}

@@ -32,7 +32,7 @@ const isBehind = (known: InstanceProgress, reported: InstanceProgress): boolean 
 
 class DurableReply implements Observer {
   readonly traces = ['start', 'promise', 'vote'];
-  readonly hears = ['promised', 'preAccepted', 'accepted', 'commit'];
+  readonly messageKinds = ['promised', 'preAccepted', 'accepted', 'commit'];
   #members = 0;
   /** The progress that each acceptor has reported to other nodes, by acceptor and instance. */
   readonly #reported = new Map<string, Map<number, InstanceProgress>>();

@@ -11,7 +11,7 @@ import { describeCommand } from './command-helpers.js';
 export const instanceAgree: Invariant = { name: 'InstanceAgree', overhears: ['learner'], watch: (report) => new InstanceAgree(report) };
 
 class InstanceAgree implements Observer {
-  readonly hears = ['learn'];
+  readonly messageKinds = ['learn'];
   readonly #commits = new Map<number, LearnDecision & { readonly node: string }>();
 
   constructor(private readonly report: Report) {}

@@ -13,7 +13,7 @@ export const vbalHonest: Invariant = { name: 'VbalHonest', overhears: ['leader']
 
 class ReportedVoteHonesty implements Observer {
   readonly traces = ['vote'];
-  readonly hears = ['promised'];
+  readonly messageKinds = ['promised'];
   readonly #votes = new Set<string>();
 
   constructor(private readonly report: Report) {}

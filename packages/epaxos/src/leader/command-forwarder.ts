@@ -5,13 +5,13 @@ import type { ClockReading, EPaxosMessage, ForwardHelloReply, ForwardRefused, Fo
 import type { CallBatcher } from './call-batcher.js';
 
 /**
- * The member to which this node forwards its commands (the host), in one particular run of that member. `guest` is the number that it
+ * The member to which this node forwards its commands (the host), in one particular run of that member. `forwarderId` is the number that it
  * assigned to this node.
  */
 interface ForwardTarget {
   readonly address: Address;
   readonly life: number;
-  readonly guest: number;
+  readonly forwarderId: number;
   /**
    * The last clock reading of the member that commands are forwarded to, for converting deadlines. Undefined if it runs an older version
    * that does not report its clock.
@@ -77,10 +77,10 @@ export class CommandForwarder {
     if (this.#forwardTarget?.life === life) this.#forwardTarget.clock = this.#clock;
   }
 
-  onHelloReply({ life, guest }: ForwardHelloReply, address: Address): void {
+  onHelloReply({ life, forwarderId }: ForwardHelloReply, address: Address): void {
     this.#retransmissions = 0;
     if (this.#forwardTarget !== undefined) return;
-    const host = { address, life, guest, clock: this.#clock?.life === life ? this.#clock : undefined };
+    const host = { address, life, forwarderId, clock: this.#clock?.life === life ? this.#clock : undefined };
     this.#forwardTarget = host;
     // After a withdrawal, the next member is asked, so that a new client learns before its first command whether all are full.
     for (const command of this.takeWaiting())
@@ -88,10 +88,10 @@ export class CommandForwarder {
       else this.#forward(command, host);
   }
 
-  onResult({ life, guest, call, outcomes }: ForwardResult): void {
+  onResult({ life, forwarderId, call, outcomes }: ForwardResult): void {
     const pending = this.#forwarded.get(call);
     // Ignore a reply meant for an earlier run of this node, or sent by a member that no longer has the command.
-    if (pending?.host.life !== life || pending.host.guest !== guest) return;
+    if (pending?.host.life !== life || pending.host.forwarderId !== forwarderId) return;
     this.#retransmissions = 0;
     this.#forwarded.delete(call);
     const { command } = pending;
@@ -102,10 +102,10 @@ export class CommandForwarder {
     );
   }
 
-  onRefused({ life, guest, call, isLost }: ForwardRefused): void {
+  onRefused({ life, forwarderId, call, isLost }: ForwardRefused): void {
     const pending = this.#forwarded.get(call);
     // Ignore a late refusal from a member other than the one that currently has the command.
-    if (pending?.host.life !== life || pending.host.guest !== guest) return;
+    if (pending?.host.life !== life || pending.host.forwarderId !== forwarderId) return;
     this.#forwarded.delete(call);
     const { command, host } = pending;
     if (this.#forwardTarget === host) this.#forwardTarget = undefined;
@@ -157,13 +157,13 @@ export class CommandForwarder {
   }
 
   #sendForward(call: number, { command, host }: PendingForward): void {
-    const { address, life, guest, clock } = host;
+    const { address, life, forwarderId, clock } = host;
     // Queries need no deadline, because they change nothing however late they run.
     const until = clock && command.type === 'command' ? remoteDeadline(clock, this.calls.latestDeadline(command)) : undefined;
     this.effects.send(address, {
       kind: 'carry',
       life,
-      guest,
+      forwarderId,
       floor: this.#oldestUnansweredCall(host),
       command: { ...command, call },
       until,
@@ -179,8 +179,8 @@ export class CommandForwarder {
    * Returns the number of the oldest call forwarded to this member that is still unanswered, or 0 if there is none. It is sent along with
    * commands, so that the member can discard its stored outcomes of earlier calls.
    */
-  #oldestUnansweredCall({ life, guest }: ForwardTarget): number {
-    for (const [call, { host }] of this.#forwarded) if (host.life === life && host.guest === guest) return call;
+  #oldestUnansweredCall({ life, forwarderId }: ForwardTarget): number {
+    for (const [call, { host }] of this.#forwarded) if (host.life === life && host.forwarderId === forwarderId) return call;
     return 0;
   }
 }

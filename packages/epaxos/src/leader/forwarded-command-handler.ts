@@ -42,11 +42,11 @@ const MAX_OUTCOME_BYTES = 64 * 1024 * 1024;
 
 const sizeOf = ({ outcomes = [] }: ForwardedBatch): number => outcomes.reduce((sum, { value }) => sum + value.length, 0);
 
-/** Host side of command forwarding: leads commands on behalf of guests, which are nodes that cannot lead their own. */
+/** Host side of command forwarding: leads commands on behalf of forwarders, which are nodes that cannot lead their own. */
 export class ForwardedCommandHandler {
   readonly #forwarders = new Map<number, ForwardingNode>();
   /**
-   * Maps each unfinished forwarded command to the number of the node (guest) that waits for it. The key is that node's incarnation and the
+   * Maps each unfinished forwarded command to the number of the node that waits for it. The key is that node's incarnation and the
    * call number.
    */
   readonly #open = new Map<string, number>();
@@ -64,37 +64,37 @@ export class ForwardedCommandHandler {
   ) {}
 
   onHello(address: Address): void {
-    const guest = ++this.#lastForwarderNumber;
-    this.#forwarders.set(guest, { address, floor: 0, commands: new Map() });
+    const forwarderId = ++this.#lastForwarderNumber;
+    this.#forwarders.set(forwarderId, { address, floor: 0, commands: new Map() });
     this.#evictIdleForwarders();
     this.#sendClock(address);
-    this.effects.send(address, { kind: 'greeted', life: this.life, guest });
+    this.effects.send(address, { kind: 'greeted', life: this.life, forwarderId });
   }
 
-  onForward({ life, guest: number, floor, command, until }: ForwardCommand, address: Address): void {
+  onForward({ life, forwarderId: number, floor, command, until }: ForwardCommand, address: Address): void {
     // Accept the command only if it is addressed to this run of the leader, which cannot know what an earlier run has proposed.
     // Spec rule "begin: in the life that the request names"
-    const guest = life === this.life ? this.#forwarders.get(number) : undefined;
-    if (guest === undefined || (guest.life ??= command.life) !== command.life)
-      return this.effects.send(address, { kind: 'notCarried', life, guest: number, call: command.call, isLost: true });
-    // Reinsert the guest at the end, so that less recently active guests are evicted first.
+    const forwarder = life === this.life ? this.#forwarders.get(number) : undefined;
+    if (forwarder === undefined || (forwarder.life ??= command.life) !== command.life)
+      return this.effects.send(address, { kind: 'notCarried', life, forwarderId: number, call: command.call, isLost: true });
+    // Reinsert the forwarder at the end, so that less recently active forwarders are evicted first.
     this.#forwarders.delete(number);
-    this.#forwarders.set(number, guest);
+    this.#forwarders.set(number, forwarder);
     // Never lower the call number below which outcomes may be discarded: a delayed duplicate carries an older one.
-    guest.floor = Math.max(guest.floor, floor);
-    guest.sendsDeadlines ||= until !== undefined;
-    for (const [call, batch] of guest.commands) if (call + batch.calls <= guest.floor) this.#drop(guest, call, batch);
+    forwarder.floor = Math.max(forwarder.floor, floor);
+    forwarder.sendsDeadlines ||= until !== undefined;
+    for (const [call, batch] of forwarder.commands) if (call + batch.calls <= forwarder.floor) this.#drop(forwarder, call, batch);
     const { call, payloads } = command;
-    if (call + payloads.length <= guest.floor) return;
-    const batch = guest.commands.get(call);
-    if (batch?.outcomes !== undefined) return this.#sendResult(guest, number, call, batch.outcomes);
-    if (batch?.refused !== undefined) return this.#refuse(guest, number, call, batch.refused);
+    if (call + payloads.length <= forwarder.floor) return;
+    const batch = forwarder.commands.get(call);
+    if (batch?.outcomes !== undefined) return this.#sendResult(forwarder, number, call, batch.outcomes);
+    if (batch?.refused !== undefined) return this.#refuse(forwarder, number, call, batch.refused);
     if (batch !== undefined) {
       // Keep the latest deadline: a caller may be waiting again, and a delayed duplicate carries an older deadline.
       if (until !== undefined) batch.until = Math.max(until, batch.until ?? until);
       return;
     }
-    guest.commands.set(call, { calls: payloads.length, until });
+    forwarder.commands.set(call, { calls: payloads.length, until });
     this.#open.set(commandKey(command), number);
     this.proposeOrRefuse(withCopiedPayloads(command));
   }
@@ -113,23 +113,23 @@ export class ForwardedCommandHandler {
 
   onCommandEnded(command: Command, outcomes: readonly CallOutcome[]): void {
     const number = this.#removeOpen(command);
-    const guest = this.#forwarders.get(number);
-    if (guest === undefined) return;
+    const forwarder = this.#forwarders.get(number);
+    if (forwarder === undefined) return;
     const limited = withinBytes(outcomes, this.resultBytes);
     const batch = { calls: limited.length, outcomes: limited };
-    guest.commands.set(command.call, batch);
-    this.#sendResult(guest, number, command.call, limited);
+    forwarder.commands.set(command.call, batch);
+    this.#sendResult(forwarder, number, command.call, limited);
     this.#outcomeBytes += sizeOf(batch);
     this.#evictIdleForwarders();
   }
 
   /**
-   * Forgets the least recently active forwarding nodes (guests), until their number and the size of their outcomes are within the limits.
+   * Forgets the least recently active forwarding nodes, until their number and the size of their outcomes are within the limits.
    */
   #evictIdleForwarders(): void {
-    for (const [number, guest] of this.#forwarders) {
+    for (const [number, forwarder] of this.#forwarders) {
       if (this.#forwarders.size <= MAX_FORWARDING_NODES && this.#outcomeBytes <= MAX_OUTCOME_BYTES) return;
-      for (const [call, batch] of guest.commands) this.#drop(guest, call, batch);
+      for (const [call, batch] of forwarder.commands) this.#drop(forwarder, call, batch);
       this.#forwarders.delete(number);
     }
   }
@@ -145,32 +145,32 @@ export class ForwardedCommandHandler {
    */
   onAssignRefused(command: Command, isLost: boolean): void {
     const number = this.#removeOpen(command);
-    const guest = this.#forwarders.get(number);
-    if (guest === undefined) return;
+    const forwarder = this.#forwarders.get(number);
+    if (forwarder === undefined) return;
     const { call, payloads } = command;
     const refused = isLost ? 'lost' : 'declined';
-    guest.commands.set(call, { calls: payloads.length, refused });
-    this.#refuse(guest, number, call, refused);
+    forwarder.commands.set(call, { calls: payloads.length, refused });
+    this.#refuse(forwarder, number, call, refused);
   }
 
-  /** Stops tracking a forwarded command as unfinished. Returns the number of the node (guest) that forwarded it, or 0 if there is none. */
+  /** Stops tracking a forwarded command as unfinished. Returns the number of the node that forwarded it, or 0 if there is none. */
   #removeOpen(command: Command): number {
     const number = this.#open.get(commandKey(command)) ?? 0;
     this.#open.delete(commandKey(command));
     return number;
   }
 
-  #refuse({ address }: ForwardingNode, guest: number, call: number, refused: 'declined' | 'lost'): void {
-    this.effects.send(address, { kind: 'notCarried', life: this.life, guest, call, isLost: refused === 'lost' });
+  #refuse({ address }: ForwardingNode, forwarderId: number, call: number, refused: 'declined' | 'lost'): void {
+    this.effects.send(address, { kind: 'notCarried', life: this.life, forwarderId, call, isLost: refused === 'lost' });
   }
 
   #sendClock(address: Address): void {
     this.effects.send(address, { kind: 'clockIs', life: this.life, clock: clockNow(this.context) });
   }
 
-  #sendResult({ address, sendsDeadlines }: ForwardingNode, guest: number, call: number, outcomes: readonly CallOutcome[]): void {
+  #sendResult({ address, sendsDeadlines }: ForwardingNode, forwarderId: number, call: number, outcomes: readonly CallOutcome[]): void {
     if (sendsDeadlines) this.#sendClock(address);
-    this.effects.send(address, { kind: 'carried', life: this.life, guest, call, outcomes });
+    this.effects.send(address, { kind: 'carried', life: this.life, forwarderId, call, outcomes });
   }
 }
 

@@ -88,7 +88,7 @@ export class Leader implements Role<LeaderMessage> {
     this.resend();
   }
 
-  // ── calls of this node, and of guests ──────────────────────────────────────────────────────────────────────────────
+  // ── calls of this node, and of forwarders ──────────────────────────────────────────────────────────────────────────────
 
   submit(message: Submit): void {
     this.#calls.waiting.submit(message);
@@ -115,8 +115,8 @@ export class Leader implements Role<LeaderMessage> {
     else this.#calls.waiting.submit({ kind: 'submit', call: message.call });
   }
 
-  greet(_: ForwardHello, guest: Address): void {
-    if (this.#isMember) this.#forwardedCommands.onHello(guest);
+  greet(_: ForwardHello, forwarder: Address): void {
+    if (this.#isMember) this.#forwardedCommands.onHello(forwarder);
   }
 
   clockIs(message: ClockReading): void {
@@ -127,8 +127,8 @@ export class Leader implements Role<LeaderMessage> {
     this.#commandForwarder.onHelloReply(message, host);
   }
 
-  carry(message: ForwardCommand, guest: Address): void {
-    if (!this.#isFull) this.#forwardedCommands.onForward(message, guest);
+  carry(message: ForwardCommand, forwarder: Address): void {
+    if (!this.#isFull) this.#forwardedCommands.onForward(message, forwarder);
   }
 
   carried(message: ForwardResult): void {

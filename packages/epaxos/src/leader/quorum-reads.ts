@@ -7,7 +7,7 @@ import { majorityOf, type Placement } from '../placement.js';
 interface Read {
   readonly command: Command;
   /** The members that have replied. */
-  readonly told: Set<string>;
+  readonly replied: Set<string>;
   /**
    * The instances that must be executed before the read is answered: those that touch its keys, merged from the acceptors' replies so far.
    */
@@ -36,7 +36,7 @@ export class QuorumReads {
   }
 
   start(command: Command): void {
-    const read: Read = { command, told: new Set(), dependencies: emptyPrefixes(this.placement.members.length) };
+    const read: Read = { command, replied: new Set(), dependencies: emptyPrefixes(this.placement.members.length) };
     this.#reads.set(readKey(command), read);
     const [oldest] = this.#reads.keys();
     if (this.#reads.size > this.maxInFlight && oldest !== undefined) this.#reads.delete(oldest);
@@ -44,13 +44,13 @@ export class QuorumReads {
   }
 
   /** Records an acceptor's reply. Once a majority has replied, returns the read with the instances that must be executed before it. */
-  onReply({ life, call, dependencies }: DependencyReply, { node }: Address): Omit<Read, 'told'> | undefined {
+  onReply({ life, call, dependencies }: DependencyReply, { node }: Address): Omit<Read, 'replied'> | undefined {
     const key = readKey({ life, call });
     const read = this.#reads.get(key);
     if (read === undefined) return undefined;
-    read.told.add(node);
+    read.replied.add(node);
     read.dependencies = union(read.dependencies, dependencies);
-    if (read.told.size < majorityOf(this.placement.members.length)) return undefined;
+    if (read.replied.size < majorityOf(this.placement.members.length)) return undefined;
     this.#reads.delete(key);
     return read;
   }
@@ -62,9 +62,9 @@ export class QuorumReads {
       else this.#sendQuery(read);
   }
 
-  #sendQuery({ command: { life, call, classes }, told }: Read): void {
+  #sendQuery({ command: { life, call, classes }, replied }: Read): void {
     for (const acceptor of this.#acceptors)
-      if (!told.has(acceptor.node)) this.effects.send(acceptor, { kind: 'survey', life, call, classes });
+      if (!replied.has(acceptor.node)) this.effects.send(acceptor, { kind: 'survey', life, call, classes });
   }
 }
 

@@ -1,7 +1,7 @@
 import { majority } from '@synod/core';
 import type { ChooseEvent } from '@synod/core/consensus';
 import { agreement, oneValuePerBallot, oneVote, promiseMonotone, safeAt, voteGuard } from '@synod/core/internal/simulation';
-import type { AcceptorEvidence, Invariant, Observer, Told } from '@synod/core/simulation';
+import type { AcceptorEvidence, AcceptorReply, Invariant, Observer } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { SAFE_AT_VOTES } from '../history/text-patterns.js';
 import { isTextEvent } from './merge-traces.js';
@@ -19,9 +19,9 @@ const CHECKED_PROTOCOLS = ['multi-paxos', 'fast-paxos', 'synod'];
 const SYNTHETIC_KIND = 'heard';
 const evidence: AcceptorEvidence = {
   acceptor: 'acceptor',
-  hearers: [],
+  receiverRoles: [],
   kinds: [SYNTHETIC_KIND],
-  told: (message) => (message.kind === SYNTHETIC_KIND ? (message as unknown as Told) : undefined),
+  replyIn: (message) => (message.kind === SYNTHETIC_KIND ? (message as unknown as AcceptorReply) : undefined),
   began: () => ({ promised: { round: 0, node: '' }, votes: [], truncatedBelow: 0 }),
 };
 

@@ -72,7 +72,7 @@ export class ServerState {
     // id for a local one.
     if (this.cluster !== undefined) this.#lastId = randomInt(1, 2 ** 20) * 2 ** 32;
     this.pubsub = new PubSub(this.cluster);
-    backend.listeners?.hearers.add((channel, message) => this.pubsub.deliver(channel, message));
+    backend.listeners?.receiverRoles.add((channel, message) => this.pubsub.deliver(channel, message));
     if (backend.listeners !== undefined) backend.listeners.hasClients = () => this.sessions.size > 0;
     const { heldBytes = clientBytesWithin(backend.memory) } = settings;
     this.memoryLimit = new ClientMemoryLimit(() => Array.from(this.sessions, ({ connection }) => connection), heldBytes);

@@ -144,7 +144,7 @@ export class Databases {
     if (this.#published.length === 0) return;
     const published = this.#published;
     this.#published = [];
-    for (const [channel, message] of published) for (const listener of this.audience.hearers) listener(channel, message);
+    for (const [channel, message] of published) for (const listener of this.audience.receiverRoles) listener(channel, message);
   }
 
   swap(one: number, other: number): void {

@@ -7,7 +7,7 @@ export type MessageListener = (channel: string, message: string) => void;
 export class LocalListeners {
   /** The clients that are blocked on keys. */
   readonly awaited = new BlockedClients();
-  readonly hearers = new Set<MessageListener>();
+  readonly receiverRoles = new Set<MessageListener>();
   /** Returns true if a client is connected to this node. It may block, subscribe, or publish, which counts subscribers in this replica. */
   hasClients = (): boolean => false;
 }

@@ -97,7 +97,7 @@ export const epaxosMutants: readonly Mutant[] = [
     name: 'epaxos-read-asks-too-few',
     protocol,
     file: `${dir}/leader/quorum-reads.ts`,
-    find: 'read.told.size < majorityOf(this.placement.members.length)',
+    find: 'read.replied.size < majorityOf(this.placement.members.length)',
     replace: 'false',
     breaks: 'a read collects its dependencies from a majority',
   },

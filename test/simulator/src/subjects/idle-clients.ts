@@ -5,7 +5,7 @@ import type { Coverage } from '@synod/core/simulation';
 const timed = (name: string, role: string, kind: string): Coverage => ({
   name,
   overhears: [role],
-  watch: (seen) => ({ traces: [], hears: [kind], received: () => seen() }),
+  watch: (seen) => ({ traces: [], messageKinds: [kind], received: () => seen() }),
 });
 
 /** A node has enough callers to delay commands for batching. */

@@ -79,7 +79,7 @@ const firstAfterIdle = (name: string, now: () => number, matches: (seq: unknown)
     const repliedAt = new Map<string, number>();
     return {
       traces: ['request'],
-      hears: ['reply'],
+      messageKinds: ['reply'],
       booted: (node) => void repliedAt.delete(node),
       received: ({ to }) => void repliedAt.set(to.node, now()),
       traced: (node, event) => {

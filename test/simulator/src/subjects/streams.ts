@@ -15,7 +15,7 @@ const lowerThresholds = decorate(
 const received = (role: string, kind: string): Coverage => ({
   name: kind,
   overhears: [role],
-  watch: (seen) => ({ traces: [], hears: [kind], received: () => seen() }),
+  watch: (seen) => ({ traces: [], messageKinds: [kind], received: () => seen() }),
 });
 
 /** The situations of spare acceptors and of batched execution. */

@@ -15,7 +15,7 @@ export interface Placement extends InitialMembers {
    * The learners that receive the acceptors' votes directly: all of them, or only the distinguished ones, depending on the `learning`
    * option.
    */
-  readonly told: readonly string[];
+  readonly voteReceivers: readonly string[];
   /** True if votes go to all learners, including any added by a reconfiguration. */
   readonly notifiesAllLearners: boolean;
 }
@@ -33,7 +33,7 @@ export const placementOf = (
     proposers: topology.playing('proposer'),
     acceptors,
     learners,
-    told: learning === 'all' ? learners : learning.distinguished,
+    voteReceivers: learning === 'all' ? learners : learning.distinguished,
     notifiesAllLearners: learning === 'all',
     quorum: quorumsOf(acceptors, rule),
     began: topology,

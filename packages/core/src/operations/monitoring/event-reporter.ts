@@ -30,7 +30,7 @@ const REFUSAL_WINDOW_MS = 60_000;
 interface Outage {
   readonly since: number;
   reason: string;
-  told: boolean;
+  isReported: boolean;
   /** Time at which the next report of this outage is due. */
   next: number;
   pause: number;
@@ -102,20 +102,20 @@ export class EventReporter implements NodeEventSink {
     const outage = this.#outages.get(group);
     if (reason === undefined) {
       this.#outages.delete(group);
-      if (outage?.told) this.#reportOutage({ event: 'available', group, seconds: secondsOf(now - outage.since) });
+      if (outage?.isReported) this.#reportOutage({ event: 'available', group, seconds: secondsOf(now - outage.since) });
     } else if (outage === undefined) {
       this.#outages.set(group, {
         since: now,
         reason,
-        told: false,
+        isReported: false,
         next: now + OUTAGE_REPORT_DELAY_MS,
         pause: INITIAL_REPORT_INTERVAL_MS,
       });
     } else {
-      if (outage.told && outage.reason !== reason) outage.next = Math.min(outage.next, now + OUTAGE_REPORT_DELAY_MS);
+      if (outage.isReported && outage.reason !== reason) outage.next = Math.min(outage.next, now + OUTAGE_REPORT_DELAY_MS);
       outage.reason = reason;
       if (now < outage.next) return;
-      outage.told = true;
+      outage.isReported = true;
       outage.next = now + outage.pause;
       outage.pause = Math.min(2 * outage.pause, MAX_REPORT_INTERVAL_MS);
       const details = { group, cause, reason, seconds: secondsOf(now - outage.since) };

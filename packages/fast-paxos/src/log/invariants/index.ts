@@ -29,11 +29,11 @@ export interface FastPaxosInvariantsOptions {
  */
 const evidence: AcceptorEvidence = {
   ...multiPaxosEvidence,
-  hearers: ['leader', 'learner'],
+  receiverRoles: ['leader', 'learner'],
   kinds: [...multiPaxosEvidence.kinds, 'fastAccepted'],
-  told: (message) => {
+  replyIn: (message) => {
     const said = message as FastMessage;
-    if (said.kind !== 'fastAccepted') return multiPaxosEvidence.told(message);
+    if (said.kind !== 'fastAccepted') return multiPaxosEvidence.replyIn(message);
     return { ballot: said.at, first: said.first, count: said.entries.length };
   },
 };

@@ -29,7 +29,7 @@ export const recordedChosen: Invariant = {
     };
     return {
       traces: ['choose', 'apply'],
-      hears: ['resume'],
+      messageKinds: ['resume'],
       traced: (_, traced) => {
         const event = traced as ConsensusEvent;
         if (event.event === 'apply') onChosen(event.slot, event.entry);

@@ -130,7 +130,7 @@ export class QueryExecutor {
     return outcomeWithin(this.options.resultBytes, outcome) ?? answerTooLarge(outcome, this.options.resultBytes);
   }
 
-  #isReady({ index, told: quorumRead, isSequential }: Pick<Query, 'index' | 'told' | 'isSequential'>): boolean {
+  #isReady({ index, quorumRead, isSequential }: Pick<Query, 'index' | 'quorumRead' | 'isSequential'>): boolean {
     if (!this.replica.health.isTrusted || this.isPaused()) return false;
     // Hold the query until the replica has executed all slots below the read index. For a quorum read, those include every slot in which
     // the quorum has voted.
@@ -139,7 +139,7 @@ export class QueryExecutor {
     return isSequential === true || this.isReadable(index);
   }
 
-  #isObsolete({ told: quorumRead }: Query): boolean {
+  #isObsolete({ quorumRead }: Query): boolean {
     // Drop a quorum read if the log has since decided on a newer configuration, whose acceptors may have chosen more. The proposer falls
     // back to the leader.
     // Spec rule "readByQuorum: no later era is decided below that slot"
@@ -172,7 +172,7 @@ export class QueryExecutor {
     const key = readKeyOf(query);
     const held = this.#waiting.get(key)?.query;
     // Keep the lowest index, but prefer a leader's to a quorum's, which the log may never reach.
-    if (held !== undefined && held.told === undefined && (query.told !== undefined || held.index <= query.index)) return;
+    if (held !== undefined && held.quorumRead === undefined && (query.quorumRead !== undefined || held.index <= query.index)) return;
     this.#stopWaiting(key);
     const bytes = sizeOfQueries(query);
     const share = query.unprovenSince === undefined ? 1 : 1 / 2;
@@ -199,7 +199,7 @@ export class QueryExecutor {
    * time slice of its own.
    */
   #run(read: ReceivedRead, startedAt: number): boolean {
-    const { id, queries, told: quorumRead, timeoutMs } = read.query;
+    const { id, queries, quorumRead, timeoutMs } = read.query;
     const { resultBytes } = this.options;
     if (quorumRead !== undefined && this.context.tracing) this.#trace(id, quorumRead);
     let outcomes: Outcome[] = [];

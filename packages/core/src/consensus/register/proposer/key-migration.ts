@@ -34,7 +34,7 @@ interface ListingProgress {
   readonly voter: string;
   readonly list: number;
   /** Number of keys received so far from this acceptor's listing, which is also the offset of the next page to request. */
-  readonly told: number;
+  readonly received: number;
   readonly all: number;
 }
 
@@ -69,7 +69,7 @@ class MigrationState {
 
   /** The old acceptors that have listed all their keys. */
   get fullyListed(): ReadonlySet<string> {
-    return new Set([...this.sources.values()].filter(({ told, all }) => told === all).map(({ voter }) => voter));
+    return new Set([...this.sources.values()].filter(({ received, all }) => received === all).map(({ voter }) => voter));
   }
 
   get written(): number {
@@ -124,9 +124,9 @@ export class KeyMigration {
     if (migration === undefined || migration.nonce !== nonce) return;
     const progress = migration.sources.get(node);
     // Accept only the next page of the acceptor's key listing. If the listing's id has changed, as after a restart, expect offset 0 again.
-    const received = progress?.list === list ? progress.told : 0;
+    const received = progress?.list === list ? progress.received : 0;
     if (from !== received) return;
-    migration.sources.set(node, { voter: voterKey(node, by), list, told: received + keys.length, all });
+    migration.sources.set(node, { voter: voterKey(node, by), list, received: received + keys.length, all });
     for (const key of keys) {
       if (migration.found.has(key)) continue;
       migration.found.add(key);
@@ -171,7 +171,7 @@ export class KeyMigration {
   }
 
   #askForKeys({ term, nonce, sources }: MigrationState, node: string): void {
-    const { list = 0, told: received = 0 } = sources.get(node) ?? {};
+    const { list = 0, received = 0 } = sources.get(node) ?? {};
     this.effects.send(this.context.address('acceptor', node), { kind: 'list', nonce, term: term.number, list, from: received });
   }
 

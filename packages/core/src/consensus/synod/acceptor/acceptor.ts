@@ -26,7 +26,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#members = new InheritedMembership(placement);
     this.#voter = new DurableVoter(context, effects, placement, retry, this.#members);
     this.admission = this.#voter.admission;
-    this.#learners = placement.told.map((node) => context.address('learner', node));
+    this.#learners = placement.voteReceivers.map((node) => context.address('learner', node));
   }
 
   start(): void {

@@ -51,7 +51,7 @@ export class Learner implements Role<LearnerMessage> {
     private readonly placement: Placement,
     { retry }: Pick<SynodOptions, 'retry'>,
   ) {
-    const { told, learners, proposers } = placement;
+    const { voteReceivers, learners, proposers } = placement;
     const { self, random } = context;
     this.#members = new InheritedMembership(placement);
     this.#proposerHint = new ProposerSelector(self.node, proposers, random);
@@ -61,7 +61,7 @@ export class Learner implements Role<LearnerMessage> {
       belief: { setHint: (node) => this.#proposerHint.setHint(node), next: () => this.#proposerHint.next() },
       pauses: new BackOff(2 * retry, MAX_BACKOFF_FACTOR * retry, random),
     });
-    this.#otherLearners = told.includes(self.node) ? learners.filter((node) => !told.includes(node)) : [];
+    this.#otherLearners = voteReceivers.includes(self.node) ? learners.filter((node) => !voteReceivers.includes(node)) : [];
   }
 
   start(): void {

@@ -13,11 +13,11 @@ export interface AcceptorEvidence {
   /**
    * The names of the roles to which acceptors send their promises and votes. The checkers observe the messages that these roles receive.
    */
-  readonly hearers: readonly string[];
+  readonly receiverRoles: readonly string[];
   /** The kinds of the messages that carry the acceptor's promises and votes. */
   readonly kinds: readonly string[];
   /** Returns the promise and votes that an acceptor reports in this message, or undefined if there are none. */
-  told(message: Message): Told | undefined;
+  replyIn(message: Message): AcceptorReply | undefined;
   /** Returns the state that an acceptor recovers from this data. */
   began(recovered: RecoveredRole): Memory;
 }
@@ -26,7 +26,7 @@ export interface AcceptorEvidence {
  * The content of an acceptor's reply: it has promised `ballot` and, if `first` and `count` are given, voted at that ballot in `count`
  * consecutive slots starting at `first`.
  */
-export interface Told {
+export interface AcceptorReply {
   readonly ballot: Step;
   readonly first?: number;
   readonly count?: number;

@@ -1,5 +1,5 @@
 import type { Ballot } from '../../../consensus/ballot.js';
-import type { Told } from './acceptor-evidence.js';
+import type { AcceptorReply } from './acceptor-evidence.js';
 
 /**
  * Maps a node to the key under which checkers track an acceptor's promises and votes. With membership changes, the key is the ID of its
@@ -9,7 +9,7 @@ export interface Owners {
   /** Returns the key of the acceptor that runs on the node now, with its current data directory. */
   present(node: string): string;
   /** Returns the key of the acceptor that sent this report under the node's name. */
-  author(node: string, reply: Told): string;
+  author(node: string, reply: AcceptorReply): string;
   /**
    * Returns the checkers' key for the acceptor that may vote as `node` at `ballot`. A node that lost its disk counts as a different
    * acceptor.

@@ -16,7 +16,7 @@ import { VoteHistory } from './vote-history.js';
  */
 export const agreement = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'Agreement',
-  overhears: evidence.hearers,
+  overhears: evidence.receiverRoles,
   watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new Agreement(new VoteHistory(acceptors), evidence, report)),
 });
 
@@ -28,7 +28,7 @@ interface ChosenEntry {
 
 class Agreement implements Observer {
   readonly traces = ['vote', 'choose', 'apply', 'truncate'];
-  readonly hears: readonly string[];
+  readonly messageKinds: readonly string[];
   readonly #chosen = new Map<number, ChosenEntry>();
   #below = 0;
 
@@ -37,11 +37,11 @@ class Agreement implements Observer {
     private readonly evidence: AcceptorEvidence,
     private readonly report: Report,
   ) {
-    this.hears = evidence.kinds;
+    this.messageKinds = evidence.kinds;
   }
 
   received({ from, message }: Envelope): void {
-    this.history.receiveChosen(from.node, this.evidence.told(message), (slot, { entry, digest }) =>
+    this.history.receiveChosen(from.node, this.evidence.replyIn(message), (slot, { entry, digest }) =>
       this.#checkChosen(slot, entry, digest, 'a quorum voted for'),
     );
   }

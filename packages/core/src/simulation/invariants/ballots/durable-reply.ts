@@ -18,7 +18,7 @@ import { VoteHistory } from './vote-history.js';
  */
 export const durableReply = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'DurableReply',
-  overhears: evidence.hearers,
+  overhears: evidence.receiverRoles,
   recalls: [evidence.acceptor],
   watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new DurableReply(new VoteHistory(acceptors), evidence, report)),
 });
@@ -37,7 +37,7 @@ interface ObservedReplies {
 
 class DurableReply implements Observer {
   readonly traces = ['promise', 'vote', 'truncate'];
-  readonly hears: readonly string[];
+  readonly messageKinds: readonly string[];
   readonly #owners: Owners;
   readonly #replies = new Map<string, ObservedReplies>();
   readonly #lost = new Set<string>();
@@ -50,12 +50,12 @@ class DurableReply implements Observer {
     private readonly evidence: AcceptorEvidence,
     private readonly report: Report,
   ) {
-    this.hears = evidence.kinds;
+    this.messageKinds = evidence.kinds;
     this.#owners = history.acceptors.owners;
   }
 
   received({ from: { node }, message }: Envelope): void {
-    const reply = this.evidence.told(message);
+    const reply = this.evidence.replyIn(message);
     if (reply === undefined) return;
     const { ballot, first, count } = reply;
     const observed = this.#repliesOf(this.#owners.author(node, reply));

@@ -14,13 +14,13 @@ import { VoteHistory } from './vote-history.js';
  */
 export const learnSound = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'LearnSound',
-  overhears: evidence.hearers,
+  overhears: evidence.receiverRoles,
   watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new LearnSound(new VoteHistory(acceptors), evidence, report)),
 });
 
 class LearnSound implements Observer {
   readonly traces = ['vote', 'apply', 'truncate'];
-  readonly hears: readonly string[];
+  readonly messageKinds: readonly string[];
   /** By slot, the digest of the chosen entry. Never dropped, because a learner may lag far behind the acceptors' truncation point. */
   readonly #chosen: number[] = [];
 
@@ -29,11 +29,11 @@ class LearnSound implements Observer {
     private readonly evidence: AcceptorEvidence,
     private readonly report: Report,
   ) {
-    this.hears = evidence.kinds;
+    this.messageKinds = evidence.kinds;
   }
 
   received({ from, message }: Envelope): void {
-    this.history.receiveChosen(from.node, this.evidence.told(message), (slot, { digest }) => {
+    this.history.receiveChosen(from.node, this.evidence.replyIn(message), (slot, { digest }) => {
       this.#chosen[slot] ??= digest;
     });
   }
@@ -51,7 +51,7 @@ class LearnSound implements Observer {
         const { slot, entry } = event;
         if (this.#chosen[slot] !== digestOnce(entry))
           this.report(
-            `${node} executed ${describeEntry(entry)} in slot ${slot}, where it was not chosen: no ${this.evidence.hearers.join(' or ')} had received a quorum of votes for it`,
+            `${node} executed ${describeEntry(entry)} in slot ${slot}, where it was not chosen: no ${this.evidence.receiverRoles.join(' or ')} had received a quorum of votes for it`,
           );
         break;
       }

@@ -8,7 +8,7 @@ import { EntryType } from '../../../replication/log/entry.js';
 import { membershipAfter } from '../../../replication/log/member-entries.js';
 import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership.js';
 import type { Topology } from '../../../wiring/topology.js';
-import type { Told } from './acceptor-evidence.js';
+import type { AcceptorReply } from './acceptor-evidence.js';
 import { BY_NAME, type Owners } from './acceptor-identity.js';
 import { AcceptorSets } from './acceptor-sets.js';
 
@@ -120,7 +120,7 @@ export class MembershipTracker implements Owners {
     return this.#currentGenerations.get(node) ?? node;
   }
 
-  author(node: string, { ballot, by }: Told): string {
+  author(node: string, { ballot, by }: AcceptorReply): string {
     return by === undefined ? this.listed(node, ballot) : this.#resolveGeneration(node, by);
   }
 

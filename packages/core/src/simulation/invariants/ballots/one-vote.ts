@@ -17,24 +17,24 @@ import { VoteHistory } from './vote-history.js';
  */
 export const oneVote = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'OneVote',
-  overhears: evidence.hearers,
+  overhears: evidence.receiverRoles,
   recalls: [evidence.acceptor],
   watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new OneVote(new VoteHistory(acceptors), evidence, report)),
 });
 
 class OneVote implements Observer {
   readonly traces = ['vote', 'truncate'];
-  readonly hears: readonly string[];
+  readonly messageKinds: readonly string[];
   constructor(
     private readonly history: VoteHistory,
     private readonly evidence: AcceptorEvidence,
     private readonly report: Report,
   ) {
-    this.hears = evidence.kinds;
+    this.messageKinds = evidence.kinds;
   }
 
   received({ from, message }: Envelope): void {
-    this.history.receive(from.node, this.evidence.told(message));
+    this.history.receive(from.node, this.evidence.replyIn(message));
   }
 
   recovered({ node, role }: Address, recovered: RecoveredRole): void {

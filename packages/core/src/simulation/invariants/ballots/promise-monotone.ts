@@ -13,7 +13,7 @@ import { PromiseTracker } from './promise-tracker.js';
  */
 export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'PromiseMonotone',
-  overhears: evidence.hearers,
+  overhears: evidence.receiverRoles,
   recalls: [evidence.acceptor],
   watch: (report) =>
     promiseOwnerObserver(changes, (owners) => {
@@ -27,10 +27,10 @@ export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMe
           const memory = promiseTracker.onRecovered(actor, recovered);
           if (memory === undefined) return;
           regressions.delete(actor.node);
-          const { told, lost } = promiseTracker.currentPromisesOf(actor.node);
-          if (lost || compareBallots(memory.promised, told) >= 0) return;
+          const { reported, lost } = promiseTracker.currentPromisesOf(actor.node);
+          if (lost || compareBallots(memory.promised, reported) >= 0) return;
           const description = `restarted having promised ${formatBallot(memory.promised)}`;
-          regressions.set(actor.node, `${actor.node} reported ballot ${formatBallot(told)}, but ${description}`);
+          regressions.set(actor.node, `${actor.node} reported ballot ${formatBallot(reported)}, but ${description}`);
         },
         traced: (node, traced) => {
           const { event, ballot } = traced as PromiseEvent | VoteEvent;

@@ -13,7 +13,7 @@ export interface BindingPromises {
    */
   promised: Ballot;
   /** The highest promise that others have received from the acceptor. It binds all its incarnations. */
-  told: Ballot;
+  reported: Ballot;
   /** True if the acceptor lost its disk after others had received a promise. It must never promise or vote again under its name. */
   lost: boolean;
   /**
@@ -38,7 +38,7 @@ export class PromiseTracker {
    */
   get observer(): Observer {
     return {
-      hears: this.evidence.kinds,
+      messageKinds: this.evidence.kinds,
       received: (envelope) => this.onReceived(envelope),
       wiped: (node) => this.wipe(node),
       recovered: (actor, recovered) => {
@@ -61,22 +61,23 @@ export class PromiseTracker {
 
   #promisesOf(owner: string): BindingPromises {
     let promises = this.#promises.get(owner);
-    if (promises === undefined) this.#promises.set(owner, (promises = { promised: NO_BALLOT, told: NO_BALLOT, lost: false, wiped: false }));
+    if (promises === undefined)
+      this.#promises.set(owner, (promises = { promised: NO_BALLOT, reported: NO_BALLOT, lost: false, wiped: false }));
     return promises;
   }
 
   onReceived({ from, message }: Envelope): void {
-    const reply = this.evidence.told(message);
+    const reply = this.evidence.replyIn(message);
     if (reply === undefined) return;
     const promises = this.#promisesOf(this.owners.author(from.node, reply));
     if (promises.wiped && compareBallots(reply.ballot, promises.promised) > 0) promises.lost = true;
-    if (compareBallots(reply.ballot, promises.told) > 0) promises.told = reply.ballot;
+    if (compareBallots(reply.ballot, promises.reported) > 0) promises.reported = reply.ballot;
   }
 
   /** Returns the human-readable reason why the acceptor must not promise or vote at `ballot`, or undefined if it may. */
   refusalReason(node: string, ballot: Ballot): string | undefined {
-    const { promised, told, lost } = this.currentPromisesOf(node);
-    if (lost) return `though its disk was lost after it had reported ${formatBallot(told)}`;
+    const { promised, reported, lost } = this.currentPromisesOf(node);
+    if (lost) return `though its disk was lost after it had reported ${formatBallot(reported)}`;
     return compareBallots(ballot, promised) < 0 ? `after it had promised ${formatBallot(promised)}` : undefined;
   }
 
@@ -90,7 +91,7 @@ export class PromiseTracker {
     const promises = this.currentPromisesOf(node);
     promises.wiped = true;
     promises.promised = NO_BALLOT;
-    if (compareBallots(promises.told, NO_BALLOT) > 0) promises.lost = true;
+    if (compareBallots(promises.reported, NO_BALLOT) > 0) promises.lost = true;
   }
 
   /**
@@ -101,7 +102,7 @@ export class PromiseTracker {
     if (role !== this.evidence.acceptor) return undefined;
     const memory = this.evidence.began(recovered);
     const promises = this.currentPromisesOf(node);
-    promises.promised = higherBallot(memory.promised, promises.told);
+    promises.promised = higherBallot(memory.promised, promises.reported);
     return memory;
   }
 }

@@ -22,14 +22,14 @@ import { type Proposal, VoteHistory } from './vote-history.js';
  */
 export const safeAt = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'SafeAt',
-  overhears: evidence.hearers,
+  overhears: evidence.receiverRoles,
   recalls: [evidence.acceptor],
   watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new SafeAt(new VoteHistory(acceptors), evidence, report)),
 });
 
 class SafeAt implements Observer {
   readonly traces = ['propose', 'vote', 'truncate'];
-  readonly hears: readonly string[];
+  readonly messageKinds: readonly string[];
   readonly #promiseTracker: PromiseTracker;
 
   constructor(
@@ -37,13 +37,13 @@ class SafeAt implements Observer {
     private readonly evidence: AcceptorEvidence,
     private readonly report: Report,
   ) {
-    this.hears = evidence.kinds;
+    this.messageKinds = evidence.kinds;
     this.#promiseTracker = new PromiseTracker(evidence, history.acceptors.owners);
   }
 
   received(envelope: Envelope): void {
     this.#promiseTracker.onReceived(envelope);
-    this.history.receive(envelope.from.node, this.evidence.told(envelope.message));
+    this.history.receive(envelope.from.node, this.evidence.replyIn(envelope.message));
   }
 
   wiped(node: string): void {
@@ -55,7 +55,7 @@ class SafeAt implements Observer {
     const promises = this.#promiseTracker.currentPromisesOf(actor.node);
     if (memory === undefined || promises.lost) return;
     // Treat a promise recovered from disk like one that a leader has received: it is durable, so no crash can release the acceptor from it.
-    promises.told = higherBallot(promises.told, memory.promised);
+    promises.reported = higherBallot(promises.reported, memory.promised);
     this.history.onRecovered(actor.node, memory);
   }
 
@@ -102,13 +102,13 @@ class SafeAt implements Observer {
     for (const one of this.history.proposalsIn(slot)) {
       const order = compareSteps(one.ballot, ballot);
       if (order === 0) voted |= one.votes;
-      else if (order > 0) voted |= one.told;
+      else if (order > 0) voted |= one.reported;
     }
     let free = 0;
     const { acceptors } = this.history;
     for (const node of acceptors.votersAt(ballot)) {
       const promises = this.#promiseTracker.promisesAtBallot(node, ballot);
-      if (!promises.lost && compareBallots(promises.told, ballot) <= 0) free |= acceptors.bitOf(node);
+      if (!promises.lost && compareBallots(promises.reported, ballot) <= 0) free |= acceptors.bitOf(node);
     }
     return free & ~voted;
   }

@@ -11,7 +11,7 @@ import { PromiseTracker } from './promise-tracker.js';
  */
 export const voteGuard = (evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'VoteGuard',
-  overhears: evidence.hearers,
+  overhears: evidence.receiverRoles,
   recalls: [evidence.acceptor],
   watch: (report) =>
     promiseOwnerObserver(changes, (owners) => {

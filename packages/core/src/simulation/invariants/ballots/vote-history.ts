@@ -1,7 +1,7 @@
 import { compareSteps, type Step, sameStep } from '../../../consensus/ballot.js';
 import type { VoteEvent } from '../../../consensus/trace-events.js';
 import type { Entry } from '../../../replication/log/entry.js';
-import type { Memory, Told } from './acceptor-evidence.js';
+import type { AcceptorReply, Memory } from './acceptor-evidence.js';
 import type { AcceptorSets } from './acceptor-sets.js';
 import { digestsOf } from './entry-digests.js';
 
@@ -15,7 +15,7 @@ export interface Proposal {
   /** Bitmask of the acceptors that voted for the entry, excluding votes that were lost in a crash before another role received them. */
   votes: number;
   /** Bitmask of the acceptors whose vote for the entry another role has received. */
-  told: number;
+  reported: number;
 }
 
 type VoteVisitor = (slot: number, proposal: Proposal) => void;
@@ -57,7 +57,7 @@ export class VoteHistory {
 
   /** Records that `node` proposed `entry` for `slot` at `ballot`, and returns the new proposal, which has no votes yet. */
   add(node: string, ballot: Step, slot: number, entry: Entry, digest: number): Proposal {
-    const proposal: Proposal = { ballot, entry, digest, node, votes: 0, told: 0 };
+    const proposal: Proposal = { ballot, entry, digest, node, votes: 0, reported: 0 };
     if (slot < this.#below) return proposal;
     const proposals = this.#slots.get(slot);
     if (proposals === undefined) this.#slots.set(slot, [proposal]);
@@ -85,7 +85,7 @@ export class VoteHistory {
     const voter = this.acceptors.bitOf(node);
     this.vote(node, event, (slot, vote) => {
       for (const other of this.proposalsIn(slot))
-        if (other !== vote && (other.told & voter) === 0 && sameStep(other.ballot, vote.ballot)) other.votes &= ~voter;
+        if (other !== vote && (other.reported & voter) === 0 && sameStep(other.ballot, vote.ballot)) other.votes &= ~voter;
     });
   }
 
@@ -93,7 +93,7 @@ export class VoteHistory {
    * Marks the votes in the reply of acceptor `node` as received by another role. Calls `each` for every such vote that this history has
    * recorded.
    */
-  receive(node: string, reply: Told | undefined, each?: VoteVisitor): void {
+  receive(node: string, reply: AcceptorReply | undefined, each?: VoteVisitor): void {
     if (reply?.first === undefined || reply.count === undefined) return;
     const { ballot, first, count } = reply;
     for (let slot = first; slot < first + count; slot++) {
@@ -105,9 +105,9 @@ export class VoteHistory {
   /**
    * Like `receive`, but calls `each` only for proposals whose votes have been received from a phase-2 quorum, so that their value is chosen.
    */
-  receiveChosen(node: string, reply: Told | undefined, each: VoteVisitor): void {
+  receiveChosen(node: string, reply: AcceptorReply | undefined, each: VoteVisitor): void {
     this.receive(node, reply, (slot, vote) => {
-      if (this.acceptors.isPhase2(vote.told, vote.ballot)) each(slot, vote);
+      if (this.acceptors.isPhase2(vote.reported, vote.ballot)) each(slot, vote);
     });
   }
 
@@ -122,7 +122,7 @@ export class VoteHistory {
     for (let i = proposals.length - 1; i >= 0; i--) {
       const one = proposals[i] as Proposal;
       if ((one.votes & voter) === 0 || !sameStep(one.ballot, ballot)) continue;
-      one.told |= voter;
+      one.reported |= voter;
       return one;
     }
     return undefined;
@@ -137,7 +137,7 @@ export class VoteHistory {
       if (slot < truncatedBelow) continue;
       const last = found.get(slot);
       for (const one of proposals)
-        if ((one.told & voter) === 0 && (last === undefined || compareSteps(last, one.ballot) < 0)) one.votes &= ~voter;
+        if ((one.reported & voter) === 0 && (last === undefined || compareSteps(last, one.ballot) < 0)) one.votes &= ~voter;
     }
   }
 

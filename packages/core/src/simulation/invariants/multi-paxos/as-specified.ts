@@ -42,7 +42,7 @@ import {
 } from '../../../specification/multi-paxos/specification.js';
 import type { Specification } from '../../../specification/specification.js';
 import { TraceValidator } from '../../../specification/trace-validator.js';
-import type { AcceptorEvidence, Told } from '../ballots/acceptor-evidence.js';
+import type { AcceptorEvidence, AcceptorReply } from '../ballots/acceptor-evidence.js';
 import { authors, BY_NAME, type Owners } from '../ballots/acceptor-identity.js';
 import { digestOnce, digestsOf } from '../ballots/entry-digests.js';
 import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
@@ -75,7 +75,7 @@ export const asSpecified = (
   by: Specified = MULTI_PAXOS,
 ): Invariant => ({
   name: 'AsSpecified',
-  overhears: evidence.hearers,
+  overhears: evidence.receiverRoles,
   recalls: [evidence.acceptor],
   watch: (report) => {
     if (changes === undefined) return new AsSpecified(by, () => quorum, BY_NAME, evidence, report);
@@ -96,7 +96,7 @@ const STEPS = [
 
 class AsSpecified implements Observer {
   readonly traces: readonly string[];
-  readonly hears: readonly string[];
+  readonly messageKinds: readonly string[];
   readonly #traceValidator: TraceValidator<State, Steps>;
   /** By acceptor, the highest promise that other roles have received from it. */
   readonly #receivedPromises = new Map<string, Ballot>();
@@ -132,7 +132,7 @@ class AsSpecified implements Observer {
     private readonly members?: MembershipTracker,
   ) {
     this.traces = [...STEPS, ...by.steps];
-    this.hears = evidence.kinds;
+    this.messageKinds = evidence.kinds;
     this.#traceValidator = new TraceValidator(by.specification(electorate));
   }
 
@@ -157,7 +157,7 @@ class AsSpecified implements Observer {
   }
 
   received({ from: { node }, message }: Envelope): void {
-    const reply = this.evidence.told(message);
+    const reply = this.evidence.replyIn(message);
     if (reply === undefined) return;
     const at = this.owners.author(node, reply);
     this.#receivedPromises.set(at, higherBallot(reply.ballot, this.#receivedPromises.get(at) ?? NO_BALLOT));
@@ -210,7 +210,7 @@ class AsSpecified implements Observer {
    * Adds the votes in a reply of acceptor `at` back to the specification's state, if they were removed as lost. A reply that was in flight
    * when the acceptor's disk was lost or rolled back proves that they were cast.
    */
-  #reinstateVotes(at: string, { ballot, first = 0, count = 0 }: Told): void {
+  #reinstateVotes(at: string, { ballot, first = 0, count = 0 }: AcceptorReply): void {
     if (this.#rolledBack.size === 0) return;
     const { slots } = this.#traceValidator.state;
     for (let slot = first; slot < first + count; slot++) {

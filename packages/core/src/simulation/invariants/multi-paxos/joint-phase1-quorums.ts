@@ -13,7 +13,7 @@ import { type ChangingMembers, following, MembershipTracker } from '../ballots/m
  */
 export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence): Invariant => ({
   name: 'ErasCovered',
-  overhears: evidence.hearers,
+  overhears: evidence.receiverRoles,
   recalls: [evidence.acceptor],
   watch: (report) => {
     const members = new MembershipTracker(changes);
@@ -28,9 +28,9 @@ export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence
     };
     return following(members, {
       traces: ['propose', 'vote', 'lead'],
-      hears: ['promise'],
+      messageKinds: ['promise'],
       received: ({ from: { node }, message }) => {
-        const reply = evidence.told(message);
+        const reply = evidence.replyIn(message);
         if (reply === undefined) return;
         const name = ballotName(reply.ballot);
         let by = promised.get(name);

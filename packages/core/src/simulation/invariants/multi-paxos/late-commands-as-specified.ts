@@ -57,7 +57,7 @@ interface LeaderTenure {
 
 class LateCommandsAsSpecified implements Observer {
   readonly traces = ['lead', 'send batch', 'ask outcome', 'propose', 'choose', 'never happened'];
-  readonly hears = ['synod:leaderTimeInOffice', 'synod:deadlineMissed'];
+  readonly messageKinds = ['synod:leaderTimeInOffice', 'synod:deadlineMissed'];
   readonly #ballots = new BallotNumbers();
   readonly #tenures = new Map<string, LeaderTenure>();
   /**

@@ -134,7 +134,7 @@ interface LeaderTenure {
 
 class LogTimeAsSpecified implements Observer {
   readonly traces = ['promise', 'lead', 'propose', 'vote', 'choose'];
-  readonly hears = ['synod:resyncLogTime', 'prepare'];
+  readonly messageKinds = ['synod:resyncLogTime', 'prepare'];
   readonly #acceptors = new Map<string, ObservedAcceptor>();
   /** The promises that the checker has observed, with their clock readings, by ballot and then by acceptor. */
   readonly #promises = new Map<string, Map<string, ObservedPromise>>();

@@ -41,7 +41,7 @@ interface Key {
   /** The key's values, by version. */
   readonly values: Map<number, Value>;
   /** By acceptor, the highest promise that other nodes have received. A crash cannot roll that back. */
-  readonly told: Map<string, Ballot>;
+  readonly reported: Map<string, Ballot>;
   /**
    * After this key is deleted, the ballot at or below which a proposer may no longer propose for it. Keyed by the proposer and its age,
    * which counts how often it has had to drop its state for a deleted key.
@@ -51,7 +51,7 @@ interface Key {
 
 class AsSpecified implements TermObserver {
   readonly traces = ['promise', 'propose', 'vote', 'choose', 'fence', 'erase', 'end'];
-  readonly hears = ['promise', 'accepted'];
+  readonly messageKinds = ['promise', 'accepted'];
   readonly #keys = new Map<string, Key>();
   /** The latest term (phase of a membership change) that has started. */
   #term = 0;
@@ -66,13 +66,13 @@ class AsSpecified implements TermObserver {
 
   received({ from: { node }, message }: Envelope): void {
     const reply = message as Promised | Accepted;
-    const { told } = this.#stateOf(reply.key);
+    const { reported } = this.#stateOf(reply.key);
     const at =
       reply.kind === 'promise'
         ? this.owners.author(node, { ...reply, by: reply.by ?? FOUNDER_GENERATION })
         : this.owners.listed(node, reply.ballot);
     const ballot = reply.kind === 'accepted' ? higherBallot(reply.ballot, reply.next) : reply.ballot;
-    told.set(at, higherBallot(ballot, told.get(at) ?? NO_BALLOT));
+    reported.set(at, higherBallot(ballot, reported.get(at) ?? NO_BALLOT));
   }
 
   recovered({ node, role }: Address, recovered: RecoveredRole): void {
@@ -81,12 +81,12 @@ class AsSpecified implements TermObserver {
     const { registers, members } = recoverAcceptor(recovered);
     const term = members?.least ?? 0;
     this.#ended.set(at, term);
-    for (const [name, { follower, values, told }] of this.#keys) {
+    for (const [name, { follower, values, reported }] of this.#keys) {
       const { promised, accepted, state } = registers.get(name) ?? NO_REGISTER;
       const value = values.get(decodeState(state).version) ?? EMPTY_VALUE;
       follower.state.acceptors[at] = {
         ...acceptorOf(follower.state, at),
-        promised: higherBallot(promised, told.get(at) ?? NO_BALLOT),
+        promised: higherBallot(promised, reported.get(at) ?? NO_BALLOT),
         voted: { ballot: accepted, value },
         term,
       };
@@ -148,7 +148,7 @@ class AsSpecified implements TermObserver {
       const upTo = keyState.forgotten.get(`${node} ${age}`);
       return upTo === undefined ? [] : [[node, upTo] as const];
     });
-    keyState.told.delete(at);
+    keyState.reported.delete(at);
     this.#takeStep(node, key, 'erase', { at, ballot, forgotten: Object.fromEntries(forgotten) });
   }
 
@@ -163,7 +163,7 @@ class AsSpecified implements TermObserver {
       const validator = new TraceValidator(registerSpecification(this.electorate));
       validator.state.term = this.#term;
       for (const [at, term] of this.#ended) validator.take('end', { at, term });
-      this.#keys.set(name, (key = { follower: validator, values: new Map(), told: new Map(), forgotten: new Map() }));
+      this.#keys.set(name, (key = { follower: validator, values: new Map(), reported: new Map(), forgotten: new Map() }));
     }
     return key;
   }

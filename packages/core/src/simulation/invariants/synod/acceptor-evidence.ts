@@ -4,14 +4,14 @@ import { NO_BALLOT, sameBallot } from '../../../consensus/ballot.js';
 import { recoverAcceptor } from '../../../consensus/synod/acceptor/acceptor-log.js';
 import type { SynodMessage } from '../../../consensus/synod/messages.js';
 import { entryOf, SLOT } from '../../../consensus/synod/trace-helpers.js';
-import type { AcceptorEvidence, Memory, Told } from '../ballots/acceptor-evidence.js';
+import type { AcceptorEvidence, AcceptorReply, Memory } from '../ballots/acceptor-evidence.js';
 
 /** Extracts promises and votes from the messages and stored data of the Synod's acceptors, for the invariant checkers. */
 export const evidence: AcceptorEvidence = {
   acceptor: 'acceptor',
-  hearers: ['proposer', 'learner'],
+  receiverRoles: ['proposer', 'learner'],
   kinds: ['accepted', 'promise'],
-  told: (message: Message): Told | undefined => {
+  replyIn: (message: Message): AcceptorReply | undefined => {
     const typed = message as SynodMessage;
     if (typed.kind === 'promise') return { ballot: typed.ballot };
     return typed.kind === 'accepted' ? { ballot: typed.ballot, first: SLOT, count: 1 } : undefined;

@@ -21,7 +21,7 @@ import { evidence } from './acceptor-evidence.js';
 /** AsSpecified: every step that the roles take is allowed in that state by the Synod's specification (`../../../specification/synod/specification.ts`). */
 export const asSpecified = (members: QuorumSystem | DependentGroupOptions): Invariant => ({
   name: 'AsSpecified',
-  overhears: evidence.hearers,
+  overhears: evidence.receiverRoles,
   recalls: [evidence.acceptor],
   watch: (report) =>
     'log' in members
@@ -31,7 +31,7 @@ export const asSpecified = (members: QuorumSystem | DependentGroupOptions): Inva
 
 class AsSpecified implements TermObserver {
   readonly traces = ['promise', 'lead', 'propose', 'vote', 'choose'];
-  readonly hears = evidence.kinds;
+  readonly messageKinds = evidence.kinds;
   readonly #specification: Specification<State, Steps>;
   readonly #traceValidator: TraceValidator<State, Steps>;
   /** The acceptors' promises and votes that some other role has received. No crash can roll these back. */

@@ -81,8 +81,8 @@ describe('a read by quorum', () => {
     t.changeMembers('A', { add: ['D'] });
     t.runFor(5000);
     for (const era of [0, 1]) {
-      const told = { by: new Set(['A', 'C']), era, promised: NO_BALLOT };
-      t.trigger('B', 'learner', { kind: 'query', origin: 'B', id: era, index: 0, queries: [], told } as Query);
+      const quorumRead = { by: new Set(['A', 'C']), era, promised: NO_BALLOT };
+      t.trigger('B', 'learner', { kind: 'query', origin: 'B', id: era, index: 0, queries: [], quorumRead } as Query);
     }
     expect(t.traced.filter(({ event }) => event === 'read by quorum')).toMatchObject([{ era: 1 }]);
   });
@@ -92,7 +92,7 @@ describe('a read by quorum', () => {
     reads.start([call()]);
     const [[, { id }]] = sent as unknown as [[string, LogEndRequest]];
     for (const node of ['A', 'C']) reads.onLogEnd({ kind: 'synod:logEndResponse', id, end: 3, promised: NO_BALLOT }, node);
-    expect(sent.at(-1)).toMatchObject(['B', { kind: 'query', index: 3, told: { by: new Set(['A', 'C']) } }]);
+    expect(sent.at(-1)).toMatchObject(['B', { kind: 'query', index: 3, quorumRead: { by: new Set(['A', 'C']) } }]);
   });
 
   test('waits for the highest slot in which a queried acceptor has voted, regardless of the order of the replies', () => {

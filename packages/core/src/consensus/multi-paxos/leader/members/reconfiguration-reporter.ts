@@ -7,7 +7,7 @@ const SLOW_RECONFIGURATION_MS = 1000;
 
 /** Reports to operators the condition that a slow reconfiguration is waiting for. */
 export class ReconfigurationReporter {
-  #waits: { readonly what: string; readonly since: number; told: boolean } | undefined;
+  #waits: { readonly what: string; readonly since: number; isReported: boolean } | undefined;
 
   constructor(
     private readonly context: Pick<ActorContext, 'now'>,
@@ -22,9 +22,9 @@ export class ReconfigurationReporter {
     // Strip the numbers from the reason for waiting, so that a changing count of missing slots does not look like a new reason.
     const what = waitsFor?.replace(/\d+/g, '');
     const now = this.context.now();
-    if (this.#waits?.what !== what) this.#waits = what === undefined ? undefined : { what, since: now, told: false };
-    if (waitsFor === undefined || this.#waits?.told !== false || now - this.#waits.since < SLOW_RECONFIGURATION_MS) return;
-    this.#waits.told = true;
+    if (this.#waits?.what !== what) this.#waits = what === undefined ? undefined : { what, since: now, isReported: false };
+    if (waitsFor === undefined || this.#waits?.isReported !== false || now - this.#waits.since < SLOW_RECONFIGURATION_MS) return;
+    this.#waits.isReported = true;
     emitEvent(this.effects, { event: 'change waits', reason: waitsFor });
   }
 }
