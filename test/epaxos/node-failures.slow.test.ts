@@ -155,9 +155,9 @@ test('a node stops resending an expired read, and still resends other reads', ()
 test('a node resends a forwarded read until it is answered', () => {
   const s = new Schedule('A,B,C').sendBetween('C', 'A', 'leader', { kind: 'greet' });
   const [greeted] = s.take(({ message }) => message.kind === 'greeted').map(({ message }) => message as ForwardHelloReply);
-  const { life, forwarderId } = greeted as ForwardHelloReply;
-  const command: Command = { type: 'read', classes: [1], life: 7, call: 8, time: 0, payloads: [new Uint8Array(0)] };
-  s.sendBetween<ForwardCommand>('C', 'A', 'leader', { kind: 'carry', life, forwarderId, floor: 8, command })
+  const { incarnation, forwarderId } = greeted as ForwardHelloReply;
+  const command: Command = { type: 'read', classes: [1], incarnation: 7, call: 8, time: 0, payloads: [new Uint8Array(0)] };
+  s.sendBetween<ForwardCommand>('C', 'A', 'leader', { kind: 'carry', incarnation, forwarderId, floor: 8, command })
     .lose()
     .fire('A', 'resend', 'leader');
   expect(s.onWire()).toContain('A→B.acceptor survey');

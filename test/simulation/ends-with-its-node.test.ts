@@ -27,7 +27,7 @@ const violationsOf = (readAt: number, held: readonly string[] = []): readonly st
   const read = operation('r1', 'a', 'length');
   observer.invoked?.(read);
   observer.answered?.({ ...read, outcome: 'done', result: 0 });
-  observer.applied?.({ node: 'a', life: 1, slot: 0, time: 0, op: 'x', position: 0, digest: 0 });
+  observer.applied?.({ node: 'a', incarnation: 1, slot: 0, time: 0, op: 'x', position: 0, digest: 0 });
   observer.converged?.();
   return violations;
 };

@@ -10,8 +10,9 @@ const watch = () => {
   const replica = (node: string): Lists => {
     observer.booted?.(node, 1);
     return new Lists({
-      applied: ({ index: slot, time }, op, position, digest) => observer.applied?.({ node, life: 1, slot, time, op, position, digest }),
-      restored: (ops, digest) => observer.restored?.({ node, life: 1, ops, digest }),
+      applied: ({ index: slot, time }, op, position, digest) =>
+        observer.applied?.({ node, incarnation: 1, slot, time, op, position, digest }),
+      restored: (ops, digest) => observer.restored?.({ node, incarnation: 1, ops, digest }),
     });
   };
   const operation = (id: string, op: string, key: string): Operation => ({

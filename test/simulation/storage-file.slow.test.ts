@@ -145,13 +145,13 @@ class Life {
 const run = (seeds: number, wrap: (disk: Disk) => Disk = (disk) => disk) => {
   const total = { opened: 0, records: 0, lost: 0, kept: 0, checkpoints: 0, interrupted: 0 };
   for (let seed = FIRST_SEED; seed < FIRST_SEED + seeds; seed++) {
-    const life = new Life(seed, wrap);
+    const incarnation = new Life(seed, wrap);
     try {
-      for (let i = 0; i < 12; i++) life.runOnce();
+      for (let i = 0; i < 12; i++) incarnation.runOnce();
     } catch (error) {
       throw new Error(`seed ${seed}: ${error}`, { cause: error });
     }
-    for (const key of Object.keys(total) as (keyof typeof total)[]) total[key] += life.counts[key];
+    for (const key of Object.keys(total) as (keyof typeof total)[]) total[key] += incarnation.counts[key];
   }
   return total;
 };

@@ -36,9 +36,9 @@ const runStream = (subject: Subject<unknown>, seed: number, reads: number) => {
     ...STREAM,
     seed,
     plan: planFaults(new SeededRandom(seed).split('plan'), { ...STREAM, ...FAULT_TIMING }),
-    group: (life: NodeParts) => {
-      Object.assign(life.scheduler, { defer: (work: () => void) => void life.scheduler.schedule(work) });
-      return subject.group(life);
+    group: (incarnation: NodeParts) => {
+      Object.assign(incarnation.scheduler, { defer: (work: () => void) => void incarnation.scheduler.schedule(work) });
+      return subject.group(incarnation);
     },
     workload: listWorkload(reads) as Subject<unknown>['workload'],
     coverage: streamCoverage,

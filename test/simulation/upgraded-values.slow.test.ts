@@ -94,9 +94,9 @@ test.each(PROTOCOLS)(
         duration: 3000,
         clients: 3,
         topology,
-        group: ({ id, life }) => {
-          if (id === 'a') restarts = life - 1;
-          return group('counters', protocol(isLate && id === 'a' && life === 1 ? 'never' : 'automatic'));
+        group: ({ id, incarnation }) => {
+          if (id === 'a') restarts = incarnation - 1;
+          return group('counters', protocol(isLate && id === 'a' && incarnation === 1 ? 'never' : 'automatic'));
         },
         storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
         workload: workload(isLate ? 0 : 150),

@@ -17,7 +17,7 @@ export const machine = { apply: () => 0, query: () => 0, restore: () => {}, snap
 export const commandsOf = (names: string): readonly Command[] =>
   [...names].map((name) => ({
     type: 'command',
-    life: name.charCodeAt(0),
+    incarnation: name.charCodeAt(0),
     number: 1,
     floor: 1,
     since: 0,

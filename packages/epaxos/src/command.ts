@@ -7,7 +7,7 @@ export interface Command {
   /** The keys that the batch touches, hashed into buckets (key classes). They determine which batches interfere. */
   readonly classes: readonly number[];
   /** Identifies the run (incarnation) of the leader that created the batch. */
-  readonly life: number;
+  readonly incarnation: number;
   /** The number that the leader gave to the batch's first call. The other calls follow consecutively. */
   readonly call: number;
   /** The originating leader's wall clock time, in ms since the epoch. */
@@ -23,7 +23,7 @@ export interface Command {
  */
 const TYPES = ['no-op', 'command', 'query', 'read', 'upgrade'] as const;
 
-export const NO_OP: Command = { type: 'no-op', classes: [], life: 0, call: 0, time: 0, payloads: [] };
+export const NO_OP: Command = { type: 'no-op', classes: [], incarnation: 0, call: 0, time: 0, payloads: [] };
 
 /**
  * The command that upgrades a state machine defined with `replicated` or `state` to data format 8. It interferes with everything, so all
@@ -41,14 +41,14 @@ export const classesField = fields.list(fields.u32, 4);
 export const commandField = fields.structure<Command>({
   type: fields.oneOf(...TYPES),
   classes: classesField,
-  life: fields.index,
+  incarnation: fields.index,
   call: fields.index,
   time: fields.index,
   payloads: fields.list(fields.blob, 4),
 });
 
 /** Returns true if both are the same batch of client calls: they have the same type, originating process run and first call number. */
-export const sameCommand = (a: Command, b: Command): boolean => a.type === b.type && a.life === b.life && a.call === b.call;
+export const sameCommand = (a: Command, b: Command): boolean => a.type === b.type && a.incarnation === b.incarnation && a.call === b.call;
 
 /** Returns the command with copied payloads. Decoded payloads are views into their frame, and would keep the whole frame in memory. */
 export const withCopiedPayloads = (command: Command): Command => ({

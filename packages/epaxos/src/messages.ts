@@ -51,7 +51,7 @@ export interface Prepare {
  */
 export interface DependencyQuery {
   readonly kind: 'survey';
-  readonly life: number;
+  readonly incarnation: number;
   readonly call: number;
   readonly classes: readonly number[];
 }
@@ -139,7 +139,7 @@ export interface BallotRefused {
  */
 export interface DependencyReply {
   readonly kind: 'surveyed';
-  readonly life: number;
+  readonly incarnation: number;
   readonly call: number;
   readonly dependencies: Prefixes;
 }
@@ -201,7 +201,7 @@ export interface ForwardHello {
  */
 export interface ClockReading {
   readonly kind: 'clockIs';
-  readonly life: number;
+  readonly incarnation: number;
   readonly clock: number;
 }
 /**
@@ -210,7 +210,7 @@ export interface ClockReading {
  */
 export interface ForwardHelloReply {
   readonly kind: 'greeted';
-  readonly life: number;
+  readonly incarnation: number;
   readonly forwarderId: number;
 }
 /**
@@ -219,7 +219,7 @@ export interface ForwardHelloReply {
  */
 export interface ForwardCommand {
   readonly kind: 'carry';
-  readonly life: number;
+  readonly incarnation: number;
   readonly forwarderId: number;
   readonly floor: number;
   readonly command: Command;
@@ -231,7 +231,7 @@ export interface ForwardCommand {
 }
 export interface ForwardResult {
   readonly kind: 'carried';
-  readonly life: number;
+  readonly incarnation: number;
   readonly forwarderId: number;
   readonly call: number;
   readonly outcomes: readonly CallOutcome[];
@@ -242,7 +242,7 @@ export interface ForwardResult {
  */
 export interface ForwardRefused {
   readonly kind: 'notCarried';
-  readonly life: number;
+  readonly incarnation: number;
   readonly forwarderId: number;
   readonly call: number;
   readonly isLost: boolean;

@@ -33,8 +33,8 @@ import {
 const instanceAndBallot = { instance: fields.index, ballot: fields.index };
 export const prefixesField = fields.list(fields.index, 8);
 const decision = { instance: fields.index, command: commandField, dependencies: prefixesField };
-const reads = { life: fields.index, call: fields.index };
-const carry = { life: fields.index, forwarderId: fields.index, floor: fields.index, command: commandField };
+const reads = { incarnation: fields.index, call: fields.index };
+const carry = { incarnation: fields.index, forwarderId: fields.index, floor: fields.index, command: commandField };
 /** No-ops and upgrades come only from a member's acceptor. The headroom is for key classes and dependencies. */
 const carryChecks = {
   isValidFrom: (_: string, { command }: Pick<ForwardCommand, 'command'>): boolean => command.type !== 'no-op' && command.type !== 'upgrade',
@@ -82,16 +82,16 @@ export const leaderWire: WireMessages<
   refused: fields.message<BallotRefused>('refused', { instance: fields.index, promised: fields.index }),
   surveyed: fields.message<DependencyReply>('surveyed', { ...reads, dependencies: prefixesField }),
   greet: fields.message<ForwardHello>('greet', {}),
-  greeted: fields.message<ForwardHelloReply>('greeted', { life: fields.index, forwarderId: fields.index }),
+  greeted: fields.message<ForwardHelloReply>('greeted', { incarnation: fields.index, forwarderId: fields.index }),
   carry: { ...fields.message<Omit<ForwardCommand, 'until'>>('carry', carry), ...carryChecks },
   carried: fields.message<ForwardResult>('carried', {
-    life: fields.index,
+    incarnation: fields.index,
     forwarderId: fields.index,
     call: fields.index,
     outcomes: outcomesField,
   }),
   notCarried: fields.message<ForwardRefused>('notCarried', {
-    life: fields.index,
+    incarnation: fields.index,
     forwarderId: fields.index,
     call: fields.index,
     isLost: fields.flag,
@@ -103,7 +103,7 @@ export const leaderWire: WireMessages<
  * `fields.since(15, …)`.
  */
 export const laterLeaderWire = {
-  clockIs: fields.since(7, fields.message<ClockReading>('clockIs', { life: fields.index, clock: fields.index })),
+  clockIs: fields.since(7, fields.message<ClockReading>('clockIs', { incarnation: fields.index, clock: fields.index })),
   carry: fields.since(
     7,
     fields.newForm<ForwardCommand>(

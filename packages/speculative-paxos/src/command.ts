@@ -12,7 +12,7 @@ export interface Command extends LoggedEntry {
  * it with the same id, so their logs have the same hash. Earlier releases cannot decode its type, so they never execute the commands after
  * it.
  */
-export const UPGRADE: Command = { type: 'upgrade', life: 0, number: 0, floor: 0, since: 0, origin: '', time: 0, payloads: [] };
+export const UPGRADE: Command = { type: 'upgrade', incarnation: 0, number: 0, floor: 0, since: 0, origin: '', time: 0, payloads: [] };
 
 /** Returns the upgrade of a new group, which records an initial state. Logs that start with different states get different hashes. */
 export const upgradeFrom = (initial: readonly Uint8Array[]): Command => ({
@@ -23,7 +23,7 @@ export const upgradeFrom = (initial: readonly Uint8Array[]): Command => ({
 
 export const commandField = fields.structure<Command>({
   type: fields.oneOf('command', 'query', 'upgrade'),
-  life: fields.index,
+  incarnation: fields.index,
   number: fields.index,
   floor: fields.index,
   since: fields.index,
@@ -33,8 +33,8 @@ export const commandField = fields.structure<Command>({
 });
 export const commandsField = fields.list(commandField, 46);
 
-/** Returns a command's unique id in the log, which consists of its proposer's incarnation (`life`) and its number. */
-export const nameOf = ({ life, number }: Pick<Command, 'life' | 'number'>): string => `${life}:${number}`;
+/** Returns a command's unique id in the log, which consists of its proposer's incarnation and its number. */
+export const nameOf = ({ incarnation, number }: Pick<Command, 'incarnation' | 'number'>): string => `${incarnation}:${number}`;
 
 /** Returns the command with copied payloads. Decoded payloads are views of their frame, and would keep all of it in memory. */
 export const withCopiedPayloads = (command: Command): Command => ({

@@ -64,7 +64,7 @@ export interface HelloReply {
  */
 export interface Executed {
   readonly kind: 'executed';
-  readonly life: number;
+  readonly incarnation: number;
   readonly number: number;
   readonly view: number;
   readonly slot: number;

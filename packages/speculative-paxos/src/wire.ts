@@ -88,7 +88,7 @@ export const acceptorWire: WireMessages<
 export const proposerWire: WireMessages<HelloReply | Executed> = {
   greeted: fields.message<HelloReply>('greeted', { view: fields.index, chosen: fields.index }),
   executed: fields.message<Executed>('executed', {
-    life: fields.index,
+    incarnation: fields.index,
     number: fields.index,
     view: fields.index,
     slot: fields.index,

@@ -45,7 +45,7 @@ export class RoleBench {
       now: () => this.now,
       wallClock: () => this.now,
       lag: () => this.lagMs,
-      lastHeartbeat: (other) => (this.alive.includes(other) ? { life: 1, at: this.now } : undefined),
+      lastHeartbeat: (other) => (this.alive.includes(other) ? { incarnation: 1, at: this.now } : undefined),
       address: (otherRole, other = node) => addressOf(other, otherRole),
     };
   }

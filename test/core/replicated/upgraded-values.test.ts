@@ -235,7 +235,7 @@ describe('a speculative log', () => {
     );
     const codecs = codecsOf(accounts);
     const entry = (number: number, type: LoggedEntry['type'], name = 'x'): LoggedEntry => {
-      return { type, life: 1, number, floor: 0, since: 0, time: 0, payloads: [codecs.command.encode(name).slice()] };
+      return { type, incarnation: 1, number, floor: 0, since: 0, time: 0, payloads: [codecs.command.encode(name).slice()] };
     };
     return { accounts, entry, executor: new LogExecutor(accounts, codecs, 1000) };
   };
@@ -245,7 +245,7 @@ describe('a speculative log', () => {
     const undos = [entry(1, 'command'), entry(2, 'upgrade'), entry(3, 'command'), entry(4, 'command', 'missing')].map((one) =>
       executor.runSpeculatively(one),
     );
-    expect(executor.sessions.outcomesOf({ life: 1, number: 4 })).toMatchObject([{ outcome: 'threw' }]);
+    expect(executor.sessions.outcomesOf({ incarnation: 1, number: 4 })).toMatchObject([{ outcome: 'threw' }]);
     const seen = undos.reverse().map((undo) => {
       undo();
       return [accounts.query('x'), executor.isUpgraded];

@@ -29,15 +29,15 @@ class Greeter implements Partial<Node> {
   }
 
   start$(): Observable<never> {
-    const { id, scheduler, random, transport, life, disk } = this.parts;
-    from(disk.open(`life ${life}`, 'create')).subscribe();
+    const { id, scheduler, random, transport, incarnation, disk } = this.parts;
+    from(disk.open(`life ${incarnation}`, 'create')).subscribe();
     from(transport.start()).subscribe();
     transport.inbound$.subscribe((frame) => {
       this.log.push(`${scheduler.parent.now()} ${id} heard ${frame.join()}`);
       this.trace$.next({ at: scheduler.now(), node: id, event: 'heard' });
     });
     timer(0, random.between(5, 15), scheduler).subscribe((i) => {
-      for (const peer of NODES) if (peer !== id) transport.send(peer, Uint8Array.of(id.charCodeAt(0), life, i & 255));
+      for (const peer of NODES) if (peer !== id) transport.send(peer, Uint8Array.of(id.charCodeAt(0), incarnation, i & 255));
     });
     return EMPTY;
   }
@@ -97,7 +97,7 @@ describe('a world', () => {
     world.runFor(100);
     expect(log.some((line) => line.includes('a heard 98,2'))).toBe(true);
     expect([...world.host('b').disk.names.keys()]).toEqual(['life 1', 'life 2']);
-    expect(greeters.get('b')?.parts.life).toBe(2);
+    expect(greeters.get('b')?.parts.incarnation).toBe(2);
   });
 
   test('keeps a paused node silent during its pause', () => {

@@ -15,10 +15,10 @@ import { Schedule } from '../schedule.js';
 
 const DONE = [{ outcome: 'done', value: new Uint8Array(0) }] as const;
 
-const commandOf = (life: number, call: number): Command => ({
+const commandOf = (incarnation: number, call: number): Command => ({
   type: 'command',
   classes: [1],
-  life,
+  incarnation,
   call,
   time: 0,
   payloads: [new Uint8Array(1)],
@@ -34,10 +34,12 @@ const hosting = (resultBytes = 1024) => {
     if (effect.effect === 'send') sent.push(effect.message);
   };
   const clock = { time: 0, now: () => clock.time };
-  const guests = new ForwardedCommandHandler(clock, new Effects(record), 7, resultBytes, ({ life, call }) => led.push(`${life}.${call}`));
+  const guests = new ForwardedCommandHandler(clock, new Effects(record), 7, resultBytes, ({ incarnation, call }) =>
+    led.push(`${incarnation}.${call}`),
+  );
   const greet = (): void => guests.onHello(address);
-  const carry = (call: number, { life = 9, forwarderId = 1, floor = 1, until = undefined as number | undefined } = {}): unknown => {
-    guests.onForward({ kind: 'carry', life: 7, forwarderId, floor, command: commandOf(life, call), until }, address);
+  const carry = (call: number, { incarnation = 9, forwarderId = 1, floor = 1, until = undefined as number | undefined } = {}): unknown => {
+    guests.onForward({ kind: 'carry', incarnation: 7, forwarderId, floor, command: commandOf(incarnation, call), until }, address);
     return sent.at(-1);
   };
   greet();
@@ -111,18 +113,18 @@ test('the memory for the outcomes of inactive guests is bounded', () => {
   const value = new Uint8Array(2 ** 20);
   for (let forwarderId = 1; forwarderId <= 100; forwarderId++) {
     greet();
-    carry(1, { forwarderId, life: forwarderId });
+    carry(1, { forwarderId, incarnation: forwarderId });
     guests.onCommandEnded(commandOf(forwarderId, 1), [{ outcome: 'done', value }]);
   }
-  expect(carry(1, { forwarderId: 1, life: 1 })).toMatchObject({ kind: 'notCarried', forwarderId: 1, isLost: true });
-  expect(carry(1, { forwarderId: 100, life: 100 })).toMatchObject({ kind: 'carried', forwarderId: 100 });
+  expect(carry(1, { forwarderId: 1, incarnation: 1 })).toMatchObject({ kind: 'notCarried', forwarderId: 1, isLost: true });
+  expect(carry(1, { forwarderId: 100, incarnation: 100 })).toMatchObject({ kind: 'carried', forwarderId: 100 });
 });
 
 test('a new incarnation of a guest does not receive the outcomes of the previous one, even with the same guest number', () => {
   const { guests, led, carry } = hosting();
   carry(1);
   guests.onCommandEnded(commandOf(9, 1), DONE);
-  expect(carry(1, { life: 10 })).toMatchObject({ kind: 'notCarried', forwarderId: 1, call: 1, isLost: true });
+  expect(carry(1, { incarnation: 10 })).toMatchObject({ kind: 'notCarried', forwarderId: 1, call: 1, isLost: true });
   expect(led).toEqual(['9.1']);
 });
 
@@ -135,7 +137,7 @@ test('a guest ignores outcomes that were meant for its previous incarnation', ()
     if (effect.effect === 'send' && effect.message.kind === 'carry')
       carried.push((effect.message as unknown as ForwardCommand).command.call);
   };
-  const guestOf = (life: number): CommandForwarder => {
+  const guestOf = (incarnation: number): CommandForwarder => {
     const context = {
       self: book.of('forwarderId', 'g', 'leader'),
       random: { uint32: () => 0 },
@@ -145,21 +147,21 @@ test('a guest ignores outcomes that were meant for its previous incarnation', ()
     const calls = {
       isAbandoned: () => false,
       withdrawIfMemoryFull: () => false,
-      onBatchEnded: () => ended.push(life),
+      onBatchEnded: () => ended.push(incarnation),
     } as unknown as CallBatcher;
     const hosts = new CommandForwarder(context, new Effects(record), ['forwarderId', 'host'], calls);
-    hosts.forwardOrQueue({ type: 'query', classes: [1], life, call: 1, time: 0, payloads: [new Uint8Array(1)] });
+    hosts.forwardOrQueue({ type: 'query', classes: [1], incarnation, call: 1, time: 0, payloads: [new Uint8Array(1)] });
     // Both incarnations receive the same hello reply, because it is duplicated.
-    hosts.onHelloReply({ kind: 'greeted', life: 7, forwarderId: 2 }, host);
+    hosts.onHelloReply({ kind: 'greeted', incarnation: 7, forwarderId: 2 }, host);
     return hosts;
   };
   const hosts = [guestOf(8), guestOf(9)][1] as CommandForwarder;
   const outcomes = [{ outcome: 'done', value: new Uint8Array(1) }] as const;
   const [before, now] = carried as [number, number];
-  hosts.onResult({ kind: 'carried', life: 7, forwarderId: 1, call: now, outcomes });
-  hosts.onResult({ kind: 'carried', life: 7, forwarderId: 2, call: before, outcomes });
+  hosts.onResult({ kind: 'carried', incarnation: 7, forwarderId: 1, call: now, outcomes });
+  hosts.onResult({ kind: 'carried', incarnation: 7, forwarderId: 2, call: before, outcomes });
   expect(ended).toEqual([]);
-  hosts.onResult({ kind: 'carried', life: 7, forwarderId: 2, call: now, outcomes });
+  hosts.onResult({ kind: 'carried', incarnation: 7, forwarderId: 2, call: now, outcomes });
   expect(ended).toEqual([9]);
 });
 
@@ -206,8 +208,8 @@ test("a forwarderId reads a host's clock again after possible drift, unless the 
 
   const newer = new CommandForwarder(context, effects, ['host'], calls);
   lead(newer, 1);
-  newer.onClockReading({ kind: 'clockIs', life: 7, clock: 50_000 });
-  newer.onHelloReply({ kind: 'greeted', life: 7, forwarderId: 1 }, host);
+  newer.onClockReading({ kind: 'clockIs', incarnation: 7, clock: 50_000 });
+  newer.onHelloReply({ kind: 'greeted', incarnation: 7, forwarderId: 1 }, host);
   expect(sent).toEqual(['greet', 'carry until 50900']);
   clock.time = 1000;
   expect(lead(newer, 2)).toBe('carry until 51800');
@@ -216,7 +218,7 @@ test("a forwarderId reads a host's clock again after possible drift, unless the 
 
   const older = new CommandForwarder(context, effects, ['host'], calls);
   lead(older, 1);
-  older.onHelloReply({ kind: 'greeted', life: 7, forwarderId: 1 }, host);
+  older.onHelloReply({ kind: 'greeted', incarnation: 7, forwarderId: 1 }, host);
   clock.time = 1_000_000;
   expect(lead(older, 2)).toBe('carry');
 });
@@ -224,7 +226,7 @@ test("a forwarderId reads a host's clock again after possible drift, unless the 
 describe('a guest whose host does not reply', () => {
   const book = new AddressBook(['forwarderId', 'silent', 'other']);
   /** The guest has sent a command to the first host, timed out, and then received this hello reply from the second. */
-  const after = (greeting: Pick<ForwardHelloReply, 'life' | 'forwarderId'>) => {
+  const after = (greeting: Pick<ForwardHelloReply, 'incarnation' | 'forwarderId'>) => {
     const carried: ForwardCommand[] = [];
     const record = (effect: Effect): void => {
       if (effect.effect === 'send' && effect.message.kind === 'carry') carried.push(effect.message as unknown as ForwardCommand);
@@ -250,7 +252,7 @@ describe('a guest whose host does not reply', () => {
       hosts.forwardOrQueue(commandOf(8, call));
       return carried.at(-1) as ForwardCommand;
     };
-    hosts.onHelloReply({ kind: 'greeted', life: 7, forwarderId: 1 }, book.of('silent', 'g', 'leader'));
+    hosts.onHelloReply({ kind: 'greeted', incarnation: 7, forwarderId: 1 }, book.of('silent', 'g', 'leader'));
     const first = lead(1);
     for (let i = 0; i < 5; i++) hosts.resend();
     hosts.onHelloReply({ kind: 'greeted', ...greeting }, book.of('other', 'g', 'leader'));
@@ -258,31 +260,32 @@ describe('a guest whose host does not reply', () => {
   };
 
   test('advances its floor at the next host, although a command at the first is still open', () => {
-    const { hosts, lead } = after({ life: 9, forwarderId: 1 });
+    const { hosts, lead } = after({ incarnation: 9, forwarderId: 1 });
     const { command } = lead(2);
-    hosts.onResult({ kind: 'carried', life: 9, forwarderId: 1, call: command.call, outcomes: [] });
+    hosts.onResult({ kind: 'carried', incarnation: 9, forwarderId: 1, call: command.call, outcomes: [] });
     expect(lead(3).floor).toBeGreaterThan(command.call);
   });
 
   test('forwards a refused command to another host, and reports an unknown outcome for a lost one', () => {
-    const { hosts, lead, carried, unknown } = after({ life: 9, forwarderId: 1 });
-    const refused = (call: number, isLost: boolean): void => hosts.onRefused({ kind: 'notCarried', life: 9, forwarderId: 1, call, isLost });
+    const { hosts, lead, carried, unknown } = after({ incarnation: 9, forwarderId: 1 });
+    const refused = (call: number, isLost: boolean): void =>
+      hosts.onRefused({ kind: 'notCarried', incarnation: 9, forwarderId: 1, call, isLost });
     const [second, third] = [lead(2).command, lead(3).command];
     // Refusals for another host incarnation or guest number do not apply.
-    hosts.onRefused({ kind: 'notCarried', life: 7, forwarderId: 1, call: second.call, isLost: true });
-    hosts.onRefused({ kind: 'notCarried', life: 9, forwarderId: 2, call: second.call, isLost: true });
+    hosts.onRefused({ kind: 'notCarried', incarnation: 7, forwarderId: 1, call: second.call, isLost: true });
+    hosts.onRefused({ kind: 'notCarried', incarnation: 9, forwarderId: 2, call: second.call, isLost: true });
     expect(unknown).toEqual([]);
     refused(second.call, true);
     expect(unknown).toEqual([2]);
     refused(third.call, false);
     hosts.resend();
-    hosts.onHelloReply({ kind: 'greeted', life: 11, forwarderId: 5 }, book.of('silent', 'g', 'leader'));
-    expect(carried.at(-1)).toMatchObject({ life: 11, forwarderId: 5, command: { payloads: third.payloads } });
+    hosts.onHelloReply({ kind: 'greeted', incarnation: 11, forwarderId: 5 }, book.of('silent', 'g', 'leader'));
+    expect(carried.at(-1)).toMatchObject({ incarnation: 11, forwarderId: 5, command: { payloads: third.payloads } });
     expect(unknown).toEqual([2]);
   });
 
   test('keeps its floor if the next hello reply is a duplicate from the same host', () => {
-    const { lead, first } = after({ life: 7, forwarderId: 1 });
+    const { lead, first } = after({ incarnation: 7, forwarderId: 1 });
     expect(lead(2).floor).toBe(first.command.call);
   });
 });

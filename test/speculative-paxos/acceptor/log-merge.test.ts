@@ -5,7 +5,7 @@ import type { Command } from '../../../packages/speculative-paxos/src/command.js
 
 const commandOf = (name: string): Command => ({
   type: 'command',
-  life: name.charCodeAt(0),
+  incarnation: name.charCodeAt(0),
   number: 1,
   floor: 1,
   since: 0,

@@ -36,7 +36,7 @@ test('a proposer whose session was evicted reports unknown outcomes once, and th
     node.runFor(100);
   };
   submit('first');
-  const other: Omit<Command, 'life'> = {
+  const other: Omit<Command, 'incarnation'> = {
     type: 'command',
     number: 1,
     floor: 1,
@@ -45,9 +45,9 @@ test('a proposer whose session was evicted reports unknown outcomes once, and th
     time: 0,
     payloads: [utf8.encode('other')],
   };
-  for (let life = 1; life <= 10_000; life++) {
-    node.sendFromClient('A', 'acceptor', { kind: 'request', command: { ...other, life } });
-    if (life % 1000 === 0) node.runFor(100);
+  for (let incarnation = 1; incarnation <= 10_000; incarnation++) {
+    node.sendFromClient('A', 'acceptor', { kind: 'request', command: { ...other, incarnation } });
+    if (incarnation % 1000 === 0) node.runFor(100);
   }
   submit('second', 'third');
   submit('fourth');

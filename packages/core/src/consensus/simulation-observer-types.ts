@@ -14,7 +14,7 @@ export type Crash = 'kill' | 'power cut';
 export interface Applied {
   readonly node: string;
   /** Which run of the node executed the command: 1 for its first start, and one more after each restart. */
-  readonly life: number;
+  readonly incarnation: number;
   readonly slot: number;
   /** The timestamp in ms that the command saw, taken from its log entry. */
   readonly time: number;
@@ -29,7 +29,7 @@ export interface Applied {
 /** A replica restored a snapshot: its own after a restart, or another replica's. */
 export interface Restored {
   readonly node: string;
-  readonly life: number;
+  readonly incarnation: number;
   /** All commands in the snapshot, in order. */
   readonly ops: readonly string[];
   readonly digest: number;

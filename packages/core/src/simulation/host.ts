@@ -31,7 +31,7 @@ import type { ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
 export interface NodeParts {
   readonly id: string;
   /** The incarnation number, starting at 1. */
-  readonly life: number;
+  readonly incarnation: number;
   readonly scheduler: ChildScheduler;
   readonly random: SeededRandom;
   readonly wallClock: WallClock;
@@ -178,7 +178,7 @@ export class Host {
     observers.booted(id, incarnation);
     const node = this.create({
       id,
-      life: incarnation,
+      incarnation,
       scheduler,
       random,
       wallClock: { now: () => this.clocks.day },
@@ -308,13 +308,13 @@ export class Host {
         if (!process.alive) return;
         this.replica = { count: position + 1, digest };
         trace.mix('apply', node, undefined, digest);
-        observers.applied({ node, life: incarnation, slot, time, op, position, digest });
+        observers.applied({ node, incarnation, slot, time, op, position, digest });
       },
       restored: (ops, digest) => {
         if (!process.alive) return;
         this.replica = { count: ops.length, digest };
         trace.mix('restore', node, undefined, digest);
-        observers.restored({ node, life: incarnation, ops, digest });
+        observers.restored({ node, incarnation, ops, digest });
       },
     };
   }

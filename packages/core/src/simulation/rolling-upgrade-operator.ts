@@ -16,9 +16,9 @@ export class RollingUpgradeOperator {
   readonly #upgraded = new Set<string>();
 
   /** Returns true if this incarnation of a node runs the new program. All nodes start with the old one. */
-  runsNewProgram({ id, life }: Pick<NodeParts, 'id' | 'life'>): boolean {
-    // A node's first start (`life` is 1) means that a new simulation run has begun, so reset the node to the old program.
-    if (life === 1) this.#upgraded.delete(id);
+  runsNewProgram({ id, incarnation }: Pick<NodeParts, 'id' | 'incarnation'>): boolean {
+    // A node's first start (`incarnation` is 1) means that a new simulation run has begun, so reset the node to the old program.
+    if (incarnation === 1) this.#upgraded.delete(id);
     return this.#upgraded.has(id);
   }
 

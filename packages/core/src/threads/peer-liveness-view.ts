@@ -42,7 +42,7 @@ export class PeerLivenessView {
     const last = this.#view.pulses.get(node);
     if (last === undefined) return undefined;
     const [incarnation, at, extensionMs] = last;
-    return { life: incarnation, at: aliveUntil(at, extensionMs, this.#view.busySince ?? this.now()) };
+    return { incarnation, at: aliveUntil(at, extensionMs, this.#view.busySince ?? this.now()) };
   }
 
   /** Asks the main thread for fast failure detection, because this worker has work. Rate-limited; implements `ActorContext.watchNodes`. */

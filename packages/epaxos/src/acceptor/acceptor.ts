@@ -154,12 +154,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    * Reports the instances that a read must wait for. They are durable before the reply leaves, so no read waits for an instance that is
    * lost in a crash.
    */
-  survey({ life, call, classes }: DependencyQuery, leader: Address): void {
+  survey({ incarnation, call, classes }: DependencyQuery, leader: Address): void {
     // Reply only if this acceptor may vote. Otherwise it may have lost its data, and would omit instances that the read must wait for.
     const knowsAll = this.admission.mayVote;
     if (!knowsAll) return;
     const dependencies = this.#table.interference.dependenciesOf({ type: 'query', classes });
-    this.effects.send(leader, { kind: 'surveyed', life, call, dependencies });
+    this.effects.send(leader, { kind: 'surveyed', incarnation, call, dependencies });
   }
 
   read(message: ReadWithDependencies): void {

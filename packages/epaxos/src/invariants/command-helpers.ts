@@ -9,5 +9,5 @@ export const interferes = (a: Command, b: Command): boolean =>
   interfere(a.classes, b.classes);
 
 /** Returns a human-readable description of a command. */
-export const describeCommand = ({ type, life, call }: Command): string =>
-  type === 'no-op' ? 'a no-op' : `${type} ${call} of incarnation ${life}`;
+export const describeCommand = ({ type, incarnation, call }: Command): string =>
+  type === 'no-op' ? 'a no-op' : `${type} ${call} of incarnation ${incarnation}`;

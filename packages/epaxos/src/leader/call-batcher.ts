@@ -114,7 +114,7 @@ export class CallBatcher {
     const classes = union(calls.flatMap(({ details }) => details));
     const time = Math.max(0, Math.floor(this.context.wallClock()));
     this.#lingers[type].start(call, this.context.now());
-    this.commandRoute.lead({ type, classes, life: this.incarnation, call, time, payloads: calls.map(({ payload }) => payload) });
+    this.commandRoute.lead({ type, classes, incarnation: this.incarnation, call, time, payloads: calls.map(({ payload }) => payload) });
   }
 }
 

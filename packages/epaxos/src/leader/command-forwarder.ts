@@ -10,7 +10,7 @@ import type { CallBatcher } from './call-batcher.js';
  */
 interface ForwardTarget {
   readonly address: Address;
-  readonly life: number;
+  readonly incarnation: number;
   readonly forwarderId: number;
   /**
    * The last clock reading of the member that commands are forwarded to, for converting deadlines. Undefined if it runs an older version
@@ -72,15 +72,15 @@ export class CommandForwarder {
     return this.#unsent.delete(call);
   }
 
-  onClockReading({ life, clock }: ClockReading): void {
-    this.#clock = { life, clock, at: this.context.now() };
-    if (this.#forwardTarget?.life === life) this.#forwardTarget.clock = this.#clock;
+  onClockReading({ incarnation, clock }: ClockReading): void {
+    this.#clock = { incarnation, clock, at: this.context.now() };
+    if (this.#forwardTarget?.incarnation === incarnation) this.#forwardTarget.clock = this.#clock;
   }
 
-  onHelloReply({ life, forwarderId }: ForwardHelloReply, address: Address): void {
+  onHelloReply({ incarnation, forwarderId }: ForwardHelloReply, address: Address): void {
     this.#retransmissions = 0;
     if (this.#forwardTarget !== undefined) return;
-    const host = { address, life, forwarderId, clock: this.#clock?.life === life ? this.#clock : undefined };
+    const host = { address, incarnation, forwarderId, clock: this.#clock?.incarnation === incarnation ? this.#clock : undefined };
     this.#forwardTarget = host;
     // After a withdrawal, the next member is asked, so that a new client learns before its first command whether all are full.
     for (const command of this.takeWaiting())
@@ -88,10 +88,10 @@ export class CommandForwarder {
       else this.#forward(command, host);
   }
 
-  onResult({ life, forwarderId, call, outcomes }: ForwardResult): void {
+  onResult({ incarnation, forwarderId, call, outcomes }: ForwardResult): void {
     const pending = this.#forwarded.get(call);
     // Ignore a reply meant for an earlier run of this node, or sent by a member that no longer has the command.
-    if (pending?.host.life !== life || pending.host.forwarderId !== forwarderId) return;
+    if (pending?.host.incarnation !== incarnation || pending.host.forwarderId !== forwarderId) return;
     this.#retransmissions = 0;
     this.#forwarded.delete(call);
     const { command } = pending;
@@ -102,10 +102,10 @@ export class CommandForwarder {
     );
   }
 
-  onRefused({ life, forwarderId, call, isLost }: ForwardRefused): void {
+  onRefused({ incarnation, forwarderId, call, isLost }: ForwardRefused): void {
     const pending = this.#forwarded.get(call);
     // Ignore a late refusal from a member other than the one that currently has the command.
-    if (pending?.host.life !== life || pending.host.forwarderId !== forwarderId) return;
+    if (pending?.host.incarnation !== incarnation || pending.host.forwarderId !== forwarderId) return;
     this.#forwarded.delete(call);
     const { command, host } = pending;
     if (this.#forwardTarget === host) this.#forwardTarget = undefined;
@@ -149,7 +149,7 @@ export class CommandForwarder {
    * an outcome meant for its previous run, which the member may know under the same sender id after a duplicated `ForwardHelloReply`.
    */
   #forward(command: Command, host: ForwardTarget): void {
-    const call = command.life + this.#forwardedCallCount + 1;
+    const call = command.incarnation + this.#forwardedCallCount + 1;
     this.#forwardedCallCount += command.payloads.length;
     const pending = { command, host };
     this.#forwarded.set(call, pending);
@@ -157,12 +157,12 @@ export class CommandForwarder {
   }
 
   #sendForward(call: number, { command, host }: PendingForward): void {
-    const { address, life, forwarderId, clock } = host;
+    const { address, incarnation, forwarderId, clock } = host;
     // Queries need no deadline, because they change nothing however late they run.
     const until = clock && command.type === 'command' ? remoteDeadline(clock, this.calls.latestDeadline(command)) : undefined;
     this.effects.send(address, {
       kind: 'carry',
-      life,
+      incarnation,
       forwarderId,
       floor: this.#oldestUnansweredCall(host),
       command: { ...command, call },
@@ -179,8 +179,8 @@ export class CommandForwarder {
    * Returns the number of the oldest call forwarded to this member that is still unanswered, or 0 if there is none. It is sent along with
    * commands, so that the member can discard its stored outcomes of earlier calls.
    */
-  #oldestUnansweredCall({ life, forwarderId }: ForwardTarget): number {
-    for (const [call, { host }] of this.#forwarded) if (host.life === life && host.forwarderId === forwarderId) return call;
+  #oldestUnansweredCall({ incarnation, forwarderId }: ForwardTarget): number {
+    for (const [call, { host }] of this.#forwarded) if (host.incarnation === incarnation && host.forwarderId === forwarderId) return call;
     return 0;
   }
 }

@@ -23,7 +23,7 @@ interface ForwardingNode {
    * The id of the forwarding node's process run, taken from its first command. Later commands must match it, because a duplicated
    * `ForwardHelloReply` can give a restarted node the same sender id as its previous run.
    */
-  life?: number;
+  incarnation?: number;
   /** True if the forwarding node runs a version that sends deadlines, and so understands `ClockReading` messages. */
   sendsDeadlines?: boolean;
   /** The forwarding node knows the outcomes of all calls numbered below this, so they need not be kept. */
@@ -54,11 +54,11 @@ export class ForwardedCommandHandler {
   /** Total size in bytes of the retained outcomes. */
   #outcomeBytes = 0;
 
-  /** `life` identifies this leader's incarnation. `resultBytes` is the max size of a reply. */
+  /** `incarnation` identifies this leader's incarnation. `resultBytes` is the max size of a reply. */
   constructor(
     private readonly context: Pick<ActorContext, 'now'>,
     private readonly effects: Effects<EPaxosMessage>,
-    private readonly life: number,
+    private readonly incarnation: number,
     private readonly resultBytes: number,
     private readonly lead: (command: Command) => void,
   ) {}
@@ -68,15 +68,15 @@ export class ForwardedCommandHandler {
     this.#forwarders.set(forwarderId, { address, floor: 0, commands: new Map() });
     this.#evictIdleForwarders();
     this.#sendClock(address);
-    this.effects.send(address, { kind: 'greeted', life: this.life, forwarderId });
+    this.effects.send(address, { kind: 'greeted', incarnation: this.incarnation, forwarderId });
   }
 
-  onForward({ life, forwarderId: number, floor, command, until }: ForwardCommand, address: Address): void {
+  onForward({ incarnation, forwarderId: number, floor, command, until }: ForwardCommand, address: Address): void {
     // Accept the command only if it is addressed to this run of the leader, which cannot know what an earlier run has proposed.
     // Spec rule "begin: in the life that the request names"
-    const forwarder = life === this.life ? this.#forwarders.get(number) : undefined;
-    if (forwarder === undefined || (forwarder.life ??= command.life) !== command.life)
-      return this.effects.send(address, { kind: 'notCarried', life, forwarderId: number, call: command.call, isLost: true });
+    const forwarder = incarnation === this.incarnation ? this.#forwarders.get(number) : undefined;
+    if (forwarder === undefined || (forwarder.incarnation ??= command.incarnation) !== command.incarnation)
+      return this.effects.send(address, { kind: 'notCarried', incarnation, forwarderId: number, call: command.call, isLost: true });
     // Reinsert the forwarder at the end, so that less recently active forwarders are evicted first.
     this.#forwarders.delete(number);
     this.#forwarders.set(number, forwarder);
@@ -161,17 +161,17 @@ export class ForwardedCommandHandler {
   }
 
   #refuse({ address }: ForwardingNode, forwarderId: number, call: number, refused: 'declined' | 'lost'): void {
-    this.effects.send(address, { kind: 'notCarried', life: this.life, forwarderId, call, isLost: refused === 'lost' });
+    this.effects.send(address, { kind: 'notCarried', incarnation: this.incarnation, forwarderId, call, isLost: refused === 'lost' });
   }
 
   #sendClock(address: Address): void {
-    this.effects.send(address, { kind: 'clockIs', life: this.life, clock: clockNow(this.context) });
+    this.effects.send(address, { kind: 'clockIs', incarnation: this.incarnation, clock: clockNow(this.context) });
   }
 
   #sendResult({ address, sendsDeadlines }: ForwardingNode, forwarderId: number, call: number, outcomes: readonly CallOutcome[]): void {
     if (sendsDeadlines) this.#sendClock(address);
-    this.effects.send(address, { kind: 'carried', life: this.life, forwarderId, call, outcomes });
+    this.effects.send(address, { kind: 'carried', incarnation: this.incarnation, forwarderId, call, outcomes });
   }
 }
 
-const commandKey = ({ life, call }: Command): string => `${life} ${call}`;
+const commandKey = ({ incarnation, call }: Command): string => `${incarnation} ${call}`;

@@ -232,8 +232,8 @@ export class Leader implements Role<LeaderMessage> {
     return this.#led.size >= this.options.callers || this.#attempts.isIsolated;
   }
 
-  #isOwn({ life }: Command): boolean {
-    return life === this.#incarnation;
+  #isOwn({ incarnation }: Command): boolean {
+    return incarnation === this.#incarnation;
   }
 
   #proposeOrForward(command: Command): void {

@@ -44,8 +44,8 @@ export class QuorumReads {
   }
 
   /** Records an acceptor's reply. Once a majority has replied, returns the read with the instances that must be executed before it. */
-  onReply({ life, call, dependencies }: DependencyReply, { node }: Address): Omit<Read, 'replied'> | undefined {
-    const key = readKey({ life, call });
+  onReply({ incarnation, call, dependencies }: DependencyReply, { node }: Address): Omit<Read, 'replied'> | undefined {
+    const key = readKey({ incarnation, call });
     const read = this.#reads.get(key);
     if (read === undefined) return undefined;
     read.replied.add(node);
@@ -62,10 +62,10 @@ export class QuorumReads {
       else this.#sendQuery(read);
   }
 
-  #sendQuery({ command: { life, call, classes }, replied }: Read): void {
+  #sendQuery({ command: { incarnation, call, classes }, replied }: Read): void {
     for (const acceptor of this.#acceptors)
-      if (!replied.has(acceptor.node)) this.effects.send(acceptor, { kind: 'survey', life, call, classes });
+      if (!replied.has(acceptor.node)) this.effects.send(acceptor, { kind: 'survey', incarnation, call, classes });
   }
 }
 
-const readKey = ({ life, call }: Pick<Command, 'life' | 'call'>): string => `${life} ${call}`;
+const readKey = ({ incarnation, call }: Pick<Command, 'incarnation' | 'call'>): string => `${incarnation} ${call}`;

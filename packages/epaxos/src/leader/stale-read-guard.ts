@@ -35,7 +35,7 @@ export class StaleReadGuard {
    */
   nextCatchUpRead(): Command | undefined {
     if (!this.#isAhead || this.#catchUpRead !== undefined) return undefined;
-    this.#catchUpRead = { type: 'read', classes: [WILDCARD_CLASS], life: this.incarnation, call: 0, time: 0, payloads: [] };
+    this.#catchUpRead = { type: 'read', classes: [WILDCARD_CLASS], incarnation: this.incarnation, call: 0, time: 0, payloads: [] };
     return this.#catchUpRead;
   }
 

@@ -16,8 +16,8 @@ export interface EgalitarianPaxosWorld {
 }
 
 const { freeze } = Object;
-const CONFLICTING_COMMAND: Pick<Command, 'type' | 'classes' | 'life' | 'time' | 'payloads'> = {
-  ...{ type: 'command', classes: freeze([0]), life: 0, time: 0, payloads: freeze([]) },
+const CONFLICTING_COMMAND: Pick<Command, 'type' | 'classes' | 'incarnation' | 'time' | 'payloads'> = {
+  ...{ type: 'command', classes: freeze([0]), incarnation: 0, time: 0, payloads: freeze([]) },
 };
 
 /** Creates a bounded model of Egalitarian Paxos with the given members and recoveries. */

@@ -13,13 +13,13 @@ const mix = (a: number, b: number): number => {
 };
 
 /**
- * Returns the hash of a log after a command is appended. A command is identified by its number and its proposer's incarnation (`life`),
+ * Returns the hash of a log after a command is appended. A command is identified by its number and its proposer's incarnation,
  * which is random.
  */
-const chainHash = (hash: Hash, { life, number }: Command): Hash => {
+const chainHash = (hash: Hash, { incarnation, number }: Command): Hash => {
   let low = hash >>> 0;
   let high = Math.floor(hash / 2 ** 32);
-  for (const part of [life >>> 0, Math.floor(life / 2 ** 32), number >>> 0, Math.floor(number / 2 ** 32)]) {
+  for (const part of [incarnation >>> 0, Math.floor(incarnation / 2 ** 32), number >>> 0, Math.floor(number / 2 ** 32)]) {
     low = mix(low + 0x9e3779b9, part ^ high);
     high = mix(high + 0x7f4a7c15, part ^ low);
   }
@@ -60,7 +60,7 @@ export class HashChainedLog {
     return this.#hashes[length - this.#first];
   }
 
-  slotOf(command: Pick<Command, 'life' | 'number'>): number | undefined {
+  slotOf(command: Pick<Command, 'incarnation' | 'number'>): number | undefined {
     return this.#slots.get(nameOf(command));
   }
 

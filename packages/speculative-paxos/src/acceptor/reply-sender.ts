@@ -26,17 +26,17 @@ export class ReplySender {
     if (outcomes === undefined) return;
     const byMajority = viewState.order === 'leader' || slot < viewState.began;
     const needs = slot < chosen ? 'nobody else' : byMajority ? 'majority' : 'fast quorum';
-    const { life, number, origin } = command;
+    const { incarnation, number, origin } = command;
     const hash = history.hashAt(slot + 1) as Hash;
     const proposer = this.context.address('proposer', origin);
-    this.effects.send(proposer, { kind: 'executed', life, number, view: viewState.view, slot, hash, needs, outcomes });
+    this.effects.send(proposer, { kind: 'executed', incarnation, number, view: viewState.view, slot, hash, needs, outcomes });
   }
 
   /** Sends the outcome of a command that was chosen so long ago that its slot has been truncated. */
-  sendCompactedOutcome({ life, number, origin }: Command): void {
-    const outcomes = this.log.outcomesOf({ life, number }) ?? [];
+  sendCompactedOutcome({ incarnation, number, origin }: Command): void {
+    const outcomes = this.log.outcomesOf({ incarnation, number }) ?? [];
     const proposer = this.context.address('proposer', origin);
     const { view } = this.log.viewState;
-    this.effects.send(proposer, { kind: 'executed', life, number, view, slot: 0, hash: 0, needs: 'nobody else', outcomes });
+    this.effects.send(proposer, { kind: 'executed', incarnation, number, view, slot: 0, hash: 0, needs: 'nobody else', outcomes });
   }
 }

@@ -25,7 +25,7 @@ export class SpeculativeExecution {
     return this.#executor.isUpgraded;
   }
 
-  outcomesOf(command: Pick<Command, 'life' | 'number'>): readonly CallOutcome[] | undefined {
+  outcomesOf(command: Pick<Command, 'incarnation' | 'number'>): readonly CallOutcome[] | undefined {
     return this.#executor.sessions.outcomesOf(command);
   }
 

@@ -108,7 +108,7 @@ export class SpeculativeLog {
     this.#execution.executeRemaining(this.history);
   }
 
-  outcomesOf(command: Pick<Command, 'life' | 'number'>): readonly CallOutcome[] | undefined {
+  outcomesOf(command: Pick<Command, 'incarnation' | 'number'>): readonly CallOutcome[] | undefined {
     return this.#execution.outcomesOf(command);
   }
 

@@ -87,9 +87,9 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   executed(message: Executed, { node }: Address): void {
-    const { life, number, view, slot, hash, needs, outcomes } = message;
+    const { incarnation, number, view, slot, hash, needs, outcomes } = message;
     this.#observeView(view);
-    const pending = life === this.#incarnation ? this.#pending.get(number) : undefined;
+    const pending = incarnation === this.#incarnation ? this.#pending.get(number) : undefined;
     const isLost = outcomes.some(({ outcome }) => outcome === 'lost');
     if (pending === undefined || !(isLost || outcomes.length === pending.command.payloads.length)) return;
     const by = pending.recordReply(message, node, this.placement);
@@ -132,7 +132,7 @@ export class Proposer implements Role<ProposerMessage> {
   #propose(type: Command['type'], number: number, calls: readonly Call[]): void {
     const command: Command = {
       type,
-      life: this.#incarnation,
+      incarnation: this.#incarnation,
       number,
       floor: this.#calls.floor,
       since: this.#startSlot as number,

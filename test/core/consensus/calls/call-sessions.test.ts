@@ -5,14 +5,22 @@ import { ByteReader } from '../../../../packages/core/src/encoding/byte-reader-w
 
 const MAX_SESSIONS = 10_000;
 
-const batchOf = (life: number, number: number, floor = 0, since = 0) => ({ life, number, floor, since, time: 0, payloads: [] });
+const batchOf = (incarnation: number, number: number, floor = 0, since = 0) => ({
+  incarnation,
+  number,
+  floor,
+  since,
+  time: 0,
+  payloads: [],
+});
 const outcomesOf = (byte: number): readonly CallOutcome[] => [{ outcome: 'done', value: Uint8Array.of(byte) }];
 const neverRuns = (): never => expect.unreachable('the batch was executed');
 
 /** Returns a table at its capacity, in which session `n` was last used in slot `n`. */
 const fullTable = (): CallSessions => {
   const sessions = new CallSessions();
-  for (let life = 0; life < MAX_SESSIONS; life++) sessions.run(batchOf(life, 1), life, () => outcomesOf(1));
+  for (let incarnation = 0; incarnation < MAX_SESSIONS; incarnation++)
+    sessions.run(batchOf(incarnation, 1), incarnation, () => outcomesOf(1));
   return sessions;
 };
 

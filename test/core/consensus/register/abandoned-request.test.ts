@@ -50,18 +50,18 @@ test('a change that expires while its proposer waits for promises is never propo
 test('a proposer does not start an expired request, but starts it if the caller extends the deadline', () => {
   const script = new ScriptedRegisters();
   script.now = 3000;
-  const answersTo = (life: number, until?: number): readonly Message[] => {
+  const answersTo = (incarnation: number, until?: number): readonly Message[] => {
     const request = { caller: 1, id: 1, floor: 1, patience: 5000, key: 'k', change: DELETE, query: '', argument: new Uint8Array() };
-    script.send('P1', { kind: 'request', life, until, ...request }, 'x');
+    script.send('P1', { kind: 'request', incarnation, until, ...request }, 'x');
     return script.wire.take('P1→x').map(({ message }) => message);
   };
   const notRun = [{ kind: 'clockIs', clock: 3000 }, { status: 'other life' }];
   const first = answersTo(0);
   expect(first).toMatchObject(notRun);
-  const { life } = first[1] as Reply;
-  expect(answersTo(life, 3000)).toMatchObject(notRun);
+  const { incarnation } = first[1] as Reply;
+  expect(answersTo(incarnation, 3000)).toMatchObject(notRun);
   expect(script.wire.lines()).toEqual([]);
-  expect(answersTo(life, 3001)).toEqual([]);
+  expect(answersTo(incarnation, 3001)).toEqual([]);
   expect(script.wire.lines('P1→a1')).toEqual(['P1→a1 prepare']);
 });
 
@@ -101,10 +101,10 @@ describe('a caller without a proposer', () => {
         return last();
       },
       /** Rejects the last request as meant for another incarnation of the proposer, and returns the next request. */
-      rejectAsStale: (life = INCARNATION, clock?: number): RemoteCallRequest => {
-        if (clock !== undefined) caller.clockIs({ kind: 'clockIs', life, clock }, from);
+      rejectAsStale: (incarnation = INCARNATION, clock?: number): RemoteCallRequest => {
+        if (clock !== undefined) caller.clockIs({ kind: 'clockIs', incarnation, clock }, from);
         const { caller: number, id } = last();
-        caller.reply({ kind: 'reply', caller: number, id, life, status: 'other life', result: new Uint8Array() }, from);
+        caller.reply({ kind: 'reply', caller: number, id, incarnation, status: 'other life', result: new Uint8Array() }, from);
         return last();
       },
     };
@@ -112,20 +112,20 @@ describe('a caller without a proposer', () => {
 
   test("sends its deadline in the proposer's clock once it has read that clock", () => {
     const { call, rejectAsStale } = calling();
-    expect(call(1000)).toMatchObject({ life: 0, until: undefined });
-    expect(rejectAsStale(INCARNATION, 50_000)).toMatchObject({ life: INCARNATION, until: 50_900 });
+    expect(call(1000)).toMatchObject({ incarnation: 0, until: undefined });
+    expect(rejectAsStale(INCARNATION, 50_000)).toMatchObject({ incarnation: INCARNATION, until: 50_900 });
   });
 
   test('reads the clock again after possible drift, and after a timeout', () => {
     const { at, call, look, rejectAsStale } = calling();
     call(1000);
     rejectAsStale(INCARNATION, 50_000);
-    expect(call(500)).toMatchObject({ life: INCARNATION, until: 50_450 });
+    expect(call(500)).toMatchObject({ incarnation: INCARNATION, until: 50_450 });
     at.now += 600;
-    expect(call(500)).toMatchObject({ life: 0, until: undefined });
-    expect(rejectAsStale(INCARNATION, 50_600)).toMatchObject({ life: INCARNATION, until: 51_050 });
+    expect(call(500)).toMatchObject({ incarnation: 0, until: undefined });
+    expect(rejectAsStale(INCARNATION, 50_600)).toMatchObject({ incarnation: INCARNATION, until: 51_050 });
     at.now += 200;
-    expect(look()).toMatchObject({ life: 0, until: undefined });
+    expect(look()).toMatchObject({ incarnation: 0, until: undefined });
   });
 
   test('does not resend an expired call', () => {
@@ -140,7 +140,7 @@ describe('a caller without a proposer', () => {
   test('sends a relative timeout to an older proposer, even if a previous incarnation reported its clock', () => {
     const { at, call, look, rejectAsStale } = calling();
     call(1000);
-    expect(rejectAsStale()).toMatchObject({ life: INCARNATION, patience: 1000, until: undefined });
+    expect(rejectAsStale()).toMatchObject({ incarnation: INCARNATION, patience: 1000, until: undefined });
     at.now += 1000;
     look();
     call(1000);
@@ -148,6 +148,6 @@ describe('a caller without a proposer', () => {
     at.now += 200;
     look();
     rejectAsStale(INCARNATION + 1);
-    expect(call(1000)).toMatchObject({ life: INCARNATION + 1, patience: 1000, until: undefined });
+    expect(call(1000)).toMatchObject({ incarnation: INCARNATION + 1, patience: 1000, until: undefined });
   });
 });

@@ -19,7 +19,7 @@ export const bareWorld = ({ seed = 1, nodes = ['a', 'b', 'c', 'd', 'e'], members
   /** The received frames, as `to incarnation from bytes`. */
   const received: string[] = [];
   const create = (parts: NodeParts): Node => {
-    const { id, life, transport } = parts;
+    const { id, incarnation, transport } = parts;
     lives.set(id, parts);
     const failure$ = new Subject<Error>();
     failures.set(id, failure$);
@@ -28,7 +28,7 @@ export const bareWorld = ({ seed = 1, nodes = ['a', 'b', 'c', 'd', 'e'], members
       failure$,
       trace$: NEVER,
       start$: () => {
-        transport.inbound$.subscribe((frame) => received.push(`${id}${life} ${new TextDecoder().decode(frame)}`));
+        transport.inbound$.subscribe((frame) => received.push(`${id}${incarnation} ${new TextDecoder().decode(frame)}`));
         from(transport.start()).subscribe();
         return EMPTY;
       },
@@ -43,13 +43,13 @@ export const bareWorld = ({ seed = 1, nodes = ['a', 'b', 'c', 'd', 'e'], members
   world.boot();
   const events: string[] = [];
   world.trace.sink = ({ event, node, to, operation }) => events.push(`${operation ?? event} ${node}${to ?? ''}`);
-  const life = (id: string): NodeParts => lives.get(id) as NodeParts;
+  const incarnation = (id: string): NodeParts => lives.get(id) as NodeParts;
   return {
     world,
     received,
     events,
-    life,
-    send: (sender: string, to: string, text: string) => life(sender).transport.send(to, new TextEncoder().encode(text)),
+    incarnation,
+    send: (sender: string, to: string, text: string) => incarnation(sender).transport.send(to, new TextEncoder().encode(text)),
     fail: (id: string, error: Error) => failures.get(id)?.next(error),
     /** Starts a fault, which must be applicable. */
     begin: (fault: Fault, label = 'fault'): (() => void) => {

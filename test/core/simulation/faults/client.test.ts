@@ -88,12 +88,12 @@ describe('clients under timing faults', () => {
 
 describe('a node outside the cluster', () => {
   test('crashes and restarts; without such a node, the fault does not start', () => {
-    const { world, begin, life } = setUp();
+    const { world, begin, incarnation } = setUp();
     const end = begin(clientRestarts);
     expect(world.up).toEqual(['a', 'b']);
     end();
     expect(world.up).toEqual(['a', 'b', 'x']);
-    expect(life('x').life).toBe(2);
+    expect(incarnation('x').incarnation).toBe(2);
     expect(() => bareWorld().begin(clientRestarts)).toThrow('client restart cannot happen now');
   });
 });

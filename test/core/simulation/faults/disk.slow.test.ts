@@ -29,7 +29,7 @@ test('ending one of two slow-disk faults leaves the other active', () => {
 test('a node that fails because of a disk fault is counted and restarted; any other failure ends the history', () => {
   const guilty = bareWorld({ nodes: ['a'] });
   const end = guilty.begin(fullDisks);
-  outcomeOf(guilty.life('a').disk.open('f', 'create'));
+  outcomeOf(guilty.incarnation('a').disk.open('f', 'create'));
   guilty.world.runFor(1);
   guilty.fail('a', new StorageError('NO_SPACE', 'the disk is full'));
   expect(guilty.world.up).toEqual([]);
@@ -42,7 +42,7 @@ test('a node that fails because of a disk fault is counted and restarted; any ot
   expect(() => guilty.world.runFor(1)).toThrow(/NoFailure does not hold: node a failed: .*the disk is full/);
   const other = bareWorld({ nodes: ['a'] });
   other.begin(failedSyncs);
-  for (let i = 0; i < 20; i++) outcomeOf(other.life('a').disk.syncDirectory());
+  for (let i = 0; i < 20; i++) outcomeOf(other.incarnation('a').disk.syncDirectory());
   other.world.runFor(100);
   other.fail('a', new Error('not about the disk'));
   expect(() => other.world.runFor(1)).toThrow(/NoFailure/);

@@ -11,8 +11,8 @@ import { bareWorld } from './bare-world.js';
 
 describe('a clock that drifts', () => {
   test('runs at its new rate from then on, and never goes back', () => {
-    const { world, life } = bareWorld({ nodes: ['a'] });
-    const { scheduler, wallClock } = life('a');
+    const { world, incarnation } = bareWorld({ nodes: ['a'] });
+    const { scheduler, wallClock } = incarnation('a');
     world.runFor(1000);
     const [start, wall] = [scheduler.now(), wallClock.now()];
     const end = world.host('a').drift(2000);
@@ -25,15 +25,15 @@ describe('a clock that drifts', () => {
   });
 
   test('affects all its timers, including timers that were set earlier', () => {
-    const { world, life } = bareWorld({ nodes: ['a', 'b'] });
+    const { world, incarnation } = bareWorld({ nodes: ['a', 'b'] });
     const fired: string[] = [];
     const tell = (what: string) => fired.push(`${what} ${world.now()}`);
-    life('a').scheduler.schedule(() => tell('set before'), 1000);
-    life('b').scheduler.schedule(() => tell('of another'), 1000);
+    incarnation('a').scheduler.schedule(() => tell('set before'), 1000);
+    incarnation('b').scheduler.schedule(() => tell('of another'), 1000);
     world.runFor(500);
     const end = world.host('a').drift(500);
-    life('a').scheduler.schedule(() => tell('set under it'), 100);
-    life('a').scheduler.schedule(() => tell('set under it, due after'), 2000);
+    incarnation('a').scheduler.schedule(() => tell('set under it'), 100);
+    incarnation('a').scheduler.schedule(() => tell('set under it, due after'), 2000);
     world.runFor(2000);
     end();
     world.runFor(3000);
@@ -41,11 +41,11 @@ describe('a clock that drifts', () => {
   });
 
   test('keeps its rate when the node restarts, and the latest of several rates applies', () => {
-    const { world, life } = bareWorld({ nodes: ['a'] });
+    const { world, incarnation } = bareWorld({ nodes: ['a'] });
     const passes = () => {
-      const before = life('a').scheduler.now();
+      const before = incarnation('a').scheduler.now();
       world.runFor(1000);
-      return life('a').scheduler.now() - before;
+      return incarnation('a').scheduler.now() - before;
     };
     const [slow, fast] = [world.host('a').drift(500), world.host('a').drift(1500)];
     expect(passes()).toBe(1500);
@@ -87,20 +87,20 @@ describe('a clock that drifts', () => {
   });
 
   test('returns to the normal rate when the fault ends', () => {
-    const { world, begin, life } = bareWorld({ nodes: ['a'] });
+    const { world, begin, incarnation } = bareWorld({ nodes: ['a'] });
     begin(clockDrifts)();
-    const before = life('a').scheduler.now();
+    const before = incarnation('a').scheduler.now();
     world.runFor(1000);
-    expect(life('a').scheduler.now() - before).toBe(1000);
+    expect(incarnation('a').scheduler.now() - before).toBe(1000);
   });
 });
 
 describe('a node that crashes in the middle of a turn', () => {
   test('delivers the frames that it had already sent, and no others', () => {
     for (let after = 1; after <= 5; after++) {
-      const { world, life, received } = bareWorld({ nodes: ['a', 'b'] });
+      const { world, incarnation, received } = bareWorld({ nodes: ['a', 'b'] });
       world.host('a').crashAfter(after, 'kill');
-      const { transport } = life('a');
+      const { transport } = incarnation('a');
       const sent = [1, 2, 3, 4].map((i) => transport.send('b', Uint8Array.of(48 + i)));
       world.runFor(10);
       expect(sent).toEqual([1, 2, 3, 4].map((i) => i < after));
@@ -112,10 +112,10 @@ describe('a node that crashes in the middle of a turn', () => {
   test('leaves a disk operation not started, started, or completed without notification', () => {
     const found: string[] = [];
     for (let after = 1; after <= 4; after++) {
-      const { world, life, events } = bareWorld({ nodes: ['a'] });
+      const { world, incarnation, events } = bareWorld({ nodes: ['a'] });
       const received: string[] = [];
       const end = world.host('a').crashAfter(after, 'kill');
-      from(life('a').disk.syncDirectory()).subscribe({ complete: () => received.push('heard') });
+      from(incarnation('a').disk.syncDirectory()).subscribe({ complete: () => received.push('heard') });
       world.runFor(10);
       found.push([world.up.length, ...events.filter((event) => event.startsWith('syncD')), ...received].join(' '));
       end();
@@ -135,8 +135,8 @@ describe('a node that crashes in the middle of a turn', () => {
         recovered: () => told.push('recovered'),
       }),
     };
-    const { world, life, received, events } = bareWorld({ nodes: ['a', 'b'], invariants: [all] });
-    const { transport, disk, recorder, observer, scheduler } = life('a');
+    const { world, incarnation, received, events } = bareWorld({ nodes: ['a', 'b'], invariants: [all] });
+    const { transport, disk, recorder, observer, scheduler } = incarnation('a');
     const act = (): void => {
       recorder.applied({ index: 1, time: 1 }, 'op', 0, 7);
       recorder.restored(['op'], 7);

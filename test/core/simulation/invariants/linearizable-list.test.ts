@@ -31,7 +31,7 @@ describe('Linearizable', () => {
     observer.invoked?.(operation('r'));
     observer.answered?.(operation('r', { op: 'length', outcome: 'done', result: 1 }));
     observer.invoked?.(operation('late'));
-    observer.applied?.({ node: 'b', life: 1, slot: 0, time: 0, op: 'late', position: 0, digest: 0 });
+    observer.applied?.({ node: 'b', incarnation: 1, slot: 0, time: 0, op: 'late', position: 0, digest: 0 });
     expect(violations).toHaveLength(1);
   });
 });

@@ -4,11 +4,11 @@ import { type Invariant, type Operation, RecordingMachine } from '@synod/core/si
 export const watch = (invariant: Invariant) => {
   const violations: string[] = [];
   const observer = invariant.watch((violation) => violations.push(violation));
-  const machine = (node: string, life = 1) => {
-    observer.booted?.(node, life);
+  const machine = (node: string, incarnation = 1) => {
+    observer.booted?.(node, incarnation);
     return new RecordingMachine({
-      applied: ({ index: slot, time }, op, position, digest) => observer.applied?.({ node, life, slot, time, op, position, digest }),
-      restored: (ops, digest) => observer.restored?.({ node, life, ops, digest }),
+      applied: ({ index: slot, time }, op, position, digest) => observer.applied?.({ node, incarnation, slot, time, op, position, digest }),
+      restored: (ops, digest) => observer.restored?.({ node, incarnation, ops, digest }),
     });
   };
   /** Executes `slots`, each a list of commands; log time is the slot's number. */

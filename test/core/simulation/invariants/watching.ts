@@ -48,7 +48,7 @@ export const watching = (invariant: Invariant | string, settings: MultiPaxosSett
   /** Delivers `message` from the acceptor of `node` to the leader of node a. */
   const hear = (node: string, message: object): void =>
     observer.received?.({ from: book.of(node, 'list', 'acceptor'), to: book.of('a', 'list', 'leader'), message: message as Message });
-  let life = 1;
+  let incarnation = 1;
   return {
     violations,
     hear,
@@ -74,7 +74,7 @@ export const watching = (invariant: Invariant | string, settings: MultiPaxosSett
     converge: () => observer.converged?.(),
     /** Restarts `node` with these acceptor records. */
     restart: (node: string, ...records: Uint8Array[]) => {
-      observer.booted?.(node, ++life);
+      observer.booted?.(node, ++incarnation);
       observer.recovered?.(book.of(node, 'list', 'acceptor'), { records });
     },
     /** Restarts the learner of `node`, with or without a snapshot. */

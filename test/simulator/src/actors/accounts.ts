@@ -36,7 +36,7 @@ export interface BankAccount extends DurableActor {
 
 /** Every method is non-deterministic, so that two runs of one turn differ. */
 export const accountClassOn = (environment: ActorEnvironment): ActorClass<BankAccount> => {
-  const { random } = environment.life;
+  const { random } = environment.incarnation;
   return class Account extends ObservedActor {
     protected readonly className = 'Account';
     state: AccountState = { stamp: '', balance: OPENING_BALANCE, visits: 0, payments: [], reminded: [], sent: {}, received: {} };

@@ -11,9 +11,9 @@ export class ActorOperator {
   isActive = false;
   readonly #upgraded = new Set<string>();
 
-  runsNewCode({ id, life }: NodeParts): boolean {
+  runsNewCode({ id, incarnation }: NodeParts): boolean {
     // The first start of a node begins another history.
-    if (life === 1) this.#upgraded.delete(id);
+    if (incarnation === 1) this.#upgraded.delete(id);
     return this.#upgraded.has(id);
   }
 

@@ -19,7 +19,7 @@ export interface ShoppingCart extends DurableActor {
 
 /** Returns the classes of carts and their jobs. The new code has another method and a migration. */
 export const cartClassesOn = (environment: ActorEnvironment, isNewCode: boolean): { Cart: ActorClass<ShoppingCart>; Job: ActorClass } => {
-  const { random } = environment.life;
+  const { random } = environment.incarnation;
 
   class OldJob extends ObservedActor {
     protected readonly className = 'Job';

@@ -8,13 +8,13 @@ export class ActorEnvironment {
   #stamps = 0;
 
   constructor(
-    readonly life: NodeParts,
+    readonly incarnation: NodeParts,
     readonly checker: TurnChecker,
   ) {}
 
   /** Returns a value for a state's `stamp` that no other turn has written. */
   newStamp(): string {
-    return `${this.life.id}.${this.life.life}.${++this.#stamps}`;
+    return `${this.incarnation.id}.${this.incarnation.incarnation}.${++this.#stamps}`;
   }
 }
 
@@ -26,13 +26,13 @@ export abstract class ObservedActor extends DurableActor {
 
   /** Runs the rest of a method after a delay. It waits as an `async` method would, but needs no `simulateAsync`. */
   protected wait<Result>(
-    { life, checker }: ActorEnvironment,
+    { incarnation, checker }: ActorEnvironment,
     operation: string | undefined,
     delayMs: number,
     rest: () => Result,
   ): Observable<Result> {
     const { turnId, signal } = this;
     const start = { actor: `${this.className}/${this.key}`, turnId, operation, stamp: this.state.stamp, signal };
-    return checker.observeTurn(life, start, timer(delayMs, life.scheduler)).pipe(map(rest));
+    return checker.observeTurn(incarnation, start, timer(delayMs, incarnation.scheduler)).pipe(map(rest));
   }
 }

@@ -28,7 +28,7 @@ export interface TurnStart {
 }
 
 interface RunningTurn extends TurnStart {
-  readonly life: NodeParts;
+  readonly incarnation: NodeParts;
 }
 
 interface Session {
@@ -45,7 +45,7 @@ interface Renewal extends Session {
 /** The state of one history. */
 class Observations {
   readonly running = new Set<RunningTurn>();
-  readonly hosts = new Map<string, { readonly life: NodeParts; readonly store: ActorStore }>();
+  readonly hosts = new Map<string, { readonly incarnation: NodeParts; readonly store: ActorStore }>();
   readonly sessions = new Map<string, Session>();
   readonly renewals = new WeakMap<NodeParts, Renewal>();
   readonly stamps = new Map<string, string>();
@@ -80,8 +80,8 @@ export class TurnChecker {
   }));
 
   /** Follows a replica while it executes the log. */
-  observeReplica(life: NodeParts, store: ActorStore): void {
-    this.#seen.hosts.set(life.id, { life, store });
+  observeReplica(incarnation: NodeParts, store: ActorStore): void {
+    this.#seen.hosts.set(incarnation.id, { incarnation, store });
     const [apply, advance] = [store.apply.bind(store), store.advance.bind(store)];
     store.apply = (command, at) => {
       const result = apply(command, at);
@@ -98,29 +98,32 @@ export class TurnChecker {
   }
 
   /** Checks a turn that starts now, and runs until `method$` ends or is unsubscribed. */
-  observeTurn<Result>(life: NodeParts, start: TurnStart, method$: Observable<Result>): Observable<Result> {
+  observeTurn<Result>(incarnation: NodeParts, start: TurnStart, method$: Observable<Result>): Observable<Result> {
     const { running, hosts, renewals } = this.#seen;
     // A new cluster also begins in version 1 of the store, which has no claims.
-    if (hosts.get(life.id)?.store.tables.version === 1) return method$;
-    const turn = { ...start, life };
+    if (hosts.get(incarnation.id)?.store.tables.version === 1) return method$;
+    const turn = { ...start, incarnation };
     if (!this.#isExempt(turn)) this.#checkStart(turn);
     running.add(turn);
-    const startedAt = life.scheduler.now();
+    const startedAt = incarnation.scheduler.now();
     start.signal.addEventListener('abort', () => this.#counters.get('an async turn is aborted')?.());
     return method$.pipe(
       finalize(() => {
         running.delete(turn);
-        if (life.scheduler.now() - startedAt > (renewals.get(life)?.leaseMs ?? Number.POSITIVE_INFINITY) && !this.#isExempt(turn))
+        if (
+          incarnation.scheduler.now() - startedAt > (renewals.get(incarnation)?.leaseMs ?? Number.POSITIVE_INFINITY) &&
+          !this.#isExempt(turn)
+        )
           this.#counters.get('an async turn outlasts its lease by renewals')?.();
       }),
     );
   }
 
-  #checkStart({ actor, turnId, operation, stamp, life }: RunningTurn): void {
+  #checkStart({ actor, turnId, operation, stamp, incarnation }: RunningTurn): void {
     const { stamps, endedTurns, answeredOperations } = this.#seen;
-    const turn = `turn ${turnId} of ${actor} starts on ${life.id}`;
+    const turn = `turn ${turnId} of ${actor} starts on ${incarnation.id}`;
     for (const other of this.#turnsOf(actor))
-      this.#reports.get('ActorTurnsExclusive')?.(`${turn} while turn ${other.turnId} runs on ${other.life.id}`);
+      this.#reports.get('ActorTurnsExclusive')?.(`${turn} while turn ${other.turnId} runs on ${other.incarnation.id}`);
     if (endedTurns.has(turnId)) this.#reports.get('ActorCallPending')?.(`${turn}, although the log has its outcome`);
     if (operation !== undefined && answeredOperations.has(operation))
       this.#reports.get('ActorCallPending')?.(`${turn}, although ${operation} has been answered`);
@@ -138,29 +141,34 @@ export class TurnChecker {
       else if (operation.kind === 'pass') this.#counters.get('a message is passed to newer code')?.();
     }
     const session = hasSession && id !== undefined ? sessions.get(id) : undefined;
-    const life = session && hosts.get(session.node)?.life;
-    if (session && life) renewals.set(life, { node: session.node, leaseMs: session.leaseMs, logTime, hostTime: life.scheduler.now() });
+    const incarnation = session && hosts.get(session.node)?.incarnation;
+    if (session && incarnation)
+      renewals.set(incarnation, { node: session.node, leaseMs: session.leaseMs, logTime, hostTime: incarnation.scheduler.now() });
   }
 
   #onCommit({ actor, state, deletes, call, message, outcome }: Commit): void {
     const { stamps, endedTurns } = this.#seen;
     const turnId = (call ?? message)?.id as string;
     for (const other of this.#turnsOf(actor))
-      this.#reports.get('ActorStateCurrent')?.(`turn ${turnId} of ${actor} commits while turn ${other.turnId} runs on ${other.life.id}`);
+      this.#reports.get('ActorStateCurrent')?.(
+        `turn ${turnId} of ${actor} commits while turn ${other.turnId} runs on ${other.incarnation.id}`,
+      );
     if (state !== undefined || deletes) stamps.set(actor, state?.match(/"stamp":"([^"]*)"/)?.[1] ?? '');
     if (call !== undefined || outcome.startsWith('r')) endedTurns.add(turnId);
   }
 
   #turnsOf(actor: string): RunningTurn[] {
-    return [...this.#seen.running].filter((turn) => turn.actor === actor && turn.life.scheduler.alive && !this.#isExempt(turn));
+    return [...this.#seen.running].filter((turn) => turn.actor === actor && turn.incarnation.scheduler.alive && !this.#isExempt(turn));
   }
 
   /** Returns true if a host's lease has passed in log time while it was paused, or before its own clock could show that. */
-  #isExempt({ life }: RunningTurn): boolean {
-    const renewal = this.#seen.renewals.get(life);
+  #isExempt({ incarnation }: RunningTurn): boolean {
+    const renewal = this.#seen.renewals.get(incarnation);
     if (renewal === undefined) return false;
     const logElapsedMs = this.#seen.logTime - renewal.logTime;
-    const hostElapsedMs = life.scheduler.now() - renewal.hostTime;
-    return logElapsedMs >= renewal.leaseMs && (life.scheduler.paused || hostElapsedMs <= VALID_LEASE_FRACTION * logElapsedMs + TICK_MS);
+    const hostElapsedMs = incarnation.scheduler.now() - renewal.hostTime;
+    return (
+      logElapsedMs >= renewal.leaseMs && (incarnation.scheduler.paused || hostElapsedMs <= VALID_LEASE_FRACTION * logElapsedMs + TICK_MS)
+    );
   }
 }

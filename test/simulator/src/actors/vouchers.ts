@@ -13,7 +13,7 @@ export interface VoucherBook extends DurableActor {
 
 /** The target of keyed calls. Each run writes, reads, deletes the actor or throws at random, and has an outcome of its own. */
 export const voucherClassOn = (environment: ActorEnvironment, checker: KeyChecker, retentionMs: number): ActorClass<VoucherBook> => {
-  const { random } = environment.life;
+  const { random } = environment.incarnation;
   return class Vouchers extends ObservedActor {
     protected readonly className = 'Vouchers';
     state = { stamp: '' };

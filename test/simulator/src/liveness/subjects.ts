@@ -84,19 +84,19 @@ const counters: Model<number> = {
 
 const actors = (cluster: Cluster, claims: boolean): Omit<Subject<DurableActorsClient<{ Counter: ActorClass<Counter> }>>, 'storage'> => {
   const recorder = new ClaimRecorder();
-  const partOn = (life: NodeParts) => {
+  const partOn = (incarnation: NodeParts) => {
     const observer = new ContainerModule(({ onActivation }) =>
       onActivation(STATE_MACHINE, (_context, machine) => {
         recorder.observeReplica(machine as ActorStore);
         return machine;
       }),
     );
-    return durableActors({ actors: { Counter: counterClassOn(life) }, protocol: cluster.kit.protocol(cluster.settings) }, observer);
+    return durableActors({ actors: { Counter: counterClassOn(incarnation) }, protocol: cluster.kit.protocol(cluster.settings) }, observer);
   };
   return {
     ...common(cluster),
     // `simulate` accepts the whole part, although `Subject` declares only groups.
-    group: (life) => partOn(life) as never,
+    group: (incarnation) => partOn(incarnation) as never,
     workload: {
       next: (random, id) => ({ op: claims ? 'addLater' : random.pick(['add', 'add', 'total']), key: keyOf(id) }),
       ask: (client, { op, key = '' }, deadline) => client.Counter.call$(key, op as 'add', [], { deadline }),

@@ -155,7 +155,7 @@ export const registerMutants: readonly Mutant[] = [
     name: 'register-other-life-asked',
     protocol,
     file: `${dir}/client/request-router.ts`,
-    find: 'if (pending.life !== UNKNOWN_INCARNATION && pending.work.change !== READ)',
+    find: 'if (pending.incarnation !== UNKNOWN_INCARNATION && pending.work.change !== READ)',
     replace: 'if (false)',
     breaks: 'a request that an earlier incarnation of a proposer may have run is not run again',
   },

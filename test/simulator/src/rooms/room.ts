@@ -49,9 +49,9 @@ export interface ChatRoom extends DurableActor {
 }
 
 /** Every change of a room appends an entry that names its cause. Every method is non-deterministic, so that two runs of one turn differ. */
-export const roomClassesOn = ({ id, life, random, scheduler }: NodeParts): { Room: ActorClass<ChatRoom>; Supplier: ActorClass } => {
+export const roomClassesOn = ({ id, incarnation, random, scheduler }: NodeParts): { Room: ActorClass<ChatRoom>; Supplier: ActorClass } => {
   let stamps = 0;
-  const newStamp = (): string => `${id}.${life}.${++stamps}`;
+  const newStamp = (): string => `${id}.${incarnation}.${++stamps}`;
   const slowly = <Result>(work: () => Result): Observable<Result> => timer(random.between(1, MAX_SLOW_TURN_MS), scheduler).pipe(map(work));
   const drawOutcome = (): string => {
     if (random.chance(200)) throw new FinalError(newStamp());

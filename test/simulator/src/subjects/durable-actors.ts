@@ -81,18 +81,18 @@ export const durableActorsOn = (
   // Every host writes, and one whose log session is evicted again and again cannot keep a lease.
   const settings = { ...small(placed), sessions: { sessions: placed.nodes.length + OUTSIDE.length, outstanding: 8 } };
 
-  const partOf = (life: NodeParts) => {
-    const environment = new ActorEnvironment(life, checker);
-    const idempotencyRetention = keys ? life.random.pick(KEY_RETENTIONS_MS) : 0;
+  const partOf = (incarnation: NodeParts) => {
+    const environment = new ActorEnvironment(incarnation, checker);
+    const idempotencyRetention = keys ? incarnation.random.pick(KEY_RETENTIONS_MS) : 0;
     const part = durableActors({
       actors: {
         Account: accountClassOn(environment),
-        ...cartClassesOn(environment, operator.runsNewCode(life)),
+        ...cartClassesOn(environment, operator.runsNewCode(incarnation)),
         ...(keys && { Vouchers: voucherClassOn(environment, keys, idempotencyRetention) }),
       },
-      ...(keys && { idempotencyRetention, maxIdempotencyBytes: life.random.pick(KEY_BUDGETS_BYTES) }),
+      ...(keys && { idempotencyRetention, maxIdempotencyBytes: incarnation.random.pick(KEY_BUDGETS_BYTES) }),
       protocol: kit.protocol(settings),
-      leaseTimeout: life.random.pick(LEASES_MS),
+      leaseTimeout: incarnation.random.pick(LEASES_MS),
       drainTimeout: DRAIN_TIMEOUT_MS,
       minBackoff: 20,
       maxBackoff: 100,
@@ -100,13 +100,13 @@ export const durableActorsOn = (
     });
     const observer = new ContainerModule(({ onActivation }) =>
       onActivation(STATE_MACHINE, (_context, machine) => {
-        checker.observeReplica(life, machine as ActorStore);
+        checker.observeReplica(incarnation, machine as ActorStore);
         keys?.observeReplica(machine as ActorStore);
         return machine;
       }),
     );
     const { innerGroup, companions } = part;
-    const parts = [...innerGroup.parts, ...kit.parts(), observer, timingOutCommands(life, () => operator.isActive)];
+    const parts = [...innerGroup.parts, ...kit.parts(), observer, timingOutCommands(incarnation, () => operator.isActive)];
     return { innerGroup: new Group(innerGroup.name, parts), companions, on: part.on.bind(part) };
   };
 
@@ -114,7 +114,9 @@ export const durableActorsOn = (
     topology: placed,
     // `simulate` accepts the whole part, although `Subject` declares only groups.
     group: partOf as never,
-    besides: (life) => [decorate('durable-actors', owners === 'wrong' ? ignoringMembers(placed) : stallingClients(placed, life))],
+    besides: (incarnation) => [
+      decorate('durable-actors', owners === 'wrong' ? ignoringMembers(placed) : stallingClients(placed, incarnation)),
+    ],
     storage: ({ disk }) => logStorage({ disk, ...SMALL_LOG }),
     workload: workloadOf(auditor, owners, keys),
     operate: operator.operate,

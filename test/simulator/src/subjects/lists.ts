@@ -114,7 +114,7 @@ export const upgradedListOn = (placed: Topology): Subject<ListClient & Upgradabl
     group: (parts) =>
       group(
         'list',
-        multiPaxos({ ...small(placed), ...(parts.life === 1 && { format: 1 }) }),
+        multiPaxos({ ...small(placed), ...(parts.incarnation === 1 && { format: 1 }) }),
         stateMachine(() => new RecordingMachine(parts.recorder)),
         localReplica(false),
       ),
@@ -147,7 +147,7 @@ export const changingListOn = (
 /** The list, in a log that older nodes created, while client-only nodes request an upgrade and membership changes. */
 export const operatedListOn = (placed: Topology): Subject<ListClient & AdminClient> => {
   const settings = { ...small(placed), sessions: { sessions: 10, outstanding: 8 } };
-  const isOld = ({ id, life }: NodeParts): boolean => life === 1 && placed.nodes.includes(id);
+  const isOld = ({ id, incarnation }: NodeParts): boolean => incarnation === 1 && placed.nodes.includes(id);
   return {
     ...changingListOn(placed),
     group: (parts) => replicated({ ...settings, ...(isOld(parts) && { format: 1 }) }, majority)(parts),

@@ -62,21 +62,23 @@ export const roomsOn = (placed: Topology, place: 'in memory' | 'on disk' = 'in m
     return new ContainerModule(({ bind }) => void bind(DISK_OPTIONS).toConstantValue(options));
   };
 
-  const partOf = (life: NodeParts) => {
+  const partOf = (incarnation: NodeParts) => {
     const timing = { leaseTimeout: LEASE_MS, drainTimeout: DRAIN_TIMEOUT_MS, minBackoff: 20, maxBackoff: 100 };
-    const part = durableActors({ actors: roomClassesOn(life), protocol: kit.protocol(settings), maxAttempts: 1000, ...timing });
+    const part = durableActors({ actors: roomClassesOn(incarnation), protocol: kit.protocol(settings), maxAttempts: 1000, ...timing });
     const observer = new ContainerModule(({ onActivation }) =>
       onActivation(STATE_MACHINE, (_context, machine) => {
         log.observeReplica(machine as ActorStore);
         // The order of a snapshot depends on which rows are in the file. This replaces the machine that the simulation compares.
         if (place === 'on disk')
-          life.scheduler.schedule(() => void life.watch({ snapshot: () => [Buffer.from(contentsOf(machine.snapshot()).join())] }));
+          incarnation.scheduler.schedule(
+            () => void incarnation.watch({ snapshot: () => [Buffer.from(contentsOf(machine.snapshot()).join())] }),
+          );
         return machine;
       }),
     );
     const { innerGroup, companions } = part;
-    const parts = [...innerGroup.parts, ...kit.parts(), observer, timingOutCommands(life, () => operator.isActive)];
-    if (place === 'on disk') parts.push(diskOf(life));
+    const parts = [...innerGroup.parts, ...kit.parts(), observer, timingOutCommands(incarnation, () => operator.isActive)];
+    if (place === 'on disk') parts.push(diskOf(incarnation));
     return { innerGroup: new Group(innerGroup.name, parts), companions, on: part.on.bind(part) };
   };
 

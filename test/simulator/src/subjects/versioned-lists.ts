@@ -71,9 +71,9 @@ const refusing = (answer$: Observable<unknown>): Observable<unknown> =>
 class Programs {
   readonly #repaired = new Set<string>();
 
-  list({ life, recorder }: NodeParts, version: number): VersionedList {
+  list({ incarnation, recorder }: NodeParts, version: number): VersionedList {
     // A first incarnation means that a new history has started.
-    if (life === 1) this.#repaired.clear();
+    if (incarnation === 1) this.#repaired.clear();
     const repaired = new Set(this.#repaired);
     return new VersionedList(recorder, version, { throwsAt: throwsIn(version), refuses: (op) => repaired.has(op), refusal: REFUSED });
   }

@@ -100,7 +100,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   lastHeartbeat(node: string): NodeHeartbeat | undefined {
     const peer = this.#peer(node);
     if (peer?.heartbeat === undefined || peer.extensionMs === 0) return peer?.heartbeat;
-    return { life: peer.heartbeat.life, at: this.#aliveUntil(peer, peer.heartbeat) };
+    return { incarnation: peer.heartbeat.incarnation, at: this.#aliveUntil(peer, peer.heartbeat) };
   }
 
   /**
@@ -109,7 +109,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
    */
   lastHeartbeatOf(node: string): readonly [incarnation: number, at: number, extensionMs: number] | undefined {
     const peer = this.#peer(node);
-    return peer?.heartbeat && [peer.heartbeat.life, peer.heartbeat.at, peer.extensionMs];
+    return peer?.heartbeat && [peer.heartbeat.incarnation, peer.heartbeat.at, peer.extensionMs];
   }
 
   /** Returns the `slowSyncMs` of a peer's last heartbeat, or 0. */
@@ -154,17 +154,17 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     const before = peer.heartbeat;
     const at = this.context.now();
     const aliveUntil = before && this.#aliveUntil(peer, before);
-    peer.heartbeat = { life: incarnation, at };
+    peer.heartbeat = { incarnation, at };
     peer.extensionMs = Math.max(0, pause - HEARTBEAT_INTERVAL_MS);
     peer.busy = busy;
     peer.slowSyncMs = slowSyncMs;
-    if (before?.life !== incarnation) this.onPeerStart(node, format);
+    if (before?.incarnation !== incarnation) this.onPeerStart(node, format);
     const wasSilent = peer.silent;
     peer.silent = false;
     // The peer has just started or become reachable again, so reply at once to show that this node is alive.
-    if (before === undefined || wasSilent || before.life !== incarnation) this.#send(node, peer, at);
-    if (aliveUntil !== undefined && before?.life !== incarnation && !wasSilent) this.#notifySilent(node, aliveUntil);
-    const hasRestarted = before !== undefined && before.life !== incarnation;
+    if (before === undefined || wasSilent || before.incarnation !== incarnation) this.#send(node, peer, at);
+    if (aliveUntil !== undefined && before?.incarnation !== incarnation && !wasSilent) this.#notifySilent(node, aliveUntil);
+    const hasRestarted = before !== undefined && before.incarnation !== incarnation;
     // A role may have found the peer silent before the timer has.
     if (aliveUntil === undefined || wasSilent || hasRestarted || at - aliveUntil >= SUSPECT_AFTER_MS)
       for (const listener of this.returnListeners) this.effects.send(listener, { kind: 'synod:nodeReturned', node, hasRestarted });

@@ -7,7 +7,7 @@ export interface LoggedCalls {
   /** Whether the batch holds commands, or queries, which change nothing. */
   readonly type: 'command' | 'query';
   /** A random id that the proposer draws at each start. Together with `number`, it identifies the batch. */
-  readonly life: number;
+  readonly incarnation: number;
   /** The number of the batch's first call (`CallBatch.first`). */
   readonly number: number;
   /** The proposer has received the outcomes of all its batches below this number (`BatchedCalls.floor`), so replicas may discard them. */
@@ -59,8 +59,8 @@ export class CallSessions {
    */
   #evictedBelow = 0;
 
-  outcomesOf({ life, number }: Pick<LoggedCalls, 'life' | 'number'>): readonly CallOutcome[] | undefined {
-    return this.#sessions.get(life)?.outcomes.get(number);
+  outcomesOf({ incarnation, number }: Pick<LoggedCalls, 'incarnation' | 'number'>): readonly CallOutcome[] | undefined {
+    return this.#sessions.get(incarnation)?.outcomes.get(number);
   }
 
   /** Returns the outcomes to send to the proposer of an executed command, or undefined if the proposer no longer asks for them. */
@@ -69,8 +69,8 @@ export class CallSessions {
   }
 
   /** Returns true if this batch is a delayed duplicate: its proposer has already reported that it no longer needs the batch's outcome. */
-  isStale({ life, number }: NumberedBatch): boolean {
-    return number < (this.#sessions.get(life)?.floor ?? 0);
+  isStale({ incarnation, number }: NumberedBatch): boolean {
+    return number < (this.#sessions.get(incarnation)?.floor ?? 0);
   }
 
   /**
@@ -78,15 +78,15 @@ export class CallSessions {
    * was evicted, duplicates cannot be detected, so the command is not executed.
    */
   run(command: NumberedBatch, slot: number, execute: () => readonly CallOutcome[]): readonly CallOutcome[] {
-    const { life, number, floor } = command;
-    const before = this.#sessions.get(life);
+    const { incarnation, number, floor } = command;
+    const before = this.#sessions.get(incarnation);
     if (number < (before?.floor ?? 0)) return NO_OUTCOMES;
     if (this.#isLost(command)) return LOST;
     const outcomes = before?.outcomes.get(number) ?? execute();
     const newFloor = Math.max(before?.floor ?? 0, floor);
     const retained = new Map([...(before?.outcomes ?? [])].filter(([other]) => other >= newFloor)).set(number, outcomes);
-    this.#sessions.delete(life);
-    this.#sessions.set(life, { used: slot, floor: newFloor, outcomes: retained });
+    this.#sessions.delete(incarnation);
+    this.#sessions.set(incarnation, { used: slot, floor: newFloor, outcomes: retained });
     if (this.#sessions.size > MAX_SESSIONS) this.#evictOldest();
     return outcomes;
   }
@@ -95,13 +95,13 @@ export class CallSessions {
    * Call before `run` executes a batch speculatively. Returns a function that rolls back the batch's changes to the session table. Roll
    * batches back in reverse order, and then call `order` to re-sort the sessions by last use.
    */
-  undo({ life }: NumberedBatch): () => void {
-    const [forgotten, before, [oldest]] = [this.#evictedBelow, this.#sessions.get(life), this.#sessions];
+  undo({ incarnation }: NumberedBatch): () => void {
+    const [forgotten, before, [oldest]] = [this.#evictedBelow, this.#sessions.get(incarnation), this.#sessions];
     return () => {
       this.#evictedBelow = forgotten;
       if (oldest !== undefined) this.#sessions.set(...oldest);
-      if (before === undefined) this.#sessions.delete(life);
-      else this.#sessions.set(life, before);
+      if (before === undefined) this.#sessions.delete(incarnation);
+      else this.#sessions.set(incarnation, before);
     };
   }
 
@@ -125,29 +125,29 @@ export class CallSessions {
     const { forgotten, lives } = sessionsField.read(reader);
     this.#evictedBelow = forgotten;
     this.#sessions = new Map(
-      lives.map(({ life, used, floor, known }) => [
-        life,
+      lives.map(({ incarnation, used, floor, known }) => [
+        incarnation,
         { used, floor, outcomes: new Map(known.map(({ number, outcomes }) => [number, outcomes.map(copyOutcome)])) },
       ]),
     );
   }
 
   /** Returns true if the proposer's deduplication session may have been evicted, so that this batch could be an undetectable duplicate. */
-  #isLost({ life, since }: NumberedBatch): boolean {
-    return !this.#sessions.has(life) && since < this.#evictedBelow;
+  #isLost({ incarnation, since }: NumberedBatch): boolean {
+    return !this.#sessions.has(incarnation) && since < this.#evictedBelow;
   }
 
   #evictOldest(): void {
-    const [[life, { used }]] = this.#sessions as unknown as [[number, Session]];
-    this.#sessions.delete(life);
+    const [[incarnation, { used }]] = this.#sessions as unknown as [[number, Session]];
+    this.#sessions.delete(incarnation);
     this.#evictedBelow = Math.max(this.#evictedBelow, used + 1);
   }
 }
 
 const toStoredTable = (forgotten: number, sessions: ReadonlyMap<number, Session>): StoredSessionTable => ({
   forgotten,
-  lives: Array.from(sessions, ([life, { used, floor, outcomes }]) => ({
-    life,
+  lives: Array.from(sessions, ([incarnation, { used, floor, outcomes }]) => ({
+    incarnation,
     used,
     floor,
     known: Array.from(outcomes, ([number, each]) => ({ number, outcomes: each })),
@@ -161,7 +161,7 @@ interface StoredOutcomes {
   readonly outcomes: readonly CallOutcome[];
 }
 interface StoredSession {
-  readonly life: number;
+  readonly incarnation: number;
   readonly used: number;
   readonly floor: number;
   readonly known: readonly StoredOutcomes[];
@@ -175,7 +175,7 @@ const sessionsField = fields.structure<StoredSessionTable>({
   forgotten: fields.index,
   lives: fields.list(
     fields.structure<StoredSession>({
-      life: fields.index,
+      incarnation: fields.index,
       used: fields.index,
       floor: fields.index,
       known: fields.list(fields.structure<StoredOutcomes>({ number: fields.index, outcomes: outcomesField }), 12),

@@ -1,9 +1,9 @@
 /**
  * A clock reading reported by another node, used to express deadlines on that node's clock. It is valid only until that node restarts;
- * `life` identifies its run.
+ * `incarnation` identifies its run.
  */
 export interface RemoteClock {
-  readonly life: number;
+  readonly incarnation: number;
   /** The other node's clock reading, in ms. */
   readonly clock: number;
   /** When the reading arrived, on this node's clock. */

@@ -8,12 +8,14 @@ import type { State, Steps } from './late-work-specification.js';
 export const lateWorkWorld = ({ deadline, lives }: { readonly deadline: number; readonly lives: number }): BoundedModel<State, Steps> => ({
   tries: {
     pass: ({ now }) => (now <= deadline ? [{}] : []),
-    restart: ({ host }) => (host.life < lives ? [{}] : []),
+    restart: ({ host }) => (host.incarnation < lives ? [{}] : []),
     // Let the node that does the work report its true clock reading, and also the wrong readings that another clock would give: 0 and real
     // time.
-    hear: ({ now, host: { life, clock } }) => [...new Set([0, clock, now])].map((told) => ({ life, clock: told })),
+    hear: ({ now, host: { incarnation, clock } }) => [...new Set([0, clock, now])].map((told) => ({ incarnation, clock: told })),
     send: ({ told }) =>
-      told === undefined ? [] : [0, 1].map((more) => ({ life: told.life, until: Math.max(0, told.clock + deadline - told.at + more) })),
-    begin: ({ sent }) => Object.entries(sent).map(([life, until]) => ({ life: Number(life), until })),
+      told === undefined
+        ? []
+        : [0, 1].map((more) => ({ incarnation: told.incarnation, until: Math.max(0, told.clock + deadline - told.at + more) })),
+    begin: ({ sent }) => Object.entries(sent).map(([incarnation, until]) => ({ incarnation: Number(incarnation), until })),
   },
 });

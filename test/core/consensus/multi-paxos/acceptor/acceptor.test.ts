@@ -270,7 +270,7 @@ describe('an acceptor considers a leader silent', () => {
     (acceptor.receive({ kind: 'probe', nonce: 1, silence: 500 })[0] as { readonly silent?: boolean }).silent;
   const silentAfter = (now: number, nodeHeartbeat?: AcceptorBench['nodeHeartbeat'], leader = 'A'): unknown => {
     const acceptor = new AcceptorBench('a1');
-    acceptor.nodeHeartbeat = { life: 1, at: 0 };
+    acceptor.nodeHeartbeat = { incarnation: 1, at: 0 };
     const ballot = { round: 1, node: leader };
     acceptor.receive({ kind: 'heartbeat', ballot, round: 1, commit: 0, truncate: 0, rests: true }, addressOf(leader, 'leader'));
     Object.assign(acceptor, { now, nodeHeartbeat });
@@ -280,10 +280,10 @@ describe('an acceptor considers a leader silent', () => {
 
   test('during quiescence, unless the same run of its node has sent a recent node heartbeat', () => {
     const silent = (is: boolean) => expect.objectContaining({ silent: is });
-    expect(silentAfter(1000, { life: 1, at: 900 })).toEqual(silent(false));
-    expect(silentAfter(1000, { life: 2, at: 900 })).toEqual(silent(true));
+    expect(silentAfter(1000, { incarnation: 1, at: 900 })).toEqual(silent(false));
+    expect(silentAfter(1000, { incarnation: 2, at: 900 })).toEqual(silent(true));
     expect(silentAfter(1000)).toEqual(silent(true));
-    expect(silentAfter(400, { life: 1, at: -200 })).toEqual(silent(false));
+    expect(silentAfter(400, { incarnation: 1, at: -200 })).toEqual(silent(false));
     // A node sends no heartbeats to itself.
     expect(silentAfter(1000, undefined, 'a1')).toEqual(silent(false));
   });
@@ -329,7 +329,7 @@ describe('a promise', () => {
     const acceptor = new AcceptorBench('a1');
     const [before] = promised(acceptor.prepare('1.A'));
     acceptor.restart();
-    expect(promised(acceptor.prepare('2.A'))[0]?.life).not.toBe(before?.life);
+    expect(promised(acceptor.prepare('2.A'))[0]?.incarnation).not.toBe(before?.incarnation);
     expect(acceptor.receive(probeOf())).toMatchObject([{ silent: false }]);
   });
 
@@ -346,7 +346,7 @@ describe('a promise', () => {
     acceptor.receive({ kind: 'members', membership: settledAt(0, rollback) });
     const [after, again] = [acceptor.prepare(ballot), acceptor.prepare(ballot)];
     expect([votesOf(before), votesOf(after)]).toEqual([['4:1.A=fast', '5:2.A=classic'], ['5:2.A=classic']]);
-    expect(promised(after)[0]?.life).not.toBe(promised(before)[0]?.life);
+    expect(promised(after)[0]?.incarnation).not.toBe(promised(before)[0]?.incarnation);
     expect(again).toEqual(after);
   });
 

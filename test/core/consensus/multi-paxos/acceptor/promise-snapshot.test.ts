@@ -32,7 +32,7 @@ describe('a large promise', () => {
     const windows = [request(acceptor, 1), request(acceptor, 12), request(acceptor, 21)];
     expect(windows.map((window) => window.at(0)?.windowEnd)).toEqual([12, 21, undefined]);
     expect(slotsOf(windows.flat())).toEqual(SLOTS);
-    expect(new Set(windows.flat().map(({ life }) => life)).size).toBe(1);
+    expect(new Set(windows.flat().map(({ incarnation }) => incarnation)).size).toBe(1);
   });
 
   test('is sent whole to a candidate that names no chunk', () => {

@@ -82,7 +82,7 @@ export class LeaderBench extends RoleBench {
   }
 
   promise({ ballot, nonce }: Prepare, nodes: string, fields: Partial<Promise1b> = {}): this {
-    const empty = { life: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] };
+    const empty = { incarnation: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] };
     for (const node of nodes) this.receive({ kind: 'promise', ballot, nonce, ...empty, ...fields }, `acceptor@${node}`);
     return this;
   }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { hasNodeHeartbeats, lastHeartbeatOf } from '../../../../../packages/core/src/consensus/multi-paxos/shared/peer-liveness.js';
 
-const HEARTBEAT = { life: 3, at: 40 };
+const HEARTBEAT = { incarnation: 3, at: 40 };
 const now = (): number => 50;
 
 test('a context needs only lastHeartbeat to provide node heartbeats', () => {

@@ -114,13 +114,13 @@ describe('SnapshotSound', () => {
   const executed = () => {
     const watched = watching('SnapshotSound');
     watched.trace('b', { event: 'apply', slot: 0, entry: barrierEntry(1, '1.a', 6), repeated: false });
-    watched.observer.applied?.({ node: 'b', life: 1, slot: 1, time: 1, op: 'x', position: 0, digest: 0 });
+    watched.observer.applied?.({ node: 'b', incarnation: 1, slot: 1, time: 1, op: 'x', position: 0, digest: 0 });
     watched.apply('b', 1, 'x');
     return watched;
   };
   const taken = (change: Partial<typeof state> = {}, next = 2, ops = ['x']) => {
     const { violations, trace, observer } = executed();
-    observer.restored?.({ node: 'c', life: 1, ops, digest: 0 });
+    observer.restored?.({ node: 'c', incarnation: 1, ops, digest: 0 });
     trace('c', { event: 'install', next, state: { ...state, ...change } });
     return violations.map((violation) => violation.replace(/^c resumes from a snapshot of everything below slot \d, /, ''));
   };

@@ -35,7 +35,7 @@ interface PendingRequest {
   /**
    * The id of the proposer's process run that may have executed this request, or `UNKNOWN_INCARNATION` while no run can have executed it.
    */
-  life: number;
+  incarnation: number;
   sentAt: number;
 }
 
@@ -74,17 +74,17 @@ export class RequestRouter implements Role<CallerMessage> {
     this.#schedulePoll();
   }
 
-  clockIs({ life, clock }: ProposerClock, { node }: Address): void {
-    this.#clocks.set(node, { life, clock, at: this.context.now() });
+  clockIs({ incarnation, clock }: ProposerClock, { node }: Address): void {
+    this.#clocks.set(node, { incarnation, clock, at: this.context.now() });
   }
 
-  reply({ id, caller, life, status, result }: Reply, { node }: Address): void {
+  reply({ id, caller, incarnation, status, result }: Reply, { node }: Address): void {
     if (caller !== this.#callerId) return;
     if (status === 'other life') {
       // Drop a clock reading from an earlier run of the proposer. A current one precedes this reply, unless the proposer was downgraded to
       // a version that sends none.
-      if (this.#clocks.get(node)?.life !== life) this.#clocks.delete(node);
-      return this.#onNotRun(node, life, id);
+      if (this.#clocks.get(node)?.incarnation !== incarnation) this.#clocks.delete(node);
+      return this.#onNotRun(node, incarnation, id);
     }
     const pending = this.#pending.get(id);
     if (pending === undefined || pending.proposer !== node) return;
@@ -115,9 +115,9 @@ export class RequestRouter implements Role<CallerMessage> {
         if (!retargeted && pending.proposer === this.#proposer) this.#target++;
         retargeted = true;
         // A read has no effect, so it may always be retried at another proposer.
-        if (pending.work.change === READ) pending.life = UNKNOWN_INCARNATION;
-        const { proposer, life } = pending;
-        if (life !== UNKNOWN_INCARNATION && !this.#proposers.includes(proposer))
+        if (pending.work.change === READ) pending.incarnation = UNKNOWN_INCARNATION;
+        const { proposer, incarnation } = pending;
+        if (incarnation !== UNKNOWN_INCARNATION && !this.#proposers.includes(proposer))
           this.#abandon(pending, `${proposer} is no longer a member`);
         else this.#send(pending, 'again');
       }
@@ -175,7 +175,7 @@ export class RequestRouter implements Role<CallerMessage> {
       askedAt,
       until: Number.POSITIVE_INFINITY,
       proposer: '',
-      life: UNKNOWN_INCARNATION,
+      incarnation: UNKNOWN_INCARNATION,
       sentAt: 0,
     };
     this.#pending.set(pending.id, pending);
@@ -186,9 +186,9 @@ export class RequestRouter implements Role<CallerMessage> {
     const { id, call, work } = pending;
     // Pick a proposer only while none can have run the request. After that it stays bound to one run of one proposer, so it executes at
     // most once.
-    if (pending.life === UNKNOWN_INCARNATION) {
+    if (pending.incarnation === UNKNOWN_INCARNATION) {
       pending.proposer = this.#proposer;
-      pending.life = this.#incarnations.get(pending.proposer) ?? UNKNOWN_INCARNATION;
+      pending.incarnation = this.#incarnations.get(pending.proposer) ?? UNKNOWN_INCARNATION;
       pending.until = Number.POSITIVE_INFINITY;
     }
     const now = this.context.now();
@@ -198,10 +198,10 @@ export class RequestRouter implements Role<CallerMessage> {
     // Cap the timeout, because a call's deadline may be infinite, which a message cannot encode.
     const patience = Math.min(Math.max(0, Math.ceil(call.deadline - now)), Number.MAX_SAFE_INTEGER);
     const remoteClock = this.#clocks.get(pending.proposer);
-    const isClockFresh = when === 'first' && remoteClock?.life === pending.life && isFresh(remoteClock, call.deadline, now);
+    const isClockFresh = when === 'first' && remoteClock?.incarnation === pending.incarnation && isFresh(remoteClock, call.deadline, now);
     // The deadline must be sent on the proposer's clock, which needs a recent reading of that clock. Without one, omit the id of the
     // proposer's process run: it then replies with its clock instead of running the request.
-    const life = remoteClock === undefined || isClockFresh ? pending.life : UNKNOWN_INCARNATION;
+    const incarnation = remoteClock === undefined || isClockFresh ? pending.incarnation : UNKNOWN_INCARNATION;
     const until = isClockFresh ? remoteDeadline(remoteClock, call.deadline) : undefined;
     pending.until = Math.min(pending.until, until ?? pending.until);
     this.effects.send(this.context.address('proposer', pending.proposer), {
@@ -209,7 +209,7 @@ export class RequestRouter implements Role<CallerMessage> {
       caller: this.#callerId,
       id,
       floor,
-      life,
+      incarnation,
       patience,
       until,
       key,
@@ -225,21 +225,21 @@ export class RequestRouter implements Role<CallerMessage> {
     this.#incarnations.set(node, incarnation);
     for (const pending of [...this.#pending.values()]) {
       if (pending.proposer !== node) continue;
-      if (pending.life === incarnation) {
+      if (pending.incarnation === incarnation) {
         // The proposer declined to run the request only to report its clock, and has not restarted. Resend the request with its deadline
         // converted to that clock.
         if (pending.id === id && pending.call.deadline > this.context.now()) this.#send(pending);
-      } else if (pending.life !== UNKNOWN_INCARNATION && pending.work.change !== READ)
+      } else if (pending.incarnation !== UNKNOWN_INCARNATION && pending.work.change !== READ)
         this.#abandon(pending, `${node} restarted in the meantime`);
       else {
-        pending.life = UNKNOWN_INCARNATION;
+        pending.incarnation = UNKNOWN_INCARNATION;
         this.#send(pending);
       }
     }
   }
 
   #abandon(pending: PendingRequest, reason: string): void {
-    const hadNoEffect = pending.life === UNKNOWN_INCARNATION || pending.work.change === READ;
+    const hadNoEffect = pending.incarnation === UNKNOWN_INCARNATION || pending.work.change === READ;
     this.#settle(pending, { status: hadNoEffect ? 'refused' : 'unknown', reason });
   }
 

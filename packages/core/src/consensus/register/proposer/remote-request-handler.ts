@@ -35,12 +35,12 @@ export class RemoteRequestHandler {
   }
 
   request(request: RemoteCallRequest, from: Address): void {
-    const { life, patience, key, change, query, argument } = request;
+    const { incarnation, patience, key, change, query, argument } = request;
     const now = this.context.now();
     // Run the request only if it names this incarnation (process run) of the proposer. Otherwise reply with the incarnation id, which a
     // caller that does not know it requests by sending 0.
     // Spec rule "begin: in the life that the request names"
-    if (life !== this.#incarnation) return this.#sendIncarnation(from, request);
+    if (incarnation !== this.#incarnation) return this.#sendIncarnation(from, request);
     if (this.#requestDeduplicator.isFull(from, request)) {
       this.#requestDeduplicator.clear();
       this.#incarnation = newIncarnation(this.context);
@@ -75,12 +75,12 @@ export class RemoteRequestHandler {
 
   #reply({ node }: Address, { caller, id, until }: RemoteCallRequest, response: Pick<Reply, 'status' | 'result'>): void {
     const to = this.context.address('caller', node);
-    const life = this.#incarnation;
+    const incarnation = this.#incarnation;
     // Send this proposer's clock reading before the reply. Callers of older versions, which set no deadline on this clock (`until`), get it
     // only together with the incarnation id.
     if (until !== undefined || response.status === 'other life')
-      this.effects.send(to, { kind: 'clockIs', life, clock: clockNow(this.context) });
-    this.effects.send(to, { kind: 'reply', caller, id, life, ...response });
+      this.effects.send(to, { kind: 'clockIs', incarnation, clock: clockNow(this.context) });
+    this.effects.send(to, { kind: 'reply', caller, id, incarnation, ...response });
   }
 }
 

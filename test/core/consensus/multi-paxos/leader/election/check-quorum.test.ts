@@ -12,7 +12,7 @@ const elect = (syncMs: Record<string, number> = {}) => {
   const context = {
     self: { node: 'a', group: 'log', role: 'leader' },
     now: () => 0,
-    lastHeartbeat: (node: string) => (down.has(node) ? undefined : { life: 1, at: 0 }),
+    lastHeartbeat: (node: string) => (down.has(node) ? undefined : { incarnation: 1, at: 0 }),
     slowSyncMs: (node: string) => syncMs[node] ?? 0,
   };
   const check = new CheckQuorum(context, placementOf(colocated(['a', 'b', 'c'])), MAX_ALLOWANCE_MS, 0);

@@ -21,7 +21,7 @@ const ABC = majority(['a', 'b', 'c']);
 
 describe('a scout', () => {
   const promise = (over: Partial<Promise1b>): Promise1b => ({
-    ...{ kind: 'promise', ballot: ballotOf('5.a'), nonce: 7, life: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] },
+    ...{ kind: 'promise', ballot: ballotOf('5.a'), nonce: 7, incarnation: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] },
     ...over,
   });
   const vote = (slot: number, ballot: string, value: string) => ({ slot, ballot: ballotOf(ballot), entry: entryOf(value) });
@@ -65,7 +65,7 @@ describe('a scout', () => {
     expect(again.map((entry) => (entry.type === EntryType.Noop ? 'no-op' : payloadOf(entry)))).toEqual(['no-op', 'x', 'y']);
   });
 
-  test.each<Partial<Promise1b>>([{ life: 2 }, { truncated: 2 }, { chunks: 2 }])(
+  test.each<Partial<Promise1b>>([{ incarnation: 2 }, { truncated: 2 }, { chunks: 2 }])(
     'does not combine the chunks of two replies that differ in %j, because their votes may be split differently',
     (difference) => {
       const phase1 = scout();
@@ -133,7 +133,7 @@ test('phase 1 resends Prepare to the acceptors that have not promised, with a bo
   );
   phase1.sendPrepares();
   expect(leader.sent).toEqual(['prepare → a', 'prepare → b', 'prepare → c']);
-  phase1.onPromise('b', { nonce: 7, life: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] } as unknown as Promise1b);
+  phase1.onPromise('b', { nonce: 7, incarnation: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] } as unknown as Promise1b);
   for (let times = 0; times < 6; times++) phase1.sendPrepares();
   expect(leader.sent.slice(0, 2)).toEqual(['prepare → a', 'prepare → c']);
   expect(leader.timers).toEqual([100, 200, 400, 800, 1600, 2000, 2000]);
@@ -171,7 +171,7 @@ describe('a new leader', () => {
       const phase1 = new Phase1(t.context, t.effects, membershipView, DEFAULTS, ballot, 0, () => new HighestVotes());
       phase1.sendPrepares();
       const [{ nonce }] = t.take('prepare') as [Sent<'prepare'>];
-      const promise = { kind: 'promise', ballot, nonce, life: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] } as const;
+      const promise = { kind: 'promise', ballot, nonce, incarnation: 1, chunk: 0, chunks: 1, chosen: 0, truncated: 0, votes: [] } as const;
       return [...nodes].some((node) => phase1.onPromise(node, promise) !== undefined);
     };
     expect(['ab', 'de', 'bcd'].map(succeeds)).toEqual([false, false, true]);

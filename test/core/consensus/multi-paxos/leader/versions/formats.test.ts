@@ -147,7 +147,7 @@ test('the formats that a node reported are discarded when it restarts: it may ha
     self: { node: 'A' },
     now: () => 0,
     address: () => undefined,
-    lastHeartbeat: (node: string) => ({ life: lives[node], at: 0 }),
+    lastHeartbeat: (node: string) => ({ incarnation: lives[node], at: 0 }),
   };
   const roles = { acceptors: ['B', 'C'], learners: [], leaders: [], proposers: [] };
   const given = [context, { send: () => {} }, roles];

@@ -23,10 +23,10 @@ export class PromiseFetcher {
   /** The longest time in ms that a chunk has taken. */
   #maxGapMs = 0;
 
-  /** `life` identifies the promise of the acceptor on `node`. */
+  /** `incarnation` identifies the promise of the acceptor on `node`. */
   constructor(
     readonly node: string,
-    readonly life: number,
+    readonly incarnation: number,
     private readonly retryMs: number,
     now: number,
   ) {

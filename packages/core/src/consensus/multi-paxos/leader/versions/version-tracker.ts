@@ -38,7 +38,7 @@ export class VersionTracker {
 
   /** Returns the node's incarnation. A node that has restarted may run an older program. */
   #incarnationOf(node: string): number | undefined {
-    return lastHeartbeatOf(this.context, node)?.life;
+    return lastHeartbeatOf(this.context, node)?.incarnation;
   }
 
   get #supportedVersions(): readonly number[] {
