@@ -54,7 +54,7 @@ export class ForwardedCommandHandler {
   /** Total size in bytes of the retained outcomes. */
   #outcomeBytes = 0;
 
-  /** `incarnation` identifies this leader's incarnation. `resultBytes` is the max size of a reply. */
+  /** `incarnation` identifies this leader's run. `resultBytes` is the max size of a reply. */
   constructor(
     private readonly context: Pick<ActorContext, 'now'>,
     private readonly effects: Effects<EPaxosMessage>,

@@ -133,8 +133,8 @@ describe('a lagging learner', () => {
 
   test('does not treat the index of a quorum read as chosen', () => {
     const { learner, gauges } = learning();
-    const told = { by: new Set(['a', 'b']), era: 0, promised: NO_BALLOT };
-    learner.query({ kind: 'query', origin: 'a', id: 1, index: 5, queries: [], told });
+    const quorumRead = { by: new Set(['a', 'b']), era: 0, promised: NO_BALLOT };
+    learner.query({ kind: 'query', origin: 'a', id: 1, index: 5, queries: [], quorumRead });
     expect(gauges).toMatchObject({ chosen: 0, behind: 0 });
     learner.query({ kind: 'query', origin: 'a', id: 2, index: 3, queries: [] });
     expect(gauges).toMatchObject({ chosen: 3, behind: 3 });
