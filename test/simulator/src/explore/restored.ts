@@ -113,7 +113,7 @@ const restore = async (subject: Subject<unknown>, copies: readonly DataCopy[]): 
       commands = [...ops];
     },
   };
-  const group = subject.group({ recorder, life: 2 } as NodeParts);
+  const group = subject.group({ recorder, incarnation: 2 } as NodeParts);
   const storage = new MemoryStorage();
   const [self] = subject.topology.nodes as [string];
   const { groups } = await restoreNode(
