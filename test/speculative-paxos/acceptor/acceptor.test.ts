@@ -48,6 +48,18 @@ test.each([{ window: 2 }, { windowBytes: 2 * sizeOf(commandsOf('x')[0] as Comman
   },
 );
 
+test.each([{ window: 8 }, { windowBytes: 8 * sizeOf(commandsOf('x')[0] as Command) }])(
+  'the window drains before it is full, without the periodic poll: %o',
+  (settings) => {
+    const nodes = new Acceptors('ABC', [], settings);
+    for (const command of 'abcdefghijklmnopqrstuvwxyz') {
+      for (const node of 'ABC') nodes.execute(node, command);
+      nodes.deliverAll();
+    }
+    expect(executed(nodes)).toBe(26);
+  },
+);
+
 describe('an acceptor that lacks chosen commands', () => {
   const receiveFacts = (before: string, commands: string, nodes = new Acceptors('ABC').execute('C', 'xy')): unknown => {
     nodes.sendFromClient('C', 'acceptor', { kind: 'facts', first: before.length, before: hashOf(before), commands: commandsOf(commands) });

@@ -96,10 +96,13 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (history.length - chosen >= this.options.window || history.bytesFrom(chosen) + sizeOf(command) > this.options.windowBytes) return;
     const before = history.hash;
     this.#execute(command);
-    if (viewState.order !== 'leader') return;
-    for (const other of this.#others)
-      this.effects.send(other, { kind: 'follow', view: viewState.view, slot: history.length - 1, before, command });
-    this.#learnAsLeader();
+    if (viewState.order === 'leader') {
+      for (const other of this.#others)
+        this.effects.send(other, { kind: 'follow', view: viewState.view, slot: history.length - 1, before, command });
+      this.#learnAsLeader();
+    }
+    const { window, windowBytes } = this.options;
+    if (this.#leadership?.recordCommand(Math.max(1 / window, sizeOf(command) / windowBytes))) this.#poll();
   }
 
   follow({ view, slot, before, command }: OrderedCommand, leader: Address): void {
@@ -248,6 +251,14 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (this.#log.isStopping) this.tell();
   }
 
+  /** Tells the other acceptors what is chosen, and asks how far their logs match the leader's. */
+  #poll(): void {
+    const { history, viewState, chosen } = this.#log;
+    const [length, hash] = [history.length, history.hashAt(chosen) as Hash];
+    for (const other of this.#others) this.effects.send(other, { kind: 'sync', view: viewState.view, length, chosen, hash });
+    this.#leadership?.recordPoll();
+  }
+
   // ── views ──────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Periodic tick. The leader polls the other acceptors' logs, and decides whether to start a view change. */
@@ -258,15 +269,13 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (this.#viewChange.isInProgress) return this.#startView(this.#viewChange.continueCampaign());
     const leadership = this.#leadership;
     if (leadership === undefined) return;
-    const { history, viewState, chosen } = this.#log;
+    const { viewState, chosen } = this.#log;
     if (this.#viewChange.isOutdated) {
       this.#progressTracker = undefined;
       return this.#viewChange.resetElectionTimer();
     }
     this.#learnAsLeader();
-    const { length } = history;
-    for (const other of this.#others)
-      this.effects.send(other, { kind: 'sync', view: viewState.view, length, chosen, hash: history.hashAt(chosen) as Hash });
+    this.#poll();
     for (const node of leadership.laggingNodes())
       this.effects.send(this.context.address('acceptor', node), this.#log.startViewMessageFrom(chosen));
     const now = this.context.now();

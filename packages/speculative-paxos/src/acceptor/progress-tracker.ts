@@ -2,6 +2,9 @@ import type { AcceptorMatch } from '../events.js';
 import type { Placement } from '../view-quorums.js';
 import type { SpeculativeLog } from './speculative-log.js';
 
+/** The fraction of the window that may fill between two polls. A follower's window drains only with the second poll after a command. */
+const POLL_WINDOW_FRACTION = 1 / 4;
+
 /** The leader's progress tracker: how far each acceptor's log matches its own in the current view. */
 export class ProgressTracker {
   /** For each node, the length of the prefix that it shares with the leader's log. */
@@ -10,8 +13,9 @@ export class ProgressTracker {
   readonly #diverged = new Set<string>();
   /** For each node, the time of its last reply, in ms. */
   readonly #lastReplyAt = new Map<string, number>();
-  /** Length of the leader's log when it last polled the other acceptors (`sync`). */
+  /** Length of the leader's log at its last periodic poll (`sync`). */
   #lengthAtLastSync = 0;
+  #windowFractionSincePoll = 0;
   /**
    * The last time in ms at which the view made progress: more commands were chosen, or none were waiting to be. Used to detect a stalled
    * view.
@@ -25,6 +29,16 @@ export class ProgressTracker {
     readonly startedAt: number,
   ) {
     this.#progressAt = startedAt;
+  }
+
+  /** Records a command that takes up this fraction of the window. Returns true if a poll is due before the periodic one. */
+  recordCommand(windowFraction: number): boolean {
+    this.#windowFractionSincePoll += windowFraction;
+    return this.#windowFractionSincePoll >= POLL_WINDOW_FRACTION;
+  }
+
+  recordPoll(): void {
+    this.#windowFractionSincePoll = 0;
   }
 
   /** Records a node's reply to `sync`: its first `length` commands have this `hash`. `now` is in ms. */
