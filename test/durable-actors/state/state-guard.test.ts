@@ -202,3 +202,19 @@ describe('an object in two places', () => {
     }
   });
 });
+
+test.each<[string, (list: unknown[]) => unknown]>([
+  ['-0', (list) => (list[0] = -0)],
+  ['NaN', (list) => list.push(Number.NaN)],
+  ['undefined', (list) => list.fill(undefined)],
+  ['a hole from a longer length', (list) => (list.length = 3)],
+  ['a hole from a higher index', (list) => (list[3] = 1)],
+  ['a hole from delete', (list) => delete list[0]],
+  ['a date from defineProperty', (list) => Reflect.defineProperty(list, 0, { value: new Date(5) })],
+])('a state that was stored as JSON keeps %s', async (_, change) => {
+  const run = await actorWith(() => ({ list: [1, 2] as unknown[] }));
+  const expected = [1, 2];
+  change(expected);
+  await run(({ list }) => void change(list));
+  expect(await run(({ list }) => list)).toStrictEqual(expected);
+});

@@ -23,13 +23,16 @@ const CODECS = {
   entry: losslessData('entry'),
 };
 
-/** Spares the search for shared objects in a value that is known to have none. JSON copies any that it has. */
-export interface SharingHint {
+/** What is known about a value. It spares the passes that find out whether JSON preserves it. */
+export interface EncodingHint {
+  /** True if JSON is certain to preserve the value. */
+  readonly isJson: boolean;
+  /** If false, the search for shared objects is skipped, and JSON copies any. */
   readonly mayShare: boolean;
 }
 
-export const MAY_SHARE: SharingHint = { mayShare: true };
-export const UNSHARED: SharingHint = { mayShare: false };
+export const NO_HINT: EncodingHint = { isJson: false, mayShare: true };
+export const UNSHARED: EncodingHint = { isJson: false, mayShare: false };
 
 /**
  * Encodes plain data, in which a `RefusedError` counts as a plain object. Throws `RefusedError`: `NOT_PLAIN_DATA` with the path, or
@@ -39,10 +42,10 @@ export const encodeValue = (
   subject: keyof typeof CODECS,
   value: unknown,
   maxBytes = Number.POSITIVE_INFINITY,
-  hint = MAY_SHARE,
+  hint = NO_HINT,
 ): EncodedValue => {
   if (value === undefined) return '';
-  if (minJsonSize(value, 0) <= MAX_ENCODED_BYTES && !(hint.mayShare && sharesObjects(value)))
+  if (hint.isJson || (minJsonSize(value, 0) <= MAX_ENCODED_BYTES && !(hint.mayShare && sharesObjects(value))))
     return checkSize(subject, JSON.stringify(value), maxBytes);
   try {
     return checkSize(subject, encodeLosslessly(subject, value), maxBytes);
@@ -106,10 +109,13 @@ const isJsonObject = (value: unknown): value is Record<string, unknown> => {
   return prototype === Object.prototype || (prototype !== null && isPlainObject(value));
 };
 
+export const isJsonPrimitive = (value: unknown): boolean =>
+  typeof value === 'string' || value === null || typeof value === 'boolean' || (Number.isFinite(value) && !Object.is(value, -0));
+
 /** Returns a lower bound on the size of a value as JSON, or Infinity if JSON would alter it. Stops counting above `MAX_ENCODED_BYTES`. */
 const minJsonSize = (value: unknown, depth: number): number => {
   if (typeof value === 'string') return 1 + value.length;
-  if (value === null || typeof value === 'boolean' || (Number.isFinite(value) && !Object.is(value, -0))) return 1;
+  if (isJsonPrimitive(value)) return 1;
   let size = depth < MAX_JSON_DEPTH ? 1 : Number.POSITIVE_INFINITY;
   if (Array.isArray(value)) for (let i = 0; i < value.length && size <= MAX_ENCODED_BYTES; i++) size += minJsonSize(value[i], depth + 1);
   else if (!isJsonObject(value)) return Number.POSITIVE_INFINITY;

@@ -13,7 +13,7 @@ import {
   splitChanges,
   versionOf,
 } from '../encoding/state-format.js';
-import { decodeValue, type EncodedValue, encodeValue, isLossless, MAY_SHARE, UNSHARED } from '../encoding/values.js';
+import { decodeValue, type EncodedValue, encodeValue, isLossless, NO_HINT, UNSHARED } from '../encoding/values.js';
 
 const hasKeys = (fields: Fields, expected: readonly string[]): boolean => {
   let count = 0;
@@ -81,8 +81,8 @@ export class LoadedState {
   }
 
   /** Encodes a state with its declared fields first, so that their order does not count as a change. `changes` covers what was done to the loaded state. */
-  encode(state: Fields, changes = MAY_SHARE): EncodedValue {
-    const hint = isLossless(this.encoded) ? MAY_SHARE : changes;
+  encode(state: Fields, changes = NO_HINT): EncodedValue {
+    const hint = isLossless(this.encoded) ? NO_HINT : changes;
     if (hasKeys(state, this.#declared)) return encodeValue('state', state, undefined, hint);
     const names = [...this.#declared.filter((field) => Object.hasOwn(state, field)), ...Object.keys(state)];
     return encodeValue('state', Object.fromEntries(names.map((field) => [field, state[field]])), undefined, hint);

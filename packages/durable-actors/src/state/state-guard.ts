@@ -2,6 +2,7 @@ import { RefusedError } from '@synod/core';
 import { InheritedMembers } from '@synod/core/internal';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
+import { type EncodingHint, isJsonPrimitive } from '../encoding/values.js';
 import { copyWithoutViews, setOwn, sharesObjects, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
 import { type BuiltIn, disableMutators, isBuiltIn } from './read-only-objects.js';
 
@@ -9,6 +10,8 @@ type Data = Record<PropertyKey, unknown>;
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
 const GUARD = Symbol('guard');
+/** After a longer string, the size of the state is estimated before it is encoded. */
+const MAX_UNCHECKED_CHARACTERS = 1024;
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
@@ -23,6 +26,11 @@ const refuseSymbolKey = (key: symbol): never => {
   throw markPermanent(
     new RefusedError('LOST_WRITE', `the state stores no symbol keys, so ${String(key)} would be lost. Use a string as the key`),
   );
+};
+
+const refuseArrayKey = (key: PropertyKey): never => {
+  const problem = `an array of the state stores only its items, so its property ${JSON.stringify(key)} would be lost`;
+  throw markPermanent(new RefusedError('LOST_WRITE', `${problem}. Use an index, or keep keys in an object or Map`));
 };
 
 /** Throws `RefusedError` (`LOST_WRITE`) if an object has a symbol key. Libraries hide their own marks, which are no data. */
@@ -45,7 +53,7 @@ const MEMBERS = new InheritedMembers(refuseMethod, (record, value, key) => {
  * Instead, its records get a temporary prototype with the same keys. An async method may pass them to libraries that check prototypes, so
  * there a record with fields gets it only when it is read back from the state.
  */
-export class StateGuard implements ProxyHandler<Data> {
+export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   /** The array methods that run on the array itself, because moving its items through a view would create a view for each. */
   static readonly #ARRAY_MUTATORS = new Map(
     ['push', 'pop', 'shift', 'unshift', 'splice'].map((name): [PropertyKey, unknown] => {
@@ -62,6 +70,8 @@ export class StateGuard implements ProxyHandler<Data> {
     }),
   );
 
+  /** True while the method has only replaced values by primitives of JSON. A state that was loaded from JSON then still is JSON. */
+  isJson = true;
   /** What the method sees in place of each object that it has reached. An object that it has assigned maps to `undefined`. */
   readonly #views = new Map<object, object | undefined>();
   #builtIns: BuiltIn[] | undefined;
@@ -121,6 +131,7 @@ export class StateGuard implements ProxyHandler<Data> {
   /** Returns what to store for a value that the method assigns. */
   adopt(value: unknown): unknown {
     this.#refuseChange?.();
+    this.isJson &&= typeof value === 'string' ? value.length <= MAX_UNCHECKED_CHARACTERS : isJsonPrimitive(value);
     if (!isObject(value)) return value;
     (this.#assigned ??= []).push(value);
     if ((value as Data)[GUARD] === this) return targetOf(value);
@@ -150,9 +161,10 @@ export class StateGuard implements ProxyHandler<Data> {
   set(target: Data, key: PropertyKey, value: unknown): boolean {
     const stored = this.adopt(value);
     if (typeof key === 'symbol') refuseSymbolKey(key);
-    if (Array.isArray(target) && !isArrayKey(key)) {
-      const problem = `an array of the state stores only its items, so its property ${JSON.stringify(key)} would be lost`;
-      throw markPermanent(new RefusedError('LOST_WRITE', `${problem}. Use an index, or keep keys in an object or Map`));
+    if (Array.isArray(target)) {
+      if (!isArrayKey(key)) refuseArrayKey(key);
+      // A new length, or an index beyond it, may leave holes.
+      this.isJson &&= Number(key) <= target.length;
     }
     setOwn(target, key, stored);
     return true;
@@ -160,6 +172,7 @@ export class StateGuard implements ProxyHandler<Data> {
 
   defineProperty(target: Data, key: PropertyKey, descriptor: PropertyDescriptor): boolean {
     this.#refuseChange?.();
+    this.isJson = false;
     if (typeof key === 'symbol' && descriptor.enumerable) refuseSymbolKey(key);
     if (isObject(descriptor.value)) this.adopt(descriptor.value);
     return Reflect.defineProperty(target, key, descriptor);
@@ -167,6 +180,7 @@ export class StateGuard implements ProxyHandler<Data> {
 
   deleteProperty(target: Data, key: PropertyKey): boolean {
     this.#refuseChange?.();
+    this.isJson &&= !Array.isArray(target);
     return Reflect.deleteProperty(target, key);
   }
 
