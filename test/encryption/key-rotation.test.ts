@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { MemoryStorage } from '@synod/core';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { EncryptedStorage } from '../../packages/encryption/src/encrypted-storage.js';
 import { checkpointOf, contents, IDENTITY, now, pieces, record } from '../storage-file/support.js';
 
@@ -18,14 +18,14 @@ const ROLES = {
   'g/records': [undefined, ['record']],
 } as const;
 
-const setUp = () => {
-  const plain = new MemoryStorage();
+const setUp = (plain = new MemoryStorage(), hasSwitchedFormat = () => false) => {
+  let runs = 0;
   const run = (current: Name, others: readonly Name[] = [], use?: (storage: EncryptedStorage) => void) => {
     const storage = new EncryptedStorage(plain, {
       current,
       keys: Object.fromEntries([current, ...others].map((name) => [name, keys[name]])),
     });
-    const recovered = now(storage.open(IDENTITY));
+    const recovered = now(storage.open({ ...IDENTITY, newGeneration: `run ${runs++}`, hasSwitchedFormat }));
     const roles = [...recovered.roles.keys()].map((role) => [role, [checkpointOf(recovered, role), contents(recovered, role)]]);
     use?.(storage);
     now(storage.close());
@@ -53,9 +53,15 @@ test('an unsynced record gets the new key too', () => {
   expect(run('two')['g/records']).toEqual([undefined, ['record', 'unsynced', 'unsynced']]);
 });
 
-test('SYNOD_HOLD_FORMAT leaves the data as it is', () => {
-  vi.stubEnv('SYNOD_HOLD_FORMAT', '1');
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const run = setUp();
+test('data from before the upgrade stays as it is, until the node has written in log format 11', () => {
+  const plain = new MemoryStorage();
+  now(plain.open({ ...IDENTITY, newGeneration: 'earlier' }));
+  now(plain.close());
+  let hasSwitched = false;
+  const run = setUp(plain, () => hasSwitched);
   expect([run('two', ['one']), run('one')]).toEqual([ROLES, ROLES]);
+  hasSwitched = true;
+  run('one', [], (storage) => now(storage.checkpoint('g/checkpoint', 0, pieces('chunk'))));
+  hasSwitched = false;
+  expect([run('two', ['one']), run('two')]).toEqual([ROLES, ROLES]);
 });

@@ -13,6 +13,16 @@ const MAX_ENCRYPTIONS_PER_SALT = 2 ** 32;
 /** Max number of derived keys to cache. */
 const MAX_CACHED_KEYS = 1000;
 
+/** What is known about the writer of a ciphertext. The numbers are stored. Release 0.13 takes the byte for a part of the counter. */
+export const Origin = {
+  Unknown: 0,
+  /** A record of `Storage.keepUnsynced`, which only a node in log format 11 writes. */
+  Unsynced: 1,
+  /** A node that cannot go back to release 0.13. */
+  Upgraded: 2,
+} as const;
+export type Origin = (typeof Origin)[keyof typeof Origin];
+
 const utf8 = new TextEncoder();
 const ascii = new TextDecoder('latin1');
 
@@ -20,7 +30,7 @@ const ascii = new TextDecoder('latin1');
  * Encrypts and decrypts chunks with AES-256-GCM. Each instance derives its own key from the named key and a random salt, and uses a
  * counter as the nonce. No nonce is therefore reused, however much is written. (NIST SP 800-38D §8; RFC 5869)
  *
- *     mark (1) | length of the name (1) | name of the key | salt (16) | counter (8) | encrypted | tag (16)
+ *     mark (1) | length of the name (1) | name of the key | salt (16) | origin (1) | counter (7) | encrypted | tag (16)
  */
 export class Cipher {
   readonly #derivedKeys = new Map<string, Uint8Array>();
@@ -62,9 +72,9 @@ export class Cipher {
 
   /**
    * Encrypts `plain`. `location` names the location of the data and is authenticated as associated data: decryption requires the same string,
-   * so a ciphertext cannot be moved elsewhere. `isUnsynced` marks a record of `Storage.keepUnsynced`, in the counter's unused first byte.
+   * so a ciphertext cannot be moved elsewhere.
    */
-  encrypt(plain: Uint8Array, location: string, isUnsynced = false): Uint8Array {
+  encrypt(plain: Uint8Array, location: string, origin: Origin = Origin.Unknown): Uint8Array {
     const { current, keys } = this.#reloadKeys();
     if (++this.#uses > MAX_ENCRYPTIONS_PER_SALT) {
       this.#salt = randomBytes(SALT_BYTES);
@@ -78,7 +88,7 @@ export class Cipher {
     header.set(name, 2);
     header.set(this.#salt, 2 + name.length);
     new DataView(header.buffer).setBigUint64(header.length - COUNTER_BYTES, BigInt(this.#uses));
-    header[header.length - COUNTER_BYTES] = Number(isUnsynced);
+    header[header.length - COUNTER_BYTES] = origin;
     const key = keys[current] as Uint8Array;
     // Compare the bytes, because the key source may overwrite the previous key in place.
     if (this.#activeKey === undefined || Buffer.compare(this.#activeKey.key, key) !== 0)
@@ -156,9 +166,9 @@ const headerLength = (bytes: Uint8Array): number => 2 + (bytes[1] ?? 0) + SALT_B
 
 export const keyNameOf = (bytes: Uint8Array): string => ascii.decode(bytes.subarray(2, 2 + (bytes[1] ?? 0)));
 
-export const isUnsynced = (bytes: Uint8Array): boolean => bytes[headerLength(bytes) - COUNTER_BYTES] === 1;
+export const originOf = (bytes: Uint8Array): number => bytes[headerLength(bytes) - COUNTER_BYTES] ?? Origin.Unknown;
 
-/** Returns a chunk that is no ciphertext. It begins like one, so that a node without encryption recognizes the data. */
+/** Returns the chunk that delimits records within a checkpoint (`key-rotation.ts`). It is no ciphertext, but begins like one, so that a node without encryption recognizes the data. */
 export const separatorFor = (keyName: string): Uint8Array => Uint8Array.of(FORMAT_MARKER, keyName.length, ...utf8.encode(keyName));
 
 export const isSeparator = (bytes: Uint8Array): boolean => bytes[0] === FORMAT_MARKER && bytes.length === 2 + (bytes[1] ?? 0);

@@ -1,5 +1,5 @@
 import { type Logger, silentLogger } from '@synod/core';
-import { IS_NEW, isFormatHeld } from '@synod/core/internal';
+import { IS_NEW } from '@synod/core/internal';
 import type { LogRecord, Recovered, RecoveredRole, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
 import {
   catchError,
@@ -14,16 +14,17 @@ import {
   of,
   throwError,
 } from 'rxjs';
-import { Cipher, separatorFor } from './cipher.js';
+import { Cipher, Origin, separatorFor } from './cipher.js';
 import { chunkAssociatedData, convertRole, decryptedRoles, type Owner, recordAssociatedData } from './decrypt-recovered-data.js';
 import { encryptPart } from './encrypted-stream.js';
-import { endsUnsynced, mergeRecords, usesOtherKey } from './key-rotation.js';
+import { endsUnsynced, mergeRecords, provesUpgrade, usesOtherKey } from './key-rotation.js';
 import type { KeySource } from './keys.js';
 
 /** Encryption at rest: wraps another storage and encrypts all data passed to it. Role names, sizes and times remain visible there. */
 export class EncryptedStorage implements Storage {
   readonly #cipher: Cipher;
   #owner: Owner = { cluster: '', node: '' };
+  #origin = (): Origin => Origin.Unknown;
   /** Returns the free disk space in bytes. Absent if the wrapped storage does not report it. */
   readonly freeBytes?: () => number;
   readonly stateBytes?: () => number;
@@ -53,7 +54,7 @@ export class EncryptedStorage implements Storage {
 
   /**
    * Opens the wrapped storage. In addition to its errors, fails with `NOT_ENCRYPTED`, `UNKNOWN_KEY` or `WRONG_KEY`, before anything is
-   * written. Then it replaces the data of old keys.
+   * written. Then it replaces the data of old keys, unless the node may still go back to release 0.13.
    */
   open(identity: StorageIdentity): Observable<Recovered> {
     const { cluster, node } = identity;
@@ -62,7 +63,9 @@ export class EncryptedStorage implements Storage {
       concatMap((recovered) =>
         defer(() => {
           const roles = decryptedRoles(this.#cipher, this.#owner, recovered.roles);
-          return concat(this.#replaceOldKeys(recovered, roles), of({ ...recovered, roles }));
+          const isUpgraded = recovered.generation === identity.newGeneration || [...recovered.roles.values()].some(provesUpgrade);
+          this.#origin = () => (isUpgraded || identity.hasSwitchedFormat?.() ? Origin.Upgraded : Origin.Unknown);
+          return concat(isUpgraded ? this.#replaceOldKeys(recovered, roles) : EMPTY, of({ ...recovered, roles }));
         }).pipe(
           catchError((error) => {
             // Close the wrapped storage here, because the caller does not close a storage that failed to open.
@@ -80,14 +83,14 @@ export class EncryptedStorage implements Storage {
     );
   }
 
-  /** Encrypts each role that uses an old key anew. Release 0.13 cannot read the result. */
+  /** Encrypts each role that uses an old key anew. */
   #replaceOldKeys({ position, roles }: Recovered, plainRoles: Recovered['roles']): Observable<never> {
     const [cipher, current] = [this.#cipher, this.#cipher.currentKeyName];
-    return from(isFormatHeld() ? [] : [...roles].filter(([, stored]) => usesOtherKey(stored, current))).pipe(
+    return from([...roles].filter(([, stored]) => usesOtherKey(stored, current))).pipe(
       concatMap(([role, stored]) => {
         const plain = plainRoles.get(role) as RecoveredRole;
         if (endsUnsynced(stored)) this.keepUnsynced({ role, bytes: [...plain.records].at(-1) as Uint8Array });
-        const encrypted = convertRole(this.#owner, role, plain, (bytes, location) => cipher.encrypt(bytes, location));
+        const encrypted = convertRole(this.#owner, role, plain, (bytes, location) => cipher.encrypt(bytes, location, Origin.Upgraded));
         return this.storage.checkpoint(role, position, mergeRecords(encrypted, separatorFor(current)));
       }),
       ignoreElements(),
@@ -104,18 +107,18 @@ export class EncryptedStorage implements Storage {
   }
 
   keepUnsynced(record: LogRecord): boolean {
-    return this.storage.keepUnsynced?.(this.#encrypted(record, true)) ?? false;
+    return this.storage.keepUnsynced?.(this.#encrypted(record, Origin.Unsynced)) ?? false;
   }
 
-  #encrypted({ role, bytes }: LogRecord, isUnsynced = false): LogRecord {
-    return { role, bytes: this.#cipher.encrypt(bytes, recordAssociatedData(this.#owner, role), isUnsynced) };
+  #encrypted({ role, bytes }: LogRecord, origin = this.#origin()): LogRecord {
+    return { role, bytes: this.#cipher.encrypt(bytes, recordAssociatedData(this.#owner, role), origin) };
   }
 
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): ObservableInput<unknown> {
-    const [cipher, owner] = [this.#cipher, this.#owner];
+    const [cipher, owner, origin] = [this.#cipher, this.#owner, this.#origin()];
     const encrypted = function* (): Generator<Uint8Array> {
       let index = 0;
-      for (const chunk of state) yield cipher.encrypt(chunk, chunkAssociatedData(owner, role, index++));
+      for (const chunk of state) yield cipher.encrypt(chunk, chunkAssociatedData(owner, role, index++), origin);
     };
     // The storage may restart a checkpoint if `state` can be iterated repeatedly. So wrap a one-shot iterator in a one-shot iterator: a
     // second iteration would write an empty checkpoint.

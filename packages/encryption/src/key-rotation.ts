@@ -1,5 +1,5 @@
 import type { RecoveredRole } from '@synod/core/storage';
-import { isSeparator, isUnsynced, keyNameOf } from './cipher.js';
+import { isSeparator, keyNameOf, Origin, originOf } from './cipher.js';
 
 /*
  * A role may never write another checkpoint, so the storage replaces the data of an old key itself. Only a checkpoint can replace records, so
@@ -7,20 +7,25 @@ import { isSeparator, isUnsynced, keyNameOf } from './cipher.js';
  *
  *     separator | records | separator | chunks of the role's checkpoint
  *
- * The last two parts are absent if the role had no checkpoint, and the first three if it had no records.
+ * The last two parts are absent if the role had no checkpoint, and the first three if it had no records. Release 0.13 cannot read a
+ * separator, so this form is written only once a ciphertext's `Origin` shows that the node cannot go back.
  */
 
-/** Returns true if any of a role's ciphertexts needs another key than `current`. */
-export const usesOtherKey = ({ checkpoint = [], records }: RecoveredRole, current: string): boolean => {
-  for (const part of [checkpoint, records]) for (const bytes of part) if (keyNameOf(bytes) !== current) return true;
+const someCiphertext = ({ checkpoint = [], records }: RecoveredRole, matches: (bytes: Uint8Array) => boolean): boolean => {
+  for (const part of [checkpoint, records]) for (const bytes of part) if (matches(bytes)) return true;
   return false;
 };
+
+export const usesOtherKey = (role: RecoveredRole, current: string): boolean =>
+  someCiphertext(role, (bytes) => keyNameOf(bytes) !== current);
+
+export const provesUpgrade = (role: RecoveredRole): boolean => someCiphertext(role, (bytes) => originOf(bytes) !== Origin.Unknown);
 
 /** Returns true if the storage keeps the role's last record apart, where no checkpoint replaces it. */
 export const endsUnsynced = ({ records }: RecoveredRole): boolean => {
   let last: Uint8Array | undefined;
   for (last of records);
-  return last !== undefined && isUnsynced(last);
+  return last !== undefined && originOf(last) === Origin.Unsynced;
 };
 
 /** Returns one checkpoint that holds all ciphertexts of a role. */

@@ -1,6 +1,6 @@
-import { multiPaxos, type Part, replicated } from '@synod/core';
+import { MemoryStorage, multiPaxos, type Part, replicated } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
 const MINUTE_MS = 60_000;
@@ -81,4 +81,16 @@ test('only the leader switches a group on request', async () => {
   const cluster = await upgradedCluster();
   const refused = cluster.node(cluster.follower()).switchFormat({ groups: ['replicated'] });
   await expect(cluster.settle(refused)).rejects.toMatchObject({ code: 'NOT_LEADING' });
+});
+
+test('the storage learns of the switch, and not before it', async () => {
+  const open = vi.spyOn(MemoryStorage.prototype, 'open');
+  onTestFinished(() => open.mockRestore());
+  const cluster = await upgradedCluster();
+  const answers = () => open.mock.calls.slice(-ALL.length).map(([identity]) => identity.hasSwitchedFormat?.());
+  cluster.run(MINUTE_MS);
+  expect(answers()).toEqual([false, false, false]);
+  await cluster.settle(cluster.node(cluster.leader()).switchFormat());
+  cluster.run(MINUTE_MS);
+  expect(answers()).toEqual([true, true, true]);
 });

@@ -218,3 +218,23 @@ test.each<[string, (list: unknown[]) => unknown]>([
   await run(({ list }) => void change(list));
   expect(await run(({ list }) => list)).toStrictEqual(expected);
 });
+
+test('an object in two places of a state stays shared after a deploy with a new field and a migration', async () => {
+  class Before extends DurableActor {
+    state = { first: { count: 0 }, second: { count: 0 } };
+    share() {
+      this.state.second = this.state.first;
+    }
+  }
+  class After extends DurableActor {
+    static migrations = [(state: object) => ({ ...state, migrated: true })];
+    state = { first: { count: 0 }, second: { count: 0 }, added: 1 };
+    increment() {
+      return [++this.state.first.count, this.state.second.count];
+    }
+  }
+  const before = await testActors(durableActors({ actors: { Pair: Before } }));
+  await before.actors.Pair('key').share();
+  const { actors } = await before.deploy(durableActors({ actors: { Pair: After } }));
+  for (const count of [1, 2]) expect(await actors.Pair('key').increment()).toEqual([count, count]);
+});

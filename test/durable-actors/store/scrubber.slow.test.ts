@@ -67,7 +67,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a start refuses a file in which a flipped bit of a page header hides records, until the operator accepts it', async () => {
+test('a start refuses a file in which a flipped bit of a page hides records, until the operator accepts it', async () => {
   const refusal = { code: 'STATE_LOST', message: expect.stringContaining(`records instead of ${ROWS + 2}`) };
   await expect(restart(hideRows)).rejects.toMatchObject(refusal);
   await expect(restart()).rejects.toMatchObject(refusal);
@@ -76,7 +76,7 @@ test('a start refuses a file in which a flipped bit of a page header hides recor
   expect(file.reader.get(keyOf(3000))).toEqual(['state 3000;']);
 });
 
-test('the scrub condemns a file with hidden records, and keeps it', async () => {
+test('the scrub finds a flipped bit in the header of a page, condemns the file and keeps it', async () => {
   accept();
   await restart(hideRows);
   run(PASS_MS);

@@ -16,6 +16,7 @@ import {
   leads,
   notLeadingError,
 } from '../operations/admin/admin-context.js';
+import { CONFIRMED_FORMAT } from '../replication/log/entry.js';
 import type { ObservedGauges } from '../status/log-gauges.js';
 import type { ResolvedGroup } from '../wiring/resolved-group.js';
 import type { GroupClients } from './group-clients.js';
@@ -40,7 +41,7 @@ interface SwitchingNode {
   adminContext(): AdminContext;
 }
 
-export const isFormatHeld = (): boolean => {
+const isHeldByVariable = (): boolean => {
   const { process } = globalThis as { readonly process?: { readonly env?: Readonly<Record<string, string | undefined>> } };
   // The switch is irreversible, so a value that is not understood holds it.
   return !['', '0', 'false'].includes(process?.env?.SYNOD_HOLD_FORMAT ?? '');
@@ -51,7 +52,9 @@ export const isFormatHeld = (): boolean => {
  * operator's request. Unlike `upgrade()`, it activates no version of the application.
  */
 export class FormatSwitch {
-  readonly #isHeld = isFormatHeld();
+  /** See `StorageIdentity.hasSwitchedFormat`. It is updated once a round. */
+  hasSwitched = false;
+  readonly #isHeld = isHeldByVariable();
   #startedAt: number | undefined;
   #checks = 0;
   #pending: readonly ResolvedGroup[] = [];
@@ -74,7 +77,10 @@ export class FormatSwitch {
   check(now: number): void {
     this.#startedAt ??= now;
     const step = this.#checks++ % CHECKS_PER_ROUND;
-    if (step === 0) this.#pollMembers();
+    if (step === 0) {
+      this.hasSwitched ||= this.runtime.adminContext().groups.some((group) => this.#formatOf(group) >= CONFIRMED_FORMAT);
+      this.#pollMembers();
+    }
     if (this.#pending.length === 0 || !REQUESTING_CHECKS.includes(step) || !this.#isReady) return;
     if (this.#otherMembers.every((node) => this.runtime.components.peers.get(node).isReadyToSwitchFormat)) this.#request(this.#pending);
   }
@@ -124,6 +130,12 @@ export class FormatSwitch {
     const nodes = this.runtime.contactedMembers.filter((member) => member !== node.identity.self);
     const message: RefreshMetadata = { kind: 'refreshMetadata', nodes, wantsAdminAddress: true, wantsFormatReadiness: true };
     node.system.deliver({ from: address, to: address, message });
+  }
+
+  #formatOf({ group }: ResolvedGroup): number {
+    const { addresses, identity, system } = this.runtime.adminContext();
+    const { format }: ObservedGauges = system.gauges(addresses.of(identity.self, group.name, 'learner'));
+    return typeof format === 'number' ? format : 0;
   }
 
   #isPending(group: ResolvedGroup): boolean {
