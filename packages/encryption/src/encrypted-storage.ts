@@ -83,7 +83,7 @@ export class EncryptedStorage implements Storage {
     );
   }
 
-  /** Encrypts each role that uses an old key anew. */
+  /** Re-encrypts each role that uses an old key. */
   #replaceOldKeys({ position, roles }: Recovered, plainRoles: Recovered['roles']): Observable<never> {
     const [cipher, current] = [this.#cipher, this.#cipher.currentKeyName];
     return from([...roles].filter(([, stored]) => usesOtherKey(stored, current))).pipe(

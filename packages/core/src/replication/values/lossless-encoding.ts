@@ -1,5 +1,6 @@
 import { areNative, native } from '../../encoding/native-bytes.js';
 import { kindOf } from './plain-data.js';
+import { VisitedSet } from './visited-set.js';
 
 /**
  * Lossless encoding: data as a tree that survives a MessagePack round trip exactly. Most data is already such a tree. A value that
@@ -74,25 +75,6 @@ const isOrdinaryPrimitive = (data: unknown): boolean => {
       return data === undefined || data === null || typeof data === 'boolean';
   }
 };
-
-/** A set of visited objects. Most data has only a few objects, for which an array is faster than a `Set`. */
-export class VisitedSet {
-  readonly #list: object[] = [];
-  #set: Set<object> | undefined;
-
-  /** Adds an object. Returns true if it had not been visited before. */
-  add(data: object): boolean {
-    if (this.#set === undefined) {
-      if (this.#list.includes(data)) return false;
-      if (this.#list.push(data) >= MAX_LINEAR_SCAN_OBJECTS) this.#set = new Set(this.#list);
-      return true;
-    }
-    if (this.#set.has(data)) return false;
-    this.#set.add(data);
-    return true;
-  }
-}
-const MAX_LINEAR_SCAN_OBJECTS = 10;
 
 const isOrdinaryObject = (data: object, visited: VisitedSet, depth: number): boolean => {
   if (!visited.add(data) || depth > MAX_FAST_CHECK_DEPTH) return false;

@@ -3,10 +3,10 @@ import { RefusedError } from '../../errors.js';
 import { type Codec, msgpack } from '../codec.js';
 import { hiddenContents } from './adopter.js';
 import { hiddenFieldsOf } from './hidden-fields.js';
-import { VisitedSet } from './lossless-encoding.js';
 import { encodeFromAnyRealm, inThisRealm } from './other-realms.js';
 import { kindOf } from './plain-data.js';
 import { stepTo, stepToKey } from './property-paths.js';
+import { VisitedSet } from './visited-set.js';
 
 const ALLOWED_TYPES_HINT =
   'Allowed are numbers, strings, booleans, null, bigints of 64 bits, Date, typed arrays such as Uint8Array, and arrays and objects of these. Nothing happened';
