@@ -1,6 +1,6 @@
-import { connect as connect3, type NodeConnectionOptions } from '@nats-io/transport-node';
+import { connect as connect3 } from '@nats-io/transport-node';
 import type { NatsConnection } from '@synod/transport-nats';
-import { connect as connect2 } from 'nats';
+import { type ConnectionOptions, connect as connect2 } from 'nats';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   bytes,
@@ -16,7 +16,7 @@ import {
 } from './support.js';
 
 type Connect = (
-  options: Pick<NodeConnectionOptions, 'servers' | 'maxReconnectAttempts' | 'reconnectTimeWait' | 'noEcho' | 'waitOnFirstConnect'>,
+  options: Pick<ConnectionOptions, 'servers' | 'maxReconnectAttempts' | 'reconnectTimeWait' | 'noEcho' | 'waitOnFirstConnect'>,
 ) => Promise<NatsConnection>;
 
 const CLIENTS: readonly (readonly [string, Connect])[] = [
