@@ -42,11 +42,12 @@ test('nodes that are all killed and edited stop, and the previous release recove
   expect(await expectKept({ steps: [{ do: 'kill', nodes: ['a', 'b', 'c'], release: 1, at: 1000, ms: 50 }] })).toContain('REPLAY_DIFFERS');
 });
 
-test('if all nodes are killed after a command that does not repeat, they stop, and a restore accepts the new results', async () => {
-  const steps: Step[] = [{ do: 'kill', nodes: ['a', 'b', 'c'], at: 2000, ms: 50 }];
-  expect(await expectKept({ difference: 'counter', hasShortLog: true, steps })).toEqual(
-    expect.arrayContaining(['REPLAY_DIFFERS', 'restored']),
-  );
+test('if a kill destroys the only copy of a state that does not repeat, the nodes stop, and a restore accepts new results', async () => {
+  const steps: Step[] = [
+    { do: 'stop', nodes: ['b'], at: 0, ms: 4000 },
+    { do: 'kill', nodes: ['a'], at: 3900, ms: 50 },
+  ];
+  expect(await expectKept({ difference: 'random', witnesses: 1, steps })).toEqual(expect.arrayContaining(['REPLAY_DIFFERS', 'restored']));
 });
 
 test('a cluster that has removed one of three voters loses no disk', () => {

@@ -65,7 +65,8 @@ export class DeployedCluster {
     const program = programOf(scenario, { release: 0, random: world.random.split('restore'), changedReplay: 'accept' });
     const storage = new MemoryStorage();
     await restoreNode({ ...RESTORED, cluster: world.cluster, confirm: () => true }, copies, memoryStorage(storage), program);
-    return new DeployedCluster(world.options.seed, { ...scenario, steps: [] }, write, storage);
+    // With the same seed, the new processes would draw the session IDs of the old ones.
+    return new DeployedCluster(world.options.seed + 1, { ...scenario, steps: [] }, write, storage);
   }
 
   isClient(node: string): boolean {
