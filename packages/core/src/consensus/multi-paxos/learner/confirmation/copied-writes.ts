@@ -6,8 +6,8 @@ import type { PeerReports } from './peer-reports.js';
 
 /** Max time in ms for which a copy waits for the votes of replicas that are up. */
 const MAX_WAIT_MS = 1000;
-/** Max time in ms for which a copy abstains. A tie that lasts longer cannot be broken, because a replica is down or cut off. */
-const MAX_ABSTENTION_MS = 10_000;
+/** Time in ms for which a rival counts although the copy cannot reach it. It may be restarting, but no tie can be broken without it. */
+const UNSEEN_RIVAL_MS = 10_000;
 
 interface Voter {
   readonly healthContext: HealthContext;
@@ -19,7 +19,7 @@ interface Voter {
 
 /**
  * Decides whether a replica votes for unconfirmed writes that came with a snapshot. It has not computed them, so its vote repeats its
- * donor's. The donor may need that vote while other replicas are down, but it decides between them only as a last resort. (`RULES.md` §4.13, rule 4)
+ * donor's. The donor may need that vote while other replicas are down, but it must not decide between two that are up. (`RULES.md` §4.13, rule 4)
  */
 export class CopiedWrites {
   /** The head of the snapshot that was installed or loaded last. */
@@ -45,7 +45,6 @@ export class CopiedWrites {
     if (chain.confirmed.next >= this.#end || record.vote.next >= this.#end || chain.round !== this.#round) return 'vote';
     if (!this.#isInstalled && !healthContext.replica.health.current.isCopy) return 'vote';
     const waitedMs = healthContext.context.now() - this.#since;
-    if (waitedMs >= MAX_ABSTENTION_MS) return 'vote';
     let [agreeing, differing, hasUnseenRival, isAwaited] = [0, 0, false, false];
     for (const node of electorates.current.replicas) {
       if (node === healthContext.self || peers.isDown(node)) continue;
@@ -59,7 +58,7 @@ export class CopiedWrites {
         hasUnseenRival ||= standing === 'contested' || standing === 'outnumbered';
       }
     }
-    const rivals = Math.max(differing, Number(hasUnseenRival));
+    const rivals = Math.max(differing, Number(hasUnseenRival && waitedMs < UNSEEN_RIVAL_MS));
     if (rivals > 0 && agreeing <= rivals) return 'abstain';
     return isAwaited && waitedMs < MAX_WAIT_MS ? 'wait' : 'vote';
   }
