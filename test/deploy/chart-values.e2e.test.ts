@@ -81,7 +81,7 @@ test('the transport values become variables, and open the client port of ZeroMQ'
   const ofKind = renderChart('synod', ...swap, 'transport.natsUrl=nats://nats:4222', 'clients.from[0].ipBlock.cidr=10.1.0.0/16');
   expect(variablesOf(ofKind)).toMatchObject({ SYNOD_TRANSPORT: 'zmq', SYNOD_TRANSPORT_FROM: 'nats', SYNOD_NATS_URL: 'nats://nats:4222' });
   expect(JSON.stringify(nodesOf(ofKind))).toContain('nats-token');
-  expect(ofKind('NetworkPolicy')[0]!.spec.ingress[2].ports).toEqual([{ port: 'peers' }, { port: 27101 }]);
+  expect(ofKind('NetworkPolicy')[0]!.spec.ingress[2]!.ports).toEqual([{ port: 'peers' }, { port: 27101 }]);
   expect(() => renderChart('synod', ...swap)).toThrow(/transport.natsUrl/);
   expect(JSON.stringify(nodesOf(renderChart('synod')))).not.toMatch(/SYNOD_(TRANSPORT|NATS)/);
 });

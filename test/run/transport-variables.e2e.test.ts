@@ -51,6 +51,7 @@ test.each<[variables: Variables, problem: RegExp]>([
   [{ SYNOD_TRANSPORT: 'nats' }, /^SYNOD_NATS_URL: not set/],
   [{ SYNOD_NATS_URL: 'nats://nats:4222' }, /^SYNOD_NATS_URL: found, but the transport is tcp/],
   [{ ...NATS, SYNOD_NATS_URL: 'nats://me:hidden@nats:4222' }, /^(?!.*hidden)SYNOD_NATS_URL: found a login/],
+  [{ ...NATS, SYNOD_SEEDS: '127.0.0.1:7104' }, /7104 without an ID/],
   [{ ...NATS, SYNOD_NATS_PASSWORD: 'x' }, /without SYNOD_NATS_USER/],
   [{ ...NATS, SYNOD_NATS_CREDS_FILE: '/missing/{node}.creds' }, /^SYNOD_NATS_CREDS_FILE: found "\/missing\/a.creds"/],
   [{ ...NATS, SYNOD_NATS_TLS_CERT: 'a.pem' }, /^SYNOD_NATS_TLS_KEY: found nothing/],

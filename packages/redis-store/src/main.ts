@@ -4,7 +4,7 @@ import { type Logger, StorageError, SynodError } from '@synod/core';
 import { envFileMistakes, portAccessOf } from '@synod/core/internal/text';
 import { OperatorPort, onStopSignal, PROGRESS_INTERVAL_MS, stopAndExit } from '@synod/run/internal';
 
-import { withProgress } from '@synod/run/internal/settings';
+import { transportsIn, withProgress } from '@synod/run/internal/settings';
 import { checkRedisHost } from './check-redis-host.js';
 import {
   choiceFrom,
@@ -131,9 +131,14 @@ const listen = async (server: RedisServer, config: KvConfig, self: NodeConfig): 
   });
 };
 
-const listeningAddresses = ({ servers }: KvConfig, { redis, address, client }: NodeConfig, operators?: string): ListeningAddresses => ({
+const listeningAddresses = (
+  { servers, transport }: KvConfig,
+  { redis, address, client }: NodeConfig,
+  operators?: string,
+): ListeningAddresses => ({
   ...(redis !== undefined && { redis: `${redis.host}:${redis.port}` }),
-  peers: address ?? servers?.join(', '),
+  peers:
+    transportsIn(process.env, transport)[0] === transport ? (address ?? servers?.join(', ') ?? transport) : process.env.SYNOD_TRANSPORT,
   ...(client !== undefined && { clients: client }),
   ...(operators !== undefined && { operators }),
 });

@@ -61,7 +61,8 @@ const nextStepOf = (nodes: readonly NodeView[], swaps: readonly Swap[]): string 
   const clients = [...new Set(current.flatMap(({ clientsOnOld }) => clientsOnOld))];
   if (clients.length > 0)
     return `Next: restart these clients on ${to}, unless they have exited, because they used ${from} in the last 40 s: ${formatList(clients)}.`;
-  if (isAutomatic) return `All traffic uses ${to}. Next: unset SYNOD_TRANSPORT_FROM in any later deployment, which closes ${from}.`;
+  if (isAutomatic)
+    return `All traffic uses ${to}. Next: unset SYNOD_TRANSPORT_FROM, or remove swapTransport, in any later deployment, which closes ${from}.`;
   return step === 2 ? restart('at step 3') : 'Next: replace swapTransport with the new transport in any later deployment.';
 };
 

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { ConfigurationError, StorageError, SynodError } from '@synod/core';
+import { transportsIn } from '@synod/run/internal/settings';
 import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig, restorableNodesOf } from '../config.js';
 import { withConfigKeys } from './rewrite-api-hints.js';
 import { commandText } from './shell-command-hints.js';
@@ -15,7 +16,9 @@ export const startFailure = (thrown: unknown, config: KvConfig, self: NodeConfig
     return new ConfigError(`${config.file}: data: ${textOf(thrown)}`);
   if (thrown instanceof StorageError) return storageFailure(thrown, config, self);
   const diagnosis = thrown instanceof SynodError ? thrown.diagnosis : undefined;
-  if (diagnosis?.code === 'CANNOT_LISTEN')
+  // The ports of a ZeroMQ that the variables select are not those of the configuration.
+  const hasOtherPorts = config.transport !== 'zmq' && transportsIn(process.env, config.transport).includes('zmq');
+  if (diagnosis?.code === 'CANNOT_LISTEN' && !hasOtherPorts)
     return listenFailure(diagnosis.errno ?? (thrown as Error).message, config, self, diagnosis.option === 'door' ? 'client' : 'address');
   if (diagnosis?.code === 'NO_CLUSTER_FOUND')
     return new Error(

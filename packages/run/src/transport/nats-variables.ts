@@ -66,7 +66,11 @@ export const natsPlan = (env: Environment, self: string, given: Partial<NatsServ
     throw new ConfigError('SYNOD_NATS_URL: found a login in it. Move that to SYNOD_NATS_USER and SYNOD_NATS_PASSWORD, or SYNOD_NATS_TOKEN');
   const login = loginIn(env, self);
   const tls = tlsIn(env, self);
-  const { namesByAddress } = clientContactsIn(env);
+  const { join, namesByAddress } = clientContactsIn(env);
+  // Otherwise a member would fail only once it has lost its data, and needs its seeds.
+  const unnamed = join.find((at) => at.includes('://') && !namesByAddress.has(at));
+  if (url !== undefined && unnamed !== undefined)
+    throw new ConfigError(`SYNOD_PEERS or SYNOD_SEEDS: found ${unnamed} without an ID, by which NATS finds a node. Write ID=HOST:PORT`);
   const part = optionalPart(
     'nats',
     async () => {

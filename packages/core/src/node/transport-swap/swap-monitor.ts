@@ -41,8 +41,8 @@ export class SwapMonitor implements TransportSwap {
     private readonly scheduler: SchedulerLike,
   ) {
     this.listensOnBoth = plan.sides.length > 1;
-    this.isAutomatic = plan.isAutomatic;
-    this.#isStepConfirmed = plan.step === 1 || plan.isClient || plan.isAutomatic;
+    this.isAutomatic = plan.isAutomatic === true;
+    this.#isStepConfirmed = plan.step === 1 || plan.isClient || this.isAutomatic;
   }
 
   watch(members: () => readonly string[]): Unsubscribable {

@@ -8,7 +8,7 @@ export type Side = 'from' | 'to';
 export interface SwapPlan extends Readonly<Record<Side, Transport>> {
   readonly step: TransportSwapStatus['step'];
   /** True if the swap has no steps: the node runs as at step 2, beside members that may have only one of the transports. */
-  readonly isAutomatic: boolean;
+  readonly isAutomatic?: boolean;
   readonly isClient: boolean;
   /** The transports that the node starts. It prefers to send on the first. */
   readonly sides: readonly [Side, ...Side[]];
