@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { median } from '../report.js';
 import type { NodeSettings, Requests } from './node.js';
 import { measureScrub } from './scrub.js';
 
@@ -122,9 +123,14 @@ const measureSize = async (nodes: NodeProcess[], subject: string, fill: 'createA
   const before = await node.ask('liveBytes');
   await node.ask(fill, count);
   await sleep(EXPIRY_MS - seconds * 1000);
-  const cpuBefore = await cpuSecondsOf(nodes);
-  await sleep(seconds * 1000);
-  console.log(`idle: ${((100 * ((await cpuSecondsOf(nodes)) - cpuBefore)) / seconds).toFixed(1)}% of a core`);
+  // The median leaves out the two or three garbage collections with which V8 shrinks the heap of a process that has become idle.
+  const percents: number[] = [];
+  while (percents.length < seconds) {
+    const cpuBefore = await cpuSecondsOf(nodes);
+    await sleep(1000);
+    percents.push(100 * ((await cpuSecondsOf(nodes)) - cpuBefore));
+  }
+  console.log(`idle: ${median(percents).toFixed(1)}% of a core in the median second, and ${Math.max(...percents).toFixed(1)}% at most`);
   // Outcomes expire with the next command.
   await node.ask('createActors', 1);
   const after = await node.ask('liveBytes');
