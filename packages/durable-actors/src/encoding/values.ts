@@ -45,7 +45,7 @@ export const encodeValue = (
   hint = NO_HINT,
 ): EncodedValue => {
   if (value === undefined) return '';
-  if (hint.isJson || (minJsonSize(value, 0) <= MAX_ENCODED_BYTES && !(hint.mayShare && sharesObjects(value))))
+  if (hint.isJson || (minJsonSize(value, 0) <= MAX_ENCODED_BYTES && !(typeof value === 'object' && hint.mayShare && sharesObjects(value))))
     return checkSize(subject, JSON.stringify(value), maxBytes);
   try {
     return checkSize(subject, encodeLosslessly(subject, value), maxBytes);
@@ -109,13 +109,10 @@ const isJsonObject = (value: unknown): value is Record<string, unknown> => {
   return prototype === Object.prototype || (prototype !== null && isPlainObject(value));
 };
 
-export const isJsonPrimitive = (value: unknown): boolean =>
-  typeof value === 'string' || value === null || typeof value === 'boolean' || (Number.isFinite(value) && !Object.is(value, -0));
-
 /** Returns a lower bound on the size of a value as JSON, or Infinity if JSON would alter it. Stops counting above `MAX_ENCODED_BYTES`. */
-const minJsonSize = (value: unknown, depth: number): number => {
+export const minJsonSize = (value: unknown, depth: number): number => {
   if (typeof value === 'string') return 1 + value.length;
-  if (isJsonPrimitive(value)) return 1;
+  if (value === null || typeof value === 'boolean' || (Number.isFinite(value) && !Object.is(value, -0))) return 1;
   let size = depth < MAX_JSON_DEPTH ? 1 : Number.POSITIVE_INFINITY;
   if (Array.isArray(value)) for (let i = 0; i < value.length && size <= MAX_ENCODED_BYTES; i++) size += minJsonSize(value[i], depth + 1);
   else if (!isJsonObject(value)) return Number.POSITIVE_INFINITY;

@@ -2,7 +2,7 @@ import { RefusedError } from '@synod/core';
 import { InheritedMembers } from '@synod/core/internal';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
-import { type EncodingHint, isJsonPrimitive } from '../encoding/values.js';
+import { type EncodingHint, minJsonSize } from '../encoding/values.js';
 import { copyWithoutViews, setOwn, sharesObjects, supportViewsInBuiltIns, targetOf, VIEW_TARGET } from '../encoding/views.js';
 import { type BuiltIn, disableMutators, isBuiltIn } from './read-only-objects.js';
 
@@ -131,8 +131,11 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   /** Returns what to store for a value that the method assigns. */
   adopt(value: unknown): unknown {
     this.#refuseChange?.();
-    this.isJson &&= typeof value === 'string' ? value.length <= MAX_UNCHECKED_CHARACTERS : isJsonPrimitive(value);
-    if (!isObject(value)) return value;
+    if (!isObject(value)) {
+      this.isJson &&= minJsonSize(value, 0) <= MAX_UNCHECKED_CHARACTERS;
+      return value;
+    }
+    this.isJson = false;
     (this.#assigned ??= []).push(value);
     if ((value as Data)[GUARD] === this) return targetOf(value);
     if (this.#views.get(value) !== undefined) return value;
