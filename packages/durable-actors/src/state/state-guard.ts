@@ -62,6 +62,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
         const guard = this[GUARD] as StateGuard | undefined;
         if (guard === undefined) return method.apply(this, args);
         guard.#refuseChange?.();
+        guard.isWritten = true;
         for (let i = 0; i < args.length; i++) args[i] = guard.adopt(args[i]);
         const result = method.apply(targetOf(this), args);
         return name === 'splice' ? (result as unknown[]).map((item) => guard.view(item)) : guard.view(result);
@@ -72,6 +73,8 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
 
   /** True while the method has only replaced values by primitives of JSON. A state that was loaded from JSON then still is JSON. */
   isJson = true;
+  /** True after any write through a view. Collections, dates and bytes change without one. */
+  isWritten = false;
   /** What the method sees in place of each object that it has reached. An object that it has assigned maps to `undefined`. */
   readonly #views = new Map<object, object | undefined>();
   #builtIns: BuiltIn[] | undefined;
@@ -131,6 +134,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
   /** Returns what to store for a value that the method assigns. */
   adopt(value: unknown): unknown {
     this.#refuseChange?.();
+    this.isWritten = true;
     if (!isObject(value)) {
       this.isJson &&= minJsonSize(value, 0) <= MAX_UNCHECKED_CHARACTERS;
       return value;
@@ -175,6 +179,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
 
   defineProperty(target: Data, key: PropertyKey, descriptor: PropertyDescriptor): boolean {
     this.#refuseChange?.();
+    this.isWritten = true;
     this.isJson = false;
     if (typeof key === 'symbol' && descriptor.enumerable) refuseSymbolKey(key);
     if (isObject(descriptor.value)) this.adopt(descriptor.value);
@@ -183,6 +188,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
 
   deleteProperty(target: Data, key: PropertyKey): boolean {
     this.#refuseChange?.();
+    this.isWritten = true;
     this.isJson &&= !Array.isArray(target);
     return Reflect.deleteProperty(target, key);
   }

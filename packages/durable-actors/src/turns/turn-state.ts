@@ -7,7 +7,7 @@ import type { RuntimeContext } from '../context/runtime-context.js';
 import { markPermanent } from '../encoding/permanent-error.js';
 import { isPlainObject } from '../encoding/plain-object.js';
 import type { Fields, StoredState } from '../encoding/state-format.js';
-import { decodeValue } from '../encoding/values.js';
+import { decodeValue, isLossless } from '../encoding/values.js';
 import { copyWithoutViews } from '../encoding/views.js';
 import { changedFieldOf, collectParts, InitialStateSnapshot, withoutPartsOf } from '../state/initial-state-snapshot.js';
 import { InstanceFields, ownDataFieldsOf } from '../state/instance-fields.js';
@@ -97,7 +97,7 @@ export class TurnState {
     const state = this.actorClass.getStateField(this.#current);
     // Encoding reads every field.
     const needsCommit = hasOtherEffects || this.#mustStoreInitialState;
-    const encoded = loaded.encode(state, this.#guard);
+    const encoded = this.#guard.isWritten || isLossless(loaded.encoded) ? loaded.encode(state, this.#guard) : loaded.encoded;
     this.#guard.checkBuiltIns();
     this.#checkForLostWrites(state, method, wasAsync);
     this.#checkFields(state, method);
