@@ -225,8 +225,38 @@ test.each([
       .evaluateAll((all) => all.map((each) => each.getBoundingClientRect().toJSON()));
     expect(caption.bottom <= picture.top || caption.left >= picture.right, id).toBe(true);
     expect(Math.max(caption.bottom, picture.bottom), id).toBeLessThanOrEqual(height);
+    expect((await node(page, 'a').boundingBox())?.width, id).toBeGreaterThan(75);
   }
   expect(problems).toEqual([]);
+});
+
+test('internal entries are grey, and leaving a lesson does not attribute its actions to the user', async () => {
+  const { page } = await open('#members');
+  await stepUntil(page, '5/5');
+  expect(await node(page, 'a').locator('.cell', { hasText: 'settled' }).getAttribute('style')).toContain('--faint');
+  await page.getByRole('button', { name: 'explore freely' }).click();
+  await page.getByRole('button', { name: 'back to the lesson' }).waitFor();
+  expect(await page.locator('.caption').textContent()).not.toContain('You changed');
+  await node(page, 'a').click();
+  await page.getByLabel('value to propose').fill('barrier');
+  expect(await page.locator('input:invalid').count()).toBe(1);
+});
+
+test('a register has no leader, and its second value is not marked as a disagreement', async () => {
+  const { page } = await open();
+  await more(page);
+  await page.getByLabel('protocol').selectOption('register');
+  await page.getByLabel('speed').press('End');
+  for (const [id, text] of [
+    ['a', 'tea'],
+    ['b', 'milk'],
+  ] as const) {
+    await node(page, id).click();
+    await page.getByLabel('value to propose').fill(text);
+    await page.getByLabel('value to propose').press('Enter');
+    await node(page, id).getByText(`${text} is written`, { exact: true }).waitFor();
+  }
+  expect(await page.locator('.picture').textContent()).not.toMatch(/≠|follows/);
 });
 
 test('the page fits a phone, and reports an invalid link', async () => {

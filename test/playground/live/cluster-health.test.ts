@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { healthOf } from '../../../packages/playground/src/live/cluster-health.js';
 import type { StatusMessage } from '../../../packages/playground/src/live/feed-messages.js';
 import { type LiveView, LiveViewBuilder } from '../../../packages/playground/src/live/live-view-builder.js';
+import { viewsOf } from '../../../packages/playground/src/live/node-views.js';
 import { linksIn } from '../../../packages/playground/src/live/unreachable-links.js';
 
 const MEMBERS = ['a', 'b', 'c'];
@@ -10,12 +11,12 @@ const SERVES = { writes: true, reads: true, checks: { quorum: true, disk: true }
 const NO_QUORUM = { writes: false, reads: false, cause: 'NO_QUORUM', reason: 'no leader', checks: { quorum: false } };
 const DISKS_FULL = { writes: false, reads: true, cause: 'DISKS_FULL', reason: 'full', checks: { quorum: true, disk: false } };
 
-const statusOf = (node: string, verdicts: object = { kv: SERVES }, down: readonly string[] = []): StatusMessage => {
-  const group = { roles: [], leader: 'a', members: MEMBERS, fullDisks: ['a'] };
+const statusOf = (node: string, verdicts: object = { kv: SERVES }, down: readonly string[] = [], fields: object = {}): StatusMessage => {
+  const group = { roles: [], leader: 'a', members: MEMBERS, fullDisks: ['a'], ...fields };
   const status = {
     ...{ node, state: 'running', time: 0, warnings: [] },
     groups: Object.fromEntries(Object.entries(verdicts).map(([name, verdict]) => [name, { ...group, verdict }])),
-    members: { list: MEMBERS.map((each) => ({ node: each })), leaving: [] },
+    members: { list: MEMBERS.map((each) => ({ node: each, roles: each === 'a' ? ['learner'] : ['leader'] })), leaving: [] },
     peers: Object.fromEntries(
       MEMBERS.filter((each) => each !== node).map((each) => [each, down.includes(each) ? 'disconnected' : 'connected']),
     ),
@@ -48,6 +49,46 @@ test('without a majority, the first line says so, and names its source', () => {
   expect(headlineOf(builderWith(statusOf('a', { kv: NO_QUORUM }, ['b', 'c']), failureOf('b'), failureOf('c')))).toBe(
     '✗ The cluster serves neither reads nor writes (no quorum), according to node a. There is no status from b and c.',
   );
+});
+
+const UNCHECKED = { kv: { writes: true, reads: true, checks: { running: true, replica: true } } };
+const REPLICA = { leader: 'b', chosen: 3, applied: 3, noVote: 'it is a non-voting member', noVoteDiagnosis: { code: 'NOT_A_VOTER' } };
+const cardOfA = (builder: LiveViewBuilder): readonly unknown[] => {
+  const [card] = viewsOf(builder.build() as LiveView, 'kv');
+  return [card?.idle, ...(card?.facts ?? []).map(({ text }) => text)];
+};
+
+test('a read replica that outlives all nodes that can lead does not hide the outage', () => {
+  const builder = builderWith(statusOf('a', UNCHECKED, ['b', 'c'], REPLICA), failureOf('b'), failureOf('c'));
+  expect(headlineOf(builder)).toMatch(/^✗ The cluster serves neither reads nor writes \(no quorum\)/);
+  expect(builder.build()?.findings[0]?.text).toBe('Nothing can be decided in group kv. No node that can lead responds (b, c).');
+});
+
+test.each([
+  ['only a read replica reports', statusOf('a', UNCHECKED, ['c'], REPLICA)],
+  ['a leaderless group has not noticed the loss of its majority', statusOf('a', { kv: SERVES }, ['b', 'c'], { leader: undefined })],
+])('the page does not claim that the cluster serves if %s', (_, status) => {
+  expect(headlineOf(builderWith(status, failureOf('b'), failureOf('c')))).toMatch(/^✗ The cluster may not serve reads or writes/);
+});
+
+test('without a quorum, there is no leader, although a read replica still names one', () => {
+  const candidate = statusOf('b', { kv: NO_QUORUM }, ['c'], { leader: undefined });
+  const builder = builderWith(statusOf('a', UNCHECKED, ['c'], { ...REPLICA, ballot: '1.b' }), candidate, failureOf('c'));
+  expect(builder.build()?.view.groups[0]?.leader).toBeUndefined();
+  expect(cardOfA(builder)).toEqual(['no leader', 'chosen 3', 'executed 3', 'no vote']);
+});
+
+test.each([
+  ['a read replica', REPLICA, ['follows b', 'chosen 3', 'executed 3', 'up to date', 'no vote']],
+  ['a node that catches up', { ...REPLICA, catchingUp: 'it has started' }, ['follows b', 'chosen 3', 'executed 3', '! catching up']],
+  [
+    'a removed node',
+    { ...REPLICA, applied: 1, members: ['b', 'c'], membersVersion: 1, noVoteDiagnosis: { code: 'REMOVED' } },
+    ['removed', 'chosen 3', 'executed 1', 'no vote'],
+  ],
+])('the card of %s', (_, fields, lines) => {
+  const others = ['b', 'c'].map((node) => statusOf(node, { kv: SERVES }, [], { leader: 'b' }));
+  expect(cardOfA(builderWith(statusOf('a', UNCHECKED, [], fields), ...others))).toEqual(lines);
 });
 
 test('members whose status is missing are named, and their links are not shown as connected', () => {

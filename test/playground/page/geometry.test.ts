@@ -16,3 +16,10 @@ test('the path between two nodes ends at the edges of their cards, in both direc
       }
     }
 });
+
+test.each([3, 4, 5, 6, 7, 8])('on a phone, the cards of %i nodes do not overlap', (count) => {
+  const places = [...placesOf([...'abcdefgh'.slice(0, count)], sizeFor(count, true)).values()];
+  for (const [i, one] of places.entries())
+    for (const other of places.slice(i + 1))
+      expect(Math.max(Math.abs(one.x - other.x) - CARD.width, Math.abs(one.y - other.y) - CARD.height)).toBeGreaterThan(0);
+});

@@ -27,6 +27,12 @@ test('the summary names the fastest protocol, and the latency of the runner-up',
   expect(ranked(findings, situation).map(({ contender }) => contender)).toEqual([0, 4, 3, 1, 2]);
 });
 
+test('the summary reports a tie if two protocols show the same latency', () => {
+  expect(resultOf([...served([20.1, 30, 40, 20, 25]), ...lost(3, [80, 70, 60])], contenders, situation)).toBe(
+    'Fast Paxos and Multi-Paxos (leader in Paris) are fastest: a write takes 20 ms on average. With Fast Paxos, if Dublin fails, writes in the other regions take up to 80 ms.',
+  );
+});
+
 test('the summary includes the worst outage once the loss of every region has been measured', () => {
   const findings = served([20, 30, 40, 26, 25]);
   const all = lost(0, [80, 1240, 90]);

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { violationIn } from '../../../packages/playground/src/traces/invariant-check.js';
 import { type Trace, tracesIn } from '../../../packages/playground/src/traces/parse-traces.js';
 import { recordingOfTraces } from '../../../packages/playground/src/traces/traces-to-recording.js';
+import { clockText } from '../../../packages/playground/src/viewer/clock-text.js';
 import { play } from '../../simulator/src/play.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -59,6 +60,13 @@ describe('traces of three nodes', () => {
     }));
     const [once, twice] = [traces, [...traces, ...half]].map((all) => recordingOfTraces(all).lines);
     expect(twice).toEqual(once);
+  });
+
+  test('keep the time of an incident when they are merged with a later trace', () => {
+    const [trace] = traces as [Trace];
+    const clock = { at: trace.clock.at - 100, time: trace.clock.time - 100 };
+    const recording = recordingOfTraces([...traces, { ...trace, clock, why: 'an outage' }]);
+    expect(JSON.stringify(recording)).toContain(`At ${clockText(clock.time)}, a node saved its trace: an outage`);
   });
 });
 

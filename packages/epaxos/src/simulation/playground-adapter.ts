@@ -104,12 +104,12 @@ export const epaxosStage: ProtocolAdapter = {
     return {
       votes,
       fast,
-      told: `${fast} of ${nodes} decide at once if they agree on what a command waits for; if not, ${votes} do in another round`,
+      told: `${fast} of ${nodes} choose a command at once if they report the same dependencies; otherwise ${votes} votes in a second round do`,
     };
   },
   invariants: () => epaxosInvariants,
   stage: () =>
     stagedLog(group('texts', epaxos(listsMachine(), { command: keyOf, query: () => '' }, { confirm: false })), (text, answer) =>
-      SUM.test(text) ? `${keyOf(text)} is ${answer}` : `${text} is number ${answer} of ${keyOf(text)}`,
+      SUM.test(text) ? `${keyOf(text)} is ${answer}` : `${text} is executed`,
     ),
 };

@@ -1,5 +1,5 @@
 import type { ClosedGroupStatus } from '@synod/core/internal';
-import { groupVerdict } from '@synod/core/internal/text';
+import { groupVerdict, nodeVerdict } from '@synod/core/internal/text';
 import type { ConnectionDiagnosis, Verdict } from '@synod/core/text';
 import { reportedVerdict } from '../reported-verdict.js';
 import type { ClosedOperatorStatus } from '../status/status.js';
@@ -96,10 +96,34 @@ const reachabilityOf = (
   };
 };
 
+/** Returns why a group with a log has no leader, if all `members` that can lead are down. Empty `members` stand for all nodes. */
+const noCandidateReason = (members: readonly string[], statuses: readonly ClosedOperatorStatus[]): string | undefined => {
+  const listed = statuses.flatMap((status) => status.members?.list ?? []);
+  const candidates = listed.filter(({ node, roles }) => roles?.includes('leader') && (members.length === 0 || members.includes(node)));
+  const names = [...new Set(candidates.map(({ node }) => node))];
+  const mayBeUp = (name: string): boolean =>
+    statuses.some(({ node }) => node === name) || reachabilityOf(name, statuses, () => true).heardBy.length > 0;
+  return names.length === 0 || names.some(mayBeUp) ? undefined : `no node that can lead responds (${names.join(', ')})`;
+};
+
 const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): GroupView => {
+  const newest = statuses
+    .flatMap(({ groups }) => groups[name] ?? [])
+    .reduce<ClosedGroupStatus | undefined>(
+      (max, each) => ((each.membersVersion ?? 0) > (max?.membersVersion ?? -1) ? each : max),
+      undefined,
+    );
+  const members = newest?.members ?? [];
+  const verdictOf = (report: ClosedGroupStatus, state: ClosedOperatorStatus['state']): Verdict => {
+    const verdict = reportedVerdict(report, state);
+    // A witness or a read replica does not notice the loss of a quorum, so it keeps reporting that the group serves.
+    const isUnchecked = verdict.reads && verdict.checks.quorum === undefined && report.chosen !== undefined;
+    const noQuorum = isUnchecked ? noCandidateReason(members, statuses) : undefined;
+    return noQuorum === undefined ? verdict : nodeVerdict({ state, noQuorum, watchesQuorum: true, hasReplica: false });
+  };
   const reports: GroupView['told'] = new Map(
     statuses.flatMap(({ node, state, groups: { [name]: report } }) =>
-      report === undefined ? [] : [[node, { ...report, verdict: reportedVerdict(report, state) }] as const],
+      report === undefined ? [] : [[node, { ...report, verdict: verdictOf(report, state) }] as const],
     ),
   );
   // Prefer the report of a node that considers itself the leader. A deposed leader that is unaware of its successor has chosen fewer slots.
@@ -110,15 +134,13 @@ const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): Group
   const chosen = [...reports.values()].reduce<number | undefined>((max, each) => highest(max, each.chosen), undefined);
   const executed = new Map(Object.entries(best?.executed ?? {}));
   for (const [node, { applied }] of reports) if (applied !== undefined) executed.set(node, applied);
-  const newest = [...reports.values()].reduce<ClosedGroupStatus | undefined>(
-    (max, each) => ((each.membersVersion ?? 0) > (max?.membersVersion ?? -1) ? each : max),
-    undefined,
-  );
+  const verdict = groupVerdict([...reports.values()].map((report) => report.verdict));
   return {
     name,
-    verdict: groupVerdict([...reports.values()].map(({ verdict }) => verdict)),
-    ...(best?.leader !== undefined && { leader: best.leader }),
-    members: newest?.members ?? [],
+    verdict,
+    // A read replica keeps naming a leader that has stepped down.
+    ...(best?.leader !== undefined && verdict.cause !== 'NO_QUORUM' && { leader: best.leader }),
+    members,
     ...(chosen !== undefined && { chosen }),
     behind: new Map([...executed].map(([node, applied]) => [node, Math.max(0, (chosen ?? 0) - applied)])),
     told: reports,

@@ -41,7 +41,7 @@ export const duel: Lesson = {
       sent: { from: 'b', kind: 'nack' },
     },
     {
-      text: 'Yes, in theory: all nodes have promised 3.c, so 2.a fails too. This is a livelock. To end it, each proposer waits for a random time before it retries, and waits longer after each failure.',
+      text: 'Yes, in theory: a majority has promised 3.c, so 2.a fails too. This is a livelock. To end it, each proposer waits for a random time before it retries, and waits longer after each failure.',
       asks: 'Which proposer succeeds now? Select that node.',
       answers: { node: 'c' },
       when: { ...allPromised('3.c'), c: { leading: 'stands', promised: { ballot: '3.c' } } },

@@ -14,13 +14,16 @@ interface Measure {
 
 const MEASURES: readonly Measure[] = [
   { title: 'Commands/s', name: 'commands', told: 'mean over 30 s,', text: (value) => countText(Math.round(value)) },
-  { title: 'Command latency', name: 'median', above: 'slow', told: 'median / p99,', text: msText },
+  { title: 'Write latency', name: 'median', above: 'slow', told: 'median / p99 per batch or call, also of internal writes,', text: msText },
   { title: 'Disk sync time', name: 'sync', above: 'slowSync', told: 'median / p99,', text: msText },
   { title: 'Process memory', name: 'memory', text: bytesText },
   { title: 'Size of the last snapshots', name: 'state', text: bytesText },
 ];
 
 const [WIDTH, HEIGHT] = [300, 60];
+
+/** Returns the CSS class of the node at `index`. `live.css` defines seven colors. */
+const styleOf = (index: number): string => `node${index % 7}`;
 
 /** Charts of the nodes' metrics over the last hour. Nodes that report no history have no line. */
 export const Curves = ({ seen: { hours: histories, view } }: { readonly seen: LiveView }) => {
@@ -38,7 +41,7 @@ export const Curves = ({ seen: { hours: histories, view } }: { readonly seen: Li
       {MEASURES.map(({ title, name, above, told: legend, text }) => {
         const lines = nodes.flatMap(({ hour }, i) =>
           [name, ...(above === undefined ? [] : [above])].flatMap((each) =>
-            segmentsOf(hour, each, now).map((dots) => ({ dots, looks: `node${i % 3} ${each === above ? 'above' : ''}` })),
+            segmentsOf(hour, each, now).map((dots) => ({ dots, looks: `${styleOf(i)} ${each === above ? 'above' : ''}` })),
           ),
         );
         if (lines.length === 0) return null;
@@ -48,7 +51,7 @@ export const Curves = ({ seen: { hours: histories, view } }: { readonly seen: Li
             <figcaption>
               {title}{' '}
               <small>
-                {legend} max {text(max)}
+                {legend} axis up to {text(max)}
               </small>
             </figcaption>
             <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" role="img" aria-label={`${title}, the last hour`}>
@@ -61,7 +64,7 @@ export const Curves = ({ seen: { hours: histories, view } }: { readonly seen: Li
                 const values = [name, ...(above === undefined ? [] : [above])].map((each) => newestOf(node, hour, each, now));
                 return (
                   <small key={node.name}>
-                    <b class={`node${i % 3}`}>{node.name}</b> {values.map((value) => (value === undefined ? '–' : text(value))).join(' / ')}
+                    <b class={styleOf(i)}>{node.name}</b> {values.map((value) => (value === undefined ? '–' : text(value))).join(' / ')}
                   </small>
                 );
               })}

@@ -1,9 +1,18 @@
-import { CAUSE_LABELS, formatList, type GroupView, groupByValue, groupsText, hasProblems } from '@synod/operator/internal/browser';
+import {
+  CAUSE_LABELS,
+  type ClusterView,
+  formatList,
+  type GroupView,
+  groupByValue,
+  groupsText,
+  hasProblems,
+  isUp,
+} from '@synod/operator/internal/browser';
 import type { LiveView } from './live-view-builder.js';
 
-/** What the page says first about a cluster. */
+/** The health summary of a cluster, for the page's first line and its title. */
 export interface ClusterHealth {
-  /** True only if every member has reported that all is well. */
+  /** True only if every member has sent a status, and none has a problem. */
   readonly isHealthy: boolean;
   /** Whether the cluster serves reads and writes, as one sentence with a leading mark. */
   readonly headline: string;
@@ -13,21 +22,33 @@ export interface ClusterHealth {
 
 const SERVES = 'serves reads and writes';
 
-const serviceOf = ({ verdict: { reads, cause } }: GroupView): string =>
-  cause === undefined ? SERVES : `serves ${reads ? 'reads, but no writes' : 'neither reads nor writes'} (${CAUSE_LABELS[cause] ?? cause})`;
+const UNCONFIRMED = 'may not serve reads or writes (quorum unconfirmed)';
 
-const describeService = (groups: readonly GroupView[]): string => {
-  const services = [...groupByValue(groups.map((group) => [group.name, serviceOf(group)] as const))];
+/**
+ * Describes what a group serves. Witnesses and read replicas do not check the quorum, and a leaderless protocol notices its loss only after
+ * seconds, so their reports alone do not show that the group serves.
+ */
+const serviceOf = ({ verdict: { reads, cause, checks }, leader, members }: GroupView, { nodes }: ClusterView): string => {
+  if (cause !== undefined) return `serves ${reads ? 'reads, but no writes' : 'neither reads nor writes'} (${CAUSE_LABELS[cause] ?? cause})`;
+  const all = nodes.filter(({ name }) => members.length === 0 || members.includes(name));
+  const isConfirmed = checks.quorum === true && (leader !== undefined || 2 * all.filter(isUp).length > all.length);
+  return isConfirmed ? SERVES : UNCONFIRMED;
+};
+
+const describeService = (view: ClusterView): string => {
+  const services = [...groupByValue(view.groups.map((group) => [group.name, serviceOf(group, view)] as const))];
   if (services.length <= 1) return services[0]?.[0] ?? 'serves neither reads nor writes (not running)';
   const outages = services.filter(([service]) => service !== SERVES);
   const parts = outages.map(([service, names]) => `${service} in ${groupsText(names)}`);
   return [...parts, ...(outages.length < services.length ? [`${SERVES} in the rest`] : [])].join(', and ');
 };
 
-export const healthOf = ({ view: { nodes, groups }, findings }: Pick<LiveView, 'view' | 'findings'>): ClusterHealth => {
+export const healthOf = ({ view, findings }: Pick<LiveView, 'view' | 'findings'>): ClusterHealth => {
+  const { nodes, groups } = view;
   const seen = nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
   const unseen = nodes.filter(({ status }) => status === undefined).map(({ name }) => name);
-  const serves = groups.length > 0 && groups.every(({ verdict }) => verdict.writes);
+  const hasOutage = groups.length === 0 || groups.some(({ verdict }) => !verdict.writes);
+  const serves = !hasOutage && groups.every((group) => serviceOf(group, view) === SERVES);
   // A node that has just started causes no finding while its connections are missing.
   const areConnected = nodes.every(({ status, missedBy }) => status?.state === 'running' && missedBy.length === 0);
   if (serves && areConnected && !hasProblems(findings))
@@ -37,7 +58,7 @@ export const healthOf = ({ view: { nodes, groups }, findings }: Pick<LiveView, '
   const rest = missing === undefined ? (areConnected ? '' : ' Not all nodes are connected.') : ` There is ${missing}.`;
   return {
     isHealthy: false,
-    headline: `${serves ? '!' : '✗'} The cluster ${describeService(groups)}${source}.${rest}`,
-    title: `✗ ${serves ? (missing ?? 'needs attention') : 'outage'} ·`,
+    headline: `${serves ? '!' : '✗'} The cluster ${describeService(view)}${source}.${rest}`,
+    title: `✗ ${hasOutage ? 'outage' : (missing ?? 'needs attention')} ·`,
   };
 };

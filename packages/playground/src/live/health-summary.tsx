@@ -33,10 +33,13 @@ export const Verdict = ({ seen }: { readonly seen: LiveView }) => {
       </ul>
     );
   return (
-    <p class="caption verdict">
-      <b>{headline}</b> {leadersText(view.groups)}
-      {view.nodes.length === 1 ? 'It has one node.' : `All ${countText(view.nodes.length)} nodes can reach each other.`}
-    </p>
+    <ul class="caption verdict">
+      <li>
+        <b>{headline}</b> {leadersText(view.groups)}
+        {view.nodes.length === 1 ? 'It has one node.' : `All ${countText(view.nodes.length)} nodes can reach each other.`}
+      </li>
+      <FindingItems findings={findings} />
+    </ul>
   );
 };
 
@@ -54,10 +57,10 @@ export const PastNotice = ({ seen, now, leave }: PastProps) => (
       <b>
         Past view: the diagram and the figures show {timeText(seen.now)}, {spanText(now - seen.now)} before the newest status.
       </b>{' '}
-      {seen.findings.length === 0 ? 'There were no findings then.' : 'The findings then were:'}{' '}
       <button type="button" onClick={leave}>
         back to the present
-      </button>
+      </button>{' '}
+      {seen.findings.length === 0 ? 'There were no findings then.' : 'The findings then were:'}
     </li>
     {seen.findings.map(({ text }) => (
       <li key={text} class="note">

@@ -11,7 +11,7 @@ export const withNewestLeaders = (clusterView: ClusterView): ClusterView => ({
     const [newest] = [...group.told.values()]
       .filter(({ leader, ballot }) => leader !== undefined && ballot !== undefined)
       .sort((a, b) => compareBallots(b, a));
-    return newest?.leader === undefined ? group : { ...group, leader: newest.leader };
+    return group.leader === undefined || newest?.leader === undefined ? group : { ...group, leader: newest.leader };
   }),
 });
 

@@ -29,10 +29,13 @@ const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | unde
     return { idle: 'no status' };
   }
   if (status.state !== 'running') return { state: 'down', down: status.state };
-  const { leader, ballot, phase, noVote }: Partial<ClosedGroupStatus> = (group !== undefined && status.groups[group]) || {};
+  const { leader, ballot, phase, noVote, noVoteDiagnosis }: Partial<ClosedGroupStatus> =
+    (group !== undefined && status.groups[group]) || {};
   if (leader === name) return groupView?.leader === name ? { leading: 'leads', ballot: String(ballot) } : { idle: 'stale leader' };
   if (CAMPAIGN_PHASES.includes(phase)) return { idle: 'seeks election' };
-  if (noVote !== undefined) return { idle: 'cannot vote' };
+  if (noVoteDiagnosis?.code === 'REMOVED') return { idle: 'removed' };
+  if (noVote !== undefined && noVoteDiagnosis?.code !== 'NOT_A_VOTER') return { idle: 'cannot vote' };
+  if (leader !== undefined && groupView?.leader === undefined) return { idle: 'no leader' };
   // A node that reports no ballot runs a leaderless protocol, so label it "up" instead of "no leader".
   return { idle: leader !== undefined ? `follows ${leader}` : ballot === undefined ? 'up' : 'no leader' };
 };
@@ -50,13 +53,13 @@ const factsOf = (
 ): readonly StatusLine[] => {
   const { name } = node;
   const groupView = view.groups.find((each) => each.name === group);
-  const { chosen, applied } = groupView?.told.get(name) ?? {};
+  const { chosen, applied, catchingUp, verdict } = groupView?.told.get(name) ?? {};
   const behind = groupView?.behind.get(name);
   const nodeRates = rates.get(name);
   const problem = problems.get(name);
   // A node without a status, or without a quorum, may lack entries that this page does not know of.
-  const isLagKnown = groupView?.told.get(name)?.verdict.reads === true;
-  const ownFindings = findings.filter(({ nodes, short, code }) => nodes.includes(name) && short !== '' && code !== 'AWAY');
+  const isLagKnown = verdict?.reads === true && groupView?.verdict.reads === true && catchingUp === undefined;
+  const finding = findings.find(({ nodes, short, code }) => nodes.includes(name) && short !== '' && code !== 'AWAY');
   const lines: (StatusLine | false | undefined)[] = [
     problem !== undefined && { text: truncate(problem.replace(/^.*: /, ''), MAX_LINE_CHARACTERS) },
     chosen !== undefined && { text: `chosen ${countText(chosen)}` },
@@ -64,7 +67,8 @@ const factsOf = (
     behind !== undefined && (behind > 0 || isLagKnown) && { text: behind === 0 ? 'up to date' : `${countText(behind)} behind` },
     nodeRates && group !== undefined && { text: `${countText(Math.round(nodeRates.commands[group] ?? 0))} commands/s` },
     nodeRates && { text: diskText(nodeRates) },
-    ownFindings[0] && { text: truncate(`! ${ownFindings[0].short}`, MAX_LINE_CHARACTERS), isWrong: true },
+    finding &&
+      (finding.weight === 'note' ? { text: finding.short } : { text: truncate(`! ${finding.short}`, MAX_LINE_CHARACTERS), isWrong: true }),
   ];
   return lines.filter((line) => typeof line === 'object');
 };

@@ -27,9 +27,10 @@ export class ReplicationLag {
    * different times, so comparing their reports directly would overstate the lag.
    */
   withCorrectedLag(clusterView: ClusterView): ClusterView {
-    // The leader still reports the progress of nodes that have been removed.
-    const isMember = (node: string): boolean => clusterView.nodes.some(({ name }) => name === node);
     const groups = clusterView.groups.map((group) => {
+      // The leader still reports the progress of nodes that have been removed.
+      const isMember = (node: string): boolean =>
+        group.members.length > 0 ? group.members.includes(node) : clusterView.nodes.some(({ name }) => name === node);
       const nodes = new Set([...group.behind.keys(), ...this.#unresponsive]);
       const behind = [...nodes].flatMap((node): [string, number][] => {
         const entries = isMember(node) ? (this.#lagOf(node, group) ?? group.behind.get(node)) : undefined;

@@ -228,7 +228,7 @@ export const App = ({ opener }: Props) => {
             />
           ) : lesson === undefined ? (
             <FreeCaption
-              done={scene.acts.filter(({ at }) => at <= time)}
+              done={scene.acts.filter((each) => each.at <= time && !left?.lesson.scene.acts.includes(each))}
               notice={problem}
               left={left}
               goBack={() => left && restart(left.lesson.scene, left.time, left.lesson)}

@@ -29,6 +29,8 @@ interface Props {
   /** The faulty link directions, keyed by `linkKey`. */
   readonly links: ReadonlyMap<string, LinkState>;
   readonly isChosen?: IsChosen;
+  /** The protocol's name. */
+  readonly protocol?: string | undefined;
   /** The colors of values. Without them everything has one color. */
   readonly values?: ValueColors;
   /** The latest request or reply of each node's client. */
@@ -97,7 +99,8 @@ export const Picture = (props: Props) => {
       )),
     [pairs, links, selected],
   );
-  const clashes = clashesIn(moment.nodes, isChosen);
+  // A register's value may change, so its nodes may hold different chosen values.
+  const clashes = clashesIn(props.protocol === 'register' ? [] : moment.nodes, isChosen);
   const cards = useMemo(
     () =>
       moment.nodes.map((view) => (

@@ -15,6 +15,7 @@ const BASE_NODE_COUNT = 6;
 const PHONE_SIZES: readonly (readonly [nodes: number, size: Size])[] = [
   [3, { width: 540, height: 480 }],
   [4, { width: 540, height: 690 }],
+  [5, { width: 590, height: 670 }],
   [6, { width: 590, height: 780 }],
   [8, { width: 690, height: 1040 }],
 ];
@@ -42,8 +43,10 @@ export interface Point {
 export const placesOf = (nodes: readonly string[], { width, height }: Size): ReadonlyMap<string, Point> => {
   const angles = nodes.map((_, i) => (2 * Math.PI * i) / nodes.length - Math.PI / 2);
   const xs = rescale(angles.map(Math.cos), CARD.width / 2 + EDGE_MARGIN, width - CARD.width / 2 - EDGE_MARGIN);
+  // A portrait diagram spaces its rows evenly, so that it needs less height and is scaled down less.
+  const rows = nodes.map((_, i) => Math.min(i, nodes.length - i));
   const ys = rescale(
-    angles.map(Math.sin),
+    height > width ? rows : angles.map(Math.sin),
     CARD.height / 2 + EDGE_MARGIN,
     height - CARD.height / 2 - EDGE_MARGIN - (height > width ? PHONE_BOTTOM_MARGIN : 0),
   );

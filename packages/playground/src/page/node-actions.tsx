@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { NodeView } from '../history/node-view-builder.js';
+import { HOUSEKEEPING_ENTRIES } from '../history/text-patterns.js';
 import { MemberActions } from './member-actions.js';
 import type { UntimedAct } from './untimed-action.js';
 
@@ -35,8 +36,8 @@ export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, p
         <input
           value={text}
           placeholder={wish}
-          pattern={`.{0,${MAX_VALUE_CHARACTERS}}`}
-          title={`At most ${MAX_VALUE_CHARACTERS} characters`}
+          pattern={`(?!\\s*(${HOUSEKEEPING_ENTRIES.join('|')})\\s*$).{0,${MAX_VALUE_CHARACTERS}}`}
+          title={`At most ${MAX_VALUE_CHARACTERS} characters, and not the name of an internal entry: ${HOUSEKEEPING_ENTRIES.join(', ')}`}
           aria-label="value to propose"
           onInput={({ currentTarget }) => setText(currentTarget.value)}
         />

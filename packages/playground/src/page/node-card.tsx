@@ -99,7 +99,7 @@ export const NodeCard = (props: Props) => {
           isFramed={isChosen(cell)}
           isClash={isChosen(cell) && clashes.has(cell.at)}
           isAbout={highlightedCells?.has(cell.at) === true}
-          colourOf={(text) => values?.colorOf(text)}
+          colourOf={(text) => values && (values.colorOf(text) ?? 'var(--faint)')}
         />
       ))}
       {client !== undefined && <ClientFigure client={client} values={values} />}

@@ -60,7 +60,7 @@ export const QuorumChoice = ({ scene, choose }: Props) => {
       ))}
       {isRefused && (
         <p class="refused" role="alert">
-          Not possible: {refused.why}. The history goes on with the quorums that it had.
+          Not possible: {refused.why}. The simulation keeps its previous quorums.
         </p>
       )}
     </>

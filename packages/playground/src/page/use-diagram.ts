@@ -59,7 +59,14 @@ export const useDiagram = (scenario: Scenario, recording: Recording, time: numbe
   const { views, ...others } = cards;
   return {
     /** The props for the cluster diagram component, `Picture`. */
-    shown: { ...others, moment: views === moment.nodes ? moment : { ...moment, nodes: views }, time, cluster, links },
+    shown: {
+      ...others,
+      moment: views === moment.nodes ? moment : { ...moment, nodes: views },
+      time,
+      cluster,
+      links,
+      protocol: scenario.protocol,
+    },
     /** All values chosen up to `time`. */
     choices: chosen.chosenUpTo(time),
     /** The current acceptors. */

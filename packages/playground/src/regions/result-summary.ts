@@ -30,16 +30,19 @@ export const resultOf = (findings: readonly Finding[], contenders: readonly Cont
   if (best === undefined || results.length < contenders.length) return undefined;
   const { title, choice } = contenders[best.contender] as Contender;
   const next = results.find(({ contender }) => contenders[contender]?.choice.protocol !== choice.protocol);
-  const comparison =
-    next === undefined ? '' : `, compared with ${msText(averageOf(next, situation))} for ${contenders[next.contender]?.title}`;
+  const [average, nextAverage] = [best, next].map((result) => result && msText(averageOf(result, situation)));
+  const nextTitle = next && contenders[next.contender]?.title;
+  const isTie = average === nextAverage;
+  const comparison = next === undefined || isTie ? '' : `, compared with ${nextAverage} for ${nextTitle}`;
   const losses = findings.filter((finding): finding is OutageResult => 'lost' in finding && finding.contender === best.contender);
   const worst = losses.length === situation.places.length ? worstLoss(losses) : undefined;
   const region = worst && situation.places[worst.lost]?.name;
+  const ifLost = `. ${isTie ? `With ${title}, if` : 'If'} ${region} fails`;
   const loss =
     worst === undefined
       ? ''
       : worst.ms === Number.POSITIVE_INFINITY
-        ? `. If ${region} fails, at least one other region can no longer write`
-        : `. If ${region} fails, writes in the other regions take up to ${worst.ms < 1000 ? msText(worst.ms) : `${(worst.ms / 1000).toFixed(1)} s`}`;
-  return `${title} is fastest: a write takes ${msText(averageOf(best, situation))} on average${comparison}${loss}.`;
+        ? `${ifLost}, at least one other region can no longer write`
+        : `${ifLost}, writes in the other regions take up to ${worst.ms < 1000 ? msText(worst.ms) : `${(worst.ms / 1000).toFixed(1)} s`}`;
+  return `${isTie ? `${title} and ${nextTitle} are` : `${title} is`} fastest: a write takes ${average} on average${comparison}${loss}.`;
 };

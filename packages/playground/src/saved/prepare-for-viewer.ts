@@ -42,6 +42,7 @@ export const shownOf = (saved: SavedRecording): PreparedRecording => {
     recording: recordingOf(saved),
     ...{ from: saved.from, begun: saved.begun, about },
     cluster: topology(saved.roles),
+    protocol: saved.protocol,
     lines: allLinesOf(saved, about),
     story: storyOf(saved, about),
     besides: saved.violation === undefined ? 'not only leadership changes' : 'not only those related to the violation',

@@ -7,6 +7,8 @@ import type { Trace } from './parse-traces.js';
 /** The traces of all nodes, merged in chronological order. */
 export interface MergedTraces {
   readonly traces: readonly Trace[];
+  /** The traces before the merge, each with the time and reason of its own save. */
+  readonly given: readonly Trace[];
   readonly events: readonly TracedEvent[];
   /** The wall-clock time, in ms since the epoch, from which the merged events' times (`at`) are counted. */
   readonly begun: number;
@@ -25,7 +27,7 @@ export const mergeTraces = (given: readonly Trace[]): MergedTraces => {
   events.sort((a, b) => a.at - b.at);
   const begun = events[0]?.at ?? traces[0]?.clock.time ?? 0;
   // Round to whole µs, as transcript lines do, so that seeking to a line's time shows its event.
-  return { traces, events: events.map((event) => ({ ...event, at: Number((event.at - begun).toFixed(3)) })), begun };
+  return { traces, given, events: events.map((event) => ({ ...event, at: Number((event.at - begun).toFixed(3)) })), begun };
 };
 
 /** Merges overlapping traces into one for each run of a node's process. */
@@ -43,7 +45,6 @@ const mergeByIncarnation = (traces: readonly Trace[]): readonly Trace[] => {
       .map((event) => ({ ...event, at: event.at - clockShift }));
     byIncarnation.set(incarnation, {
       ...trace,
-      ...(previous?.why !== undefined && trace.why === undefined && { why: previous.why }),
       events: [...(previous?.events ?? []), ...newer],
     });
   }

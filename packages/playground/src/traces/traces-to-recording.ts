@@ -58,10 +58,8 @@ const clusterIn = ({ traces }: MergedTraces, group: string): Pick<SavedRecording
   return { nodes, roles: Object.fromEntries(nodes.map((node) => [node, abbreviate(rolesOf(node))])) };
 };
 
-const saveReasons = ({ traces }: MergedTraces): readonly string[] => [
-  ...new Set(
-    traces.flatMap(({ why, clock }) => (why === undefined ? [] : [`At ${clockText(clock.time)}, a node saved its trace: ${why}`])),
-  ),
+const saveReasons = ({ given }: MergedTraces): readonly string[] => [
+  ...new Set(given.flatMap(({ why, clock }) => (why === undefined ? [] : [`At ${clockText(clock.time)}, a node saved its trace: ${why}`]))),
 ];
 
 /** Names of node events (from `node.events$`) that get no transcript line, because a protocol trace event already reports the same fact. */

@@ -15,6 +15,8 @@ export interface PreparedRecording {
   /** The wall-clock time, in ms since the epoch, that corresponds to time 0 of the recording. Set only for recordings of real nodes. */
   readonly begun?: number | undefined;
   readonly cluster: Roles;
+  /** The name of the recorded protocol, if it is known. */
+  readonly protocol?: string;
   /** The full transcript. Each line starts with its time in ms. */
   readonly lines: Lines;
   /** The transcript lines that are shown by default. If absent, all lines are shown. */

@@ -77,6 +77,7 @@ export const Viewer = ({ shown, replay, changed, says: summary, detailsOf, child
           cluster={cluster}
           links={links}
           isChosen={isChosen}
+          protocol={shown.protocol}
           majorities={majorities}
           {...(values && { values })}
           {...(about && { about })}

@@ -78,7 +78,11 @@ export const speculativePaxosStage: ProtocolAdapter = {
   among,
   fixedQuorums: (nodes) => {
     const { fast, majority: votes } = quorumSizes(nodes);
-    return { votes, fast, told: `${fast} of ${nodes} decide by executing the same in one order; if a leader gives the order, ${votes} do` };
+    return {
+      votes,
+      fast,
+      told: `${fast} of ${nodes} choose commands by executing them in the same order; ${votes} are enough if a leader sets the order`,
+    };
   },
   invariants: () => speculativePaxosInvariants,
   stage: () => stagedLog(group('texts', speculativePaxos(texts(), { confirm: false }))),

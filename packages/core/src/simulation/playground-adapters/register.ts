@@ -24,6 +24,7 @@ export const registerStage: ProtocolAdapter = {
   place: 4,
   phrasebook: registerPhrases,
   cell: 'key',
+  idle: '',
   cellsIn: (event) => {
     const { key, state } = event as { readonly key?: string; readonly state?: Uint8Array };
     return key === undefined || state === undefined ? [] : [{ at: key, text: textIn(state) }];
