@@ -47,3 +47,23 @@ test.each([
   expect(await cluster.run(6000).answer(cluster.on('a').note(8, SOON))).toBe(22);
   expect((await cluster.settle(cluster.on('c').entries())).slice(20)).toEqual([1, 8]);
 });
+
+test('snapshots of unconfirmed states do not truncate the entries that a lagging winner of a tie needs', async () => {
+  let isLosing = false;
+  const parts = [losing(({ message }) => isLosing && message.kind === 'synod:confirmationReport')];
+  const cluster = await new LedgerCluster(undefined, { tail: 2, snapshot: { slots: 4 } }).boot({}, { a: { parts } });
+  // Node a is then the oldest process, which wins ties.
+  for (const [id, fee] of Object.entries({ b: 2, c: 3 })) cluster.stopGracefully(id).deploy(id, fee, { parts }).run(3000);
+  await cluster.answer(cluster.on('b').note(7));
+  isLosing = true;
+  expect(await cluster.answer(cluster.on('a').charge(undefined, SOON))).toBe('UNKNOWN_OUTCOME');
+  const heal = cluster.isolate('a');
+  cluster.run(3000);
+  for (let i = 0; i < 30; i++) await cluster.answer(cluster.on('b').note(8, { deadline: 200 }));
+  // After a restart, only the acceptors can have the entries that a lacks.
+  for (const [id, fee] of Object.entries({ b: 2, c: 3 })) cluster.kill(id).deploy(id, fee, { parts }).run(3000);
+  expect(cluster.status('b')?.snapshot).toBeGreaterThan((cluster.status('a')?.applied as number) + 4);
+  heal();
+  isLosing = false;
+  expect((await cluster.run(10_000).answer(cluster.on('b').entries(undefined, SOON))).slice(0, 3)).toEqual([7, 1, 8]);
+});

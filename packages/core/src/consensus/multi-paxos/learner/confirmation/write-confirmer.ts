@@ -333,14 +333,15 @@ export class WriteConfirmer {
   }
 
   /**
-   * Returns how much of a snapshot of the slots below `end` may be reported to the leaders. They end a change of members on these reports,
-   * after which the old voters confirm nothing more.
+   * Returns how much of a snapshot of the slots below `end` may be reported to the leaders. On these reports they truncate the log,
+   * which a lagging winner of a tie still needs, and end a change of members, after which the old voters confirm nothing more.
    */
   reportableEnd(end: number): number {
     const { chain, isUnsaved } = this.voter;
-    if (!chain.isConfirming || this.healthContext.membershipView.pendingChange === undefined) return end;
+    if (!chain.isConfirming) return end;
     // Spec rule "settle: a majority of the new voters, or all their replicas, have confirmed the change"
-    return isUnsaved ? 0 : Math.min(end, (chain.unconfirmed[0]?.next ?? Number.POSITIVE_INFINITY) - 1);
+    if (isUnsaved && this.healthContext.membershipView.pendingChange !== undefined) return 0;
+    return Math.min(end, (chain.unconfirmed[0]?.next ?? Number.POSITIVE_INFINITY) - 1);
   }
 
   /** True while the state has a round in which this replica may not vote yet, so that it must not be copied. */
