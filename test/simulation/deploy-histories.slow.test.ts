@@ -93,3 +93,13 @@ test('a replica that has copied the writes of a removed member abstains, and the
   ];
   expect((await run(100_318, { ...EDIT, difference: 'coin', thinkMs: 1000, steps })).verdict).toEqual({ verdict: 'passed' });
 });
+
+test('a lagging replica whose vote forbids the only snapshot abstains, and the others break the tie', async () => {
+  const steps: Step[] = [
+    { do: 'idle', at: 474, ms: 15_810 },
+    { do: 'crash', nodes: ['c'], at: 16_096, ms: 2601 },
+    { do: 'crash', nodes: ['a'], release: 1, at: 17_042, ms: 100 },
+    { do: 'crash', nodes: ['b'], release: 1, at: 17_291, ms: 207 },
+  ];
+  expect((await run(301_839, { ...EDIT, thinkMs: 2500, isRough: true, steps })).verdict).toEqual({ verdict: 'passed' });
+});

@@ -10,7 +10,7 @@ import { Kind } from './kinds.js';
  * - `contested`: it knows of one.
  * - `outnumbered`: its writes cannot get a majority, so it waits for a tie to be broken.
  * - `stateless`: it needs a copy of another replica's state.
- * - `copied`: it has copied disputed writes, and does not vote for them.
+ * - `copied`: it has copied disputed writes, and does not vote for them, or it lags and its vote forbids the copy.
  * - `passive`: it runs with `confirm: false`, and only answers requests.
  * - `witness`: it has no replica, and holds the checksum of one.
  */

@@ -26,7 +26,7 @@ interface InstallerDependencies {
   readonly replay: ReplayCheck;
   readonly catchUp: CatchUpClient;
   readonly admission: SnapshotAdmission;
-  readonly confirmer: { readonly voter: { accepts(chain: ChainState, next: number): boolean } };
+  readonly confirmer: { readonly voter: { readonly copied: { onRefused(): void }; accepts(chain: ChainState, next: number): boolean } };
   readonly repair: ReplicaRepair;
   readonly reports: ProgressReporter;
   readonly saver: StateSaver;
@@ -74,7 +74,11 @@ export class SnapshotInstaller {
     if (!(health.isTrusted || health.needsSnapshot) || finalSnapshot.isFrozen) return;
     const state = this.learner.admission.receive(fragment, peer);
     if (state === undefined) return;
-    if (!this.learner.confirmer.voter.accepts(state.chain, fragment.next)) return catchUp.abandonSnapshot();
+    const { voter } = this.learner.confirmer;
+    if (!voter.accepts(state.chain, fragment.next)) {
+      voter.copied.onRefused();
+      return catchUp.abandonSnapshot();
+    }
     // The state may have advanced, or have come into dispute, during the transfer.
     const mayReplace = (): boolean => !saver.isPending || saver.prepare();
     if (health.needsSnapshot) return repair.accepts(fragment.next) && mayReplace() ? this.#install(state, peer) : catchUp.abandonSnapshot();

@@ -27,6 +27,7 @@ export class CopiedWrites {
   #round: number;
   #since: number;
   #isInstalled = false;
+  #hasRefused = false;
 
   constructor(private readonly voter: Voter) {
     [this.#end, this.#round, this.#since] = [voter.chain.head.next, voter.chain.round, voter.healthContext.context.now()];
@@ -39,9 +40,15 @@ export class CopiedWrites {
     [this.#round, this.#since, this.#isInstalled] = [chain.round, healthContext.context.now(), true];
   }
 
+  /** Call when a snapshot may not replace the state. A replica that lags behind its own vote may then be stuck until a tie is broken. */
+  onRefused(): void {
+    this.#hasRefused = true;
+  }
+
   /** It abstains unless more of the replicas that have computed the writes agree than differ. */
   get verdict(): 'vote' | 'wait' | 'abstain' {
     const { chain, electorates, healthContext, peers, record } = this.voter;
+    if (this.#hasRefused && record.round === chain.round && healthContext.replica.next < record.vote.next) return 'abstain';
     if (chain.confirmed.next >= this.#end || record.vote.next >= this.#end || chain.round !== this.#round) return 'vote';
     if (!this.#isInstalled && !healthContext.replica.health.current.isCopy) return 'vote';
     const waitedMs = healthContext.context.now() - this.#since;
