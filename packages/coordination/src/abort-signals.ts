@@ -67,7 +67,7 @@ export const unlessAborted = async <T>(promise: Promise<T>, signal: AbortSignal 
 export const pause = async (ms: number, signal?: AbortSignal): Promise<void> => {
   let timer: NodeJS.Timeout | undefined;
   try {
-    await unlessAborted(new Promise<void>((resolve) => (timer = setTimeout(resolve, ms))), signal);
+    await unlessAborted(new Promise<void>((resolve) => (timer = setTimeout(resolve, Math.max(0, ms)))), signal);
   } finally {
     clearTimeout(timer);
   }

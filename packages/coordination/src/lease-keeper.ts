@@ -113,8 +113,9 @@ export class LeaseKeeper implements LockContext {
     // Waiting for the reply may have used up part of the lease.
     const left = grant.until - performance.now();
     this.#wallClockExpiry = grant.until + wallClockLeadMs;
-    this.#expiryTimer = setTimeout(() => this.#onLeaseLost(), left);
-    this.#renewalTimer = setTimeout(() => void this.#renew(), left - this.lease * (SAFE_LEASE_FRACTION - 1 / RENEWALS_PER_LEASE));
+    this.#expiryTimer = setTimeout(() => this.#onLeaseLost(), Math.max(0, left));
+    const renewInMs = left - this.lease * (SAFE_LEASE_FRACTION - 1 / RENEWALS_PER_LEASE);
+    this.#renewalTimer = setTimeout(() => void this.#renew(), Math.max(0, renewInMs));
   }
 
   async #renew(): Promise<void> {

@@ -251,7 +251,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (this.#log.isStopping) this.tell();
   }
 
-  /** Tells the other acceptors what is chosen, and asks how far their logs match the leader's. */
+  /** Announces the chosen prefix to the other acceptors, whose replies show how far their logs match the leader's. */
   #poll(): void {
     const { history, viewState, chosen } = this.#log;
     const [length, hash] = [history.length, history.hashAt(chosen) as Hash];
