@@ -36,11 +36,12 @@ const startNginx = (processes: ProcessCluster, port: number, upstream: number): 
   processes.spawn([findProgram('nginx') ?? 'nginx', '-e', 'stderr', '-p', processes.directory, '-c', 'nginx.conf']);
 };
 
-test('a page resumes a history after a 502 without a gap or a duplicate, and starts over after a reset', async () => {
+test('a page resumes a history after a 502 without a gap or a duplicate, starts over after a reset, and gives up after a 400', async () => {
   const rooms = (await startAlone(memoryStorage(), chat)).of(chat).Room;
   const post = (text: string) => rooms('lobby', LONG_DEADLINE).post(text);
+  let last = 10;
   const server = createServer((request, response) => {
-    if (request.url?.includes('?')) sendEvents(response, (after) => rooms.history('lobby', 'posts', { after }));
+    if (request.url?.includes('?')) sendEvents(response, (after) => rooms.history('lobby', 'posts', { after, last }));
     else response.writeHead(200, { 'content-type': 'text/html' }).end(PAGE);
   });
   onTestFinished(() => void server.close());
@@ -70,4 +71,9 @@ test('a page resumes a history after a 502 without a gap or a duplicate, and sta
   await post('three');
   await shows('three');
   expect(problems).toEqual([]);
+
+  last = -1;
+  await page.addInitScript('EventSource = class extends EventSource { constructor(url) { window.source = super(url); } }');
+  await page.reload();
+  await page.waitForFunction('source.readyState === EventSource.CLOSED');
 });

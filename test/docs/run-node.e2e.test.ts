@@ -33,7 +33,9 @@ test("the tutorial's post is still there in each of the other programs, and all 
     if (name !== 'worker') {
       expect(await (await fetch(`${url}/rooms/lobby`)).json()).toEqual(['hello']);
       // The key is too long. Fastify's router refuses it by itself.
-      if (name !== 'fastify') expect((await fetch(`${url}/rooms/${'x'.repeat(9000)}`)).status).toBe(413);
+      const refusal = await fetch(`${url}/rooms/${'x'.repeat(9000)}`);
+      if (name !== 'fastify') expect(refusal.status).toBe(413);
+      if (name === 'hono') expect(await refusal.text()).toBe('');
     }
     expect(await program.kill('SIGTERM')).toBe(0);
     expect(program.output).not.toContain('closeTimeout');

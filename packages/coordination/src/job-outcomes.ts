@@ -1,4 +1,4 @@
-import type { JobStatus } from '@synod/core/internal';
+import type { JobStatus } from '@synod/core';
 import { RETENTION_MS } from './completed-runs.js';
 import { nodeOf, type Outcome } from './lock-commands.js';
 

@@ -1,5 +1,5 @@
-import { KeyTracker, type LogPosition, msgpack, type StateMachine } from '@synod/core';
-import { CONFIRMED_FORMAT, type JobStatus } from '@synod/core/internal';
+import { type JobStatus, KeyTracker, type LogPosition, msgpack, type StateMachine } from '@synod/core';
+import { CONFIRMED_FORMAT } from '@synod/core/internal';
 import { type CompletedRun, CompletedRuns } from './completed-runs.js';
 import { tokenFloorAfterRestore } from './fencing-tokens.js';
 import { JobOutcomes } from './job-outcomes.js';

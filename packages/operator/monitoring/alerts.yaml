@@ -399,3 +399,15 @@ groups:
           description: >-
             At 100%, calls that send to its actor fail with INBOX_FULL. Run "synod actors" to see the oldest messages. Fix failing or
             slow methods, spread the work over more actors, or raise the limit.
+
+      # The minimum ignores a replica that has not yet executed the job's success.
+      - alert: SynodJobFailing
+        expr: min by (namespace, job, group, kind, name) (synod_job_consecutive_failures) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The {{ $labels.kind }} {{ $labels.name }} of group {{ $labels.group }} has thrown in its last {{ $value }} runs
+          description: >-
+            Run "synod why" to see the instance that ran it last, and find the error in that instance's log. The alert ends with the next
+            success, or a week after a removed job was last due.

@@ -1,7 +1,8 @@
-import { counts, majority, quorums, replicated } from '@synod/core';
+import { counts, decorate, majority, quorums, replicated } from '@synod/core';
 import { election, plugin } from '@synod/core/multi-paxos';
 import { ContainerModule } from 'inversify';
 import { expect, test } from 'vitest';
+import { withInheritedParts } from '../../../packages/core/src/wiring/inherited-parts.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
 const started = new Set<string>();
@@ -61,9 +62,35 @@ test.each([
     'b',
     ['custom', 'site/2'],
   ],
-  ['quorums and a custom part', [quorums(majority), partNamed('other')], 'c', ['other', 'site/1']],
+  ['quorums', [quorums(majority)], 'c', ['custom', 'site/1']],
 ])('a version with %s keeps the parts of other kinds, and passes them on', (_, parts, leader, names) => {
   expect(effectsOf(reshaped({}, ...parts).next({}))).toEqual({ leader, started: names });
+});
+
+test('decorators and repeated modules replace only their own kind', () => {
+  const decoratorNamed = (role: string, name: string) =>
+    decorate(role, (actor) => {
+      started.add(name);
+      return actor;
+    });
+  const [audit, services] = [partNamed('audit'), new ContainerModule(() => {})];
+  const commands = { take: () => 1 };
+  const before = replicated({ initial: {}, commands }, audit, services, decoratorNamed('leader', 'old'), decoratorNamed('learner', 'tap'));
+  const startedWith = (...parts: ContainerModule[]) =>
+    effectsOf(replicated({ version: 2, before, migrate: (old) => old, commands }, ...parts)).started;
+  expect(startedWith(decoratorNamed('leader', 'new'))).toEqual(['audit', 'new', 'tap']);
+  expect(startedWith(services)).toEqual(['audit', 'old', 'tap']);
+});
+
+test('a version with another custom module must say whether it keeps the earlier one', () => {
+  expect(() => reshaped({}, partNamed('other'))).toThrow('Set inheritParts: true');
+  expect(effectsOf(reshaped({ inheritParts: true }, partNamed('other'))).started).toEqual(['custom', 'other', 'site/1']);
+});
+
+test('a module that moves into a plug-in is loaded once', () => {
+  const module = new ContainerModule(() => {});
+  const wrapped = pluginNamed('audit/1', module);
+  expect(withInheritedParts([module], [wrapped])).toEqual([wrapped]);
 });
 
 test('a version with inheritParts: false has only its own parts', () => {

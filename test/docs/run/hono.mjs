@@ -8,6 +8,10 @@ const { PORT, HOST } = process.env;
 await runNode([chat], (node) => {
   const app = new Hono();
   app.get('/rooms/:name', async (c) => c.json(await node.of(chat).Room(c.req.param('name')).recent()));
-  app.onError((error) => error.getResponse?.() ?? new Response(error.message, { status: httpStatus(error) }));
+  app.onError((error, c) => {
+    if (error.getResponse) return error.getResponse();
+    console.error(error);
+    return c.body(null, httpStatus(error));
+  });
   return serve({ fetch: app.fetch, port: Number(PORT), hostname: HOST });
 });

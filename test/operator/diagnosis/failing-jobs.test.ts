@@ -1,4 +1,4 @@
-import type { JobStatus } from '@synod/core/internal';
+import type { JobStatus } from '@synod/core';
 import { expect, test } from 'vitest';
 import { statusText } from '../../../packages/operator/src/command/status-text.js';
 import { findingsOf } from '../../../packages/operator/src/diagnosis/diagnosis.js';

@@ -71,6 +71,7 @@ const CASES: readonly (readonly [alert: string, series: readonly Series[]])[] = 
   ['SynodActorStoreNearlyFull', series('synod_actors_stored_bytes', '810x240')],
   ['SynodActorKeysNearlyFull', series('synod_actors_idempotency_limit_bytes', '1000x240', '900x240')],
   ['SynodActorInboxNearlyFull', series('synod_actors_largest_inbox_messages', '810x240')],
+  ['SynodJobFailing', series('synod_job_consecutive_failures', '1x240', '2x240', ',group="locks",kind="job",name="cleanup"')],
 ];
 
 const HEALTHY = [

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, get, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import { connect, createServer as createHttp2Server } from 'node:http2';
 import { createRequire } from 'node:module';
-import type { AddressInfo, Server } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer, type Server } from 'node:net';
 import type { Readable } from 'node:stream';
 import { getRequestListener } from '@hono/node-server';
 import { RefusedError } from '@synod/core';
@@ -10,7 +10,7 @@ import { DurableActor, durableActors, history } from '@synod/durable-actors';
 import { sendEvents } from '@synod/run';
 import fastify from 'fastify';
 import { Hono } from 'hono';
-import { BehaviorSubject, concat, NEVER, of, Subject, throwError } from 'rxjs';
+import { BehaviorSubject, concat, NEVER, of, Subject, take, throwError } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { startSingleNode } from '../../support/virtual-cluster.js';
 
@@ -116,7 +116,7 @@ describe.each(Object.entries(SERVERS))('with %s', (name, start) => {
         ),
       ),
     ).toBe(`${START}data: 1\n\n${failure(503)}`);
-    expect(await textOf(of(1n))).toContain(failure(500));
+    expect(await textOf(of(globalThis))).toContain(failure(500));
     expect(errors).toEqual([bug, outage, expect.any(TypeError)]);
   });
 
@@ -174,6 +174,51 @@ test('a page that reconnects to a closing server does not keep it open', async (
   expect(await read()).toBe(START);
   const { headers } = sendEvents(new Request('http://localhost/'), of(1), { signal: AbortSignal.abort() });
   expect(headers.get('connection')).toBe('close');
+});
+
+test('the first stream of a server ends if that server is already closing', async () => {
+  const { server, open } = await serve((_, response) => {
+    server.close();
+    sendEvents(response, NEVER);
+  });
+  const read = readerOf(await open());
+  tick(1);
+  expect(await read()).toBe(START);
+});
+
+test('a server that never listens keeps its streams', async () => {
+  const values$ = new Subject<number>();
+  const server = createServer((_, response) => sendEvents(response, values$));
+  const visit = get(await listen(createTcpServer((socket) => server.emit('connection', socket))));
+  onTestFinished(() => void visit.on('error', () => {}).destroy());
+  await once(visit, 'response');
+  tick(3);
+  expect(values$.observed).toBe(true);
+});
+
+test("the Maps, Sets and bigints of an actor's state arrive with their contents", async () => {
+  class Cart extends DurableActor {
+    state = { items: new Map<string, Set<number>>(), cents: 0n };
+    add(): void {
+      this.state.items.set('pens', new Set([1, 2]));
+      this.state.cents = 2n ** 60n;
+    }
+  }
+  vi.useRealTimers();
+  const shop = durableActors({ actors: { Cart } });
+  const carts = (await startSingleNode(shop)).of(shop).Cart;
+  await carts('ada').add();
+  const text = await sendEvents(new Request('http://localhost/'), carts.state$('ada').pipe(take(1))).text();
+  expect(text).toBe(`${START}data: {"items":[["pens",[1,2]]],"cents":"${2n ** 60n}"}\n\n`);
+});
+
+test("a failure has the status of the application's own code, and only a 500 is logged", async () => {
+  const log = vi.spyOn(console, 'error').mockImplementation(() => {});
+  onTestFinished(() => log.mockRestore());
+  const missing$ = throwError(() => Object.assign(new Error('secret'), { code: 'NO_ITEM' }));
+  const textOf = (options: Arguments[1]) => sendEvents(new Request('http://localhost/'), missing$, options).text();
+  expect([await textOf({ ownCodes: { NO_ITEM: 404 } }), log.mock.calls.length]).toEqual([expect.stringContaining('{"status":404}'), 0]);
+  expect([await textOf({}), log.mock.calls.length]).toEqual([expect.stringContaining('{"status":500}'), 1]);
 });
 
 test('a visitor who has left before the call is never subscribed', async () => {

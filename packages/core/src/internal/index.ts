@@ -76,7 +76,6 @@ export { losslessData } from '../replication/values/value-codecs.js';
 export { checkKnown } from '../replication/versioned-machine.js';
 export type { GaugeSet, SavingGauges, SynodProposerGauges, VoterGauges } from '../status/built-in-gauges.js';
 export type { ClosedGroupStatus, ClosedGroups, ProtocolStatus } from '../status/closed-status.js';
-export type { JobStatus } from '../status/job-status.js';
 export type { LeaderGauges, LearnerGauges } from '../status/log-gauges.js';
 export type { SplitStatus } from '../status/replica-health.js';
 export { reportedGauges, SAVING_GAUGES } from '../status/reported-gauges.js';

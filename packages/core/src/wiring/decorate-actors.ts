@@ -3,6 +3,7 @@ import type { Observable } from 'rxjs';
 import type { Actor, ActorDecorator, NodeActorContext } from '../actor/actor.js';
 import type { Effect } from '../actor/effect.js';
 import type { Envelope } from '../actor/envelope.js';
+import { withKind } from './inherited-parts.js';
 
 export interface DecoratedRole {
   readonly role: string;
@@ -20,6 +21,7 @@ export const decorate = (
   role: string,
   decorator: (actor: Actor) => (mailbox$: Observable<Envelope>, context: NodeActorContext) => Observable<Effect>,
 ): ContainerModule =>
-  new ContainerModule(({ bind }) => {
-    bind(ACTOR_DECORATOR).toConstantValue({ role, decorator: decorator as ActorDecorator });
-  });
+  withKind(
+    { name: `decorator of ${role}` },
+    new ContainerModule(({ bind }) => void bind(ACTOR_DECORATOR).toConstantValue({ role, decorator: decorator as ActorDecorator })),
+  );

@@ -3,12 +3,13 @@ import type { Logger } from '../actor/logger.js';
 import type { Random } from '../actor/random.js';
 import type { Tracing } from '../actor/tracer.js';
 import { ConfigurationError } from '../errors.js';
+import { withKind } from './inherited-parts.js';
 import { LOGGER, METRICS, type Metrics, RANDOM, TRACING, WALL_CLOCK, type WallClock } from './injection-tokens.js';
 
 // Parts for the platform services of a node: logger, clock, randomness, metrics and tracing. Each has a default.
 
 const constantPart = <T>(token: ServiceIdentifier<T>, value: T): ContainerModule =>
-  new ContainerModule(({ bind }) => void bind(token).toConstantValue(value));
+  withKind({ name: String(token) }, new ContainerModule(({ bind }) => void bind(token).toConstantValue(value)));
 
 /** Throws `ConfigurationError` (`BAD_OPTION`) unless `given`, the argument passed to the function named `part`, has all of `methods`. */
 const requireMethods = (part: string, given: unknown, methods: readonly string[]): void => {

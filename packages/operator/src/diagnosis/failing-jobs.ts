@@ -1,4 +1,4 @@
-import type { JobStatus } from '@synod/core/internal';
+import type { JobStatus } from '@synod/core';
 import { counted } from '../text/format.js';
 import type { GroupView } from '../view/cluster-view.js';
 import type { Check, Finding } from './finding.js';

@@ -1,5 +1,5 @@
-import type { Durations, Measures, NodeStatus } from '@synod/core';
-import type { ClosedGroupStatus, JobStatus } from '@synod/core/internal';
+import type { Durations, JobStatus, Measures, NodeStatus } from '@synod/core';
+import type { ClosedGroupStatus } from '@synod/core/internal';
 import type { DurableActorsStatus } from '@synod/durable-actors/internal';
 import { bottlenecksOf } from '../bottlenecks.js';
 import { isPlacedElsewhere } from '../group-placement.js';

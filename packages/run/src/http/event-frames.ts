@@ -11,8 +11,12 @@ interface Item {
 /** The values to send, or a function that returns the entries of a history that follow a cursor. */
 export type Events = Observable<unknown> | ((after: string | undefined) => AsyncIterable<Item> | Observable<Item>);
 
+/** `JSON.stringify` would write a Map or a Set as `{}`, and throw for a bigint. */
+const toJson = (_key: string, value: unknown): unknown =>
+  value instanceof Map || value instanceof Set ? [...value] : typeof value === 'bigint' ? String(value) : value;
+
 /** JSON has no line breaks, so a value cannot end its field. */
-export const dataFrame = (value: unknown): string => `data: ${JSON.stringify(value) ?? 'null'}\n\n`;
+export const dataFrame = (value: unknown): string => `data: ${JSON.stringify(value, toJson) ?? 'null'}\n\n`;
 
 /** The empty ID clears the browser's cursor. */
 const RESET_FRAME = `id:\nevent: reset\n${dataFrame(null)}`;

@@ -19,6 +19,8 @@ const [RETRY_MS, FAILURE_RETRY_MS] = [1_000, 30_000];
 interface SendEventsOptions {
   /** Ends the stream. Abort it at shutdown if a server of Fetch responses runs without `runNode`. */
   readonly signal?: AbortSignal | undefined;
+  /** The statuses of the codes that your reads throw, as in `httpStatus`. */
+  readonly ownCodes?: Readonly<Record<string, number>> | undefined;
   /** Receives the error that ends the stream. Default: `console.error`, if its status is 500. */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
@@ -54,9 +56,6 @@ const refuse = (problem: string): never => {
 const lastIdOf = (header: unknown, url = ''): string =>
   String(header || (new URLSearchParams(/\?.*/.exec(url)?.[0]).get('lastEventId') ?? ''));
 
-/** Distinguishes a closing server from one that never listens, because another process passes it its connections. */
-const hasListened = new WeakSet<Server>();
-
 const sendToNode = (response: ServerResponse, events: Events, options: SendEventsOptions): void => {
   const { socket, headers, url, method, httpVersionMajor } = response.req;
   // The visitor has left while the handler awaited something, so no `close` event will follow.
@@ -65,8 +64,8 @@ const sendToNode = (response: ServerResponse, events: Events, options: SendEvent
   response.writeHead(200, httpVersionMajor === 1 ? { ...HEADERS, connection: 'close' } : HEADERS);
   if (method === 'HEAD') return void response.end();
   const { server } = socket as { server?: Server };
-  if (server?.listening) hasListened.add(server);
-  const isClosing = (): boolean => server?.listening === false && hasListened.has(server);
+  // Only `listen` sets `_connectionKey`. A server that gets its connections from another process never listens, and is not closing.
+  const isClosing = (): boolean => server?.listening === false && '_connectionKey' in server;
   writeEvents(response, events, lastIdOf(headers['last-event-id'], url), options, isClosing);
 };
 
@@ -87,13 +86,9 @@ const sendToFetch = (request: Request, events: Events, options: SendEventsOption
   return new Response(new ReadableStream({ pull, cancel: () => void body.destroy() }, { highWaterMark: 0 }), { headers });
 };
 
-const logUnexpected = (error: unknown): void => {
-  if (httpStatus(error) === 500) console.error(error);
-};
-
 /** Writes the events until `output` closes. `isClosing` is polled, because a server emits no event when it starts to close. */
 const writeEvents = (output: Writable, events: Events, lastId: string, options: SendEventsOptions, isClosing: () => boolean): void => {
-  const { signal, onError = logUnexpected } = options;
+  const { signal, ownCodes, onError } = options;
   const ended$ = new Subject<void>();
   let drained: Promise<void> | undefined;
   let onDrain = (): void => {};
@@ -108,10 +103,11 @@ const writeEvents = (output: Writable, events: Events, lastId: string, options: 
     else if (!output.write(text)) drained ??= new Promise((resolve) => (onDrain = resolve));
   };
   const fail = (error: unknown): void => {
-    const status = httpStatus(error);
+    const status = httpStatus(error, ownCodes);
     write(`${[410, 503].includes(status) ? '' : `retry: ${FAILURE_RETRY_MS}\n`}event: failure\n${dataFrame({ status })}`);
     end();
-    onError(error);
+    if (onError !== undefined) onError(error);
+    else if (status === 500) console.error(error);
   };
   const timer = setInterval(() => {
     const mustEnd = isClosing() || signal?.aborted;
