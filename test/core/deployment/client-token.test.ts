@@ -37,10 +37,14 @@ test("the application's container gets the clients of a value, of actors and of 
 });
 
 test('a double in the parent container or in a part replaces the client', async () => {
-  const double = {} as ClientOf<typeof counters>;
+  type Double = Partial<ClientOf<typeof counters>>;
+  const double = { add: async () => 1 };
   const app = new Container();
-  app.bind(clientToken(counters)).toConstantValue(double);
-  for (const part of [parentContainer(app), new ContainerModule(({ bind }) => void bind(clientToken(counters)).toConstantValue(double))]) {
+  app.bind<Double>(clientToken(counters)).toConstantValue(double);
+  for (const part of [
+    parentContainer(app),
+    new ContainerModule(({ bind }) => void bind<Double>(clientToken(counters)).toConstantValue(double)),
+  ]) {
     await startSingleNode(part, counters, visitors);
     expect(injected.at(-1)).toBe(double);
   }

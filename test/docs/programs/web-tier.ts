@@ -81,15 +81,16 @@ pages.close();`,
     {
       before: `export const observed: string[] = [];
 const [show, clear] = [(_: unknown) => {}, () => {}];
-class EventSource extends EventTarget {
+class EventSource {
   static CLOSED = 2;
   readyState = 0;
   onmessage?: (event: { data: string; lastEventId: string }) => void;
   onerror?: () => void;
   constructor(url: string) {
-    super();
     observed.push(url);
   }
+  addEventListener(_type: string, _listener: (event: { data: string }) => void): void {}
+  close(): void {}
 }`,
       expected: ['/?item=pens&lastEventId='],
     },
