@@ -71,10 +71,23 @@ describe('a shown state counts as lost', () => {
     expect([isLostAfter(() => {}), isLostAfter(() => {}, 'x 1'), isLostAfter(() => {}, '')]).toEqual([true, false, false]);
   });
 
+  test('if it was computed while an earlier snapshot was being written', () => {
+    expect(isLostAfter((copies) => copies.onSnapshotDurable('a', 0))).toBe(true);
+  });
+
   test.each<[string, (copies: StateCopies) => void]>([
     ['a snapshot may hold it', (copies) => copies.keep('a')],
+    ['a snapshot covers more than it began with', (copies) => copies.onSnapshotDurable('a', 1)],
     ['another process has computed it', (copies) => copies.onExecuted('b', stamp('x 1'))],
     ['another process may have copied it', (copies) => copies.onSnapshotReceived('b', 'a')],
+    [
+      'a snapshot holds it, although an outvoted replica has skipped it and gone on',
+      (copies) => {
+        copies.keep('a');
+        copies.onExecuted('b', stamp(''));
+        copies.onExecuted('b', { command: 'append', id: 'y', before: '', after: 'y 0' });
+      },
+    ],
   ])('unless %s', (_, event) => expect(isLostAfter(event)).toBe(false));
 });
 

@@ -169,7 +169,8 @@ export class DeployedCluster {
       if (this.#count('elections') > MAX_ELECTIONS) this.world.report('Restless', `there were more than ${MAX_ELECTIONS} elections`);
     });
     node.trace$.subscribe((trace) => {
-      if (trace.event === 'snapshot' || trace.event === 'snapshotted') this.copies.keep(id);
+      if (trace.event === 'snapshot') this.copies.onSnapshotBegun(id, Number(trace.next));
+      if (trace.event === 'snapshotted') this.copies.onSnapshotDurable(id, Number(trace.next));
       if (trace.event === 'snapshot installed') this.copies.onSnapshotReceived(id, String(trace.from));
     });
     // In other histories an outvoted replica is a bug, so the host stops it at this event.

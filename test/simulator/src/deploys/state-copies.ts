@@ -8,6 +8,8 @@ class Machine {
   readonly disk = new Set<Execution>();
   /** What it may ever have put into a snapshot for another node. */
   readonly known = new Set<Execution>();
+  /** The next slot when it last began a snapshot. */
+  snapshotNext = 0;
 
   learn(executions: Iterable<Execution>): void {
     for (const execution of executions) for (const set of [this.memory, this.known]) set.add(execution);
@@ -37,7 +39,18 @@ export class StateCopies {
     this.#on(node).learn(this.#on(donor).known);
   }
 
-  /** Call when a node begins or completes a snapshot, and when it ends by itself or gracefully. */
+  onSnapshotBegun(node: string, next: number): void {
+    this.#on(node).snapshotNext = next;
+    this.keep(node);
+  }
+
+  /** Call when a snapshot is written or loaded. One that had to wait for the storage may cover later slots than it began with. */
+  onSnapshotDurable(node: string, next: number): void {
+    const { disk, known, snapshotNext } = this.#on(node);
+    if (next > snapshotNext) for (const execution of known) disk.add(execution);
+  }
+
+  /** Call when a node ends by itself or gracefully. */
   keep(node: string): void {
     const { memory, disk } = this.#on(node);
     for (const execution of memory) disk.add(execution);
@@ -69,6 +82,8 @@ export class StateCopies {
     const held = [...this.#machines.values()].flatMap(({ memory, disk }) => [...memory, ...disk]).filter(isShown);
     const keyOf = ({ id, before }: Execution): string => `${id} ${before}`;
     const kept = new Set(held.filter(isSame).map(keyOf));
-    return held.some((execution) => !kept.has(keyOf(execution)));
+    // An outvoted replica executes later calls on a state that the others have left. Nobody was shown those outcomes.
+    const computed = new Set([...this.#machines.values()].flatMap(({ known }) => [...known].filter(isSame).map(keyOf)));
+    return held.map(keyOf).some((key) => computed.has(key) && !kept.has(key));
   }
 }
