@@ -69,8 +69,17 @@ test('the page of a suspended node fails over to another node, and shows the tim
   const { at, suspend, wake } = await startStore();
   const { page, problems } = await open(at('a'));
   await page.getByText('The cluster is healthy').waitFor();
+  const titles: string[] = [];
+  await page.exposeFunction('reportTitle', (title: string) => titles.push(title));
+  await page.evaluate(`{
+    const report = () => void reportTitle(document.title + document.querySelector('.verdict').textContent);
+    new MutationObserver(report).observe(document.querySelector('title'), { childList: true });
+    report();
+  }`);
   suspend('a');
   await page.waitForURL((url) => url.origin !== at('a'));
+  // The page withdraws its claim of health before it gives up on the connection.
+  expect(titles).toContainEqual(expect.stringMatching(/^\? no new status .*\? No new status since \d/));
   await node(page, 'a', /✗ no response/).waitFor();
 
   for (const id of ['b', 'c']) suspend(id);

@@ -42,6 +42,32 @@ test('a node stays in the diagram, and keeps the focus, while the simulation is 
   expect(problems).toEqual([]);
 });
 
+test('the caption announces a new round only when the picture shows it', async () => {
+  const { page, problems } = await open('');
+  await node(page, 'a').waitFor();
+  await page.getByRole('button', { name: 'pause' }).click();
+  await page.getByRole('button', { name: 'play', exact: true }).waitFor();
+  const releaseWorker = await page.evaluateHandle(() => {
+    const { postMessage } = Worker.prototype;
+    const held: (() => void)[] = [];
+    Worker.prototype.postMessage = function (request: unknown) {
+      held.push(() => this.postMessage(request));
+    };
+    return () => {
+      Worker.prototype.postMessage = postMessage;
+      for (const send of held) send();
+    };
+  });
+  const caption = () => page.locator('.outcome').textContent();
+  const before = await caption();
+  await page.getByRole('button', { name: 'propose two values at once' }).click();
+  await page.getByRole('button', { name: 'pause' }).waitFor();
+  expect(await caption()).toBe(before);
+  await releaseWorker.evaluate((release) => release());
+  await expect.poll(caption, SLOW_POLL).not.toBe(before);
+  expect(problems).toEqual([]);
+});
+
 test('the next caption shows whether an answer was right, and some answers are given on the diagram', async () => {
   const { page, problems } = await open('#promise');
   await page.getByRole('button', { name: 'yes', exact: true }).click();

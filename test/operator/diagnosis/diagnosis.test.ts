@@ -593,6 +593,42 @@ test('a replica that is being repaired is reported with its own reason, and as a
   expect(foundIn(repairing, silence('b', NOTHING_LISTENS), silence('c', NOTHING_LISTENS))[0]).toMatchObject({ weight: 'nothing commits' });
 });
 
+/** Returns the status of a voter, or of a read replica, that has noticed no outage and has no connection to the nodes `down`. */
+const unaware = (node: string, isVoter: boolean, down: readonly string[], leader?: string): StatusResult =>
+  answer(node, {
+    groups: {
+      counters: {
+        roles: [],
+        members: NODES,
+        ...(leader && { leader }),
+        verdict: nodeVerdict({ state: 'running', watchesQuorum: isVoter, hasReplica: true }),
+      },
+    },
+    peers: Object.fromEntries(
+      NODES.filter((each) => each !== node).map((each) => [each, down.includes(each) ? 'disconnected' : 'connected']),
+    ),
+    members: { list: NODES.map((each) => ({ node: each, roles: ['acceptor'], answers: true })), leaving: [] },
+  });
+const leaderlessB = answer('b', { groups: { counters: { roles: ['acceptor'], obstacle: 'no node leads' } } });
+
+test.each([
+  ['a read replica follows a leader', [unaware('a', false, [], 'b'), unaware('b', true, [], 'b')], 'yes', 'serves'],
+  ['a read replica outlives the quorum', [unaware('a', false, ['c'], 'c'), leaderlessB], 'no quorum', 'unavailable (no quorum)'],
+  ['a read replica is cut off', [unaware('a', false, ['b', 'c'], 'b'), unaware('b', true, ['a'], 'b')], 'unconfirmed', 'serves'],
+  ['a leaderless group loses a minority', [unaware('a', true, ['c'])], 'yes', 'serves'],
+  ['a leaderless group loses its majority', [unaware('a', true, ['b', 'c'])], 'unconfirmed', 'quorum unconfirmed'],
+  ['all nodes of a leaderless group are cut off', NODES.map((node) => unaware(node, true, NODES)), 'unconfirmed', 'quorum unconfirmed'],
+  [
+    'the majority of a leaderless group hangs',
+    [unaware('a', true, []), silence('b', HANGS), silence('c', HANGS)],
+    'unconfirmed',
+    'quorum unconfirmed',
+  ],
+])('the status claims no more than the cluster confirms if %s', (_, answers, ready, state) => {
+  const rows = statusText(viewOf(answers), []).map((line) => line.split(/ {2,}/));
+  expect([rows[1]?.[2], rows.find(([name]) => name === 'counters')?.[3]]).toEqual([ready, state]);
+});
+
 test('findings that block commands come first', () => {
   const groups = { counters: { roles: ['acceptor'], obstacle: 'no node leads' } };
   const found = foundIn(answer('a', { groups, version: '2.0.0', freeBytes: 1 }), answer('b', { groups }));

@@ -16,7 +16,7 @@ const statusOf = (node: string, verdicts: object = { kv: SERVES }, down: readonl
   const status = {
     ...{ node, state: 'running', time: 0, warnings: [] },
     groups: Object.fromEntries(Object.entries(verdicts).map(([name, verdict]) => [name, { ...group, verdict }])),
-    members: { list: MEMBERS.map((each) => ({ node: each, roles: each === 'a' ? ['learner'] : ['leader'] })), leaving: [] },
+    members: { list: MEMBERS.map((each) => ({ node: each, roles: each === 'a' ? ['learner'] : ['leader', 'acceptor'] })), leaving: [] },
     peers: Object.fromEntries(
       MEMBERS.filter((each) => each !== node).map((each) => [each, down.includes(each) ? 'disconnected' : 'connected']),
     ),

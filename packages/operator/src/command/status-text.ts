@@ -7,6 +7,7 @@ import { bytesText, CAUSE_LABELS, counted, countText, formatList, groupsText, ms
 import { actorReportsOf } from '../view/actor-status.js';
 import { type ClusterView, type GroupView, isGroupWide, isUp, type NodeView, unqueriedNodes } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
+import { readinessOf } from '../view/node-readiness.js';
 import { unresponsiveText } from '../view/unresponsive-text.js';
 
 /** Max number of groups that are listed one per line. More are summarized. */
@@ -60,7 +61,7 @@ const nodeCells = (node: NodeView, { groups }: ClusterView, findings: readonly F
   return [
     name,
     status?.state ?? (node.hangs ? 'hung' : isUp(node) ? 'not asked' : 'unreachable'),
-    status === undefined ? '?' : status.notReady === undefined ? 'yes' : 'no',
+    status === undefined ? '?' : readinessOf(status, groups).label,
     leads === 0 ? '-' : `${leads} of ${groups.length}`,
     behind.length === 0 ? '?' : countText(Math.max(...behind)),
     status === undefined ? '?' : count === 0 ? '-' : msText(mean),
@@ -83,7 +84,7 @@ const groupCells = (group: GroupView, view: ClusterView): readonly string[] => [
 /** Returns a group's verdict in a few words, or undefined if it serves. */
 const outageText = (group: GroupView, view: ClusterView): string | undefined => {
   const { reads, cause } = group.verdict;
-  if (cause === undefined) return undefined;
+  if (cause === undefined) return group.quorumUnconfirmed && 'quorum unconfirmed';
   const where = isGroupWide(group, view) ? '' : ` at ${formatList([...group.told.keys()])}`;
   return `${reads ? 'reads only' : 'unavailable'}${where} (${CAUSE_LABELS[cause] ?? cause})`;
 };

@@ -27,6 +27,8 @@ export interface GroupView {
   readonly name: string;
   /** Whether the group serves writes and reads, judging by the responding nodes. */
   readonly verdict: Verdict;
+  /** Set if the verdict names no outage, although no responding node is known to reach a quorum. */
+  readonly quorumUnconfirmed?: true;
   readonly leader?: string;
   readonly members: readonly string[];
   /** All log entries below this slot are chosen. */
@@ -58,14 +60,34 @@ export const viewOf = (answers: readonly StatusResult[]): ClusterView => {
   // An admin address that does not respond reveals no node name. So mark the nodes that sent no status as hung only if their number equals
   // that of the unresponsive addresses, and all those addresses hang (accept connections but never respond).
   const hungNodes = silent.length > 0 && silent.length === withoutStatus.length && silent.every(isHanging) ? withoutStatus : [];
+  const nodes = [...names].sort().map((name): NodeView => {
+    const own = responses.find(({ status }) => status.node === name);
+    return { name, ...own, ...(hungNodes.includes(name) && { hangs: true }), ...reachabilityOf(name, statuses, isPresumedUp) };
+  });
+  const listed = statuses.flatMap((status) => status.members?.list ?? []);
+  const voters = nodes.filter(({ name }) => listed.find(({ node }) => node === name)?.roles?.includes('acceptor') !== false);
   return {
-    nodes: [...names].sort().map((name) => {
-      const own = responses.find(({ status }) => status.node === name);
-      return { name, ...own, ...(hungNodes.includes(name) && { hangs: true }), ...reachabilityOf(name, statuses, isPresumedUp) };
+    nodes,
+    groups: [...groups].sort().map((name) => {
+      const group = groupOf(name, statuses);
+      return group.verdict.cause !== undefined || isQuorumConfirmed(group, voters) ? group : { ...group, quorumUnconfirmed: true };
     }),
-    groups: [...groups].sort().map((name) => groupOf(name, statuses)),
     silent,
   };
+};
+
+/** Returns true if the node is a member of the group. Empty `members` stand for all nodes. */
+export const hasMember = ({ members }: Pick<GroupView, 'members'>, node: string): boolean => members.length === 0 || members.includes(node);
+
+/**
+ * Witnesses and read replicas do not check the quorum. A leaderless protocol notices its loss only after seconds, so one of its nodes must
+ * also be in contact with a majority.
+ */
+const isQuorumConfirmed = (group: GroupView, allVoters: readonly NodeView[]): boolean => {
+  const voters = allVoters.filter(({ name }) => hasMember(group, name));
+  const reachesMajority = (node: string): boolean =>
+    2 * voters.filter(({ name, heardBy, hangs }) => name === node || (heardBy.includes(node) && !hangs)).length > voters.length;
+  return [...group.told].some(([node, { verdict }]) => verdict.checks.quorum && (group.leader !== undefined || reachesMajority(node)));
 };
 
 export const isHanging = ({ problem }: ClusterView['silent'][number]): boolean => problem.portState === 'HUNG';
@@ -96,10 +118,10 @@ const reachabilityOf = (
   };
 };
 
-/** Returns why a group with a log has no leader, if all `members` that can lead are down. Empty `members` stand for all nodes. */
+/** Returns why a group with a log has no leader, if all `members` that can lead are down. */
 const noCandidateReason = (members: readonly string[], statuses: readonly ClosedOperatorStatus[]): string | undefined => {
   const listed = statuses.flatMap((status) => status.members?.list ?? []);
-  const candidates = listed.filter(({ node, roles }) => roles?.includes('leader') && (members.length === 0 || members.includes(node)));
+  const candidates = listed.filter(({ node, roles }) => roles?.includes('leader') && hasMember({ members }, node));
   const names = [...new Set(candidates.map(({ node }) => node))];
   const mayBeUp = (name: string): boolean =>
     statuses.some(({ node }) => node === name) || reachabilityOf(name, statuses, () => true).heardBy.length > 0;

@@ -6,7 +6,6 @@ import {
   groupByValue,
   groupsText,
   hasProblems,
-  isUp,
 } from '@synod/operator/internal/browser';
 import type { LiveView } from './live-view-builder.js';
 
@@ -24,19 +23,13 @@ const SERVES = 'serves reads and writes';
 
 const UNCONFIRMED = 'may not serve reads or writes (quorum unconfirmed)';
 
-/**
- * Describes what a group serves. Witnesses and read replicas do not check the quorum, and a leaderless protocol notices its loss only after
- * seconds, so their reports alone do not show that the group serves.
- */
-const serviceOf = ({ verdict: { reads, cause, checks }, leader, members }: GroupView, { nodes }: ClusterView): string => {
+const serviceOf = ({ verdict: { reads, cause }, quorumUnconfirmed }: GroupView): string => {
   if (cause !== undefined) return `serves ${reads ? 'reads, but no writes' : 'neither reads nor writes'} (${CAUSE_LABELS[cause] ?? cause})`;
-  const all = nodes.filter(({ name }) => members.length === 0 || members.includes(name));
-  const isConfirmed = checks.quorum === true && (leader !== undefined || 2 * all.filter(isUp).length > all.length);
-  return isConfirmed ? SERVES : UNCONFIRMED;
+  return quorumUnconfirmed ? UNCONFIRMED : SERVES;
 };
 
 const describeService = (view: ClusterView): string => {
-  const services = [...groupByValue(view.groups.map((group) => [group.name, serviceOf(group, view)] as const))];
+  const services = [...groupByValue(view.groups.map((group) => [group.name, serviceOf(group)] as const))];
   if (services.length <= 1) return services[0]?.[0] ?? 'serves neither reads nor writes (not running)';
   const outages = services.filter(([service]) => service !== SERVES);
   const parts = outages.map(([service, names]) => `${service} in ${groupsText(names)}`);
@@ -48,7 +41,7 @@ export const healthOf = ({ view, findings }: Pick<LiveView, 'view' | 'findings'>
   const seen = nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
   const unseen = nodes.filter(({ status }) => status === undefined).map(({ name }) => name);
   const hasOutage = groups.length === 0 || groups.some(({ verdict }) => !verdict.writes);
-  const serves = !hasOutage && groups.every((group) => serviceOf(group, view) === SERVES);
+  const serves = !hasOutage && groups.every((group) => serviceOf(group) === SERVES);
   // A node that has just started causes no finding while its connections are missing.
   const areConnected = nodes.every(({ status, missedBy }) => status?.state === 'running' && missedBy.length === 0);
   if (serves && areConnected && !hasProblems(findings))

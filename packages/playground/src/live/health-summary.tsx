@@ -21,10 +21,25 @@ const FindingItems = ({ findings }: { readonly findings: readonly Finding[] }) =
   </>
 );
 
+interface VerdictProps {
+  readonly seen: LiveView;
+  /** When `seen` arrived, in ms since the epoch, if it is too old to stand for the present. */
+  readonly staleSince: number | undefined;
+}
+
 /** The health summary at the top of the page: whether the cluster serves now and, if it has problems, what to do. */
-export const Verdict = ({ seen }: { readonly seen: LiveView }) => {
+export const Verdict = ({ seen, staleSince }: VerdictProps) => {
   const { view, findings } = seen;
   const { isHealthy, headline } = healthOf(seen);
+  if (staleSince !== undefined)
+    return (
+      <ul class="caption verdict">
+        <li>
+          <b>? No new status since {timeText(staleSince)}.</b> The last one showed{isHealthy ? ' no problem.' : `: ${headline}`}
+        </li>
+        <FindingItems findings={findings} />
+      </ul>
+    );
   if (!isHealthy)
     return (
       <ul class="caption verdict wrong">

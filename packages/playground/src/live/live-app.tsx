@@ -13,7 +13,7 @@ import { GroupChoice } from './group-selector.js';
 import { PastNotice, Unknown, Verdict } from './health-summary.js';
 import { Numbers } from './key-figures.js';
 import { LiveRecorder } from './live-recorder.js';
-import { LiveViewBuilder } from './live-view-builder.js';
+import { type LiveView, LiveViewBuilder } from './live-view-builder.js';
 import { NodeRows } from './node-details.js';
 import { pageUrlAt } from './read-token.js';
 import { TokenPrompt } from './token-prompt.js';
@@ -21,6 +21,9 @@ import { linksIn } from './unreachable-links.js';
 
 /** A placeholder role assignment for the live dashboard's diagram, which draws every node as having all Paxos roles. */
 const EQUAL: Roles = { nodes: [], roles: () => [], playing: () => [], plays: () => true };
+
+/** Time in ms for which the newest status stands for the present. The feed usually sends one every second. */
+const MAX_STATUS_AGE_MS = 2_000;
 
 /** The live dashboard of a running cluster. It records the nodes' status, and shows the current state or an earlier one. */
 export const LiveApp = () => {
@@ -75,11 +78,17 @@ export const LiveApp = () => {
     }),
     [newest, group],
   );
+  const [expired, setExpired] = useState<LiveView>();
+  const isStale = newest !== undefined && newest === expired;
   // A hidden tab runs no animation frames, which delays other effects.
   useLayoutEffect(() => {
-    const state = isLost ? '✗ connection lost ·' : newest && healthOf(newest).title;
+    const timer = setTimeout(() => setExpired(newest), MAX_STATUS_AGE_MS);
+    return () => clearTimeout(timer);
+  }, [newest]);
+  useLayoutEffect(() => {
+    const state = isLost ? '✗ connection lost ·' : isStale ? '? no new status ·' : newest && healthOf(newest).title;
     if (state !== undefined) document.title = `${state} Synod${newest === undefined ? '' : `: ${newest.name}`}`;
-  }, [isLost, newest]);
+  }, [isLost, isStale, newest]);
   if (needsToken) return <TokenPrompt />;
   const seen = watched.at(replay.time);
   if (newest === undefined || seen === undefined)
@@ -104,7 +113,7 @@ export const LiveApp = () => {
           />
         )}
         <span class={isLost || !isNow ? 'source lost' : 'source'} role="status">
-          {isLost ? '✗ not live' : isNow ? `● live from node ${newest.self}` : 'past view'}
+          {isLost ? '✗ not live' : isNow ? `${isStale ? 'waiting for' : '● live from'} node ${newest.self}` : 'past view'}
         </span>
       </header>
       {group !== undefined && hasActors && <ActorInspector key={group} group={group} />}
@@ -118,7 +127,7 @@ export const LiveApp = () => {
               {isLost ? (
                 <Unknown since={lastMessageAt.current} node={newest.self} why={lost} sightings={cluster.sightings} />
               ) : (
-                <Verdict seen={newest} />
+                <Verdict seen={newest} staleSince={isStale ? lastMessageAt.current : undefined} />
               )}
             </div>
             {!isNow && <PastNotice seen={seen} now={newest.now} leave={showPresent} />}

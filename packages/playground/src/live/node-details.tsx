@@ -1,4 +1,4 @@
-import { bytesText, formatList, msText, type NodeView } from '@synod/operator/internal/browser';
+import { bytesText, formatList, msText, type NodeView, readinessOf } from '@synod/operator/internal/browser';
 import type { LiveView } from './live-view-builder.js';
 
 interface Props {
@@ -11,11 +11,12 @@ export const NodeRows = ({ of: name, seen }: Props) => {
   const node = seen.view.nodes.find((each) => each.name === name);
   if (node === undefined) return <p>This node was unknown at that time.</p>;
   const { status, place: address, heardBy, missedBy } = node;
+  const readiness = status && readinessOf(status, seen.view.groups);
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['admin address', seen.problems.get(name) ?? (status === undefined ? 'unknown to the node that serves this page' : `${address?.text}`)],
     ['reachable from', formatList(heardBy) || 'no other responding node'],
     ['unreachable from', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
-    ['ready', status && (status.notReady === undefined ? 'yes' : `no: ${status.notReady}`)],
+    ['ready', readiness?.reason === undefined ? readiness?.label : `${readiness.label}: ${readiness.reason}`],
     ['disk', status && diskText(status)],
     ['event loop lag', status && `${msText(status.lately.lag.mean)} on average`],
     ['version', status?.version],

@@ -1,4 +1,5 @@
-import { useEffect, useState } from 'preact/hooks';
+import type { VNode } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { LESSONS } from '../lessons/index.js';
 import type { Bookmark } from '../page/bookmark.js';
 import { Picture } from '../page/diagram.js';
@@ -106,21 +107,11 @@ export const Dare = () => {
   };
   const obstacle = obstacleTo(moment.nodes, acceptors, links, quorum);
   const proposals = scene.acts.flatMap((each) => (each.do === 'propose' ? [each.text] : []));
-  return (
-    <section class="dare" aria-label="three nodes">
-      <div class="stage">
-        <Picture
-          {...(isBroken ? withoutMessages(shown) : shown)}
-          isReducedMotion={player.isReducedMotion}
-          selected={undefined}
-          showsRoutine={false}
-          select={toggle}
-        />
-        <p class="quorums">
-          <MajorityWords majorities={majorities} shared={sharedBy(majorities)} values={values} />
-        </p>
-      </div>
-      <div class="tries">
+  // Until the worker has simulated a new run, the picture keeps showing the previous one, and so must the caption.
+  const caption = useRef<VNode>();
+  if (recording.end > 0 || caption.current === undefined)
+    caption.current = (
+      <>
         <p class={isBroken ? 'outcome broken' : 'outcome'} role="status">
           {isBroken ? (
             <>
@@ -142,6 +133,24 @@ export const Dare = () => {
         <p class="score">
           agreed: <b>{agreed}</b>, disagreed: <b>{disagreed}</b>
         </p>
+      </>
+    );
+  return (
+    <section class="dare" aria-label="three nodes">
+      <div class="stage">
+        <Picture
+          {...(isBroken ? withoutMessages(shown) : shown)}
+          isReducedMotion={player.isReducedMotion}
+          selected={undefined}
+          showsRoutine={false}
+          select={toggle}
+        />
+        <p class="quorums">
+          <MajorityWords majorities={majorities} shared={sharedBy(majorities)} values={values} />
+        </p>
+      </div>
+      <div class="tries">
+        {caption.current}
         <ul>
           <li>Click a node to crash it, and again to restart it.</li>
           <li>Click a link to cut it.</li>
