@@ -219,6 +219,13 @@ test.each<[string, (list: unknown[]) => unknown]>([
   expect(await run(({ list }) => list)).toStrictEqual(expected);
 });
 
+test.each([3, new Date(5)])('a state that was stored as JSON keeps %o that is written through a property descriptor', async (item) => {
+  const run = await actorWith(() => ({ list: [1] as unknown[] }));
+  await run(({ list }) => list.push(2));
+  await run((state) => Object.getOwnPropertyDescriptors(state).list.value?.push(item));
+  expect(await run(({ list }) => list)).toStrictEqual([1, 2, item]);
+});
+
 test('an object in two places of a state stays shared after a deploy with a new field and a migration', async () => {
   class Before extends DurableActor {
     state = { first: { count: 0 }, second: { count: 0 } };

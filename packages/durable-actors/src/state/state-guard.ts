@@ -165,6 +165,16 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
     return Array.isArray(target) ? key in target : Object.hasOwn(target, key);
   }
 
+  /** A descriptor holds the object itself, so any write may follow. A view in its place would make `Object.keys` create one for each key. */
+  getOwnPropertyDescriptor(target: Data, key: PropertyKey): PropertyDescriptor | undefined {
+    const descriptor = Reflect.getOwnPropertyDescriptor(target, key);
+    if (isObject(descriptor?.value)) {
+      this.isWritten = true;
+      this.isJson = false;
+    }
+    return descriptor;
+  }
+
   set(target: Data, key: PropertyKey, value: unknown): boolean {
     const stored = this.adopt(value);
     if (typeof key === 'symbol') refuseSymbolKey(key);
