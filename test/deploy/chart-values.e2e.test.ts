@@ -83,6 +83,8 @@ test('the transport values become variables, and open the client port of ZeroMQ'
   expect(JSON.stringify(nodesOf(ofKind))).toContain('nats-token');
   expect(ofKind('NetworkPolicy')[0]!.spec.ingress[2]!.ports).toEqual([{ port: 'peers' }, { port: 27101 }]);
   expect(() => renderChart('synod', ...swap)).toThrow(/transport.natsUrl/);
+  expect(() => renderChart('synod', ...swap, 'transport.natsUrl=tls://me:hidden@nats')).toThrow(/natsUrl has a login/);
+  expect(() => renderChart('synod', 'transport.name=zmq', 'tls.volume.secret.secretName=tls')).toThrow(/only the transport tcp/);
   expect(JSON.stringify(nodesOf(renderChart('synod')))).not.toMatch(/SYNOD_(TRANSPORT|NATS)/);
 });
 

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { nkeys } from '@nats-io/transport-node';
 import { colocated, logger, MemoryNetwork, memoryStorage, memoryTransport, silentLogger, startNode } from '@synod/core';
 import { connect } from '@synod/run';
 import { newCurveKeys } from '@synod/transport-zmq';
@@ -7,9 +8,11 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { environmentPart } from '../../packages/run/src/default-parts.js';
 import { transportFromVariables } from '../../packages/run/src/transport/transport-from-variables.js';
 import { optionalPart } from '../../packages/run/src/transport/transport-plan.js';
+import { authority } from '../support/certificates.js';
 import { directory, freePorts } from '../support/machine.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
+import { operator, tlsConfiguration } from '../transport-nats/server-configuration.js';
 import { counters } from './shop.js';
 
 type Variables = Record<string, string>;
@@ -28,7 +31,7 @@ const startMember = async (env: Variables, log = silentLogger) => {
   const listen = env.SYNOD_PEERS!.replace('a=', 'tcp://');
   const transport = transportFromVariables(env, { self: 'a', listen, peers: { a: listen } }, {});
   const node = await startNode(
-    { self: 'a', cluster: colocated(['a']) },
+    { self: 'a', name: 'synod', cluster: colocated(['a']) },
     environmentPart(env),
     transport,
     memoryStorage(),
@@ -102,6 +105,72 @@ test('a swap from a secret is refused while the NATS server ignores logins', asy
   await startMember(env, { ...silentLogger, warn });
   await expectServed(env);
   expect(warn.mock.calls.join()).toContain('SYNOD_ZMQ_PORT_OFFSETS: unused');
+});
+
+test('outside a swap too, a secret or a login refuses a list with one open NATS server', async () => {
+  const [closed, open] = [await runningNatsServer('authorization { token: hidden }'), await runningNatsServer()];
+  const env = { ...NATS, SYNOD_PEERS: 'a=127.0.0.1:1', SYNOD_NATS_URL: `${closed.url},${open.url}` };
+  const refusal = `127.0.0.1:${open.port} admits clients without a login`;
+  await expect(startMember({ ...env, SYNOD_NATS_TOKEN: 'hidden' })).rejects.toThrow(refusal);
+  await expect(startMember({ ...env, ...SECRET, SYNOD_NATS_URL: open.url })).rejects.toThrow(refusal);
+  await startMember({ ...env, SYNOD_NATS_TOKEN: 'hidden', SYNOD_INSECURE: 'peer' });
+});
+
+test('a member does not reconnect to a NATS server that has lost its authorization', async () => {
+  const server = await runningNatsServer('authorization { token: hidden }');
+  const lines: string[] = [];
+  const log = (line: string): void => void lines.push(line);
+  const env = { ...NATS, SYNOD_PEERS: 'a=127.0.0.1:1', SYNOD_NATS_URL: server.url, SYNOD_NATS_TOKEN: 'hidden' };
+  await startMember(env, { ...silentLogger, warn: log, error: log });
+  await server.kill();
+  await server.start('');
+  await expect.poll(() => lines.join(), { timeout: 60_000 }).toContain('admits clients without a login');
+  expect(lines.join()).not.toContain('hidden');
+});
+
+test('a login requires TLS beyond loopback, unless plain text is chosen', async () => {
+  const { port } = await runningNatsServer('authorization { token: hidden }');
+  // This address reaches the local server, but is no loopback address.
+  const remote = { SYNOD_NATS_URL: `nats://0.0.0.0:${port}`, SYNOD_NATS_TOKEN: 'hidden' };
+  const env = { ...NATS, ...SECRET, ...remote, SYNOD_PEERS: 'a=127.0.0.1:1' };
+  await expect(startMember(env)).rejects.toMatchObject({ code: 'TLS_FAILED', message: expect.stringContaining('SYNOD_NATS_PLAINTEXT') });
+  await startMember({ ...env, SYNOD_NATS_PLAINTEXT: 'true' });
+});
+
+const LOGINS: Record<string, () => Promise<[configuration: string, files: Variables]>> = {
+  'a token': async () => ['authorization { token: hidden }', { SYNOD_NATS_TOKEN_FILE: 'hidden' }],
+  'an nkey': async () => {
+    const user = nkeys.createUser();
+    return [`authorization { users: [{ nkey: ${user.getPublicKey()} }] }`, { SYNOD_NATS_NKEY_FILE: `${Buffer.from(user.getSeed())}` }];
+  },
+  'a credentials file': async () => {
+    const { configuration, creds } = await operator();
+    return [configuration, { SYNOD_NATS_CREDS_FILE: creds }];
+  },
+  'a client certificate': async () => {
+    const ca = await authority();
+    const { certificate, key } = await ca.issue('a', 'client');
+    const files = { SYNOD_NATS_TLS_CA: ca.certificate, SYNOD_NATS_TLS_CERT: certificate, SYNOD_NATS_TLS_KEY: key };
+    return [await tlsConfiguration(ca, ca), files];
+  },
+};
+
+test.each(Object.keys(LOGINS))('a member and a client log in to NATS with %s, saved with a BOM and CRLF', async (kind) => {
+  const [configuration, files] = await LOGINS[kind]!();
+  const folder = await directory();
+  const env: Variables = { ...NATS, ...SECRET, SYNOD_PEERS: 'a=127.0.0.1:1', SYNOD_NATS_URL: (await runningNatsServer(configuration)).url };
+  for (const [name, text] of Object.entries(files)) {
+    env[name] = join(folder, name);
+    writeFileSync(env[name], `\ufeff${text}\n`.replaceAll(/\r?\n/g, '\r\n'));
+  }
+  await startMember(env);
+  await expectServed(env);
+});
+
+test('a client refuses a transport variable that an env file has left unset', async () => {
+  await expect(connect([counters], { env: { '\ufeffSYNOD_TRANSPORT': 'zmq', SYNOD_PEERS: 'a=127.0.0.1:1' } })).rejects.toThrow(
+    'SYNOD_TRANSPORT: not set, because a byte order mark',
+  );
 });
 
 test('a member and a client with CURVE keys have the same variables', async () => {

@@ -55,7 +55,7 @@ transport:
   name: tcp
   # To change the transport of a running cluster, set this to the previous name. Clear it in any upgrade after the clients have moved.
   from: ""
-  # The NATS servers, separated by commas. Their login is the secret's key nats-token, or nats-user and nats-password.
+  # The NATS servers, separated by commas. They need TLS. Their login is the secret's key nats-token, or nats-user and nats-password.
   natsUrl: ""
 
 # Programs that connect to the nodes as Synod clients, such as a web tier. A client is as trusted as a member.

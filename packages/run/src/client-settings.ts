@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { Topology } from '@synod/core';
+import { TRANSPORT_VARIABLES } from '@synod/core/internal/text';
 import { addressFileOf } from './local-address.js';
 import { checkName, deploymentIn, type NodeSettings, productionReasonIn, requireVariables } from './node-settings.js';
 import { ConfigError } from './settings/config-error.js';
@@ -25,7 +26,7 @@ const DEFAULT_NAME = 'client';
 /** Reads the variables of `runNode` that concern a client. Throws `ConfigError`. */
 export const clientDeploymentIn = (env: Environment): ClientDeployment => {
   refuseMisspelledVariables(env, NODE_VARIABLES);
-  const mistakes = envMistakes(env, ['SYNOD_CLUSTER', 'SYNOD_NODE', 'SYNOD_PEERS', 'SYNOD_SEEDS']);
+  const mistakes = envMistakes(env, ['SYNOD_CLUSTER', 'SYNOD_NODE', 'SYNOD_PEERS', 'SYNOD_SEEDS', ...TRANSPORT_VARIABLES]);
   for (const { message, mayBeIntended } of mistakes) if (!mayBeIntended) throw new ConfigError(message);
   const production = productionReasonIn(env);
   if (production !== undefined) requireVariables(env, ['SYNOD_CLUSTER', 'SYNOD_PEERS'], production);

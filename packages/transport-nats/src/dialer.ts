@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@nats-io/transport-node';
-import { randomBelow, SynodError, systemRandom } from '@synod/core';
+import { ConfigurationError, randomBelow, SynodError, systemRandom } from '@synod/core';
 import { DnsResolver, describeDnsError } from '@synod/core/transport';
 import {
   abandon,
@@ -16,13 +16,15 @@ import {
 } from './nats-client-api.js';
 import type { ServerAccess } from './options.js';
 import { hostAndPort } from './server-addresses.js';
-import { advertisedIn, NoGreetingError, offersTls, probe, readRefusal } from './server-probe.js';
+import { admitsAnyone, advertisedIn, NoGreetingError, offersTls, probe, readRefusal } from './server-probe.js';
 import { tlsFor } from './tls.js';
 
 /** Max time in ms to connect to one server, allowing for TLS and a slow network. */
 const CONNECT_TIMEOUT_MS = 3_000;
 /** Time in ms that a server has to send its first line before the next one is tried as well. */
 const HEAD_START_MS = 250;
+/** Max time in ms by which a silent server delays the check of all servers at startup. */
+const CHECK_TIMEOUT_MS = 1_000;
 /** Backoff in ms between rounds over all servers. It doubles from the min to the max, with jitter between half and the full value. */
 const MIN_BACKOFF_MS = 20;
 const MAX_BACKOFF_MS = 1_000;
@@ -54,8 +56,15 @@ class ConnectionLimitError extends Error {
   }
 }
 
+const openServerError = (server: string): ConfigurationError =>
+  new ConfigurationError(
+    'NO_CREDENTIALS',
+    `the NATS server ${server} admits clients without a login, so the cluster would be open. Configure its authorization, or set SYNOD_INSECURE=peer`,
+  );
+
 /** Returns the configuration error that caused a failure, or undefined if retrying may help. */
 export const permanentErrorOf = ({ server, error }: Failure): SynodError | undefined => {
+  if (error instanceof ConfigurationError) return error;
   if (isUnauthorized(error))
     return new SynodError('NOT_AUTHORIZED', `the NATS server ${server} rejected this user: ${error.message}. Check the credentials`, {
       cause: error,
@@ -108,6 +117,17 @@ export class Dialer {
   /** Records the other NATS servers that the connected server advertises, as fallbacks in case the configured ones go down. */
   setAdvertisedServers(servers: readonly string[] | undefined): void {
     if (servers !== undefined) this.#advertisedServers = servers;
+  }
+
+  /** With `requireLogin`, throws if any configured server is open, because it forwards to the others. Skips those that do not answer. */
+  async checkServers(signal: AbortSignal): Promise<void> {
+    const { servers, tls, requireLogin } = this.#serverAccess;
+    if (!requireLogin || servers.length === 1) return;
+    const greetingOf = async (server: string): Promise<string> =>
+      probe(server, tls?.handshakeFirst ? await tlsFor(tls, hostAndPort(server).host, []) : undefined, CHECK_TIMEOUT_MS, signal);
+    const greetings = await Promise.allSettled(servers.map(greetingOf));
+    const open = greetings.findIndex((each) => each.status === 'fulfilled' && admitsAnyone(each.value));
+    if (open >= 0) throw openServerError(servers[open]!);
   }
 
   /**
@@ -182,7 +202,7 @@ export class Dialer {
   }
 
   async #connect(target: Required<Target>, signal: AbortSignal, onGreeting: () => void): Promise<NatsConnection> {
-    const { tls, ...serverAccess } = this.#serverAccess;
+    const { tls, requireLogin, ...serverAccess } = this.#serverAccess;
     const { host } = hostAndPort(target.server);
     const at = endpointOf(target);
     const aliases = this.#aliasesOf(target.server);
@@ -190,6 +210,7 @@ export class Dialer {
     const greeting = await probe(at, tlsOptions?.handshakeFirst === true ? tlsOptions : undefined, CONNECT_TIMEOUT_MS, signal).catch(
       (error: unknown) => (isTlsFailure(error) ? throwExplained(error, at, signal) : Promise.reject(error)),
     );
+    if (requireLogin && admitsAnyone(greeting)) throw openServerError(target.server);
     onGreeting();
     // The client is given only an IP address, so it also needs the host name if TLS is the server's choice.
     const secure = tls !== undefined || (offersTls(greeting) && tlsOptions?.servername !== undefined) ? { tls: tlsOptions } : {};

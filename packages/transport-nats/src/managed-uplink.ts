@@ -52,6 +52,7 @@ export class ManagedUplink implements Uplink {
    * Retries until a server is reachable. Rejects if the server denies access, or another node has this id.
    */
   async start(): Promise<void> {
+    await this.#dialer.checkServers(this.#context.signal);
     const monitor = await this.#connect('first');
     if (monitor !== undefined) this.#reconnectLoop = this.#stayConnected(monitor);
   }

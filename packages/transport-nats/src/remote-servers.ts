@@ -14,11 +14,14 @@ const demandsLogin = ({ info }: NatsConnection): boolean => info?.auth_required 
 export class RemoteServers {
   /** True if the node has a secret, and has opted to use a remote server without a login. */
   readonly admitsAnyone: boolean;
+  /** The default of the option `requireLogin`. */
+  readonly requireLogin: boolean;
   readonly #refusal: ConfigurationError | undefined;
 
   constructor({ cluster, hasDefaultName }: NodeIdentity, { access, connection }: CheckedOptions, { secret, isInsecure }: PortAccess) {
     const remote = (access?.servers ?? [connection!.getServer()]).find((server) => !isLoopback(hostAndPort(server).host));
     const lacksLogin = remote !== undefined && secret !== undefined && !(access ? hasLogin(access) : demandsLogin(connection!));
+    this.requireLogin = remote !== undefined && secret !== undefined && !isInsecure;
     this.admitsAnyone = lacksLogin && isInsecure;
     if (remote !== undefined && hasDefaultName)
       this.#refusal = new ConfigurationError(

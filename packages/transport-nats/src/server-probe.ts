@@ -64,6 +64,10 @@ export const readRefusal = (server: string, signal: AbortSignal): Promise<string
 /** True if a server's first line makes the NATS client start TLS. */
 export const offersTls = (greeting: string): boolean => /"tls_(required|available)":\s*true/.test(greeting);
 
+/** True if a server's first line asks for neither a login nor a client certificate. Such a server ignores both. */
+export const admitsAnyone = (greeting: string): boolean =>
+  /^INFO /i.test(greeting) && !/"(auth_required|tls_verify)":\s*true/.test(greeting);
+
 /** Returns the servers that a server's first line advertises. */
 export const advertisedIn = (greeting: string): readonly string[] | undefined =>
   /"connect_urls":\["(.*?)"\]/.exec(greeting)?.[1]?.split('","');

@@ -44,7 +44,9 @@
 {{- if eq . (first $transports) }}{{ fail "transport.from equals transport.name. Set it to the previous transport, or clear it" }}{{ end }}
 {{- $values = set $values "SYNOD_TRANSPORT_FROM" . }}
 {{- end }}
+{{- if and ($.Values.tls).volume (not (has "tcp" $transports)) }}{{ fail "tls.volume is set, but only the transport tcp uses these certificates. Clear it" }}{{ end }}
 {{- if has "nats" $transports }}
+{{- if contains "@" ($.Values.transport.natsUrl | default "") }}{{ fail "transport.natsUrl has a login. Move it to the secret's nats-token, or nats-user and nats-password" }}{{ end }}
 {{- $values = set $values "SYNOD_NATS_URL" (required "NATS needs its servers in transport.natsUrl" $.Values.transport.natsUrl) }}
 {{- $secrets = merge $secrets (dict "SYNOD_NATS_TOKEN" "nats-token" "SYNOD_NATS_USER" "nats-user" "SYNOD_NATS_PASSWORD" "nats-password") }}
 {{- end }}

@@ -7,7 +7,7 @@ const NATS = ['URL', 'USER', 'PASSWORD', 'PASSWORD_FILE', 'TOKEN', 'TOKEN_FILE',
 /** The variables that select and configure a transport other than the default. */
 export const TRANSPORT_VARIABLES = [
   ...['TRANSPORT', 'TRANSPORT_FROM', 'MAX_FRAME_BYTES'],
-  ...[...NATS, 'TLS_CA', 'TLS_CERT', 'TLS_KEY', 'TLS_FIRST'].map((name) => `NATS_${name}`),
+  ...[...NATS, 'TLS_CA', 'TLS_CERT', 'TLS_KEY', 'TLS_FIRST', 'PLAINTEXT'].map((name) => `NATS_${name}`),
   ...['ZMQ_PORT_OFFSETS', 'ZMQ_SECRET_KEY_FILE', 'ZMQ_PUBLIC_KEYS_FILE'],
 ].map((name) => `SYNOD_${name}`);
 

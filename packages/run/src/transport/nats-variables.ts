@@ -1,6 +1,6 @@
-import { ConfigurationError } from '@synod/core';
+import { isLoopback, type PortAccess } from '@synod/core/internal/text';
 import type { Transport } from '@synod/core/transport';
-import type { NatsConnection, NatsServersOptions } from '@synod/transport-nats';
+import type { NatsServersOptions } from '@synod/transport-nats';
 import { defer, lastValueFrom } from 'rxjs';
 import { ConfigError } from '../settings/config-error.js';
 import { clientContactsIn } from '../settings/contacts.js';
@@ -33,31 +33,22 @@ const LOGIN_HINT =
 const HINTS_BY_CODE: Readonly<Record<string, string>> = {
   NO_CREDENTIALS: LOGIN_HINT,
   NOT_AUTHORIZED: LOGIN_HINT,
-  TLS_FAILED: 'The TLS options come from SYNOD_NATS_TLS_CA, SYNOD_NATS_TLS_CERT, SYNOD_NATS_TLS_KEY and SYNOD_NATS_TLS_FIRST',
+  TLS_FAILED:
+    'The TLS options come from SYNOD_NATS_TLS_CA, SYNOD_NATS_TLS_CERT, SYNOD_NATS_TLS_KEY and SYNOD_NATS_TLS_FIRST. To send the login and all data unencrypted, use nats:// and set SYNOD_NATS_PLAINTEXT=true',
 };
 
-const checkedStart = (transport: Transport, mustBeClosed: boolean): Transport['start'] => {
-  const open = transport.start.bind(transport);
-  let isChecked = !mustBeClosed;
-  return async () => {
-    await lastValueFrom(defer(open), { defaultValue: undefined }).catch((error) => {
+const withHints =
+  (start: Transport['start']): Transport['start'] =>
+  () =>
+    lastValueFrom(defer(start), { defaultValue: undefined }).catch((error) => {
       if (error.code in HINTS_BY_CODE) error.message += `. ${HINTS_BY_CODE[error.code]}`;
       throw error;
     });
-    if (isChecked) return;
-    // A server without authorization ignores a login, so only its greeting shows whether it admits anyone.
-    const connection = transport.unwrap() as NatsConnection;
-    isChecked = Boolean(connection.info?.auth_required || connection.info?.tls_verify);
-    if (!isChecked)
-      throw new ConfigurationError(
-        'NO_CREDENTIALS',
-        `the swap would open the cluster, because the NATS server ${connection.getServer()} admits clients without a login. Configure its authorization`,
-      );
-  };
-};
 
-/** Reads the SYNOD_NATS variables. With `mustBeClosed`, the start fails unless the server demands a login. Throws `ConfigError`. */
-export const natsPlan = (env: Environment, self: string, given: Partial<NatsServersOptions>, mustBeClosed: boolean): TransportPlan => {
+const isRemote = (server: string): boolean => !isLoopback(server.trim().replace(/^\w+:\/\/|(:\d+)?\/?$|[[\]]/g, '') || 'localhost');
+
+/** Reads the SYNOD_NATS variables. A login must close the cluster and encrypt its traffic, as a secret does. Throws `ConfigError`. */
+export const natsPlan = (env: Environment, self: string, given: Partial<NatsServersOptions>, access: PortAccess): TransportPlan => {
   const url = nonEmpty(env.SYNOD_NATS_URL);
   const servers = url ?? given.servers;
   if (servers === undefined)
@@ -65,7 +56,12 @@ export const natsPlan = (env: Environment, self: string, given: Partial<NatsServ
   if (url?.includes('@'))
     throw new ConfigError('SYNOD_NATS_URL: found a login in it. Move that to SYNOD_NATS_USER and SYNOD_NATS_PASSWORD, or SYNOD_NATS_TOKEN');
   const login = loginIn(env, self);
-  const tls = tlsIn(env, self);
+  const givenTls = tlsIn(env, self);
+  const hasLogin = Object.keys(login).length > 0 || givenTls?.certFile !== undefined;
+  // The store's configuration file may name a leaf node on loopback, which has the login.
+  const requireLogin = !access.isInsecure && (hasLogin || (access.secret !== undefined && url !== undefined));
+  const needsTls = !flagIn(env, 'SYNOD_NATS_PLAINTEXT') && requireLogin && String(servers).split(',').some(isRemote);
+  const tls = givenTls ?? (needsTls ? {} : undefined);
   const { join, namesByAddress } = clientContactsIn(env);
   // Otherwise a member would fail only once it has lost its data, and needs its seeds.
   const unnamed = join.find((at) => at.includes('://') && !namesByAddress.has(at));
@@ -76,16 +72,16 @@ export const natsPlan = (env: Environment, self: string, given: Partial<NatsServ
     async () => {
       // A bundler tolerates a missing package only if the import has a handler.
       const { natsTransport } = await import('@synod/transport-nats').catch((error) => Promise.reject(error));
-      return natsTransport({ ...given, servers, ...login, ...(tls && { tls }) });
+      return natsTransport({ ...given, servers, ...login, ...(tls && { tls }), ...(requireLogin && { requireLogin }) });
     },
     (transport) => {
       const [reach, whoIs] = [transport.reach!.bind(transport), transport.whoIs!.bind(transport)];
       return {
         reach: (node) => reach(node, node),
         whoIs: (at) => whoIs(namesByAddress.get(at) ?? at),
-        start: checkedStart(transport, mustBeClosed),
+        start: withHints(transport.start.bind(transport)),
       };
     },
   );
-  return { part, isClosed: Object.keys(login).length > 0 || tls?.certFile !== undefined };
+  return { part, isClosed: hasLogin };
 };

@@ -55,17 +55,17 @@ export const transportFromVariables = (env: Environment, place: TransportPlace, 
   const { self, listen, peers } = place;
   const warning = unusedWarning(env, names);
   const limits = limitsIn(env);
-  const { secret, isInsecure } = portAccessOf('peer', {}, env);
-  const hasSecret = secret !== undefined && !isInsecure;
-  const planOf = (name: TransportName, mustBeClosed = false): TransportPlan => {
-    if (name === 'nats') return natsPlan(env, self, { maxFrameBytes: DEFAULT_FRAME_BYTES, ...given.nats, ...limits }, mustBeClosed);
+  const access = portAccessOf('peer', {}, env);
+  const hasSecret = access.secret !== undefined && !access.isInsecure;
+  const planOf = (name: TransportName): TransportPlan => {
+    if (name === 'nats') return natsPlan(env, self, { maxFrameBytes: DEFAULT_FRAME_BYTES, ...given.nats, ...limits }, access);
     if (name === 'zmq') return zmqPlan(env, place, limits, hasSecret, given.zmq);
     const part = tcpTransport({ ...(listen !== undefined && { listen }), ...(peers && { peers }), ...given.tcp, ...limits });
     return { part, isClosed: hasSecret || given.tcp?.tls !== undefined };
   };
 
   const from = listen !== undefined && names[1] !== undefined ? planOf(names[1]) : undefined;
-  const to = planOf(names[0], from?.isClosed);
+  const to = planOf(names[0]);
   if (from?.isClosed && !to.isClosed)
     throw new ConfigError(
       `SYNOD_TRANSPORT: the swap would open the cluster, because ${names[1]} requires credentials and ${names[0]} has none. ${HOW_TO_CLOSE[names[0]]}`,
