@@ -100,6 +100,43 @@ test.each([
   }
 });
 
+test.each([
+  ['a fast disk gets one chunk at a time', { writeMs: 0, chunkMs: 0, roles: ['a'] }, 1],
+  ['a write has the chunks that were serialized for as long as the last write took', { writeMs: 4, chunkMs: 1, roles: ['a'] }, 4],
+  ['a write has at most the chunks of 10 ms', { writeMs: 500, chunkMs: 2, roles: ['a'] }, 5],
+  ['a second checkpoint does not make the writes smaller', { writeMs: 4, chunkMs: 1, roles: ['a', 'b'] }, 4],
+  ['five concurrent checkpoints write one chunk at a time', { writeMs: 4, chunkMs: 1, roles: [...'abcde'] }, 1],
+])('in a large checkpoint, %s', (_, { writeMs, chunkMs, roles }, chunksPerWrite) => {
+  const disk = new MemoryDisk(1 << 16);
+  const { storage, scheduler, open, idle } = storageOn(disk);
+  open();
+  // Checkpoints of unknown size would be written one at a time.
+  for (const role of roles) now(storage.checkpoint(role, 0, pieces('old')));
+  const chunks = Array.from({ length: 30 }, (_, i) => Buffer.alloc(100_000, 65 + i));
+  let [pending, maxPending, hasEnded] = [0, 0, false];
+  disk.fails = (operation) => {
+    hasEnded ||= operation.startsWith('close checkpoint');
+    if (hasEnded || !operation.startsWith('write checkpoint')) return false;
+    [pending, maxPending] = [0, Math.max(pending, maxPending)];
+    scheduler.frame += writeMs;
+    return false;
+  };
+  const state = {
+    *[Symbol.iterator]() {
+      for (const chunk of chunks) {
+        scheduler.frame += chunkMs;
+        pending++;
+        yield chunk;
+      }
+    },
+  };
+  for (const role of roles) follow(storage.checkpoint(role, 0, state));
+  idle();
+  expect(maxPending).toBe(chunksPerWrite);
+  const recovered = storageOn(disk.afterCrash(() => false)).open();
+  for (const role of roles) expect(checkpointOf(recovered, role)).toEqual(chunks.map(String));
+});
+
 test('recovery restores the size of the state, and no checkpoint file stays open', () => {
   const { disk, storage } = withCheckpoints();
   now(storage.close());

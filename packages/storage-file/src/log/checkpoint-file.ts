@@ -31,6 +31,8 @@ const FOOTER_MARKER = 0xffff_ffff;
  * small.
  */
 const MAX_COALESCED_WRITE_BYTES = (64 << 10) + BLOCK_HEADER_BYTES;
+/** The same for a checkpoint that is catching up with the log, once it has written that much. */
+const MAX_CATCH_UP_WRITE_BYTES = 2 << 20;
 const FIRST_BUFFER_BYTES = 4 << 10;
 const READ_BYTES = 4 << 20;
 /** Min size of a read on demand. */
@@ -53,6 +55,7 @@ export class CheckpointWriter {
     private readonly write: DiskFile['write'],
     salt: number,
     private readonly allocate: CheckpointAllocator,
+    private readonly isCatchingUp: () => boolean,
   ) {
     this.#checksum = salt;
   }
@@ -91,21 +94,29 @@ export class CheckpointWriter {
     yield* this.#flush();
   }
 
+  get #maxWriteBytes(): number {
+    return this.#position >= MAX_CATCH_UP_WRITE_BYTES && this.isCatchingUp() ? MAX_CATCH_UP_WRITE_BYTES : MAX_COALESCED_WRITE_BYTES;
+  }
+
   *#add(bytes: Uint8Array): Steps<void> {
-    if (this.#buffered + bytes.length > MAX_COALESCED_WRITE_BYTES) yield* this.#flush();
-    if (bytes.length > MAX_COALESCED_WRITE_BYTES) {
+    let maxBytes = this.#maxWriteBytes;
+    if (this.#buffered + bytes.length > maxBytes) {
+      yield* this.#flush();
+      maxBytes = this.#maxWriteBytes;
+    }
+    if (bytes.length > maxBytes) {
       yield* this.allocate(bytes.length, () => this.write(this.#position, bytes));
       this.#position += bytes.length;
     } else {
       const end = this.#buffered + bytes.length;
-      if (end > this.#buffer.length) this.#grow(end);
+      if (end > this.#buffer.length) this.#grow(Math.min(maxBytes, 2 * end));
       this.#buffer.set(bytes, this.#buffered);
       this.#buffered = end;
     }
   }
 
-  #grow(minBytes: number): void {
-    const grown = new Uint8Array(Math.min(MAX_COALESCED_WRITE_BYTES, 2 * minBytes));
+  #grow(length: number): void {
+    const grown = new Uint8Array(length);
     grown.set(this.#buffer.subarray(0, this.#buffered));
     this.#buffer = grown;
   }

@@ -20,6 +20,10 @@ interface StoredCheckpoint extends CheckpointHeader {
 
 /** Bytes written between syncs of a checkpoint. One large sync at the end would stall the log, which syncs every record. */
 const SYNC_INTERVAL_BYTES = 1 << 20;
+/** Max time in ms for which a checkpoint serializes chunks for one write, which blocks the node. */
+const MAX_CATCH_UP_MS = 10;
+/** Max number of concurrent checkpoints that do so, because their pauses and buffers add up. A group has two: acceptor and learner. */
+const MAX_CATCH_UP_WRITERS = 4;
 
 /**
  * Stores the newest checkpoint of each role (such as an acceptor) in its own file, under an increasing number. A checkpoint is written
@@ -29,6 +33,7 @@ const SYNC_INTERVAL_BYTES = 1 << 20;
 export class CheckpointStore {
   readonly #newest = new Map<string, StoredCheckpoint>();
   #lastNumber = 0;
+  #openWriters = 0;
 
   constructor(
     readonly budget: DiskSpaceBudget,
@@ -106,9 +111,10 @@ export class CheckpointStore {
     // written again, so make each write durable before the next.
     const isDurable = isSingleUseIterable(pieces);
     const sync = (): Steps<unknown> => take(0, () => (isDurable ? EMPTY : file.sync()));
+    this.#openWriters++;
     try {
       const write: DiskFile['write'] = (position, bytes) => (isDurable ? file.writeDurably(position, bytes) : file.write(position, bytes));
-      const writer = new CheckpointWriter(write, this.#salt(number), take);
+      const writer = this.#pacedWriter(write, number, take);
       yield* writer.header(header);
       let unsynced = 0;
       for (const chunk of pieces) {
@@ -127,8 +133,27 @@ export class CheckpointStore {
       this.budget.lifecycle.check();
       yield* sync();
     } finally {
+      this.#openWriters--;
       yield* wait(file.close());
     }
+  }
+
+  /**
+   * Returns a writer that fills each write for as long as the previous one took. On a busy node, a write takes a whole turn of the event
+   * loop, in which the log grows by a batch, so the log would outgrow a checkpoint that wrote one chunk at a time.
+   */
+  #pacedWriter(write: DiskFile['write'], number: number, take: CheckpointAllocator): CheckpointWriter {
+    const { scheduler } = this.budget.options;
+    let catchUpUntil = Number.NEGATIVE_INFINITY;
+    const timedTake: CheckpointAllocator = function* (bytes, operation) {
+      const startedAt = scheduler.now();
+      const result = yield* take(bytes, operation);
+      const now = scheduler.now();
+      catchUpUntil = now + Math.min(MAX_CATCH_UP_MS, now - startedAt);
+      return result;
+    };
+    const isCatchingUp = (): boolean => this.#openWriters <= MAX_CATCH_UP_WRITERS && scheduler.now() < catchUpUntil;
+    return new CheckpointWriter(write, this.#salt(number), timedTake, isCatchingUp);
   }
 
   *#withReader<T>(number: number, read: (reader: CheckpointReader) => Steps<T>): Steps<T> {
