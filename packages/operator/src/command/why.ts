@@ -30,8 +30,10 @@ A member whose operator port cannot be reached counts as a problem.
     const verdicts = Object.fromEntries(view.groups.map(({ name, verdict }) => [name, verdict]));
     if (values.json) print(JSON.stringify({ well: !hasProblems(findings), verdicts, findings }, undefined, 2));
     else {
-      if (!hasProblems(findings)) print(`${healthySummary(view)}${findings.length > 0 ? '\n\nNotes:' : ''}`);
+      if (!hasProblems(findings)) print(healthySummary(view));
+      const firstNote = findings.findIndex(({ weight }) => weight === 'note');
       findings.forEach(({ text, advice }, i) => {
+        if (i === firstNote) print('\nNotes:');
         print(`${i + 1}. ${text}${advice === '' ? '' : `\n   ${advice}`}`);
       });
     }
