@@ -22,16 +22,26 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
   let leader: string | undefined;
   let newest: Ballot = { round: 0, node: '' };
   let period: LeaderlessPeriod | undefined;
-  const onLeaderLost = (at: number, why: string): void => {
+  /** Starts a period but keeps `leader`, because one node's lost connection does not prove that the leader is gone. */
+  const onLeaderSuspected = (at: number, why: string): void => {
     period ??= { from: at, why, tries: [] };
+  };
+  const onLeaderLost = (at: number, why: string): void => {
+    onLeaderSuspected(at, why);
     leader = undefined;
+  };
+  /** Discards a period in which the leader was only suspected. */
+  const onLeaderSeen = (): void => {
+    if (leader !== undefined && period?.tries.length === 0) period = undefined;
   };
   /**
    * Records that the owner of `ballot` leads, which ends any leaderless period. Ignores a ballot that is not the highest so far, because
    * some nodes learn of a leader only after another has taken over.
    */
   const onLeader = (at: number, ballot: Ballot): void => {
-    if (compareBallots(ballot, newest) <= 0) return;
+    const order = compareBallots(ballot, newest);
+    if (order === 0) onLeaderSeen();
+    if (order <= 0) return;
     newest = ballot;
     leader = ballot.node;
     if (period !== undefined) report(period, at, `${leader} became the leader with ballot ${formatBallot(ballot)}`);
@@ -56,9 +66,11 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
     else if (event.event === 'failure' && node === leader) onLeaderLost(at, `The leader, ${node}, failed`);
     else if (isTextEvent(event)) {
       if (event.of === 'stepped down' && node === leader) onLeaderLost(at, `${node} ${event.text}`);
-      else if (event.of === 'transport' && event.status === 'disconnected' && event.other === leader && leader !== undefined)
-        onLeaderLost(at, `The leader, ${leader}, disconnected: ${node} ${event.text}`);
-      else if (event.of === 'unavailable' && period !== undefined) period.obstacle = `${node} ${event.text}`;
+      else if (event.of === 'transport' && event.other === leader && leader !== undefined) {
+        if (event.status === 'disconnected') onLeaderSuspected(at, `The leader, ${leader}, disconnected: ${node} ${event.text}`);
+        // After a reported unavailability, the connection may be to a restarted process, which no longer leads.
+        else if (event.status === 'connected' && period?.obstacle === undefined) onLeaderSeen();
+      } else if (event.of === 'unavailable' && period !== undefined) period.obstacle = `${node} ${event.text}`;
     }
   }
   if (period !== undefined) report(period, end, 'There was still no leader when the trace ended');
