@@ -86,6 +86,11 @@ test.each([
     { ...REPLICA, applied: 1, members: ['b', 'c'], membersVersion: 1, noVoteDiagnosis: { code: 'REMOVED' } },
     ['removed', 'chosen 3', 'executed 1', 'no vote'],
   ],
+  [
+    'a removed node that still probes for a leader',
+    { ...REPLICA, applied: 1, members: ['b', 'c'], membersVersion: 1, phase: 'probing', noVoteDiagnosis: { code: 'REMOVED' } },
+    ['removed', 'chosen 3', 'executed 1', 'no vote'],
+  ],
 ])('the card of %s', (_, fields, lines) => {
   const others = ['b', 'c'].map((node) => statusOf(node, { kv: SERVES }, [], { leader: 'b' }));
   expect(cardOfA(builderWith(statusOf('a', UNCHECKED, [], fields), ...others))).toEqual(lines);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { PastEvent } from '../../../packages/operator/src/status/recent-events.js';
 import type { OperatorStatus } from '../../../packages/operator/src/status/status.js';
 import { viewOf } from '../../../packages/operator/src/view/cluster-view.js';
-import { newestOf, type ReceivedHistory, segmentsOf } from '../../../packages/playground/src/live/chart-points.js';
+import { newestOf, type ReceivedHistory, rateText, segmentsOf } from '../../../packages/playground/src/live/chart-points.js';
 import { electionsOf } from '../../../packages/playground/src/live/elections.js';
 import type { StatusMessage } from '../../../packages/playground/src/live/feed-messages.js';
 import { leadersText } from '../../../packages/playground/src/live/leaders-text.js';
@@ -173,4 +173,8 @@ test('a busy process is not shown as a slow disk', () => {
     rates.onStatus('a', statusOf('a', 100 * count, {}, { durations } as Partial<OperatorStatus>).status);
   }
   expect(rates.all.get('a')).toEqual({ commands: {}, late: 429 });
+});
+
+test('a chart does not round a low rate to 0', () => {
+  expect([0, 1 / 30, 2.46, 266.7].map(rateText)).toEqual(['0', '0.033', '2.5', '267']);
 });

@@ -1,4 +1,4 @@
-import type { HistoryResponse, HistorySample, NodeView } from '@synod/operator/internal/browser';
+import { countText, type HistoryResponse, type HistorySample, type NodeView } from '@synod/operator/internal/browser';
 
 /** A node's metrics history, and when the page received it, in ms since the epoch. */
 export interface ReceivedHistory extends HistoryResponse {
@@ -9,6 +9,9 @@ export interface ReceivedHistory extends HistoryResponse {
 export type Dot = readonly [when: number, value: number];
 
 const HOUR_MS = 3_600_000;
+
+/** Formats a rate per second. A low rate keeps two digits, so that it does not read as 0. */
+export const rateText = (rate: number): string => (rate < 10 ? String(Number(rate.toPrecision(2))) : countText(Math.round(rate)));
 
 /**
  * Converts a metric's time series to chart points, split into one line segment per run of samples without a gap. `now` is in ms since the

@@ -1,5 +1,5 @@
-import { bytesText, countText, type HistorySample, msText } from '@synod/operator/internal/browser';
-import { type Dot, newestOf, segmentsOf } from './chart-points.js';
+import { bytesText, type HistorySample, msText } from '@synod/operator/internal/browser';
+import { type Dot, newestOf, rateText, segmentsOf } from './chart-points.js';
 import type { LiveView } from './live-view-builder.js';
 
 interface Measure {
@@ -13,7 +13,7 @@ interface Measure {
 }
 
 const MEASURES: readonly Measure[] = [
-  { title: 'Commands/s', name: 'commands', told: 'mean over 30 s,', text: (value) => countText(Math.round(value)) },
+  { title: 'Commands/s', name: 'commands', told: 'mean over 30 s,', text: rateText },
   { title: 'Write latency', name: 'median', above: 'slow', told: 'median / p99 per batch or call, also of internal writes,', text: msText },
   { title: 'Disk sync time', name: 'sync', above: 'slowSync', told: 'median / p99,', text: msText },
   { title: 'Process memory', name: 'memory', text: bytesText },

@@ -51,6 +51,6 @@ const diskText = ({ lately: { syncs, seconds }, freeBytes }: NonNullable<NodeVie
   [
     syncs.count === 0
       ? `no sync time for the last ${seconds} s: the disk was idle, or the process was starting or too busy to measure it`
-      : `${msText(syncs.mean)} mean sync time, at most ${msText(syncs.atMost ?? 0)} in the last ${seconds} s`,
+      : `${msText(syncs.mean)} mean sync time, at most ${msText(syncs.atMost ?? 0)} in the last ${seconds} s, except while the process was starting or too busy to measure it`,
     ...(freeBytes === undefined ? [] : [`${bytesText(freeBytes)} free`]),
   ].join('; ');

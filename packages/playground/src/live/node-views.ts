@@ -32,8 +32,8 @@ const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | unde
   const { leader, ballot, phase, noVote, noVoteDiagnosis }: Partial<ClosedGroupStatus> =
     (group !== undefined && status.groups[group]) || {};
   if (leader === name) return groupView?.leader === name ? { leading: 'leads', ballot: String(ballot) } : { idle: 'stale leader' };
-  if (CAMPAIGN_PHASES.includes(phase)) return { idle: 'seeks election' };
   if (noVoteDiagnosis?.code === 'REMOVED') return { idle: 'removed' };
+  if (CAMPAIGN_PHASES.includes(phase)) return { idle: 'seeks election' };
   if (noVote !== undefined && noVoteDiagnosis?.code !== 'NOT_A_VOTER') return { idle: 'cannot vote' };
   if (leader !== undefined && groupView?.leader === undefined) return { idle: 'no leader' };
   // A node that reports no ballot runs a leaderless protocol, so label it "up" instead of "no leader".
