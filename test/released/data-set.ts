@@ -82,14 +82,17 @@ export const withNodes = async <Result>(
       ...(ownPart === undefined ? [] : [ownPart(self)]),
     );
   };
-  const nodes = await Promise.all([start('a'), start('b'), start('c')]);
+  const starts = [start('a'), start('b'), start('c')] as const;
   const image = `${directory}-crashed`;
   let result: Result;
   try {
-    result = await work(nodes);
+    result = await work(await Promise.all(starts));
     if (crashes) copyDirectory(directory, image);
   } finally {
-    await Promise.all(nodes.map((node) => node.stop()));
+    // Even after a failure, every node must release its directory, which the caller may open again.
+    const stops = (await Promise.allSettled(starts)).flatMap((each) => (each.status === 'fulfilled' ? [each.value.stop()] : []));
+    await Promise.allSettled(stops);
+    await Promise.all(stops);
   }
   if (crashes) {
     await rm(directory, { recursive: true });

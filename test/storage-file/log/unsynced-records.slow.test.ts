@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Storage } from '@synod/core/storage';
 import { NodeDisk } from '@synod/storage-file';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { EncryptedStorage } from '../../../packages/encryption/src/encrypted-storage.js';
 import { FileStorage } from '../../../packages/storage-file/src/log/file-storage.js';
 import { LevelStorage } from '../../../packages/storage-level/src/level-storage.js';
@@ -23,7 +23,7 @@ describe.each<[string, (at: string) => Storage]>([
     const storage = storageIn(at);
     await done(storage.open(IDENTITY));
     // The first call creates the file.
-    await vi.waitUntil(() => storage.keepUnsynced?.(record('a longer, older record')));
+    await expect.poll(() => storage.keepUnsynced?.(record('a longer, older record'))).toBe(true);
     expect([record('last'), record('other', LEARNER)].map((kept) => storage.keepUnsynced?.(kept))).toEqual([true, true]);
     await append(storage, 'synced');
     await done(storage.close());
