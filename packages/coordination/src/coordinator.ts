@@ -70,7 +70,7 @@ export interface Standby {
 
 type Work<Result> = (turn: LockContext) => Result | Promise<Result>;
 
-/** What a job or a singleton records in the lock table. */
+/** The data that a job or a singleton records in the lock table. */
 interface Reports {
   /** The due time of a job's run, which is marked done unless the work was aborted. */
   readonly run?: number;

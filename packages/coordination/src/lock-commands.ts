@@ -1,4 +1,4 @@
-/** What the holder of a job's or a singleton's lock reports about its work. `nextInMs` is the time until a job is due again. */
+/** The outcome of a job or a singleton, as its lock's holder reports it. `nextInMs` is the time until a job is due again. */
 export interface Outcome {
   readonly hasFailed: boolean;
   readonly nextInMs?: number;

@@ -13,7 +13,7 @@ const MAX_ENCRYPTIONS_PER_SALT = 2 ** 32;
 /** Max number of derived keys to cache. */
 const MAX_CACHED_KEYS = 1000;
 
-/** What is known about the writer of a ciphertext. The numbers are stored. Release 0.13 takes the byte for a part of the counter. */
+/** The origin of a ciphertext. The numbers are stored. Release 0.13 takes the byte for a part of the counter. */
 export const Origin = {
   Unknown: 0,
   /** A record of `Storage.keepUnsynced`, which only a node in log format 11 writes. */

@@ -23,7 +23,7 @@ const CODECS = {
   entry: losslessData('entry'),
 };
 
-/** What is known about a value. It spares the passes that find out whether JSON preserves it. */
+/** Known properties of a value. They let the encoder skip its checks of whether JSON preserves the value. */
 export interface EncodingHint {
   /** True if JSON is certain to preserve the value. */
   readonly isJson: boolean;

@@ -2,11 +2,11 @@ import type { Execution } from './program.js';
 import type { ShownStates } from './shown-states.js';
 
 class Machine {
-  /** What its process has computed or received. */
+  /** The executions that its process has computed or received. */
   readonly memory = new Set<Execution>();
-  /** What a kill does not destroy. */
+  /** The executions that survive a kill. */
   readonly disk = new Set<Execution>();
-  /** What it may ever have put into a snapshot for another node. */
+  /** The executions that it may ever have sent to another node in a snapshot. */
   readonly known = new Set<Execution>();
   /** The next slot when it last began a snapshot. */
   snapshotNext = 0;
