@@ -278,7 +278,7 @@ test('the counterexample for a disabled rule shows two chosen values, the messag
   }
   await page
     .getByText(
-      'tea by a and b in step 5 (b receives “accept 1.a” from a), and coffee by b and c in step 8 (b receives “accept 1.c” from c)',
+      'tea by a and b in step 5 (deliver “accept 1.a” from a to b), and coffee by b and c in step 8 (deliver “accept 1.c” from c to b)',
     )
     .waitFor();
   await page.getByText('Disabled rule: If the promises report votes').waitFor();

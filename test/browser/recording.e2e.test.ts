@@ -121,7 +121,7 @@ test.each(SIZES)('on %s a recording can be viewed with only the keyboard, respec
   expect(problems).toEqual([]);
 });
 
-test('traces of real nodes show the leader and the periods without one', async () => {
+test('traces of real nodes show the leader and the reported outages', async () => {
   const cluster = await threeNodes({}, { besides: () => [recorder()] });
   const leader = cluster.leader();
   const others = ['a', 'b', 'c'].filter((node) => node !== leader);
@@ -133,7 +133,8 @@ test('traces of real nodes show the leader and the periods without one', async (
   const { page, problems } = await open();
   await drop(page, 'now.trace.gz', readFileSync(join(to, 'now.trace.gz')));
   await page.getByText('These traces show no invariant violation.').waitFor();
-  await page.getByText(/there was no leader for .* has been unavailable for 3 s: no node leads/).waitFor();
+  await page.getByText(/reported that it has been unavailable for 3 s: no node leads/).waitFor();
+  await page.getByText(`There is no trace of ${others.join(' and ')}.`).waitFor();
   expect(await page.locator('.node').count()).toBe(3);
   await page
     .getByRole('button', { name: /leader leads with/ })

@@ -116,7 +116,7 @@ test('the playground works from a file: URL', async () => {
   await page.getByRole('button', { name: 'continue' }).click();
   await page.getByText('2/5').waitFor();
   await page.getByLabel('lesson').selectOption({ label: 'ignore promises' });
-  await page.getByText('The shortest counterexample has 8 steps.').waitFor();
+  await page.getByText('The search found a counterexample of 8 steps.').waitFor();
   expect(problems).toEqual([]);
 });
 

@@ -594,7 +594,13 @@ test('a replica that is being repaired is reported with its own reason, and as a
 });
 
 /** Returns the status of a voter, or of a read replica, that has noticed no outage and has no connection to the nodes `down`. */
-const unaware = (node: string, isVoter: boolean, down: readonly string[], leader?: string): StatusResult =>
+const unaware = (
+  node: string,
+  isVoter: boolean,
+  down: readonly string[],
+  leader?: string,
+  longLost: readonly string[] = [],
+): StatusResult =>
   answer(node, {
     groups: {
       counters: {
@@ -608,6 +614,8 @@ const unaware = (node: string, isVoter: boolean, down: readonly string[], leader
       NODES.filter((each) => each !== node).map((each) => [each, down.includes(each) ? 'disconnected' : 'connected']),
     ),
     members: { list: NODES.map((each) => ({ node: each, roles: ['acceptor'], answers: true })), leaving: [] },
+    time: 60_000,
+    events: down.map((each) => ({ event: 'transport', status: 'disconnected', node: each, time: longLost.includes(each) ? 0 : 59_900 })),
   });
 const leaderlessB = answer('b', { groups: { counters: { roles: ['acceptor'], obstacle: 'no node leads' } } });
 
@@ -615,6 +623,16 @@ test.each([
   ['a read replica follows a leader', [unaware('a', false, [], 'b'), unaware('b', true, [], 'b')], 'yes', 'serves'],
   ['a read replica outlives the quorum', [unaware('a', false, ['c'], 'c'), leaderlessB], 'no quorum', 'unavailable (no quorum)'],
   ['a read replica is cut off', [unaware('a', false, ['b', 'c'], 'b'), unaware('b', true, ['a'], 'b')], 'unconfirmed', 'serves'],
+  ['the leader loses one follower', [unaware('a', true, ['c'], 'a')], 'yes', 'serves'],
+  ['the leader has just lost both followers', [unaware('a', true, ['b', 'c'], 'a')], 'unconfirmed', 'quorum unconfirmed'],
+  ['the leader has long led without a majority', [unaware('a', true, ['b', 'c'], 'a', ['b', 'c'])], 'yes', 'serves'],
+  ['the leader has just lost its last follower', [unaware('a', true, ['b', 'c'], 'a', ['b'])], 'unconfirmed', 'quorum unconfirmed'],
+  [
+    'the followers have just lost the leader',
+    ['a', 'b'].map((node) => unaware(node, true, ['c'], 'c')),
+    'unconfirmed',
+    'quorum unconfirmed',
+  ],
   ['a leaderless group loses a minority', [unaware('a', true, ['c'])], 'yes', 'serves'],
   ['a leaderless group loses its majority', [unaware('a', true, ['b', 'c'])], 'unconfirmed', 'quorum unconfirmed'],
   ['all nodes of a leaderless group are cut off', NODES.map((node) => unaware(node, true, NODES)), 'unconfirmed', 'quorum unconfirmed'],

@@ -67,8 +67,21 @@ test('a read replica that outlives all nodes that can lead does not hide the out
 test.each([
   ['only a read replica reports', statusOf('a', UNCHECKED, ['c'], REPLICA)],
   ['a leaderless group has not noticed the loss of its majority', statusOf('a', { kv: SERVES }, ['b', 'c'], { leader: undefined })],
+  ['the leader has not noticed the loss of its followers', statusOf('a', { kv: SERVES }, ['b', 'c'])],
 ])('the page does not claim that the cluster serves if %s', (_, status) => {
   expect(headlineOf(builderWith(status, failureOf('b'), failureOf('c')))).toMatch(/^✗ The cluster may not serve reads or writes/);
+});
+
+test('connections to nodes that have failed since count only once a newer status confirms them', () => {
+  const builder = builderWith(...MEMBERS.map((node) => statusOf(node)), failureOf('b'), failureOf('c'));
+  expect(headlineOf(builder)).toMatch(/^✗ The cluster may not serve/);
+  for (const message of [statusOf('a'), failureOf('b'), failureOf('c')]) builder.onNodeMessage(message);
+  expect(headlineOf(builder)).toMatch(/^! The cluster serves reads and writes, according to node a/);
+});
+
+test('the view is as old as its oldest status', () => {
+  const builder = builderWith(...MEMBERS.map((node, i) => ({ ...statusOf(node), answered: 5000 - 1000 * i })));
+  expect(builder.build()?.oldestStatusAt).toBe(3000);
 });
 
 test('without a quorum, there is no leader, although a read replica still names one', () => {

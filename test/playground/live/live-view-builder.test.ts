@@ -111,20 +111,23 @@ test('an election is listed once, at the time of its first report, even if the w
     ['c', [event('following', '1.a', 4, { leader: 'a' }), event('following', '2.b', 21, { leader: 'b' })]],
   ]);
   expect(electionsOf({ events, view: seenIn() }, 'kv')).toEqual([
-    { leader: 'b', ballot: '2.b', at: 20 },
-    { leader: 'a', ballot: '1.a', at: 4 },
+    { leader: 'b', ballot: '2.b', reporter: 'b', at: 20 },
+    { leader: 'a', ballot: '1.a', reporter: 'c', at: 4 },
   ]);
 });
 
 test('an election in several groups is listed for another group only if its ballot is current there', () => {
   const elected = (ballot: string, time: number): PastEvent => ({ event: 'leading', group: 'other', groups: 5, ballot, time });
   const events = new Map([['a', [elected('7.a', 1), elected('3.a', 2)]]]);
-  expect(electionsOf({ events, view: seenIn(statusOf('a', 0, { ballot: '3.a' })) }, 'kv')).toEqual([{ leader: 'a', ballot: '3.a', at: 2 }]);
+  expect(electionsOf({ events, view: seenIn(statusOf('a', 0, { ballot: '3.a' })) }, 'kv')).toEqual([
+    { leader: 'a', ballot: '3.a', reporter: 'a', at: 2 },
+  ]);
 });
 
 test('with many groups, the summary shows how many each node leads', () => {
   expect(leadersText([{ leader: 'a' }])).toBe('Node a is the leader. ');
   expect(leadersText([{ leader: 'b' }, { leader: 'a' }, { leader: 'b' }])).toBe('Of 3 groups, a leads 1 and b leads 2. ');
+  expect(leadersText([{ leader: 'a' }, {}])).toBe('Of 2 groups, a leads 1. ');
   expect(leadersText([{}])).toBe('');
 });
 

@@ -100,3 +100,10 @@ test('in Egalitarian Paxos, a command is shown as chosen only with the dependenc
   const framed = recording.at(time).nodes.flatMap(({ node, cells }) => cells.filter(isChosen).map(({ at }) => `${at} on ${node}`));
   expect(framed.filter((each) => each.includes('.2'))).toEqual(['a.2 on a', 'a.2 on c']);
 });
+
+test('a challenge explains why it drops the requests that a waiting node forwards', () => {
+  const { recording } = play('value', (_, step) =>
+    step < 100 ? (step === 0 ? { do: 'propose', node: 'a', text: 'tea' } : { do: 'mend', from: 'a', to: 'b' }) : undefined,
+  );
+  expect(recording.lines.map(({ text }) => text).join('\n')).toContain('(this simulation blocks such messages)');
+});

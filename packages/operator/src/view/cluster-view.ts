@@ -1,5 +1,5 @@
 import type { ClosedGroupStatus } from '@synod/core/internal';
-import { groupVerdict, nodeVerdict } from '@synod/core/internal/text';
+import { type EventView, groupVerdict, nodeVerdict } from '@synod/core/internal/text';
 import type { ConnectionDiagnosis, Verdict } from '@synod/core/text';
 import { reportedVerdict } from '../reported-verdict.js';
 import type { ClosedOperatorStatus } from '../status/status.js';
@@ -47,7 +47,8 @@ export interface ClusterView {
   readonly silent: readonly { readonly place: AdminAddress; readonly problem: CliError }[];
 }
 
-export const viewOf = (answers: readonly StatusResult[]): ClusterView => {
+/** Merges the responses. `justFailed` names the nodes that stopped responding after some of the statuses were taken. */
+export const viewOf = (answers: readonly StatusResult[], justFailed: readonly string[] = []): ClusterView => {
   const responses = answers.flatMap((answer) => ('status' in answer ? [answer] : []));
   const statuses = responses.map(({ status }) => status);
   const names = new Set(
@@ -66,11 +67,16 @@ export const viewOf = (answers: readonly StatusResult[]): ClusterView => {
   });
   const listed = statuses.flatMap((status) => status.members?.list ?? []);
   const voters = nodes.filter(({ name }) => listed.find(({ node }) => node === name)?.roles?.includes('acceptor') !== false);
+  const areInContact: ContactTest = (node, other) =>
+    node === other ||
+    nodes.some(({ name, heardBy, hangs }) => name === other && heardBy.includes(node) && !hangs && !justFailed.includes(other));
   return {
     nodes,
     groups: [...groups].sort().map((name) => {
       const group = groupOf(name, statuses);
-      return group.verdict.cause !== undefined || isQuorumConfirmed(group, voters) ? group : { ...group, quorumUnconfirmed: true };
+      return group.verdict.cause !== undefined || isQuorumConfirmed(group, voters, statuses, areInContact)
+        ? group
+        : { ...group, quorumUnconfirmed: true };
     }),
     silent,
   };
@@ -79,15 +85,34 @@ export const viewOf = (answers: readonly StatusResult[]): ClusterView => {
 /** Returns true if the node is a member of the group. Empty `members` stand for all nodes. */
 export const hasMember = ({ members }: Pick<GroupView, 'members'>, node: string): boolean => members.length === 0 || members.includes(node);
 
+/** Time in ms within which a leader that has lost its quorum steps down, with a wide margin at the default election timeout. */
+const STEP_DOWN_MS = 5_000;
+
+/** Returns true if the reporting node has had no connection to `other` for at least `STEP_DOWN_MS`. */
+const hasLongLost = ({ peers, events, time }: ClosedOperatorStatus, other: string): boolean =>
+  peers[other] === 'disconnected' &&
+  events?.some((each) => each.event === 'transport' && (each as EventView).node === other && time - each.time < STEP_DOWN_MS) === false;
+
+type ContactTest = (node: string, other: string) => boolean;
+
 /**
- * Witnesses and read replicas do not check the quorum. A leaderless protocol notices its loss only after seconds, so one of its nodes must
- * also be in contact with a majority.
+ * A node notices the loss of its quorum or its leader only after a timeout, and witnesses and read replicas never do. So a node that
+ * reports a quorum must also be in contact with the leader, if there is one, and with a majority of the voters. A flexible quorum may be
+ * smaller: a leader proves that by still leading long after it lost the other voters.
  */
-const isQuorumConfirmed = (group: GroupView, allVoters: readonly NodeView[]): boolean => {
+const isQuorumConfirmed = (
+  group: GroupView,
+  allVoters: readonly NodeView[],
+  statuses: readonly ClosedOperatorStatus[],
+  areInContact: ContactTest,
+): boolean => {
   const voters = allVoters.filter(({ name }) => hasMember(group, name));
-  const reachesMajority = (node: string): boolean =>
-    2 * voters.filter(({ name, heardBy, hangs }) => name === node || (heardBy.includes(node) && !hangs)).length > voters.length;
-  return [...group.told].some(([node, { verdict }]) => verdict.checks.quorum && (group.leader !== undefined || reachesMajority(node)));
+  return [...group.told].some(([node, { verdict }]) => {
+    if (!verdict.checks.quorum || !areInContact(node, group.leader ?? node)) return false;
+    const lost = voters.filter(({ name }) => !areInContact(node, name));
+    const leader = statuses.find((status) => status.node === node && node === group.leader);
+    return 2 * lost.length < voters.length || (leader !== undefined && lost.every(({ name }) => hasLongLost(leader, name)));
+  });
 };
 
 export const isHanging = ({ problem }: ClusterView['silent'][number]): boolean => problem.portState === 'HUNG';

@@ -17,6 +17,9 @@ export type Act = { readonly at: number } & (
   | { readonly do: 'deliver'; readonly from: string; readonly to: string; readonly what: string }
 );
 
+/** A user action without its time. */
+export type UntimedAct = Act extends infer Each ? (Each extends Act ? Omit<Each, 'at'> : never) : never;
+
 /** A user action on one direction of a link. */
 export type LinkAct = { readonly from: string; readonly to: string } & (
   | { readonly do: 'cut' | 'mend' }

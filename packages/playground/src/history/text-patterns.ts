@@ -83,6 +83,12 @@ export const LEADERSHIP_LINES: readonly RegExp[] = [
   /\bmay propose\b/,
 ];
 
+/** Matches the text of the node events `leading` and `following`, and captures the ballot. */
+export const LEADER_EVENT_BALLOT = /^(?:leads|follows \S+) \(ballot (\S+)\)$/;
+
+/** The simulator's reason for dropping a frame at a link's frame limit. */
+export const FRAME_LIMIT_REASON = 'the link is narrow';
+
 /** Matches a transcript line about a node's crash, restart or disk fault, and captures the node. */
 export const NODE_FAULT_LINE = /^[\d.]+ +(\S+) +(?:CRASH|BOOT|FAILS|PAUSE|wipe|damage)\b/;
 

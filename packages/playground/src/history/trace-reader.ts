@@ -8,6 +8,7 @@ import { withContents } from './describe-slot-contents.js';
 import { withEras } from './formatted-ballots.js';
 import { type ChangeView, MembershipViewBuilder, type MembersView } from './membership-view-builder.js';
 import { type MembershipStatus, type NodeView, NodeViewBuilder } from './node-view-builder.js';
+import { FRAME_LIMIT_REASON } from './text-patterns.js';
 
 /** A frame in flight, as displayed. */
 export interface FlightView {
@@ -122,7 +123,8 @@ export class TraceReader {
   }
 
   /** Converts a trace event into updates of the node states and the transcript. Use it as the simulation's `Trace.sink` callback. */
-  readonly tell = (event: TracedEvent): void => {
+  readonly tell = (traced: TracedEvent): void => {
+    const event = traced.reason === FRAME_LIMIT_REASON ? { ...traced, reason: 'this simulation blocks such messages' } : traced;
     this.#endDuePauses(event.at);
     // Record the batch contents before the transcript writes the line for the message just sent.
     this.#batches.onEvent(event, this.#reading.cellsIn);

@@ -4,7 +4,7 @@ import type { LiveView } from './live-view-builder.js';
 
 const LABELS: readonly (readonly [keyof ActorTotals, string])[] = [
   ['actors', 'actors'],
-  ['turns', 'turns since the nodes started'],
+  ['turns', 'turns since the responding nodes started'],
   ['messages', 'messages in inboxes'],
   ['timers', 'pending timers'],
   ['deadLetters', 'dead letters'],

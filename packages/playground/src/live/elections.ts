@@ -6,7 +6,9 @@ import type { LiveView } from './live-view-builder.js';
 export interface Election {
   readonly leader: string;
   readonly ballot: string;
-  /** When the leader was elected, in ms since the epoch. */
+  /** The leader itself or, if its event is no longer available, the first node to follow it. That one may have started much later. */
+  readonly reporter: string;
+  /** When `reporter` emitted its event, in ms since the epoch. */
   readonly at: number;
 }
 
@@ -26,8 +28,9 @@ export const electionsOf = ({ events, view }: Pick<LiveView, 'events' | 'view'>,
       if ((event !== 'leading' && event !== 'following') || (eventGroup !== group && (groups === 1 || !activeBallots.has(String(ballot)))))
         continue;
       const before = byBallot.get(String(ballot));
-      if (before === undefined || at < before.at)
-        byBallot.set(String(ballot), { leader: event === 'leading' ? node : String(leader), ballot: String(ballot), at });
+      const isLeader = event === 'leading';
+      if (before === undefined || isLeader || (before.reporter !== before.leader && at < before.at))
+        byBallot.set(String(ballot), { leader: isLeader ? node : String(leader), ballot: String(ballot), reporter: node, at });
     }
   return [...byBallot.values()].sort((a, b) => b.at - a.at);
 };

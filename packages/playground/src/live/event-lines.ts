@@ -22,7 +22,13 @@ export const linesIn = (liveView: Pick<LiveView, 'events' | 'view'>, group: stri
   const hasMany = liveView.view.groups.length > 1;
   const elections = group === undefined ? [] : electionsOf(liveView, group);
   return [
-    ...elections.map(({ leader, ballot, at }) => lineOf(at, leader, `was elected (ballot ${ballot})`)),
+    ...elections.map(({ leader, ballot, reporter, at }) =>
+      lineOf(
+        at,
+        reporter,
+        `${reporter === leader ? 'was elected' : `follows ${leader}`} (ballot ${ballot})${hasMany ? `, group ${group}` : ''}`,
+      ),
+    ),
     ...[...liveView.events].flatMap(([node, all]) =>
       all
         .filter(({ event }) => !ELECTIONS.includes(event))

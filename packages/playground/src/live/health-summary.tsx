@@ -58,6 +58,11 @@ export const Verdict = ({ seen, staleSince }: VerdictProps) => {
   );
 };
 
+/** Dates the verdict. A suspended node keeps its last status until the next request to it has timed out. */
+export const StatusAge = ({ seen }: { readonly seen: LiveView }) => (
+  <p class="signs">Based on statuses from {timeText(seen.oldestStatusAt)} or later.</p>
+);
+
 interface PastProps {
   readonly seen: LiveView;
   /** The time of the newest status, in ms since the epoch. */

@@ -10,20 +10,22 @@ interface Props {
 /** The key figures of a group: leader, throughput, chosen entries and largest lag. */
 export const Numbers = ({ seen, group }: Props) => {
   const { view, paces: rates, now } = seen;
-  const { leader, chosen, behind, told: reports } = view.groups.find(({ name }) => name === group) ?? {};
+  const { leader, chosen, behind, members = [], told: reports } = view.groups.find(({ name }) => name === group) ?? {};
   // Leaderless protocols report no leader ballot.
   const hasLeaders = leader !== undefined || [...(reports?.values() ?? [])].some(({ ballot }) => ballot !== undefined);
-  const election = electionsOf(seen, group).find((each) => each.leader === leader);
+  const election = electionsOf(seen, group).find(
+    ({ reporter, ballot }) => reporter === leader && ballot === reports?.get(reporter)?.ballot,
+  );
   const commands = [...rates.values()].reduce((sum, nodeRates) => sum + (nodeRates.commands[group] ?? 0), 0);
   const furthest = [...(behind ?? [])].sort(([, a], [, b]) => b - a)[0];
-  const doAllServe = [...(behind?.keys() ?? [])].every((node) => reports?.get(node)?.verdict.reads);
+  const doAllServe = [...members, ...(behind?.keys() ?? [])].every((node) => reports?.get(node)?.verdict.reads);
   return (
     <dl class="numbers">
       {hasLeaders && (
         <div>
           <dt>leader</dt>
           <dd>
-            {leader ?? 'none'}{' '}
+            {leader ?? 'none known'}{' '}
             {leader !== undefined &&
               (reports?.has(leader) ? (
                 election !== undefined && <small>for {spanText(now - election.at)}</small>

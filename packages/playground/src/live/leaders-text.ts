@@ -9,6 +9,6 @@ export const leadersText = (groups: readonly Pick<GroupView, 'leader'>[]): strin
   for (const { leader } of groups) if (leader !== undefined) counts.set(leader, (counts.get(leader) ?? 0) + 1);
   const leaders = [...counts].sort(([one], [other]) => (one < other ? -1 : 1));
   if (leaders.length === 0) return '';
-  if (leaders.length === 1) return `Node ${leaders[0]?.[0]} is the leader. `;
+  if (leaders[0]?.[1] === groups.length) return `Node ${leaders[0]?.[0]} is the leader. `;
   return `Of ${countText(groups.length)} groups, ${formatList(leaders.map(([node, count]) => `${node} leads ${countText(count)}`))}. `;
 };

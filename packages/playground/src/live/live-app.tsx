@@ -10,7 +10,7 @@ import { healthOf } from './cluster-health.js';
 import { linesIn } from './event-lines.js';
 import { follow } from './feed-client.js';
 import { GroupChoice } from './group-selector.js';
-import { PastNotice, Unknown, Verdict } from './health-summary.js';
+import { PastNotice, StatusAge, Unknown, Verdict } from './health-summary.js';
 import { Numbers } from './key-figures.js';
 import { LiveRecorder } from './live-recorder.js';
 import { type LiveView, LiveViewBuilder } from './live-view-builder.js';
@@ -130,6 +130,7 @@ export const LiveApp = () => {
                 <Verdict seen={newest} staleSince={isStale ? lastMessageAt.current : undefined} />
               )}
             </div>
+            {!isLost && <StatusAge seen={newest} />}
             {!isNow && <PastNotice seen={seen} now={newest.now} leave={showPresent} />}
             {group !== undefined && <Numbers seen={seen} group={group} />}
             {group !== undefined && <ActorsPanel seen={seen} group={group} />}

@@ -24,6 +24,8 @@ export interface LiveView {
   readonly name: string;
   /** The wall-clock time of the node that serves the feed, in ms since the epoch. */
   readonly now: number;
+  /** When the oldest of the nodes' statuses was received, on the same clock. */
+  readonly oldestStatusAt: number;
   readonly view: ClusterView;
   readonly findings: readonly Finding[];
   /** For each node that does not respond, a human-readable reason. */
@@ -60,6 +62,8 @@ const findingsIn = (view: ClusterView): readonly Finding[] => {
 export class LiveViewBuilder {
   #nodes: NodesMessage | undefined;
   readonly #answers = new Map<string, StatusResult>();
+  /** For each node that has stopped responding, the nodes whose last status is older than that, and may still list it as connected. */
+  readonly #unaware = new Map<string, Set<string>>();
   readonly #rateTracker = new RateTracker();
   readonly #progress = new ReplicationLag();
   readonly #events = new Map<string, readonly PastEvent[]>();
@@ -87,6 +91,7 @@ export class LiveViewBuilder {
 
   #forget(node: string): void {
     this.#answers.delete(node);
+    this.#unaware.delete(node);
     this.#rateTracker.remove(node);
   }
 
@@ -102,6 +107,7 @@ export class LiveViewBuilder {
     const address = { host: '', port: 0, text };
     const problem = 'problem' in message ? message.problem : this.#identityMismatch(message, text);
     if (problem !== undefined || 'problem' in message) {
+      if (this.#hasStatus(node)) this.#unaware.set(node, new Set(this.#answers.keys()));
       this.#answers.set(node, {
         place: address,
         problem: new CliError(EXIT.noResponse, problem?.message ?? '', problem?.code, problem?.portState),
@@ -114,10 +120,16 @@ export class LiveViewBuilder {
     }
     const { asked, answered, status } = message;
     this.#answers.set(node, { place: address, status, clock: { least: status.time - answered, most: status.time - asked } });
+    this.#unaware.delete(node);
+    for (const nodes of this.#unaware.values()) nodes.delete(node);
     this.#rateTracker.onStatus(node, status);
     this.#progress.onStatus(message);
     this.#events.set(node, status.events ?? []);
     if (at !== undefined) this.#sightings.set(node, { node, at, time: Date.now(), hasFailedSince: false });
+  }
+
+  #hasStatus(node: string): boolean {
+    return 'status' in (this.#answers.get(node) ?? {});
   }
 
   onHistory({ node, hour }: HistoryMessage): void {
@@ -148,7 +160,9 @@ export class LiveViewBuilder {
     if (own === undefined) return undefined;
     this.#isComplete ||= Object.keys(this.#nodes?.others ?? {}).every((node) => this.#answers.has(node));
     if (!this.#isComplete) return undefined;
-    const view = withNewestLeaders(this.#progress.withCorrectedLag(viewOf([...this.#answers.values()])));
+    const answers = [...this.#answers.values()];
+    const justFailed = [...this.#unaware].filter(([, nodes]) => [...nodes].some((node) => this.#hasStatus(node))).map(([node]) => node);
+    const view = withNewestLeaders(this.#progress.withCorrectedLag(viewOf(answers, justFailed)));
     const problems = [...this.#answers].flatMap(([node, answer]): [string, string][] =>
       'problem' in answer ? [[node, answer.problem.message]] : [],
     );
@@ -156,6 +170,7 @@ export class LiveViewBuilder {
       self: own.node,
       name: own.cluster ?? '',
       now: own.time,
+      oldestStatusAt: Math.min(...answers.flatMap((answer) => ('status' in answer ? answer.status.time - answer.clock.least : []))),
       view,
       findings: findingsIn(view),
       problems: new Map(problems),

@@ -14,8 +14,8 @@ export const NodeRows = ({ of: name, seen }: Props) => {
   const readiness = status && readinessOf(status, seen.view.groups);
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['admin address', seen.problems.get(name) ?? (status === undefined ? 'unknown to the node that serves this page' : `${address?.text}`)],
-    ['reachable from', formatList(heardBy) || 'no other responding node'],
-    ['unreachable from', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
+    ['connected to', formatList(heardBy) || 'no other responding node'],
+    ['not connected to', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
     ['ready', readiness?.reason === undefined ? readiness?.label : `${readiness.label}: ${readiness.reason}`],
     ['disk', status && diskText(status)],
     ['event loop lag', status && `${msText(status.lately.lag.mean)} on average`],
@@ -50,7 +50,7 @@ const programsText = ({ groups }: NonNullable<NodeView['status']>): string | und
 const diskText = ({ lately: { syncs, seconds }, freeBytes }: NonNullable<NodeView['status']>): string =>
   [
     syncs.count === 0
-      ? `no sync time for the last ${seconds} s: the disk was idle, or the process was starting or too busy to measure it`
+      ? `no sync time for the last ${seconds} s: the disk was idle or stalled, or the process was starting or too busy to measure it`
       : `${msText(syncs.mean)} mean sync time, at most ${msText(syncs.atMost ?? 0)} in the last ${seconds} s, except while the process was starting or too busy to measure it`,
     ...(freeBytes === undefined ? [] : [`${bytesText(freeBytes)} free`]),
   ].join('; ');

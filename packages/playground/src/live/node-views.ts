@@ -44,7 +44,7 @@ const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | unde
 const MAX_LINE_CHARACTERS = 22;
 
 const diskText = ({ sync, late: lagMs }: NodeRates): string =>
-  lagMs !== undefined ? `busy, ${msText(lagMs)} lag` : sync === undefined ? 'disk idle' : `disk ${msText(sync)}`;
+  lagMs !== undefined ? `busy, ${msText(lagMs)} lag` : sync === undefined ? 'no disk syncs' : `disk ${msText(sync)}`;
 
 const factsOf = (
   node: SeenNode,

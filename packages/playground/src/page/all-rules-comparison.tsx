@@ -48,7 +48,7 @@ export const ControlRun = ({ scene, time: userTime, isStill, isBroken, repair }:
       {isBroken && (
         <p>
           <b>{describeOutcome(recording, time, choices)}.</b> Can other steps break it?{' '}
-          {proof === undefined ? 'The search is still running' : `An exhaustive search shows that they cannot: ${describeProof(proof)}`}.{' '}
+          {proof === undefined ? 'The search is still running' : `A search found none that do: ${describeProof(proof)}`}.{' '}
           <button type="button" onClick={repair}>
             try it yourself
           </button>

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { HeldMessageView } from '../history/held-messages.js';
-import type { Scenario } from '../history/scenario.js';
+import type { Scenario, UntimedAct } from '../history/scenario.js';
 import { LESSONS, type Lesson, momentsOf } from '../lessons/index.js';
 import { CHALLENGE_START_MS, challengeOf, linkToChallenge } from '../rule-challenges/challenge-scenario.js';
 import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
@@ -29,7 +29,6 @@ import { describeCurrentQuorums } from './scenario-quorums.js';
 import { isShared } from './share.js';
 import { Controls } from './simulation-controls.js';
 import { Transcript } from './transcript.js';
-import type { UntimedAct } from './untimed-action.js';
 import { useDiagram } from './use-diagram.js';
 import { usePlaying } from './use-playback-loop.js';
 import { usePlayer } from './use-player.js';
@@ -212,7 +211,7 @@ export const App = ({ opener }: Props) => {
       {header}
       <main class={stopsToRead ? 'scene lesson' : 'scene'}>
         <div class="guide">
-          <Controls player={player} isLesson={stopsToRead} showsAll={showsAll} next={next} changed={changed} />
+          <Controls player={player} isLesson={stopsToRead} showsAll={showsAll} next={next} toggle={toggle} changed={changed} />
           {scene.byHand ? (
             <ChallengeCaption
               scene={scene}

@@ -88,7 +88,7 @@ export const ChallengeCaption = ({ scene, recording, time, choices, way: searchR
                 ? 'Searching for a counterexample.'
                 : shortest === undefined
                   ? `The search is complete: ${describeProof(searchResult)}.`
-                  : `The shortest counterexample has ${steps(shortest)}.`}
+                  : `The search found a counterexample of ${steps(shortest)}.`}
           </span>
         )}
         {isBroken && (

@@ -8,7 +8,8 @@ export const describeAct = (act: Act): string => {
     case 'propose':
       return `a client proposes ${act.text} at ${act.node}`;
     case 'deliver':
-      return `${act.to} receives “${act.what}” from ${act.from}`;
+      // The receiver may be down, and a replay with other rules may lack the message.
+      return `deliver “${act.what}” from ${act.from} to ${act.to}`;
     case 'kill':
       return `node ${act.node} crashes`;
     case 'start':

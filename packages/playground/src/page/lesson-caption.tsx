@@ -34,7 +34,7 @@ export const Caption = ({ lesson, count, notice, silence, guess, answer, leave }
         {guess !== undefined && guess.of === count - 1 && <Verdict guess={guess} isOpen={false} />}
         {caption?.text ?? lesson.title}
         {caption?.asks !== undefined && <em> {caption.asks}</em>}
-        {silence > MIN_REPORTED_SKIP_MS && <small> (Skipped {(silence / 1000).toFixed(1)} s with only heartbeats.)</small>}
+        {silence > MIN_REPORTED_SKIP_MS && <small> (Skipped {(silence / 1000).toFixed(1)} s of idle time.)</small>}
       </p>
       {isAnswered ? (
         <p class="answers">

@@ -1,5 +1,5 @@
+import type { UntimedAct } from '../history/scenario.js';
 import { type LinkState, linkKey } from './link-state.js';
-import type { UntimedAct } from './untimed-action.js';
 
 interface Props {
   readonly ends: readonly [one: string, other: string];

@@ -1,4 +1,4 @@
-import type { UntimedAct } from './untimed-action.js';
+import type { UntimedAct } from '../history/scenario.js';
 
 interface Props {
   readonly node: string;

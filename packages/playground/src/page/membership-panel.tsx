@@ -1,7 +1,6 @@
 import type { Moment } from '../history/recording.js';
-import { MAX_NODES } from '../history/scenario.js';
+import { MAX_NODES, type UntimedAct } from '../history/scenario.js';
 import { formatList } from './format-list.js';
-import type { UntimedAct } from './untimed-action.js';
 
 interface Props {
   readonly moment: Moment;

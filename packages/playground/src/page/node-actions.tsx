@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import type { NodeView } from '../history/node-view-builder.js';
+import type { UntimedAct } from '../history/scenario.js';
 import { HOUSEKEEPING_ENTRIES } from '../history/text-patterns.js';
 import { MemberActions } from './member-actions.js';
-import type { UntimedAct } from './untimed-action.js';
 
 interface Props {
   readonly view: NodeView;

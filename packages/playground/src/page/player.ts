@@ -1,5 +1,5 @@
 import { Recording } from '../history/recording.js';
-import { type Act, nodesOf, type Scenario } from '../history/scenario.js';
+import { type Act, nodesOf, type Scenario, type UntimedAct } from '../history/scenario.js';
 import type { SearchResult } from '../rule-challenges/counterexample-search.js';
 import { SETTLE_TIME_MS } from '../rule-challenges/settle-time.js';
 import type { Answer, Request } from './worker.js';
@@ -110,7 +110,7 @@ export class Player {
   }
 
   /** Adds user actions, such as a proposal or a crash, to the scenario at the playback position, and reruns the simulation with them. */
-  addActions(...acts: readonly DistributiveOmit<Act, 'at'>[]): void {
+  addActions(...acts: readonly UntimedAct[]): void {
     // A new action rewrites the future, so keep only the earlier actions up to the playback position.
     const before = this.scene.acts.filter((other) => other.at <= this.time);
     const last = before.at(-1)?.at;
@@ -266,5 +266,3 @@ export class Player {
     this.changed();
   }
 }
-
-type DistributiveOmit<T, Key extends PropertyKey> = T extends unknown ? Omit<T, Key> : never;

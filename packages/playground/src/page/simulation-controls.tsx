@@ -9,18 +9,15 @@ interface Props {
   readonly showsAll: boolean;
   /** The title and action of the "continue" button once the lesson is over. */
   readonly next?: { readonly title: string; readonly go: () => void } | undefined;
+  readonly toggle: () => void;
   readonly changed: () => void;
 }
 
 const NAMES: Readonly<Record<number, string>> = { 1000: 'real time' };
 
 /** The playback controls of a simulation run. */
-export const Controls = ({ player, isLesson, showsAll, next, changed }: Props) => {
+export const Controls = ({ player, isLesson, showsAll, next, toggle, changed }: Props) => {
   const isOver = player.time >= player.stopsAt;
-  const toggle = (): void => {
-    if (player.isPlaying || !isLesson) player.isPlaying = !player.isPlaying;
-    else player.playToNextMark();
-  };
   return (
     <TimeControls
       of={player}

@@ -1,14 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useRef } from 'preact/hooks';
-
-/** A playback source: a running simulation or a recording. */
-interface PlaybackSource {
-  readonly time: number;
-  isPlaying: boolean;
-  back(): void;
-  step(): void;
-  seek(time: number): void;
-}
+import type { PlaybackSource } from './use-playback-loop.js';
 
 interface Props {
   readonly of: PlaybackSource;

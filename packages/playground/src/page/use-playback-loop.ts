@@ -2,6 +2,7 @@ import { useEffect, useRef } from 'preact/hooks';
 
 /** A playback source: a running simulation or a recording. */
 export interface PlaybackSource {
+  readonly time: number;
   isPlaying: boolean;
   /** True in reduced-motion mode: playback jumps from event to event. */
   isReducedMotion: boolean;
@@ -9,6 +10,7 @@ export interface PlaybackSource {
   advance(ms: number): boolean;
   step(): void;
   back(): void;
+  seek(time: number): void;
 }
 
 /** Max real time in ms that one animation frame advances playback, so that it resumes where it was after the browser has paused. */

@@ -1,5 +1,5 @@
 import { STAGES, stageOf } from '../history/protocol-adapters.js';
-import { type Act, type Scenario, scenarioOf } from '../history/scenario.js';
+import { type Scenario, scenarioOf } from '../history/scenario.js';
 import { ScenarioRunner, type Update } from '../history/scenario-runner.js';
 import type { SearchResult } from '../rule-challenges/counterexample-search.js';
 
@@ -10,7 +10,6 @@ import type { SearchResult } from '../rule-challenges/counterexample-search.js';
 export type Request =
   | { readonly ask: 'begin'; readonly history: number; readonly scene: Scenario; readonly until: number }
   | { readonly ask: 'run'; readonly history: number; readonly until: number }
-  | { readonly ask: 'act'; readonly history: number; readonly act: Act }
   /** Asks the worker to search for steps that get two different values chosen when the Paxos rule named `without` is removed. */
   | { readonly ask: 'search'; readonly history: number; readonly without: string | undefined };
 
@@ -44,8 +43,7 @@ export const serveRequests = (search?: (without: string | undefined) => SearchRe
       }
       if (data.ask === 'begin') play = new ScenarioRunner(scenarioOf(data.scene, STAGES), stageOf(data.scene.protocol));
       if (play === undefined) return;
-      if (data.ask === 'act') play.act(data.act);
-      worker.postMessage({ history, update: play.run(data.ask === 'act' ? play.now : data.until) });
+      worker.postMessage({ history, update: play.run(data.until) });
     } catch (error) {
       worker.postMessage({ history, error: error instanceof Error ? error.message : String(error) });
     }

@@ -1,7 +1,7 @@
 import { type Ballot, compareBallots } from '@synod/core/consensus';
 import { type SynodState, type SynodSteps, synodSpecification, synodWorld } from '@synod/core/internal/simulation';
 import { type Action, type BoundedModel, explore, type Specification, type StepOf, without } from '@synod/core/specification';
-import type { Act } from '../history/scenario.js';
+import type { Act, UntimedAct } from '../history/scenario.js';
 import { SETTLE_TIME_MS } from './settle-time.js';
 
 /** The actions of the single-decree Paxos specification, plus `forget`: an acceptor loses power, and with it its votes. */
@@ -98,8 +98,6 @@ const modelFor = (removedRule: string): BoundedModel<SynodState, Steps> => {
     atOnce: ['learn'],
   };
 };
-
-type UntimedAct = Act extends infer Each ? (Each extends Act ? Omit<Each, 'at'> : never) : never;
 
 /**
  * Returns the user actions that produce a step of the specification. A node's messages to itself need none, since they arrive immediately.

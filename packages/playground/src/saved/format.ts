@@ -41,7 +41,7 @@ export interface SavedRecording {
   readonly seed: number;
   /** The wall-clock time at the start of the recording, in ms since the epoch. Set only for recordings of real nodes. */
   readonly begun?: number;
-  /** Further remarks about a recording of real nodes, such as why there was no leader. */
+  /** Further remarks about a recording of real nodes, such as the outages that they reported. */
   readonly findings?: readonly string[];
   /** The invariant violation, or the reason why the outcome is unknown; undefined if the run passed. */
   readonly violation?: string;

@@ -81,8 +81,8 @@ const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) 
             ))}
             {saved.from > 0 && (
               <p>
-                The file contains the last {seconds} s{saved.violation !== undefined && ' before the violation'}, and the state of the nodes
-                at the start of that period.
+                The viewer has the last {seconds} s{saved.violation !== undefined && ' before the violation'}, and the state of the nodes at
+                the start of that period.
               </p>
             )}
             {faults.length > 0 && <p class="troubles">Active faults: {faults.join(', ')}.</p>}

@@ -27,6 +27,7 @@ export const statesIn = (
   for (const event of events) {
     const { ballot } = event as { readonly ballot?: Ballot };
     if (event.event === 'vote' && ballot !== undefined && compareBallots(ballot, newest) > 0) {
+      if (!hasTraceAt(newest.node, event.at)) states.push({ at: event.at, node: newest.node, event: 'steps down' });
       newest = ballot;
       if (!hasTraceAt(ballot.node, event.at)) states.push({ at: event.at, node: ballot.node, event: 'lead', ballot } as TracedEvent);
     }

@@ -10,7 +10,7 @@ import { isTextEvent } from './merge-traces.js';
  * The protocols whose traces can be checked against the Paxos invariants: they emit the standard per-slot events, such as proposals and
  * votes, of `consensus/trace-events.ts`.
  */
-const CHECKED_PROTOCOLS = ['multi-paxos', 'fast-paxos', 'synod'];
+export const CHECKED_PROTOCOLS = ['multi-paxos', 'fast-paxos', 'synod'];
 
 /**
  * The kind of the made-up messages that pass ballots to the invariant checkers. The checkers expect to see the messages that a node

@@ -1,13 +1,14 @@
 import type { BuiltInEventName } from '@synod/core';
 import type { Flight } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
+import { formatList } from '../page/format-list.js';
 import type { SavedRecording } from '../saved/format.js';
 import { Recorder } from '../saved/recorder.js';
 import { clockText } from '../viewer/clock-text.js';
 import { flightsIn } from './inferred-messages.js';
 import { statesIn } from './inferred-node-states.js';
-import { violationIn } from './invariant-check.js';
-import { leaderlessIn } from './leaderless-periods.js';
+import { CHECKED_PROTOCOLS, violationIn } from './invariant-check.js';
+import { leadershipReportsIn } from './leadership-reports.js';
 import { isTextEvent, type MergedTraces, mergeTraces } from './merge-traces.js';
 import type { Trace } from './parse-traces.js';
 import { readingOf } from './protocol-display.js';
@@ -19,18 +20,27 @@ export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
   const events = all.events.filter((event) => event.group === group || (isTextEvent(event) && event.group === undefined));
   const protocol = protocolOf(all, group);
   const { nodes, roles } = clusterIn(all, group);
-  const recorder = new Recorder({ protocol, nodes, roles, seed: 0 }, new Map(), readingOf(protocol, events));
+  // A node that does not lead may have no leader to follow.
+  const recorder = new Recorder({ protocol, nodes, roles, seed: 0 }, new Map(), { idle: 'up', ...readingOf(protocol, events) });
   const end = Math.max(0, ...all.traces.map(({ clock }) => clock.time - all.begun), events.at(-1)?.at ?? 0);
   feedRecorder(recorder, events, statesIn(all, events, nodes), flightsIn(events));
-  const findings = leaderlessIn(events, end, (at) => clockText(all.begun + at));
   const saved = recorder.end(end, violationIn(protocol, nodes, events));
   const recorded = new Set(all.traces.map(({ node }) => node));
   const views = saved.views.map((view) => ({
     ...view,
-    ...(view.state === 'down' && { down: 'unreachable' }),
+    ...(view.state === 'down' && { down: 'down or unknown' }),
     ...(!recorded.has(view.node) && { idle: 'not recorded' }),
   }));
-  return { ...saved, views, begun: all.begun, findings: [...saveReasons(all), ...findings] };
+  const unrecorded = nodes.filter((node) => !recorded.has(node));
+  const hasOtherGroups = all.traces.some(({ groups }) => Object.keys(groups).some((name) => name !== group));
+  const findings = [
+    ...(CHECKED_PROTOCOLS.includes(protocol) ? [] : [`This page checks no invariants of ${protocol}.`]),
+    ...(hasOtherGroups ? [`Only group ${group} is shown.`] : []),
+    ...(unrecorded.length > 0 ? [`There is no trace of ${formatList(unrecorded)}.`] : []),
+    ...saveReasons(all),
+    ...leadershipReportsIn(events, (at) => clockText(all.begun + at)),
+  ];
+  return { ...saved, views, begun: all.begun, findings };
 };
 
 /** Selects the group to display: the one with the most events, since a program may have many. */

@@ -5,12 +5,14 @@ interface Props {
   /** The selected node, or the two ends of the selected link, separated by a comma. */
   readonly of: string;
   readonly links: ReadonlyMap<string, LinkState>;
+  /** The description of a link direction that is not in `links`. */
+  readonly otherwise: string;
   /** The content of the details panel if the selection is a node and not a link. */
   readonly children: ComponentChildren;
 }
 
 /** The details panel for the node or link that is selected in the diagram. */
-export const Details = ({ of, links, children }: Props) => {
+export const Details = ({ of, links, otherwise, children }: Props) => {
   const [one = '', other] = of.split(',');
   const directions = other === undefined ? [] : ([[one, other] as const, [other, one] as const] as const);
   return (
@@ -25,7 +27,7 @@ export const Details = ({ of, links, children }: Props) => {
               <dt>
                 {from} → {to}
               </dt>
-              <dd>{state === undefined ? 'connected' : [describeLink(state), state.why ?? []].flat().join(': ')}</dd>
+              <dd>{state === undefined ? otherwise : [describeLink(state), state.why ?? []].flat().join(': ')}</dd>
             </div>
           );
         })}

@@ -86,7 +86,11 @@ export const Viewer = ({ shown, replay, changed, says: summary, detailsOf, child
           select={choose}
         >
           {selected !== undefined && (
-            <Details of={selected} links={links}>
+            <Details
+              of={selected}
+              links={links}
+              otherwise={isRunning ? 'connected' : begun === undefined ? 'no injected fault' : 'see the events'}
+            >
               {detailsOf(selected)}
             </Details>
           )}

@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import type { UntimedAct } from '../history/scenario.js';
 import { LESSONS } from '../lessons/index.js';
 import type { Bookmark } from '../page/bookmark.js';
 import { Picture } from '../page/diagram.js';
@@ -7,7 +8,6 @@ import { linkKey } from '../page/link-state.js';
 import { sharedBy } from '../page/majorities.js';
 import { MajorityWords } from '../page/majority-shapes.js';
 import { obstacleTo } from '../page/no-quorum-reason.js';
-import type { UntimedAct } from '../page/untimed-action.js';
 import { useDiagram } from '../page/use-diagram.js';
 import { usePlaying } from '../page/use-playback-loop.js';
 import { usePlayer } from '../page/use-player.js';
@@ -25,7 +25,10 @@ const SPEED = 15;
 /** The Paxos rule that the user can remove on the welcome page. Without it, two values are chosen as soon as two clients propose. */
 const [RULE] = REMOVABLE_RULES;
 
-const list = (names: readonly string[]): string => names.join(' and ');
+const describeProposals = (values: readonly string[]): string => {
+  if (values.length === 0) return 'No client proposes a value';
+  return `${values.length > 1 ? 'One' : 'A'} client proposes ${values.join(', another ')}`;
+};
 
 /** The state of the challenge that survives a reload. */
 interface Progress {
@@ -115,7 +118,7 @@ export const Dare = () => {
         <p class={isBroken ? 'outcome broken' : 'outcome'} role="status">
           {isBroken ? (
             <>
-              <b>They disagree:</b> {list(choices.map(({ text }) => text))} are both chosen.
+              <b>They disagree:</b> {choices.map(({ text }) => text).join(' and ')} are both chosen.
             </>
           ) : obstacle !== undefined && first === undefined ? (
             <>
@@ -123,8 +126,8 @@ export const Dare = () => {
             </>
           ) : first === undefined ? (
             <>
-              {proposals.length > 1 ? `One client proposes ${proposals.join(', another ')}` : `A client proposes ${list(proposals)}`}. Only
-              one value can be chosen.
+              {describeProposals(proposals)}.{' '}
+              {without === undefined ? 'Only one value can be chosen.' : 'Without the rule, one vote chooses a value.'}
             </>
           ) : (
             <b>They agree on {first.text}.</b>
