@@ -79,6 +79,11 @@ test('connections to nodes that have failed since count only once a newer status
   expect(headlineOf(builder)).toMatch(/^! The cluster serves reads and writes, according to node a/);
 });
 
+test('older statuses of the followers do not outweigh the leader’s lost connections', () => {
+  const builder = builderWith(statusOf('b'), statusOf('c'), statusOf('a', { kv: SERVES }, ['b', 'c']));
+  expect(headlineOf(builder)).toMatch(/^✗ The cluster may not serve/);
+});
+
 test('the view is as old as its oldest status', () => {
   const builder = builderWith(...MEMBERS.map((node, i) => ({ ...statusOf(node), answered: 5000 - 1000 * i })));
   expect(builder.build()?.oldestStatusAt).toBe(3000);

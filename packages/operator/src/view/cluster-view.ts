@@ -69,7 +69,9 @@ export const viewOf = (answers: readonly StatusResult[], justFailed: readonly st
   const voters = nodes.filter(({ name }) => listed.find(({ node }) => node === name)?.roles?.includes('acceptor') !== false);
   const areInContact: ContactTest = (node, other) =>
     node === other ||
-    nodes.some(({ name, heardBy, hangs }) => name === other && heardBy.includes(node) && !hangs && !justFailed.includes(other));
+    (nodes.some(({ name, heardBy, hangs }) => name === other && heardBy.includes(node) && !hangs && !justFailed.includes(other)) &&
+      // The other node's status may be the newer one.
+      !statuses.some((status) => status.node === other && status.peers[node] === 'disconnected'));
   return {
     nodes,
     groups: [...groups].sort().map((name) => {
