@@ -12,7 +12,9 @@ const LONGEST_FILES = [
   'speculative-paxos/specification/specification.slow',
   'fast-paxos/specification/specification.slow',
   'simulation/elections.slow',
-  'deploy/kubernetes/scenarios.e2e',
+  ...['failed-releases-helm-3', 'failed-releases-helm-4', 'programs', 'updates', 'members', 'installs'].map(
+    (topic) => `deploy/kubernetes/scenarios/${topic}.e2e`,
+  ),
   'packaging/installing.e2e',
   'released/upgraded-actors.e2e',
   'matrix/secured-transports.e2e',

@@ -110,7 +110,8 @@ export class ControlPlane {
 
   #spawn(name: string, program: string, options: Parameters<typeof flags>[0]): void {
     const log = openSync(join(this.logs, `${name}.log`), 'a');
-    const child = spawn(program, flags(options), { stdio: ['ignore', log, log], env: this.env });
+    // Linux shares CPU time between sessions. In the test's session, the control plane would delay the clients whose pauses are measured.
+    const child = spawn(program, flags(options), { stdio: ['ignore', log, log], env: this.env, detached: true });
     closeSync(log);
     this.#children.push(child);
   }

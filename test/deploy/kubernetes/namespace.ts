@@ -16,16 +16,17 @@ const WAIT = { timeout: 300_000, interval: 500 };
 /** Polls until `check` returns a truthy value. */
 export const until = <T>(check: () => T | Promise<T>) => vi.waitUntil(check, WAIT);
 
+/** The program that `helm` and `upgrade` run. */
+export type HelmProgram = 'helm' | 'helm3';
+
 /** A namespace with the Pod Security level "restricted", and a user's tools for the release `synod` in it. */
 export class Namespace {
-  /** The program that `helm` and `upgrade` run. */
-  helmProgram: 'helm' | 'helm3' = 'helm';
-
   constructor(
     readonly name: string,
     private readonly api: ApiClient,
     private readonly kubelet: Kubelet,
     private readonly env: NodeJS.ProcessEnv,
+    readonly helmProgram: HelmProgram,
   ) {}
 
   async create(): Promise<void> {

@@ -15,7 +15,8 @@ export interface NetworkOptions {
 /** Stands in for the pods' addresses, the cluster's DNS and kube-proxy. All addresses are in a random `127.N.0.0/16`. */
 export class PodNetwork {
   readonly options = new Map<string, NetworkOptions>();
-  readonly #subnet = `127.${randomInt(20, 250)}`;
+  /** Its last digit separates the files that run at the same time. */
+  readonly #subnet = `127.${randomInt(2, 25)}${Number(process.env.VITEST_POOL_ID) % 10}`;
   readonly #released = new Map<string, string[]>();
   readonly #proxies = new Map<string, { readonly ip: string; readonly servers: readonly Server[] }>();
   readonly #dnsCache = new Map<string, { readonly until: number; readonly addresses: readonly string[] }>();

@@ -6,12 +6,13 @@ import { afterAll, beforeAll, test } from 'vitest';
 import { buildDriver } from '../../bench/src/sqlite/build-driver.js';
 import { checker } from '../../support/checkers.js';
 import { removeTree } from '../../support/remove-tree.js';
+import { isDeep } from '../../support/tier.js';
 import type { ApiClient } from './api-client.js';
 import { ControlPlane } from './control-plane.js';
 import { imagesIn } from './images.js';
 import { Kubelet } from './kubelet.js';
 import { storeList } from './list-clients.js';
-import { Namespace } from './namespace.js';
+import { type HelmProgram, Namespace } from './namespace.js';
 import { FULL_STOP, type ListClient, WriteLoad } from './write-load.js';
 
 const LOGS = fileURLToPath(new URL('../../../.synod/kubernetes', import.meta.url));
@@ -25,8 +26,9 @@ type Install = (values: string, options?: { readonly chart?: string; readonly co
 /** Defines a test in a namespace of its own, which has the release's secret. */
 export type Scenario = (name: string, title: string, body: (k: Namespace, install: Install) => Promise<void>) => void;
 
-/** Runs a control plane for the tests of the current suite. */
-export const useControlPlane = (): Scenario => {
+/** Runs a control plane for the scenarios of the current file, only in `npm run test:deep`. The logs are in `.synod/kubernetes/TOPIC`. */
+export const useControlPlane = (topic: string, helm: HelmProgram = 'helm'): Scenario => {
+  const logs = join(LOGS, topic);
   let directory: string;
   let controlPlane: ControlPlane;
   let api: ApiClient;
@@ -34,22 +36,21 @@ export const useControlPlane = (): Scenario => {
 
   beforeAll(async () => {
     // Downloads and builds block this process, which will run the kubelet.
-    for (const program of ['helm', 'helm3', 'kubectl', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const)
-      checker(program);
+    for (const program of [helm, 'kubectl', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const) checker(program);
     buildDriver();
-    rmSync(LOGS, { recursive: true, force: true });
-    mkdirSync(LOGS, { recursive: true });
+    rmSync(logs, { recursive: true, force: true });
+    mkdirSync(logs, { recursive: true });
     directory = mkdtempSync(join(tmpdir(), 'synod-kubernetes-'));
     const images = imagesIn(directory);
-    controlPlane = new ControlPlane(directory, LOGS);
-    // The pods have process groups of their own, so they would outlive an interrupted run.
+    controlPlane = new ControlPlane(directory, logs);
+    // The pods and the control plane have process groups of their own, so they would outlive an interrupted run.
     for (const signal of ['SIGINT', 'SIGTERM'] as const)
       process.once(signal, () => {
         void stop();
         process.kill(process.pid, signal);
       });
     api = await controlPlane.start();
-    kubelet = new Kubelet(api, images, directory, LOGS);
+    kubelet = new Kubelet(api, images, directory, logs);
   });
 
   const stop = () => Promise.all([kubelet?.close(), controlPlane?.stop()]);
@@ -60,8 +61,8 @@ export const useControlPlane = (): Scenario => {
   });
 
   return (name, title, body) =>
-    test(`${name}: ${title}`, async () => {
-      const k = new Namespace(name, api, kubelet, controlPlane.env);
+    test.runIf(isDeep)(`${name}: ${title}`, async () => {
+      const k = new Namespace(name, api, kubelet, controlPlane.env, helm);
       let load: WriteLoad | undefined;
       const install: Install = async (values, { chart, connect = () => storeList(k, () => PASSWORD) } = {}) => {
         await k.helm(`install synod CHART --set ${values} --wait`, chart);

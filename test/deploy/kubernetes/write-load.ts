@@ -66,7 +66,9 @@ export class WriteLoad {
       try {
         await client.append(id);
         this.acknowledged.push(id);
-        this.#longestPauseMs = Math.max(this.#longestPauseMs, performance.now() - this.#lastWriteAt[writer]!);
+        const pauseMs = performance.now() - this.#lastWriteAt[writer]!;
+        if (pauseMs >= MAX_PAUSE_MS) this.namespace.log(`writer ${writer} resumes after ${(pauseMs / 1000).toFixed(1)} s`);
+        this.#longestPauseMs = Math.max(this.#longestPauseMs, pauseMs);
         this.#lastWriteAt[writer] = performance.now();
       } catch (error) {
         this.errors.push((error as Error).message.slice(0, 100));

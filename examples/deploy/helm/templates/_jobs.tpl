@@ -66,8 +66,6 @@ spec:
         - -c
         - |
           {{ include "synod.checkNamespace" $ }}
-          synod help kubernetes >/dev/null 2>&1
-          if [ $? = 2 ]; then echo "Skipped: the image has Synod 0.7 or older. Change the members by hand."; exit 0; fi
           # The search list shows whether the cluster's domain differs from cluster.local.
           for domain in $(cat /etc/resolv.conf); do
             case $domain in {{ $.Release.Namespace }}.svc.*) SYNOD_AT="{{ $.Release.Name }}.${domain%.}.:7300"; break; esac

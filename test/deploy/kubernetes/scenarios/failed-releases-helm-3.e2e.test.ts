@@ -1,0 +1,4 @@
+import { failedReleaseScenarios } from '../failed-release-scenarios.js';
+import { useControlPlane } from '../scenario.js';
+
+failedReleaseScenarios(useControlPlane('failed-releases-helm-3', 'helm3'));
