@@ -1,5 +1,6 @@
 /* Data sets are written by this or by an earlier release, so they import only types of Synod. */
 import { rename, rm } from 'node:fs/promises';
+import type * as Coordination from '@synod/coordination';
 import type * as Core from '@synod/core';
 import type * as DurableActors from '@synod/durable-actors';
 import type * as Encryption from '@synod/encryption';
@@ -14,6 +15,7 @@ import { copyDirectory } from '../support/copy-directory.js';
 
 /** The exports of one release, by package. */
 export interface Packages {
+  readonly coordination: typeof Coordination;
   readonly core: typeof Core;
   readonly 'durable-actors': typeof DurableActors;
   readonly encryption: typeof Encryption;

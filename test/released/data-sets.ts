@@ -1,4 +1,5 @@
 import { actorData } from './actor-data.js';
+import { CONFIRMED_DATA } from './confirmed-data.js';
 import type { DataSet } from './data-set.js';
 import { LEARNED_DATA } from './learned-data.js';
 import { namedWritesData } from './named-writes-data.js';
@@ -21,4 +22,5 @@ export const DATA_SETS: Readonly<Record<string, DataSet>> = {
   'repaired-encrypted': repairData({ isEncrypted: true }),
   switched: SWITCH_DATA,
   learned: LEARNED_DATA,
+  confirmed: CONFIRMED_DATA,
 };

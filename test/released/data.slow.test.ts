@@ -3,6 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import * as coordination from '@synod/coordination';
 import * as core from '@synod/core';
 import * as durableActors from '@synod/durable-actors';
 import * as encryption from '@synod/encryption';
@@ -24,6 +25,7 @@ import { NAMED_WRITES_KEYS, namedShopOf, updateAndRead } from './named-writes-da
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 
 const CURRENT: Packages = {
+  coordination,
   core,
   'durable-actors': durableActors,
   encryption,

@@ -8,10 +8,11 @@ const KEYS = { current: 'test', keys: { test: Uint8Array.from({ length: 32 }, (_
 /** Each node runs another program while the data are written. That of node a is correct. */
 const FEES = { a: 3, b: 5, c: 7 };
 
-const feesOf = ({ core }: Packages, fee: number) =>
+/** From 0.14, which added `clientToken`, a tie is acknowledged only without confirmation. */
+const feesOf = ({ core }: Packages, fee: number, isWriting = false) =>
   core.group(
     'fees',
-    core.multiPaxos(),
+    core.multiPaxos(isWriting && 'clientToken' in core ? { confirm: false } : {}),
     core.state({
       initial: { total: 0 },
       apply: (value, _command: 'charge') => void (value.total += fee),
@@ -26,7 +27,7 @@ export const repairData = ({ isEncrypted }: { readonly isEncrypted: boolean }): 
     needs: ['core', 'encryption', 'storage-file'],
 
     async write(packages, directory) {
-      const groups = { a: feesOf(packages, FEES.a), b: feesOf(packages, FEES.b), c: feesOf(packages, FEES.c) };
+      const groups = { a: feesOf(packages, FEES.a, true), b: feesOf(packages, FEES.b, true), c: feesOf(packages, FEES.c, true) };
       const parts = [packages.core.logger(packages.core.silentLogger)];
       await withNodes(packages, { directory, keys, crashes: true, parts, ownPart: (self) => groups[self] }, async ([a, b, c]) => {
         await a.of(groups.a).submit('charge', LONG_DEADLINE);
