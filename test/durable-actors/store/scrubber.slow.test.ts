@@ -76,12 +76,17 @@ test('a start refuses a file in which a flipped bit of a page hides records, unt
   expect(file.reader.get(keyOf(3000))).toEqual(['state 3000;']);
 });
 
+test('an acceptance applies to one start, so that the next one finds later damage', async () => {
+  accept();
+  await restart();
+  await expect(restart(hideRows)).rejects.toMatchObject({ code: 'STATE_LOST', message: expect.stringContaining('records instead of') });
+});
+
 test('the scrub finds a flipped bit in the header of a page, condemns the file and keeps it', async () => {
   accept();
   await restart(hideRows);
   run(PASS_MS);
   expect(onFailure.mock.calls).toEqual([['STATE_LOST', expect.stringContaining(`records instead of ${ROWS + 2}`)]]);
-  rmSync(pathOf('-accepted'));
   await expect(restart()).rejects.toMatchObject({ code: 'STATE_LOST', message: expect.stringContaining('an earlier run') });
   expect(directory.list()).toEqual([reference.name]);
 });
@@ -91,6 +96,7 @@ test('a pass resumes with its count after each restart, although no run is long 
   await restart(hideRows);
   for (let runs = 0; onFailure.mock.calls.length === 0; runs++) {
     expect(runs).toBeLessThan(ROWS / 500);
+    accept();
     await restart();
     run(FIRST_STEP_MS + STEP_MS);
     if (onFailure.mock.calls.length === 0) file.writeSync([[keyOf(runs), null]]);

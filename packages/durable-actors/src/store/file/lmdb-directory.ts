@@ -36,7 +36,7 @@ const FILE_NAME = /^actors-[\da-f-]+\.lmdb$/;
 const LOCK_SUFFIX = '-lock';
 const LOCK_FILE_BYTES = 16 * 1024;
 const CONDEMNED_SUFFIX = '-damaged';
-/** With this marker, the operator accepts a file that has lost records. */
+/** With this marker, the operator accepts a file that has lost records. It applies to one start, so that it hides no later damage. */
 const ACCEPTED_SUFFIX = '-accepted';
 const NOTE_SUFFIX = '-scrub';
 const SET_ASIDE_SUFFIX = '.left';
@@ -207,6 +207,7 @@ export class LmdbDirectory implements FileDirectory {
       if (Number.isFinite(size) && !hasUnreadablePage && !existsSync(path + ACCEPTED_SUFFIX)) this.#verifyCount(path, db);
       this.#pad(path, db);
       this.#upgrade(path);
+      this.#attempt('remove the marker that accepts a damaged file', () => rmSync(path + ACCEPTED_SUFFIX, { force: true }));
       return this.#fileOf(name, db, check, hasUnreadablePage);
     } catch (error) {
       this.#closeAfter(undefined, db, check);
