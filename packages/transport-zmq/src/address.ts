@@ -39,10 +39,7 @@ const externalEndpoint = (bound: string, host: string | undefined): string | und
 };
 
 /** The endpoints that a node has actually bound, once it is listening. */
-export interface BoundEndpoints {
-  readonly bind?: string | null | undefined;
-  readonly door?: string | null | undefined;
-}
+export type BoundEndpoints = Partial<Record<'bind' | 'door', string>>;
 
 /** Matches endpoints that fit in a control frame: up to 170 printable ASCII characters. */
 const ANNOUNCEABLE_ENDPOINT = /^[ -~]{1,170}$/;

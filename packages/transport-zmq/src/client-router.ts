@@ -12,24 +12,18 @@ const MAX_NAME_CHARACTERS = 180;
  */
 export class ClientRouter {
   readonly #clients = new Map<string, { readonly id: Buffer; readonly socket: Router }>();
-  readonly #maxClients: number;
-  /** Returns true if the name belongs to a cluster node. A client that uses such a name is refused, because nodes connect to `bind`. */
-  readonly #isNode: (name: string) => boolean;
-  readonly #dropCounter: DropCounter;
   readonly #controlFrames: ControlFrames;
   readonly #clusterName: string;
 
   constructor(
     { self, cluster }: Pick<NodeIdentity, 'self' | 'cluster'>,
-    maxClients: number,
-    isNode: (name: string) => boolean,
-    dropCounter: DropCounter,
+    private readonly maxClients: number,
+    /** Returns true if the name belongs to a cluster node. A client that uses such a name is refused, because nodes connect to `bind`. */
+    private readonly isNode: (name: string) => boolean,
+    private readonly dropCounter: DropCounter,
   ) {
     this.#controlFrames = new ControlFrames(self, cluster);
     this.#clusterName = cluster.replace(/[^ -~]/g, '?').slice(0, MAX_NAME_CHARACTERS);
-    this.#maxClients = maxClients;
-    this.#isNode = isNode;
-    this.#dropCounter = dropCounter;
   }
 
   /**
@@ -39,13 +33,12 @@ export class ClientRouter {
   admit([id, frame, ...more]: readonly Buffer[], socket: Router): Uint8Array | undefined {
     const client = id!.toString('latin1');
     if (frame === undefined || more.length > 0 || !isPlainName(client))
-      this.#dropCounter.refused('at the client endpoint: not a client frame');
-    else if (this.#isNode(client))
-      this.#dropCounter.refused(`at the client endpoint: a client under the name of the listed node ${client}`);
+      this.dropCounter.refused('at the client endpoint: not a client frame');
+    else if (this.isNode(client)) this.dropCounter.refused(`at the client endpoint: a client under the name of the listed node ${client}`);
     else {
       this.#clients.delete(client);
       this.#clients.set(client, { id: id!, socket });
-      if (this.#clients.size > this.#maxClients) this.#clients.delete(this.#clients.keys().next().value!);
+      if (this.#clients.size > this.maxClients) this.#clients.delete(this.#clients.keys().next().value!);
       if (frame.length > 0 && this.#checkSender(client, frame)) return frame;
     }
     return undefined;
@@ -59,7 +52,7 @@ export class ClientRouter {
   send(client: string, frame: Uint8Array): boolean {
     const route = this.#clients.get(client);
     if (route === undefined) {
-      this.#dropCounter.dropped(client, DROP_REASONS.unknownNode);
+      this.dropCounter.dropped(client, DROP_REASONS.unknownNode);
       return false;
     }
     try {
@@ -82,8 +75,8 @@ export class ClientRouter {
     if (sender === undefined || sender === client) return true;
     const { from = sender, sign, text = '' } = this.#controlFrames.read(frame) ?? {};
     const hasEndpoint = sign === ANNOUNCE_ENDPOINT || (sign === IDENTITY_REQUEST && text.includes(' '));
-    if (this.#isNode(sharedNameOf(from) ?? from)) this.#dropCounter.refused(`at the client endpoint: a frame in the name of node ${from}`);
-    else if (hasEndpoint) this.#dropCounter.refused("at the client endpoint: a frame that announces a node's endpoint");
+    if (this.isNode(sharedNameOf(from) ?? from)) this.dropCounter.refused(`at the client endpoint: a frame in the name of node ${from}`);
+    else if (hasEndpoint) this.dropCounter.refused("at the client endpoint: a frame that announces a node's endpoint");
     else {
       const reply = this.#controlFrames.writeToOtherCluster(frame, CLUSTER_NAME, this.#clusterName);
       if (reply !== undefined) this.send(client, reply);
@@ -93,8 +86,8 @@ export class ClientRouter {
   }
 
   #onSendFailed(client: string, code: string | undefined): void {
-    if (code === 'EAGAIN') return this.#dropCounter.dropped(client, 'queue full');
+    if (code === 'EAGAIN') return this.dropCounter.dropped(client, 'queue full');
     this.#clients.delete(client);
-    this.#dropCounter.dropped(client, code === 'EHOSTUNREACH' ? 'client gone' : `the socket failed: ${code}`);
+    this.dropCounter.dropped(client, code === 'EHOSTUNREACH' ? 'client gone' : `the socket failed: ${code}`);
   }
 }

@@ -9,18 +9,7 @@ import { isConnectable } from './endpoint.js';
 import { IdentityProbe } from './identity-probe.js';
 import type { ZmqOptions } from './options.js';
 import { Peers } from './peers.js';
-import type { RefusalLog } from './refusal-log.js';
-import type { UnknownPeers } from './unknown-peers.js';
-
-/** The components that the connection manager receives when the transport starts. */
-export interface ConnectionServices {
-  readonly dialer: Dialer;
-  readonly callers: UnknownPeers;
-  readonly door: ClientRouter | undefined;
-  readonly refusals: RefusalLog;
-  /** This node's advertised endpoint. */
-  readonly advertised: string | undefined;
-}
+import { UnknownPeers } from './unknown-peers.js';
 
 /**
  * Tracks every destination that this node can send to: known peers, unknown nodes that contacted it, and clients at its `clientBind`
@@ -28,64 +17,66 @@ export interface ConnectionServices {
  */
 export class ConnectionManager {
   readonly peers: Peers;
-  readonly #self: string;
-  readonly #cluster: string;
   readonly #callerKind: 'node' | 'client';
-  readonly #dropCounter: DropCounter;
   readonly #controlFrames: ControlFrames;
   readonly #identityProbe = new IdentityProbe();
-  #connectionServices: ConnectionServices | undefined;
+  readonly #unknownPeers = new UnknownPeers((node, endpoint) => this.#dialer?.toUnknownPeer(node, endpoint));
+  /** Defined while the transport is open. */
+  #dialer: Dialer | undefined;
+  #clients: ClientRouter | undefined;
 
-  constructor({ self, cluster }: NodeIdentity, options: ZmqOptions, dropCounter: DropCounter, report: (status: TransportStatus) => void) {
-    const { [self]: _, ...others } = options.servers ?? options.peers ?? {};
-    this.#self = self;
-    this.#cluster = cluster;
+  constructor(
+    private readonly identity: NodeIdentity,
+    options: ZmqOptions,
+    private readonly dropCounter: DropCounter,
+    report: (status: TransportStatus) => void,
+  ) {
+    const { [identity.self]: _, ...others } = options.servers ?? options.peers ?? {};
     this.#callerKind = options.bind === undefined ? 'client' : 'node';
-    this.#dropCounter = dropCounter;
-    this.#controlFrames = new ControlFrames(self, cluster);
+    this.#controlFrames = new ControlFrames(identity.self, identity.cluster);
     this.peers = new Peers(others, (node, reason) => report({ status: 'disconnected', node, reason }));
   }
 
   /** Connects to the known peers. From then on, `whoIs` can probe addresses. */
-  open(services: ConnectionServices): void {
-    this.#connectionServices = services;
-    this.peers.open(services.dialer.toPeer);
+  open(dialer: Dialer, clients: ClientRouter | undefined): void {
+    this.#dialer = dialer;
+    this.#clients = clients;
+    this.peers.open(dialer.toPeer);
   }
 
   /** True for this node, its peers, and the joining nodes that have announced their endpoints. */
   isNode(name: string): boolean {
-    return name === this.#self || this.peers.has(name) || this.#connectionServices?.callers.has(name) === true;
+    return name === this.identity.self || this.peers.has(name) || this.#unknownPeers.has(name);
   }
 
   /** Sends a frame to a node or client. Returns false if it was dropped. */
   send(node: string, frame: Uint8Array): boolean {
     const connection = this.peers.get(node);
     if (connection !== undefined) return connection.outbox.send(frame);
-    const { callers, door } = this.#connectionServices ?? {};
-    if (node !== this.#self && !this.peers.has(node)) {
-      const sent = callers?.send(node, frame) ?? door?.send(node, frame);
+    if (node !== this.identity.self && !this.peers.has(node)) {
+      const sent = this.#unknownPeers.send(node, frame) ?? this.#clients?.send(node, frame);
       if (sent !== undefined) return sent;
     }
-    this.#dropCounter.dropped(node, DROP_REASONS.unknownNode);
+    this.dropCounter.dropped(node, DROP_REASONS.unknownNode);
     return false;
   }
 
   reach(node: string, at: string): void {
     const endpoint = endpointIn(at, this.#callerKind);
-    if (node !== this.#self) this.peers.reach(node, endpoint, this.#connectionServices?.callers.forget(node));
+    if (node !== this.identity.self) this.peers.reach(node, endpoint, this.#unknownPeers.forget(node));
   }
 
   forget(node: string): void {
     this.peers.forget(node);
-    this.#connectionServices?.callers.forget(node);
-    this.#dropCounter.forget(node);
+    this.#unknownPeers.forget(node);
+    this.dropCounter.forget(node);
   }
 
   async whoIs(at: string): Promise<string> {
     const endpoint = endpointIn(at, this.#callerKind) ?? at;
-    const services = this.#connectionServices;
-    if (services === undefined) throw new StoppedError('NOT_RUNNING', 'the transport is not running: it has not started, or has stopped');
-    const { advertised, dialer } = services;
+    const dialer = this.#dialer;
+    if (dialer === undefined) throw new StoppedError('NOT_RUNNING', 'the transport is not running: it has not started, or has stopped');
+    const { advertised } = dialer;
     if (this.#callerKind === 'node' && advertised === undefined)
       throw noResponseError(at, 'no reply can arrive, because this node does not know its own address; set the option host');
     const returnPathHint = this.#callerKind === 'client' ? '' : `, and that it can reach this node at ${advertised}`;
@@ -103,32 +94,33 @@ export class ConnectionManager {
     else if (sign === IDENTITY_RESPONSE) this.#identityProbe.onResponse(text, from);
     else if (sign === ANNOUNCE_ENDPOINT) this.#onEndpointAnnounced(from, text);
     else if (sign === IDENTITY_REQUEST) this.#answerIdentityRequest(signal);
-    else if (sign === CLUSTER_NAME) source?.connection.onOtherCluster(text ?? '', this.#cluster);
+    else if (sign === CLUSTER_NAME) source?.connection.onOtherCluster(text ?? '', this.identity.cluster);
     return true;
   }
 
   /** Runs the connections' liveness checks. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
   heartbeat(): void {
     this.peers.heartbeat();
-    this.#connectionServices?.callers.heartbeat();
+    this.#unknownPeers.heartbeat();
   }
 
   close(): void {
     this.#identityProbe.close();
     this.peers.close();
-    this.#connectionServices?.callers.close();
-    this.#connectionServices = undefined;
+    this.#unknownPeers.close();
+    this.#dialer = undefined;
+    this.#clients = undefined;
   }
 
   #connectionTo(node: string): Connection | undefined {
-    return this.peers.get(node) ?? this.#connectionServices?.callers.get(node);
+    return this.peers.get(node) ?? this.#unknownPeers.get(node);
   }
 
   #sendPong(node: string): void {
     const answer = this.#controlFrames.write(PONG, node);
     const connection = this.#connectionTo(node);
     if (connection !== undefined) connection.sendControlFrame(answer);
-    else if (this.#connectionServices?.door?.has(node)) this.#connectionServices.door.send(node, answer);
+    else if (this.#clients?.has(node)) this.#clients.send(node, answer);
   }
 
   /**
@@ -136,21 +128,20 @@ export class ConnectionManager {
    * announcement could date from before that peer's restart.
    */
   #onEndpointAnnounced(node: string, endpoint = ''): void {
-    if (isConnectable(endpoint) && !this.peers.has(node)) this.#connectionServices?.callers.register(node, endpoint);
+    if (isConnectable(endpoint) && !this.peers.has(node)) this.#unknownPeers.register(node, endpoint);
   }
 
   #answerIdentityRequest({ from, text = '' }: Signal): void {
     const [number = '', ...endpoint] = text.split(' ');
     const at = endpoint.join(' ');
-    const { callers, door, refusals } = this.#connectionServices ?? {};
-    refusals?.onProbed();
+    this.#dialer?.shared.refusals.onProbed();
     const answer = this.#controlFrames.write(IDENTITY_RESPONSE, from, number);
-    if (from === this.#self) this.#identityProbe.onResponse(number, from);
-    else if (at === '') door?.send(from, answer);
+    if (from === this.identity.self) this.#identityProbe.onResponse(number, from);
+    else if (at === '') this.#clients?.send(from, answer);
     else if (this.peers.get(from)?.endpoint === at) this.peers.get(from)?.outbox.send(answer);
     else if (isConnectable(at)) {
-      callers?.register(from, at);
-      callers?.send(from, answer);
+      this.#unknownPeers.register(from, at);
+      this.#unknownPeers.send(from, answer);
     }
   }
 }

@@ -2,13 +2,14 @@ import type { Logger } from '@synod/core';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import { logStatus, type TransportStatus } from '@synod/core/transport';
 import type { Event } from 'zeromq';
-import type { ConnectionMonitor } from './connection-monitor.js';
+import { ConnectionMonitor } from './connection-monitor.js';
 import type { CurveKeys, SecurityOptions } from './curve.js';
 import { EndpointResolver } from './endpoint-resolver.js';
 import { Dealer, type Push } from './load-zeromq.js';
-import type { Outbox } from './outbox.js';
+import { Outbox } from './outbox.js';
 import { SECRET_MISMATCH_ADVICE } from './secret-keys.js';
 import { HANDSHAKE_TIMEOUT_MS } from './socket-factory.js';
+import type { ZmqContext } from './zmq-context.js';
 
 /** Delay in ms before reconnecting after a failure that ZeroMQ does not retry itself, such as a rejected key. */
 const REDIAL_DELAY_MS = 1_000;
@@ -44,15 +45,11 @@ const closedConnectionGuess = (curve: CurveKeys | undefined): string => {
   return `${kind}, without CURVE, or with a key that curve.nodes does not give for it; ${others}`;
 };
 
-export interface ConnectionDependencies {
+export interface ConnectionOptions {
   readonly node: string;
   readonly endpoint: string;
-  readonly socket: Push | Dealer;
-  readonly outbox: Outbox;
-  readonly pulse: ConnectionMonitor;
   /** Control frames sent on connect and then periodically: this node's endpoint, and a ping. */
   readonly greetings: readonly Uint8Array[];
-  readonly curve: CurveKeys | undefined;
   /** With CURVE, the options for each key that the remote node may have. There can be several during key rotation, and they are tried in turn. */
   readonly keys: readonly SecurityOptions[];
   /** Called when the remote end rejects this node. `reason` is the reported reason, if any, and `guess` lists the likely causes. */
@@ -64,8 +61,7 @@ export interface ConnectionDependencies {
 /** The outbound connection to one node, with its send queue. */
 export class Connection {
   readonly outbox: Outbox;
-  readonly socket: Push | Dealer;
-  readonly #deps: ConnectionDependencies;
+  readonly #monitor: ConnectionMonitor;
   readonly #endpointResolver: EndpointResolver;
   /** The resolved endpoint that was passed to ZeroMQ, once there is one. */
   #resolvedEndpoint: string | undefined;
@@ -89,11 +85,15 @@ export class Connection {
   #redialTimer: ReturnType<typeof setTimeout> | undefined;
   #closed = false;
 
-  constructor(deps: ConnectionDependencies) {
-    this.#deps = deps;
-    this.socket = deps.socket;
-    this.outbox = deps.outbox;
-    this.#endpointResolver = new EndpointResolver(deps.endpoint, {
+  /** Starts connecting. */
+  constructor(
+    readonly socket: Push | Dealer,
+    private readonly options: ConnectionOptions,
+    private readonly shared: ZmqContext,
+  ) {
+    this.outbox = new Outbox(options.node, socket, shared.limits, shared.tally);
+    this.#monitor = new ConnectionMonitor(shared.limits.heartbeat);
+    this.#endpointResolver = new EndpointResolver(options.endpoint, {
       found: (at) => {
         if (this.connected) this.#markDisconnected(`it has not replied at ${this.#resolvedEndpoint}, so ${at} is tried`);
         this.#disconnect();
@@ -104,18 +104,16 @@ export class Connection {
         if (!this.connected) this.#reportUnreachable(why);
       },
     });
+    shared.sockets.watch(socket, (event) => this.#onEvent(event));
+    this.#endpointResolver.open();
   }
 
   get endpoint(): string {
-    return this.#deps.endpoint;
+    return this.options.endpoint;
   }
 
   get connected(): boolean {
     return this.#phase === 'connected';
-  }
-
-  connect(): void {
-    this.#endpointResolver.open();
   }
 
   /**
@@ -123,7 +121,7 @@ export class Connection {
    * the very first frame.
    */
   queueGreetings(): void {
-    for (const greeting of this.#deps.greetings) this.outbox.send(greeting);
+    for (const greeting of this.options.greetings) this.outbox.send(greeting);
   }
 
   /** Closes the connection and stops reporting status. Returns the queued frames. */
@@ -137,14 +135,13 @@ export class Connection {
   /** Pings the node, or reconnects if it has stopped answering. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
   heartbeat(): void {
     if (this.#phase !== 'connected') return;
-    const { pulse } = this.#deps;
-    if (!pulse.heartbeat(this.outbox.bytesSent)) return this.#reconnect('it is connected, but has stopped responding');
+    if (!this.#monitor.heartbeat(this.outbox.bytesSent)) return this.#reconnect('it is connected, but has stopped responding');
     this.#greet();
     // Unless each node has its own key, any node completes the handshake, and only a reply identifies it. A reply also needs the peer's
     // connection to this node, so the choice to move on is random: two nodes that changed addresses in step might never both have the right
     // one.
-    if (pulse.unconfirmedIntervals > 0 && !this.#deps.curve?.nodes.size)
-      this.#endpointResolver.scheduleLookup(pulse.unconfirmedIntervals <= MAX_UNCONFIRMED_INTERVALS || Math.random() < 0.5);
+    if (this.#monitor.unconfirmedIntervals > 0 && !this.shared.curve?.nodes.size)
+      this.#endpointResolver.scheduleLookup(this.#monitor.unconfirmedIntervals <= MAX_UNCONFIRMED_INTERVALS || Math.random() < 0.5);
   }
 
   /**
@@ -157,7 +154,7 @@ export class Connection {
 
   /** Records a ping reply, which shows that the node has read the frames sent to it. */
   onPong(): void {
-    this.#deps.pulse.onPong(this.outbox.bytesSent);
+    this.#monitor.onPong(this.outbox.bytesSent);
     if (this.connected) this.#endpointResolver.cancel();
   }
 
@@ -169,7 +166,7 @@ export class Connection {
   }
 
   /** Handles the socket's monitor events. */
-  readonly on = (event: Event): void => {
+  #onEvent(event: Event): void {
     if (this.#closed) return;
     switch (event.type) {
       case 'connect':
@@ -185,17 +182,17 @@ export class Connection {
         this.#cancelRedial();
         this.outbox.onConnected();
         if (this.socket instanceof Dealer) this.outbox.send(CLIENT_HELLO_FRAME);
-        this.#deps.pulse.reset(this.outbox.bytesSent);
+        this.#monitor.reset(this.outbox.bytesSent);
         this.#greet();
-        return this.#deps.report({ status: 'connected', node: this.#deps.node });
+        return this.options.report({ status: 'connected', node: this.options.node });
       case 'handshake:error:auth':
-        this.#handshakeError = `${this.#deps.endpoint} rejects the key of this node`;
+        this.#handshakeError = `${this.options.endpoint} rejects the key of this node`;
         return;
       case 'handshake:error:protocol':
         // After data that cannot be decrypted, ZeroMQ stops reading from the connection but keeps it open, so reconnect.
         if (this.#phase === 'connected') return this.#reconnect('its messages cannot be decrypted');
         if (event.error.code === 'ERR_ZMTP_MECHANISM_MISMATCH')
-          this.#handshakeError = `${this.#deps.endpoint} ${mechanismMismatchText(this.#deps.curve)}`;
+          this.#handshakeError = `${this.options.endpoint} ${mechanismMismatchText(this.shared.curve)}`;
         return;
       case 'connect:retry':
         this.#endpointResolver.scheduleLookup();
@@ -205,10 +202,10 @@ export class Connection {
       case 'disconnect':
         return this.#onDisconnected();
     }
-  };
+  }
 
   #greet(): void {
-    for (const greeting of this.#deps.greetings) this.sendControlFrame(greeting);
+    for (const greeting of this.options.greetings) this.sendControlFrame(greeting);
   }
 
   #onConnectFailed(): void {
@@ -216,27 +213,22 @@ export class Connection {
     this.#failingSince ??= now;
     if (now - this.#failingSince < UNREACHABLE_AFTER_MS) return;
     this.#failingSince = Number.POSITIVE_INFINITY;
-    const { node, endpoint, report } = this.#deps;
+    const { node, endpoint, report } = this.options;
     report({ status: 'disconnected', node, reason: `no response from ${endpoint}`, diagnosis: { code: 'NO_RESPONSE', at: endpoint } });
   }
 
   #onDisconnected(): void {
-    const { node, endpoint, curve, keys, refused, report } = this.#deps;
+    const [{ node, endpoint, keys, refused, report }, { curve }] = [this.options, this.shared];
     const was = this.#phase;
     const isLastKey = (this.#keyIndex + 1) % keys.length === 0;
     this.#phase = 'away';
     if (was === 'away' || this.socket.closed) return;
     if (was === 'connected') {
       this.outbox.onDisconnected();
-      report({ status: 'disconnected', node: node });
+      report({ status: 'disconnected', node });
     } else if (performance.now() - this.#reachedAt > 0.9 * HANDSHAKE_TIMEOUT_MS) {
-      this.#reportUnreachable(
-        `${endpoint} accepts connections, but sends nothing; if it is a node, its process is suspended or overloaded`,
-        {
-          code: 'HANDSHAKE_TIMEOUT',
-          at: endpoint,
-        },
-      );
+      const reason = `${endpoint} accepts connections, but sends nothing; if it is a node, its process is suspended or overloaded`;
+      this.#reportUnreachable(reason, { code: 'HANDSHAKE_TIMEOUT', at: endpoint });
     } else if (!this.#mayBeExiting || this.#handshakeError !== undefined) {
       // While a secret is adopted or rotated, only the failure of the last attempt is a refusal.
       if (curve?.fromSecret && !isLastKey) return this.#redialWith(this.#keyIndex + 1);
@@ -262,7 +254,7 @@ export class Connection {
   #markDisconnected(reason: string): void {
     this.#phase = 'away';
     this.outbox.onDisconnected();
-    this.#deps.report({ status: 'disconnected', node: this.#deps.node, reason });
+    this.options.report({ status: 'disconnected', node: this.options.node, reason });
   }
 
   #cancelRedial(): void {
@@ -287,7 +279,7 @@ export class Connection {
   }
 
   #dial(): void {
-    const { keys } = this.#deps;
+    const { keys } = this.options;
     if (keys.length > 0) Object.assign(this.socket, keys[this.#keyIndex % keys.length]);
     this.socket.connect(this.#resolvedEndpoint!);
   }
@@ -304,7 +296,7 @@ export class Connection {
   #reportUnreachable(why: string, diagnosis?: ConnectionDiagnosis): void {
     if (why === this.#reportedReason) return;
     this.#reportedReason = why;
-    const { node, report, logger } = this.#deps;
+    const { node, report, logger } = this.options;
     report({ status: 'disconnected', node, reason: why, ...(diagnosis && { diagnosis }) });
     logStatus(logger, 'disconnected', `transport-zmq: cannot connect to ${node}: ${why}`);
   }

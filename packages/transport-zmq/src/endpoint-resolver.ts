@@ -1,5 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
+import { errorFrom } from '@synod/core';
 import { DnsResolver, describeDnsError } from '@synod/core/transport';
 import { hostAndPort } from './endpoint.js';
 
@@ -24,24 +25,23 @@ export interface ResolverEvents {
  * have moved.
  */
 export class EndpointResolver {
-  readonly #endpoint: string;
-  readonly #events: ResolverEvents;
   /** The host name and port; undefined if the endpoint has no name to resolve. */
   readonly #name: { readonly host: string; readonly port: string } | undefined;
   #address: string | undefined;
   #state: 'known' | 'waiting' | 'looking' = 'known';
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(endpoint: string, events: ResolverEvents) {
-    this.#endpoint = endpoint;
-    this.#events = events;
+  constructor(
+    private readonly endpoint: string,
+    private readonly events: ResolverEvents,
+  ) {
     const at = hostAndPort(endpoint);
     this.#name = at === undefined || isIP(at.host) !== 0 ? undefined : at;
   }
 
   /** Starts resolving. Call it once, before any other method. */
   open(): void {
-    if (this.#name === undefined) this.#events.found(this.#endpoint);
+    if (this.#name === undefined) this.events.found(this.endpoint);
     else void this.#lookup(this.#name);
   }
 
@@ -61,11 +61,11 @@ export class EndpointResolver {
 
   async #lookup({ host, port }: { readonly host: string; readonly port: string }, keepsAddress = false): Promise<void> {
     this.#state = 'looking';
-    const found = await hostNames.addresses(host).catch(errorOf);
+    const found = await hostNames.addresses(host).catch(errorFrom);
     if (this.#state !== 'looking') return;
     this.#state = 'known';
     if (found instanceof Error) {
-      this.#events.lost(`the host name ${JSON.stringify(host)} of ${this.#endpoint} ${describeDnsError(found)}`);
+      this.events.lost(`the host name ${JSON.stringify(host)} of ${this.endpoint} ${describeDnsError(found)}`);
       return this.scheduleLookup(keepsAddress);
     }
     if (keepsAddress && found.includes(this.#address ?? '')) return;
@@ -73,8 +73,6 @@ export class EndpointResolver {
     const address = found[(found.indexOf(this.#address ?? '') + 1) % found.length]!;
     if (address === this.#address) return;
     this.#address = address;
-    this.#events.found(`tcp://${address}:${port}`);
+    this.events.found(`tcp://${address}:${port}`);
   }
 }
-
-const errorOf = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)));

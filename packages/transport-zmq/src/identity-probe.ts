@@ -25,7 +25,7 @@ export class IdentityProbe {
   async identify(at: string, noReplyReason: string, probes: readonly SendProbe[]): Promise<string> {
     const number = String(++this.#lastRequestId);
     let timeoutReason = 'no connection was established';
-    const refused = new Set<SendProbe>();
+    const refusedProbes = new Set<SendProbe>();
     /**
      * The first reason that the remote end gave for refusing a probe. When several CURVE keys are tried, it may explain only one refusal.
      */
@@ -36,20 +36,17 @@ export class IdentityProbe {
       return await new Promise<string>((answer, fail) => {
         this.#pending.set(number, { answer, fail });
         timer = setTimeout(() => fail(noResponseError(at, timeoutReason)), PROBE_TIMEOUT_MS);
-        for (const ask of probes)
-          connections.push(
-            ask(number, {
-              report: (status) => {
-                if (status.status === 'connected') timeoutReason = noReplyReason;
-                else if (status.status === 'disconnected' && status.reason !== undefined) fail(noResponseError(at, status.reason));
-              },
-              refused: (reason, guess) => {
-                refused.add(ask);
-                refusalReason ??= reason;
-                if (refused.size === probes.length) fail(noResponseError(at, refusalReason ?? guess));
-              },
-            }),
-          );
+        const report: ProbeEvents['report'] = (status) => {
+          if (status.status === 'connected') timeoutReason = noReplyReason;
+          else if (status.status === 'disconnected' && status.reason !== undefined) fail(noResponseError(at, status.reason));
+        };
+        for (const probe of probes) {
+          const refused: ProbeEvents['refused'] = (reason, guess) => {
+            refusalReason ??= reason;
+            if (refusedProbes.add(probe).size === probes.length) fail(noResponseError(at, refusalReason ?? guess));
+          };
+          connections.push(probe(number, { report, refused }));
+        }
       });
     } catch (error) {
       throw error instanceof SynodError ? error : noResponseError(at, (error as Error).message);

@@ -1,6 +1,6 @@
 import type { Logger } from '@synod/core';
+import { firstValueFrom, from, of, timeout } from 'rxjs';
 import type { Event, Socket } from 'zeromq';
-import { monitorSocket } from './socket-events.js';
 
 /** Max time in ms to wait for ZeroMQ's threads to close all sockets. It normally takes a few ms. */
 export const CLOSE_TIMEOUT_MS = 2_000;
@@ -9,11 +9,8 @@ export const CLOSE_TIMEOUT_MS = 2_000;
 export class OpenSockets {
   /** One promise per socket. It resolves to true once ZeroMQ has released the socket, or to false if its monitor events were lost. */
   readonly #closing = new Set<Promise<boolean>>();
-  readonly #logger: Logger;
 
-  constructor(logger: Logger) {
-    this.#logger = logger;
-  }
+  constructor(private readonly logger: Logger) {}
 
   /** Tracks a socket, and passes its events to `on`. */
   watch(socket: Socket, on: (event: Event) => void): void {
@@ -23,7 +20,7 @@ export class OpenSockets {
         return true;
       },
       (error: unknown) => {
-        this.#logger.error('transport-zmq: the events of a socket are lost', { error });
+        this.logger.error('transport-zmq: the events of a socket are lost', { error });
         return false;
       },
     );
@@ -31,14 +28,15 @@ export class OpenSockets {
   }
 
   /** Waits until all sockets are gone, and returns false on timeout. Call it after closing all of them. */
-  async waitUntilClosed(): Promise<boolean> {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const timedOut = new Promise<false>((resolve) => {
-      timer = setTimeout(() => resolve(false), CLOSE_TIMEOUT_MS);
-    });
-    const gone = Promise.all(this.#closing).then((ends) => ends.every((gone) => gone));
-    const done = await Promise.race([gone, timedOut]);
-    clearTimeout(timer);
-    return done;
+  waitUntilClosed(): Promise<boolean> {
+    const gone = Promise.all(this.#closing).then((ends) => ends.every(Boolean));
+    return firstValueFrom(from(gone).pipe(timeout({ first: CLOSE_TIMEOUT_MS, with: () => of(false) })));
   }
 }
+
+/** Passes a socket's events to `on`. Resolves when the socket, its listener and its connections are gone, so that its port is free again. */
+const monitorSocket = async (socket: Socket, on: (event: Event) => void): Promise<void> => {
+  const observer = socket.events;
+  // Forward the socket's events until the last one, `end`, after which ZeroMQ closes the event observer.
+  while (!observer.closed) on(await observer.receive());
+};

@@ -1,16 +1,12 @@
 import { DROP_REASONS, type DropCounter } from '@synod/core/transport';
 import type { Dealer, Push } from 'zeromq';
+import type { ZmqLimits } from './options.js';
 
 /** Max frames queued for a disconnected peer: enough to cover connection setup, and few enough not to go stale. */
 const MAX_DISCONNECTED_FRAMES = 64;
 
 /** Delay in ms before retrying a send on a connected socket that was full, unless an event triggers the retry earlier. */
 const SEND_RETRY_DELAY_MS = 2;
-
-export interface OutboxBounds {
-  readonly queueFrames: number;
-  readonly queueBytes: number;
-}
 
 /**
  * The send queue for one peer. The socket holds a few frames plus one send in flight. Further frames wait here, bounded by count and bytes.
@@ -20,10 +16,6 @@ export interface OutboxBounds {
  * - if the peer is disconnected, the oldest frame is dropped, so that it gets the newest ones when it returns.
  */
 export class Outbox {
-  readonly #node: string;
-  readonly #socket: Push | Dealer;
-  readonly #bounds: OutboxBounds;
-  readonly #dropCounter: DropCounter;
   readonly #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   /** The frame whose send is in flight. The `zeromq` package allows only one send at a time per socket. */
@@ -35,12 +27,12 @@ export class Outbox {
   #closed = false;
   #bytesSent = 0;
 
-  constructor(node: string, socket: Push | Dealer, bounds: OutboxBounds, dropCounter: DropCounter) {
-    this.#node = node;
-    this.#socket = socket;
-    this.#bounds = bounds;
-    this.#dropCounter = dropCounter;
-  }
+  constructor(
+    private readonly node: string,
+    private readonly socket: Push | Dealer,
+    private readonly limits: Required<ZmqLimits>,
+    private readonly dropCounter: DropCounter,
+  ) {}
 
   /** Total bytes accepted for sending so far. */
   get bytesSent(): number {
@@ -55,8 +47,8 @@ export class Outbox {
       this.#sendToSocket(frame);
       return true;
     }
-    if (this.#connected && (this.#queue.length >= this.#bounds.queueFrames || this.#queuedBytes + frame.length > this.#bounds.queueBytes)) {
-      this.#dropCounter.dropped(this.#node, 'queue full');
+    if (this.#connected && (this.#queue.length >= this.limits.queueFrames || this.#queuedBytes + frame.length > this.limits.queueBytes)) {
+      this.dropCounter.dropped(this.node, 'queue full');
       return false;
     }
     this.#bytesSent += frame.length;
@@ -82,7 +74,7 @@ export class Outbox {
     clearTimeout(this.#retryTimer);
     const waiting = this.#sending === undefined ? [] : [this.#sending];
     waiting.push(...this.#queue.splice(0));
-    this.#socket.close();
+    this.socket.close();
     return waiting;
   }
 
@@ -90,18 +82,18 @@ export class Outbox {
     let count = 0;
     for (
       ;
-      this.#queue.length > Math.min(MAX_DISCONNECTED_FRAMES, this.#bounds.queueFrames) || this.#queuedBytes > this.#bounds.queueBytes;
+      this.#queue.length > Math.min(MAX_DISCONNECTED_FRAMES, this.limits.queueFrames) || this.#queuedBytes > this.limits.queueBytes;
       count++
     )
       this.#queuedBytes -= this.#queue.shift()!.length;
-    if (count > 0) this.#dropCounter.dropped(this.#node, DROP_REASONS.notConnected, count);
+    if (count > 0) this.dropCounter.dropped(this.node, DROP_REASONS.notConnected, count);
   }
 
   /** Passes a frame to the socket. An idle socket accepts it immediately, and a full one once it has capacity. */
   #sendToSocket(frame: Uint8Array): void {
     this.#sending = frame;
     try {
-      this.#socket.send(frame).then(this.#onSent, this.#onSendFailed);
+      this.socket.send(frame).then(this.#onSent, this.#onSendFailed);
     } catch (error) {
       this.#onSendFailed(error as { code?: string });
     }
@@ -122,7 +114,7 @@ export class Outbox {
       if (this.#connected) this.#retryTimer = setTimeout(this.#retrySend, SEND_RETRY_DELAY_MS).unref();
       return;
     }
-    this.#dropCounter.dropped(this.#node, `the socket failed: ${error.code}`);
+    this.dropCounter.dropped(this.node, `the socket failed: ${error.code}`);
     this.#onSent();
   };
 

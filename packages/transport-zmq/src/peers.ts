@@ -12,20 +12,17 @@ export class Peers {
    * before any other frame.
    */
   readonly #addedLater = new Set<string>();
-  readonly #connections = new Map<string, Connection>();
+  readonly connections = new Map<string, Connection>();
   /** Nodes that have no connection yet because too many sockets are open. */
   readonly #delayed = new Set<string>();
-  readonly #onDisconnected: (node: string, why: string) => void;
   #connect: Connect | undefined;
 
   /** `onDisconnected` is called with the reason when a connection ends, or cannot be opened at the moment. */
-  constructor(endpoints: Readonly<Record<string, string>>, onDisconnected: (node: string, why: string) => void) {
+  constructor(
+    endpoints: Readonly<Record<string, string>>,
+    private readonly onDisconnected: (node: string, why: string) => void,
+  ) {
     this.#endpoints = new Map(Object.entries(endpoints));
-    this.#onDisconnected = onDisconnected;
-  }
-
-  get connections(): ReadonlyMap<string, Connection> {
-    return this.#connections;
   }
 
   has(node: string): boolean {
@@ -33,7 +30,7 @@ export class Peers {
   }
 
   get(node: string): Connection | undefined {
-    return this.#connections.get(node);
+    return this.connections.get(node);
   }
 
   /** Connects to all known nodes, and from then on to each node that is added. */
@@ -47,25 +44,25 @@ export class Peers {
    * frames in `waiting`.
    */
   reach(node: string, endpoint: string | undefined, waiting: readonly Uint8Array[] = []): void {
-    const old = this.#connections.get(node);
+    const old = this.connections.get(node);
     if (!this.#endpoints.has(node) || this.#endpoints.get(node) !== endpoint) {
       this.#endpoints.set(node, endpoint);
       this.#addedLater.add(node);
-      this.#connections.delete(node);
+      this.connections.delete(node);
       const unsent = old?.close() ?? [];
       if (old?.connected)
-        this.#onDisconnected(node, endpoint === undefined ? 'it no longer has a client endpoint' : `it is at ${endpoint} now`);
+        this.onDisconnected(node, endpoint === undefined ? 'it no longer has a client endpoint' : `it is at ${endpoint} now`);
       this.#open(node, endpoint, unsent);
     }
-    for (const frame of waiting) this.#connections.get(node)?.outbox.send(frame);
+    for (const frame of waiting) this.connections.get(node)?.outbox.send(frame);
   }
 
   forget(node: string): void {
     this.#endpoints.delete(node);
     this.#addedLater.delete(node);
     this.#delayed.delete(node);
-    this.#connections.get(node)?.close();
-    this.#connections.delete(node);
+    this.connections.get(node)?.close();
+    this.connections.delete(node);
   }
 
   /**
@@ -74,13 +71,13 @@ export class Peers {
    */
   heartbeat(): void {
     for (const node of [...this.#delayed]) this.#open(node, this.#endpoints.get(node));
-    for (const connection of this.#connections.values()) connection.heartbeat();
+    for (const connection of this.connections.values()) connection.heartbeat();
   }
 
   close(): void {
     this.#connect = undefined;
-    for (const connection of this.#connections.values()) connection.close();
-    this.#connections.clear();
+    for (const connection of this.connections.values()) connection.close();
+    this.connections.clear();
   }
 
   #open(node: string, endpoint: string | undefined, waiting: readonly Uint8Array[] = []): void {
@@ -90,10 +87,10 @@ export class Peers {
       connection = endpoint === undefined ? undefined : this.#connect?.(node, endpoint);
     } catch (error) {
       this.#delayed.add(node);
-      if (isNew) this.#onDisconnected(node, `no socket is left for a connection to it: ${(error as Error).message}`);
+      if (isNew) this.onDisconnected(node, `no socket is left for a connection to it: ${(error as Error).message}`);
     }
     if (connection === undefined) return;
-    this.#connections.set(node, connection);
+    this.connections.set(node, connection);
     if (this.#addedLater.has(node)) connection.queueGreetings();
     for (const frame of waiting) connection.outbox.send(frame);
   }

@@ -11,28 +11,26 @@ const MAX_LOGGED_REFUSALS = 1_000;
  */
 export class RefusalLog {
   readonly #logged = new Set<string>();
-  readonly #dropCounter: DropCounter;
-  readonly #logger: Logger;
   /** The number of refusals, by reason, that an identity probe may still explain. */
   readonly #deferred = new Map<string, number>();
   #deferralTimer: ReturnType<typeof setTimeout> | undefined;
   #probedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(dropCounter: DropCounter, logger: Logger) {
-    this.#dropCounter = dropCounter;
-    this.#logger = logger;
-  }
+  constructor(
+    private readonly dropCounter: DropCounter,
+    private readonly logger: Logger,
+  ) {}
 
   /** Records a refusal. The log gets one line per combination of `reason` and `peer`, with `details` identifying the peer. */
   record(reason: string, peer = '', details?: object): void {
-    this.#dropCounter.refused(reason);
+    this.dropCounter.refused(reason);
     const line = `${reason} ${peer}`;
     if (this.#logged.has(line) || this.#logged.size >= MAX_LOGGED_REFUSALS) return;
     this.#logged.add(line);
-    logStatus(this.#logger, 'refused', `transport-zmq: refused ${reason}`, details);
+    logStatus(this.logger, 'refused', `transport-zmq: refused ${reason}`, details);
     if (this.#logged.size === MAX_LOGGED_REFUSALS)
       logStatus(
-        this.#logger,
+        this.logger,
         'refused',
         `transport-zmq: ${MAX_LOGGED_REFUSALS} refusals were logged; further ones are only counted, on status$`,
       );

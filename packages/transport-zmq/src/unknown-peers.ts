@@ -18,11 +18,8 @@ interface UnknownPeer {
  */
 export class UnknownPeers {
   readonly #peers = new Map<string, UnknownPeer>();
-  readonly #connect: Connect;
 
-  constructor(connect: Connect) {
-    this.#connect = connect;
-  }
+  constructor(private readonly connect: Connect) {}
 
   register(node: string, endpoint: string): void {
     const existing = this.#peers.get(node);
@@ -47,7 +44,7 @@ export class UnknownPeers {
     if (peer === undefined) return undefined;
     peer.idle = 0;
     try {
-      peer.connection ??= this.#connect(node, peer.endpoint);
+      peer.connection ??= this.connect(node, peer.endpoint);
     } catch {
       // Connecting failed because too many sockets are open. The next frame for this node triggers another attempt.
     }

@@ -31,17 +31,15 @@ interface Verdict {
  * connections (`zapEnforceDomain`).
  */
 export class ZapKeyAuthenticator {
-  readonly #keys: CurveKeys;
   /** Maps each public key to its node. */
   readonly #nodes: ReadonlyMap<string, string>;
-  readonly #refusals: RefusalLog;
-  readonly #logger: Logger;
 
-  constructor(keys: CurveKeys, refusals: RefusalLog, logger: Logger) {
-    this.#keys = keys;
+  constructor(
+    private readonly keys: CurveKeys,
+    private readonly refusals: RefusalLog,
+    private readonly logger: Logger,
+  ) {
     this.#nodes = new Map([...keys.nodes].flatMap(([node, keys]) => keys.map((key): [string, string] => [key, node])));
-    this.#refusals = refusals;
-    this.#logger = logger;
   }
 
   /** Binds the handler's socket, and answers requests until it is closed. Call it before binding the sockets that it guards. */
@@ -58,7 +56,7 @@ export class ZapKeyAuthenticator {
         await socket.send(this.answer(await socket.receive()));
       } catch (error) {
         if (socket.closed || (error as { code?: string }).code === 'EAGAIN') continue;
-        this.#logger.error('transport-zmq: an authentication request was lost', { error });
+        this.logger.error('transport-zmq: an authentication request was lost', { error });
         await delay(RECEIVE_RETRY_DELAY_MS, undefined, { ref: false });
       }
   }
@@ -82,22 +80,22 @@ export class ZapKeyAuthenticator {
     const why = this.#refusalReason(at, key);
     if (why === undefined) return { status: '200', text: 'OK', key };
     // A public key that is derived from the secret would let a reader of the log test guesses.
-    this.#refusals.record(`at ${SOCKET_OPTIONS[at]}: ${why}`, key, {
-      ...(!this.#keys.fromSecret && { key }),
+    this.refusals.record(`at ${SOCKET_OPTIONS[at]}: ${why}`, key, {
+      ...(!this.keys.fromSecret && { key }),
       address: address!.toString('latin1'),
     });
     return { status: '400', text: 'this key may not come in here' };
   }
 
   #refusalReason(at: ZapDomain, key: string): string | undefined {
-    if (this.#keys.fromSecret?.members.some(({ publicKey }) => publicKey === key))
+    if (this.keys.fromSecret?.members.some(({ publicKey }) => publicKey === key))
       return at === 'bind' ? undefined : 'the key of a node; nodes must connect to bind';
     const node = this.#nodes.get(key);
     if (at === 'bind') {
       if (node !== undefined) return undefined;
-      return this.#keys.clients.has(key) ? 'the key of a client; clients must connect to clientBind' : 'a key that is not in curve.nodes';
+      return this.keys.clients.has(key) ? 'the key of a client; clients must connect to clientBind' : 'a key that is not in curve.nodes';
     }
-    if (this.#keys.clients.has(key)) return undefined;
+    if (this.keys.clients.has(key)) return undefined;
     return node === undefined ? 'a key that is not in curve.clients' : `the key of node ${node}; nodes must connect to bind`;
   }
 }
