@@ -47,7 +47,6 @@ const isSame = (one: TcpTls | undefined, other: TcpTls): boolean =>
 export class CertificateReloader {
   readonly acceptsWildcard: boolean;
   readonly #read: () => TcpTls;
-  readonly #onReloadFailed: (why: string) => void;
   #last: TcpTls;
   /** The error message of the last reload, if it failed. */
   #reloadError: string | undefined;
@@ -56,9 +55,11 @@ export class CertificateReloader {
    * Throws `ConfigurationError` if the initial certificates are invalid. If later ones are invalid, `onReloadFailed` is called with the reason and
    * the previous ones stay in use.
    */
-  constructor(tlsOptions: TcpTls | (() => TcpTls), onReloadFailed: (why: string) => void) {
+  constructor(
+    tlsOptions: TcpTls | (() => TcpTls),
+    private readonly onReloadFailed: (why: string) => void,
+  ) {
     this.#read = typeof tlsOptions === 'function' ? tlsOptions : () => tlsOptions;
-    this.#onReloadFailed = onReloadFailed;
     try {
       const initial = this.#read();
       this.#last = checked(normalizePem(initial));
@@ -81,7 +82,7 @@ export class CertificateReloader {
       this.#reloadError = undefined;
     } catch (error) {
       const { message } = error as Error;
-      if (message !== this.#reloadError) this.#onReloadFailed(message);
+      if (message !== this.#reloadError) this.onReloadFailed(message);
       this.#reloadError = message;
     }
     return this.#last;

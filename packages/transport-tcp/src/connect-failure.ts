@@ -14,6 +14,9 @@ export interface ConnectFailure {
   readonly certain: boolean;
 }
 
+const definite = (reason: string, diagnosis?: ConnectionDiagnosis): ConnectFailure => ({ reason, diagnosis, certain: true });
+const indefinite = (reason: string, diagnosis: ConnectionDiagnosis): ConnectFailure => ({ reason, diagnosis, certain: false });
+
 /** Describes the remote end if a handshake with a pre-shared key has failed because of its credentials. */
 const secretMismatchOf = (error: NodeJS.ErrnoException): string | undefined => {
   if (isPlaintextPeerError(error)) return 'has no secret, but this node has one';
@@ -31,40 +34,22 @@ export const explainConnectFailure = (
   { taken, silent, credential }: { readonly taken: boolean; readonly silent: boolean; readonly credential: Credential },
 ): ConnectFailure => {
   const at = formatEndpoint(endpoint);
-  if (error instanceof WireError) return { reason: error.message, diagnosis: error.diagnosis, certain: true };
+  if (error instanceof WireError) return definite(error.message, error.diagnosis);
   if (error?.syscall === 'getaddrinfo')
-    return {
-      reason: `the host name ${JSON.stringify(endpoint.host)} of ${at} ${describeDnsError(error)}`,
-      diagnosis: { code: 'HOST_NOT_FOUND', at },
-      certain: true,
-    };
+    return definite(`the host name ${JSON.stringify(endpoint.host)} of ${at} ${describeDnsError(error)}`, { code: 'HOST_NOT_FOUND', at });
   const mismatch = credential !== 'plaintext' && 'pskCallback' in credential ? error && secretMismatchOf(error) : undefined;
-  if (mismatch !== undefined)
-    return { reason: `the peer at ${at} ${mismatch}: ${SECRET_MISMATCH_ADVICE}`, diagnosis: { code: 'SECRET_MISMATCH' }, certain: true };
+  if (mismatch !== undefined) return definite(`the peer at ${at} ${mismatch}: ${SECRET_MISMATCH_ADVICE}`, { code: 'SECRET_MISMATCH' });
   if (error !== undefined && isPlaintextPeerError(error))
-    return {
-      reason: `the peer at ${at} does not use TLS, but this node does: ${TLS_MISMATCH_ADVICE}`,
-      diagnosis: { code: 'TLS_MISMATCH' },
-      certain: true,
-    };
+    return definite(`the peer at ${at} does not use TLS, but this node does: ${TLS_MISMATCH_ADVICE}`, { code: 'TLS_MISMATCH' });
   // TLS error codes contain an underscore (CERT_HAS_EXPIRED), while OS error codes do not (ECONNRESET).
   if (error?.code?.includes('_'))
-    return {
-      reason: `no trust between this node and ${at}: ${describeTlsError(error)}`,
-      diagnosis: { code: 'TLS_UNTRUSTED' },
-      certain: true,
-    };
-  if (!taken) return { reason: `no response from ${at}`, diagnosis: { code: 'NO_RESPONSE', at }, certain: false };
-  if (silent)
-    return {
-      reason: `${at} accepts connections, but sends nothing; if it is a node, its process is suspended or overloaded`,
-      diagnosis: { code: 'HANDSHAKE_TIMEOUT', at },
-      certain: false,
-    };
+    return definite(`no trust between this node and ${at}: ${describeTlsError(error)}`, { code: 'TLS_UNTRUSTED' });
+  if (!taken) return indefinite(`no response from ${at}`, { code: 'NO_RESPONSE', at });
+  if (silent) {
+    const reason = `${at} accepts connections, but sends nothing; if it is a node, its process is suspended or overloaded`;
+    return indefinite(reason, { code: 'HANDSHAKE_TIMEOUT', at });
+  }
   const tlsHint = credential !== 'plaintext' ? '' : `. It may use TLS, which this node does not: ${TLS_MISMATCH_ADVICE}`;
-  return {
-    reason: `${at} accepts connections, but closes them before the handshake; if it is a node, check its log${tlsHint}`,
-    diagnosis: { code: 'CONNECTION_CLOSED', at },
-    certain: false,
-  };
+  const reason = `${at} accepts connections, but closes them before the handshake; if it is a node, check its log${tlsHint}`;
+  return indefinite(reason, { code: 'CONNECTION_CLOSED', at });
 };

@@ -25,6 +25,8 @@ export const isWildcard = ({ host }: Endpoint): boolean => WILDCARD_ADDRESSES.ha
 
 export const isConnectable = (endpoint: Endpoint): boolean => !isWildcard(endpoint) && endpoint.port !== 0;
 
+export const isSameEndpoint = (a: Endpoint, b: Endpoint): boolean => a.host === b.host && a.port === b.port;
+
 export const formatEndpoint = ({ host, port }: Endpoint): string => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`);
 
 /** Parses an address to connect to. Throws `SynodError` `BAD_ADDRESS`. */

@@ -21,7 +21,7 @@ const NEARBY_CONNECT_TIMEOUT_MS = 1_000;
 export class IdentityProbe {
   readonly #sockets = new Set<Socket>();
 
-  constructor(private readonly tcpTransportContext: TcpTransportContext) {}
+  constructor(private readonly context: TcpTransportContext) {}
 
   /** True if a node with this name is running at the endpoint. Uses a short timeout, to avoid waiting for machines that are gone. */
   async isUp(node: string, endpoint: Endpoint): Promise<boolean> {
@@ -34,18 +34,14 @@ export class IdentityProbe {
   /**
    * Resolves to the name of the node at an endpoint. `connectTimeoutMs` is the connect timeout in ms. Rejects with `SynodError` `NOBODY_ANSWERS`.
    */
-  async identify(
-    endpoint: Endpoint,
-    connectTimeoutMs = PROBE_TIMEOUT_MS,
-    credential = this.tcpTransportContext.credential,
-  ): Promise<string> {
+  async identify(endpoint: Endpoint, connectTimeoutMs = PROBE_TIMEOUT_MS, credential = this.context.credential): Promise<string> {
     const socket = dial(endpoint, credential);
     if (credential === 'plaintext') socket.write(prefix(HEARTBEAT_MARKER));
     this.#sockets.add(socket);
     try {
       return await this.#nameFrom(socket, endpoint, connectTimeoutMs, credential);
     } catch (error) {
-      const fallback = this.tcpTransportContext.options.keys?.fallback(credential, (error as Error).cause as Error | undefined);
+      const fallback = this.context.keys?.fallback(credential, (error as Error).cause as Error | undefined);
       if (fallback !== undefined) return this.identify(endpoint, connectTimeoutMs, fallback);
       throw error instanceof SynodError ? error : noResponseError(formatEndpoint(endpoint), (error as Error).message);
     } finally {
@@ -63,12 +59,10 @@ export class IdentityProbe {
     const reader = new FrameReader();
     return new Promise((resolve, reject) => {
       let taken = false;
-      const fail = (error?: Error, silent = false): void =>
-        reject(
-          error instanceof SynodError
-            ? error
-            : new Error(explainConnectFailure(error, endpoint, { taken, silent, credential }).reason, { cause: error }),
-        );
+      const fail = (error?: Error, silent = false): void => {
+        if (error instanceof SynodError) return reject(error);
+        reject(new Error(explainConnectFailure(error, endpoint, { taken, silent, credential }).reason, { cause: error }));
+      };
       let timer = setTimeout(() => fail(), connectTimeoutMs);
       socket.on('connect', () => {
         taken = true;
@@ -93,8 +87,8 @@ export class IdentityProbe {
 
   #nameIn(hello: Uint8Array, socket: Socket): string {
     checkRefusal(hello);
-    const { node } = readHello(hello, this.tcpTransportContext.options.cluster);
-    if (this.tcpTransportContext.options.certificates !== undefined) checkName(socket, node, this.tcpTransportContext.verifier);
+    const { node } = readHello(hello, this.context.cluster);
+    if (this.context.certificates !== undefined) checkName(socket, node, this.context.verifier);
     return node;
   }
 }

@@ -5,8 +5,8 @@ import type { ConnectionDiagnosis, Diagnosed } from '@synod/core/text';
 import type { CertificateReloader } from './certificate-reloader.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
 import { connectionKeyOf, HandshakeLimiter } from './handshake-limiter.js';
-import type { PreSharedKeys } from './pre-shared-keys.js';
 import { secretServer } from './secret-server.js';
+import type { TcpTransportContext } from './tcp-transport-context.js';
 import { describeTlsError, isPlaintextPeerError, TLS_MISMATCH_ADVICE } from './tls-errors.js';
 
 const REMEDIES: Readonly<Record<string, string>> = {
@@ -14,19 +14,6 @@ const REMEDIES: Readonly<Record<string, string>> = {
   EADDRNOTAVAIL: 'this machine has no such address; use one of its own, or 0.0.0.0',
   EACCES: 'permission denied; choose a port above 1023',
 };
-
-export interface ListenerOptions {
-  /** Max number of connections that have not been admitted yet. */
-  readonly maxHandshakes: number;
-  readonly certificates: CertificateReloader | undefined;
-  readonly keys: PreSharedKeys | undefined;
-  /** TLS handshake timeout in ms. */
-  readonly handshakeTimeoutMs: number;
-  /** Called with each new connection, after its TLS handshake. The socket may be evicted until `admit` is called. */
-  readonly accept: (socket: Socket, admit: () => void) => void;
-  /** Called with the reason whenever a connection is refused. */
-  readonly refused: (reason: string, diagnosis?: ConnectionDiagnosis) => void;
-}
 
 /** A node's listening socket. */
 export class Listener {
@@ -44,16 +31,24 @@ export class Listener {
     return this.server.address() as AddressInfo;
   }
 
-  /** Starts listening. On failure, rejects with `SynodError` `BIND_FAILED` and leaves nothing open. */
-  static async open(endpoint: Endpoint, options: ListenerOptions): Promise<Listener> {
-    const { maxHandshakes, certificates, keys, refused } = options;
+  /**
+   * Starts listening. `onConnection` is called after the TLS handshake. The socket counts towards `maxHandshakes`, and may be evicted, until
+   * `admit` is called. On failure, rejects with `SynodError` `BIND_FAILED` and leaves nothing open.
+   */
+  static async open(
+    endpoint: Endpoint,
+    context: TcpTransportContext,
+    maxHandshakes: number,
+    onConnection: (socket: Socket, admit: () => void) => void,
+  ): Promise<Listener> {
+    const { certificates, keys, recordRefusal } = context;
     const handshaking = new Set<string>();
     const limiter = new HandshakeLimiter(maxHandshakes, (key, address) => {
       handshaking.delete(key);
-      refused(`from ${address}: its handshake was the oldest of ${maxHandshakes} unfinished ones`);
+      recordRefusal(`from ${address}: its handshake was the oldest of ${maxHandshakes} unfinished ones`);
     });
-    const accept = (socket: Socket): void => options.accept(socket, () => limiter.release(socket));
-    const secure = certificates ? secureServer(certificates, options, handshaking, accept) : keys && secretServer(keys, options, accept);
+    const accept = (socket: Socket): void => onConnection(socket, () => limiter.release(socket));
+    const secure = certificates ? secureServer(certificates, context, handshaking, accept) : keys && secretServer(keys, context, accept);
     const server = secure ?? createServer({ noDelay: true }, accept);
     server.prependListener('connection', (socket: Socket) => limiter.add(socket));
     const port = new Listener(server);
@@ -68,7 +63,7 @@ export class Listener {
       server.listen({ port: number, exclusive: true, ...(host !== '*' && { host }) }, bound);
     });
     // Once the server is listening, an error such as too many open files affects only one connection, so report it as a refusal.
-    server.on('error', (error) => refused(`a connection: ${error.message}`));
+    server.on('error', (error) => recordRefusal(`a connection: ${error.message}`));
     return port;
   }
 
@@ -87,12 +82,12 @@ const handshakeFailure = (error: Error): Diagnosed<ConnectionDiagnosis> =>
 /** `handshaking` holds the keys of the connections in a TLS handshake, because a closed TLS socket does not report its address. */
 const secureServer = (
   certificates: CertificateReloader,
-  { handshakeTimeoutMs, refused }: ListenerOptions,
+  { handshakeTimeoutMs, recordRefusal }: TcpTransportContext,
   handshaking: Set<string>,
   accept: (socket: Socket) => void,
 ): Server => {
   const refuse = (socket: TLSSocket, { text, diagnosis }: Diagnosed<ConnectionDiagnosis>): void => {
-    refused(`from ${socket.remoteAddress}: ${text}`, diagnosis);
+    recordRefusal(`from ${socket.remoteAddress}: ${text}`, diagnosis);
     socket.destroy();
   };
   let active = certificates.current();
@@ -113,7 +108,8 @@ const secureServer = (
     const [key, { remoteAddress = 'an unknown address' }] = [connectionKeyOf(socket), socket];
     handshaking.add(key);
     socket.once('close', () => {
-      if (handshaking.delete(key) && server.listening) refused(`from ${remoteAddress}: it closed the connection during the TLS handshake`);
+      if (handshaking.delete(key) && server.listening)
+        recordRefusal(`from ${remoteAddress}: it closed the connection during the TLS handshake`);
     });
   });
   server.on('tlsClientError', (error, socket) => {

@@ -1,6 +1,6 @@
-import { DROP_REASONS, logStatus, type TransportStatus } from '@synod/core/transport';
+import { DROP_REASONS, logStatus } from '@synod/core/transport';
 import { type ConnectFailure, explainConnectFailure } from './connect-failure.js';
-import { Connection } from './connection.js';
+import { Connection, type ConnectionEvents } from './connection.js';
 import { type Credential, dial } from './dial.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
 import type { TcpTransportContext } from './tcp-transport-context.js';
@@ -27,11 +27,6 @@ const DEFINITE_FAILURE_TTL_MS = 10_000;
  */
 const UNREACHABLE_AFTER_MS = 2_000;
 
-export interface PeerEvents {
-  status(status: TransportStatus): void;
-  frame(frame: Uint8Array, connection: Connection): void;
-}
-
 /** The outbound connection to a known node. Reconnects with backoff whenever the connection is lost. */
 export class Peer {
   /** The connection attempt in progress, or the connection that it established. */
@@ -55,8 +50,8 @@ export class Peer {
   constructor(
     private readonly node: string,
     readonly endpoint: Endpoint,
-    private readonly tcpTransportContext: TcpTransportContext,
-    private readonly events: PeerEvents,
+    private readonly context: TcpTransportContext,
+    private readonly onFrame: ConnectionEvents['frame'],
   ) {}
 
   get connected(): boolean {
@@ -64,7 +59,7 @@ export class Peer {
   }
 
   /** Connects immediately, unless already connected or connecting. */
-  dial(credential: Credential = this.tcpTransportContext.credential): void {
+  dial(credential: Credential = this.context.credential): void {
     if (this.#dialled !== undefined || this.#closed) return;
     clearTimeout(this.#redialTimer);
     const socket = dial(this.endpoint, credential);
@@ -72,13 +67,13 @@ export class Peer {
     socket.once('connect', () => {
       taken = true;
     });
-    const connection = new Connection(socket, `at ${this.node}`, this.tcpTransportContext, {
+    const connection = new Connection(socket, `at ${this.node}`, this.context, {
       hello: ({ node, supportsInstances = false }) => {
         if (node !== this.node) throw new WireError(`node ${node} is at ${formatEndpoint(this.endpoint)}; check the address`);
-        this.tcpTransportContext.options.clientInstance?.recordServer(node, supportsInstances);
+        this.context.clientInstance?.recordServer(node, supportsInstances);
         this.#onConnected(connection);
       },
-      frame: this.events.frame,
+      frame: this.onFrame,
       closed: (cause) => this.#onClosed(cause, credential, taken, connection.hasTimedOut),
     });
     this.#dialled = connection;
@@ -90,13 +85,13 @@ export class Peer {
    */
   send(frame: Frame): boolean {
     if (this.#connection !== undefined) return this.#connection.send(frame);
-    const { limits, tally } = this.tcpTransportContext.options;
+    const { limits, streams } = this.context;
     this.#waiting.push(frame);
     this.#waitingBytes += frame.length;
     let count = 0;
     for (; this.#waiting.length > Math.min(MAX_DISCONNECTED_FRAMES, limits.queueFrames) || this.#waitingBytes > limits.queueBytes; count++)
       this.#waitingBytes -= this.#waiting.shift()!.length;
-    if (count > 0) tally.dropped(this.node, DROP_REASONS.notConnected, count);
+    if (count > 0) streams.tally.dropped(this.node, DROP_REASONS.notConnected, count);
     return true;
   }
 
@@ -114,7 +109,7 @@ export class Peer {
     this.#failingSince = undefined;
     this.#reportedReason = undefined;
     this.#definiteFailureAt = Number.NEGATIVE_INFINITY;
-    this.events.status({ status: 'connected', node: this.node });
+    this.context.streams.reportStatus({ status: 'connected', node: this.node });
     for (const frame of this.#waiting.splice(0)) connection.send(frame);
     this.#waitingBytes = 0;
   }
@@ -124,11 +119,11 @@ export class Peer {
     const wasConnected = this.connected;
     this.#dialled = undefined;
     this.#connection = undefined;
-    const fallback = wasConnected ? undefined : this.tcpTransportContext.options.keys?.fallback(credential, cause);
+    const fallback = wasConnected ? undefined : this.context.keys?.fallback(credential, cause);
     if (fallback !== undefined) return this.dial(fallback);
     this.limitReason = cause instanceof WireError && cause.diagnosis?.code === 'TOO_MANY_CLIENTS' ? cause.message : undefined;
     if (wasConnected)
-      this.events.status({
+      this.context.streams.reportStatus({
         status: 'disconnected',
         node: this.node,
         ...(cause instanceof WireError && { reason: cause.message, ...(cause.diagnosis && { diagnosis: cause.diagnosis }) }),
@@ -154,8 +149,7 @@ export class Peer {
     else if (now - this.#failingSince < UNREACHABLE_AFTER_MS || now - this.#definiteFailureAt < DEFINITE_FAILURE_TTL_MS) return;
     if (reason === this.#reportedReason) return;
     this.#reportedReason = reason;
-    if (certain)
-      logStatus(this.tcpTransportContext.options.logger, 'disconnected', `transport-tcp: cannot connect to ${this.node}: ${reason}`);
-    this.events.status({ status: 'disconnected', node: this.node, reason, ...(diagnosis && { diagnosis }) });
+    if (certain) logStatus(this.context.logger, 'disconnected', `transport-tcp: cannot connect to ${this.node}: ${reason}`);
+    this.context.streams.reportStatus({ status: 'disconnected', node: this.node, reason, ...(diagnosis && { diagnosis }) });
   }
 }

@@ -1,7 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createSecureServer } from 'node:tls';
-import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { PreSharedKeys } from './pre-shared-keys.js';
+import type { TcpTransportContext } from './tcp-transport-context.js';
 import { describeTlsError, SECRET_MISMATCH_ADVICE, startsTlsHandshake } from './tls-errors.js';
 import { writeRefusal } from './wire.js';
 
@@ -16,25 +16,22 @@ const MISMATCH = { code: 'SECRET_MISMATCH' } as const;
 /** Creates the server of a node that has a secret. The first bytes of a connection show whether it uses TLS. */
 export const secretServer = (
   keys: PreSharedKeys,
-  {
-    handshakeTimeoutMs,
-    refused,
-  }: { readonly handshakeTimeoutMs: number; readonly refused: (reason: string, diagnosis?: ConnectionDiagnosis) => void },
+  { handshakeTimeoutMs, recordRefusal }: TcpTransportContext,
   accept: (socket: Socket) => void,
 ): Server => {
   const secure = createSecureServer({ ...keys.serverOptions, handshakeTimeout: handshakeTimeoutMs }, accept);
   secure.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
     const from = `from ${socket.remoteAddress ?? 'an unknown address'}`;
     if (error.code?.startsWith('ERR_SSL_'))
-      refused(`${from}: it has another secret, or uses certificates: ${SECRET_MISMATCH_ADVICE}`, MISMATCH);
-    else if (error.code !== 'ECONNRESET') refused(`${from}: the TLS handshake failed: ${describeTlsError(error)}`);
+      recordRefusal(`${from}: it has another secret, or uses certificates: ${SECRET_MISMATCH_ADVICE}`, MISMATCH);
+    else if (error.code !== 'ECONNRESET') recordRefusal(`${from}: the TLS handshake failed: ${describeTlsError(error)}`);
     socket.destroy();
   });
 
   const onPlaintext = (socket: Socket, why: string): void => {
     if (keys.admitsPlaintext) accept(socket);
     else {
-      refused(`from ${socket.remoteAddress}: ${why}, but this node has one: ${SECRET_MISMATCH_ADVICE}`, MISMATCH);
+      recordRefusal(`from ${socket.remoteAddress}: ${why}, but this node has one: ${SECRET_MISMATCH_ADVICE}`, MISMATCH);
       socket.end(writeRefusal(`it requires a secret, but this node has none: ${SECRET_MISMATCH_ADVICE}`, MISMATCH));
       const timer = setTimeout(() => socket.destroy(), handshakeTimeoutMs);
       socket.once('close', () => clearTimeout(timer));

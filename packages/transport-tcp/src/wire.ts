@@ -102,28 +102,24 @@ export interface Hello {
   readonly acceptsFragments?: boolean;
   /** True if the sender accepts a client's `instance`. */
   readonly supportsInstances?: boolean;
-  /** True if the sender understands a refusal in place of the hello. Otherwise a node of 0.13 sends none. */
-  readonly readsRefusals?: boolean;
   /** The name of this process among the clients that share the certificate of `node`. */
   readonly instance?: string | undefined;
 }
 
 const FRAGMENTS_CAPABILITY = 'parts';
 const INSTANCES_CAPABILITY = 'instances';
+/** Every client understands a refusal in place of the hello. Unless it says so, a node of 0.13 sends none. */
 const REFUSALS_CAPABILITY = 'refusals';
 
 /**
  * Encodes the handshake message: one line each for the protocol version, the node name and its kind (node or client), then the cluster
  * name. Later versions may append words to the kind line.
  */
-export const writeHello = (
-  { node, kind, acceptsFragments, supportsInstances, readsRefusals, instance }: Hello,
-  cluster: string,
-): Uint8Array => {
+export const writeHello = ({ node, kind, acceptsFragments, supportsInstances, instance }: Hello, cluster: string): Uint8Array => {
   const capabilities = [
     acceptsFragments && FRAGMENTS_CAPABILITY,
     supportsInstances && INSTANCES_CAPABILITY,
-    readsRefusals && REFUSALS_CAPABILITY,
+    kind === 'client' && REFUSALS_CAPABILITY,
   ];
   const words = [kind, ...capabilities, instance].filter(Boolean);
   const hello = Buffer.from(`${VERSION}\n${node}\n${words.join(' ')}\n${cluster}`);
@@ -153,7 +149,6 @@ export const readHello = (hello: Uint8Array, cluster: string): Hello => {
     kind: what === 'client' ? 'client' : 'node',
     ...(more.includes(FRAGMENTS_CAPABILITY) && { acceptsFragments: true }),
     ...(more.includes(INSTANCES_CAPABILITY) && { supportsInstances: true }),
-    ...(more.includes(REFUSALS_CAPABILITY) && { readsRefusals: true }),
     ...(instance !== undefined && { instance }),
   };
 };
