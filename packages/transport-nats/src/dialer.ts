@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@nats-io/transport-node';
-import { ConfigurationError, randomBelow, SynodError, systemRandom } from '@synod/core';
+import { ConfigurationError, errorFrom, randomBelow, SynodError, systemRandom } from '@synod/core';
 import { DnsResolver, describeDnsError } from '@synod/core/transport';
 import {
   abandon,
@@ -90,9 +90,6 @@ export const adviceFor = (failures: readonly Failure[], servers: string): string
  * handling of a stalled server and of buffered frames cannot be configured.
  */
 export class Dialer {
-  readonly #serverAccess: ServerAccess;
-  readonly #name: string;
-  readonly #isClient: boolean;
   readonly #random = systemRandom();
   /** Servers advertised by the most recently connected server. */
   #advertisedServers: readonly string[] = [];
@@ -103,15 +100,15 @@ export class Dialer {
   #rounds = 0;
 
   /** `name` is the connection name that the server displays. */
-  constructor(serverAccess: ServerAccess, name: string, isClient = false) {
-    this.#isClient = isClient;
-    this.#serverAccess = serverAccess;
-    this.#name = name;
-  }
+  constructor(
+    private readonly serverAccess: ServerAccess,
+    private readonly name: string,
+    private readonly isClient = false,
+  ) {}
 
   /** The configured servers, as a comma-separated list. */
   get servers(): string {
-    return this.#serverAccess.servers.join(', ');
+    return this.serverAccess.servers.join(', ');
   }
 
   /** Records the other NATS servers that the connected server advertises, as fallbacks in case the configured ones go down. */
@@ -121,7 +118,7 @@ export class Dialer {
 
   /** With `requireLogin`, throws if any configured server is open, because it forwards to the others. Skips those that do not answer. */
   async checkServers(signal: AbortSignal): Promise<void> {
-    const { servers, tls, requireLogin } = this.#serverAccess;
+    const { servers, tls, requireLogin } = this.serverAccess;
     if (!requireLogin || servers.length === 1) return;
     const greetingOf = async (server: string): Promise<string> =>
       probe(server, tls?.handshakeFirst ? await tlsFor(tls, hostAndPort(server).host, []) : undefined, CHECK_TIMEOUT_MS, signal);
@@ -141,7 +138,7 @@ export class Dialer {
       const failures: Failure[] = [];
       const found = await this.#race(this.#candidates(), signal, failures);
       if (found !== undefined) return found;
-      isSurplus = this.#isClient && failures.some(({ error }) => error instanceof ConnectionLimitError);
+      isSurplus = this.isClient && failures.some(({ error }) => error instanceof ConnectionLimitError);
       if (!signal.aborted) onRoundFailed(failures);
     }
     return undefined;
@@ -191,7 +188,7 @@ export class Dialer {
           }
         } catch (thrown) {
           this.#failed.add(server);
-          failures.push({ server, error: errorOf(thrown) });
+          failures.push({ server, error: errorFrom(thrown) });
         }
         clearTimeout(headStart);
         pending--;
@@ -202,7 +199,7 @@ export class Dialer {
   }
 
   async #connect(target: Required<Target>, signal: AbortSignal, onGreeting: () => void): Promise<NatsConnection> {
-    const { tls, requireLogin, ...serverAccess } = this.#serverAccess;
+    const { tls, requireLogin, ...serverAccess } = this.serverAccess;
     const { host } = hostAndPort(target.server);
     const at = endpointOf(target);
     const aliases = this.#aliasesOf(target.server);
@@ -218,7 +215,7 @@ export class Dialer {
       ...serverAccess,
       ...secure,
       servers: [at],
-      name: this.#name,
+      name: this.name,
       noEcho: true,
       reconnect: false,
       timeout: CONNECT_TIMEOUT_MS,
@@ -234,7 +231,7 @@ export class Dialer {
 
   /** Servers advertise IP addresses, which certificates rarely list. Such a server may present a configured host name instead. */
   #aliasesOf(server: string): readonly string[] {
-    const { servers } = this.#serverAccess;
+    const { servers } = this.serverAccess;
     if (servers.includes(server) || isIP(hostAndPort(server).host) === 0) return [];
     return servers.map((each) => hostAndPort(each).host).filter((host) => isIP(host) === 0);
   }
@@ -259,8 +256,8 @@ export class Dialer {
    * may be unreachable or untrusted.
    */
   #candidates(): Target[] {
-    const rank = (server: string): number => (this.#failed.has(server) ? 2 : 0) + (this.#serverAccess.servers.includes(server) ? 0 : 1);
-    const order = [...new Set([...this.#serverAccess.servers, ...this.#advertisedServers])];
+    const rank = (server: string): number => (this.#failed.has(server) ? 2 : 0) + (this.serverAccess.servers.includes(server) ? 0 : 1);
+    const order = [...new Set([...this.serverAccess.servers, ...this.#advertisedServers])];
     for (const server of this.#failed) if (!order.includes(server)) this.#failed.delete(server);
     return this.#shuffled(order)
       .sort((one, other) => rank(one) - rank(other))
@@ -291,5 +288,3 @@ const throwExplained = async (error: unknown, at: string, signal: AbortSignal): 
 
 const endpointOf = ({ server, address }: Required<Target>): string =>
   `${isIP(address) === 6 ? `[${address}]` : address}:${hostAndPort(server).port}`;
-
-const errorOf = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)));

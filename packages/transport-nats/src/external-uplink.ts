@@ -18,14 +18,15 @@ const SHUTDOWN_GRACE_MS = 15_000;
  */
 export class ExternalUplink implements Uplink {
   readonly link: NodeConnection;
-  readonly #context: UplinkContext;
   readonly #timers = new Subscription();
   #isSilent = false;
   /** The reported reason why the node cannot receive. */
   #problem: string | undefined;
 
-  constructor(context: UplinkContext, connection: NatsConnection) {
-    this.#context = context;
+  constructor(
+    private readonly context: UplinkContext,
+    connection: NatsConnection,
+  ) {
     this.link = new NodeConnection(connection, context);
   }
 
@@ -34,7 +35,7 @@ export class ExternalUplink implements Uplink {
    */
   async start(): Promise<void> {
     const { link } = this;
-    const { signal, self, reportStatus } = this.#context;
+    const { signal, self, reportStatus } = this.context;
     try {
       await this.#flushWithRetry();
       if (await link.isIdTaken()) throw duplicateNodeError(self, link);
@@ -47,13 +48,13 @@ export class ExternalUplink implements Uplink {
     }
     reportStatus(listeningStatus(link));
     link.watchStatus((state) => this.#onStateChange(state));
-    const ticks = silentTicks$(link.connection, this.#context.limits.heartbeat).subscribe((count) => this.#onTick(count));
+    const ticks = silentTicks$(link.connection, this.context.limits.heartbeat).subscribe((count) => this.#onTick(count));
     this.#timers.add(ticks);
     void link.connection.closed().then((cause) => {
       ticks.unsubscribe();
       this.#reportState();
       const graceMs = cause instanceof Error ? 0 : SHUTDOWN_GRACE_MS;
-      const timer = setTimeout(() => this.#context.fail(closedWhileRunningError(cause)), graceMs);
+      const timer = setTimeout(() => this.context.fail(closedWhileRunningError(cause)), graceMs);
       // A program may end by closing its connection, without stopping the transport.
       if (graceMs > 0) timer.unref();
       this.#timers.add(() => clearTimeout(timer));
@@ -77,9 +78,8 @@ export class ExternalUplink implements Uplink {
       try {
         return await this.link.flush();
       } catch (error) {
-        if (this.#context.signal.aborted || error instanceof SynodError) throw error;
-        if (!isReported)
-          this.#context.reportStatus({ status: 'unreachable', at: connection.getServer(), reason: (error as Error).message });
+        if (this.context.signal.aborted || error instanceof SynodError) throw error;
+        if (!isReported) this.context.reportStatus({ status: 'unreachable', at: connection.getServer(), reason: (error as Error).message });
         await delay(POLL_INTERVAL_MS);
       }
     }
@@ -99,12 +99,11 @@ export class ExternalUplink implements Uplink {
   #onStateChange(state: LinkStateChange): void {
     if (state === 'online') this.#isSilent = false;
     this.#reportState();
-    if (state !== 'online') return;
-    warnOfDuplicate(this.#context, this.link);
+    if (state === 'online') warnOfDuplicate(this.context, this.link);
   }
 
   #reportState(): void {
-    const { signal, logger, reportStatus } = this.#context;
+    const { signal, logger, reportStatus } = this.context;
     const reason = this.#currentProblem();
     if (reason === this.#problem || signal.aborted) return;
     this.#problem = reason;

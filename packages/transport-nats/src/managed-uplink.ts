@@ -10,13 +10,13 @@ import { duplicateNodeError, listeningStatus, type Uplink, type UplinkContext, w
 /** Time in ms after which a connection counts as stable. Losing a stable connection triggers an immediate reconnect. */
 const STABLE_CONNECTION_MS = 1_000;
 
-type Time = 'first' | 'again';
+type Phase = 'first' | 'again';
 
 /**
  * Prepares a new connection to receive this node's frames. On the first connection, throws if another node has this id; after a reconnect,
  * only logs that.
  */
-const openForNode = async (context: UplinkContext, link: NodeConnection, phase: Time): Promise<void> => {
+const openForNode = async (context: UplinkContext, link: NodeConnection, phase: Phase): Promise<void> => {
   // Answer duplicate-id checks before sending this node's own, so that two nodes that start at once see each other. This is safe because
   // the connection does not echo its own messages.
   link.answerPresenceRequests();
@@ -31,7 +31,6 @@ export class ManagedUplink implements Uplink {
   link: NodeConnection | undefined;
   /** A second connection for receiving broadcasts, including this node's own, which the main connection does not echo. */
   #broadcastUplink: ManagedUplink | undefined;
-  readonly #context: UplinkContext;
   readonly #dialer: Dialer;
   #reconnectLoop: Promise<void> | undefined;
   /** The problems reported since the last connection, used to suppress repeats. */
@@ -39,12 +38,11 @@ export class ManagedUplink implements Uplink {
 
   /** `name` labels the connection on the NATS server. `open` prepares each new connection, by default to receive this node's frames. */
   constructor(
-    context: UplinkContext,
+    private readonly context: UplinkContext,
     private readonly serverAccess: ServerAccess,
     private readonly name: string,
-    private readonly open: (link: NodeConnection, phase: Time) => Promise<void> = (link, phase) => openForNode(context, link, phase),
+    private readonly open: (link: NodeConnection, phase: Phase) => Promise<void> = (link, phase) => openForNode(context, link, phase),
   ) {
-    this.#context = context;
     this.#dialer = new Dialer(serverAccess, name, context.isClient);
   }
 
@@ -52,7 +50,7 @@ export class ManagedUplink implements Uplink {
    * Retries until a server is reachable. Rejects if the server denies access, or another node has this id.
    */
   async start(): Promise<void> {
-    await this.#dialer.checkServers(this.#context.signal);
+    await this.#dialer.checkServers(this.context.signal);
     const monitor = await this.#connect('first');
     if (monitor !== undefined) this.#reconnectLoop = this.#stayConnected(monitor);
   }
@@ -63,13 +61,13 @@ export class ManagedUplink implements Uplink {
       onFirstStatus = resolve;
     });
     // Silence the broadcast connection's logs and status reports, since the main connection already reports server changes.
-    const context: UplinkContext = { ...this.#context, logger: { ...silentLogger }, reportStatus: onFirstStatus };
+    const context: UplinkContext = { ...this.context, logger: { ...silentLogger }, reportStatus: onFirstStatus };
     const broadcastUplink = new ManagedUplink(context, this.serverAccess, `${this.name} broadcasts`, async (link) => {
       link.subscribeToBroadcasts();
       await link.flush();
     });
     this.#broadcastUplink = broadcastUplink;
-    broadcastUplink.#reconnectLoop = broadcastUplink.#connectInBackground();
+    broadcastUplink.#reconnectLoop = broadcastUplink.#connect('again').then((monitor) => broadcastUplink.#stayConnected(monitor));
     await Promise.race([firstStatus, broadcastUplink.#reconnectLoop]);
   }
 
@@ -77,10 +75,6 @@ export class ManagedUplink implements Uplink {
   async stop(): Promise<void> {
     await Promise.all([this.link?.close(), this.#broadcastUplink?.stop()]);
     await this.#reconnectLoop;
-  }
-
-  async #connectInBackground(): Promise<void> {
-    await this.#stayConnected(await this.#connect('again'));
   }
 
   async #stayConnected(first: ServerMonitor | undefined): Promise<void> {
@@ -97,13 +91,13 @@ export class ManagedUplink implements Uplink {
    * Connects to a NATS server, unless there is a `replacement`, and sets up the subscriptions, retrying as needed. Returns undefined if the
    * transport stops.
    */
-  async #connect(phase: Time, replacement?: NatsConnection): Promise<ServerMonitor | undefined> {
-    const { signal, reportStatus } = this.#context;
+  async #connect(phase: Phase, replacement?: NatsConnection): Promise<ServerMonitor | undefined> {
+    const { signal, reportStatus } = this.context;
     for (let next = replacement; ; ) {
       const connection = next ?? (await this.#dialer.dial(signal, (failures) => this.#onRoundFailed(phase, failures)));
       if (connection === undefined) return undefined;
-      const link = new NodeConnection(connection, this.#context);
-      const monitor = new ServerMonitor(link, this.#dialer, this.#context);
+      const link = new NodeConnection(connection, this.context);
+      const monitor = new ServerMonitor(link, this.#dialer, this.context);
       this.#dialer.setAdvertisedServers(connection.info?.connect_urls);
       link.watchStatus((change) => {
         if (change === 'updated') this.#dialer.setAdvertisedServers(connection.info?.connect_urls);
@@ -133,18 +127,19 @@ export class ManagedUplink implements Uplink {
     }
   }
 
-  #onRoundFailed(phase: Time, failures: readonly Failure[]): void {
-    if (phase === 'first') for (const failure of failures) throwIfAny(permanentErrorOf(failure));
+  #onRoundFailed(phase: Phase, failures: readonly Failure[]): void {
+    const permanent = phase === 'first' ? failures.map(permanentErrorOf).find(Boolean) : undefined;
+    if (permanent !== undefined) throw permanent;
     const reasons = failures.map(({ server, error }) => `${server}: ${describeError(error)}`).sort();
     const [at, reason] = [this.#dialer.servers, [...new Set(reasons)].join('; ')];
     this.#reportUnreachable(at, reason, `waiting for a NATS server: ${reason}. ${adviceFor(failures, at)}`);
   }
 
   #reportUnreachable(at: string, reason: string, problem = `reconnecting, after using ${at}: ${reason}`): void {
-    if (this.#context.signal.aborted || this.#problems.has(problem)) return;
+    if (this.context.signal.aborted || this.#problems.has(problem)) return;
     this.#problems.add(problem);
-    this.#context.reportStatus({ status: 'unreachable', at, reason });
-    const { logger } = this.#context;
+    this.context.reportStatus({ status: 'unreachable', at, reason });
+    const { logger } = this.context;
     const sentence = `transport-nats: ${problem}`;
     logStatus(logger, 'unreachable', sentence);
     // If no logger is configured and the node is still starting, emit a process warning. The application cannot subscribe to node events
@@ -154,7 +149,3 @@ export class ManagedUplink implements Uplink {
 }
 
 const describeError = ({ message }: Error): string => (message.includes('ECONNREFUSED') ? 'connection refused (ECONNREFUSED)' : message);
-
-const throwIfAny = (error: Error | undefined): void => {
-  if (error !== undefined) throw error;
-};

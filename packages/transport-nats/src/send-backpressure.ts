@@ -9,17 +9,16 @@ const FRAME_OVERHEAD_BYTES = 32;
  * sent before its PING.
  */
 export class SendBackpressure {
-  readonly #flush: () => Promise<void>;
-  readonly #maxBytes: number;
   readonly #pingIntervalBytes: number;
   #bytes = 0;
   /** Bytes passed to the NATS client since the last PING. The reply to the next PING confirms them. */
   #bytesSincePing = 0;
 
   /** `flush` sends a PING to the NATS server and resolves on the reply. `maxBytes` limits the bytes that the server has not confirmed. */
-  constructor(flush: () => Promise<void>, maxBytes: number) {
-    this.#flush = flush;
-    this.#maxBytes = maxBytes;
+  constructor(
+    private readonly flush: () => Promise<void>,
+    private readonly maxBytes: number,
+  ) {
     this.#pingIntervalBytes = Math.min(PING_INTERVAL_BYTES, maxBytes / 4);
   }
 
@@ -28,7 +27,7 @@ export class SendBackpressure {
    * earlier frames and frees their space.
    */
   hasCapacity(frame: Uint8Array): boolean {
-    if (this.#bytes + frame.length <= this.#maxBytes) return true;
+    if (this.#bytes + frame.length <= this.maxBytes) return true;
     if (this.#bytesSincePing > 0) this.#ping();
     return false;
   }
@@ -44,7 +43,7 @@ export class SendBackpressure {
     const size = this.#bytesSincePing;
     this.#bytesSincePing = 0;
     // Ignore a failed PING: the connection was lost, and its count of unconfirmed bytes is then discarded.
-    this.#flush().then(
+    this.flush().then(
       () => {
         this.#bytes -= size;
       },
