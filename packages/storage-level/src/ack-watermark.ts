@@ -1,11 +1,11 @@
+import { awaitLast } from '@synod/core/storage';
 import { Manifest, type ManifestLocation, type Steps, sequence } from '@synod/storage-file/internal';
-import { lastValueFrom } from 'rxjs';
 import type { CheckpointHead } from './key-layout.js';
 
 /** Max time in ms from an append until the watermark includes it. Saving it first would double the syncs of every append. */
 const SAVE_DELAY_MS = 100;
 
-const runSteps = <T>(steps: () => Steps<T>): Promise<T> => lastValueFrom(sequence(steps));
+export const runSteps = <T>(steps: () => Steps<T>): Promise<T> => awaitLast(sequence(steps));
 
 /** How far the database has been written. Both numbers only grow. */
 export interface Progress {
@@ -34,7 +34,7 @@ export class AckWatermark {
 
   /** Opens the watermark's file. Returns undefined if it is missing or corrupt. */
   static async open(manifestLocation: ManifestLocation): Promise<AckWatermark | undefined> {
-    const names = await lastValueFrom(manifestLocation.disk.list() as ReturnType<typeof sequence<readonly string[]>>);
+    const names = await awaitLast(manifestLocation.disk.list());
     const manifest = await runSteps(() => Manifest.open<Progress>(manifestLocation, names));
     return manifest && new AckWatermark(manifest);
   }

@@ -1,5 +1,5 @@
-import { StorageError } from '@synod/core';
 import type { StorageIdentity } from '@synod/core/storage';
+import { checkOwner, unknownFormatError } from '@synod/storage-file/internal';
 import { corruptIdentityError } from './errors.js';
 import { type Database, DURABLE, FORMAT, IDENTITY, POSITION, type Put, put, sealJson, unsealJson } from './key-layout.js';
 
@@ -45,16 +45,7 @@ export const identify = async (
   }
   const found = unsealJson<IdentityRecord>(IDENTITY, bytes);
   if (found === undefined) throw corruptIdentityError(directory, `${IDENTITY} is damaged`);
-  if (found.format > FORMAT)
-    throw new StorageError(
-      'UNKNOWN_FORMAT',
-      `${directory} is in storage format ${found.format}, and this version of Synod reads formats up to ${FORMAT}; run the version that wrote it, or a later one`,
-    );
-  if (found.cluster !== cluster || found.node !== node)
-    throw new StorageError(
-      'FOREIGN_STORAGE',
-      `${directory} holds the data of node "${found.node}" of cluster "${found.cluster}", but was opened by node "${node}" of cluster "${cluster}". ` +
-        `If the configuration is wrong, use that of "${found.node}" of "${found.cluster}". If the directory is wrong, use that of "${node}" of "${cluster}", or an empty one if that node is new`,
-    );
+  if (found.format > FORMAT) throw unknownFormatError(directory, found.format, FORMAT);
+  checkOwner(directory, found, { cluster, node });
   return { generation: found.generation, isOldFormat: found.format < FORMAT };
 };

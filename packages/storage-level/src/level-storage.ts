@@ -1,10 +1,21 @@
-import { StoppedError, StorageError } from '@synod/core';
+import { StorageError } from '@synod/core';
 import { IS_NEW } from '@synod/core/internal';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
-import { type Attempt, DiskSpaceBudget, SMALL, type Steps, sequence, UnsyncedRecords, wait } from '@synod/storage-file/internal';
-import { asyncScheduler, firstValueFrom, from, lastValueFrom, throwError, timeout } from 'rxjs';
-import { AckWatermark, progressOf } from './ack-watermark.js';
-import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, storageFailed } from './errors.js';
+import {
+  type Attempt,
+  batchTooLargeError,
+  DiskSpaceBudget,
+  invalidCheckpointError,
+  Lifecycle,
+  notOpenError,
+  SMALL,
+  UnsyncedRecords,
+  wait,
+  withCloseTimeout,
+} from '@synod/storage-file/internal';
+import { asyncScheduler, firstValueFrom, lastValueFrom } from 'rxjs';
+import { AckWatermark, progressOf, runSteps } from './ack-watermark.js';
+import { corruptLogError, toStorageError } from './errors.js';
 import { identify, upgrade } from './identity.js';
 import {
   allChunks,
@@ -42,8 +53,6 @@ const COMPACTION_HEADROOM_BYTES = 8 << 20;
 /** Checkpoint chunks are written in batches of about this many bytes, and other work runs between batches. */
 const CHUNK_BATCH_BYTES = 256 << 10;
 
-const runSteps = (steps: () => Steps<unknown>): Promise<unknown> => lastValueFrom(sequence(steps), { defaultValue: undefined });
-
 /**
  * Stores records and checkpoints in LevelDB. One `append` is one batch, and one sync of LevelDB's log.
  *
@@ -57,20 +66,21 @@ const runSteps = (steps: () => Steps<unknown>): Promise<unknown> => lastValueFro
 export class LevelStorage implements Storage {
   readonly capabilities: StorageCapabilities = { durable: true };
   readonly #options: Required<LevelStorageOptions>;
+  readonly #lifecycle: Lifecycle;
   readonly #running = new Set<Promise<unknown>>();
   #database: Database | undefined;
   #directory: LockedDirectory | undefined;
   #ackWatermark: AckWatermark | undefined;
-  #diskSpaceBudget: DiskSpaceBudget<{ check: () => void }> | undefined;
+  #diskSpaceBudget: DiskSpaceBudget | undefined;
   #state: Omit<RecoveredState, 'roles' | 'sizes'> = { position: 0, counts: new Map(), heads: new Map(), nextNumber: 0 };
   readonly #compaction = new RangeCompactor(({ gte, lt }) => this.#run(() => this.#db.compactRange(gte, lt)));
   #unsynced: UnsyncedRecords | undefined;
-  #failure: Error | undefined;
   #closed: Promise<void> | undefined;
 
   /** Throws `ConfigurationError` (`BAD_OPTION`) for invalid options. */
   constructor(options: LevelStorageOptions) {
     this.#options = withDefaults(options);
+    this.#lifecycle = new Lifecycle(this.#options.directory);
   }
 
   open(identity: StorageIdentity): Promise<Recovered> {
@@ -86,11 +96,7 @@ export class LevelStorage implements Storage {
     return this.#run(async () => {
       const db = this.#db;
       const length = records.reduce((sum, { bytes }) => sum + bytes.length, 0);
-      if (length > MAX_BATCH_BYTES)
-        throw new StorageError(
-          'BATCH_TOO_LARGE',
-          `a batch of ${length} bytes exceeds the limit of ${MAX_BATCH_BYTES} per write. Persist less in one turn`,
-        );
+      if (length > MAX_BATCH_BYTES) throw batchTooLargeError(length, MAX_BATCH_BYTES);
       if (records.length === 0) return;
       let { position } = this.#state;
       const counts = new Map<string, number>();
@@ -117,11 +123,7 @@ export class LevelStorage implements Storage {
     return this.#run(async () => {
       const db = this.#db;
       const { position, heads } = this.#state;
-      if (covers > position)
-        throw new StorageError(
-          'INVALID_CHECKPOINT',
-          `the checkpoint of ${role} covers all records below ${covers}, but the log ends at ${position}. A checkpoint may cover only durable records`,
-        );
+      if (covers > position) throw invalidCheckpointError(role, covers, position);
       const number = this.#state.nextNumber++;
       const records = await this.#countBelow(role, covers);
       const pieces = await this.#writeChunks(role, number, state);
@@ -137,7 +139,7 @@ export class LevelStorage implements Storage {
   }
 
   keepUnsynced(record: LogRecord): boolean {
-    return (this.#failure ?? this.#closed) === undefined && this.#unsynced?.keep(record) === true;
+    return this.#lifecycle.stopReason === undefined && this.#unsynced?.keep(record) === true;
   }
 
   freeBytes(): number {
@@ -145,16 +147,12 @@ export class LevelStorage implements Storage {
   }
 
   stateBytes(): number {
-    return this.#diskSpaceBudget?.stateBytes ?? 0;
+    return this.#diskSpaceBudget?.checkpoints.totalBytes ?? 0;
   }
 
   close(): Promise<void> {
-    this.#closed ??= firstValueFrom(
-      from(this.#shutDown()).pipe(
-        timeout({ first: CLOSE_TIMEOUT_MS, with: () => throwError(() => closeTimeoutError(this.#options.directory)) }),
-      ),
-    );
-    return this.#closed;
+    this.#lifecycle.close();
+    return (this.#closed ??= firstValueFrom(withCloseTimeout(this.#shutDown(), `the database in ${this.#options.directory}`)));
   }
 
   async #open(identity: StorageIdentity): Promise<Recovered> {
@@ -171,25 +169,22 @@ export class LevelStorage implements Storage {
         await lastValueFrom(lockedDirectory.disk.syncDirectory());
         const { generation, isOldFormat } = await identify(db, identity, directory);
         const segmentBytes = COMPACTION_HEADROOM_BYTES + 2 * writeBufferSize;
-        const budget = new DiskSpaceBudget(
-          lockedDirectory.disk,
-          { check: () => this.#check() },
-          { segmentBytes, scheduler: asyncScheduler, logger, label: lockedDirectory.disk.directory },
-        );
-        const location = { disk: lockedDirectory.disk, generation, take: budget.take };
+        const { disk } = lockedDirectory;
+        const budget = new DiskSpaceBudget(disk, this.#lifecycle, { segmentBytes, scheduler: asyncScheduler, logger, label: directory });
+        const location = { disk, generation, take: budget.take };
         this.#ackWatermark = isOldFormat ? undefined : await AckWatermark.open(location);
         if (!this.#ackWatermark && !isOldFormat) throw corruptLogError(directory, 'its file CONTENTS is missing or damaged');
         const acknowledged = this.#ackWatermark?.acknowledged ?? { position: 0 };
-        const { roles, sizes, ...found } = await recover(db, directory, acknowledged, () => this.#check());
-        for (const [role, bytes] of sizes) budget.recordCheckpointSize(role, bytes);
+        const { roles, sizes, ...found } = await recover(db, directory, acknowledged, () => this.#lifecycle.check());
+        for (const [role, bytes] of sizes) budget.checkpoints.recordSize(role, bytes);
         await this.#ackWatermark?.save(progressOf(found));
         this.#state = found;
         if (isOldFormat) {
           this.#ackWatermark = await AckWatermark.create(location, progressOf(found));
           await upgrade(db, identity, generation);
         }
-        const unsynced = (this.#unsynced = new UnsyncedRecords(lockedDirectory.disk, generation));
-        const names = await firstValueFrom(from(lockedDirectory.disk.list()));
+        const unsynced = (this.#unsynced = new UnsyncedRecords(disk, generation));
+        const names = await firstValueFrom(disk.list());
         await runSteps(() => unsynced.open(names));
         [this.#database, this.#directory, this.#diskSpaceBudget] = [db, lockedDirectory, budget];
         return { generation, position: found.position, roles: unsynced.addTo(roles) };
@@ -217,7 +212,7 @@ export class LevelStorage implements Storage {
 
   get #db(): Database {
     if (this.#database) return this.#database;
-    throw new StorageError('STORAGE_NOT_OPEN', 'the storage is not open; wait for open to complete first');
+    throw notOpenError();
   }
 
   #countOf(role: string): number {
@@ -239,9 +234,9 @@ export class LevelStorage implements Storage {
   /** Writes the chunks of `state`, and resolves to their count once all are durable. */
   async #writeChunks(role: string, number: number, state: Iterable<Uint8Array>): Promise<number> {
     const db = this.#db;
-    const budget = this.#diskSpaceBudget as DiskSpaceBudget<{ check: () => void }>;
+    const budget = this.#diskSpaceBudget as DiskSpaceBudget;
     let pieces = 0;
-    const write: Attempt['write'] = function* (this: LevelStorage, state, take) {
+    const write: Attempt['write'] = function* (state, take) {
       pieces = 0;
       let written = 0;
       let bytes = 0;
@@ -259,7 +254,7 @@ export class LevelStorage implements Storage {
         bytes += key.length + chunk.length;
         if (bytes < CHUNK_BATCH_BYTES) continue;
         yield* flush();
-        this.#check();
+        budget.lifecycle.check();
         batch = [];
         bytes = 0;
       }
@@ -270,21 +265,23 @@ export class LevelStorage implements Storage {
       yield* wait(db.clear({ gte, lt }));
       yield* wait(db.compactRange(gte, lt));
     };
-    await runSteps(() => budget.checkpoint(role, state, { write: write.bind(this), giveUp }));
+    await runSteps(() => budget.checkpoint(role, state, { write, giveUp }));
     return pieces;
   }
 
   /** Runs work that must finish before the database closes. If it fails, the whole storage fails. */
   #run<T>(work: () => Promise<T>): Promise<T> {
     const run = async (): Promise<T> => {
-      this.#check();
+      this.#lifecycle.check();
       try {
         const result = await work();
         // Do not report success if the storage failed in the meantime, because this work may depend on the operation that failed.
-        if (this.#failure) throw this.#failure;
+        if (this.#lifecycle.failed) throw this.#lifecycle.stopReason;
         return result;
       } catch (error) {
-        throw this.#fail(error);
+        // Do not fail the storage for a call made before `open`, because that indicates no problem with the data.
+        if (error instanceof StorageError && error.code === 'STORAGE_NOT_OPEN') throw error;
+        throw this.#lifecycle.fail(toStorageError(this.#options.directory, error));
       }
     };
     const running = run();
@@ -294,24 +291,11 @@ export class LevelStorage implements Storage {
     return running;
   }
 
-  /** Throws if the storage has failed or is closed. */
-  #check(): void {
-    if (this.#failure) throw this.#failure;
-    if (this.#closed) throw new StoppedError('STOPPED', 'the storage is closed');
-  }
-
-  #fail(thrown: unknown): Error {
-    // Do not fail the storage for a call made after `close` or before `open`, because neither indicates a problem with the data.
-    if (thrown instanceof StoppedError || (thrown instanceof StorageError && thrown.code === 'STORAGE_NOT_OPEN')) return thrown;
-    this.#failure ??= storageFailed(this.#options.directory, thrown);
-    return this.#failure;
-  }
-
   async #shutDown(): Promise<void> {
     while (this.#running.size > 0) await Promise.allSettled(this.#running);
     try {
       // Flush LevelDB's log into a table. Tables are checked more strictly, while corruption at the end of the log looks like a torn batch.
-      if (this.#failure === undefined) await this.#database?.compactRange(POSITION, POSITION);
+      if (!this.#lifecycle.failed) await this.#database?.compactRange(POSITION, POSITION);
       await this.#database?.close();
       // If this fails, as on a full disk, the next start finds the end of the log without it.
       await this.#ackWatermark?.save().catch(() => {});

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { errorFrom } from '@synod/core';
 import { retryIfBlocked } from '@synod/core/internal';
 import { NodeDisk, type NodeFile } from '@synod/storage-file';
-import { hasTooManyFiles } from '@synod/storage-file/internal';
+import { hasTooManyFiles, otherStorageError } from '@synod/storage-file/internal';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
-import { corruptLogError, lockedError, otherStorageError } from './errors.js';
+import { corruptLogError, lockedError } from './errors.js';
 
 /**
  * Name of a lock file that is used in addition to LevelDB's own. LevelDB's lock belongs to the whole process, so it is dropped by closing
@@ -120,7 +120,7 @@ export class LockedDirectory {
     }
     if (names.some((name) => isLog(name) || isTable(name))) throw corruptLogError(directory, 'the file CURRENT is missing');
     const other = names.find((name) => FILE_STORAGE_NAMES.test(name));
-    if (other !== undefined) throw otherStorageError(directory, other);
+    if (other !== undefined) throw otherStorageError(directory, other, '@synod/storage-file');
   }
 
   /** Returns an error if there is no log file. LevelDB always has one, because it creates the next before removing the previous. */

@@ -1,5 +1,5 @@
 import type { Recovered } from '@synod/core/storage';
-import { type Attempt, DiskSpaceBudget, sequence, wait } from '@synod/storage-file/internal';
+import { type Attempt, DiskSpaceBudget, Lifecycle, sequence, wait } from '@synod/storage-file/internal';
 import { EMPTY, NEVER, of, VirtualTimeScheduler } from 'rxjs';
 import { expect, test } from 'vitest';
 import { MemoryDisk } from '../memory-disk.js';
@@ -371,7 +371,7 @@ test('successful appends do not log a recovery while a checkpoint still waits fo
   const logger = { debug: log, info: log, warn: () => {}, error: log };
   const space = () => of({ free: 3 * SEGMENT_BYTES, total: 100 * SEGMENT_BYTES });
   const disk = Object.assign(new MemoryDisk(), { space });
-  const room = new DiskSpaceBudget(disk, { check: () => {} }, { segmentBytes: SEGMENT_BYTES, scheduler, logger, label: './data/a' });
+  const room = new DiskSpaceBudget(disk, new Lifecycle('./data/a'), { segmentBytes: SEGMENT_BYTES, scheduler, logger, label: './data/a' });
   const write: Attempt['write'] = function* (pieces, take) {
     for (const piece of pieces) yield* take(piece.length, () => EMPTY);
   };

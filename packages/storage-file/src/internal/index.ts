@@ -2,7 +2,19 @@
 
 export { type Attempt, SMALL } from '../log/checkpoint-space-admission.js';
 export { DiskSpaceBudget } from '../log/disk-space-budget.js';
-export { adviceOn, STAYS_OUT } from '../log/error-advice.js';
+export { STAYS_OUT } from '../log/error-advice.js';
+export {
+  batchTooLargeError,
+  checkOwner,
+  DATA_LOSS_ADVICE,
+  invalidCheckpointError,
+  notOpenError,
+  otherStorageError,
+  storageFailed,
+  unknownFormatError,
+  withCloseTimeout,
+} from '../log/errors.js';
+export { Lifecycle } from '../log/lifecycle.js';
 export { Manifest, type ManifestLocation } from '../log/manifest.js';
 export { type Steps, sequence, wait } from '../log/observable-coroutines.js';
 export { hasTooManyFiles } from '../log/resource-errors.js';

@@ -66,6 +66,7 @@ export class CheckpointSpaceAdmission {
 
   constructor(private readonly budget: SpaceBudget) {}
 
+  /** Records the size of a checkpoint that was loaded at startup, as the estimate for that role's next one. */
   recordSize(role: string, bytes: number): void {
     this.#sizes.set(role, bytes);
   }
@@ -88,35 +89,35 @@ export class CheckpointSpaceAdmission {
   *write(role: string, state: Iterable<Uint8Array>, { write, giveUp }: Attempt): Steps<void> {
     for (;;) {
       const lastSize = this.#sizes.get(role);
-      const pendingCheckpoint: PendingCheckpoint = { state, expected: lastSize ?? Number.POSITIVE_INFINITY, written: 0, pause: 0 };
+      const checkpoint: PendingCheckpoint = { state, expected: lastSize ?? Number.POSITIVE_INFINITY, written: 0, pause: 0 };
       // Wait for disk space before reading the checkpoint's first chunk, because the state being saved can keep changing only until then.
-      if (lastSize !== undefined && lastSize > SMALL) yield* this.#waitToStart(pendingCheckpoint);
+      if (lastSize !== undefined && lastSize > SMALL) yield* this.#waitToStart(checkpoint);
       const startedAt = this.#now;
       try {
-        yield* write(state, (bytes, operation) => this.#allocate(pendingCheckpoint, bytes, operation));
-        this.#sizes.set(role, pendingCheckpoint.written);
+        yield* write(state, (bytes, operation) => this.#allocate(checkpoint, bytes, operation));
+        this.#sizes.set(role, checkpoint.written);
         return;
       } catch (error) {
         if (isSingleUseIterable(state) || !isDiskFull(error)) throw error;
-        this.#sizes.set(role, Math.max(lastSize ?? 0, SIZE_ESTIMATE_FACTOR * pendingCheckpoint.written));
+        this.#sizes.set(role, Math.max(lastSize ?? 0, SIZE_ESTIMATE_FACTOR * checkpoint.written));
         yield* giveUp();
       } finally {
-        this.#started.delete(pendingCheckpoint);
+        this.#started.delete(checkpoint);
         this.#ended$.next();
       }
       yield* this.#waitForSpace(RETRY_PAUSE_FACTOR * (this.#now - startedAt));
     }
   }
 
-  *#allocate<T>(pendingCheckpoint: PendingCheckpoint, bytes: number, operation: () => ObservableInput<T>): Steps<T> {
-    if (pendingCheckpoint.written + bytes > SMALL && !this.#started.has(pendingCheckpoint)) yield* this.#waitToStart(pendingCheckpoint);
-    while (this.#started.has(pendingCheckpoint) && !(yield* this.budget.mayWrite(bytes, this.budget.reserve / 2))) {
-      if (!isSingleUseIterable(pendingCheckpoint.state)) throw Object.assign(new Error('the checkpoint does not fit'), { code: 'ENOSPC' });
+  *#allocate<T>(checkpoint: PendingCheckpoint, bytes: number, operation: () => ObservableInput<T>): Steps<T> {
+    if (checkpoint.written + bytes > SMALL && !this.#started.has(checkpoint)) yield* this.#waitToStart(checkpoint);
+    while (this.#started.has(checkpoint) && !(yield* this.budget.mayWrite(bytes, this.budget.reserve / 2))) {
+      if (!isSingleUseIterable(checkpoint.state)) throw Object.assign(new Error('the checkpoint does not fit'), { code: 'ENOSPC' });
       yield* this.#waitForSpace();
     }
-    pendingCheckpoint.written += bytes;
+    checkpoint.written += bytes;
     return yield* this.budget.repeat(operation, (error) => {
-      if (!isSingleUseIterable(pendingCheckpoint.state)) throw error;
+      if (!isSingleUseIterable(checkpoint.state)) throw error;
       return this.#waitForSpace();
     });
   }
@@ -125,15 +126,15 @@ export class CheckpointSpaceAdmission {
    * Waits until the checkpoint fits on the disk. It is registered as running during each check of free space, so that two checkpoints
    * cannot both claim the same space.
    */
-  *#waitToStart(pendingCheckpoint: PendingCheckpoint): Steps<void> {
+  *#waitToStart(checkpoint: PendingCheckpoint): Steps<void> {
     for (;;) {
       const others = [...this.#started];
-      this.#started.add(pendingCheckpoint);
-      if (yield* this.#fits(pendingCheckpoint, others)) return;
-      this.#started.delete(pendingCheckpoint);
+      this.#started.add(checkpoint);
+      if (yield* this.#fits(checkpoint, others)) return;
+      this.#started.delete(checkpoint);
       const { scheduler } = this.budget.options;
       if (others.length > 0) yield* wait(merge(this.#ended$, timer(DISK_FULL_RETRY_MS, scheduler)).pipe(take(1)));
-      else yield* this.#waitForSpace(pendingCheckpoint.pause);
+      else yield* this.#waitForSpace(checkpoint.pause);
       this.budget.lifecycle.check();
     }
   }
@@ -142,16 +143,15 @@ export class CheckpointSpaceAdmission {
    * True if the checkpoint fits on the disk together with what the running checkpoints (`others`) have yet to write. A checkpoint of
    * unknown size is never written concurrently with others.
    */
-  *#fits(pendingCheckpoint: PendingCheckpoint, others: readonly PendingCheckpoint[]): Steps<boolean> {
+  *#fits(checkpoint: PendingCheckpoint, others: readonly PendingCheckpoint[]): Steps<boolean> {
     const { budget } = this;
     let headroom = budget.logWaits ? budget.reserve / 2 : budget.reserve;
     for (const { expected, written } of others) headroom += Math.max(0, expected - written);
     const isAlone = others.length === 0;
-    if (isAlone && pendingCheckpoint.expected === Number.POSITIVE_INFINITY) return yield* budget.fits(headroom);
-    if (headroom + pendingCheckpoint.expected === Number.POSITIVE_INFINITY) return false;
+    if (isAlone && checkpoint.expected === Number.POSITIVE_INFINITY) return yield* budget.fits(headroom);
+    if (headroom + checkpoint.expected === Number.POSITIVE_INFINITY) return false;
     return (
-      (yield* budget.fits(headroom + pendingCheckpoint.expected)) ||
-      (isAlone && (yield* this.#hasShrunk(pendingCheckpoint, budget.free - headroom)))
+      (yield* budget.fits(headroom + checkpoint.expected)) || (isAlone && (yield* this.#hasShrunk(checkpoint, budget.free - headroom)))
     );
   }
 
@@ -159,21 +159,21 @@ export class CheckpointSpaceAdmission {
    * True if the checkpoint would take at most `maxBytes` bytes, measured by iterating over its chunks. It may be smaller than the previous
    * checkpoint, for example after large deletions.
    */
-  *#hasShrunk(pendingCheckpoint: PendingCheckpoint, maxBytes: number): Steps<boolean> {
-    if (maxBytes <= 0 || isSingleUseIterable(pendingCheckpoint.state)) return false;
+  *#hasShrunk(checkpoint: PendingCheckpoint, maxBytes: number): Steps<boolean> {
+    if (maxBytes <= 0 || isSingleUseIterable(checkpoint.state)) return false;
     const startedAt = this.#now;
     let size = 0;
     let nextYieldAt = MEASURE_YIELD_BYTES;
-    for (const { length } of pendingCheckpoint.state) {
+    for (const { length } of checkpoint.state) {
       size += length;
       if (size > maxBytes) break;
       if (size < nextYieldAt) continue;
       nextYieldAt = size + MEASURE_YIELD_BYTES;
       yield* this.budget.rest(0);
     }
-    pendingCheckpoint.pause = RETRY_PAUSE_FACTOR * (this.#now - startedAt);
+    checkpoint.pause = RETRY_PAUSE_FACTOR * (this.#now - startedAt);
     if (size > maxBytes) return false;
-    pendingCheckpoint.expected = size;
+    checkpoint.expected = size;
     return true;
   }
 

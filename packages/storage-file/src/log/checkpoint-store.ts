@@ -75,7 +75,7 @@ export class CheckpointStore {
       checkpoints.push(
         yield* this.#withReader(number, function* (reader) {
           const header = yield* reader.header();
-          budget.recordCheckpointSize(header.role, reader.file.size);
+          budget.checkpoints.recordSize(header.role, reader.file.size);
           return { ...header, pieces: yield* reader.chunks(readNow) };
         }),
       );

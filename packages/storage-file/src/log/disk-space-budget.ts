@@ -46,7 +46,7 @@ interface DiskSpaceBudgetOptions {
  * would on a slow disk, so the node's acceptors do not respond until there is space again. The other nodes keep serving if they form a
  * majority.
  */
-export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
+export class DiskSpaceBudget {
   readonly reserve: number;
   /** True while the log is waiting for disk space. */
   logWaits = false;
@@ -57,7 +57,7 @@ export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
   owed = (): number => 0;
   /** Free bytes at the last check. */
   free = Number.POSITIVE_INFINITY;
-  readonly #pendingCheckpoints: CheckpointSpaceAdmission = new CheckpointSpaceAdmission(this);
+  readonly checkpoints: CheckpointSpaceAdmission = new CheckpointSpaceAdmission(this);
   #isLowOnSpace = false;
   #waiting = false;
   /**
@@ -76,7 +76,7 @@ export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
 
   constructor(
     readonly disk: Disk,
-    readonly lifecycle: L,
+    readonly lifecycle: Lifecycle,
     readonly options: DiskSpaceBudgetOptions,
   ) {
     this.reserve = 2 * options.segmentBytes;
@@ -127,18 +127,8 @@ export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
    * that can be iterated only once, like a generator, cannot be restarted, so it keeps its partial output and waits.
    */
   *checkpoint(role: string, state: Iterable<Uint8Array>, attempt: Attempt): Steps<void> {
-    yield* this.#pendingCheckpoints.write(role, state, attempt);
+    yield* this.checkpoints.write(role, state, attempt);
     this.#logSpaceAvailable();
-  }
-
-  /** Records the size of a checkpoint that was loaded at startup, as the estimate for that role's next one. */
-  recordCheckpointSize(role: string, bytes: number): void {
-    this.#pendingCheckpoints.recordSize(role, bytes);
-  }
-
-  /** Total size in bytes of the last checkpoints of all roles. */
-  get stateBytes(): number {
-    return this.#pendingCheckpoints.totalBytes;
   }
 
   /**
@@ -153,7 +143,7 @@ export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
       const onSampled = (): void => {
         this.#isSampling = false;
         this.#sampledAt = now;
-        this.#reservedBytes = this.reserve + this.#pendingCheckpoints.nextCheckpointBytes;
+        this.#reservedBytes = this.reserve + this.checkpoints.nextCheckpointBytes;
       };
       // Ignore disk errors here; the next write reports them.
       sequence(() => this.fits(0)).subscribe({ error: onSampled, complete: onSampled });

@@ -2,7 +2,7 @@ import { StorageError } from '@synod/core';
 import { crc32 } from '@synod/core/internal';
 import type { Disk, DiskFile, StorageIdentity } from '@synod/core/storage';
 import type { SpaceAllocator } from './disk-space-budget.js';
-import { corruptIdentityError, pathOf } from './errors.js';
+import { checkOwner, corruptIdentityError, pathOf, unknownFormatError } from './errors.js';
 import { IDENTITY_FILE, writeAtomically } from './log-files.js';
 import { type Steps, wait } from './observable-coroutines.js';
 
@@ -46,20 +46,9 @@ export function* readIdentity(file: DiskFile, expected: StorageIdentity, label: 
   if (hex(crc32(utf8.encode(lines))) !== checksum) {
     throw corruptIdentityError(label, `${pathOf(label, IDENTITY_FILE)} is damaged`);
   }
-  if (Number(format) > FORMAT) {
-    throw new StorageError(
-      'UNKNOWN_FORMAT',
-      `${label} is in storage format ${format}, and this version of Synod reads formats up to ${FORMAT}; run the version that wrote it, or a later one`,
-    );
-  }
+  if (Number(format) > FORMAT) throw unknownFormatError(label, format, FORMAT);
   const found = JSON.parse(body as string) as { cluster: string; node: string; generation: string };
-  if (found.cluster !== expected.cluster || found.node !== expected.node) {
-    throw new StorageError(
-      'FOREIGN_STORAGE',
-      `${label} holds the data of node "${found.node}" of cluster "${found.cluster}", but was opened by node "${expected.node}" of cluster "${expected.cluster}". ` +
-        `If the configuration is wrong, use that of "${found.node}" of "${found.cluster}". If the directory is wrong, use that of "${expected.node}" of "${expected.cluster}", or an empty one if that node is new`,
-    );
-  }
+  checkOwner(label, found, expected);
   return { generation: found.generation, isOldFormat: Number(format) < FORMAT };
 }
 

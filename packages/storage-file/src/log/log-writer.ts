@@ -1,15 +1,17 @@
-import { StoppedError, StorageError } from '@synod/core';
+import { StoppedError } from '@synod/core';
 import type { LogRecord } from '@synod/core/storage';
 import { from, Observable, type Subscriber, type Subscription } from 'rxjs';
 import type { DiskSpaceBudget } from './disk-space-budget.js';
+import { batchTooLargeError } from './errors.js';
 import { batchBytes, encodeFrame, type LogEnd, MAX_FRAME_BYTES } from './frame.js';
 import type { Lifecycle } from './lifecycle.js';
+import { removeTemporaryFor, segmentFiles } from './log-files.js';
 import type { Manifest, ManifestData } from './manifest.js';
 import { type Steps, sequence, wait } from './observable-coroutines.js';
 import type { FileStorageOptions } from './options.js';
 import type { RecoveredLog } from './recovery.js';
 import { isDiskFull } from './resource-errors.js';
-import { type ActiveSegment, createSegmentWhenSpaceFree } from './segment.js';
+import { type ActiveSegment, createSegment } from './segment.js';
 import { SegmentDropper } from './segment-dropper.js';
 
 /** Max size in bytes of the reusable frame buffer. */
@@ -45,7 +47,7 @@ export class LogWriter {
   #written = { frames: 0, bytes: 0 };
   /** The previously active log segment. It is kept until the new active segment holds a durable frame. */
   #rolledSegment: RolledSegment | undefined;
-  readonly #dropper: SegmentDropper;
+  readonly dropper: SegmentDropper;
 
   constructor(
     readonly budget: DiskSpaceBudget,
@@ -58,7 +60,7 @@ export class LogWriter {
     this.#active = recovered.active;
     this.#end = recovered.end;
     this.#marked = recovered.end.sequence;
-    this.#dropper = new SegmentDropper(budget, manifest, generation, recovered.sealed);
+    this.dropper = new SegmentDropper(budget, manifest, generation, recovered.sealed);
     this.#nextSegment = this.#preallocate(this.#active.number + 1, false);
     budget.owed = () => this.#nextUnallocatedBytes + (this.#active.isSparse ? Math.max(0, this.#active.capacity - this.#active.tail) : 0);
   }
@@ -74,11 +76,7 @@ export class LogWriter {
       try {
         this.lifecycle.check();
         const length = batchBytes(records);
-        if (length > MAX_FRAME_BYTES)
-          throw new StorageError(
-            'BATCH_TOO_LARGE',
-            `a batch of ${length} bytes exceeds the limit of ${MAX_FRAME_BYTES} per write. Persist less in one turn`,
-          );
+        if (length > MAX_FRAME_BYTES) throw batchTooLargeError(length, MAX_FRAME_BYTES);
         const { tail, capacity } = this.#active;
         if (records.length === 0) subscriber.complete();
         else if (tail === 0 || tail + length <= capacity) this.#write(records, subscriber);
@@ -93,14 +91,6 @@ export class LogWriter {
         subscriber.error(this.lifecycle.fail(error));
       }
     });
-  }
-
-  /**
-   * Records that a checkpoint has replaced the role's records below position `covers`, so that segments with only obsolete records can be
-   * deleted.
-   */
-  releaseCoveredRecords(role: string, covers: number): void {
-    this.#dropper.releaseCoveredRecords(role, covers);
   }
 
   /** Records in the manifest how far the log has been acknowledged, and closes the files. Call it only when no operation is running. */
@@ -181,19 +171,22 @@ export class LogWriter {
   #finishRoll({ segment, end, hasLargeFrames }: RolledSegment): void {
     this.#rolledSegment = undefined;
     const { number, lastPositions } = segment;
-    this.#dropper.add({ number, next: number + 1, lastPositions, end, gap: false });
+    this.dropper.add({ number, next: number + 1, lastPositions, end, gap: false });
     this.#nextSegment = this.#preallocate(this.#active.number + 1, hasLargeFrames, segment);
   }
 
   #preallocate(number: number, isSparse: boolean, previous?: ActiveSegment): Observable<ActiveSegment> {
+    const writer = this;
     const { budget, generation, lifecycle, options } = this;
-    const onCreated = (segment: ActiveSegment): ActiveSegment => {
-      this.#nextUnallocatedBytes = isSparse ? segment.capacity : 0;
-      return segment;
-    };
     return lifecycle.run(function* () {
       if (previous) yield* wait(previous.file.close());
-      return onCreated(yield* createSegmentWhenSpaceFree(budget, number, options.segmentBytes, generation, isSparse));
+      // Until two segments fit, the space is left to checkpoints, which free more than they use by allowing old segments to be deleted.
+      const segment = yield* budget.allocateSegment(
+        () => sequence(() => createSegment(budget.disk, number, options.segmentBytes, generation, lifecycle, isSparse)),
+        () => removeTemporaryFor(budget, segmentFiles.name(number)),
+      );
+      writer.#nextUnallocatedBytes = isSparse ? segment.capacity : 0;
+      return segment;
     });
   }
 

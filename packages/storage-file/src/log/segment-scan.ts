@@ -31,18 +31,9 @@ export const maxDurableMark = (bytes: Uint8Array, from: number, salt: number): n
 /** Returns the offset just past the last nonzero byte at or after `from`, or `from` if there is none. */
 export const lastNonZero = (bytes: Uint8Array, from: number): number => {
   let end = bytes.length;
-  // A segment can end in megabytes of zeros, so skip whole blocks natively, and then four bytes at a time.
+  // A segment can end in megabytes of zeros, so skip whole blocks natively.
   while (end - ZERO_BLOCK.length >= from && Buffer?.compare(bytes.subarray(end - ZERO_BLOCK.length, end), ZERO_BLOCK) === 0)
     end -= ZERO_BLOCK.length;
-  if (bytes.byteOffset % 4 === 0) {
-    while (end > from && end % 4 !== 0 && bytes[end - 1] === 0) end--;
-    if (end % 4 === 0) {
-      const words = new Uint32Array(bytes.buffer, bytes.byteOffset, end / 4);
-      let word = words.length;
-      while (word * 4 - 4 >= from && words[word - 1] === 0) word--;
-      end = word * 4;
-    }
-  }
   while (end > from && bytes[end - 1] === 0) end--;
   return Math.max(end, from);
 };

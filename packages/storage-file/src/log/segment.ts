@@ -1,9 +1,8 @@
 import type { Disk, DiskFile } from '@synod/core/storage';
-import type { DiskSpaceBudget } from './disk-space-budget.js';
 import { type LogEnd, saltOf } from './frame.js';
 import type { Lifecycle } from './lifecycle.js';
-import { removeTemporaryFor, segmentFiles, TEMPORARY_SUFFIX } from './log-files.js';
-import { type Steps, sequence, wait } from './observable-coroutines.js';
+import { segmentFiles, TEMPORARY_SUFFIX } from './log-files.js';
+import { type Steps, wait } from './observable-coroutines.js';
 
 /**
  * A log segment that receives no more appends. The log is split into segments: files of equal size, numbered consecutively from 1.
@@ -71,22 +70,6 @@ export function* createSegment(
   yield* wait(disk.syncDirectory());
   return yield* openSegment(disk, number, 0, generation, new Map(), isSparse);
 }
-
-/**
- * Creates and opens an empty log segment, once the disk has space for two. Until then the remaining space is left to checkpoints, which
- * free more than they use by allowing old segments to be deleted.
- */
-export const createSegmentWhenSpaceFree = (
-  diskSpaceBudget: DiskSpaceBudget,
-  number: number,
-  bytes: number,
-  generation: string,
-  isSparse: boolean,
-): Steps<ActiveSegment> =>
-  diskSpaceBudget.allocateSegment(
-    () => sequence(() => createSegment(diskSpaceBudget.disk, number, bytes, generation, diskSpaceBudget.lifecycle, isSparse)),
-    () => removeTemporaryFor(diskSpaceBudget, segmentFiles.name(number)),
-  );
 
 export function* openSegment(
   disk: Disk,
