@@ -1,10 +1,7 @@
-/** The callbacks registered for one signal, and the single listener that calls them. */
-interface AbortListeners {
-  readonly calls: Set<() => void>;
-  readonly listener: () => void;
-}
+import { onAbort } from '@synod/core/internal';
 
-const ABORT_LISTENERS = new WeakMap<AbortSignal, AbortListeners>();
+/** Max timer delay in ms. A timer with a longer delay would fire immediately. */
+export const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
 
 /**
  * Calls `callback` when the signal aborts, or immediately if it already has. Returns a function that unregisters it. All callbacks of a signal
@@ -13,26 +10,7 @@ const ABORT_LISTENERS = new WeakMap<AbortSignal, AbortListeners>();
  */
 export const whenAborted = (signal: AbortSignal | undefined, callback: () => void): (() => void) => {
   if (signal?.aborted) callback();
-  if (signal === undefined || signal.aborted) return () => {};
-  const listeners = ABORT_LISTENERS.get(signal) ?? listenTo(signal);
-  const wrapper = (): void => callback();
-  listeners.calls.add(wrapper);
-  return () => {
-    if (!listeners.calls.delete(wrapper) || listeners.calls.size > 0) return;
-    signal.removeEventListener('abort', listeners.listener);
-    ABORT_LISTENERS.delete(signal);
-  };
-};
-
-const listenTo = (signal: AbortSignal): AbortListeners => {
-  const callbacks = new Set<() => void>();
-  const listener = (): void => {
-    for (const callback of [...callbacks]) callback();
-  };
-  const listeners = { calls: callbacks, listener };
-  ABORT_LISTENERS.set(signal, listeners);
-  signal.addEventListener('abort', listener, { once: true });
-  return listeners;
+  return signal === undefined || signal.aborted ? () => {} : onAbort(signal, () => callback());
 };
 
 /**

@@ -1,7 +1,7 @@
 import { ConfigurationError } from '@synod/core';
+import { MAX_LEASE_MS } from './lock-commands.js';
 
 const MAX_NAME_CHARS = 200;
-const MAX_LEASE_MS = 86_400_000;
 const MAX_RETRIES = 10;
 
 const throwBadOption = (call: string, problem: string): never => {

@@ -1,7 +1,7 @@
 import { ConfigurationError, errorFrom, type Logger, StoppedError, SynodError } from '@synod/core';
 import { brandClass, captureContext } from '@synod/core/internal';
 import { checkCallOptions, oneLine } from '@synod/core/internal/text';
-import { anySignal, pause, whenAborted } from './abort-signals.js';
+import { anySignal, MAX_TIMER_DELAY_MS, pause, whenAborted } from './abort-signals.js';
 import { checkArguments, checkRetries, checkSignal } from './check-arguments.js';
 import { CronSchedule } from './cron-schedule.js';
 import { JobTimer } from './job-timer.js';
@@ -87,8 +87,6 @@ const DEFAULT_LEASE_MS = 10_000;
 /** Backoff in ms after a singleton fails, before this instance tries to run it again. Doubles from `least` up to `most`. */
 const RESTART_BACKOFF_MS = { least: 1_000, most: 30_000 };
 const FIRST_RETRY_DELAY_MS = 1_000;
-/** Max timer delay in ms. A timer with a longer delay would fire immediately. */
-const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
 
 /** Distributed locks, singletons and scheduled jobs: lets one of several instances of a program do a piece of work. */
 export class Coordinator {
@@ -98,7 +96,7 @@ export class Coordinator {
    * The singletons and jobs registered on this instance, keyed by method and name, to reject duplicate names. Each value identifies one
    * registration, so that a stopped one cannot remove its successor.
    */
-  readonly #standbys = new Map<string, object>();
+  readonly #standbys = new Map<string, AbortController>();
 
   constructor(
     private readonly locks: LockClient,
@@ -146,7 +144,7 @@ export class Coordinator {
         const hold = async (turn: LockContext): Promise<void> => {
           await work(turn);
           hasReturned = true;
-          await waitForAbort(turn.signal);
+          await new Promise<void>((resolve) => whenAborted(turn.signal, resolve));
         };
         const failure = await this.#runWithLock(name, grant, lease, signal, hold, {
           progress: () => (hasReturned || hasLasted() ? { hasFailed: false } : undefined),
@@ -187,12 +185,8 @@ export class Coordinator {
         const { due, waitMs } = run;
         try {
           const superseded = (latest: number): void => timer.onSuperseded(due, latest);
-          const grant = await this.locks.acquireRun(`${LOCK_PREFIXES.every}/${name}`, due, {
-            lease,
-            timeout: waitMs,
-            signal,
-            superseded,
-          });
+          const request = { lease, timeout: waitMs, signal, superseded };
+          const grant = await this.locks.acquireRun(`${LOCK_PREFIXES.every}/${name}`, due, request);
           if (grant !== undefined && 'left' in grant) {
             timer.onRefusedAsEarly(due, grant.left);
             continue;
@@ -257,14 +251,13 @@ export class Coordinator {
         'SAME_NAME',
         `${call}: the name ${JSON.stringify(name)} is already in use on this instance. Choose another name, or stop() the first one`,
       );
-    const identity = {};
-    this.#standbys.set(id, identity);
     const stopped = new AbortController();
+    this.#standbys.set(id, stopped);
     const { signal, free } = anySignal(this.#shutdown.signal, stopped.signal);
     const end = (): void => {
       free();
       // Unregister the name, unless another singleton or job has registered it in the meantime.
-      if (this.#standbys.get(id) === identity) this.#standbys.delete(id);
+      if (this.#standbys.get(id) === stopped) this.#standbys.delete(id);
     };
     const done = this.#trackRun(() => loop(signal))
       .catch((error) => {
@@ -323,10 +316,5 @@ export class Coordinator {
     return done;
   }
 }
-
-const waitForAbort = (signal: AbortSignal): Promise<void> =>
-  new Promise((resolve) => {
-    whenAborted(signal, resolve);
-  });
 
 const messageOf = (error: Error | undefined): string => oneLine(error?.message ?? 'the turn was aborted');

@@ -60,7 +60,7 @@ export interface Held {
 }
 
 const MAX_LOCK_NAME_CHARS = 256;
-const MAX_LEASE_MS = 86_400_000;
+export const MAX_LEASE_MS = 86_400_000;
 
 /** Throws `RangeError` unless `lock` is a valid lock name. */
 export const checkLock = (lock: unknown): void => {

@@ -11,7 +11,7 @@ import {
   type LeaseSummary,
   LeasesByDuration,
 } from './leases-by-duration.js';
-import { type LockTableV2, snapshotCodecV2 as secondContents } from './legacy/lock-table-v2.js';
+import { type LockTableV2, snapshotCodecV2 } from './legacy/lock-table-v2.js';
 import {
   type Acquire,
   checkCommand,
@@ -185,7 +185,7 @@ export class LockTable
 
   /** Migrates from the state of version 2. */
   migrate(before: LockTableV2): void {
-    const decoded = Array.from(before.snapshot(), (chunk) => secondContents.decode(chunk));
+    const decoded = Array.from(before.snapshot(), (chunk) => snapshotCodecV2.decode(chunk));
     for (const [count, held, places] of decoded) {
       this.#counter = count;
       for (const grant of held) this.#startLease(grant, 0, grant.until);

@@ -2,7 +2,7 @@ import { type LogPosition, msgpack, type StateMachine } from '@synod/core';
 import { ExpiryQueue } from '../expiry-queue.js';
 import { tokenFloorAfterRestore } from '../fencing-tokens.js';
 import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from '../lock-commands.js';
-import { snapshotCodecV1 as firstContents, type LockTableV1 } from './lock-table-v1.js';
+import { type LockTableV1, snapshotCodecV1 } from './lock-table-v1.js';
 
 /** A waiter's ticket in the queue of a lock. */
 interface TicketV2 {
@@ -133,7 +133,7 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
   /** Migrates from the state of version 1. */
   migrate(table: LockTableV1): void {
     for (const chunk of table.snapshot()) {
-      const [tokens, held, done] = firstContents.decode(chunk);
+      const [tokens, held, done] = snapshotCodecV1.decode(chunk);
       this.#counter = tokens;
       for (const [lock, { holder, token, until }] of held) this.#storeGrant({ lock, holder, token, until });
       this.#completedRuns = new Map(done.sort(([, a], [, b]) => a - b));
