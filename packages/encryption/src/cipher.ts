@@ -3,7 +3,7 @@ import { errorFrom, StorageError } from '@synod/core';
 import { type KeySource, type Keys, keysOf } from './keys.js';
 
 /** Format marker: the first byte of every ciphertext. */
-const FORMAT_MARKER = 0xe1;
+export const FORMAT_MARKER = 0xe1;
 const SALT_BYTES = 16;
 const COUNTER_BYTES = 8;
 const NONCE_BYTES = 12;

@@ -12,6 +12,7 @@ import {
   type Observable,
   type ObservableInput,
   of,
+  onErrorResumeNext,
   throwError,
 } from 'rxjs';
 import { Cipher, Origin, separatorFor } from './cipher.js';
@@ -69,10 +70,7 @@ export class EncryptedStorage implements Storage {
         }).pipe(
           catchError((error) => {
             // Close the wrapped storage here, because the caller does not close a storage that failed to open.
-            const closed$ = from(this.storage.close()).pipe(
-              ignoreElements(),
-              catchError(() => EMPTY),
-            );
+            const closed$ = onErrorResumeNext(from(this.storage.close())).pipe(ignoreElements());
             return concat(
               closed$,
               throwError(() => error),

@@ -7,29 +7,22 @@ import type { SalvageReport } from '@synod/core/consensus';
 export const completenessText = (
   { next, time, unproven, unconfirmedFastVotes = 0, missing, leftOut, possiblyNewerFiles = [] }: SalvageReport,
   source: string,
-): readonly string[] => [
-  next === 0
-    ? `nothing is in ${source}`
-    : `the state after ${next} entries of the log; the last was written at ${new Date(time).toISOString()}, ${ageText(Date.now() - time)} ago`,
-  ...(unproven > unconfirmedFastVotes
-    ? [
-        `${unproven === 1 ? 'the last entry is' : `the last ${unproven} entries are`} in it, but ${source} do not show that a majority had ${unproven === 1 ? 'it' : 'them'}: the client that sent ${unproven === 1 ? 'it' : 'them'} may not have received OK`,
-      ]
-    : []),
-  ...(unconfirmedFastVotes > 0
-    ? [
-        `POSSIBLY WRONG: ${unconfirmedFastVotes === 1 ? '1 entry is an unconfirmed fast vote' : `${unconfirmedFastVotes} entries are unconfirmed fast votes`}. Such a vote may have lost to an acknowledged write, which is then missing. If you can still find the directory of another node, use that too`,
-      ]
-    : []),
-  ...(missing > 0 ? [`MISSING: the next ${missing} entries were acknowledged, and are not in ${source}`] : []),
-  ...(leftOut > 0
-    ? [`left out: ${leftOut} later entries, because ${source} cannot show whether, or in which order, they were executed`]
-    : []),
-  ...possiblyNewerFiles.map(
-    ({ label, node }) =>
-      `left out: the state machine's files of node ${node}, which may be newer than this state. To use them, restore from ${label} alone. If the machine has its own path, first put them back there`,
-  ),
-];
+): readonly string[] =>
+  [
+    next === 0
+      ? `nothing is in ${source}`
+      : `the state after ${next} entries of the log; the last was written at ${new Date(time).toISOString()}, ${ageText(Date.now() - time)} ago`,
+    unproven > unconfirmedFastVotes &&
+      `${unproven === 1 ? 'the last entry is' : `the last ${unproven} entries are`} in it, but ${source} do not show that a majority had ${unproven === 1 ? 'it' : 'them'}: the client that sent ${unproven === 1 ? 'it' : 'them'} may not have received OK`,
+    unconfirmedFastVotes > 0 &&
+      `POSSIBLY WRONG: ${unconfirmedFastVotes === 1 ? '1 entry is an unconfirmed fast vote' : `${unconfirmedFastVotes} entries are unconfirmed fast votes`}. Such a vote may have lost to an acknowledged write, which is then missing. If you can still find the directory of another node, use that too`,
+    missing > 0 && `MISSING: the next ${missing} entries were acknowledged, and are not in ${source}`,
+    leftOut > 0 && `left out: ${leftOut} later entries, because ${source} cannot show whether, or in which order, they were executed`,
+    ...possiblyNewerFiles.map(
+      ({ label, node }) =>
+        `left out: the state machine's files of node ${node}, which may be newer than this state. To use them, restore from ${label} alone. If the machine has its own path, first put them back there`,
+    ),
+  ].filter((line) => line !== false);
 
 const UNITS = [
   ['day', 86_400_000],

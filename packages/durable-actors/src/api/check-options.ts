@@ -1,6 +1,9 @@
 import { ConfigurationError } from '@synod/core';
 import { markPermanent } from '../encoding/permanent-error.js';
 
+/** The longest delay of a platform timer. */
+export const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
 /** Returns the error for a wrong argument of an actor's method or of the client. A retry cannot cure it. */
 export const badOption = (problem: string, code = 'BAD_OPTION'): ConfigurationError => markPermanent(new ConfigurationError(code, problem));
 

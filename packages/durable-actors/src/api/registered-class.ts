@@ -6,8 +6,6 @@ import { isPlainObject } from '../encoding/plain-object.js';
 import { type Fields, type StoredState, versionOf } from '../encoding/state-format.js';
 import { type ActorClass, DurableActor, type Migration, turnOf } from './durable-actor.js';
 
-export type { StoredState };
-
 /** A method that callers and messages can invoke. */
 export interface ActorMethod {
   readonly name: string;

@@ -1,11 +1,9 @@
 import { RefusedError } from '@synod/core';
 import type { Subscriber } from 'rxjs';
-import { checkInteger } from '../api/check-options.js';
+import { checkInteger, MAX_TIMEOUT_MS } from '../api/check-options.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 
 const PROBE_TIMEOUT_MS = 2000;
-/** The longest delay of a platform timer. */
-const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 /** Throws `ConfigurationError` (`BAD_OPTION`). */
 export const checkTimeout = (timeout: unknown): number | undefined => checkInteger('timeout', timeout, 1, MAX_TIMEOUT_MS);

@@ -1,8 +1,8 @@
 import type { RuntimeContext } from '../context/runtime-context.js';
 import { type ActorId, isTask } from '../encoding/actor-id.js';
 import type { StoredMessage } from '../store/message-table.js';
+import { invokesAsyncMethod } from '../turns/turn-policy.js';
 import type { ActivationScheduler } from './activation-scheduler.js';
-import { invokesAsyncMethod } from './invokes-async-method.js';
 import type { MessageOwnership } from './message-ownership.js';
 
 const MAX_CHANGED_INBOXES = 10_000;

@@ -1,14 +1,12 @@
 import { deserialize, serialize } from 'node:v8';
 import { StorageError } from '@synod/core';
-import type { ScratchSpace } from './file/key-value-file.js';
+import type { ScratchBlock, ScratchSpace } from './file/key-value-file.js';
 import type { StoredMessage } from './message-table.js';
 
-type Block = NonNullable<ReturnType<ScratchSpace['write']>>;
-
 /** Snapshots and turns share a message, so only the garbage collector finds its last use. */
-const blocks = new FinalizationRegistry<Block>((block) => block.release());
+const blocks = new FinalizationRegistry<ScratchBlock>((block) => block.release());
 
-const readerOf = (block: Block) => (): string => {
+const readerOf = (block: ScratchBlock) => (): string => {
   const bytes = block.read();
   if (bytes !== undefined) return deserialize(bytes);
   throw new StorageError('STORAGE_FAILED', 'the arguments of a message cannot be read from the disk. Check the disk, and restart the node');

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isDate } from 'node:util/types';
 import { ConfigurationError, RefusedError } from '@synod/core';
-import { badOption, checkInteger, checkOptionNames } from '../api/check-options.js';
+import { badOption, checkInteger, checkOptionNames, MAX_TIMEOUT_MS } from '../api/check-options.js';
 import type { ActorClass, TurnEffectsAccess } from '../api/durable-actor.js';
 import { checkKey, checkName, EXPIRE_HISTORY_METHOD, type RegisteredClass } from '../api/registered-class.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
@@ -38,8 +38,6 @@ const MAX_DELAY_MS = 1000 * 365 * 86_400_000;
 const MIN_TIMESTAMP_MS = 1e12;
 const MAX_TIMESTAMP_LEAD_MS = 20 * 365 * 86_400_000;
 const DEFAULT_TASK_TIMEOUT_MS = 600_000;
-/** The longest delay of a platform timer. */
-const MAX_TASK_TIMEOUT_MS = 2 ** 31 - 1;
 const MESSAGE_ID_CHARACTERS = 24;
 const FAILURE_OPTIONS = ['onError', 'context', 'maxAttempts'];
 const UNUSED_SEND = 'called send(…) without a method, which sends nothing. Write this.send(Class, key).method(…)';
@@ -126,8 +124,7 @@ export class EffectCollector implements TurnEffectsAccess {
 
   startTask(name: unknown, options: unknown = {}): object {
     const settings = this.#settingsOf('startTask', options, ['onResult', 'timeout']);
-    const timeoutMs =
-      checkInteger('timeout', (options as { timeout?: unknown }).timeout, 1, MAX_TASK_TIMEOUT_MS) ?? DEFAULT_TASK_TIMEOUT_MS;
+    const timeoutMs = checkInteger('timeout', (options as { timeout?: unknown }).timeout, 1, MAX_TIMEOUT_MS) ?? DEFAULT_TASK_TIMEOUT_MS;
     return this.#createStub(this.actorClass, UNUSED_TASK, {
       actor: this.source.actor,
       key: taskKey(name),

@@ -1,7 +1,8 @@
 import { RefusedError } from '@synod/core';
-import type { ActorMethod, RegisteredClass, StoredState } from '../api/registered-class.js';
+import type { ActorMethod, RegisteredClass } from '../api/registered-class.js';
 import type { RuntimeContext } from '../context/runtime-context.js';
 import { type ActorId, actorOf, classNameOf, isTask } from '../encoding/actor-id.js';
+import type { StoredState } from '../encoding/state-format.js';
 import type { OperationResult } from '../store/commands.js';
 import type { StoredMessage } from '../store/message-table.js';
 import { invocationOf, isCall, isRetry, type QueuedCall, type Work } from './work-queue.js';
@@ -107,3 +108,7 @@ export class TurnPolicy {
 
 export const isAsyncMethod = ({ asyncMethods }: RuntimeContext, method: ActorMethod | undefined): boolean =>
   method !== undefined && (method.isDeclaredAsync || asyncMethods.get(method) === true);
+
+/** Returns true if a call or message names a method that is known to be async. */
+export const invokesAsyncMethod = (context: RuntimeContext, { actor, method }: { actor: ActorId; method: string }): boolean =>
+  isAsyncMethod(context, context.options.classes.get(classNameOf(actor))?.methods.get(method));

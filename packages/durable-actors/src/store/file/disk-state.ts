@@ -48,8 +48,6 @@ const FREE_ROOM_FRACTION = 1 / 4;
 const PROGRESS_INTERVAL_BYTES = 128 * 1024 * 1024;
 const DISCARDED = 'this node has deleted its outdated durable actors to make room, and resumes once it has copied them from another node';
 
-export { isFileChunk };
-
 export const fileNeededError = (): StorageError =>
   new StorageError('STATE_LOST', 'the durable actors of this node were on disk, and their file is not available. Set onDisk again');
 
@@ -134,13 +132,8 @@ export class DiskState implements StateOnDisk {
     const file = (tables.file ??= this.#createFile());
     file.scrubber.start(this.options.scheduler);
     const [reference, changes, rest] = [file.nextCheckpoint(), tables.captureChanges(), snapshotOf(tables, 'withoutRows')];
-    const unsaved = (this.#unsaved = {
-      file,
-      checkpoint: reference.checkpoint,
-      changes,
-      residentBytes: tables.residentBytes,
-      encodedBytes: 0,
-    });
+    const { residentBytes } = tables;
+    const unsaved = (this.#unsaved = { file, checkpoint: reference.checkpoint, changes, residentBytes, encodedBytes: 0 });
     return checkpointChunks(rest, [reference, tables.totals], unsaved);
   }
 
