@@ -14,21 +14,16 @@ export function checkOptionNames(subject: string, options: unknown, known: reado
     if (!known.includes(name)) throw badOption(`${subject} has no option ${name}. The options are ${known.join(', ')}`);
 }
 
+const integerCheck =
+  (code: string) =>
+  (name: string, value: unknown, min: number, max = Number.MAX_SAFE_INTEGER): number | undefined => {
+    if (value === undefined || (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max)) return value;
+    const found = typeof value === 'object' && value !== null ? 'an object' : String(value);
+    throw badOption(`${name} is ${found}. Use an integer from ${min} to ${max}`, code);
+  };
+
 /** Returns an optional integer, or throws if it is out of range. */
-export const checkInteger = (
-  name: string,
-  value: unknown,
-  min: number,
-  max = Number.MAX_SAFE_INTEGER,
-  code?: string,
-): number | undefined => {
-  if (value === undefined || (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max)) return value;
-  throw badOption(
-    `${name} is ${typeof value === 'object' && value !== null ? 'an object' : String(value)}. Use an integer from ${min} to ${max}`,
-    code,
-  );
-};
+export const checkInteger = integerCheck('BAD_OPTION');
 
 /** Like `checkInteger`, for a bound of a page. It often comes from a request, so its error has a code of its own. */
-export const checkRange = (name: string, value: unknown, min: number): number | undefined =>
-  checkInteger(name, value, min, undefined, 'BAD_RANGE');
+export const checkRange = integerCheck('BAD_RANGE');
