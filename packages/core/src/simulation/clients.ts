@@ -73,8 +73,7 @@ const BACKOFF_MS = between(5, 50);
 export class Clients<Client = unknown> {
   readonly operations: Operation[] = [];
   readonly #random: SeededRandom;
-  readonly #timingLayers: LayeredValue<ClientTiming>;
-  #timing: ClientTiming;
+  readonly #timing: LayeredValue<ClientTiming>;
   #running = true;
   #pending = 0;
   /**
@@ -87,10 +86,7 @@ export class Clients<Client = unknown> {
     private readonly world: ClientEnvironment,
     private readonly options: ClientsOptions<Client>,
   ) {
-    this.#timing = { deadline: options.deadline ?? 2000, pace: undefined };
-    this.#timingLayers = new LayeredValue(this.#timing, (timing) => {
-      this.#timing = timing;
-    });
+    this.#timing = new LayeredValue<ClientTiming>({ deadline: options.deadline ?? 2000, pace: undefined });
     world.clients.push(this as Clients);
     this.#random = world.random.split('clients');
     for (let i = 0; i < options.clients; i++) {
@@ -101,7 +97,7 @@ export class Clients<Client = unknown> {
 
   /** Timeout in ms of an operation that starts at this moment. */
   get deadline(): number {
-    return this.#timing.deadline;
+    return this.#timing.value.deadline;
   }
 
   /**
@@ -109,7 +105,7 @@ export class Clients<Client = unknown> {
    * returned function is called.
    */
   shortenTimeouts(deadline: number, pace?: Delay): () => void {
-    return this.#timingLayers.add((below) => ({ deadline: Math.min(below.deadline, deadline), pace: pace ?? below.pace }));
+    return this.#timing.add((below) => ({ deadline: Math.min(below.deadline, deadline), pace: pace ?? below.pace }));
   }
 
   /** The number of operations in flight. */
@@ -164,7 +160,7 @@ export class Clients<Client = unknown> {
       const invocation = workload.next(random, id);
       const host = random.pick(hosts);
       this.#invoke(id, invocation, host, {}, (done) =>
-        this.#scheduleNext(client, random, number + 1, this.#timing.pace ?? (done ? think : BACKOFF_MS)),
+        this.#scheduleNext(client, random, number + 1, this.#timing.value.pace ?? (done ? think : BACKOFF_MS)),
       );
     }, wait(random));
   }

@@ -3,13 +3,13 @@
  * even if others were added after it.
  */
 export class LayeredValue<T> {
+  /** The base value with all modifications applied. */
+  value: T;
   #layers: readonly ((below: T) => T)[] = [];
 
-  constructor(
-    private base: T,
-    /** Called with the resulting value whenever the base value or the list of modifications changes. */
-    private readonly onChange: (value: T) => void,
-  ) {}
+  constructor(private base: T) {
+    this.value = base;
+  }
 
   /** True if any modification is active. */
   get isChanged(): boolean {
@@ -29,7 +29,6 @@ export class LayeredValue<T> {
     this.#layers = [...this.#layers, own];
     this.#refresh();
     return () => {
-      if (!this.#layers.includes(own)) return;
       this.#layers = this.#layers.filter((other) => other !== own);
       this.#refresh();
     };
@@ -42,6 +41,6 @@ export class LayeredValue<T> {
   }
 
   #refresh(): void {
-    this.onChange(this.#layers.reduce((value, layer) => layer(value), this.base));
+    this.value = this.#layers.reduce((value, layer) => layer(value), this.base);
   }
 }

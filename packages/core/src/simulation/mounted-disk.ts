@@ -40,37 +40,20 @@ export class MountedDisk implements Disk {
   }
 
   lock(): Observable<boolean> {
-    return this.perform(
-      'lock',
-      '',
-      this.#metadataOperation(() => this.disk.lock(this)),
-    );
+    return this.performOnMetadata('lock', '', () => this.disk.lock(this));
   }
 
   unlock(): Observable<void> {
-    return this.perform(
-      'unlock',
-      '',
-      this.#metadataOperation(() => this.disk.unlock(this)),
-    );
+    return this.performOnMetadata('unlock', '', () => this.disk.unlock(this));
   }
 
   list(): Observable<readonly string[]> {
-    return this.perform(
-      'list',
-      '',
-      this.#metadataOperation(() => [...this.disk.names.keys()].sort()),
-    );
+    return this.performOnMetadata('list', '', () => [...this.disk.names.keys()].sort());
   }
 
   open(name: string, mode: 'create' | 'existing'): Observable<DiskFile> {
     const { disk } = this;
-    if (mode === 'existing')
-      return this.perform(
-        'open',
-        name,
-        this.#metadataOperation(() => new MountedFile(this, name, this.#existing(name))),
-      );
+    if (mode === 'existing') return this.performOnMetadata('open', name, () => new MountedFile(this, name, this.#existing(name)));
     return this.#change('create', name, () => {
       if (disk.names.has(name)) throw platformError('EEXIST', `file already exists: ${name}`);
       const contents = new DiskContents();
@@ -127,8 +110,8 @@ export class MountedDisk implements Disk {
     return answer;
   }
 
-  #metadataOperation<T>(act: () => T): OperationSpec<T> {
-    return { latency: this.disk.latency.name, act };
+  performOnMetadata<T>(operation: DiskOperation, name: string, act: () => T): Observable<T> {
+    return this.perform(operation, name, { latency: this.disk.latency.name, act });
   }
 
   #change<T>(operation: DiskOperation, name: string, act: () => T): Observable<T> {
@@ -166,18 +149,17 @@ class MountedFile implements DiskFile {
   }
 
   read(position: number, length: number): Observable<Uint8Array> {
-    return this.#perform('read', this.mounted.disk.latency.read, () => this.contents.read(position, length));
+    return this.#perform('read', { latency: this.mounted.disk.latency.read, act: () => this.contents.read(position, length) });
   }
 
   write(position: number, bytes: Uint8Array): Observable<void> {
     const { contents } = this;
     this.#dirty = true;
-    return this.#perform(
-      'write',
-      this.mounted.disk.latency.write,
-      () => contents.write(position, bytes),
-      (keep, torn) => torn.write(position, bytes, keep),
-    );
+    return this.#perform('write', {
+      latency: this.mounted.disk.latency.write,
+      act: () => contents.write(position, bytes),
+      tear: (keep, torn = contents) => torn.write(position, bytes, keep),
+    });
   }
 
   writeNow(position: number, bytes: Uint8Array): boolean {
@@ -189,13 +171,11 @@ class MountedFile implements DiskFile {
     const { contents } = this;
     const point = contents.syncPoint();
     this.#dirty = false;
-    return this.#perform(
-      'sync',
-      this.mounted.disk.latency.sync,
-      () => contents.completeSync(point),
-      undefined,
-      (random) => contents.failSync(point, random),
-    );
+    return this.#perform('sync', {
+      latency: this.mounted.disk.latency.sync,
+      act: () => contents.completeSync(point),
+      fail: (random) => contents.failSync(point, random),
+    });
   }
 
   /**
@@ -207,62 +187,44 @@ class MountedFile implements DiskFile {
     const { write, sync } = this.mounted.disk.latency;
     const all = this.#dirty;
     const point = (): SyncPoint => (all ? contents.syncPoint() : contents.writePoint(position, bytes.length));
-    return this.#perform(
-      'writeDurably',
-      (random) => write(random) + sync(random),
-      () => {
+    return this.#perform('writeDurably', {
+      latency: (random) => write(random) + sync(random),
+      act: () => {
         contents.write(position, bytes);
         contents.completeSync(point());
       },
-      (keep, torn) => torn.write(position, bytes, keep),
-      (random) => {
+      tear: (keep, torn = contents) => torn.write(position, bytes, keep),
+      fail: (random) => {
         contents.write(position, bytes);
         contents.failSync(point(), random);
       },
-    );
+    });
   }
 
   truncate(size: number): Observable<void> {
     const { contents } = this;
     this.#dirty = true;
-    return this.#perform(
-      'truncate',
-      this.mounted.disk.latency.write,
-      () => contents.truncate(size),
-      (keep, torn) => {
+    return this.#perform('truncate', {
+      latency: this.mounted.disk.latency.write,
+      act: () => contents.truncate(size),
+      tear: (keep, torn = contents) => {
         if (keep()) torn.truncate(size);
       },
-    );
+    });
   }
 
   close(): Observable<void> {
-    return this.mounted.perform('close', this.name, {
-      latency: this.mounted.disk.latency.name,
-      act: () => {
-        this.#open = false;
-      },
+    return this.mounted.performOnMetadata('close', this.name, () => {
+      this.#open = false;
     });
   }
 
-  #perform<T>(
-    operation: DiskOperation,
-    latency: Delay,
-    act: () => T,
-    tear?: (keep: () => boolean, contents: DiskContents) => void,
-    fail?: (random: SeededRandom) => void,
-  ): Observable<T> {
-    const { contents } = this;
-    const whileOpen = (): T => {
+  #perform<T>(operation: DiskOperation, spec: OperationSpec<T>): Observable<T> {
+    const act = (): T => {
       if (!this.#open) throw platformError('EBADF', `${operation} on closed file ${this.name}`);
-      return act();
+      return spec.act();
     };
-    return this.mounted.perform(operation, this.name, {
-      latency,
-      act: whileOpen,
-      contents,
-      ...(tear && { tear: (keep, torn = contents) => tear(keep, torn) }),
-      ...(fail && { fail }),
-    });
+    return this.mounted.perform(operation, this.name, { ...spec, act, contents: this.contents });
   }
 }
 

@@ -16,8 +16,6 @@ export interface NetworkConditions {
 /** The state of one directed link. */
 export interface Link {
   readonly conditions: LayeredValue<NetworkConditions>;
-  /** The link's effective conditions: the base conditions with all active degradations applied. */
-  now: NetworkConditions;
   /** The number of active cuts on the link. */
   cuts: number;
   /** The number of frames in flight. */

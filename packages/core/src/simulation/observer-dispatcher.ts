@@ -3,6 +3,7 @@ import type { Address } from '../actor/address.js';
 import type { TraceEvent } from '../actor/effect.js';
 import type { Envelope } from '../actor/envelope.js';
 import type { Applied, Crash, LogLevel, Observer, Operation, Restored, Sample } from '../consensus/simulation-observer-types.js';
+import { getOrCreate } from './get-or-create.js';
 
 type ObserversWith<Method extends keyof Observer> = readonly Required<Pick<Observer, Method>>[];
 
@@ -47,11 +48,7 @@ export class ObserverDispatcher implements Required<Omit<Observer, 'traces' | 'm
 
   traced(node: string, event: TraceEvent): void {
     const name = event.event;
-    let interested = this.#traced.get(name);
-    if (interested === undefined) {
-      interested = withMethod(subscribedTo(this.observers, 'traces', name), 'traced');
-      this.#traced.set(name, interested);
-    }
+    const interested = getOrCreate(this.#traced, name, () => withMethod(subscribedTo(this.observers, 'traces', name), 'traced'));
     for (const observer of interested) observer.traced(node, event);
   }
 
@@ -61,11 +58,7 @@ export class ObserverDispatcher implements Required<Omit<Observer, 'traces' | 'm
 
   received(envelope: Envelope): void {
     const { kind } = envelope.message;
-    let interested = this.#received.get(kind);
-    if (interested === undefined) {
-      interested = withMethod(subscribedTo(this.observers, 'messageKinds', kind), 'received');
-      this.#received.set(kind, interested);
-    }
+    const interested = getOrCreate(this.#received, kind, () => withMethod(subscribedTo(this.observers, 'messageKinds', kind), 'received'));
     for (const observer of interested) observer.received(envelope);
   }
 

@@ -1,9 +1,9 @@
-import { ContainerModule } from 'inversify';
 import type { Quorums } from '../consensus/quorum.js';
 import { QUORUMS } from '../consensus/quorums/quorum-module.js';
-import { Group } from '../wiring/group.js';
+import type { Group } from '../wiring/group.js';
 import { PROTOCOL, type Protocol } from '../wiring/protocol.js';
 import type { Topology } from '../wiring/topology.js';
+import { withActivation } from './simulated-node-modules.js';
 
 /**
  * Derives from the placement of a group's roles which nodes accept requests, and which disk losses the group survives. It learns the
@@ -20,15 +20,12 @@ export class RoleLayout {
   ) {}
 
   /** Wraps a group so that it reports its protocol and quorums to this object. */
-  observeGroup<Client>({ name, parts }: Group<Client>): Group<Client> {
-    const inspector = new ContainerModule(({ onActivation }) =>
-      onActivation(PROTOCOL, (context, protocol) => {
-        this.#protocol ??= protocol;
-        this.#quorums ??= context.get(QUORUMS, { optional: true });
-        return protocol;
-      }),
-    );
-    return new Group(name, [...parts, inspector]);
+  observeGroup<Client>(group: Group<Client>): Group<Client> {
+    return withActivation(group, PROTOCOL, (protocol, context) => {
+      this.#protocol ??= protocol;
+      this.#quorums ??= context.get(QUORUMS, { optional: true });
+      return protocol;
+    });
   }
 
   /** Returns true if the node runs the role that accepts client requests. Any other node refuses them with `NO_ENTRY_ROLE`. */

@@ -11,6 +11,7 @@ import type {
   NameChange,
   Process,
 } from './disk-operation-types.js';
+import { getOrCreate } from './get-or-create.js';
 import { LayeredValue } from './layered-value.js';
 import { MountedDisk } from './mounted-disk.js';
 import type { SeededRandom } from './seeded-random.js';
@@ -49,8 +50,7 @@ export class SimulatedDisk implements DiskMedium {
   #syncedChanges = 0;
   #mounted: MountedDisk | undefined;
   #lockHolder: Process | undefined;
-  readonly #latencyLayers: LayeredValue<DiskLatency>;
-  #latency: DiskLatency;
+  readonly #latency: LayeredValue<DiskLatency>;
   #impairments: readonly Impairment[] = [];
   /** The corruptions that have not been undone. */
   readonly #corruptions = new Set<object>();
@@ -65,24 +65,21 @@ export class SimulatedDisk implements DiskMedium {
     readonly trace: Trace | undefined,
     latency: DiskLatency = quickDisk,
   ) {
-    this.#latency = latency;
-    this.#latencyLayers = new LayeredValue(latency, (changed) => {
-      this.#latency = changed;
-    });
+    this.#latency = new LayeredValue(latency);
   }
 
   /** The latency of operations that start at this moment. Setting it replaces the base latency, and active slowdowns still apply on top. */
   get latency(): DiskLatency {
-    return this.#latency;
+    return this.#latency.value;
   }
 
   set latency(latency: DiskLatency) {
-    this.#latencyLayers.set(latency);
+    this.#latency.set(latency);
   }
 
   /** Applies a latency change on top of any others. Returns a function that removes it. */
   slow(change: (latency: DiskLatency) => DiskLatency): () => void {
-    return this.#latencyLayers.add(change);
+    return this.#latency.add(change);
   }
 
   /**
@@ -152,11 +149,7 @@ export class SimulatedDisk implements DiskMedium {
   copyAfterCrash(how: Crash, random: SeededRandom): SimulatedDisk {
     const disk = new SimulatedDisk(this.node, random, undefined, this.latency);
     const forks = new Map<DiskContents, DiskContents>();
-    const forked = (contents: DiskContents): DiskContents => {
-      let fork = forks.get(contents);
-      if (fork === undefined) forks.set(contents, (fork = contents.fork()));
-      return fork;
-    };
+    const forked = (contents: DiskContents): DiskContents => getOrCreate(forks, contents, () => contents.fork());
     for (const [name, contents] of this.names) disk.names.set(name, forked(contents));
     for (const [name, contents] of this.#durableNames) disk.#durableNames.set(name, forked(contents));
     disk.#changes = this.#changes.map((change) => ({ ...change, contents: forked(change.contents) }));

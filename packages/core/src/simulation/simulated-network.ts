@@ -4,6 +4,7 @@ import type { TracedEvent } from '../actor/tracer.js';
 import { digestBytes } from '../encoding/digest.js';
 import { between, mostly } from './delay-distributions.js';
 import { FrameInFlight } from './frame-in-flight.js';
+import { getOrCreate } from './get-or-create.js';
 import type { HeldFrame } from './held-frame.js';
 import { LayeredValue } from './layered-value.js';
 import { type Bandwidth, LinkQueue } from './link-queue.js';
@@ -184,7 +185,7 @@ export class SimulatedNetwork {
   /** Releases one of the `held` frames, which then has the normal latency. */
   releaseHeldFrame(frame: HeldFrame): void {
     const found = this.#takeHeld(frame);
-    if (found !== undefined) this.#depart(found, this.scheduler.micros + Math.round(found.link.now.delay(this.random) * 1000));
+    if (found !== undefined) this.#depart(found, this.scheduler.micros + Math.round(found.link.conditions.value.delay(this.random) * 1000));
   }
 
   /** Drops one of the `held` frames. */
@@ -193,14 +194,9 @@ export class SimulatedNetwork {
   }
 
   #takeHeld(frame: HeldFrame): FrameInFlight | undefined {
-    for (const [link, frames] of this.#held) {
-      const found = frames.find((one) => one === frame);
-      if (found === undefined) continue;
-      this.#held.set(
-        link,
-        frames.filter((one) => one !== found),
-      );
-      return found;
+    for (const frames of this.#held.values()) {
+      const index = frames.indexOf(frame as FrameInFlight);
+      if (index >= 0) return frames.splice(index, 1)[0];
     }
     return undefined;
   }
@@ -243,10 +239,10 @@ export class SimulatedNetwork {
   replay(random: SeededRandom): boolean {
     const frame = this.#replaySample?.pick(random);
     if (frame === undefined) return false;
-    const { from, to, bytes, digest, messages } = frame;
+    const { from, to, digest } = frame;
     this.counts.replayed++;
     this.trace.record('replay', from, to, digest, { to });
-    this.#depart(new FrameInFlight(this, this.#link(from, to), from, to, bytes, digest, messages), this.scheduler.micros);
+    this.#depart(frame.copy(), this.scheduler.micros);
     return true;
   }
 
@@ -268,12 +264,12 @@ export class SimulatedNetwork {
     counts.sent++;
     this.sentBytes += bytes.length;
     this.trace.mix('send', from, to, digest);
-    this.#replaySample?.offer({ from, to, bytes, digest, messages });
     const frame = new FrameInFlight(this, link, from, to, bytes, digest, messages);
+    this.#replaySample?.offer(frame);
     const sender = this.#transports.get(from)?.processScheduler;
     const bandwidth = this.bandwidthOf?.(from, to);
     const transmit = (waitMs = 0): void =>
-      this.#transmit(frame, () => this.scheduler.micros + Math.round((waitMs + link.now.delay(random)) * 1000));
+      this.#transmit(frame, () => this.scheduler.micros + Math.round((waitMs + link.conditions.value.delay(random)) * 1000));
     if (bandwidth === undefined) transmit(sender?.busyMs);
     else (link.sendQueue ??= new LinkQueue(this.scheduler)).push(bytes.length, bandwidth, sender, transmit);
     return true;
@@ -286,7 +282,7 @@ export class SimulatedNetwork {
   #transmit(frame: FrameInFlight, due: () => number): void {
     const { counts, random } = this;
     const { link, from, to, messages } = frame;
-    const conditions = link.now;
+    const conditions = link.conditions.value;
     if (link.cuts > 0) {
       counts.cut++;
       return this.trace.lostAtOnce(from, to, messages, 'the link is cut');
@@ -315,9 +311,7 @@ export class SimulatedNetwork {
   }
 
   #hold(frame: FrameInFlight): void {
-    const held = this.#held.get(frame.link);
-    if (held === undefined) this.#held.set(frame.link, [frame]);
-    else held.push(frame);
+    getOrCreate(this.#held, frame.link, () => []).push(frame);
     this.trace.holds?.(frame);
   }
 
@@ -366,25 +360,20 @@ export class SimulatedNetwork {
   }
 
   #link(from: string, to: string): Link {
-    let links = this.#links.get(from);
-    if (links === undefined) this.#links.set(from, (links = new Map()));
-    let link = links.get(to);
-    if (link === undefined) links.set(to, (link = newLink(this.#conditions)));
-    return link;
+    const links = getOrCreate(this.#links, from, () => new Map());
+    return getOrCreate(links, to, () => ({
+      conditions: new LayeredValue(this.#conditions),
+      cuts: 0,
+      queued: 0,
+      lastArrival: 0,
+      gates: [],
+    }));
   }
 
   *#allLinks(): Iterable<Link> {
     for (const links of this.#links.values()) yield* links.values();
   }
 }
-
-const newLink = (conditions: NetworkConditions): Link => {
-  const layers = new LayeredValue(conditions, (now) => {
-    link.now = now;
-  });
-  const link: Link = { conditions: layers, now: conditions, cuts: 0, queued: 0, lastArrival: 0, gates: [] };
-  return link;
-};
 
 const matchesLimit = ({ kind, role }: FrameLimit, messages: readonly TracedEvent[] = []): boolean => {
   if (kind === undefined && role === undefined) return true;

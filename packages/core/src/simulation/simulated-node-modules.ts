@@ -1,3 +1,4 @@
+import type { ResolutionContext, ServiceIdentifier } from 'inversify';
 import { ContainerModule } from 'inversify';
 import { tap } from 'rxjs';
 import type { Message } from '../actor/envelope.js';
@@ -34,54 +35,48 @@ export const simulated = ({ id, scheduler, random, wallClock, transport, tracing
     });
   });
 
-/** Returns a copy of the group that registers its state machine with the simulator, which compares the states of all replicas. */
-export const withStateChecker = <Client>(nodeParts: NodeParts, part: GroupLike<Client>): Group<Client> =>
-  new Group(groupOf(part).name, [
-    ...groupOf(part).parts,
-    new ContainerModule(({ onActivation }) => onActivation(STATE_MACHINE, (_context, machine) => nodeParts.watch(machine))),
-  ]);
-
-/** Returns a copy of the group whose state machine takes CPU time for each command and read. */
-export const withCosts = <Client>(
-  { scheduler }: NodeParts,
+/** Returns a copy of the group with a part that passes its instance of `service` through `wrap`. */
+export const withActivation = <Client, Service>(
   { name, parts }: Group<Client>,
-  { commandMs = 0, readMs = 0 }: Overload,
+  service: ServiceIdentifier<Service>,
+  wrap: (instance: Service, context: ResolutionContext) => Service,
 ): Group<Client> =>
   new Group(name, [
     ...parts,
-    new ContainerModule(({ onActivation }) =>
-      onActivation(STATE_MACHINE, (_context, machine) => {
-        const [apply, query] = [machine.apply.bind(machine), machine.query.bind(machine)];
-        machine.apply = (command, at) => {
-          scheduler.spend(commandMs);
-          return apply(command, at);
-        };
-        machine.query = (request) => {
-          scheduler.spend(readMs);
-          return query(request);
-        };
-        return machine;
-      }),
-    ),
+    new ContainerModule(({ onActivation }) => onActivation(service, (context, instance) => wrap(instance, context))),
   ]);
 
+/** Returns a copy of the group that registers its state machine with the simulator, which compares the states of all replicas. */
+export const withStateChecker = <Client>(nodeParts: NodeParts, part: GroupLike<Client>): Group<Client> =>
+  withActivation(groupOf(part), STATE_MACHINE, (machine) => nodeParts.watch(machine));
+
+/** Returns a copy of the group whose state machine takes CPU time for each command and read. */
+export const withCosts = <Client>({ scheduler }: NodeParts, group: Group<Client>, { commandMs = 0, readMs = 0 }: Overload): Group<Client> =>
+  withActivation(group, STATE_MACHINE, (machine) => {
+    const [apply, query] = [machine.apply.bind(machine), machine.query.bind(machine)];
+    machine.apply = (command, at) => {
+      scheduler.spend(commandMs);
+      return apply(command, at);
+    };
+    machine.query = (request) => {
+      scheduler.spend(readMs);
+      return query(request);
+    };
+    return machine;
+  });
+
 /** Wraps a group so that callers are refused while the node's queue is flagged as full. Actually filling the queue would take too long. */
-export const withSimulatedOverload = <Client>({ id, isFull }: NodeParts, { name, parts }: Group<Client>): Group<Client> =>
-  new Group(name, [
-    ...parts,
-    new ContainerModule(({ onActivation }) =>
-      onActivation(PROTOCOL, (_context, protocol) => {
-        const client = (port: ClientPort): unknown => {
-          const send = (message: Message): void => {
-            if (isFull()) throw new OverloadedError(`the queue of node ${id} is full`);
-            port.send(message);
-          };
-          return protocol.client(Object.create(port, { send: { value: send } }));
-        };
-        return wrapProtocol(protocol, { client });
-      }),
-    ),
-  ]);
+export const withSimulatedOverload = <Client>({ id, isFull }: NodeParts, group: Group<Client>): Group<Client> =>
+  withActivation(group, PROTOCOL, (protocol) => {
+    const client = (port: ClientPort): unknown => {
+      const send = (message: Message): void => {
+        if (isFull()) throw new OverloadedError(`the queue of node ${id} is full`);
+        port.send(message);
+      };
+      return protocol.client(Object.create(port, { send: { value: send } }));
+    };
+    return wrapProtocol(protocol, { client });
+  });
 
 /**
  * Returns container modules that wrap a node's actors, to report the messages that they receive and the data that they recover to the

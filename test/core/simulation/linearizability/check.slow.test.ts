@@ -10,11 +10,7 @@ import {
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../../../packages/core/src/simulation/linearizability/check.js';
-import {
-  type HistoryOperation,
-  historyLines,
-  parseHistory,
-} from '../../../../packages/core/src/simulation/linearizability/history-format.js';
+import { type HistoryOperation, historyLines } from '../../../../packages/core/src/simulation/linearizability/history-format.js';
 import { byTier } from '../../../support/tier.js';
 import { bruteForce, scripted, seen } from './histories.js';
 
@@ -104,7 +100,8 @@ describe.each(models)('%s', (_, model, invocation) => {
     fc.assert(
       fc.property(fc.array(scripted(invocation, 35), { maxLength: 20 }), (script) => {
         const history = seen(model, script);
-        expect(parseHistory(historyLines(history))).toEqual(history);
+        const lines = historyLines(history).split('\n').slice(0, -1);
+        expect(lines.map((line) => JSON.parse(line))).toEqual(history);
       }),
     );
   });

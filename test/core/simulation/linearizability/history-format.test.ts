@@ -5,7 +5,6 @@ import {
   HistoryError,
   type HistoryOperation,
   historyLines,
-  parseHistory,
 } from '../../../../packages/core/src/simulation/linearizability/history-format.js';
 
 const GOOD: HistoryOperation = { client: 'a', key: 'x', op: 'write', arg: 1, result: null, call: 0, ret: 5.5 };
@@ -28,13 +27,7 @@ describe('the lines of a history file', () => {
     );
   });
 
-  test('may be empty, and may end with CRLF', () => {
-    expect(parseHistory('')).toEqual([]);
-    expect(parseHistory(`\r\n${historyLines([GOOD]).trimEnd()}\r\n\r\n`)).toEqual([GOOD]);
-  });
-
   test.each([
-    ['{"client":', 'is not valid JSON: found {"client":'],
     ['7', 'found 7'],
     ['[]', 'found []'],
     ['null', 'found null'],
@@ -45,10 +38,10 @@ describe('the lines of a history file', () => {
     [JSON.stringify({ ...GOOD, ret: undefined }), 'found ret nothing'],
     [JSON.stringify({ ...GOOD, call: 6 }), 'found ret 5.5, before call 6'],
     [JSON.stringify({ ...GOOD, return: 5 }), 'found a field "return"'],
-  ])('are rejected with the line number and the expected form: %s', (line, found) => {
-    const error = caught(() => parseHistory(`${historyLines([GOOD])}\n${line}\n`));
-    expect(error.code).toBe('BAD_LINE');
-    expect(error.message).toContain('line 3');
+  ])('are rejected with the position and the expected form: %s', (line, found) => {
+    const error = caught(() => historyLines([GOOD, JSON.parse(line)]));
+    expect(error.code).toBe('BAD_OPERATION');
+    expect(error.message).toContain('operation 1 ');
     expect(error.message).toContain(found);
     expect(error.message).toContain('"ret": ms not before call, or null if unknown');
   });
@@ -71,8 +64,8 @@ test('a history in which an operation returns before its call is rejected', () =
 });
 
 test('an operation that the model does not know is rejected with a list of the known ones', () => {
-  const lines = '{"client":"a","op":"swap","call":0,"ret":1}';
-  expect(() => checkLinearizability(parseHistory(lines), register<unknown>(0) as never)).toThrow(
+  const history = [{ client: 'a', op: 'swap', call: 0, ret: 1 }];
+  expect(() => checkLinearizability(history, register<unknown>(0) as never)).toThrow(
     'the model of a register knows read, write, cas; found "swap" in the history',
   );
 });

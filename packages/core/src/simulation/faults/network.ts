@@ -1,6 +1,8 @@
 import { between, type Delay } from '../delay-distributions.js';
 import type { NetworkConditions } from '../network-link-types.js';
 import type { SeededRandom } from '../seeded-random.js';
+import type { Direction } from '../simulated-network.js';
+import type { World } from '../world.js';
 import { combineCleanups, type Fault, repeatedly } from './fault.js';
 import { linksOf } from './link-selection.js';
 import { bridges, chains, constrained, quorumLosses, rings } from './partial-partitions.js';
@@ -17,47 +19,40 @@ export const partitions: Fault = {
   },
 };
 
-/** Some links drop all frames in one direction. */
-export const oneWayCuts: Fault = {
-  name: 'one-way cut',
-  kind: 'network',
-  begin: (world, random) => {
-    const links = random.shuffle(linksOf(world.options.nodes));
-    if (links.length === 0) return undefined;
-    return world.network.sever(links.slice(0, random.between(1, Math.ceil(links.length / 2))));
-  },
-};
-
-/** Some links go down and up many times a second, independently of each other. */
-export const flappingLinks: Fault = {
-  name: 'flapping link',
-  kind: 'network',
-  begin: (world, random) => {
-    const links = random.shuffle(linksOf(world.options.nodes));
-    if (links.length === 0) return undefined;
-    return combineCleanups(
-      links.slice(0, random.between(1, Math.ceil(links.length / 2))).map((link) => {
-        let heal: (() => void) | undefined;
-        const stop = repeatedly(world, random, between(2, 100), () => {
-          heal?.();
-          heal = heal === undefined ? world.network.sever([link]) : undefined;
-        });
-        return combineCleanups([stop, () => heal?.()]);
-      }),
-    );
-  },
-};
-
-/** Builds a fault that temporarily degrades all or some links. */
-const burst = (name: string, draw: (random: SeededRandom) => (base: NetworkConditions) => NetworkConditions): Fault => ({
+/** Builds a fault of links. `begin` receives all links in random order. */
+const linkFault = (name: string, begin: (links: readonly Direction[], world: World, random: SeededRandom) => () => void): Fault => ({
   name,
   kind: 'network',
   begin: (world, random) => {
     const links = random.shuffle(linksOf(world.options.nodes));
-    if (links.length === 0) return undefined;
-    return world.network.degradeLinks(random.chance(500) ? links : links.slice(0, random.between(1, links.length)), draw(random));
+    return links.length === 0 ? undefined : begin(links, world, random);
   },
 });
+
+/** Some links drop all frames in one direction. */
+export const oneWayCuts: Fault = linkFault('one-way cut', (links, world, random) =>
+  world.network.sever(links.slice(0, random.between(1, Math.ceil(links.length / 2)))),
+);
+
+/** Some links go down and up many times a second, independently of each other. */
+export const flappingLinks: Fault = linkFault('flapping link', (links, world, random) =>
+  combineCleanups(
+    links.slice(0, random.between(1, Math.ceil(links.length / 2))).map((link) => {
+      let heal: (() => void) | undefined;
+      const stop = repeatedly(world, random, between(2, 100), () => {
+        heal?.();
+        heal = heal === undefined ? world.network.sever([link]) : undefined;
+      });
+      return combineCleanups([stop, () => heal?.()]);
+    }),
+  ),
+);
+
+/** Builds a fault that temporarily degrades all or some links. */
+const burst = (name: string, draw: (random: SeededRandom) => (base: NetworkConditions) => NetworkConditions): Fault =>
+  linkFault(name, (links, world, random) =>
+    world.network.degradeLinks(random.chance(500) ? links : links.slice(0, random.between(1, links.length)), draw(random)),
+  );
 
 /** Returns the probability that at least one of two independent events occurs. All values are per mille. */
 const either = (one: number, other: number): number => Math.min(1000, one + other - Math.floor((one * other) / 1000));

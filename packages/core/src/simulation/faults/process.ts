@@ -1,32 +1,28 @@
 import { TRUE_RATE_PER_MILLE } from '../machine-clock.js';
+import type { SeededRandom } from '../seeded-random.js';
 import { interruptible } from '../simulated-node-modules.js';
+import type { World } from '../world.js';
 import type { Fault } from './fault.js';
 
-/** A node crashes, by a power cut or a kill, and restarts. */
-export const crashes: Fault = {
-  name: 'crash',
+/** Builds a fault that hits a random node that is up. */
+const nodeFault = (name: string, begin: (id: string, world: World, random: SeededRandom) => () => void): Fault => ({
+  name,
   kind: 'process',
-  begin: (world, random) => {
-    const { up } = world;
-    if (up.length === 0) return undefined;
-    const id = random.pick(up);
-    world.crash(id, random.pick(['power cut', 'power cut', 'kill']));
-    return () => world.restart(id);
-  },
-};
+  begin: (world, random) => (world.up.length === 0 ? undefined : begin(random.pick(world.up), world, random)),
+});
+
+/** A node crashes, by a power cut or a kill, and restarts. */
+export const crashes: Fault = nodeFault('crash', (id, world, random) => {
+  world.crash(id, random.pick(['power cut', 'power cut', 'kill']));
+  return () => world.restart(id);
+});
 
 /**
  * A node crashes partway through handling its queued messages, such as between sending two frames, or after a sync completed but before the
  * node was notified.
  */
 export const interruptions: Fault = {
-  name: 'interruption',
-  kind: 'process',
-  parts: (nodeParts) => [interruptible(nodeParts)],
-  begin: (world, random) => {
-    const { up } = world;
-    if (up.length === 0) return undefined;
-    const id = random.pick(up);
+  ...nodeFault('interruption', (id, world, random) => {
     const host = world.host(id);
     const cancel = host.crashAfter(random.between(1, random.pick([5, 50, 500])), random.pick(['power cut', 'kill']));
     const died = host.ended$.subscribe(() => {
@@ -38,7 +34,8 @@ export const interruptions: Fault = {
       died.unsubscribe();
       world.restart(id);
     };
-  },
+  }),
+  parts: (nodeParts) => [interruptible(nodeParts)],
 };
 
 /** All nodes crash at the same instant. */
@@ -55,16 +52,10 @@ export const blackouts: Fault = {
 };
 
 /** A node is paused, as by a long garbage collection, and resumes without noticing. */
-export const pauses: Fault = {
-  name: 'pause',
-  kind: 'process',
-  begin: (world, random) => {
-    const { up } = world;
-    if (up.length === 0) return undefined;
-    world.pause(random.pick(up), random.between(10, 2000));
-    return () => {};
-  },
-};
+export const pauses: Fault = nodeFault('pause', (id, world, random) => {
+  world.pause(id, random.between(10, 2000));
+  return () => {};
+});
 
 /** Clock skew: a machine's clock jumps forward or backward by up to a minute. */
 export const clockJumps: Fault = {

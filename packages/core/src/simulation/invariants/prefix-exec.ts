@@ -1,4 +1,5 @@
 import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/simulation-observer-types.js';
+import { getOrCreate } from '../get-or-create.js';
 
 /**
  * PrefixExec (van Renesse and Altinbuken, Paxos Made Moderately Complex, §2: replicas execute slots in order): the commands that a replica
@@ -43,8 +44,6 @@ class PrefixExec implements Observer {
   }
 
   #replica(node: string): { done: number; slot: number } {
-    let replica = this.#replicas.get(node);
-    if (replica === undefined) this.#replicas.set(node, (replica = { done: 0, slot: -1 }));
-    return replica;
+    return getOrCreate(this.#replicas, node, () => ({ done: 0, slot: -1 }));
   }
 }

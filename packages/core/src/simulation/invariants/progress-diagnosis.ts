@@ -13,7 +13,11 @@ export interface ObservedHost {
  * which work is queued where. Returns one summary line, and one line per machine.
  */
 export const describeProgress = (machines: Iterable<ObservedHost>): readonly string[] => {
-  const views = [...machines].map((machine) => ({ ...statusOf(machine), id: machine.id, state: stateOf(machine) }));
+  const views = [...machines].map(({ id, node, paused }) => {
+    const status = node?.status();
+    const [group] = Object.values<ClosedGroupStatus>(status?.groups ?? {});
+    return { id, status, group, state: status === undefined ? 'down' : paused ? 'paused' : status.state };
+  });
   const chosen = Math.max(0, ...views.map(({ group }) => group?.chosen ?? 0));
   const leaders = views.filter(({ group }) => group?.phase === 'active');
   const names = leaders.map(({ id, group }) => `${id} (ballot ${group?.ballot})`).join(' and ');
@@ -28,15 +32,6 @@ export const describeProgress = (machines: Iterable<ObservedHost>): readonly str
     }),
   ];
 };
-
-const statusOf = ({
-  node,
-}: ObservedHost): { readonly status: ClosedNodeStatus | undefined; readonly group: ClosedGroupStatus | undefined } => {
-  const status = node?.status();
-  return { status, group: Object.values(status?.groups ?? {})[0] };
-};
-
-const stateOf = ({ node, paused }: ObservedHost): string => (node === undefined ? 'down' : paused ? 'paused' : node.status().state);
 
 const describeActivity = ({ phase, leader, ballot, formed, admitted, noVote }: ClosedGroupStatus): readonly string[] => [
   ...(noVote !== undefined

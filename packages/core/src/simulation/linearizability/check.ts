@@ -1,3 +1,4 @@
+import { getOrCreate } from '../get-or-create.js';
 import { explainBlocked, explainUndecided } from './explanation.js';
 import { type HistoryOperation, type Invocation, requireHistory } from './history-format.js';
 import type { Model } from './model.js';
@@ -63,9 +64,7 @@ const partitionHistory = <State, I extends Invocation, Result>(
   for (const operation of operations) {
     const key = model.partition?.(invocationOf(operation));
     if (key === undefined) return [{ key: undefined, operations }];
-    const others = byKey.get(key);
-    if (others === undefined) byKey.set(key, [operation]);
-    else others.push(operation);
+    getOrCreate(byKey, key, () => []).push(operation);
   }
   return [...byKey].map(([key, keyOperations]) => ({ key, operations: keyOperations }));
 };

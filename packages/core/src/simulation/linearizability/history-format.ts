@@ -34,7 +34,7 @@ export type HistoryOperation<I extends Invocation = Invocation, Result = unknown
   readonly settledAt?: number;
 };
 
-/** The input is not a valid history. The code is `BAD_LINE` for parsed input, and `BAD_OPERATION` for a history in memory. */
+/** The input is not a valid history. The code is `BAD_OPERATION`. */
 export class HistoryError extends SynodError {
   override readonly name = 'HistoryError';
 }
@@ -61,31 +61,12 @@ export const historyLines = (history: readonly HistoryOperation[]): string =>
     })
     .join('');
 
-/**
- * Parses the output of `historyLines`, ignoring empty lines. Only the model defines the valid `op`, `arg` and `result` values, so the type
- * `O` is not checked. Throws `HistoryError` (`BAD_LINE`).
- */
-export const parseHistory = <O extends HistoryOperation = HistoryOperation>(text: string): O[] =>
-  text.split('\n').flatMap((line, index) => (line.trim() === '' ? [] : [parseLine(line, index + 1) as O]));
-
 /** Validates a history. Throws `HistoryError` (`BAD_OPERATION`) at the first invalid operation. */
 export const requireHistory = (history: readonly HistoryOperation[]): void => {
   for (const [index, operation] of history.entries()) {
     const problem = problemWith(operation);
     if (problem !== undefined) throw badOperation(index, problem);
   }
-};
-
-const parseLine = (line: string, number: number): HistoryOperation => {
-  let value: unknown;
-  try {
-    value = JSON.parse(line);
-  } catch (error) {
-    throw new HistoryError('BAD_LINE', `line ${number} is not valid JSON: found ${shortened(line)}; ${FORMAT_HINT}`, { cause: error });
-  }
-  const problem = problemWith(value);
-  if (problem !== undefined) throw new HistoryError('BAD_LINE', `line ${number}: ${problem}; ${FORMAT_HINT}`);
-  return value as HistoryOperation;
 };
 
 /** Returns the reason why `value` is not a valid operation, or undefined if it is valid. */

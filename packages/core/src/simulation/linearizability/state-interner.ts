@@ -1,3 +1,4 @@
+import { getOrCreate } from '../get-or-create.js';
 import { canonicalText } from './canonical-text.js';
 import type { Model } from './model.js';
 
@@ -9,11 +10,7 @@ export class StateInterner {
 
   of(value: unknown): { readonly value: unknown; readonly number: number } {
     const key = this.model.key === undefined ? canonicalText(value) : this.model.key(value);
-    let number = this.#numbers.get(key);
-    if (number === undefined) {
-      number = this.#numbers.size;
-      this.#numbers.set(key, number);
-    }
+    const number = getOrCreate(this.#numbers, key, () => this.#numbers.size);
     freeze(value);
     return { value, number };
   }

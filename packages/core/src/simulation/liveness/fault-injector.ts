@@ -73,7 +73,8 @@ export class FaultInjector {
 
   crash(node: string): void {
     this.world.crash(node, this.scenario.reportsDisconnects ? 'kill' : 'power cut');
-    if (this.scenario.reportsDisconnects) this.#afterHalfRoundTrip(() => this.world.network.reportDisconnected(node));
+    if (this.scenario.reportsDisconnects)
+      this.world.scheduler.schedule(() => this.world.network.reportDisconnected(node), this.scenario.roundTripMs / 2);
   }
 
   /** Stops a node as a deployment does, which lets it transfer its leadership first. Its grace period ends with the faults. */
@@ -119,10 +120,6 @@ export class FaultInjector {
     this.excludedLeaders.set(node, 'unstable leader');
     act();
     this.repeat(always(downMs + upMs), act);
-  }
-
-  #afterHalfRoundTrip(act: () => void): void {
-    this.world.scheduler.schedule(act, this.scenario.roundTripMs / 2);
   }
 
   #watchElections(node: string): void {

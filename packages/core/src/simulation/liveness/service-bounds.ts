@@ -1,4 +1,5 @@
 import type { Operation } from '../../consensus/simulation-observer-types.js';
+import { getOrCreate } from '../get-or-create.js';
 import type { Exclusion, ObservedLease } from './liveness-types.js';
 
 /** The longest gaps that one caller may see. */
@@ -71,9 +72,7 @@ export const findBreaches = (record: ServiceRecord): { readonly checkedCalls: nu
     const { node, op, outcome, invokedAt, answeredAt = record.endMs } = call;
     if (invokedAt > record.lastStartMs) continue;
     const key = `${node} ${op} ${record.periods.findLastIndex(({ startMs }) => startMs <= invokedAt)}`;
-    const firstGapEndMs = firstGapEndsMs.get(key) ?? gapEndMs;
-    firstGapEndsMs.set(key, firstGapEndMs);
-    const isInFirstGap = invokedAt < firstGapEndMs;
+    const isInFirstGap = invokedAt < getOrCreate(firstGapEndsMs, key, () => gapEndMs);
     const gapBound = boundUntil(record, call, isInFirstGap, gapEndMs, true);
     if (gapBound === undefined) continue;
     checkedCalls++;
@@ -141,9 +140,7 @@ export const describeBreaches = (breaches: readonly Breach[]): readonly string[]
   for (const breach of breaches) {
     const { call, period, isTransition } = breach;
     const title = `${call.op} on ${call.node}, ${isTransition ? 'across' : 'steady after'} ${period.name}`;
-    const group = groups.get(title);
-    if (group === undefined) groups.set(title, [breach]);
-    else group.push(breach);
+    getOrCreate(groups, title, () => []).push(breach);
   }
   return [...groups].map(([title, group]) => {
     const excessMs = ({ gapMs = 0, boundMs }: Breach): number => Math.max(0, gapMs - boundMs);

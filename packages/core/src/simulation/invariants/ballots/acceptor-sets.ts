@@ -1,5 +1,6 @@
 import type { Ballot, Step } from '../../../consensus/ballot.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
+import { getOrCreate } from '../../get-or-create.js';
 import { BY_NAME, type Owners } from './acceptor-identity.js';
 
 /** Max number of acceptors in a bitset, which has one bit for each. */
@@ -12,8 +13,8 @@ export class AcceptorSets {
   readonly owners: Owners = BY_NAME;
   /** True if the set of acceptors never changes. */
   readonly areFixed: boolean = true;
-  /** Caches whether a set of acceptors is a phase-2 quorum, keyed by the step within a ballot and then by the set's bitmask. */
-  readonly #phase2 = new Map<number, Map<number, boolean>>();
+  /** Caches whether a set of acceptors is a phase-2 quorum, keyed by the quorum system, the step within a ballot and the set's bitmask. */
+  readonly #phase2 = new Map<QuorumSystem, Map<number, Map<number, boolean>>>();
 
   constructor(readonly quorum: QuorumSystem) {
     const { members } = quorum;
@@ -31,17 +32,18 @@ export class AcceptorSets {
    * Returns true if the acceptors in the bitmask `set` are a phase-2 quorum. The quorum may depend on the step within the ballot, as in
    * Fast Paxos.
    */
-  isPhase2(set: number, { step = 0 }: Step): boolean {
-    let cache = this.#phase2.get(step);
-    if (cache === undefined) this.#phase2.set(step, (cache = new Map()));
-    let isQuorum = cache.get(set);
-    if (isQuorum === undefined) cache.set(set, (isQuorum = this.quorum.isPhase2(new Set(this.members(set)), step)));
-    return isQuorum;
+  isPhase2(set: number, ballot: Step): boolean {
+    const { step = 0 } = ballot;
+    const quorum = this.quorumAt(ballot);
+    if (quorum === undefined) return false;
+    const byStep = getOrCreate(this.#phase2, quorum, () => new Map());
+    const bySet = getOrCreate(byStep, step, () => new Map());
+    return getOrCreate(bySet, set, () => quorum.isPhase2(new Set(this.members(set)), step));
   }
 
-  /** Returns the acceptors whose votes count at a ballot. */
-  votersAt(_: Ballot): readonly string[] {
-    return this.quorum.members;
+  /** Returns the quorum system by which votes count at a ballot. */
+  quorumAt(_: Ballot): QuorumSystem | undefined {
+    return this.quorum;
   }
 
   members(set: number): readonly string[] {

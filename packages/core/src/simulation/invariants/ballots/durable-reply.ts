@@ -3,25 +3,20 @@ import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, compareBallots, compareSteps, formatBallot, NO_BALLOT, type Step } from '../../../consensus/ballot.js';
-import type { QuorumSystem } from '../../../consensus/quorum.js';
-import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
+import type { Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
+import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
 import type { Owners } from './acceptor-identity.js';
-import { type ChangingMembers, voteCountingObserver } from './membership-tracker.js';
-import { VoteHistory } from './vote-history.js';
+import type { VoteHistory } from './vote-history.js';
+import { voteInvariant } from './vote-invariant.js';
 
 /**
  * DurableReply (`RULES.md` §10): an acceptor has really made every promise and vote that others have received from it, and each later
  * incarnation either recovers them or never promises or votes. A stale copy of its data is therefore harmless if it is refused. A lost disk
  * is exempt here: VoteGuard checks that its node never votes again.
  */
-export const durableReply = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
-  name: 'DurableReply',
-  overhears: evidence.receiverRoles,
-  recalls: [evidence.acceptor],
-  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new DurableReply(new VoteHistory(acceptors), evidence, report)),
-});
+export const durableReply = voteInvariant('DurableReply', (history, evidence, report) => new DurableReply(history, evidence, report));
 
 /** The promises and votes that others have received from an acceptor. */
 interface ObservedReplies {
@@ -36,8 +31,7 @@ interface ObservedReplies {
 }
 
 class DurableReply implements Observer {
-  readonly traces = ['promise', 'vote', 'truncate'];
-  readonly messageKinds: readonly string[];
+  readonly traces = ['promise', 'vote'];
   readonly #owners: Owners;
   readonly #replies = new Map<string, ObservedReplies>();
   readonly #lost = new Set<string>();
@@ -50,7 +44,6 @@ class DurableReply implements Observer {
     private readonly evidence: AcceptorEvidence,
     private readonly report: Report,
   ) {
-    this.messageKinds = evidence.kinds;
     this.#owners = history.acceptors.owners;
   }
 
@@ -77,25 +70,12 @@ class DurableReply implements Observer {
 
   traced(node: string, traced: TraceEvent): void {
     const event = traced as ConsensusEvent;
-    switch (event.event) {
-      case 'truncate':
-        this.history.truncated(node, event.below);
-        break;
-      case 'promise':
-        this.#checkMayParticipate(node, `promises at ${formatBallot(event.ballot)}`);
-        this.#recordPromise(node, event.ballot);
-        break;
-      case 'vote':
-        this.#checkMayParticipate(node, `votes at ${formatBallot(event.ballot)}`);
-        this.#recordPromise(node, event.ballot);
-        this.history.vote(node, event);
-        break;
-    }
-  }
-
-  #recordPromise(node: string, ballot: Ballot): void {
+    if (event.event !== 'promise' && event.event !== 'vote') return;
+    const { ballot } = event;
+    this.#checkMayParticipate(node, `${event.event}s at ${formatBallot(ballot)}`);
     const observed = this.#repliesOf(this.#owners.present(node));
     if (compareBallots(ballot, observed.made) > 0) observed.made = ballot;
+    if (event.event === 'vote') this.history.vote(node, event);
   }
 
   recovered({ node, role }: Address, recovered: RecoveredRole): void {
@@ -128,8 +108,6 @@ class DurableReply implements Observer {
   }
 
   #repliesOf(owner: string): ObservedReplies {
-    let observed = this.#replies.get(owner);
-    if (observed === undefined) this.#replies.set(owner, (observed = { made: NO_BALLOT, promised: NO_BALLOT, votes: [], below: 0 }));
-    return observed;
+    return getOrCreate(this.#replies, owner, () => ({ made: NO_BALLOT, promised: NO_BALLOT, votes: [], below: 0 }));
   }
 }

@@ -12,29 +12,18 @@ export const digestOf = (entry: Entry): number => {
   return Math.imul(digest ^ floor, 0x9e3779b1) ^ (digest >>> 15);
 };
 
-let lastEntries: readonly Entry[] = [];
-let lastDigests: readonly number[] = [];
-
-/** Returns the digest of each entry. Caches only the last result, because all checkers process the same event in turn. */
-export const digestsOf = (entries: readonly Entry[]): readonly number[] => {
-  if (entries !== lastEntries) {
-    lastEntries = entries;
-    lastDigests = entries.map(digestOf);
-  }
-  return lastDigests;
+/** Wraps `compute` so that it caches its last result, because all checkers process the same event in turn. */
+export const cachingLast = <Input extends object, Result>(compute: (input: Input) => Result): ((input: Input) => Result) => {
+  let last: { readonly input: Input; readonly result: Result } | undefined;
+  return (input) => {
+    if (last?.input !== input) last = { input, result: compute(input) };
+    return last.result;
+  };
 };
 
-let lastEntry: Entry | undefined;
-let lastDigest = 0;
+export const digestsOf = cachingLast((entries: readonly Entry[]): readonly number[] => entries.map(digestOf));
 
-/** Returns the digest of a log entry. Caches the last result, because many checkers process the same trace event in turn. */
-export const digestOnce = (entry: Entry): number => {
-  if (entry !== lastEntry) {
-    lastEntry = entry;
-    lastDigest = digestOf(entry);
-  }
-  return lastDigest;
-};
+export const digestOnce = cachingLast(digestOf);
 
 const ENTRY_TYPE_LABELS = {
   [EntryType.Noop]: 'a no-op',

@@ -1,4 +1,4 @@
-import { type Ballot, eraOf, type Step } from '../../../consensus/ballot.js';
+import { type Ballot, eraOf } from '../../../consensus/ballot.js';
 import { genesis, membersWithRole } from '../../../consensus/membership/configuration-helpers.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
 import type { GroupQuorums } from '../../../consensus/quorums/rule-serialization.js';
@@ -8,6 +8,7 @@ import { EntryType } from '../../../replication/log/entry.js';
 import { membershipAfter } from '../../../replication/log/member-entries.js';
 import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership.js';
 import type { Topology } from '../../../wiring/topology.js';
+import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorReply } from './acceptor-evidence.js';
 import { BY_NAME, type Owners } from './acceptor-identity.js';
 import { AcceptorSets } from './acceptor-sets.js';
@@ -57,9 +58,7 @@ export class MembershipTracker implements Owners {
    * lost its data is a different voter.
    */
   electorate(era: number): EraVoters {
-    let voters = this.#electorates.get(era);
-    if (voters === undefined) this.#electorates.set(era, (voters = this.#electorateIn(era)));
-    return voters;
+    return getOrCreate(this.#electorates, era, () => this.#electorateIn(era));
   }
 
   #electorateIn(era: number): EraVoters {
@@ -164,11 +163,6 @@ class AcceptorSetsByEra extends AcceptorSets {
   override readonly owners: Owners;
   override readonly areFixed = false;
   readonly #names: string[] = [];
-  /**
-   * Caches whether a set of acceptors is a phase-2 quorum, keyed by the ballot's era (configuration number) and step, and then by the set's
-   * bitmask.
-   */
-  readonly #phase2Cache = new Map<string, Map<number, boolean>>();
 
   constructor(private readonly membersInLog: MembershipTracker) {
     super(membersInLog.quorum(0) as QuorumSystem);
@@ -185,20 +179,8 @@ class AcceptorSetsByEra extends AcceptorSets {
     return 1 << at;
   }
 
-  override isPhase2(set: number, ballot: Step): boolean {
-    const { step = 0 } = ballot;
-    const era = eraOf(ballot);
-    const key = `${era} ${step}`;
-    let cache = this.#phase2Cache.get(key);
-    if (cache === undefined) this.#phase2Cache.set(key, (cache = new Map()));
-    let isQuorum = cache.get(set);
-    if (isQuorum === undefined)
-      cache.set(set, (isQuorum = this.membersInLog.quorum(era)?.isPhase2(new Set(this.members(set)), step) ?? false));
-    return isQuorum;
-  }
-
-  override votersAt(ballot: Ballot): readonly string[] {
-    return this.membersInLog.quorum(eraOf(ballot))?.members ?? [];
+  override quorumAt(ballot: Ballot): QuorumSystem | undefined {
+    return this.membersInLog.quorum(eraOf(ballot));
   }
 
   override members(set: number): readonly string[] {

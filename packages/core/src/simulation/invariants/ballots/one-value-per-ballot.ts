@@ -5,7 +5,7 @@ import type { Invariant, Observer, Report } from '../../../consensus/simulation-
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { describeEntry, digestsOf } from './entry-digests.js';
 import { type ChangingMembers, voteCountingObserver } from './membership-tracker.js';
-import { type Proposal, VoteHistory } from './vote-history.js';
+import { VoteHistory } from './vote-history.js';
 
 /**
  * OneValuePerBallot (Lamport, Paxos Made Simple, §2.2): over the whole history, a ballot proposes at most one value for a slot, and
@@ -35,13 +35,10 @@ class OneValuePerBallot implements Observer {
       if (this.history.find(ballot, slot, entry, digest) !== undefined) continue;
       const one = this.history.add(node, ballot, slot, entry, digest);
       for (const other of this.history.proposalsIn(slot))
-        if (other !== one && sameStep(other.ballot, ballot)) this.#reportConflict(slot, other, one);
+        if (other !== one && sameStep(other.ballot, ballot))
+          this.report(
+            `ballot ${formatBallot(other.ballot)}, slot ${slot}: ${other.node} has ${describeEntry(other.entry)}, ${node} ${describeEntry(entry)}`,
+          );
     }
-  }
-
-  #reportConflict(slot: number, one: Proposal, other: Proposal): void {
-    this.report(
-      `ballot ${formatBallot(one.ballot)}, slot ${slot}: ${one.node} has ${describeEntry(one.entry)}, ${other.node} ${describeEntry(other.entry)}`,
-    );
   }
 }

@@ -3,6 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, compareBallots, formatBallot, higherBallot, NO_BALLOT } from '../../../consensus/ballot.js';
 import type { Observer } from '../../../consensus/simulation-observer-types.js';
+import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorEvidence, Memory } from './acceptor-evidence.js';
 import { BY_NAME, type Owners } from './acceptor-identity.js';
 
@@ -60,10 +61,7 @@ export class PromiseTracker {
   }
 
   #promisesOf(owner: string): BindingPromises {
-    let promises = this.#promises.get(owner);
-    if (promises === undefined)
-      this.#promises.set(owner, (promises = { promised: NO_BALLOT, reported: NO_BALLOT, lost: false, wiped: false }));
-    return promises;
+    return getOrCreate(this.#promises, owner, () => ({ promised: NO_BALLOT, reported: NO_BALLOT, lost: false, wiped: false }));
   }
 
   onReceived({ from, message }: Envelope): void {

@@ -3,14 +3,13 @@ import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { compareBallots, compareSteps, formatBallot, higherBallot } from '../../../consensus/ballot.js';
-import type { QuorumSystem } from '../../../consensus/quorum.js';
-import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
+import type { Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent, ProposeEvent, VoteEvent } from '../../../consensus/trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
 import { describeEntry, digestsOf } from './entry-digests.js';
-import { type ChangingMembers, voteCountingObserver } from './membership-tracker.js';
 import { PromiseTracker } from './promise-tracker.js';
-import { type Proposal, VoteHistory } from './vote-history.js';
+import type { Proposal, VoteHistory } from './vote-history.js';
+import { voteInvariant } from './vote-invariant.js';
 
 /**
  * SafeAt (Lamport, Paxos Made Simple, §2.2, P2c; "SafeAt" in his TLA+ specification of the Voting algorithm): when a ballot proposes a
@@ -20,16 +19,10 @@ import { type Proposal, VoteHistory } from './vote-history.js';
  * c and still may, because it has no durable or received promise above c. An acceptor that lost its disk may not vote again, but its votes
  * remain. The set of acceptors that have voted or may vote only shrinks: one that loses its vote in a crash may vote again.
  */
-export const safeAt = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
-  name: 'SafeAt',
-  overhears: evidence.receiverRoles,
-  recalls: [evidence.acceptor],
-  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new SafeAt(new VoteHistory(acceptors), evidence, report)),
-});
+export const safeAt = voteInvariant('SafeAt', (history, evidence, report) => new SafeAt(history, evidence, report));
 
 class SafeAt implements Observer {
-  readonly traces = ['propose', 'vote', 'truncate'];
-  readonly messageKinds: readonly string[];
+  readonly traces = ['propose', 'vote'];
   readonly #promiseTracker: PromiseTracker;
 
   constructor(
@@ -37,7 +30,6 @@ class SafeAt implements Observer {
     private readonly evidence: AcceptorEvidence,
     private readonly report: Report,
   ) {
-    this.messageKinds = evidence.kinds;
     this.#promiseTracker = new PromiseTracker(evidence, history.acceptors.owners);
   }
 
@@ -61,19 +53,9 @@ class SafeAt implements Observer {
 
   traced(node: string, traced: TraceEvent): void {
     const event = traced as ConsensusEvent;
-    switch (event.event) {
-      case 'truncate':
-        this.history.truncated(node, event.below);
-        break;
-      case 'propose':
-        this.#check(node, event);
-        break;
-      case 'vote':
-        // Check votes like proposals: if the acceptors choose the value, as in Fast Paxos, no proposal is traced before the first vote.
-        this.#check(node, event);
-        this.history.vote(node, event);
-        break;
-    }
+    // Check votes like proposals: if the acceptors choose the value, as in Fast Paxos, no proposal is traced before the first vote.
+    if (event.event === 'propose' || event.event === 'vote') this.#check(node, event);
+    if (event.event === 'vote') this.history.vote(node, event);
   }
 
   #check(node: string, { event, ballot, first, entries }: ProposeEvent | VoteEvent): void {
@@ -106,7 +88,7 @@ class SafeAt implements Observer {
     }
     let free = 0;
     const { acceptors } = this.history;
-    for (const node of acceptors.votersAt(ballot)) {
+    for (const node of acceptors.quorumAt(ballot)?.members ?? []) {
       const promises = this.#promiseTracker.promisesAtBallot(node, ballot);
       if (!promises.lost && compareBallots(promises.reported, ballot) <= 0) free |= acceptors.bitOf(node);
     }

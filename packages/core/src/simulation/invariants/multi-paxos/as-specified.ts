@@ -42,6 +42,7 @@ import {
 } from '../../../specification/multi-paxos/specification.js';
 import type { Specification } from '../../../specification/specification.js';
 import { TraceValidator } from '../../../specification/trace-validator.js';
+import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorEvidence, AcceptorReply } from '../ballots/acceptor-evidence.js';
 import { authors, BY_NAME, type Owners } from '../ballots/acceptor-identity.js';
 import { digestOnce, digestsOf } from '../ballots/entry-digests.js';
@@ -254,8 +255,7 @@ class AsSpecified implements Observer {
         }
         return;
       case 'vote': {
-        const unreceived = this.#unreceivedVotes.get(at) ?? [];
-        this.#unreceivedVotes.set(at, unreceived);
+        const unreceived = getOrCreate(this.#unreceivedVotes, at, () => []);
         for (const [slot, value] of this.#valuesIn(event)) {
           unreceived.push({ ballot: event.ballot, slot });
           this.#takeStep(node, 'vote', { at, ballot: event.ballot, slot, value });
@@ -310,8 +310,7 @@ class AsSpecified implements Observer {
 
   #startReadRound(node: string, round: number): void {
     const { state } = this.#traceValidator;
-    let rounds = this.#readRounds.get(node);
-    if (rounds === undefined) this.#readRounds.set(node, (rounds = new Map()));
+    const rounds = getOrCreate(this.#readRounds, node, () => new Map());
     rounds.set(round, { ...state, acceptors: { ...state.acceptors }, slots: { ...state.slots } });
   }
 

@@ -51,12 +51,10 @@ export const multiPaxosInvariants = ({
   const options = withDefaults(settings);
   const placement = placementOf(topology, quorums);
   const { nodes, roles } = topology;
-  const timely = [lateCommandsAsSpecified(options), logTimeAsSpecified(evidence)];
-  if (!changing || nodes === undefined || roles === undefined)
-    return [...logInvariants(placement, options, evidence), asSpecified(placement.quorum, evidence), ...timely, leaseExclusive];
-  const changes = { topology: { nodes, roles }, quorums: groupQuorums(quorumsOf, RULES, quorums) };
+  const isChanging = changing && nodes !== undefined && roles !== undefined;
+  const changes = isChanging ? { topology: { nodes, roles }, quorums: groupQuorums(quorumsOf, RULES, quorums) } : undefined;
   const ofMembers = [...logInvariants(placement, options, evidence, changes), asSpecified(placement.quorum, evidence, changes)];
-  return [...ofMembers, ...timely, leaseExclusive];
+  return [...ofMembers, lateCommandsAsSpecified(options), logTimeAsSpecified(evidence), leaseExclusive];
 };
 
 /**

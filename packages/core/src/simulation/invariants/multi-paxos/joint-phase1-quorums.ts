@@ -3,6 +3,7 @@ import type { Invariant } from '../../../consensus/simulation-observer-types.js'
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { settledIn } from '../../../replication/log/member-entries.js';
+import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorEvidence } from '../ballots/acceptor-evidence.js';
 import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
 
@@ -32,10 +33,7 @@ export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence
       received: ({ from: { node }, message }) => {
         const reply = evidence.replyIn(message);
         if (reply === undefined) return;
-        const name = ballotName(reply.ballot);
-        let by = promised.get(name);
-        if (by === undefined) promised.set(name, (by = new Set()));
-        by.add(`${node} ${members.author(node, reply)}`);
+        getOrCreate(promised, ballotName(reply.ballot), () => new Set()).add(`${node} ${members.author(node, reply)}`);
       },
       traced: (node, traced) => {
         const event = traced as ConsensusEvent;

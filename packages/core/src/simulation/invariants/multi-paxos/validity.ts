@@ -5,6 +5,7 @@ import { digestBytes } from '../../../encoding/digest.js';
 import { type Entry, EntryType, versionOf } from '../../../replication/log/entry.js';
 import { declarationOf, initialPartOf } from '../../../replication/log/initial-state-assembler.js';
 import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
+import { getOrCreate } from '../../get-or-create.js';
 import { describeEntry } from '../ballots/entry-digests.js';
 
 /**
@@ -64,8 +65,6 @@ class Validity implements Observer {
   }
 
   #requestsOf(session: number): Requests {
-    let requests = this.#sessions.get(session);
-    if (requests === undefined) this.#sessions.set(session, (requests = { digests: new Map(), floor: 1 }));
-    return requests;
+    return getOrCreate(this.#sessions, session, () => ({ digests: new Map(), floor: 1 }));
   }
 }

@@ -4,6 +4,7 @@ import type { RegisterEvent } from '../../../consensus/register/events.js';
 import type { Coverage, Invariant } from '../../../consensus/simulation-observer-types.js';
 import type { EraQuorums } from '../../../specification/register/specification.js';
 import type { Topology } from '../../../wiring/topology.js';
+import { eventCoverage } from '../ballots/event-coverage.js';
 import { type DependentGroupOptions, restrictToGroup } from '../ballots/inherited-membership-observer.js';
 import { asSpecified } from './as-specified.js';
 import { lineage } from './lineage.js';
@@ -35,20 +36,10 @@ export const registerInvariants = (options?: RegisterInvariantsOptions | Depende
   return [lineage, oneProposal, inTerm, asSpecified(members)];
 };
 
-const onEvent = (name: string, event: RegisterEvent['event'], when: (event: RegisterEvent) => boolean = () => true): Coverage => ({
-  name,
-  watch: (seen) => ({
-    traces: [event],
-    traced: (_node, traced) => {
-      if (when(traced as RegisterEvent)) seen();
-    },
-  }),
-});
-
 /** Returns the coverage goals: situations that simulated register histories should contain. */
 export const registerCoverage = (): readonly Coverage[] => [
-  onEvent('next ballot promised with a vote', 'vote', (event) => event.event === 'vote' && event.next.round > 0),
-  onEvent('proposer made to forget a key', 'fence'),
-  onEvent('tombstone erased', 'erase'),
-  onEvent('vote not admitted, or outdated', 'ignore'),
+  eventCoverage<Extract<RegisterEvent, { event: 'vote' }>>('next ballot promised with a vote', 'vote', ({ next }) => next.round > 0),
+  eventCoverage<RegisterEvent>('proposer made to forget a key', 'fence'),
+  eventCoverage<RegisterEvent>('tombstone erased', 'erase'),
+  eventCoverage<RegisterEvent>('vote not admitted, or outdated', 'ignore'),
 ];
