@@ -3,6 +3,20 @@ export function check(holds: boolean, what: string | (() => string)): asserts ho
   if (!holds) throw new Error(typeof what === 'string' ? what : what());
 }
 
+/** Runs a test, and then ends its fixture. Throws the first error, so that a failed cleanup does not hide the test's failure. */
+export const runAndCleanUp = async <Fixture extends { end(): Promise<void> }>(
+  fixture: Fixture,
+  body: (fixture: Fixture) => Promise<void>,
+): Promise<void> => {
+  try {
+    await body(fixture);
+  } catch (error) {
+    await fixture.end().catch(() => {});
+    throw error ?? new Error('failed');
+  }
+  await fixture.end();
+};
+
 /** Formats an error for a message. */
 export const formatError = (thrown: unknown): string => (thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown));
 

@@ -49,12 +49,11 @@ export const recordCases = (storageCases: StorageCases): void => {
 
   storageCases.addTest('continues positions across restarts, without a gap', async (fixture) => {
     for (let incarnation = 0; incarnation < 5; incarnation++) {
-      const { append, recovered } = await fixture
-        .reopen()
-        .then((opened) => ({ append: opened.append.bind(opened), recovered: opened.recovered }));
-      check(recovered.position === 3 * incarnation, `after ${3 * incarnation} records the position is ${recovered.position}`);
-      await append(record('g/acceptor', `run ${incarnation}`), record('g/learner', `run ${incarnation}`));
-      await append(record('g/acceptor', `run ${incarnation} again`));
+      const opened = await fixture.reopen();
+      const { position } = opened.recovered;
+      check(position === 3 * incarnation, `after ${3 * incarnation} records the position is ${position}`);
+      await opened.append(record('g/acceptor', `run ${incarnation}`), record('g/learner', `run ${incarnation}`));
+      await opened.append(record('g/acceptor', `run ${incarnation} again`));
     }
   });
 

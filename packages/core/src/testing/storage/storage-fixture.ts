@@ -1,7 +1,7 @@
 import { messageOf } from '../../errors.js';
 import type { Storage, StorageIdentity } from '../../storage/storage.js';
 import { type FormatChoice, SKIPS_CHECKSUMS } from '../../storage/store-format.js';
-import { check } from '../assertions.js';
+import { check, runAndCleanUp } from '../assertions.js';
 import type { StoragePlace, StorageUnderTest } from '../storage-under-test.js';
 import type { TestRunner } from '../test-runner-interface.js';
 import { DEFAULT_TIMEOUT_MS, Waiter, yieldToEventLoop } from '../waiter.js';
@@ -149,14 +149,6 @@ export class StorageCases {
   }
 
   async #run(body: TestBody, timeoutMs: number, formatChoice: FormatChoice): Promise<void> {
-    const storageFixture = new StorageFixture(await this.subject.create(), timeoutMs, formatChoice);
-    let failure: unknown;
-    await body(storageFixture).catch((error: unknown) => {
-      failure = error ?? new Error('failed');
-    });
-    await storageFixture.end().catch((error: unknown) => {
-      failure ??= error;
-    });
-    if (failure !== undefined) throw failure;
+    await runAndCleanUp(new StorageFixture(await this.subject.create(), timeoutMs, formatChoice), body);
   }
 }

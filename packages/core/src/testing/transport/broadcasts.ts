@@ -30,7 +30,7 @@ const checkBroadcast = async (
   );
 };
 
-const startSubscribers = async (fixture: TransportFixture, ...nodes: readonly string[]): Promise<TransportEventRecorder[]> => {
+const startSubscribers = async (fixture: TransportFixture, ...nodes: readonly string[]): Promise<readonly TransportEventRecorder[]> => {
   const probes = await fixture.startNodes(...nodes);
   for (const { transport } of probes) transport.hearBroadcasts?.();
   for (const probe of probes) await checkBroadcast(fixture, probe, probes, 'a subscribed node receives all broadcasts, including its own');
@@ -46,7 +46,7 @@ export const broadcastCases = (transportCases: TransportCases): void => {
     check(!broadcast(a, 'too early'), 'broadcast before start returned true');
     a.transport.hearBroadcasts?.();
     await fixture.start(a);
-    const [b, c] = (await fixture.startNodes('b', 'c')) as [TransportEventRecorder, TransportEventRecorder];
+    const [b, c] = await fixture.startNodes('b', 'c');
     b.transport.hearBroadcasts?.();
     for (const from of [a, b, c]) await checkBroadcast(fixture, from, [a, b], 'every node may broadcast, and subscribed nodes receive');
     await fixture.checkBothWays(a, c, 'other frames arrive as before');

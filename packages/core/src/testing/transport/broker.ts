@@ -29,8 +29,7 @@ export const brokerCases = (transportCases: TransportCases): void => {
   const nodes = ['a', 'b'];
 
   transportCases.addTest('reports that its broker has exited, and resumes once it is back', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-    await fixture.checkBothWays(a, b, 'frames arrive');
+    const [a, b] = await fixture.startConnectedPair();
     const restart = await brokerOf(fixture).kill();
     await awaitUnreachable(fixture, a, 'b', 'a broker that ended');
     await restart();
@@ -38,8 +37,7 @@ export const brokerCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('reports that its broker hangs, and resumes once the broker does', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-    await fixture.checkBothWays(a, b, 'frames arrive');
+    const [a, b] = await fixture.startConnectedPair();
     const resume = await brokerOf(fixture).stall();
     await awaitUnreachable(fixture, a, 'b', 'a broker that hangs');
     await resume();
@@ -78,8 +76,7 @@ export const brokerCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('keeps a bounded queue while its broker hangs', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-    await fixture.checkBothWays(a, b, 'frames arrive');
+    const [a, b] = await fixture.startConnectedPair();
     const resume = await brokerOf(fixture).stall();
     const size = Math.min(65_536, a.transport.capabilities.maxFrameBytes);
     const droppedBefore = a.droppedCount('b');
@@ -103,8 +100,7 @@ export const brokerCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('stops while its broker hangs', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-    await fixture.checkBothWays(a, b, 'frames arrive');
+    const [a, b] = await fixture.startConnectedPair();
     const resume = await brokerOf(fixture).stall();
     for (let i = 0; i < 100; i++) a.transport.send('b', new Uint8Array(10_000));
     try {

@@ -37,12 +37,7 @@ export const clientCases = (transportCases: TransportCases): void => {
     'accepts a client without a port, and delivers replies to it',
     { nodes, clients: ['shop', 'till'] },
     async (fixture) => {
-      const [a, b, shop, till] = (await fixture.startNodes('a', 'b', 'shop', 'till')) as [
-        TransportEventRecorder,
-        TransportEventRecorder,
-        TransportEventRecorder,
-        TransportEventRecorder,
-      ];
+      const [a, b, shop, till] = await fixture.startNodes('a', 'b', 'shop', 'till');
       for (const client of [shop, till]) for (const node of [a, b]) await checkRequestReply(fixture, client, node, 'a client is answered');
       await fixture.checkBothWays(a, b, 'beside clients, nodes reach each other');
       const foreign = [shop, till].find(({ node, received }) =>
@@ -56,11 +51,7 @@ export const clientCases = (transportCases: TransportCases): void => {
     'delivers replies to a client from a node that it has not contacted',
     { nodes, clients: ['shop'] },
     async (fixture) => {
-      const [a, b, shop] = (await fixture.startNodes('a', 'b', 'shop')) as [
-        TransportEventRecorder,
-        TransportEventRecorder,
-        TransportEventRecorder,
-      ];
+      const [a, b, shop] = await fixture.startNodes('a', 'b', 'shop');
       await checkRequestReply(fixture, shop, a, 'a client is answered by the node that it asked');
       await fixture.checkReaches(b, shop, 'a client is answered by another');
       await fixture.stop(b);
@@ -79,7 +70,7 @@ export const clientCases = (transportCases: TransportCases): void => {
     'lets a client reconnect under its name, and keeps working without it',
     { nodes, clients: ['shop'] },
     async (fixture) => {
-      const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+      const [a, b] = await fixture.startNodes('a', 'b');
       for (let incarnation = 1; incarnation <= 3; incarnation++) {
         const shop = await fixture.startNode('shop');
         await checkRequestReply(fixture, shop, a, `incarnation ${incarnation} of a client is answered`);

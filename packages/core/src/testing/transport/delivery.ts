@@ -64,20 +64,19 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('carries frames between two nodes, both ways', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     for (let i = 0; i < 20; i++) await fixture.checkBothWays(a, b, 'frames arrive');
   });
 
   transportCases.addTest('never delivers a frame during the call of send', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-    await fixture.checkBothWays(a, b, 'frames arrive');
+    const [a, b] = await fixture.startConnectedPair();
     const receivedCount = a.received.length + b.received.length;
     for (let i = 0; i < 10; i++) a.transport.send('b', bytesOf('not yet'));
     check(a.received.length + b.received.length === receivedCount, 'inbound$ emitted before send had returned');
   });
 
   transportCases.addTest('never delivers frames that a node sends to itself', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     for (let i = 0; i < 5; i++) {
       a.transport.send('a', bytesOf(fixture.uniqueText(a, 'a')));
       await fixture.checkBothWays(a, b, 'a node that sends to itself and to others still reaches the others');
@@ -87,7 +86,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('carries frames of one byte up to its limit, whole and unchanged', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     const maxBytes = a.transport.capabilities.maxFrameBytes;
     const sizes = [1, 2, 64, 127, 128, 129, 255, 256, 257, 4_096, 65_535, 65_536, 65_537, 1_000_000, maxBytes].filter(
       (size) => size <= maxBytes,
@@ -102,7 +101,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('carries any bytes, and only the frame if it is a view of a larger buffer', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     const every = Uint8Array.from({ length: 1_024 }, (_, i) => (i < 512 ? i : i >> 1));
     const texts = ['\r\n', '\n\n', '\0', '{"json":true}\n', 'GET / HTTP/1.1\r\n\r\n', 'PUB a 5\r\nhello\r\n', 'ünïcödé \u{1F600}'];
     const frames = [
@@ -125,8 +124,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('drops a frame over its limit at once, reports that, and carries the next', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-    await fixture.checkBothWays(a, b, 'frames arrive');
+    const [a, b] = await fixture.startConnectedPair();
     const maxBytes = a.transport.capabilities.maxFrameBytes;
     const tooLarge = new Uint8Array(maxBytes + 1);
     // More than the frames that may have been dropped while the nodes connected, whose report would otherwise satisfy the test.
@@ -140,7 +138,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('never changes or reuses a frame that it delivered', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     const delivered: { frame: Uint8Array; copy: Uint8Array }[] = [];
     b.transport.inbound$.subscribe((frame) => delivered.push({ frame, copy: Uint8Array.from(frame) }));
     const sizes = [10, 100, 1_000, 10_000];
@@ -157,7 +155,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('keeps working when a subscriber of inbound$ throws', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     const restoreHandler = suppressUnhandledErrors();
     const broken = b.transport.inbound$.subscribe(() => {
       throw new Error('a bug of the subscriber');
@@ -172,7 +170,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('tolerates a frame for an unknown node, and delivers it to no other', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     for (const name of ['nobody', 'a-b_C9', 'x'.repeat(64), '__proto__', 'constructor']) {
       try {
         a.transport.send(name, bytesOf('lost'));

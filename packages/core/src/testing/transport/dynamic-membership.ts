@@ -75,7 +75,7 @@ export const memberCases = (transportCases: TransportCases): void => {
   const setting = { cluster: CLUSTER, nodes };
 
   transportCases.addTest('reports its address, and refuses invalid addresses', setting, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     const { length } = bytesOf(addressOf(a));
     check(length > 0 && length <= 1_024, `reachedAt has 1 to 1,024 bytes: it has ${length}`);
     for (const wrong of ['', 'no address', `${addressOf(b)}\n`, 'x'.repeat(2_000)]) {
@@ -101,9 +101,8 @@ export const memberCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('answers an unknown node', setting, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-    const d = fixture.createUnconfiguredNode('d');
-    await fixture.start(d);
+    const [a, b] = await fixture.startNodes('a', 'b');
+    const d = await fixture.startUnconfiguredNode('d');
     giveAddresses(d, a, b);
     for (const node of [a, b]) await checkRequestReply(fixture, d, node, 'a newcomer is answered');
     introduce(a, b, d);
@@ -120,7 +119,7 @@ export const memberCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('identifies the node at an address, or reports why there is no response', setting, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     const d = fixture.createUnconfiguredNode('d');
     const whoIs = (probe: TransportEventRecorder, address: string) => () => requiredMember(probe, 'whoIs')(address);
     check(
@@ -130,8 +129,7 @@ export const memberCases = (transportCases: TransportCases): void => {
     await fixture.start(d);
     const found = await Promise.all([a, b, a].map((node) => fixture.waiter.result('whoIs emits a name', whoIs(d, addressOf(node)))));
     check(found.join() === 'a,b,a', `whoIs emits the name of the node at the address: for a, b and a it emitted ${found.join()}`);
-    const gone = fixture.createUnconfiguredNode('e');
-    await fixture.start(gone);
+    const gone = await fixture.startUnconfiguredNode('e');
     const address = addressOf(gone);
     await fixture.stop(gone);
     const what = 'whoIs of an address whose node has stopped';
@@ -157,8 +155,7 @@ export const memberCases = (transportCases: TransportCases): void => {
 
   transportCases.addTest('changes nothing when it is given the same address again', setting, async (fixture) => {
     const a = await fixture.startNode('a');
-    const b = fixture.createUnconfiguredNode('b');
-    await fixture.start(b);
+    const b = await fixture.startUnconfiguredNode('b');
     introduce(a, b);
     await fixture.checkBothWays(a, b, 'frames arrive');
     for (let i = 0; i < 20; i++) {
@@ -175,10 +172,9 @@ export const memberCases = (transportCases: TransportCases): void => {
     'sends nothing to a node that it forgot, and reports no status for it',
     { ...setting, nodes: ['a', 'c'] },
     async (fixture) => {
-      const [a, c] = (await fixture.startNodes('a', 'c')) as [TransportEventRecorder, TransportEventRecorder];
+      const [a, c] = await fixture.startNodes('a', 'c');
       // Start b without the address of any other node, so that it sends no frames from which a could learn its address again.
-      const b = fixture.createUnconfiguredNode('b');
-      await fixture.start(b);
+      const b = await fixture.startUnconfiguredNode('b');
       giveAddresses(a, b);
       await fixture.checkReaches(a, b, 'frames arrive');
       for (let round = 0; round < 3; round++) {

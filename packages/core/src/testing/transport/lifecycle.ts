@@ -54,7 +54,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
   });
 
   transportCases.addTest('may be started twice: the second start changes nothing', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     const error = await fixture.tryStart(a, 'a second start of a transport ends');
     if (error !== undefined) checkErrorType(SynodError, error, 'a second start that is refused');
     await fixture.checkBothWays(a, b, 'after a second start frames arrive');
@@ -78,7 +78,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
       const what = `start of a transport that was stopped ${when}`;
       checkErrorType(SynodError, await fixture.waiter.failure(`${what} fails`, () => probe.transport.start()), what);
     }
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     await fixture.checkBothWays(a, b, 'the next incarnation is reached');
   });
 
@@ -88,7 +88,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     await fixture.stop(first);
     await starting;
     checkSendRefused(first, 'b', 'after stop');
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
+    const [a, b] = await fixture.startNodes('a', 'b');
     await fixture.checkBothWays(a, b, 'the next incarnation is reached');
   });
 
@@ -96,8 +96,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     'refuses a second node of the same name while the first is up, and the first keeps working',
     { nodes },
     async (fixture) => {
-      const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-      await fixture.checkBothWays(a, b, 'frames arrive');
+      const [a, b] = await fixture.startConnectedPair();
       const second = fixture.createProbe('a');
       const what = 'start of a node whose name is up already';
       checkErrorType(SynodError, await fixture.waiter.failure(`${what} fails`, () => second.transport.start()), what);
@@ -108,8 +107,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
   );
 
   transportCases.addTest('stops under load, and nothing arrives afterwards', { nodes }, async (fixture) => {
-    const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-    await fixture.checkBothWays(a, b, 'frames arrive');
+    const [a, b] = await fixture.startConnectedPair();
     const stopLoad = load([a, b], [b, a]);
     try {
       await fixture.checkBothWays(a, b, 'frames arrive under load');

@@ -113,8 +113,7 @@ export const peerCases = (transportCases: TransportCases): void => {
 
   if (transportCases.subject.strangers)
     transportCases.addTest('keeps working after an unknown sender sent garbage', { nodes }, async (fixture) => {
-      const [a, b] = (await fixture.startNodes('a', 'b')) as [TransportEventRecorder, TransportEventRecorder];
-      await fixture.checkBothWays(a, b, 'frames arrive');
+      const [a, b] = await fixture.startConnectedPair();
       const { network } = fixture;
       if (network.intrude === undefined) throw new Error('the subject declares `strangers`, but its network has no `intrude`');
       for (let i = 0; i < 3; i++) {

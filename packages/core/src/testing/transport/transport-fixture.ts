@@ -1,5 +1,6 @@
-import { catchError, defer, ignoreElements, of, Subject } from 'rxjs';
+import { Subject } from 'rxjs';
 import type { Transport } from '../../transport/transport.js';
+import { runAndCleanUp } from '../assertions.js';
 import { bytesOf, textOf } from '../test-bytes.js';
 import type { TestRunner } from '../test-runner-interface.js';
 import type { TransportNetwork, TransportSetting, TransportUnderTest } from '../transport-under-test.js';
@@ -40,12 +41,7 @@ export class TransportFixture {
 
   /** Starts a transport whose start may fail, but must not hang. Resolves to the error, if there is one. */
   tryStart(probe: TransportEventRecorder, rule: string): Promise<unknown> {
-    const outcome = this.waiter.result(rule, () =>
-      defer(() => probe.transport.start()).pipe(
-        ignoreElements(),
-        catchError((error: unknown) => of(error)),
-      ),
-    );
+    const outcome = this.waiter.outcome(rule, () => probe.transport.start()).then((failed) => failed?.error);
     // Prevents an unhandled rejection if the test fails before it awaits the outcome.
     outcome.catch(() => {});
     return outcome;
@@ -58,10 +54,24 @@ export class TransportFixture {
     return probe;
   }
 
-  async startNodes(...nodes: string[]): Promise<TransportEventRecorder[]> {
+  async startNodes<const Nodes extends readonly string[]>(...nodes: Nodes): Promise<{ [I in keyof Nodes]: TransportEventRecorder }> {
     const probes: TransportEventRecorder[] = [];
     for (const node of nodes) probes.push(await this.startNode(node));
-    return probes;
+    return probes as { [I in keyof Nodes]: TransportEventRecorder };
+  }
+
+  /** Starts the nodes a and b, and waits until frames arrive in both directions. */
+  async startConnectedPair(): Promise<readonly [TransportEventRecorder, TransportEventRecorder]> {
+    const [a, b] = await this.startNodes('a', 'b');
+    await this.checkBothWays(a, b, 'frames arrive');
+    return [a, b];
+  }
+
+  /** Like `startNode`, for a node on a new machine (`createUnconfiguredNode`). */
+  async startUnconfiguredNode(node: string): Promise<TransportEventRecorder> {
+    const probe = this.createUnconfiguredNode(node);
+    await this.start(probe);
+    return probe;
   }
 
   stop(probe: TransportEventRecorder): Promise<unknown> {
@@ -124,15 +134,8 @@ export class TransportCases {
     this.runner.it(
       name,
       async () => {
-        const transportFixture = new TransportFixture(await this.subject.create({ cluster, nodes, clients }), this.timeoutMs);
-        let failure: unknown;
-        await body(transportFixture).catch((error: unknown) => {
-          failure = error ?? new Error('failed');
-        });
-        await transportFixture.end().catch((error: unknown) => {
-          failure ??= error;
-        });
-        if (failure !== undefined) throw failure;
+        const fixture = new TransportFixture(await this.subject.create({ cluster, nodes, clients }), this.timeoutMs);
+        await runAndCleanUp(fixture, body);
       },
       // The test timeout allows for several waits in sequence. The first wait that times out fails the test.
       10 * this.timeoutMs,
