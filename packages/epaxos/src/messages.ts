@@ -4,6 +4,7 @@ import type {
   CallOutcome,
   CallSettled,
   CallTooLate,
+  CheckpointDurable,
   FlushCalls,
   LocalRead as LookCall,
   NextStatePart,
@@ -281,12 +282,6 @@ export interface SendSnapshot {
 
 // ── within a role, and to the client ───────────────────────────────────────────────────────────────────────────────────
 
-export interface Timer {
-  readonly kind: 'resend' | 'watch' | 'tell';
-}
-export interface Checkpointed {
-  readonly kind: 'checkpointed';
-}
 /**
  * Notifies the acceptor that the learner's snapshot is durable, which may allow log compaction. `executed` gives the instances that it
  * covers, as one count per member.
@@ -295,8 +290,6 @@ export interface SnapshotSaved {
   readonly kind: 'saved';
   readonly executed: Prefixes;
 }
-
-type Only<Kind extends Timer['kind']> = { readonly kind: Kind };
 
 /** A client call together with the keys that it touches, hashed into buckets (key classes). */
 export type KeyedCall = Call<readonly number[]>;
@@ -320,11 +313,11 @@ export type AcceptorMessage =
   | CommitFast
   | ProposalOutbid
   | SnapshotSaved
-  | Checkpointed
+  | CheckpointDurable
   | SupportedFormat
   | { readonly kind: 'upgraded' }
-  | Only<'watch'>
-  | Only<'tell'>;
+  | { readonly kind: 'watch' }
+  | { readonly kind: 'tell' };
 export type LeaderMessage =
   | PreAccepted
   | Accepted
@@ -349,7 +342,7 @@ export type LeaderMessage =
   | ForwardResult
   | ForwardRefused
   | FlushCalls
-  | Only<'resend'>;
+  | { readonly kind: 'resend' };
 export type LearnerMessage =
   | LearnDecision
   | ReadWithDependencies
@@ -358,7 +351,7 @@ export type LearnerMessage =
   | SendSnapshot
   | StatePart
   | NextStatePart
-  | Checkpointed
+  | CheckpointDurable
   | DigestMessage
   | { readonly kind: 'saveState' };
 export type EPaxosMessage = AcceptorMessage | LeaderMessage | LearnerMessage | Settled;

@@ -39,13 +39,20 @@ export const pick = <Value>(
   quorum: FastQuorumSystem,
   valueEquality: ValueEquality<Value>,
 ): PickResult<Value> => {
-  let highest: Step | undefined;
-  for (const vote of replies.values())
-    if (vote !== undefined && (highest === undefined || compareSteps(vote.at, highest) > 0)) highest = vote.at;
-  if (highest === undefined) return FREE;
+  const highest = highestVotes(replies);
+  return highest === undefined ? FREE : pickAt(highest.at, highest.votes, new Set(replies.keys()), quorum, valueEquality);
+};
+
+/** Returns the highest step among the acceptors' last votes, and the votes at that step. Undefined if there are no votes. */
+export const highestVotes = <Value>(
+  replies: ReadonlyMap<string, LastVote<Value> | undefined>,
+): { readonly at: Step; readonly votes: ReadonlyMap<string, Value> } | undefined => {
+  let at: Step | undefined;
+  for (const vote of replies.values()) if (vote !== undefined && (at === undefined || compareSteps(vote.at, at) > 0)) at = vote.at;
+  if (at === undefined) return undefined;
   const votes = new Map<string, Value>();
-  for (const [node, vote] of replies) if (vote !== undefined && compareSteps(vote.at, highest) === 0) votes.set(node, vote.value);
-  return pickAt(highest, votes, new Set(replies.keys()), quorum, valueEquality);
+  for (const [node, vote] of replies) if (vote !== undefined && compareSteps(vote.at, at) === 0) votes.set(node, vote.value);
+  return { at, votes };
 };
 
 /**

@@ -356,12 +356,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   #updateGauges(): void {
-    const { decided, known, size } = this.#table;
+    const { decided, known, states } = this.#table;
     const sum = (prefixes: Prefixes): number => prefixes.reduce((all, count) => all + count, 0);
     const gauges: AcceptorGauges = this.context.gauges;
     gauges.chosen = sum(decided);
     gauges.undecided = sum(known) - sum(decided);
-    gauges.kept = size;
+    gauges.kept = states.size;
   }
 }
 

@@ -154,9 +154,4 @@ export class InstanceTable {
   get bytes(): number {
     return this.#bytes;
   }
-
-  /** Number of retained instances. */
-  get size(): number {
-    return this.#states.size;
-  }
 }

@@ -281,9 +281,4 @@ export class CommandGraph {
   get count(): number {
     return this.executed.reduce((all, count) => all + count, this.#outOfOrder.size);
   }
-
-  /** Human-readable names of the undecided instances that block others. */
-  get missing(): readonly string[] {
-    return [...this.#blocked.keys()].map((instance) => `${ownerOf(instance, this.members)}.${indexOf(instance, this.members)}`);
-  }
 }

@@ -1,3 +1,4 @@
+import { subsetsOf } from '@synod/core/internal/simulation';
 import type { BoundedModel } from '@synod/core/specification';
 import type { InstanceState } from '../acceptor/instance-table.js';
 import { OWNERS_BALLOT } from '../ballots.js';
@@ -177,6 +178,3 @@ const countUnchanged = (preAccepted: Round['preAccepted']): number =>
 
 const distinct = (all: readonly Prefixes[]): readonly Prefixes[] =>
   all.filter((one, i) => all.findIndex((other) => covers(one, other) && covers(other, one)) === i);
-
-const subsetsOf = (all: readonly number[]): readonly (readonly number[])[] =>
-  Array.from({ length: 1 << all.length }, (_, set) => all.filter((_one, i) => (set >> i) & 1));

@@ -1,6 +1,7 @@
 import { type Entry, EntryType } from '@synod/core/consensus';
+import { sizeOfEntry } from '@synod/core/internal';
+import { FastTallies } from '../fast-tally.js';
 import type { FastQuorumSystem } from '../quorums.js';
-import { ContestedSlot } from './contested-slot.js';
 import { hasWaitingProposer, keyOf, sameValue } from './entry-helpers.js';
 
 /**
@@ -8,6 +9,19 @@ import { hasWaitingProposer, keyOf, sameValue } from './entry-helpers.js';
  * was decided.
  */
 const MAX_DECIDED_BATCHES = 4096;
+
+/** The proposals and votes that the coordinator has seen for one undecided log slot. */
+export interface ContestedSlot {
+  readonly votes: FastTallies<Entry>;
+  /** All distinct entries that were proposed or voted for in the slot. */
+  readonly values: Entry[];
+  /** Total size of `values` in bytes. */
+  bytes: number;
+  /** Number of times that the coordinator has asked all acceptors to vote in the slot. */
+  retries: number;
+  /** When the coordinator's timeout for this slot began: at the slot's first proposal or vote, or the coordinator's last action on it. */
+  since: number;
+}
 
 /**
  * The coordinator's table of the undecided slots in which proposers compete on the fast path, and of the batches proposed in them. The
@@ -43,7 +57,8 @@ export class ContestedSlotTable {
   /** Returns the state of a slot, creating it with the start time `now` if necessary. */
   at(slot: number, now: number): ContestedSlot {
     let contested = this.#slots.get(slot);
-    if (contested === undefined) this.#slots.set(slot, (contested = new ContestedSlot(this.quorum, now)));
+    if (contested === undefined)
+      this.#slots.set(slot, (contested = { votes: new FastTallies(this.quorum, sameValue), values: [], bytes: 0, retries: 0, since: now }));
     return contested;
   }
 
@@ -57,7 +72,11 @@ export class ContestedSlotTable {
    * Adds an entry to a slot's candidate values, such as one seen in a vote. Unlike `addProposal`, it does not mark the entry as in flight.
    */
   addValue(contested: ContestedSlot, entry: Entry): void {
-    this.#bytes += contested.addValue(entry);
+    if (contested.values.some((known) => sameValue(known, entry))) return;
+    const bytes = sizeOfEntry(entry);
+    contested.values.push(entry);
+    contested.bytes += bytes;
+    this.#bytes += bytes;
   }
 
   /** Removes a slot that was decided for `value`, and returns the other entries that competed for it. */

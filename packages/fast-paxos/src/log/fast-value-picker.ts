@@ -1,8 +1,8 @@
-import type { Entry, Step } from '@synod/core/consensus';
+import type { Entry } from '@synod/core/consensus';
 import { compareSteps, eraOf, refuseFastVote } from '@synod/core/internal';
 import type { JointQuorum, Picks, Vote } from '@synod/core/multi-paxos';
 import { type FastQuorumSystem, isFastSystem } from '../quorums.js';
-import { type LastVote, pickAt, votesByValue } from '../safe-value-selection.js';
+import { highestVotes, type LastVote, pickAt, votesByValue } from '../safe-value-selection.js';
 import { sameValue } from './entry-helpers.js';
 
 /** The acceptors of one membership configuration (era), and their quorum system. */
@@ -62,12 +62,11 @@ export class FastValuePicker implements Picks {
   }
 
   #pick(votes: ReadonlyMap<string, LastVote<Entry>>, replied: ReadonlySet<string>): Entry | undefined {
-    const highest = highestOf(votes.values());
+    const highest = highestVotes(votes);
     if (highest === undefined) return undefined;
-    const last = new Map<string, Entry>();
-    for (const [node, { at, value }] of votes) if (compareSteps(at, highest) === 0) last.set(node, value);
+    const { at, votes: last } = highest;
     // Spec rule "campaign: it judges fast votes by the quorums of their own era"
-    const eraQuorums = this.quorumsOfEra(eraOf(highest));
+    const eraQuorums = this.quorumsOfEra(eraOf(at));
     if (eraQuorums === undefined) return votesByValue(last, sameValue)[0]?.value;
     const names = eraQuorums.among(replied);
     const votesByName = new Map<string, Entry>();
@@ -75,12 +74,6 @@ export class FastValuePicker implements Picks {
       const value = last.get(eraQuorums.keyOf(node));
       if (value !== undefined) votesByName.set(node, value);
     }
-    return pickAt(highest, votesByName, names, eraQuorums.quorum, sameValue).value;
+    return pickAt(at, votesByName, names, eraQuorums.quorum, sameValue).value;
   }
 }
-
-const highestOf = (votes: Iterable<LastVote<Entry>>): Step | undefined => {
-  let highest: Step | undefined;
-  for (const { at } of votes) if (highest === undefined || compareSteps(at, highest) > 0) highest = at;
-  return highest;
-};

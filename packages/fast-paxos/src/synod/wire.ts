@@ -1,11 +1,4 @@
-import {
-  ballotField as ballot,
-  type DataDirectoryRecorded,
-  enrolWire,
-  fields,
-  type RecordDataDirectory,
-  type WireMessages,
-} from '@synod/core/consensus';
+import { ballotField as ballot, enrolWire, fields, type WireMessages } from '@synod/core/consensus';
 import { stepField as step } from '@synod/core/internal';
 import * as synod from '@synod/core/synod';
 import type * as M from './messages.js';
@@ -18,17 +11,7 @@ const { chosen, leaderIs } = synod.learnerWire;
 const accepted = message<M.Accepted>('accepted', { ballot: step, value: blob });
 
 /** Codecs for the messages that each role accepts from other nodes. Local messages are not listed, so no frame can contain one. */
-export const acceptorWire: WireMessages<
-  | synod.Prepare
-  | synod.Accept
-  | M.Any
-  | M.Proposal
-  | M.Accepted
-  | synod.LastVoteRequest
-  | synod.PromisedBallotRequest
-  | RecordDataDirectory
-  | DataDirectoryRecorded
-> = {
+export const acceptorWire = {
   prepare,
   accept,
   any: message<M.Any>('any', { ballot }),
@@ -37,18 +20,16 @@ export const acceptorWire: WireMessages<
   ask,
   probe,
   ...enrolWire,
-};
+} satisfies Partial<WireMessages<M.AcceptorMessage>>;
 
-export const coordinatorWire: WireMessages<
-  M.Promise1b | M.Accepted | synod.Nack | synod.PromisedBallotResponse | synod.Request | DataDirectoryRecorded
-> = {
+export const coordinatorWire = {
   promise: message<M.Promise1b>('promise', { ballot, nonce: u32, voted: step, value: blob }),
   accepted,
   nack,
   probed,
   request,
   enrolled: enrolWire.enrolled,
-};
+} satisfies Partial<WireMessages<M.CoordinatorMessage>>;
 
 export const learnerWire: WireMessages<M.Accepted | synod.Chosen> = { accepted, chosen };
 

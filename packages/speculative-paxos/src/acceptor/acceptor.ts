@@ -23,7 +23,6 @@ import type { SpeculativePaxosOptions } from '../options.js';
 import { leaderOf, othersOf, type Placement } from '../view-quorums.js';
 import type { ViewState } from './acceptor-log.js';
 import { CatchUpProtocol } from './catch-up-protocol.js';
-import { updateGauges, updateSilenceGauge } from './gauges.js';
 import { type Hash, hashesFrom } from './hash-chained-log.js';
 import { ProgressTracker } from './progress-tracker.js';
 import { ReplySender } from './reply-sender.js';
@@ -366,14 +365,27 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     return promised === view && this.admission.mayVote ? this.#progressTracker : undefined;
   }
 
+  /** Sets the `silence` gauge if too many members are silent: without a majority, nothing can be chosen in any view. */
   #updateSilenceGauge(): void {
     const silent = this.#leadership?.silentSince(this.context.now() - 2 * this.options.timeout) ?? this.#viewChange.silentMembers;
-    if (silent !== undefined) updateSilenceGauge(this.context.gauges, this.placement, silent);
+    if (silent === undefined) return;
+    const gauges: AcceptorGauges = this.context.gauges;
+    const { members, majority } = this.placement;
+    if (members.length - silent.length >= majority) gauges.silence = undefined;
+    else gauges.silence = `${majority} of ${members.length} members must answer, and no vote can come from ${silent.join(', ')}`;
   }
 
   #updateGauges(): void {
     const gauges: AcceptorGauges = this.context.gauges;
-    updateGauges(gauges, this.placement, this.#log);
+    const { history, viewState, chosen, rolledBackCount } = this.#log;
+    gauges.leader = leaderOf(this.placement, viewState.view);
+    gauges.view = viewState.view;
+    gauges.order = viewState.order;
+    gauges.chosen = chosen;
+    gauges.applied = chosen;
+    gauges.executed = history.length;
+    gauges.kept = history.length - history.first;
+    gauges.takenBack = rolledBackCount;
     if (this.#isValue) gauges.valueFormat = this.#log.isUpgraded ? 8 : 7;
     if (!this.context.tracing) return;
     const same = this.#leadership?.matchesBeyondChosen ?? [];

@@ -4,8 +4,8 @@ import type { SpeculativeMessage, StartViewChange, ViewChangeReply } from '../me
 import type { SpeculativePaxosOptions } from '../options.js';
 import { nextViewOf, othersOf, type Placement } from '../view-quorums.js';
 import type { ViewState } from './acceptor-log.js';
-import { Candidacy } from './candidacy.js';
 import type { Hash } from './hash-chained-log.js';
+import type { Report } from './log-merge.js';
 import { type Order, pick } from './log-merge.js';
 import type { SpeculativeLog } from './speculative-log.js';
 
@@ -14,6 +14,17 @@ import type { SpeculativeLog } from './speculative-log.js';
  * `cooldown` setting).
  */
 const MAX_CALM_FACTOR = 32;
+
+/** An acceptor's campaign to lead a view, with the reports that it has collected. */
+interface Candidacy {
+  readonly view: number;
+  /** The slot from which the other acceptors report their logs. All earlier slots are chosen. */
+  readonly first: number;
+  readonly startedAt: number;
+  readonly reports: Map<string, Report>;
+  /** The acceptors that have answered this candidate's request for their logs, with a report or a refusal. */
+  readonly answered: Set<string>;
+}
 
 /** The start of a new view: its log has these commands from slot `first` on. */
 export interface ViewStart {
@@ -134,9 +145,9 @@ export class ViewChange {
     this.#promise(view);
     const { chosen } = this.log;
     this.#campaigningSince ??= this.context.now();
-    this.#candidacy = new Candidacy(view, chosen, this.context.now());
-    this.#candidacy.reports.set(this.context.self.node, this.log.viewChangeReportFrom(chosen));
-    this.#candidacy.answered.add(this.context.self.node);
+    const { node } = this.context.self;
+    const reports = new Map([[node, this.log.viewChangeReportFrom(chosen)]]);
+    this.#candidacy = { view, first: chosen, startedAt: this.context.now(), reports, answered: new Set([node]) };
     this.#timeout.preempted();
     this.resetElectionTimer();
     return this.continueCampaign();
