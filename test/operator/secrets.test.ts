@@ -1,7 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { secretIn } from '@synod/core/internal/text';
+import type { Environment } from '@synod/core/text';
 import { expect, test } from 'vitest';
-import { type Environment, secretIn } from '../../packages/operator/src/secrets.js';
+
 import { directory } from '../support/machine.js';
 
 const read = (env: Environment): string | undefined =>

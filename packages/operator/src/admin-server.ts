@@ -45,6 +45,9 @@ interface Route {
   readonly answer: RouteHandler;
 }
 
+const get = (access: AccessLevel, answer: RouteHandler): Route => ({ method: 'GET', access, answer });
+const post = (access: AccessLevel, answer: RouteHandler): Route => ({ method: 'POST', access, answer });
+
 /** Min interval in ms between two warnings about clients with another secret. */
 const MISMATCH_WARNING_INTERVAL_MS = 60_000;
 
@@ -71,51 +74,39 @@ export class AdminServer {
   ) {
     const readers = new Set<ServerResponse>();
     this.#routes = {
-      '/livez': { method: 'GET', access: 'probe', answer: (_, response) => text(response, 200, 'ok') },
-      '/readyz': { method: 'GET', access: 'probe', answer: (_, response) => this.#handleReadiness(response) },
-      '/startupz': { method: 'GET', access: 'probe', answer: (_, response) => this.#handleStartup(response) },
-      '/metrics': {
-        method: 'GET',
-        access: 'public',
-        answer: async (_, response) => {
-          const body = await metrics.metrics();
-          response.writeHead(200, { 'content-type': metrics.contentType }).end(body);
-        },
-      },
-      '/status': {
-        method: 'GET',
-        access: 'read',
-        answer: (_, response) => json(response, 200, status()),
-      },
-      '/nodes': {
-        method: 'GET',
-        access: 'read',
-        answer: async (_, response) => json(response, 200, await peerPortsOf(node, options.nodes ?? {})),
-      },
-      '/hour': { method: 'GET', access: 'read', answer: (_, response) => json(response, 200, history.all) },
-      '/events': { method: 'GET', access: 'read', answer: (_, response) => events(node, response, readers) },
-      '/': { method: 'GET', access: 'read', answer: (_, response) => page(response) },
-      '/live': { method: 'GET', access: 'read', answer: (_, response) => live.addViewer(response) },
-      '/backup': { method: 'GET', access: 'action', answer: (request, response) => backup(node, request, response) },
-      '/traces': { method: 'GET', access: 'action', answer: (_, response) => traces(node, response) },
-      '/transfer': { method: 'POST', access: 'action', answer: (request, response) => transfer(node, request, response) },
-      '/upgrade': { method: 'POST', access: 'action', answer: (request, response) => switchFormat(node, request, response) },
-      '/clocks': { method: 'POST', access: 'action', answer: (request, response) => resyncLogTime(node, request, response) },
-      '/repair': { method: 'POST', access: 'action', answer: (request, response) => repair(node, request, response) },
-      '/skip': { method: 'POST', access: 'action', answer: (request, response) => skip(node, request, response) },
-      '/members': { method: 'POST', access: 'action', answer: (request, response) => changeMembers(node, request, response) },
-      '/sqlite': { method: 'GET', access: 'data', answer: (_, response) => sqlite.list(response) },
-      '/sqlite/execute': { method: 'POST', access: 'data', answer: (...call) => sqlite.execute(...call) },
-      '/sqlite/import': { method: 'POST', access: 'data', answer: (...call) => sqlite.import(...call) },
-      '/actors': { method: 'GET', access: 'data', answer: (...call) => actors.overview(...call) },
-      '/actors/turns': { method: 'GET', access: 'data', answer: (...call) => actors.turns(...call) },
-      '/actors/show': { method: 'GET', access: 'data', answer: (...call) => actors.show(...call) },
-      '/actors/keys': { method: 'POST', access: 'data', answer: (...call) => actors.keys(...call) },
-      '/actors/history': { method: 'GET', access: 'data', answer: (...call) => actors.history(...call) },
-      '/actors/delete': { method: 'POST', access: 'data', answer: (...call) => actors.delete(...call) },
-      '/actors/dead-letters': { method: 'GET', access: 'data', answer: (...call) => actors.deadLetters(...call) },
-      '/actors/amend': { method: 'POST', access: 'data', answer: (...call) => actors.amend(...call) },
-      '/actors/amend-dead-letters': { method: 'POST', access: 'data', answer: (...call) => actors.amendDeadLetters(...call) },
+      '/livez': get('probe', (_, response) => text(response, 200, 'ok')),
+      '/readyz': get('probe', (_, response) => this.#handleReadiness(response)),
+      '/startupz': get('probe', (_, response) => this.#handleStartup(response)),
+      '/metrics': get('public', async (_, response) => {
+        const body = await metrics.metrics();
+        response.writeHead(200, { 'content-type': metrics.contentType }).end(body);
+      }),
+      '/status': get('read', (_, response) => json(response, 200, status())),
+      '/nodes': get('read', async (_, response) => json(response, 200, await peerPortsOf(node, options.nodes ?? {}))),
+      '/hour': get('read', (_, response) => json(response, 200, history.all)),
+      '/events': get('read', (_, response) => events(node, response, readers)),
+      '/': get('read', (_, response) => page(response)),
+      '/live': get('read', (_, response) => live.addViewer(response)),
+      '/backup': get('action', (request, response) => backup(node, request, response)),
+      '/traces': get('action', (_, response) => traces(node, response)),
+      '/transfer': post('action', (request, response) => transfer(node, request, response)),
+      '/upgrade': post('action', (request, response) => switchFormat(node, request, response)),
+      '/clocks': post('action', (request, response) => resyncLogTime(node, request, response)),
+      '/repair': post('action', (request, response) => repair(node, request, response)),
+      '/skip': post('action', (request, response) => skip(node, request, response)),
+      '/members': post('action', (request, response) => changeMembers(node, request, response)),
+      '/sqlite': get('data', (_, response) => sqlite.list(response)),
+      '/sqlite/execute': post('data', (...call) => sqlite.execute(...call)),
+      '/sqlite/import': post('data', (...call) => sqlite.import(...call)),
+      '/actors': get('data', (...call) => actors.overview(...call)),
+      '/actors/turns': get('data', (...call) => actors.turns(...call)),
+      '/actors/show': get('data', (...call) => actors.show(...call)),
+      '/actors/keys': post('data', (...call) => actors.keys(...call)),
+      '/actors/history': get('data', (...call) => actors.history(...call)),
+      '/actors/delete': post('data', (...call) => actors.delete(...call)),
+      '/actors/dead-letters': get('data', (...call) => actors.deadLetters(...call)),
+      '/actors/amend': post('data', (...call) => actors.amend(...call)),
+      '/actors/amend-dead-letters': post('data', (...call) => actors.amendDeadLetters(...call)),
     };
   }
 

@@ -128,3 +128,9 @@ export const exitOnBrokenPipe = (): void => {
     if (survivesOutputErrors) console.error(`cannot write to stdout (${message}); continuing without it`);
   });
 };
+
+/** Runs a command-line program. If it throws, prints the error and exits. */
+export const runProgram = async (main: () => Promise<void>): Promise<void> => {
+  exitOnBrokenPipe();
+  await main().catch(exitWithError);
+};

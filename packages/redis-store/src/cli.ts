@@ -1,6 +1,6 @@
 import { oneLine } from '@synod/core/internal/text';
 import type { ListenAddress } from '@synod/run/internal/settings';
-import { exitOnBrokenPipe, exitWithError, readOptions, UsageError, wholeNumberFrom } from './cli-helpers.js';
+import { readOptions, runProgram, UsageError, wholeNumberFrom } from './cli-helpers.js';
 import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './cluster/connect.js';
 import type { ClientAccess } from './cluster/redis-info-client.js';
 
@@ -35,15 +35,12 @@ const send = async (at: ListenAddress, clientAccess: ClientAccess, words: readon
   }
 };
 
-exitOnBrokenPipe();
-try {
+await runProgram(async () => {
   const { values, words } = readOptions({
     ...ACCESS_OPTIONS,
     db: { type: 'string', short: 'n', default: '0' },
     help: { type: 'boolean', default: false },
   });
-  if (values.help) console.log(HELP);
-  else await send(addressFrom(values), { db: wholeNumberFrom('db', values.db, 0, 15), ...(await accessFrom(values)) }, words);
-} catch (error) {
-  exitWithError(error);
-}
+  if (values.help) return console.log(HELP);
+  await send(addressFrom(values), { db: wholeNumberFrom('db', values.db, 0, 15), ...(await accessFrom(values)) }, words);
+});

@@ -1,8 +1,8 @@
 import { describeValue, splitHostPort } from '@synod/run/internal/settings';
 import { z } from 'zod';
 import type { NodeConfig } from './node-config-type.js';
-import { peerTls } from './peer-tls-config.js';
-import { redisSettings } from './redis-settings-schema.js';
+
+import { allowed, pemPath, redisSettings } from './redis-settings-schema.js';
 import type { AnnouncedAddress } from './server/settings.js';
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
@@ -11,8 +11,6 @@ const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
  * submit commands) can provide it.
  */
 const REQUIRED_ROLES = ['leader', 'acceptor', 'learner'] as const;
-
-const allowed = (what: string): { error: string } => ({ error: what });
 
 const NAME = 'a name of 1 to 64 letters, digits, "-" and "_"';
 const name = z.string(allowed(NAME)).regex(/^[A-Za-z0-9_-]{1,64}$/, allowed(NAME));
@@ -62,6 +60,12 @@ const nodes = <Place extends z.ZodRawShape>(addressFields: Place, keys: string) 
       allowed('a list of nodes'),
     )
     .nonempty(allowed('at least one node'));
+
+/** The settings for TLS between nodes: certificate paths, which are the same for all nodes. */
+const peerTls = z.strictObject(
+  { key: pemPath, cert: pemPath, ca: pemPath, wildcard: z.boolean(allowed('true or false')).optional() },
+  allowed('an object with key, cert and ca, and optionally wildcard'),
+);
 
 const TRANSPORT = allowed('"zmq", "tcp" or "nats"');
 const common = {

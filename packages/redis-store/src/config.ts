@@ -6,7 +6,7 @@ import { ConfigError } from '@synod/run/internal/settings';
 import { configProblems, schemaFor } from './config-schema.js';
 import { parseLenientJson } from './lenient-json.js';
 import type { NodeConfig } from './node-config-type.js';
-import { resolvePeerTlsPaths } from './peer-tls-config.js';
+
 import type { ProtocolName } from './protocol-name.js';
 import type { RedisSettings } from './redis-settings-schema.js';
 
@@ -92,17 +92,17 @@ export const parseConfig = (input: unknown, file: string, directory: string): Kv
     file,
     ...config,
     data: resolve(directory, config.data),
-    ...(config.redis && { redis: resolveRedisTlsPaths(config.redis, directory) }),
-    ...('tls' in config && config.tls && { tls: resolvePeerTlsPaths(config.tls, directory) }),
+    ...(config.redis?.tls && { redis: { ...config.redis, tls: resolveTlsPaths(config.redis.tls, directory) } }),
+    ...('tls' in config && config.tls && { tls: resolveTlsPaths(config.tls, directory) }),
   };
 };
 
 /** Resolves relative certificate paths against the directory of the configuration file. */
-const resolveRedisTlsPaths = ({ tls, ...settings }: RedisSettings, directory: string): RedisSettings => ({
-  ...settings,
-  ...(tls && {
-    tls: { cert: resolve(directory, tls.cert), key: resolve(directory, tls.key), ...(tls.ca && { ca: resolve(directory, tls.ca) }) },
-  }),
+const resolveTlsPaths = <Tls extends NonNullable<RedisSettings['tls']>>(tls: Tls, directory: string): Tls => ({
+  ...tls,
+  cert: resolve(directory, tls.cert),
+  key: resolve(directory, tls.key),
+  ...(tls.ca && { ca: resolve(directory, tls.ca) }),
 });
 
 /** Reads and validates a configuration file. Throws `ConfigError`. */

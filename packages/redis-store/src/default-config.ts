@@ -34,19 +34,8 @@ export interface LocalDeploymentOptions {
 }
 
 /** Returns the contents of a configuration file for three nodes on this machine, with the given protocol, transport and storage. */
-export const localDeployment = ({
-  protocol,
-  transport,
-  storage,
-  servers,
-  data,
-  ports = portsFrom(DEFAULT_FIRST_PORT),
-}: LocalDeploymentOptions): object => ({
+export const localDeployment = ({ ports = portsFrom(DEFAULT_FIRST_PORT), ...settings }: LocalDeploymentOptions): object => ({
   cluster: 'demo',
-  protocol,
-  transport,
-  ...(servers !== undefined && { servers }),
-  storage,
-  data,
-  nodes: threeNodes(transport, ports),
+  ...settings,
+  nodes: threeNodes(settings.transport, ports),
 });

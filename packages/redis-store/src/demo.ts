@@ -1,14 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  choiceFrom,
-  EXIT_FAILURE,
-  exitOnBrokenPipe,
-  exitWithError,
-  numberFrom,
-  onlyOptions,
-  UsageError,
-  wholeNumberFrom,
-} from './cli-helpers.js';
+import { choiceFrom, EXIT_FAILURE, numberFrom, onlyOptions, runProgram, UsageError, wholeNumberFrom } from './cli-helpers.js';
 import { ThrowawayStore, type ThrowawayStoreOptions } from './cluster/throwaway-store.js';
 import { hasLeader, STORAGES, type StorageName, TRANSPORTS, type TransportName } from './config.js';
 import { type CheckResult, checkConvergence, checkNoDuplicateWrites, checkNoLostWrites } from './demo/checks.js';
@@ -192,22 +183,17 @@ const parseStorage = (text: string): StorageName => {
   return storage;
 };
 
-exitOnBrokenPipe();
-try {
+await runProgram(async () => {
   const { seconds, writers, protocol, transport, storage, verbose, help } = onlyOptions(OPTIONS);
-  if (help) console.log(HELP);
-  else {
-    process.exit(
-      await main({
-        seconds: numberFrom('seconds', seconds, 0.1, 600),
-        writers: wholeNumberFrom('writers', writers, 1, 500),
-        protocol: choiceFrom('protocol', protocol, PROTOCOLS),
-        transport: parseTransport(transport),
-        storage: parseStorage(storage),
-        verbose,
-      }),
-    );
-  }
-} catch (error) {
-  exitWithError(error);
-}
+  if (help) return console.log(HELP);
+  process.exit(
+    await main({
+      seconds: numberFrom('seconds', seconds, 0.1, 600),
+      writers: wholeNumberFrom('writers', writers, 1, 500),
+      protocol: choiceFrom('protocol', protocol, PROTOCOLS),
+      transport: parseTransport(transport),
+      storage: parseStorage(storage),
+      verbose,
+    }),
+  );
+});

@@ -31,40 +31,21 @@ export interface JoinOptions {
 /**
  * Builds the configuration of a joining node, which learns the other members from the store. Rejects with `UsageError` or `ConfigError`.
  */
-export const joiningConfig = async ({
-  node: id,
-  join,
-  config,
-  address,
-  redis,
-  announce,
-  operator,
-  data: givenData,
-  cluster = 'demo',
-  protocol,
-  'started-as': startedAs,
-  transport,
-}: JoinOptions): Promise<KvConfig> => {
+export const joiningConfig = async (options: JoinOptions): Promise<KvConfig> => {
+  const { node: id, join, config, address, redis, announce, operator, cluster = 'demo', protocol, transport } = options;
   const seeds = join.split(',').map((seed) => seed.trim());
   if (config !== undefined) return withJoin(readConfig(config), seeds);
   if (address === undefined)
     throw new UsageError('--join requires --address, such as --address tcp://10.0.0.4:7101, or a --config that lists the node');
-  const data = dataParentOf(givenData, id);
-  const self = {
-    id,
-    address,
-    ...(redis !== undefined && { redis }),
-    ...(announce !== undefined && { announce }),
-    ...(operator !== undefined && { operator }),
-  };
+  const data = dataParentOf(options.data, id);
   const deployment = {
     cluster,
     transport:
       transport === undefined ? await transportOfMembers(seeds, data, id) : choiceFrom('transport', transport, BROKERLESS_TRANSPORTS),
     data,
-    nodes: [self],
-    ...(protocol !== undefined && { protocol }),
-    ...(startedAs !== undefined && { startedAs }),
+    nodes: [{ id, address, redis, announce, operator }],
+    protocol,
+    startedAs: options['started-as'],
   };
   return withJoin(parseConfig(deployment, 'the options', process.cwd()), seeds);
 };

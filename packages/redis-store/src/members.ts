@@ -1,4 +1,4 @@
-import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, positionalsLast, readOptions, UsageError } from './cli-helpers.js';
+import { exitWithError, ignoreOutputErrors, positionalsLast, readOptions, runProgram, UsageError } from './cli-helpers.js';
 import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './cluster/connect.js';
 import { CHANGES, changeMembers, doneText, faultToleranceWarning, isChange, nonMembersMessage } from './operator/change-members.js';
 
@@ -25,40 +25,35 @@ const INTERRUPTED =
 
 const OPTIONS = { ...ACCESS_OPTIONS, roles: { type: 'string' }, help: { type: 'boolean', default: false } } as const;
 
-exitOnBrokenPipe();
-try {
+await runProgram(async () => {
   const { values, words } = readOptions(OPTIONS, positionalsLast(OPTIONS));
   const [change, ...nodes] = words;
   const { roles } = values;
-  if (values.help) console.log(HELP);
+  if (values.help) return console.log(HELP);
+  if (change !== undefined && !isChange(change))
+    throw new UsageError(`unknown action ${JSON.stringify(change)}. Use ${CHANGES.join(', ')}, or no action to list the members`);
+  if (change !== undefined && nodes.length === 0) throw new UsageError(`${change} needs at least one node name, such as ${change} b`);
+  if (change !== undefined && (change === 'change' ? roles === undefined : roles !== undefined && change !== 'add'))
+    throw new UsageError(
+      `${change} ${roles === undefined ? 'needs' : 'does not take'} --roles: it is optional for add and required for change`,
+    );
+  const redis = await connectToStore(addressFrom(values), await accessFrom(values));
+  const callSynod = (...args: readonly string[]): Promise<unknown> => redis.call('SYNOD', ...args);
+  if (change === undefined) for (const node of (await callSynod('MEMBERS')) as readonly string[]) console.log(node);
   else {
-    if (change !== undefined && !isChange(change))
-      throw new UsageError(`unknown action ${JSON.stringify(change)}. Use ${CHANGES.join(', ')}, or no action to list the members`);
-    if (change !== undefined && nodes.length === 0) throw new UsageError(`${change} needs at least one node name, such as ${change} b`);
-    if (change !== undefined && (change === 'change' ? roles === undefined : roles !== undefined && change !== 'add'))
-      throw new UsageError(
-        `${change} ${roles === undefined ? 'needs' : 'does not take'} --roles: it is optional for add and required for change`,
-      );
-    const redis = await connectToStore(addressFrom(values), await accessFrom(values));
-    const callSynod = (...args: readonly string[]): Promise<unknown> => redis.call('SYNOD', ...args);
-    if (change === undefined) for (const node of (await callSynod('MEMBERS')) as readonly string[]) console.log(node);
-    else {
-      // The store also replies "done" if there was nothing to do, which could hide a wrong name, so check the names first.
-      const members = (await callSynod('MEMBERS')) as readonly string[];
-      const nonMembers = change === 'add' ? undefined : nonMembersMessage(nodes, members);
-      // Warn about named nodes that are not members. For `remove`, warn only after the change, because the store refuses unknown names with
-      // the same message, which would then appear twice.
-      if (nonMembers !== undefined && change !== 'remove') console.log(nonMembers);
-      ignoreOutputErrors();
-      process.once('SIGINT', () => exitWithError(new Error(INTERRUPTED)));
-      await changeMembers(redis, change, nodes, console.log, roles);
-      if (nonMembers !== undefined && change === 'remove') console.log(nonMembers);
-      const warning = faultToleranceWarning(change, nodes, roles, members);
-      if (warning !== undefined) console.log(warning);
-      console.log(doneText(change, nodes));
-    }
-    redis.disconnect();
+    // The store also replies "done" if there was nothing to do, which could hide a wrong name, so check the names first.
+    const members = (await callSynod('MEMBERS')) as readonly string[];
+    const nonMembers = change === 'add' ? undefined : nonMembersMessage(nodes, members);
+    // Warn about named nodes that are not members. For `remove`, warn only after the change, because the store refuses unknown names with
+    // the same message, which would then appear twice.
+    if (nonMembers !== undefined && change !== 'remove') console.log(nonMembers);
+    ignoreOutputErrors();
+    process.once('SIGINT', () => exitWithError(new Error(INTERRUPTED)));
+    await changeMembers(redis, change, nodes, console.log, roles);
+    if (nonMembers !== undefined && change === 'remove') console.log(nonMembers);
+    const warning = faultToleranceWarning(change, nodes, roles, members);
+    if (warning !== undefined) console.log(warning);
+    console.log(doneText(change, nodes));
   }
-} catch (error) {
-  exitWithError(error);
-}
+  redis.disconnect();
+});

@@ -1,13 +1,13 @@
 import { MAXMEMORY_EXPECTED, maxmemoryBytesOf } from '@synod/run/internal/settings';
 import { z } from 'zod';
 
-const allowed = (what: string): { error: string } => ({ error: what });
+export const allowed = (what: string): { error: string } => ({ error: what });
 
 const PASSWORD = allowed('a password of at least one character');
 const password = z.string(PASSWORD).min(1, PASSWORD);
 const USERS = allowed('an object with a password for each user, where "default" is for clients that send no user name');
 const PATH = allowed('the path of a PEM file');
-const path = z
+export const pemPath = z
   .string(PATH)
   .min(1, PATH)
   .regex(/^(?!\s*-----BEGIN)/, PATH);
@@ -21,7 +21,9 @@ export const redisSettings = z.strictObject(
   {
     requirepass: password.optional(),
     users: z.record(z.string(), password, USERS).optional(),
-    tls: z.strictObject({ cert: path, key: path, ca: path.optional() }, allowed('an object with cert, key, and optionally ca')).optional(),
+    tls: z
+      .strictObject({ cert: pemPath, key: pemPath, ca: pemPath.optional() }, allowed('an object with cert, key, and optionally ca'))
+      .optional(),
     timeout: z.int(TIMEOUT).min(0, TIMEOUT).max(2_000_000, TIMEOUT).optional(),
     maxclients: z.int(CLIENTS).min(1, CLIENTS).max(10_000, CLIENTS).optional(),
     maxmemory: maxmemory.optional(),

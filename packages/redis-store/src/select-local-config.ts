@@ -51,7 +51,7 @@ export const chosenDeployment = async (
   const portSuffix = first === DEFAULT_FIRST_PORT ? '' : `-${first}`;
   const file = join(directory, `${protocol}-${transport}-${storage}${portSuffix}.json`);
   mkdirSync(directory, { recursive: true });
-  writeFileSync(file, JSON.stringify(localDeployment({ protocol, transport, storage, data, ports, ...(servers && { servers }) }), null, 2));
+  writeFileSync(file, JSON.stringify(localDeployment({ protocol, transport, ...(servers && { servers }), storage, data, ports }), null, 2));
   console.log(`the deployment is in ${resolve(file)}`);
   return file;
 };

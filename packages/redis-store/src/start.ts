@@ -1,6 +1,6 @@
 import { envFileMistakes, unknownVariablesWarning } from '@synod/core/internal/text';
 import { NODE_VARIABLES } from '@synod/run/internal/settings';
-import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, onlyOptions } from './cli-helpers.js';
+import { ignoreOutputErrors, onlyOptions, runProgram } from './cli-helpers.js';
 import { STOP_SIGNALS } from './cluster/graceful-stopper.js';
 import { LocalClusterSupervisor } from './cluster/local-cluster-supervisor.js';
 import { readConfig } from './config.js';
@@ -37,30 +37,24 @@ const OPTIONS = {
   help: { type: 'boolean', short: 'h', default: false },
 } as const;
 
-exitOnBrokenPipe();
-try {
+await runProgram(async () => {
   const { verbose, help, ...choice } = onlyOptions(OPTIONS);
-  if (help) console.log(HELP);
-  else {
-    const ignored = DEPLOYMENT_VARIABLES.filter((name) => process.env[name]?.trim());
-    if (ignored.length > 0)
-      console.error(`ignoring ${ignored.join(', ')}: only "redis-store node" reads its deployment from the environment`);
-    for (const { message } of envFileMistakes(process.env, [...NODE_VARIABLES, ...SECURITY_VARIABLES]))
-      console.error(`warning: ${message}`);
-    const warning = unknownVariablesWarning(process.env);
-    // With --verbose, the nodes' own warnings are printed.
-    if (warning !== undefined && !verbose) console.error(`warning: ${warning}`);
-    const file = await chosenDeployment(choice, choice.config === undefined ? localDataParent() : '.');
-    const described = file === undefined ? defaultConfig() : readConfig(file);
-    // Apply the Redis password and TLS settings from the environment variables, so that this process sees the same configuration as the
-    // nodes that it starts.
-    const config = withSecuritySettings(described, described.nodes[0]!, process.env);
-    console.log(`starting ${config.nodes.map(({ id }) => `node ${id}`).join(', ')}`);
-    ignoreOutputErrors();
-    const store = new LocalClusterSupervisor(config, file, verbose);
-    for (const signal of [...STOP_SIGNALS, 'SIGHUP']) process.on(signal, () => void store.stop(0));
-    await store.run((listening) => gettingStartedText(config, listening));
-  }
-} catch (error) {
-  exitWithError(error);
-}
+  if (help) return console.log(HELP);
+  const ignored = DEPLOYMENT_VARIABLES.filter((name) => process.env[name]?.trim());
+  if (ignored.length > 0)
+    console.error(`ignoring ${ignored.join(', ')}: only "redis-store node" reads its deployment from the environment`);
+  for (const { message } of envFileMistakes(process.env, [...NODE_VARIABLES, ...SECURITY_VARIABLES])) console.error(`warning: ${message}`);
+  const warning = unknownVariablesWarning(process.env);
+  // With --verbose, the nodes' own warnings are printed.
+  if (warning !== undefined && !verbose) console.error(`warning: ${warning}`);
+  const file = await chosenDeployment(choice, choice.config === undefined ? localDataParent() : '.');
+  const described = file === undefined ? defaultConfig() : readConfig(file);
+  // Apply the Redis password and TLS settings from the environment variables, so that this process sees the same configuration as the
+  // nodes that it starts.
+  const config = withSecuritySettings(described, described.nodes[0]!, process.env);
+  console.log(`starting ${config.nodes.map(({ id }) => `node ${id}`).join(', ')}`);
+  ignoreOutputErrors();
+  const store = new LocalClusterSupervisor(config, file, verbose);
+  for (const signal of [...STOP_SIGNALS, 'SIGHUP']) process.on(signal, () => void store.stop(0));
+  await store.run((listening) => gettingStartedText(config, listening));
+});

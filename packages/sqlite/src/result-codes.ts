@@ -1,3 +1,4 @@
+import { withoutLiterals } from './sql-text.js';
 import { TransactionError } from './transaction-error.js';
 
 /** Names of SQLite's primary result codes, indexed by number. (https://www.sqlite.org/rescode.html) */
@@ -52,3 +53,8 @@ export const isCorruption = (error: unknown): error is Error => /^SQLITE_(CORRUP
 
 /** True for corruption that is specific to this node. A statement can also make a virtual table inconsistent, on every replica. */
 export const isLocalCorruption = (error: unknown): boolean => isCorruption(error) && isLocalFailure(error);
+
+/** Throws `TransactionError` (`SQLITE_MISUSE`) for a statement, which the message quotes without its literals. */
+export const refuse = (reason: string, sql: string): never => {
+  throw sqliteError('MISUSE', `${reason}: ${withoutLiterals(sql)}`);
+};

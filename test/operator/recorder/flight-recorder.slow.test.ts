@@ -1,7 +1,5 @@
 import fs, { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { createServer } from 'node:http';
 import { syncBuiltinESMExports } from 'node:module';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -194,19 +192,11 @@ test('a killed process leaves a trace of its node events and elections; a clean 
 test('"synod record" collects the traces of all nodes, and the playground shows them', async () => {
   const cluster = await threeNodes({}, { besides: (self) => (self === 'c' ? [] : [recorder()]) });
   await cluster.node('b').of(cluster.counters).submit(2);
-  const old = createServer(async ({ url }, response) => {
-    if (url !== '/status') return response.writeHead(404, { 'content-type': 'text/plain' }).end(`there is no ${url}`);
-    const status = (await (await fetch(`${cluster.url('a')}/status`)).json()) as object;
-    return response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ ...status, node: 'old' }));
-  });
-  await new Promise<void>((resolve) => old.listen(0, '127.0.0.1', resolve));
-  onTestFinished(() => void old.close());
   const to = join(folder(), 'last-night');
-  const { exit, out } = await called('record', to, '--at', `${cluster.at()},127.0.0.1:${(old.address() as AddressInfo).port}`);
+  const { exit, out } = await called('record', to, '--at', cluster.at());
   expect(exit).toBe(0);
   expect(out).toMatch(/now\.trace\.gz +\S+ \w+ +a and b +now/);
   expect(out).toContain('node c is not included: node c has no recorder: start it with the recorder() part');
-  expect(out).toContain('node old is not included: its version of Synod is too old to record; upgrade node old');
   const { protocol, nodes, violation, lines } = recordingOfTraces(tracesIn(unpacked(join(to, 'now.trace.gz'))));
   expect({ protocol, nodes, violation }).toEqual({ protocol: 'multi-paxos', nodes: ['a', 'b', 'c'], violation: undefined });
   expect(lines.some(({ text }) => /acceptor votes at .* for slot \d+ = b #1$/.test(text))).toBe(true);

@@ -81,9 +81,9 @@ test('scripts keep their released behavior until the log switches to a format th
     return new ServerState({ ...backendOf(new LocalClient()), protocol, status }, DEFAULT_SETTINGS);
   };
   const today = STORE_COMMANDS.get('EVAL')!;
-  const released = doorAt(4).supportedVersionOf(today)!;
+  const released = doorAt(4).logFormat.commandVersionOf(today)!;
   const opAt = (format: number, name: string, protocol?: ProtocolName): number | undefined =>
-    doorAt(format, protocol).supportedVersionOf(STORE_COMMANDS.get(name)!)?.op;
+    doorAt(format, protocol).logFormat.commandVersionOf(STORE_COMMANDS.get(name)!)?.op;
   expect([opAt(4, 'EVAL'), opAt(5, 'EVAL'), opAt(7, 'EVAL'), opAt(7, 'EVAL', 'epaxos'), opAt(1, 'GET')]).toEqual([54, 78, 82, 54, 1]);
   expect([opAt(8, 'EVAL'), opAt(9, 'EVAL'), opAt(10, 'EVAL'), opAt(10, 'EVAL', 'epaxos')]).toEqual([338, 338, today.op, 54]);
   // Nodes that do not know the command would diverge.

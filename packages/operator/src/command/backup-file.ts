@@ -4,6 +4,7 @@ import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promis
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { backupChunks, retryIfBlocked } from '@synod/core/internal';
+import { fileTimeText } from '../text/format.js';
 import { CliError, ConnectionLostError, EXIT, usageError } from '../view/cli-error.js';
 
 const BACKUP_EXTENSION = '.backup';
@@ -14,8 +15,7 @@ const sync = (handle: FileHandle): Promise<void> => promisify(fs.fsync)(handle.f
 /** Returns the path of the backup file: `path` itself or, if that is a directory, a file in it named after the cluster and the time. */
 export const fileFor = async (path: string, cluster: string, requiresDirectory: boolean): Promise<string> => {
   const stats = await stat(path).catch((): Stats | undefined => undefined);
-  if (stats?.isDirectory())
-    return join(path, `${cluster}-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z${BACKUP_EXTENSION}`);
+  if (stats?.isDirectory()) return join(path, `${cluster}-${fileTimeText(Date.now())}${BACKUP_EXTENSION}`);
   if (requiresDirectory) throw usageError(`${path} is not a folder; --keep applies only to a folder of backups`);
   return path;
 };

@@ -1,11 +1,10 @@
 import type { ClosedOperatorStatus } from '../status/status.js';
 import { bytesText } from '../text/format.js';
 import type { AdminAddress } from '../view/admin-address.js';
-import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
 import { CliError, EXIT, isTransient, usageError } from '../view/cli-error.js';
-import { fetchStatuses } from '../view/fetch-statuses.js';
 import type { Command } from './command-interface.js';
 import { interruptible } from './interrupt.js';
+import { backupPath, download, fetchRunningNodes, noneRunning } from './requests.js';
 
 /** Max time in ms to wait for the first byte of a backup. The node consults its peers before it sends anything, which takes up to 10 s. */
 const FIRST_BYTE_TIMEOUT_MS = 15_000;
@@ -35,11 +34,9 @@ Groups without a log (registers, a single decree) cannot be backed up this way: 
     if (keep !== undefined && !(Number.isInteger(keep) && keep > 0)) throw usageError('--keep needs a positive integer');
     // Import lazily: only this command needs the library itself, which is slow to load.
     const { deleteOld, fileFor, writeChecked } = await import('./backup-file.js');
-    const groups = new URLSearchParams((values.group ?? []).map((name) => ['group', name] as [string, string]));
     const writeFrom = async ({ place: address, node, cluster }: BackupSource) => {
       const file = await fileFor(path, cluster, keep !== undefined);
-      const answer = await sendRequest(address, `/backup?${groups}`, { token, within: FIRST_BYTE_TIMEOUT_MS });
-      if (answer.statusCode !== 200) await jsonFrom(address, answer);
+      const answer = await download(address, backupPath(values.group ?? []), { token, within: FIRST_BYTE_TIMEOUT_MS });
       answer.setTimeout(IDLE_TIMEOUT_MS, () =>
         answer.destroy(Object.assign(new Error('the node stopped sending'), { code: 'ECONNRESET' })),
       );
@@ -94,13 +91,10 @@ const withFailover = async <Written>(
 
 /** Picks a running node to take the backup from, preferring one that leads no group and so has less load. */
 const pickBackupSource = async (addresses: readonly AdminAddress[], failedNodes: readonly string[]): Promise<BackupSource> => {
-  const running = (await fetchStatuses(addresses)).flatMap((answer) =>
-    'status' in answer && answer.status.state === 'running' && !failedNodes.includes(answer.status.node) ? [answer] : [],
-  );
+  const running = (await fetchRunningNodes(addresses)).filter(({ status }) => !failedNodes.includes(status.node));
   const leads = ({ node, groups }: ClosedOperatorStatus): boolean => Object.values(groups).some(({ leader }) => leader === node);
   const found = running.find(({ status }) => !leads(status)) ?? running[0];
-  if (found === undefined)
-    throw new CliError(EXIT.failure, 'none of the responding nodes is running yet; see "synod status"', 'NOT_RUNNING');
+  if (found === undefined) throw noneRunning();
   const { node, cluster = 'synod' } = found.status;
   return { place: found.place, node, cluster };
 };

@@ -1,4 +1,4 @@
-import { secretIn } from '../secrets.js';
+import { secretIn } from '@synod/core/internal/text';
 import { CliError, EXIT, usageError } from '../view/cli-error.js';
 
 const KEY_VARIABLE = 'SYNOD_KEY';

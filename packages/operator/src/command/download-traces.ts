@@ -1,11 +1,9 @@
-import type { ClosedOperatorStatus } from '../status/status.js';
-import { bytesText, formatList, table } from '../text/format.js';
-import type { AdminAddress } from '../view/admin-address.js';
-import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
+import { bytesText, fileTimeText, formatList, table } from '../text/format.js';
 import { CliError, EXIT } from '../view/cli-error.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { unresponsiveText } from '../view/unresponsive-text.js';
 import type { Command } from './command-interface.js';
+import { download } from './requests.js';
 
 /** Idle timeout in ms while downloading a node's traces. */
 const IDLE_TIMEOUT_MS = 30_000;
@@ -25,17 +23,21 @@ The contents of commands are not included, unless the nodes are configured to re
   words: 1,
   run: async ({ places: addresses, token, words: [given], values, print }) => {
     const answers = await fetchStatuses(addresses);
-    const folder = given ?? `traces-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
+    const folder = given ?? `traces-${fileTimeText(Date.now())}`;
     const { IncidentFiles } = await import('./traces/incident-files.js');
     const sink = new IncidentFiles(folder);
-    const missing: FailedDownload[] = [];
+    const missing: { readonly node: string; readonly problem: CliError }[] = [];
     for (const answer of answers) {
       if ('problem' in answer) continue;
       const { place: address, status } = answer;
-      await downloadTraces(address, status, token, sink).catch((error) => {
+      try {
+        const response = await download(address, '/traces', { token });
+        response.setTimeout(IDLE_TIMEOUT_MS, () => response.destroy(new Error('the node stopped sending')));
+        await sink.addTraces(status.node, response);
+      } catch (error) {
         if (!(error instanceof CliError)) throw error;
         missing.push({ node: status.node, problem: error });
-      });
+      }
     }
     const files = await sink.end();
     if (files.length === 0) throw missing[0]?.problem ?? new CliError(EXIT.failure, 'no node has recorded anything', 'NO_RECORDER');
@@ -50,28 +52,3 @@ The contents of commands are not included, unless the nodes are configured to re
     return EXIT.well;
   },
 };
-
-interface FailedDownload {
-  readonly node: string;
-  readonly problem: CliError;
-}
-
-const downloadTraces = async (
-  address: AdminAddress,
-  { node }: ClosedOperatorStatus,
-  token: string | undefined,
-  sink: TraceSink,
-): Promise<void> => {
-  const answer = await sendRequest(address, '/traces', { token });
-  if (answer.statusCode === 404 && answer.headers['content-type'] !== 'application/json') {
-    answer.destroy();
-    throw new CliError(EXIT.failure, `its version of Synod is too old to record; upgrade node ${node}`, 'OLD_NODE');
-  }
-  if (answer.statusCode !== 200) await jsonFrom(address, answer);
-  answer.setTimeout(IDLE_TIMEOUT_MS, () => answer.destroy(new Error('the node stopped sending')));
-  await sink.addTraces(node, answer);
-};
-
-interface TraceSink {
-  addTraces(node: string, gzipped: AsyncIterable<Uint8Array>): Promise<void>;
-}

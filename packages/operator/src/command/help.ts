@@ -1,3 +1,4 @@
+import { table } from '../text/format.js';
 import type { Command } from './command-interface.js';
 import { optionLines } from './options.js';
 
@@ -6,12 +7,10 @@ const EXIT_CODES_HELP = `Exit codes: 0 healthy or done, 1 a problem or a refusal
 export const helpOf = ({ usage, summary, help, options }: Command): string =>
   `synod ${usage}: ${summary}\n\n${help}\n\n${optionLines(options)}\n\n${EXIT_CODES_HELP}`;
 
-export const generalHelp = (commands: readonly Command[]): string => {
-  const width = Math.max(...commands.map(({ usage }) => usage.length));
-  const lines = commands.map(({ usage, summary }) => `  synod ${usage.padEnd(width)}  ${summary}`);
-  return `Administers a Synod cluster through the ports of the nodes' operator() part.
+export const generalHelp = (commands: readonly Command[]): string =>
+  `Administers a Synod cluster through the ports of the nodes' operator() part.
 
-${lines.join('\n')}
+${table(commands.map(({ usage, summary }) => [`  synod ${usage}`, summary])).join('\n')}
 
 Options of all commands that query nodes:
 
@@ -22,4 +21,3 @@ With SYNOD_SECRET or SYNOD_SECRET_FILE, they connect over TLS, and need no token
 "synod --version" prints the version.
 
 "synod help COMMAND" describes a command. ${EXIT_CODES_HELP}`;
-};

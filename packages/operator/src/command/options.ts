@@ -1,5 +1,6 @@
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { nearest, unknownOptions } from '@synod/core/internal/text';
+import { table } from '../text/format.js';
 import { usageError } from '../view/cli-error.js';
 
 /** The options of all commands. Each command lists the ones that it accepts. */
@@ -85,8 +86,7 @@ export const allowOnly = (command: string, { values }: ParsedArgs, allowed: read
 export const optionLines = (names: readonly OptionName[]): string => {
   const shown = names.map((name) => {
     const option: { readonly value?: string; readonly help: string } = OPTIONS[name];
-    return [`--${name}${option.value === undefined ? '' : ` ${option.value}`}`, option.help] as const;
+    return [`  --${name}${option.value === undefined ? '' : ` ${option.value}`}`, option.help];
   });
-  const width = Math.max(...shown.map(([left]) => left.length));
-  return shown.map(([left, help]) => `  ${left.padEnd(width)}  ${help}`).join('\n');
+  return table(shown).join('\n');
 };

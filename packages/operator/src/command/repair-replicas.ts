@@ -1,11 +1,11 @@
 import { formatList } from '../text/format.js';
-import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
 import { CliError, EXIT, usageError } from '../view/cli-error.js';
 import { type GroupView, viewOf } from '../view/cluster-view.js';
 import { fetchMemberStatuses } from '../view/fetch-member-statuses.js';
 import { formatSplit, isSplit, saveFailuresOf, splitOf } from '../view/splits.js';
 import type { Command } from './command-interface.js';
-import { groupsIn } from './select-groups.js';
+import { post } from './requests.js';
+import { groupsIn, nodeIn } from './select-groups.js';
 
 /** Request timeout in ms. The node itself ends a repair that makes no progress. */
 const REQUEST_TIMEOUT_MS = 24 * 3_600_000;
@@ -28,9 +28,7 @@ Without --group, it repairs every group whose replicas are known to differ.
     const { from } = values;
     if (from === undefined) throw usageError('repair: name the node whose state to keep, such as "synod repair --from b"');
     const view = viewOf(await fetchMemberStatuses(addresses));
-    const donor = view.nodes.find(({ name }) => name === from);
-    const names = view.nodes.map(({ name }) => name);
-    if (donor === undefined) throw usageError(`--from: there is no node ${JSON.stringify(from)}; the nodes are ${formatList(names, 20)}`);
+    const donor = nodeIn(view, '--from', from);
     const address = donor.status && donor.place;
     if (address === undefined)
       throw new CliError(EXIT.failure, `${from} has not responded: start it, or add its port to --at`, 'REPAIR_REFUSED');
@@ -45,12 +43,8 @@ Without --group, it repairs every group whose replicas are known to differ.
     const copied: Record<string, readonly string[]> = {};
     for (const { name: group } of groups) {
       if (!values.json) printError(`repairing group ${group}; "synod status" shows the progress`);
-      const response = await sendRequest(address, '/repair', { method: 'POST', body: { group }, token, within: REQUEST_TIMEOUT_MS });
-      if (response.statusCode === 404) {
-        response.destroy();
-        throw new CliError(EXIT.failure, `${from} runs a release without this command. Upgrade it first`, 'REPAIR_REFUSED');
-      }
-      const nodes = (copied[group] = (await jsonFrom<{ readonly copied: readonly string[] }>(address, response)).copied);
+      const request = { body: { group }, token, within: REQUEST_TIMEOUT_MS };
+      const nodes = (copied[group] = (await post<{ readonly copied: readonly string[] }>(address, '/repair', request)).copied);
       if (!values.json) print(`${formatList(nodes) || 'no node'} copied the state of ${from} in group ${group}`);
     }
     if (values.json) print(JSON.stringify({ from, copied }));

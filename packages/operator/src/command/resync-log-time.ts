@@ -1,12 +1,11 @@
 import { formatList, groupsText, spanText } from '../text/format.js';
-import type { AdminAddress } from '../view/admin-address.js';
-import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
 import { CliError, EXIT, type Exit } from '../view/cli-error.js';
 import { type ClusterView, viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { clockSkewsOf, type LogTimeView, logTimesOf } from '../view/log-time.js';
 import { askLeaders, LEADER_TIMEOUT_MS } from './ask-leaders.js';
 import type { Invocation } from './command-interface.js';
+import { post } from './requests.js';
 import { groupsIn } from './select-groups.js';
 
 /** The time in ms by which each group's replicated clock (log time) is advanced, by group name. */
@@ -62,17 +61,13 @@ const nothingToDo = (times: readonly LogTimeView[]): string => {
   return `log time is up to ${spanText(maxSkewMs)} ahead of the clocks in ${groupsText(namesOf(ahead))}: it never goes back, but runs more slowly until they have caught up, in about ${spanText(8 * maxSkewMs)}`;
 };
 
-const advanceLogTime = async (invocation: Invocation, view: ClusterView, groups: readonly string[]): Promise<LogTimeSteps> => {
+const advanceLogTime = async ({ places, token }: Invocation, view: ClusterView, groups: readonly string[]): Promise<LogTimeSteps> => {
   const forward: Record<string, number> = {};
-  await askLeaders(invocation.places, view, groups, async (_, address, led) => {
-    Object.assign(forward, await requestResync(invocation, address, led));
+  await askLeaders(places, view, groups, async (address, led) => {
+    const request = { body: { groups: led }, token, within: LEADER_TIMEOUT_MS };
+    Object.assign(forward, (await post<{ readonly forward: LogTimeSteps }>(address, '/clocks', request)).forward);
   });
   return forward;
-};
-
-const requestResync = async ({ token }: Invocation, address: AdminAddress, groups: readonly string[]): Promise<LogTimeSteps> => {
-  const answer = await sendRequest(address, '/clocks', { method: 'POST', body: { groups }, token, within: LEADER_TIMEOUT_MS });
-  return (await jsonFrom<{ readonly forward: LogTimeSteps }>(address, answer)).forward;
 };
 
 /**

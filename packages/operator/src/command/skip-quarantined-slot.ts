@@ -1,10 +1,10 @@
 import type { AdminAddress } from '../view/admin-address.js';
-import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
 import { CliError, EXIT, usageError } from '../view/cli-error.js';
 import { viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { quarantinesOf } from '../view/quarantines.js';
 import type { Command } from './command-interface.js';
+import { post } from './requests.js';
 import { groupsIn } from './select-groups.js';
 
 /** Request timeout in ms. It exceeds the node's own timeout of 10 s. */
@@ -48,7 +48,7 @@ them is at fault: nothing was skipped, so restart it and name that command too.
     // The cast is safe: this node reported the quarantined slot in its status, so its admin address is known.
     const address = view.nodes.find(({ name }) => name === nodes[0])?.place as AdminAddress;
     const body = { group, slot, commands: chosen, force: values.force === true };
-    await jsonFrom(address, await sendRequest(address, '/skip', { method: 'POST', body, token, within: REQUEST_TIMEOUT_MS }));
+    await post(address, '/skip', { body, token, within: REQUEST_TIMEOUT_MS });
     print(values.json ? JSON.stringify({ group, slot }) : `slot ${slot} of group ${group} was skipped`);
     return EXIT.well;
   },

@@ -29,33 +29,28 @@ its free disk space.
 };
 
 const printOnce = async ({ places: addresses, values, print }: Invocation): Promise<Exit> => {
-  const { view, findings, lines } = buildReport(await fetchStatuses(addresses));
-  if (values.json) print(jsonOf(view, findings, 2));
+  const { findings, json, lines } = buildReport(await fetchStatuses(addresses), 2);
+  if (values.json) print(json);
   else for (const line of lines) print(line);
   return hasProblems(findings) ? EXIT.failure : EXIT.well;
 };
 
-const buildReport = (answers: readonly StatusResult[]) => {
+/** `indent` is that of the JSON text. */
+const buildReport = (answers: readonly StatusResult[], indent?: number) => {
   const view = viewOf(answers);
   const findings = findingsOf(view);
-  return { view, findings, lines: statusText(view, findings) };
+  return { findings, json: jsonOf(view, findings, indent), lines: statusText(view, findings) };
 };
 
 /** Polls and prints the status until interrupted. On a terminal it redraws in place; otherwise it appends each report. */
 const watch = async ({ places: addresses, values, print }: Invocation, interrupted: AbortSignal): Promise<Exit> => {
   const { isTTY } = process.stdout;
   while (!interrupted.aborted) {
-    const { json, lines } = await fetchStatuses(addresses, interrupted).then(
-      (answers) => {
-        const { view, findings, lines } = buildReport(answers);
-        return { json: jsonOf(view, findings), lines };
-      },
-      (error) => {
-        if (error instanceof CliError)
-          return { json: JSON.stringify({ error: { code: error.code, message: error.message } }), lines: [error.message] };
-        throw error;
-      },
-    );
+    const { json, lines } = await fetchStatuses(addresses, interrupted).then(buildReport, (error) => {
+      if (error instanceof CliError)
+        return { json: JSON.stringify({ error: { code: error.code, message: error.message } }), lines: [error.message] };
+      throw error;
+    });
     if (interrupted.aborted) break;
     if (values.json) print(json);
     else if (isTTY) process.stdout.write(`\x1b[H${lines.flatMap((line) => line.split('\n')).join('\x1b[K\n')}\x1b[K\n\x1b[J`);

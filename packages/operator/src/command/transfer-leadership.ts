@@ -1,17 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatList, groupsText } from '../text/format.js';
 import type { AdminAddress } from '../view/admin-address.js';
-import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
-import { CliError, EXIT, isTransient, usageError } from '../view/cli-error.js';
+import { CliError, EXIT } from '../view/cli-error.js';
 import { type ClusterView, viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
+import { askEachLeader, LEADER_POLL_INTERVAL_MS } from './ask-leaders.js';
 import type { Command, Invocation } from './command-interface.js';
-import { groupsIn } from './select-groups.js';
+import { post } from './requests.js';
+import { groupsIn, nodeIn } from './select-groups.js';
 
 /** Max time in ms to wait for the leadership transfer. The node itself times out after 5 s. */
 const TRANSFER_TIMEOUT_MS = 10_000;
-/** Interval in ms at which the current leaders are polled. */
-const LEADER_POLL_INTERVAL_MS = 500;
 
 /** `synod transfer`: transfers leadership to another node, without waiting for an election timeout. */
 export const transfer: Command = {
@@ -29,13 +28,7 @@ catches up first, while the old leader keeps serving. If that takes more than a 
     const view = viewOf(await fetchStatuses(addresses));
     const { to } = values;
     const wanted = groupsIn(view, values.group);
-    if (to !== undefined && !view.nodes.some(({ name }) => name === to))
-      throw usageError(
-        `--to: there is no node ${JSON.stringify(to)}; the nodes are ${formatList(
-          view.nodes.map(({ name }) => name),
-          20,
-        )}`,
-      );
+    if (to !== undefined) nodeIn(view, '--to', to);
     const leaders = await transferAll(call, view, wanted);
     const moved = Object.keys(leaders);
     const responded = view.nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
@@ -83,23 +76,15 @@ const transferAll = async (
       leaders[name] = leader;
       remaining.delete(name);
     }
-    let cliError: CliError | undefined;
-    for (const { name, place: address } of view.nodes) {
-      const groups = view.groups.filter((group) => remaining.has(group.name) && group.leader === name).map((group) => group.name);
-      if (groups.length === 0 || address === undefined) continue;
-      try {
-        for (const [group, leader] of Object.entries(await requestTransfer(call, address, groups))) {
-          // A node that runs an older Synod version may hand leadership to a node other than the requested one. Leave the group in
-          // `remaining`, so that its new leader is asked to transfer again.
-          if (to !== undefined && leader !== to) continue;
-          leaders[group] = leader;
-          remaining.delete(group);
-        }
-      } catch (error) {
-        if (!(error instanceof CliError) || !(isTransient(error) || error.code === 'ANOTHER_LEADS')) throw error;
-        cliError = error;
+    const cliError = await askEachLeader(view, remaining, 'ANOTHER_LEADS', async (address, groups) => {
+      for (const [group, leader] of Object.entries(await requestTransfer(call, address, groups))) {
+        // A node that runs an older Synod version may hand leadership to a node other than the requested one. Leave the group in
+        // `remaining`, so that its new leader is asked to transfer again.
+        if (to !== undefined && leader !== to) continue;
+        leaders[group] = leader;
+        remaining.delete(group);
       }
-    }
+    });
     if (remaining.size === 0) return leaders;
     if (performance.now() > deadline)
       throw (
@@ -120,8 +105,8 @@ const requestTransfer = async (
   groups: readonly string[],
 ): Promise<Record<string, string>> => {
   const body = { ...(to !== undefined && { to }), groups };
-  const answer = await sendRequest(address, '/transfer', { method: 'POST', body, token, within: TRANSFER_TIMEOUT_MS });
-  return (await jsonFrom<{ readonly leaders: Record<string, string> }>(address, answer)).leaders;
+  return (await post<{ readonly leaders: Record<string, string> }>(address, '/transfer', { body, token, within: TRANSFER_TIMEOUT_MS }))
+    .leaders;
 };
 
 /** Throws a `CliError` that explains why nothing was transferred, unless the target already leads all the groups. */

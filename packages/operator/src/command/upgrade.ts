@@ -1,11 +1,11 @@
 import { formatList, groupsText } from '../text/format.js';
-import { jsonFrom, sendRequest } from '../view/admin-http-client.js';
 import { CliError, EXIT } from '../view/cli-error.js';
 import { type ClusterView, type GroupView, viewOf } from '../view/cluster-view.js';
 import { fetchMemberStatuses } from '../view/fetch-member-statuses.js';
 import { formatBlockersOf, formatOf, PREVIOUS_FORMAT } from '../view/format-switch.js';
 import { askLeaders, LEADER_TIMEOUT_MS } from './ask-leaders.js';
 import type { Command } from './command-interface.js';
+import { post } from './requests.js';
 import { groupsIn } from './select-groups.js';
 
 const namesOf = (groups: readonly GroupView[]): readonly string[] => groups.map(({ name }) => name);
@@ -35,10 +35,9 @@ This command does not wait for that, and overrides SYNOD_HOLD_FORMAT. It activat
     requireSupport(view, pending);
     if (pending.length > 0 && !values.yes) await confirm(questionOf(view, pending));
     const places = view.nodes.flatMap(({ place }) => place ?? []);
-    await askLeaders(places, view, namesOf(pending), async (_, address, led) => {
-      const request = { method: 'POST', body: { groups: led }, token, within: LEADER_TIMEOUT_MS } as const;
-      await jsonFrom(address, await sendRequest(address, '/upgrade', request));
-    });
+    await askLeaders(places, view, namesOf(pending), (address, led) =>
+      post(address, '/upgrade', { body: { groups: led }, token, within: LEADER_TIMEOUT_MS }),
+    );
     if (values.json) print(JSON.stringify({ switched: namesOf(pending) }));
     else print(pending.length === 0 ? 'there is nothing to switch' : `switched ${groupsText(namesOf(pending))} to the newest log format`);
     return EXIT.well;

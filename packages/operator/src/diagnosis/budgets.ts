@@ -59,30 +59,28 @@ const percentText = (fraction: number): string => `${Math.floor(100 * fraction)}
 export const actorBudgets: Check = ({ groups }) =>
   groups.flatMap((group) => {
     const reports = actorReportsOf(group);
-    return ACTOR_BUDGETS.flatMap(({ option, codes, subject, refusal, advice, usedBy, format }): Finding[] => {
+    return ACTOR_BUDGETS.flatMap(({ option, codes, subject, refusal, advice, usedBy, format }): Finding | [] => {
       const reporting = reports.filter((report) => report[option] !== undefined);
       const limit = Math.min(...reporting.map((report) => report[option] as number));
       const fraction = ((reporting[0] && usedBy(reporting[0])) ?? 0) / limit;
       if (fraction < NEARLY_FULL_FRACTION) return [];
       const isFull = fraction >= FULL_FRACTION;
       const usage = `The ${subject} of group ${group.name} use ${percentText(fraction)} of ${option} (${format(limit)})`;
-      return [
-        {
-          code: codes[isFull ? 1 : 0],
-          weight: isFull ? 'work fails' : 'may soon',
-          text: isFull ? `${usage}, so ${refusal}.` : `${usage}. At that limit, ${refusal}.`,
-          advice,
-          short: '',
-          nodes: [],
-          groups: [group.name],
-        },
-      ];
+      return {
+        code: codes[isFull ? 1 : 0],
+        weight: isFull ? 'work fails' : 'may soon',
+        text: isFull ? `${usage}, so ${refusal}.` : `${usage}. At that limit, ${refusal}.`,
+        advice,
+        short: '',
+        nodes: [],
+        groups: [group.name],
+      };
     });
   });
 
 /** Reports nodes whose memory is nearly full. The verdict reports those whose memory is full, except witnesses. */
 export const nearlyFullMemory: Check = ({ nodes }) =>
-  nodes.flatMap(({ name, status }): Finding[] => {
+  nodes.flatMap(({ name, status }): Finding | [] => {
     const { isFull, usedBytes = 0, limitBytes = Number.POSITIVE_INFINITY } = status?.memory ?? {};
     const groups = Object.values(status?.groups ?? {});
     const isWitness =
@@ -91,14 +89,12 @@ export const nearlyFullMemory: Check = ({ nodes }) =>
     const [effect, remedy] = isWitness
       ? ['A witness holds only the log. At that limit, writes may stop while a replica is down', 'Start the replicas that are down']
       : ['At that limit, commands that add data are refused', 'Delete data'];
-    return [
-      {
-        code: 'MEMORY_NEARLY_FULL',
-        weight: 'may soon',
-        text: `Node ${name} uses ${percentText(usedBytes / limitBytes)} of its memory budget (${bytesText(limitBytes)}). ${effect}.`,
-        advice: `${remedy}, or raise the budget: SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store.`,
-        short: 'memory nearly full',
-        nodes: [name],
-      },
-    ];
+    return {
+      code: 'MEMORY_NEARLY_FULL',
+      weight: 'may soon',
+      text: `Node ${name} uses ${percentText(usedBytes / limitBytes)} of its memory budget (${bytesText(limitBytes)}). ${effect}.`,
+      advice: `${remedy}, or raise the budget: SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store.`,
+      short: 'memory nearly full',
+      nodes: [name],
+    };
   });

@@ -49,7 +49,7 @@ const differenceIn = (label: string, values: readonly (readonly [node: string, v
 
 /** Reports the groups whose replicas computed different writes, which confirmation has kept from callers. */
 export const disputes: Check = ({ groups }) =>
-  groups.flatMap((group): Finding[] => {
+  groups.flatMap((group): Finding | [] => {
     const reports = disputesOf(group);
     const [dispute] = reports;
     if (dispute === undefined) return [];
@@ -71,17 +71,13 @@ export const disputes: Check = ({ groups }) =>
       differences.length > 0 && 'Run all nodes with the same version of Node.js and the same TZ.',
       FIX_THE_COMMAND,
     ];
-    return [
-      {
-        ...kind,
-        text: [
-          `${subject} wrote different data on ${sides}, in slot ${slot} of group ${group.name}.`,
-          effect(dispute),
-          ...differences,
-        ].join(' '),
-        advice: advice.filter(Boolean).join(' '),
-        nodes: [...agreeing, ...differing].sort(),
-        groups: [group.name],
-      },
-    ];
+    return {
+      ...kind,
+      text: [`${subject} wrote different data on ${sides}, in slot ${slot} of group ${group.name}.`, effect(dispute), ...differences].join(
+        ' ',
+      ),
+      advice: advice.filter(Boolean).join(' '),
+      nodes: [...agreeing, ...differing].sort(),
+      groups: [group.name],
+    };
   });

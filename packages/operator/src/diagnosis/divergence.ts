@@ -4,6 +4,7 @@ import { groupByValue } from '../view/group-by-value.js';
 import { formatSplit, isSplit, saveFailuresOf, splitOf } from '../view/splits.js';
 import { disputes, isDisputed } from './disputes.js';
 import type { Check, Finding } from './finding.js';
+import { groupByContent } from './group-by-content.js';
 
 /**
  * Reports replica divergence: nodes that executed the same slots as the majority but have a different state, or returned different results.
@@ -33,32 +34,26 @@ const unsavedStates: Check = ({ groups }) =>
 
 /** Reports the groups whose replicas have compared their states, and found no majority. */
 const splitGroups: Check = ({ groups }) =>
-  groups.filter(isSplit).flatMap((group): Finding[] => {
+  groups.filter(isSplit).flatMap((group): Finding | [] => {
     const [{ name, told }, split, unsaved] = [group, splitOf(group), saveFailuresOf(group)];
     const nodes = [...told].flatMap(([node, { verdict }]) => (verdict.warning ? [node] : []));
     if (split === undefined && nodes.every((node) => unsaved.has(node))) return [];
-    return [
-      {
-        code: 'REPLICAS_DIFFER',
-        weight: 'may soon',
-        text: `The replicas of group ${name} hold different states, and no majority agrees, so callers get different results from different nodes. ${split === undefined ? "The nodes' logs name a difference." : formatSplit(split)} Usually the program is not deterministic, or a command changed without a new version.`,
-        advice: `Start any node that is down, and run one correct, deterministic program on all nodes. If the states still differ, decide which is correct, and run "synod repair --group ${name} --from NODE".`,
-        short: 'diverged',
-        nodes: split?.states.flat().sort() ?? nodes,
-        groups: [name],
-      },
-    ];
+    return {
+      code: 'REPLICAS_DIFFER',
+      weight: 'may soon',
+      text: `The replicas of group ${name} hold different states, and no majority agrees, so callers get different results from different nodes. ${split === undefined ? "The nodes' logs name a difference." : formatSplit(split)} Usually the program is not deterministic, or a command changed without a new version.`,
+      advice: `Start any node that is down, and run one correct, deterministic program on all nodes. If the states still differ, decide which is correct, and run "synod repair --group ${name} --from NODE".`,
+      short: 'diverged',
+      nodes: split?.states.flat().sort() ?? nodes,
+      groups: [name],
+    };
   });
 
 /** Reports differences in the digests of the nodes' statuses. Some protocols do not compare their replicas, and so do not repair them. */
 const differingDigests: Check = ({ nodes, groups }) => {
-  const found = groups.flatMap((group): [string, string][] => {
-    if (isSplit(group) || isDisputed(group)) return [];
-    const factions = partitionByDigest(group, nodes);
-    return factions === undefined ? [] : [[group.name, JSON.stringify(factions)]];
-  });
-  return [...groupByValue(found)].map(([key, names]): Finding => {
-    const [largest, ...others] = JSON.parse(key) as [string[], ...string[][]];
+  const unreported = groups.filter((group) => !isSplit(group) && !isDisputed(group));
+  const found = groupByContent(unreported.map((group) => [group.name, partitionByDigest(group, nodes)]));
+  return found.map(([[largest = [], ...others], names]): Finding => {
     const minority = others.flat();
     // The replicas that were not compared may all agree with the smaller side.
     const replicas = Math.max(...groups.filter(({ name }) => names.includes(name)).map((group) => replicaCount(group, nodes)));

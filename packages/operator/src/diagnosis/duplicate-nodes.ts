@@ -1,7 +1,7 @@
 import { formatList } from '../text/format.js';
 import type { NodeView } from '../view/cluster-view.js';
-import { groupByValue } from '../view/group-by-value.js';
 import type { Check } from './finding.js';
+import { groupByContent } from './group-by-content.js';
 
 /** Max age in ms of a duplicate-node warning that still counts. A refused node retries within seconds, which renews the warning. */
 const MAX_WARNING_AGE_MS = 15_000;
@@ -18,16 +18,13 @@ interface DuplicateNode {
 /** Returns the node names that two running processes use, according to the nodes' recent warnings. */
 export const findDuplicates = (nodes: readonly NodeView[]): readonly DuplicateNode[] => {
   const reported = nodes.flatMap(({ name: by, status }) =>
-    (status?.warnings ?? []).flatMap((warning): [string, string][] => {
+    (status?.warnings ?? []).map((warning) => {
       const found = warning.diagnosis;
       const isRecent = warning.at > (status?.time ?? 0) - MAX_WARNING_AGE_MS;
-      return found?.code === 'DUPLICATE_NODE' && isRecent ? [[by, JSON.stringify([found.node, found.at])]] : [];
+      return [by, found?.code === 'DUPLICATE_NODE' && isRecent ? { name: found.node, at: found.at } : undefined] as const;
     }),
   );
-  return [...groupByValue(reported)].map(([key, by]) => {
-    const [name, at] = JSON.parse(key) as [string, string];
-    return { name, at, by: [...new Set(by)].filter((node) => node !== name) };
-  });
+  return groupByContent(reported).map(([{ name, at }, by]) => ({ name, at, by: [...new Set(by)].filter((node) => node !== name) }));
 };
 
 /** Reports duplicate nodes: nodes that were started a second time at another address. */

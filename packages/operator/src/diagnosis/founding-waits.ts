@@ -1,18 +1,15 @@
-import type { Check, Finding } from './finding.js';
+import type { Check } from './finding.js';
 
 /** Reports the nodes that `foundWith` keeps from founding a cluster, and those that wait to join it. */
 export const foundingWaits: Check = ({ nodes, groups }) =>
-  nodes.flatMap(({ name, status }): Finding[] =>
-    status?.foundingWait === undefined
-      ? []
-      : [
-          {
-            code: 'NO_CLUSTER_YET',
-            weight: groups.some(({ leader }) => leader !== undefined) ? 'may soon' : 'nothing commits',
-            text: `Node ${name} has no cluster yet: ${status.foundingWait.reason}.`,
-            advice: `${status.foundingWait.advice}.`,
-            short: 'no cluster yet',
-            nodes: [name],
-          },
-        ],
-  );
+  nodes.flatMap(({ name, status }) => {
+    if (status?.foundingWait === undefined) return [];
+    return {
+      code: 'NO_CLUSTER_YET',
+      weight: groups.some(({ leader }) => leader !== undefined) ? 'may soon' : 'nothing commits',
+      text: `Node ${name} has no cluster yet: ${status.foundingWait.reason}.`,
+      advice: `${status.foundingWait.advice}.`,
+      short: 'no cluster yet',
+      nodes: [name],
+    };
+  });

@@ -17,20 +17,18 @@ export const writeTurnOf = ({ told: reports }: GroupView): WriteTurnStatus | und
 
 /** Reports open transactions that block the other writers of a database. */
 export const longWriteTurns: Check = ({ groups }) =>
-  groups.flatMap((group): Finding[] => {
+  groups.flatMap((group): Finding | [] => {
     const turn = writeTurnOf(group);
     if (turn === undefined || turn.heldMs < LONG_TURN_MS) return [];
     const { holder, heldMs, waiting } = turn;
     const blocked = waiting.length === 0 ? 'No other node is waiting.' : `Writes are waiting at ${formatList(waiting)}.`;
-    return [
-      {
-        code: 'LONG_WRITE_TURN',
-        weight: waiting.length === 0 ? 'note' : 'slow',
-        text: `Node ${holder} has held the write turn of ${groupsText([group.name])} for ${msText(heldMs)}: an open transaction blocks all other writers. ${blocked}`,
-        advice: `The transaction is rolled back at its timeout. If this recurs, move slow work out of the transactions at ${holder}.`,
-        short: 'holds the write turn',
-        nodes: [holder],
-        groups: [group.name],
-      },
-    ];
+    return {
+      code: 'LONG_WRITE_TURN',
+      weight: waiting.length === 0 ? 'note' : 'slow',
+      text: `Node ${holder} has held the write turn of ${groupsText([group.name])} for ${msText(heldMs)}: an open transaction blocks all other writers. ${blocked}`,
+      advice: `The transaction is rolled back at its timeout. If this recurs, move slow work out of the transactions at ${holder}.`,
+      short: 'holds the write turn',
+      nodes: [holder],
+      groups: [group.name],
+    };
   });

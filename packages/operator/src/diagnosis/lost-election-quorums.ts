@@ -1,13 +1,12 @@
 import { formatList, groupsText } from '../text/format.js';
-import { groupByValue } from '../view/group-by-value.js';
 import { irreplaceableVotersOf } from './emptied-nodes.js';
 import type { Check } from './finding.js';
+import { groupByContent } from './group-by-content.js';
 import { RECOVERY_STEPS } from './outages.js';
 
 /** Reports groups that still have a leader, although the voters that have their data could not elect another. */
 export const lostElectionQuorums: Check = ({ groups }) =>
-  [...groupByValue(groups.map((group) => [group.name, JSON.stringify(irreplaceableVotersOf(group))] as const))].flatMap(([key, names]) => {
-    const nodes = JSON.parse(key) as string[];
+  groupByContent(groups.map((group) => [group.name, irreplaceableVotersOf(group)])).flatMap(([nodes, names]) => {
     if (nodes.length === 0) return [];
     return {
       code: 'ELECTION_QUORUM_LOST',

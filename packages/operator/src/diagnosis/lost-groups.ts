@@ -1,8 +1,8 @@
 import { formatList, groupsText } from '../text/format.js';
 import { type ClusterView, type GroupView, isBlocked, type NodeView } from '../view/cluster-view.js';
-import { groupByValue } from '../view/group-by-value.js';
 import { hasGroupData } from './emptied-nodes.js';
 import type { Check, Finding } from './finding.js';
+import { groupByContent } from './group-by-content.js';
 import { RECOVERY_STEPS } from './outages.js';
 
 /** Returns the voters that have lost their data, if the others are no majority, and no responding voter has data of the group. */
@@ -38,8 +38,8 @@ const firstStartVotersOf = (group: GroupView, view: ClusterView): readonly strin
 /** Reports the groups whose voters have started empty, and refuse to form them. */
 export const lostGroups: Check = (view) => {
   const report = (votersOf: typeof firstStartVotersOf, findingOf: typeof dataLost): readonly Finding[] =>
-    [...groupByValue(view.groups.map((group) => [group.name, votersOf(group, view).join()] as const))].flatMap(([key, names]) =>
-      key === '' ? [] : findingOf(key.split(','), names),
+    groupByContent(view.groups.map((group) => [group.name, votersOf(group, view)])).flatMap(([nodes, names]) =>
+      nodes.length === 0 ? [] : findingOf(nodes, names),
     );
   return [...report(emptiedVotersOf, dataLost), ...report(firstStartVotersOf, secondStartNeeded)];
 };

@@ -39,7 +39,7 @@ export const slowDisks: Check = ({ nodes, groups }) => {
     const mean = trimmedMean(status?.lately?.syncs);
     return mean === undefined ? [] : [{ name, mean }];
   });
-  return syncs.flatMap(({ name, mean }): Finding[] => {
+  return syncs.flatMap(({ name, mean }): Finding | [] => {
     const others = syncs.filter((other) => other.name !== name);
     const median = medianOf(others.map((other) => other.mean));
     if (!(mean >= VERY_SLOW_SYNC_MS || (median !== undefined && mean >= SLOW_SYNC_MS && mean >= SLOW_SYNC_FACTOR * median))) return [];
@@ -52,16 +52,14 @@ export const slowDisks: Check = ({ nodes, groups }) => {
           ? 'pass the ports of the other nodes with --at to compare their disks'
           : 'the other nodes have too few recent writes to compare'
         : `${formatList(others.map((other) => `${other.name} ${msText(other.mean)}`))}`;
-    return [
-      {
-        code: 'SLOW_DISK',
-        weight: 'slow',
-        text: `The disk of ${name} takes ${msText(mean)} to make a record durable (${compared}). Commands wait for it whenever its vote is needed${leads ? ', and it leads' : ''}.`,
-        advice: `Check for other writers on that disk, and whether it is failing. ${THREAD_POOL_ADVICE}${leads && faster !== undefined ? ` Until then, move leadership with "synod transfer --to ${faster}".` : ''}`,
-        short: 'slow disk',
-        nodes: [name],
-      },
-    ];
+    return {
+      code: 'SLOW_DISK',
+      weight: 'slow',
+      text: `The disk of ${name} takes ${msText(mean)} to make a record durable (${compared}). Commands wait for it whenever its vote is needed${leads ? ', and it leads' : ''}.`,
+      advice: `Check for other writers on that disk, and whether it is failing. ${THREAD_POOL_ADVICE}${leads && faster !== undefined ? ` Until then, move leadership with "synod transfer --to ${faster}".` : ''}`,
+      short: 'slow disk',
+      nodes: [name],
+    };
   });
 };
 
@@ -84,19 +82,17 @@ const trimmedMean = ({ count = 0, mean = 0, atMost = mean }: Partial<DurationSta
 
 /** Reports overloaded processes, as measured by event-loop lag. */
 export const overloadedNodes: Check = ({ nodes }) =>
-  nodes.flatMap(({ name, status }): Finding[] => {
+  nodes.flatMap(({ name, status }): Finding | [] => {
     const lagMs = trimmedMean(status?.lately?.lag) ?? 0;
     if (lagMs <= MAX_EVENT_LOOP_LAG_MS) return [];
-    return [
-      {
-        code: 'BUSY',
-        weight: 'slow',
-        text: `Node ${name} has an average event-loop lag of ${msText(lagMs)}: its process or its machine is overloaded.`,
-        advice: 'Look for long computations in the program, other programs on the machine, and garbage collection near the memory limit.',
-        short: 'overloaded',
-        nodes: [name],
-      },
-    ];
+    return {
+      code: 'BUSY',
+      weight: 'slow',
+      text: `Node ${name} has an average event-loop lag of ${msText(lagMs)}: its process or its machine is overloaded.`,
+      advice: 'Look for long computations in the program, other programs on the machine, and garbage collection near the memory limit.',
+      short: 'overloaded',
+      nodes: [name],
+    };
   });
 
 /** Reports clock skew between nodes, allowing for the round-trip time of the status requests. */
@@ -105,20 +101,18 @@ export const skewedClocks: Check = ({ nodes }) => {
   const median = medianOf(withClock.map(({ clock }) => (clock.least + clock.most) / 2));
   if (median === undefined || withClock.length < 2) return [];
   const [one, other] = withClock.map(({ name }) => name);
-  return withClock.flatMap(({ name, clock }): Finding[] => {
+  return withClock.flatMap(({ name, clock }): Finding | [] => {
     const skewMs = clock.least > median ? clock.least - median : clock.most < median ? clock.most - median : 0;
     if (Math.abs(skewMs) < NOTABLE_CLOCK_SKEW_MS) return [];
-    return [
-      {
-        code: 'CLOCK_OFF',
-        weight: Math.abs(skewMs) < SEVERE_CLOCK_SKEW_MS ? 'note' : 'may soon',
-        // With only two clocks, there is no way to know which one is right.
-        text: `${withClock.length === 2 ? `The clocks of ${one} and ${other} are ${msText(Math.abs(skewMs))} apart` : `The clock of ${name} is ${msText(Math.abs(skewMs))} ${skewMs > 0 ? 'ahead of' : 'behind'} the other clocks`}. No data is lost, but keys and deadlines may expire at the wrong time.`,
-        advice: 'Compare the clocks with a reliable time source, correct the wrong ones, and keep all synchronized (NTP).',
-        short: 'wrong clock',
-        nodes: withClock.length === 2 ? withClock.map((each) => each.name) : [name],
-      },
-    ];
+    return {
+      code: 'CLOCK_OFF',
+      weight: Math.abs(skewMs) < SEVERE_CLOCK_SKEW_MS ? 'note' : 'may soon',
+      // With only two clocks, there is no way to know which one is right.
+      text: `${withClock.length === 2 ? `The clocks of ${one} and ${other} are ${msText(Math.abs(skewMs))} apart` : `The clock of ${name} is ${msText(Math.abs(skewMs))} ${skewMs > 0 ? 'ahead of' : 'behind'} the other clocks`}. No data is lost, but keys and deadlines may expire at the wrong time.`,
+      advice: 'Compare the clocks with a reliable time source, correct the wrong ones, and keep all synchronized (NTP).',
+      short: 'wrong clock',
+      nodes: withClock.length === 2 ? withClock.map((each) => each.name) : [name],
+    };
   });
 };
 
@@ -147,7 +141,7 @@ export const frequentElections: Check = ({ nodes }) => {
 
 /** Reports state machines that stay at an old version because the program on some nodes does not support the newer one. */
 export const blockedUpgrades: Check = ({ groups }) =>
-  groups.flatMap(({ name, told: reports }): readonly Finding[] => {
+  groups.flatMap(({ name, told: reports }): Finding | [] => {
     const versions = [...reports].flatMap(([node, { version, newestVersion }]) =>
       typeof version === 'number' && typeof newestVersion === 'number' ? [{ node, version, newestVersion }] : [],
     );
@@ -157,18 +151,16 @@ export const blockedUpgrades: Check = ({ groups }) =>
     // `actorProblems` explains an actor store that stays at version 1.
     const isExplained = activeVersion === 1 && [...reports.values()].some(actorStatusOf);
     if (versions.length === 0 || activeVersion >= newest || isExplained) return [];
-    return [
-      {
-        code: 'OLDER_PROGRAMS',
-        weight: 'note',
-        text: `Version ${newest} of the state machine of group ${name} is not active yet${old.length === 0 ? '' : `: the program of ${formatList(old)} does not support it`}.`,
-        advice:
-          old.length === 0
-            ? 'It activates within seconds once all nodes that execute the log are up, unless it waits for "upgrade" or its "migrate" fails: check the log.'
-            : `Start ${formatList(old)} with the new program. Until then, commands are executed under the rules of version ${activeVersion}.`,
-        short: '',
-        nodes: old,
-        groups: [name],
-      },
-    ];
+    return {
+      code: 'OLDER_PROGRAMS',
+      weight: 'note',
+      text: `Version ${newest} of the state machine of group ${name} is not active yet${old.length === 0 ? '' : `: the program of ${formatList(old)} does not support it`}.`,
+      advice:
+        old.length === 0
+          ? 'It activates within seconds once all nodes that execute the log are up, unless it waits for "upgrade" or its "migrate" fails: check the log.'
+          : `Start ${formatList(old)} with the new program. Until then, commands are executed under the rules of version ${activeVersion}.`,
+      short: '',
+      nodes: old,
+      groups: [name],
+    };
   });

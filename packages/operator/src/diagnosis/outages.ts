@@ -9,6 +9,7 @@ import { findDuplicates } from './duplicate-nodes.js';
 import { emptiedNodesIn, refusalsWithoutId } from './emptied-nodes.js';
 import type { Check, Finding } from './finding.js';
 import { frameSizeAdvice, peerFrameSizes } from './frame-sizes.js';
+import { groupByContent } from './group-by-content.js';
 import { hasOtherInitialNodes, NEW_NODE_ADVICE } from './initial-nodes.js';
 import { awaitsBootstrap, downListedLeadersOf, type LostQuorum, lostQuorumOf } from './lost-quorum.js';
 import { DO_NOT_DELETE_ADVICE, disksText } from './low-disk-space.js';
@@ -51,13 +52,14 @@ const outagesOf = (view: ClusterView): readonly Outage[] => {
       if (cause === undefined) return [];
       // Replicas may have stopped for different causes, which all fail the same check.
       const isTotal = isGroupWide(group, view) && failedCheck(verdict) === failedCheck(group.verdict);
-      return [[{ node, group }, JSON.stringify({ cause, reason, reads, isTotal })] as const];
+      const outage = { cause, reason, reads, isTotal };
+      return [[{ node, group }, outage] as const];
     }),
   );
-  return [...groupByValue(reported)].flatMap(([key, all]) => {
+  return groupByContent(reported).flatMap(([outage, all]) => {
     const groupsByNode = groupByValue(all.map(({ group, node }) => [group, node] as const));
     const nodesByGroups = groupByValue([...groupsByNode].map(([node, groups]) => [node, groups.map(({ name }) => name).join()] as const));
-    return [...nodesByGroups.values()].map((nodes) => ({ ...JSON.parse(key), nodes, groups: groupsByNode.get(nodes[0] as string) }));
+    return [...nodesByGroups.values()].map((nodes) => ({ ...outage, nodes, groups: groupsByNode.get(nodes[0] as string) ?? [] }));
   });
 };
 
@@ -109,12 +111,10 @@ const listedLeadersDown = (groups: readonly GroupView[], view: ClusterView): Fin
 };
 
 const lostQuorums = (blocked: readonly GroupView[], view: ClusterView): readonly Finding[] => {
-  const reasons = blocked.map((group) => [group.name, JSON.stringify(lostQuorumOf(group))] as const);
   const unreachable = view.nodes.filter((node) => !isUp(node)).map(({ name }) => name);
   const stalled = nodesWithStalledDisks(view);
   const stalledText = stalled.length === 0 ? '' : ` Writes to disk have stalled on ${formatList(stalled)}.`;
-  return [...groupByValue(reasons)].map(([key, groups]) => {
-    const { text, code } = JSON.parse(key) as LostQuorum;
+  return groupByContent(blocked.map((group) => [group.name, lostQuorumOf(group)])).map(([{ text, code }, groups]) => {
     const affected = blocked.filter(({ name }) => groups.includes(name));
     return {
       code: 'NO_LEADER',
@@ -203,14 +203,12 @@ const cutOffNodes: Explainer = (outages, { nodes }) => {
       code: 'SERVES_NOBODY',
       short: 'unavailable',
     };
-    if (!cutOff.every((node) => outage.groups.every((group) => hasOtherInitialNodes(node, group)))) return [finding];
-    return [
-      {
-        ...finding,
-        text: `The settings of ${names} list other initial nodes than ${groupsText(outage.groups.map(({ name }) => name))} started with. A longer SYNOD_PEERS or initialMembers adds no member.`,
-        advice: `${NEW_NODE_ADVICE} Correct and restart ${names}, and then run "synod members add NODE" for each new node.`,
-      },
-    ];
+    if (!cutOff.every((node) => outage.groups.every((group) => hasOtherInitialNodes(node, group)))) return finding;
+    return {
+      ...finding,
+      text: `The settings of ${names} list other initial nodes than ${groupsText(outage.groups.map(({ name }) => name))} started with. A longer SYNOD_PEERS or initialMembers adds no member.`,
+      advice: `${NEW_NODE_ADVICE} Correct and restart ${names}, and then run "synod members add NODE" for each new node.`,
+    };
   });
 };
 
@@ -291,18 +289,15 @@ const clientsRefusedBy = ({ told }: GroupView): readonly string[] =>
 /** Reports the groups that refuse the writes of clients, although some members still serve their own callers. */
 export const refusedClients: Check = (view) => {
   const refusing = view.groups.filter((group) => clientsRefusedBy(group).length > 0 && !isGroupWide(group, view));
-  return [...groupByValue(refusing.map((group) => [group.name, clientsRefusedBy(group).join()] as const))].map(([key, groups]) => {
-    const nodes = key.split(',');
-    return {
-      code: 'CLIENTS_REFUSED',
-      weight: 'nothing commits',
-      text: `Clients cannot add data to ${groupsText(groups)}: the memory of ${formatList(nodes)} is full, and the responding replicas with free memory are no majority.`,
-      advice: `${FREE_MEMORY_ADVICE} Start the replicas that are down, and restart a node whose program leaks memory.`,
-      short: CAUSE_LABELS.MEMORY_FULL,
-      nodes,
-      groups,
-    };
-  });
+  return groupByContent(refusing.map((group) => [group.name, clientsRefusedBy(group)])).map(([nodes, groups]) => ({
+    code: 'CLIENTS_REFUSED',
+    weight: 'nothing commits',
+    text: `Clients cannot add data to ${groupsText(groups)}: the memory of ${formatList(nodes)} is full, and the responding replicas with free memory are no majority.`,
+    advice: `${FREE_MEMORY_ADVICE} Start the replicas that are down, and restart a node whose program leaks memory.`,
+    short: CAUSE_LABELS.MEMORY_FULL,
+    nodes,
+    groups,
+  }));
 };
 
 /** Skips a node that copies a state: it holds two for that time, and the `laggingNodes` check reports it. */

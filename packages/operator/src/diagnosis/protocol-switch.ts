@@ -1,8 +1,8 @@
 import type { ClosedGroupStatus } from '@synod/core/internal';
 import { formatList, groupsText, sentence } from '../text/format.js';
 import type { GroupView } from '../view/cluster-view.js';
-import { groupByValue } from '../view/group-by-value.js';
 import type { Check, Finding } from './finding.js';
+import { groupByContent } from './group-by-content.js';
 
 const PROTOCOL_NAMES = { multiPaxos: 'Multi-Paxos', fastPaxos: 'Fast Paxos' } as const;
 
@@ -49,8 +49,8 @@ const rollbackText = (report: ClosedGroupStatus): string => {
 
 /** Returns the lines of `synod status` about the groups that switch their protocol. */
 export const switchLines = (groups: readonly GroupView[]): readonly string[] =>
-  [...groupByValue(groups.map((group) => [group.name, switchSummary(group)] as const))].flatMap(([text, names]) =>
-    text === undefined ? [] : `${names.length === 1 ? names[0] : groupsText(names)}: ${text}`,
+  groupByContent(groups.map((group) => [group.name, switchSummary(group)])).map(
+    ([text, names]) => `${names.length === 1 ? names[0] : groupsText(names)}: ${text}`,
   );
 
 const switchSummary = (group: GroupView): string | undefined => {
@@ -118,9 +118,8 @@ const findingsOf = (group: GroupView): readonly GroupFinding[] => {
 
 /** Reports a protocol switch that waits or is blocked, and one that a single rolling restart cannot undo. */
 export const protocolSwitches: Check = ({ groups }) =>
-  [...groupByValue(groups.flatMap((group) => findingsOf(group).map((found) => [group.name, JSON.stringify(found)] as const)))].map(
-    ([key, names]) => {
-      const found = JSON.parse(key) as GroupFinding;
-      return { ...found, text: `In ${groupsText(names)}, ${found.text}`, groups: names };
-    },
-  );
+  groupByContent(groups.flatMap((group) => findingsOf(group).map((found) => [group.name, found] as const))).map(([found, names]) => ({
+    ...found,
+    text: `In ${groupsText(names)}, ${found.text}`,
+    groups: names,
+  }));

@@ -1,13 +1,13 @@
 import { legacyText } from '@synod/core/internal/text';
-import type { ConnectionDiagnosis, NoVoteDiagnosis } from '@synod/core/text';
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import { isPlacedElsewhere } from '../group-placement.js';
 import { MISSING_JOIN_ADVICE } from '../readiness.js';
 import { countText, formatList, groupsText, msText, sentence, withCommands } from '../text/format.js';
 import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';
-import { groupByValue } from '../view/group-by-value.js';
 import { unresponsiveText } from '../view/unresponsive-text.js';
 import { irreplaceableVotersOf, refusalsWithoutId } from './emptied-nodes.js';
 import type { Check, Finding } from './finding.js';
+import { groupByContent } from './group-by-content.js';
 import { awaitsBootstrap, downListedLeadersOf } from './lost-quorum.js';
 import { transportsDiffer } from './transport-mismatch.js';
 import { switchBackRemedy } from './unknown-quorum-rules.js';
@@ -17,17 +17,14 @@ import { CERTIFICATE_ADVICE, hasExpiredCertificate, SECRET_ADVICE } from './warn
 export const unreachableMembers: Check = (view) => {
   const symptoms = view.nodes
     .filter((node) => !isUp(node) && !node.hangs && node.missedBy.length > 0)
-    .map(({ name, missedBy }): [string, string] => {
+    .map(({ name, missedBy }) => {
       // Replace each "no response" message, which names an address, with null, so that unreachable nodes with otherwise equal symptoms are
       // reported together.
       const causes = [...new Set(missedBy.flatMap(({ why, diagnosis }) => (diagnosis?.code === 'NO_RESPONSE' ? [null] : (why ?? []))))];
-      return [
-        name,
-        JSON.stringify([missedBy.map(({ node }) => node), causes, isRefusedFor(view, name, 'old data'), divergenceOf(view, name)]),
-      ];
+      const by = missedBy.map(({ node }) => node);
+      return [name, { by, causes, hadOldData: isRefusedFor(view, name, 'old data'), divergedAt: divergenceOf(view, name) }] as const;
     });
-  return [...groupByValue(symptoms)].map(([key, names]) => {
-    const [by, causes, hadOldData, divergedAt] = JSON.parse(key) as [string[], (string | null)[], boolean, string | null];
+  return groupByContent(symptoms).map(([{ by, causes, hadOldData, divergedAt }, names]) => {
     const groups = view.groups.filter(({ members }) => names.some((name) => members.includes(name))).map(({ name }) => name);
     const unreachableMembers = view.nodes.filter((node) => !isUp(node));
     const isMajority = 2 * unreachableMembers.length >= view.nodes.length;
@@ -222,21 +219,18 @@ const replacementAdvice = (node: string, groups: ClusterView['groups']): string 
 
 /** Reports running nodes that may not vote in some group: they have lost their data, lack its quorum rule, or are non-voters. */
 export const withoutVote: Check = ({ nodes, groups, ...view }) => [
-  ...[
-    ...groupByValue(
-      groups.flatMap((group) =>
-        [...group.told].flatMap(([node, report]): [string, string][] => {
-          // `lostElectionQuorums` reports this node, whose replacement could not complete.
-          if (irreplaceableVotersOf(group).includes(node)) return [];
-          const { noVote, noVoteDiagnosis } = report;
-          const status = nodes.find((each) => each.name === node)?.status;
-          if (noVote === undefined || status?.lacksJoin || isPlacedElsewhere(report, status?.groups ?? {})) return [];
-          return [[group.name, JSON.stringify([node, noVote, noVoteDiagnosis?.code])]];
-        }),
-      ),
+  ...groupByContent(
+    groups.flatMap((group) =>
+      [...group.told].flatMap(([node, report]) => {
+        // `lostElectionQuorums` reports this node, whose replacement could not complete.
+        if (irreplaceableVotersOf(group).includes(node)) return [];
+        const { noVote, noVoteDiagnosis } = report;
+        const status = nodes.find((each) => each.name === node)?.status;
+        if (noVote === undefined || status?.lacksJoin || isPlacedElsewhere(report, status?.groups ?? {})) return [];
+        return [[group.name, { node, why: noVote, cause: noVoteDiagnosis?.code }] as const];
+      }),
     ),
-  ].map(([key, names]): Finding => {
-    const [node, why, cause] = JSON.parse(key) as [string, string, NoVoteDiagnosis['code'] | null];
+  ).map(([{ node, why, cause }, names]): Finding => {
     const isStuck = groups.some((group) => names.includes(group.name) && isBlocked(group));
     // The node's explanation of why it cannot vote may advise a membership change. Remove that advice if a group cannot decide anything,
     // because such a change needs a majority.
@@ -314,21 +308,19 @@ export const laggingNodes: Check = (view) => {
  * Reports nodes whose own status shows that they are catching up. The entry count is not enough, since a few entries can be many megabytes.
  */
 const catchingUpNodes = ({ nodes, groups }: ClusterView): readonly Finding[] =>
-  nodes.flatMap(({ name: node, status }): readonly Finding[] => {
+  nodes.flatMap(({ name: node, status }): Finding | [] => {
     const laggingGroups = groups.filter(({ told: reports }) => status?.state === 'running' && reports.get(node)?.catchingUp !== undefined);
     const [first] = laggingGroups;
     if (first === undefined) return [];
-    return [
-      {
-        code: 'BEHIND',
-        weight: 'slow',
-        text: `Node ${node} is catching up in ${groupsText(laggingGroups.map(({ name }) => name))}: ${first.told.get(node)?.catchingUp}. Until it has caught up it is not ready, and should not lead.`,
-        advice: `Check again in a minute. If the lag is not shrinking, ${node} lacks the CPU, disk or network capacity for the write load.`,
-        short: 'catching up',
-        nodes: [node],
-        groups: laggingGroups.map(({ name }) => name),
-      },
-    ];
+    return {
+      code: 'BEHIND',
+      weight: 'slow',
+      text: `Node ${node} is catching up in ${groupsText(laggingGroups.map(({ name }) => name))}: ${first.told.get(node)?.catchingUp}. Until it has caught up it is not ready, and should not lead.`,
+      advice: `Check again in a minute. If the lag is not shrinking, ${node} lacks the CPU, disk or network capacity for the write load.`,
+      short: 'catching up',
+      nodes: [node],
+      groups: laggingGroups.map(({ name }) => name),
+    };
   });
 
 /** Reports admin addresses that do not respond. The way in which they fail distinguishes a hung process from one that has exited. */

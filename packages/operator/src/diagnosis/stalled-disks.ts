@@ -10,18 +10,16 @@ export const nodesWithStalledDisks = ({ nodes }: ClusterView): readonly string[]
 
 /** Reports writes that do not complete. `slowDisks` sees only completed ones. */
 export const stalledDisks: Check = ({ nodes }) =>
-  nodes.flatMap(({ name, status }): Finding[] => {
+  nodes.flatMap(({ name, status }): Finding | [] => {
     if (status?.diskStalledMs === undefined) return [];
-    return [
-      {
-        code: 'DISK_STALLED',
-        weight: 'may soon',
-        text: `A write to the disk of ${name} has been pending for ${msText(status.diskStalledMs)}. Until it completes, ${name} counts toward no quorum.`,
-        advice: `Stop no other node meanwhile. Check whether that disk is detached, failing or full. ${THREAD_POOL_ADVICE} The node recovers without a restart.`,
-        short: 'disk stalled',
-        nodes: [name],
-      },
-    ];
+    return {
+      code: 'DISK_STALLED',
+      weight: 'may soon',
+      text: `A write to the disk of ${name} has been pending for ${msText(status.diskStalledMs)}. Until it completes, ${name} counts toward no quorum.`,
+      advice: `Stop no other node meanwhile. Check whether that disk is detached, failing or full. ${THREAD_POOL_ADVICE} The node recovers without a restart.`,
+      short: 'disk stalled',
+      nodes: [name],
+    };
   });
 
 /** The findings that would attribute the effects of a stalled disk to the load or the network. */

@@ -1,7 +1,7 @@
 import { groupsText, sentence } from '../text/format.js';
 import type { ClusterView, GroupView } from '../view/cluster-view.js';
-import { groupByValue } from '../view/group-by-value.js';
 import type { Check } from './finding.js';
+import { groupByContent } from './group-by-content.js';
 
 /** A node's report that a group waits for initial voters that were removed from the cluster. */
 interface Report {
@@ -22,22 +22,18 @@ const reportOf = ({ told, chosen = 0 }: GroupView): Report | undefined => {
 
 /** Reports the groups that wait for removed nodes. */
 export const strandedGroups: Check = ({ groups }) =>
-  [...groupByValue(groups.map((group) => [group.name, JSON.stringify(reportOf(group) ?? null)] as const))].flatMap(([key, names]) => {
-    const report = JSON.parse(key) as Report | null;
-    if (report === null) return [];
-    return {
-      code: 'NO_LEADER',
-      weight: 'nothing commits',
-      text: `Nothing can be decided in ${groupsText(names)}. ${sentence(report.reason)}`,
-      advice: report.isUnformed
-        ? 'Deploy that change node by node. No member has data of the group, and membership changes skip it until then.'
-        : 'Start the members that are down, and finish any rollout or upgrade, so that all members can report whether they have data of the group. Keep the data of the removed nodes until then.',
-      step: report.isUnformed ? 'SET_INITIAL_MEMBERS' : 'START_NODES',
-      short: '',
-      nodes: [],
-      groups: names,
-    };
-  });
+  groupByContent(groups.map((group) => [group.name, reportOf(group)])).map(([report, names]) => ({
+    code: 'NO_LEADER',
+    weight: 'nothing commits',
+    text: `Nothing can be decided in ${groupsText(names)}. ${sentence(report.reason)}`,
+    advice: report.isUnformed
+      ? 'Deploy that change node by node. No member has data of the group, and membership changes skip it until then.'
+      : 'Start the members that are down, and finish any rollout or upgrade, so that all members can report whether they have data of the group. Keep the data of the removed nodes until then.',
+    step: report.isUnformed ? 'SET_INITIAL_MEMBERS' : 'START_NODES',
+    short: '',
+    nodes: [],
+    groups: names,
+  }));
 
 /** Returns the view without those groups and their removed nodes, for which the usual advice is wrong. */
 export const withoutStrandedGroups = (view: ClusterView): ClusterView => {

@@ -1,8 +1,8 @@
 import type { ClosedGroupStatus } from '@synod/core/internal';
 import { formatList, groupsText, sentence } from '../text/format.js';
 import { type GroupView, isBlocked } from '../view/cluster-view.js';
-import { groupByValue } from '../view/group-by-value.js';
 import type { Check, Finding } from './finding.js';
+import { groupByContent } from './group-by-content.js';
 
 /** Returns true if a node's program does not define the group's quorum rule. */
 export const lacksQuorumRule = (report: ClosedGroupStatus | undefined): boolean =>
@@ -37,19 +37,16 @@ export const nonVotersWithoutQuorumRule: Check = ({ groups }) => {
   const reports = groups.flatMap(({ name, told }) =>
     [...told]
       .filter(([, report]) => lacksQuorumRule(report) && report.noVoteDiagnosis?.code !== 'UNKNOWN_QUORUMS')
-      .map(([node, { obstacle }]) => [name, JSON.stringify([node, obstacle])] as const),
+      .map(([node, { obstacle: reason = '' }]) => [name, { node, reason }] as const),
   );
-  return [...groupByValue(reports)].map(([key, names]) => {
-    const [node, reason] = JSON.parse(key) as [string, string];
-    return {
-      code: 'UNKNOWN_QUORUMS',
-      weight: 'may soon',
-      text: `Node ${node} cannot serve requests in ${groupsText(names)}. ${sentence(reason)}`,
-      advice: 'Restart it on its data, with a program that defines this quorum rule.',
-      ...switchBackRemedy(groups, names),
-      short: 'unavailable',
-      nodes: [node],
-      groups: names,
-    };
-  });
+  return groupByContent(reports).map(([{ node, reason }, names]) => ({
+    code: 'UNKNOWN_QUORUMS',
+    weight: 'may soon',
+    text: `Node ${node} cannot serve requests in ${groupsText(names)}. ${sentence(reason)}`,
+    advice: 'Restart it on its data, with a program that defines this quorum rule.',
+    ...switchBackRemedy(groups, names),
+    short: 'unavailable',
+    nodes: [node],
+    groups: names,
+  }));
 };

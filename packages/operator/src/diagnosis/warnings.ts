@@ -3,9 +3,9 @@ import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { WarningView } from '../status/active-warnings.js';
 import { bytesText, formatList, groupsText, sentence, withCommands } from '../text/format.js';
 import { type GroupView, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';
-import { groupByValue } from '../view/group-by-value.js';
 import type { Check, Finding } from './finding.js';
 import { frameSizeFinding, peerFrameSizes } from './frame-sizes.js';
+import { groupByContent } from './group-by-content.js';
 import { NEW_NODE_ADVICE } from './initial-nodes.js';
 import { lateLogTime, RESYNC_ADVICE } from './late-log-time.js';
 import { haveSeveralTransports } from './transport-mismatch.js';
@@ -60,14 +60,13 @@ export const warnings: Check = (view) => {
         const maxAgeMs = warning.status === 'refused' ? MAX_REFUSAL_AGE_MS : MAX_WARNING_AGE_MS;
         return why === 'until cleared' || (why !== 'never' && warning.at > (status?.time ?? 0) - maxAgeMs);
       })
-      .map((warning): [string, string] => [
-        name,
-        JSON.stringify([warning.status ?? warning.event, warning.reason, warning.diagnosis?.code]),
-      ]),
+      .map(
+        ({ status: state, event, reason, diagnosis }) =>
+          [name, { kind: (state ?? event) as WarningKind, reason, code: diagnosis?.code }] as const,
+      ),
   );
-  return [...groupByValue(reported)].map(([key, reporters]): Finding => {
+  return groupByContent(reported).map(([{ kind, reason, code }, reporters]): Finding => {
     const names = [...new Set(reporters)];
-    const [kind, reason, code] = JSON.parse(key) as [WarningKind, string, ConnectionDiagnosis['code'] | null];
     const isBroker = kind === 'unreachable';
     return {
       code: kind.toUpperCase().replaceAll(' ', '_'),
@@ -107,20 +106,17 @@ const ADVICE: Readonly<Partial<Record<ConnectionDiagnosis['code'] | WarningKind,
 export const refusals: Check = (view) => {
   const sizes = peerFrameSizes(view);
   if (sizes.size > 0) return [frameSizeFinding(sizes)];
-  return view.nodes.flatMap(({ name, status }): Finding[] =>
-    status?.refusal === undefined
-      ? []
-      : [
-          {
-            code: 'FRAMES_REFUSED',
-            weight: 'may soon',
-            text: `Node ${name} refuses messages from other nodes: ${status.refusal}.`,
-            advice: `Nodes of one cluster need the same initial nodes, cluster name, groups, protocols and maxFrameBytes; other nodes need different addresses. ${NEW_NODE_ADVICE} A rollout that adds initialMembers to a group also causes this: finish it.`,
-            short: 'refuses messages',
-            nodes: [name],
-          },
-        ],
-  );
+  return view.nodes.flatMap(({ name, status }) => {
+    if (status?.refusal === undefined) return [];
+    return {
+      code: 'FRAMES_REFUSED',
+      weight: 'may soon',
+      text: `Node ${name} refuses messages from other nodes: ${status.refusal}.`,
+      advice: `Nodes of one cluster need the same initial nodes, cluster name, groups, protocols and maxFrameBytes; other nodes need different addresses. ${NEW_NODE_ADVICE} A rollout that adds initialMembers to a group also causes this: finish it.`,
+      short: 'refuses messages',
+      nodes: [name],
+    };
+  });
 };
 
 /** True if one of the node's certificates has expired, according to the node's own clock. */
@@ -133,33 +129,21 @@ export const expiredCertificates: Check = ({ nodes }) => certificateFindings(nod
 /** Reports certificates that expire within days. */
 export const expiringCertificates: Check = ({ nodes }) => certificateFindings(nodes, (until, now) => until > now);
 
+const RENEWAL_ADVICE = 'Replace the old file with a new certificate. The node loads it within a minute.';
+const MATCHING_KEY_ADVICE =
+  'Install a key with its matching certificate. The node loads them within a minute; do not restart it before that.';
+
 const certificateFindings = (nodes: readonly NodeView[], matches: (until: number, now: number) => boolean): readonly Finding[] =>
   nodes.flatMap(({ name, status }) =>
-    (status?.certificates ?? []).flatMap(({ until, warning, notReplaced }): Finding[] =>
-      warning === undefined || !matches(until, status?.time ?? 0)
-        ? []
-        : notReplaced !== undefined
-          ? [
-              {
-                code: 'CERTIFICATE_NOT_REPLACED',
-                weight: 'may soon',
-                text: sentence(warning),
-                advice: 'Install a key with its matching certificate. The node loads them within a minute; do not restart it before that.',
-                short: 'new certificate refused',
-                nodes: [name],
-              },
-            ]
-          : [
-              {
-                code: 'CERTIFICATE_RUNS_OUT',
-                weight: 'may soon',
-                text: sentence(warning),
-                advice: 'Replace the old file with a new certificate. The node loads it within a minute.',
-                short: until > (status?.time ?? 0) ? 'certificate expires soon' : 'certificate expired',
-                nodes: [name],
-              },
-            ],
-    ),
+    (status?.certificates ?? []).flatMap(({ until, warning, notReplaced }): Finding | [] => {
+      const now = status?.time ?? 0;
+      if (warning === undefined || !matches(until, now)) return [];
+      const [code, advice, short] =
+        notReplaced === undefined
+          ? ['CERTIFICATE_RUNS_OUT', RENEWAL_ADVICE, until > now ? 'certificate expires soon' : 'certificate expired']
+          : ['CERTIFICATE_NOT_REPLACED', MATCHING_KEY_ADVICE, 'new certificate refused'];
+      return { code, weight: 'may soon', text: sentence(warning), advice, short, nodes: [name] };
+    }),
   );
 
 /** Reports membership changes that are still in progress. */
@@ -172,8 +156,7 @@ const leadersAwaitedIn = ({ leader = '', told: reports }: GroupView): readonly s
   reports.get(leader)?.changeAwaitsLeaders;
 
 const changesAwaitingLeaders = (groups: readonly GroupView[]): readonly Finding[] =>
-  [...groupByValue(groups.map((group) => [group.name, JSON.stringify(leadersAwaitedIn(group) ?? [])] as const))].flatMap(([key, names]) => {
-    const nodes = JSON.parse(key) as readonly string[];
+  groupByContent(groups.map((group) => [group.name, leadersAwaitedIn(group)])).flatMap(([nodes, names]) => {
     if (nodes.length === 0) return [];
     return {
       code: 'CHANGE_AWAITS_LISTED_LEADER',
@@ -187,14 +170,8 @@ const changesAwaitingLeaders = (groups: readonly GroupView[]): readonly Finding[
   });
 
 const changesInProgress = (groups: readonly GroupView[]): readonly Finding[] =>
-  [
-    ...groupByValue(
-      groups.flatMap(({ name, told: reports }) =>
-        [...reports.values()].flatMap(({ change }) => (change === undefined ? [] : [[name, change] as const])),
-      ),
-    ),
-  ].map(
-    ([change, names]): Finding => ({
+  groupByContent(groups.flatMap(({ name, told: reports }) => [...reports.values()].map(({ change }) => [name, change] as const))).map(
+    ([change, names]) => ({
       code: 'MEMBERS_CHANGING',
       weight: 'note',
       text: `A membership change is in progress in ${groupsText([...new Set(names)])}. ${sentence(withCommands(change))}`,
@@ -207,35 +184,30 @@ const changesInProgress = (groups: readonly GroupView[]): readonly Finding[] =>
 
 /** Reports logs that cannot be truncated, and keep growing, because a node has not executed them. */
 export const longLogs: Check = ({ groups }) =>
-  groups.flatMap(({ name, told: reports, behind }): Finding[] => {
+  groups.flatMap(({ name, told: reports, behind }): Finding | [] => {
     const bytes = Math.max(0, ...[...reports.values()].map(({ unforgettableBytes }) => Number(unforgettableBytes ?? 0)));
     if (bytes < LONG_LOG_BYTES) return [];
     const [slowest] = [...behind].sort(([, a], [, b]) => b - a);
-    return [
-      {
-        code: 'LONG_LOG',
-        weight: 'may soon',
-        text: `${bytesText(bytes)} of the log of group ${name} must be kept until ${slowest?.[0] ?? 'an unreachable node'} has executed them, and the log keeps growing.`,
-        advice: `Bring that node back. If it is permanently gone, remove it: "synod members remove ${slowest?.[0] ?? 'NODE'}".`,
-        short: '',
-        nodes: [],
-        groups: [name],
-      },
-    ];
+    return {
+      code: 'LONG_LOG',
+      weight: 'may soon',
+      text: `${bytesText(bytes)} of the log of group ${name} must be kept until ${slowest?.[0] ?? 'an unreachable node'} has executed them, and the log keeps growing.`,
+      advice: `Bring that node back. If it is permanently gone, remove it: "synod members remove ${slowest?.[0] ?? 'NODE'}".`,
+      short: '',
+      nodes: [],
+      groups: [name],
+    };
   });
 
 export const oversizedMessages: Check = ({ nodes }) =>
-  nodes.flatMap(({ name, status }) =>
-    status?.oversizedMessage === undefined
-      ? []
-      : [
-          {
-            code: 'MESSAGE_TOO_LARGE',
-            weight: 'may soon',
-            text: `Node ${name} cannot send a message: ${status.oversizedMessage}.`,
-            advice: 'If the cluster had larger frames before, restore that size. The stored commands are intact.',
-            short: 'message too large',
-            nodes: [name],
-          },
-        ],
-  );
+  nodes.flatMap(({ name, status }) => {
+    if (status?.oversizedMessage === undefined) return [];
+    return {
+      code: 'MESSAGE_TOO_LARGE',
+      weight: 'may soon',
+      text: `Node ${name} cannot send a message: ${status.oversizedMessage}.`,
+      advice: 'If the cluster had larger frames before, restore that size. The stored commands are intact.',
+      short: 'message too large',
+      nodes: [name],
+    };
+  });

@@ -44,23 +44,10 @@ export interface HistogramMetric extends MetricDescriptor {
 /** A metric: a single value or a histogram. */
 export type Metric = ScalarMetric | HistogramMetric;
 
-const perGroup =
-  (value: (group: ClosedGroupStatus, node: NodeStatus) => number | undefined) =>
-  ({ status }: MetricsSnapshot): readonly Value[] =>
-    Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, each]) => {
-      const found = value(each, status);
-      return found === undefined ? [] : [{ labels: { group }, value: found }];
-    });
+const groupsOf = ({ status }: MetricsSnapshot) => Object.entries<ClosedGroupStatus>(status.groups);
 
 /** The label is not called `job`, because Prometheus adds one of that name. */
 const JOB = ['group', 'kind', 'name'];
-
-const perJob =
-  (value: (job: JobStatus) => number) =>
-  ({ status }: MetricsSnapshot): readonly Value[] =>
-    Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, { 'synod:jobs': jobs = [] }]) =>
-      jobs.map((job) => ({ labels: { group, kind: job.kind, name: job.name }, value: value(job) })),
-    );
 
 const number = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);
 
@@ -92,12 +79,7 @@ const distributionsOf =
       .filter(({ name, plugin }) => name === wanted && plugin === undefined)
       .map(({ group, ...durations }) => ({ labels: group === undefined ? {} : { group }, durations }));
 
-/** Returns a function that reads one figure of each group of durable actors. */
-const ofActors = (field: keyof DurableActorsStatus, divisor = 1): ScalarMetric['read'] =>
-  perGroup(({ durableActors }) => {
-    const value = number((durableActors as DurableActorsStatus | undefined)?.[field]);
-    return value === undefined ? undefined : value / divisor;
-  });
+const durationsOf = (name: string) => distributionsOf('durations', name);
 
 /** Reads the counters of plug-ins. It omits a total that is not a valid counter, for which the whole scrape would fail. */
 const pluginCounts: ScalarMetric['read'] = ({ measures }) =>
@@ -106,8 +88,8 @@ const pluginCounts: ScalarMetric['read'] = ({ measures }) =>
   );
 
 /** Reads the gauges of plug-ins that are finite numbers or booleans. */
-const pluginValues: ScalarMetric['read'] = ({ status }) =>
-  Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, { pluginGauges = {} }]) =>
+const pluginValues: ScalarMetric['read'] = (snapshot) =>
+  groupsOf(snapshot).flatMap(([group, { pluginGauges = {} }]) =>
     Object.entries(pluginGauges).flatMap(([plugin, byRole]) =>
       Object.entries(byRole).flatMap(([role, gauges]) =>
         Object.entries(gauges)
@@ -127,58 +109,89 @@ const pluginDistributions =
 const GROUP = ['group'];
 const PLUGIN = ['group', 'plugin', 'name'];
 
-const gauge = (name: string, help: string, labels: readonly string[], read: ScalarMetric['read']): ScalarMetric => ({
-  type: 'gauge',
-  name,
-  help,
-  labels,
-  read,
-});
-const counter = (name: string, help: string, labels: readonly string[], read: ScalarMetric['read']): ScalarMetric => ({
-  type: 'counter',
-  name,
-  help,
-  labels,
-  read,
-});
-const seconds = (name: string, help: string, labels: readonly string[], measure: string): HistogramMetric => ({
-  type: 'histogram',
-  unit: 'seconds',
-  name,
-  help,
-  labels,
-  read: distributionsOf('durations', measure),
-});
+const scalar =
+  (type: ScalarMetric['type']) =>
+  (name: string, help: string, labels: readonly string[], read: ScalarMetric['read']): ScalarMetric => ({ type, name, help, labels, read });
+const gauge = scalar('gauge');
+const counter = scalar('counter');
+
+const histogram =
+  (unit: HistogramMetric['unit']) =>
+  (name: string, help: string, labels: readonly string[], read: HistogramMetric['read']): HistogramMetric => ({
+    type: 'histogram',
+    unit,
+    name,
+    help,
+    labels,
+    read,
+  });
+const seconds = histogram('seconds');
+const items = histogram('items');
+
+/** A gauge without labels. It is absent while `read` returns undefined. */
+const nodeGauge = (name: string, help: string, read: (status: NodeStatus) => number | undefined): ScalarMetric =>
+  gauge(name, help, [], ({ status }) => {
+    const value = read(status);
+    return value === undefined ? [] : [{ labels: {}, value }];
+  });
+
+/** A gauge with one value for each group, except those for which `read` returns undefined. */
+const groupGauge = (name: string, help: string, read: (group: ClosedGroupStatus, node: NodeStatus) => number | undefined): ScalarMetric =>
+  gauge(name, help, GROUP, (snapshot) =>
+    groupsOf(snapshot).flatMap(([group, status]) => {
+      const value = read(status, snapshot.status);
+      return value === undefined ? [] : { labels: { group }, value };
+    }),
+  );
+
+/** A gauge with several values for each group, which differ in `label`. */
+const labeledGroupGauge = (name: string, help: string, label: string, read: (group: ClosedGroupStatus) => [string, number][]) =>
+  gauge(name, help, ['group', label], (snapshot) =>
+    groupsOf(snapshot).flatMap(([group, status]) => read(status).map(([key, value]) => ({ labels: { group, [label]: key }, value }))),
+  );
+
+const actorGauge = (name: string, help: string, field: keyof DurableActorsStatus, divisor = 1): ScalarMetric =>
+  groupGauge(name, help, ({ durableActors }) => {
+    const value = number((durableActors as DurableActorsStatus | undefined)?.[field]);
+    return value === undefined ? undefined : value / divisor;
+  });
+
+const jobGauge = (name: string, help: string, read: (job: JobStatus) => number): ScalarMetric =>
+  gauge(name, help, JOB, (snapshot) =>
+    groupsOf(snapshot).flatMap(([group, { 'synod:jobs': jobs = [] }]) =>
+      jobs.map((job) => ({ labels: { group, kind: job.kind, name: job.name }, value: read(job) })),
+    ),
+  );
 
 /** All metrics that a Synod node exports, through any exporter. The names are stable, because dashboards and alerts depend on them. */
 export const METRICS: readonly Metric[] = [
-  gauge('synod_node_running', '1 while the node runs, 0 while it starts or after it has stopped', [], ({ status }) => [
-    { labels: {}, value: status.state === 'running' ? 1 : 0 },
-  ]),
+  nodeGauge('synod_node_running', '1 while the node runs, 0 while it starts or after it has stopped', (status) =>
+    status.state === 'running' ? 1 : 0,
+  ),
   gauge('synod_build_info', '1, with the version of Synod that this node runs', ['version'], ({ status: { version } }) =>
     version === undefined ? [] : [{ labels: { version }, value: 1 }],
   ),
-  gauge('synod_clock_timestamp_seconds', 'Wall-clock time of this node, for comparison with other nodes', [], () => [
-    { labels: {}, value: Date.now() / 1000 },
-  ]),
+  nodeGauge('synod_clock_timestamp_seconds', 'Wall-clock time of this node, for comparison with other nodes', () => Date.now() / 1000),
   gauge('synod_peer_connected', '1 if the transport has a connection to that node', ['peer'], ({ status }) =>
     Object.entries(status.peers).map(([peer, state]) => ({ labels: { peer }, value: state === 'connected' ? 1 : 0 })),
   ),
-  gauge('synod_queue_messages', 'Messages waiting in the queue of this node', [], ({ status }) => [{ labels: {}, value: status.queue }]),
-  gauge('synod_unsynced_records', 'Records passed to the storage that are not durable yet', [], ({ status }) => [
-    { labels: {}, value: status.unsynced },
-  ]),
-  gauge('synod_disk_stalled_seconds', 'Time for which a write to the log has been pending; 0 below 5 s', [], ({ status }) => [
-    { labels: {}, value: (status.diskStalledMs ?? 0) / 1000 },
-  ]),
-  gauge('synod_disk_free_bytes', 'Approximate free disk space of this node, if its storage reports it', [], ({ status: { freeBytes } }) =>
-    freeBytes === undefined ? [] : [{ labels: {}, value: freeBytes }],
+  nodeGauge('synod_queue_messages', 'Messages waiting in the queue of this node', (status) => status.queue),
+  nodeGauge('synod_unsynced_records', 'Records passed to the storage that are not durable yet', (status) => status.unsynced),
+  nodeGauge(
+    'synod_disk_stalled_seconds',
+    'Time for which a write to the log has been pending; 0 below 5 s',
+    (status) => (status.diskStalledMs ?? 0) / 1000,
   ),
-  gauge('synod_memory_used_bytes', 'Live memory of this node, as of its last full garbage collection', [], ({ status: { memory } }) =>
-    memory?.usedBytes === undefined ? [] : [{ labels: {}, value: memory.usedBytes }],
+  nodeGauge('synod_disk_free_bytes', 'Approximate free disk space of this node, if its storage reports it', (status) => status.freeBytes),
+  nodeGauge(
+    'synod_memory_used_bytes',
+    'Live memory of this node, as of its last full garbage collection',
+    (status) => status.memory?.usedBytes,
   ),
-  gauge('synod_memory_limit_bytes', 'The live memory at which this node refuses commands that add data', [], ({ status: { memory } }) =>
-    memory?.limitBytes === undefined ? [] : [{ labels: {}, value: memory.limitBytes }],
+  nodeGauge(
+    'synod_memory_limit_bytes',
+    'The live memory at which this node refuses commands that add data',
+    (status) => status.memory?.limitBytes,
   ),
   gauge(
     'synod_certificate_expiry_timestamp_seconds',
@@ -193,132 +206,73 @@ export const METRICS: readonly Metric[] = [
     ({ status: { certificates = [] } }) =>
       certificates.map(({ name, warning }) => ({ labels: { certificate: name }, value: warning === undefined ? 0 : 1 })),
   ),
-  gauge(
+  labeledGroupGauge(
     'synod_group_check',
     '1 if a condition for serving the group holds on this node, 0 if it fails; absent if this node cannot check it',
-    ['group', 'check'],
-    ({ status }) =>
-      Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, { verdict }]) =>
-        Object.entries(verdict?.checks ?? {}).map(([check, passed]) => ({ labels: { group, check }, value: passed ? 1 : 0 })),
-      ),
+    'check',
+    ({ verdict }) => Object.entries(verdict?.checks ?? {}).map(([check, passed]) => [check, passed ? 1 : 0]),
   ),
-  gauge('synod_group_outage', '1 while this node cannot serve writes to the group, with the cause', ['group', 'cause'], ({ status }) =>
-    Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, { verdict }]) =>
-      verdict?.cause === undefined ? [] : [{ labels: { group, cause: verdict.cause }, value: 1 }],
-    ),
+  labeledGroupGauge('synod_group_outage', '1 while this node cannot serve writes to the group, with the cause', 'cause', ({ verdict }) =>
+    verdict?.cause === undefined ? [] : [[verdict.cause, 1]],
   ),
-  gauge(
+  groupGauge(
     'synod_group_clients_refused',
     '1 while the writes of clients are refused, because the replicas that have free memory are no majority; otherwise absent',
-    GROUP,
-    perGroup(({ clientsRefusedBy }) => (clientsRefusedBy === undefined ? undefined : 1)),
+    ({ clientsRefusedBy }) => (clientsRefusedBy === undefined ? undefined : 1),
   ),
-  gauge(
-    'synod_group_blocked',
-    '1 if nothing can be decided in the group, as far as this node knows',
-    GROUP,
-    perGroup(({ obstacle, verdict }) => (obstacle === undefined && verdict?.cause !== 'NO_QUORUM' ? 0 : 1)),
+  groupGauge('synod_group_blocked', '1 if nothing can be decided in the group, as far as this node knows', ({ obstacle, verdict }) =>
+    obstacle === undefined && verdict?.cause !== 'NO_QUORUM' ? 0 : 1,
   ),
-  gauge(
-    'synod_group_has_leader',
-    '1 if this node knows the leader of the group',
-    GROUP,
-    perGroup(({ leader, ballot }) => (ballot === undefined ? undefined : leader === undefined ? 0 : 1)),
+  groupGauge('synod_group_has_leader', '1 if this node knows the leader of the group', ({ leader, ballot }) =>
+    ballot === undefined ? undefined : leader === undefined ? 0 : 1,
   ),
-  gauge(
-    'synod_group_leads',
-    '1 if this node leads the group',
-    GROUP,
-    perGroup(({ leader, ballot }, { node }) => (ballot === undefined ? undefined : leader === node ? 1 : 0)),
+  groupGauge('synod_group_leads', '1 if this node leads the group', ({ leader, ballot }, { node }) =>
+    ballot === undefined ? undefined : leader === node ? 1 : 0,
   ),
-  gauge(
+  groupGauge(
     'synod_group_has_vote',
     '0 if this node has no vote in the group; absent if it is a member of other groups only',
-    GROUP,
-    perGroup((group, { groups }) => (group.noVote === undefined ? 1 : isPlacedElsewhere(group, groups) ? undefined : 0)),
+    (group, { groups }) => (group.noVote === undefined ? 1 : isPlacedElsewhere(group, groups) ? undefined : 0),
   ),
-  gauge(
-    'synod_group_chosen_index',
-    'Slot below which every log entry is chosen, as far as this node knows',
-    GROUP,
-    perGroup(({ chosen }) => chosen),
-  ),
-  gauge(
-    'synod_group_applied_index',
-    'Slot below which every log entry is executed on this node',
-    GROUP,
-    perGroup(({ applied }) => applied),
-  ),
-  gauge(
+  groupGauge('synod_group_chosen_index', 'Slot below which every log entry is chosen, as far as this node knows', ({ chosen }) => chosen),
+  groupGauge('synod_group_applied_index', 'Slot below which every log entry is executed on this node', ({ applied }) => applied),
+  labeledGroupGauge(
     'synod_learner_lag_entries',
     'Chosen entries that a node has not executed, as reported to the leader',
-    ['group', 'node'],
-    ({ status }) =>
-      Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, { executed, chosen = 0 }]) =>
-        Object.entries(executed ?? {}).map(([node, applied]) => ({
-          labels: { group, node },
-          value: Math.max(0, chosen - applied),
-        })),
-      ),
+    'node',
+    ({ executed, chosen = 0 }) => Object.entries(executed ?? {}).map(([node, applied]) => [node, Math.max(0, chosen - applied)]),
   ),
-  gauge(
-    'synod_group_members',
-    'Members of the group',
-    GROUP,
-    perGroup(({ members }) => members?.length),
+  groupGauge('synod_group_members', 'Members of the group', ({ members }) => members?.length),
+  groupGauge('synod_group_changing_members', '1 while a membership change is in progress', ({ members, change }) =>
+    members === undefined ? undefined : change === undefined ? 0 : 1,
   ),
-  gauge(
-    'synod_group_changing_members',
-    '1 while a membership change is in progress',
-    GROUP,
-    perGroup(({ members, change }) => (members === undefined ? undefined : change === undefined ? 0 : 1)),
+  groupGauge('synod_group_waiting_requests', 'Requests waiting to be proposed by the leader on this node', ({ waiting }) =>
+    number(waiting),
   ),
-  gauge(
-    'synod_group_waiting_requests',
-    'Requests waiting to be proposed by the leader on this node',
-    GROUP,
-    perGroup(({ waiting }) => number(waiting)),
+  labeledGroupGauge('synod_group_overloaded', '1 while the group is overloaded on this node; otherwise absent', 'bottleneck', (group) =>
+    bottlenecksOf(group).map((bottleneck) => [bottleneck, 1]),
   ),
-  gauge('synod_group_overloaded', '1 while the group is overloaded on this node; otherwise absent', ['group', 'bottleneck'], ({ status }) =>
-    Object.entries<ClosedGroupStatus>(status.groups).flatMap(([group, each]) =>
-      bottlenecksOf(each).map((bottleneck) => ({ labels: { group, bottleneck }, value: 1 })),
-    ),
-  ),
-  gauge(
+  groupGauge(
     'synod_group_watches',
     'Watched reads that are parked on this replica; absent without watching clients',
-    GROUP,
-    perGroup((status) => status['synod:watches']?.parked),
+    (status) => status['synod:watches']?.parked,
   ),
-  gauge(
+  groupGauge(
     'synod_group_watching_clients',
     'Clients and members whose watches this replica serves',
-    GROUP,
-    perGroup((status) => status['synod:watches']?.clients),
+    (status) => status['synod:watches']?.clients,
   ),
-  gauge(
-    'synod_group_watch_bytes',
-    'Estimated memory of the watches on this replica',
-    GROUP,
-    perGroup((status) => status['synod:watches']?.bytes),
-  ),
-  gauge(
+  groupGauge('synod_group_watch_bytes', 'Estimated memory of the watches on this replica', (status) => status['synod:watches']?.bytes),
+  groupGauge(
     'synod_group_watch_load_ratio',
     'Fraction of a thread that repeating watched reads has used recently',
-    GROUP,
-    perGroup((status) => status['synod:watches']?.load),
+    (status) => status['synod:watches']?.load,
   ),
-  gauge(
-    'synod_group_open_proposals',
-    'Proposals of the leader on this node that are not chosen yet',
-    GROUP,
-    perGroup(({ open }) => number(open)),
-  ),
-  gauge(
+  groupGauge('synod_group_open_proposals', 'Proposals of the leader on this node that are not chosen yet', ({ open }) => number(open)),
+  groupGauge(
     'synod_group_unforgettable_log_bytes',
     'Size of the log that cannot be truncated until an unreachable or slow node has executed it',
-    GROUP,
-    perGroup(({ unforgettableBytes }) => number(unforgettableBytes)),
+    ({ unforgettableBytes }) => number(unforgettableBytes),
   ),
   counter(
     'synod_commands_total',
@@ -356,72 +310,44 @@ export const METRICS: readonly Metric[] = [
     ['reason'],
     countsByPrefix('frames.refused', 'reason'),
   ),
-  gauge('synod_actors_stored', 'Durable actors that have state', GROUP, ofActors('actors')),
-  gauge('synod_actors_stored_bytes', 'Estimated memory of the state, messages and timers of durable actors', GROUP, ofActors('bytes')),
-  gauge('synod_actors_file_bytes', 'Size of the file of durable actors on this node', GROUP, ofActors('fileBytes')),
-  gauge('synod_actors_file_free_bytes', 'Size of the free pages in the file of durable actors', GROUP, ofActors('fileFreeBytes')),
-  gauge('synod_actors_file_damaged', 'Whether the file of durable actors has a damaged record', GROUP, ofActors('damagedFiles')),
-  gauge('synod_actors_inbox_messages', 'Messages in the inboxes of durable actors', GROUP, ofActors('messages')),
-  gauge('synod_actors_timers', 'Pending timers of durable actors', GROUP, ofActors('timers')),
-  gauge('synod_actors_dead_letters', 'Messages and timers of durable actors that have failed too often', GROUP, ofActors('deadLetters')),
-  gauge(
-    'synod_actors_failing_messages',
-    'Messages of durable actors that have failed and will be retried',
-    GROUP,
-    ofActors('failingMessages'),
-  ),
-  gauge('synod_actors_messages_waiting_for_room', 'Messages that wait because the actor store is full', GROUP, ofActors('waitingForRoom')),
-  gauge('synod_actors_idempotency_keys', 'Idempotency keys that are kept', GROUP, ofActors('idempotencyKeys')),
-  gauge('synod_actors_idempotency_bytes', 'Estimated memory of the idempotency keys', GROUP, ofActors('idempotencyBytes')),
-  gauge('synod_actors_idempotency_limit_bytes', 'Size at which new idempotency keys are refused', GROUP, ofActors('maxIdempotencyBytes')),
-  gauge('synod_actors_stored_limit_bytes', 'Size at which calls that add data are refused', GROUP, ofActors('maxStoredBytes')),
-  gauge('synod_actors_largest_inbox_messages', 'Messages in the fullest inbox', GROUP, ofActors('largestInbox')),
-  gauge('synod_actors_inbox_limit_messages', 'Size of an inbox at which calls cannot send to it', GROUP, ofActors('maxInboxMessages')),
-  gauge('synod_actors_stuck_turns', 'Turns on this node that have used over half of their timeout', GROUP, ofActors('stuckTurns')),
-  gauge('synod_actors_longest_turn_seconds', 'Age of the oldest running turn on this node', GROUP, ofActors('longestTurnMs', 1000)),
-  gauge(
+  actorGauge('synod_actors_stored', 'Durable actors that have state', 'actors'),
+  actorGauge('synod_actors_stored_bytes', 'Estimated memory of the state, messages and timers of durable actors', 'bytes'),
+  actorGauge('synod_actors_file_bytes', 'Size of the file of durable actors on this node', 'fileBytes'),
+  actorGauge('synod_actors_file_free_bytes', 'Size of the free pages in the file of durable actors', 'fileFreeBytes'),
+  actorGauge('synod_actors_file_damaged', 'Whether the file of durable actors has a damaged record', 'damagedFiles'),
+  actorGauge('synod_actors_inbox_messages', 'Messages in the inboxes of durable actors', 'messages'),
+  actorGauge('synod_actors_timers', 'Pending timers of durable actors', 'timers'),
+  actorGauge('synod_actors_dead_letters', 'Messages and timers of durable actors that have failed too often', 'deadLetters'),
+  actorGauge('synod_actors_failing_messages', 'Messages of durable actors that have failed and will be retried', 'failingMessages'),
+  actorGauge('synod_actors_messages_waiting_for_room', 'Messages that wait because the actor store is full', 'waitingForRoom'),
+  actorGauge('synod_actors_idempotency_keys', 'Idempotency keys that are kept', 'idempotencyKeys'),
+  actorGauge('synod_actors_idempotency_bytes', 'Estimated memory of the idempotency keys', 'idempotencyBytes'),
+  actorGauge('synod_actors_idempotency_limit_bytes', 'Size at which new idempotency keys are refused', 'maxIdempotencyBytes'),
+  actorGauge('synod_actors_stored_limit_bytes', 'Size at which calls that add data are refused', 'maxStoredBytes'),
+  actorGauge('synod_actors_largest_inbox_messages', 'Messages in the fullest inbox', 'largestInbox'),
+  actorGauge('synod_actors_inbox_limit_messages', 'Size of an inbox at which calls cannot send to it', 'maxInboxMessages'),
+  actorGauge('synod_actors_stuck_turns', 'Turns on this node that have used over half of their timeout', 'stuckTurns'),
+  actorGauge('synod_actors_longest_turn_seconds', 'Age of the oldest running turn on this node', 'longestTurnMs', 1000),
+  jobGauge(
     'synod_job_consecutive_failures',
     'Runs of a job or singleton that have thrown since its last success',
-    JOB,
-    perJob((job) => job.consecutiveFailures),
+    (job) => job.consecutiveFailures,
   ),
-  gauge(
+  jobGauge(
     'synod_job_last_success_timestamp_seconds',
     'Log time of the last success of a job or singleton; 0 if none is recorded',
-    JOB,
-    perJob(({ lastSuccessAt = 0 }) => lastSuccessAt / 1000),
+    ({ lastSuccessAt = 0 }) => lastSuccessAt / 1000,
   ),
   counter('synod_actors_turns_total', 'Turns of durable actors on this node', ['group', 'event'], countsByPrefix('actors', 'event')),
-  seconds('synod_command_duration_seconds', 'Latency of the commands that synod_commands_total counts', GROUP, 'command'),
-  seconds('synod_read_duration_seconds', 'Latency of the reads that synod_reads_total counts', GROUP, 'read'),
-  seconds('synod_sync_duration_seconds', 'Time until records were durable', [], 'sync'),
-  seconds('synod_snapshot_duration_seconds', 'Time until a snapshot was durable', GROUP, 'snapshot'),
-  seconds('synod_turn_duration_seconds', 'Time spent handling messages before yielding to the event loop', [], 'turn'),
-  seconds('synod_event_loop_lag_seconds', 'Event-loop lag: the delay of timers', [], 'lag'),
-  {
-    type: 'histogram',
-    unit: 'items',
-    name: 'synod_batch_commands',
-    help: 'Commands that share an entry of the log',
-    labels: GROUP,
-    read: distributionsOf('sizes', 'batch'),
-  },
+  seconds('synod_command_duration_seconds', 'Latency of the commands that synod_commands_total counts', GROUP, durationsOf('command')),
+  seconds('synod_read_duration_seconds', 'Latency of the reads that synod_reads_total counts', GROUP, durationsOf('read')),
+  seconds('synod_sync_duration_seconds', 'Time until records were durable', [], durationsOf('sync')),
+  seconds('synod_snapshot_duration_seconds', 'Time until a snapshot was durable', GROUP, durationsOf('snapshot')),
+  seconds('synod_turn_duration_seconds', 'Time spent handling messages before yielding to the event loop', [], durationsOf('turn')),
+  seconds('synod_event_loop_lag_seconds', 'Event-loop lag: the delay of timers', [], durationsOf('lag')),
+  items('synod_batch_commands', 'Commands that share an entry of the log', GROUP, distributionsOf('sizes', 'batch')),
   gauge('synod_plugin_value', 'The gauges of plug-ins', ['group', 'plugin', 'role', 'name'], pluginValues),
   counter('synod_plugin_events_total', 'The counters of plug-ins', PLUGIN, pluginCounts),
-  {
-    type: 'histogram',
-    unit: 'seconds',
-    name: 'synod_plugin_duration_seconds',
-    help: 'The durations that plug-ins have recorded',
-    labels: PLUGIN,
-    read: pluginDistributions('durations'),
-  },
-  {
-    type: 'histogram',
-    unit: 'items',
-    name: 'synod_plugin_size',
-    help: 'The sizes that plug-ins have recorded',
-    labels: PLUGIN,
-    read: pluginDistributions('sizes'),
-  },
+  seconds('synod_plugin_duration_seconds', 'The durations that plug-ins have recorded', PLUGIN, pluginDistributions('durations')),
+  items('synod_plugin_size', 'The sizes that plug-ins have recorded', PLUGIN, pluginDistributions('sizes')),
 ];

@@ -18,8 +18,7 @@ const DELAY_HELP: Readonly<Record<keyof EventLoopDelay, string>> = {
 
 /** Creates a registry with all metrics of a node and its process, for export in the Prometheus format. */
 export const prometheus = (takeSnapshot: () => MetricsSnapshot): Registry => {
-  const registers = [new Registry()] as const;
-  const [registry] = registers;
+  const registry = new Registry();
   collectDefaultMetrics({
     register: registry,
     eventLoopMonitoringPrecision: DORMANT_MONITOR_INTERVAL_MS,
@@ -39,8 +38,7 @@ export const prometheus = (takeSnapshot: () => MetricsSnapshot): Registry => {
     return cached;
   };
   for (const metric of METRICS)
-    if (metric.type === 'histogram') registry.registerMetric(new PrecountedHistogram(metric, snapshot));
-    else registerScalar(metric, snapshot, registers);
+    registry.registerMetric(metric.type === 'histogram' ? new PrecountedHistogram(metric, snapshot) : scalarOf(metric, snapshot));
   return registry;
 };
 
@@ -63,28 +61,16 @@ const replaceEventLoopGauges = (registry: Registry): void => {
   }
 };
 
-const registerScalar = (
-  { type, name, help, labels, read }: ScalarMetric,
-  snapshot: () => MetricsSnapshot,
-  registers: readonly [Registry],
-): void => {
-  const options = { name, help, labelNames: labels, registers: [...registers] };
-  if (type === 'gauge')
-    new Gauge({
-      ...options,
-      collect() {
-        this.reset();
-        for (const { labels: labelValues, value } of read(snapshot())) this.set(labelValues, value);
-      },
-    });
-  else
-    new Counter({
-      ...options,
-      collect() {
-        this.reset();
-        for (const { labels: labelValues, value } of read(snapshot())) this.inc(labelValues, value);
-      },
-    });
+const scalarOf = ({ type, name, help, labels, read }: ScalarMetric, snapshot: () => MetricsSnapshot): Gauge | Counter => {
+  const collect = (): void => {
+    metric.reset();
+    for (const { labels, value } of read(snapshot()))
+      if (metric instanceof Gauge) metric.set(labels, value);
+      else metric.inc(labels, value);
+  };
+  const options = { name, help, labelNames: labels, registers: [], collect };
+  const metric = type === 'gauge' ? new Gauge(options) : new Counter(options);
+  return metric;
 };
 
 /**

@@ -49,16 +49,12 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
 /** Formats a duration in one unit, such as "12 ms" or "1.5 s". */
-export const msText = (ms: number): string =>
-  ms >= 2 * DAY_MS
-    ? `${Math.round(ms / DAY_MS)} days`
-    : ms >= 2 * HOUR_MS
-      ? `${Math.round(ms / HOUR_MS)} hours`
-      : ms >= 1000
-        ? `${(ms / 1000).toFixed(1)} s`
-        : ms >= 10
-          ? `${Math.round(ms)} ms`
-          : `${ms.toFixed(1)} ms`;
+export const msText = (ms: number): string => {
+  if (ms >= 2 * DAY_MS) return `${Math.round(ms / DAY_MS)} days`;
+  if (ms >= 2 * HOUR_MS) return `${Math.round(ms / HOUR_MS)} hours`;
+  if (ms >= 1000) return `${(ms / 1000).toFixed(1)} s`;
+  return ms >= 10 ? `${Math.round(ms)} ms` : `${ms.toFixed(1)} ms`;
+};
 
 /** Formats a duration in at most two units: "59 min 50 s", "2 h", "3 days 4 h". */
 export const spanText = (ms: number): string => {
@@ -78,6 +74,9 @@ export const spanText = (ms: number): string => {
     .map((unit) => unit.join(' '))
     .join(' ');
 };
+
+/** Formats a Unix time in ms for a file name, such as "2027-01-05T20-49-37Z". */
+export const fileTimeText = (time: number): string => `${new Date(time).toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
 
 export const countText = (count: number): string => count.toLocaleString('en-US');
 

@@ -54,18 +54,20 @@ export const oneShotClient = ({ host, port }: ListenAddress, clientAccess: Clien
   return redis;
 };
 
-/** Fetches a node's INFO. Resolves with undefined if the node does not respond. */
-export const fetchInfo = async (at: ListenAddress): Promise<NodeInfo | undefined> => {
+/** Connects to a node, calls `use`, and disconnects. */
+export const withClient = async <Result>(at: ListenAddress, use: (redis: Redis) => Promise<Result>): Promise<Result> => {
   const redis = oneShotClient(at);
   try {
     await redis.connect();
-    return parseInfo(await redis.info());
-  } catch {
-    return undefined;
+    return await use(redis);
   } finally {
     redis.disconnect();
   }
 };
+
+/** Fetches a node's INFO. Resolves with undefined if the node does not respond. */
+export const fetchInfo = (at: ListenAddress): Promise<NodeInfo | undefined> =>
+  withClient(at, (redis) => redis.info()).then(parseInfo, () => undefined);
 
 export const parseInfo = (info: string): NodeInfo => {
   const field = (name: string): string => new RegExp(`^${name}:(.*)$`, 'm').exec(info)?.[1]?.trim() ?? '';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ListenAddress } from '@synod/run/internal/settings';
-import { oneShotClient, parseInfo } from '../cluster/redis-info-client.js';
+import { parseInfo, withClient } from '../cluster/redis-info-client.js';
 import type { WriteHistory } from './write-history.js';
 
 /** The result of checking one property of the store. */
@@ -14,15 +14,14 @@ const KEYS_PER_READ = 500;
 
 /** Checks that every acknowledged write is present, by reading through a node other than the one that received most of them. */
 export const checkNoLostWrites = async (journal: WriteHistory, address: ListenAddress): Promise<CheckResult> => {
-  const redis = oneShotClient(address);
-  await redis.connect();
   const missing: string[] = [];
-  for (let i = 0; i < journal.keys.length; i += KEYS_PER_READ) {
-    const keys = journal.keys.slice(i, i + KEYS_PER_READ);
-    const values = await redis.mget(keys);
-    missing.push(...keys.filter((key, n) => values[n] !== key));
-  }
-  redis.disconnect();
+  await withClient(address, async (redis) => {
+    for (let i = 0; i < journal.keys.length; i += KEYS_PER_READ) {
+      const keys = journal.keys.slice(i, i + KEYS_PER_READ);
+      const values = await redis.mget(keys);
+      missing.push(...keys.filter((key, n) => values[n] !== key));
+    }
+  });
   const found =
     missing.length === 0 ? `${journal.keys.length} of ${journal.keys.length}` : `${missing.length} missing, such as ${missing[0]}`;
   return { what: 'every acknowledged write is there', ok: missing.length === 0, found };
@@ -33,10 +32,7 @@ export const checkNoLostWrites = async (journal: WriteHistory, address: ListenAd
  * outcome.
  */
 export const checkNoDuplicateWrites = async (journal: WriteHistory, address: ListenAddress): Promise<CheckResult> => {
-  const redis = oneShotClient(address);
-  await redis.connect();
-  const count = Number(await redis.get('count'));
-  redis.disconnect();
+  const count = Number(await withClient(address, (redis) => redis.get('count')));
   const min = journal.keys.length;
   const max = min + journal.unknownKeys.length;
   return { what: 'no write happened twice', ok: count >= min && count <= max, found: `${count}, between ${min} and ${max}` };
@@ -57,14 +53,9 @@ export const checkConvergence = async (addresses: readonly ListenAddress[], time
   return { what, ok: false, found: lastStates };
 };
 
-const stateOf = async (address: ListenAddress): Promise<string> => {
-  const redis = oneShotClient(address);
-  try {
-    await redis.connect();
+const stateOf = (address: ListenAddress): Promise<string> =>
+  withClient(address, async (redis) => {
     const digest = await redis.call('DEBUG', 'DIGEST');
     const { keys } = parseInfo(await redis.info());
     return `${digest}, ${keys} keys`;
-  } finally {
-    redis.disconnect();
-  }
-};
+  });

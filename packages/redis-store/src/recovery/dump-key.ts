@@ -1,8 +1,7 @@
 import type { CollectionType } from '../store/collections/collection.js';
+import type { Words } from '../store/reply.js';
 import type { DatabaseQuery } from './database-query.js';
 import { dumpStream } from './dump-stream.js';
-
-type Words = readonly string[];
 
 const SCAN_COUNT = '1000';
 

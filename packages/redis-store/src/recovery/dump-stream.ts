@@ -1,7 +1,8 @@
 import type { Reply } from '../index.js';
+import type { Words } from '../store/reply.js';
 import type { DatabaseQuery } from './database-query.js';
 
-type Words = readonly string[];
+type Pending = readonly [id: string, consumer: string, idleMs: number, deliveries: number];
 
 /** Converts an XINFO reply, a flat list of names and values, to an object. */
 const fieldsOf = (reply: Reply): Readonly<Record<string, Reply>> => {
@@ -32,12 +33,7 @@ function* dumpGroup(key: string, group: Readonly<Record<string, Reply>>, databas
   yield ['XGROUP', 'CREATE', key, name, group['last-delivered-id'] as string, 'ENTRIESREAD', String(group['entries-read'] ?? -1)];
   for (const consumer of databaseQuery('XINFO', 'CONSUMERS', key, name) as readonly Reply[])
     yield ['XGROUP', 'CREATECONSUMER', key, name, fieldsOf(consumer).name as string];
-  const pending = databaseQuery('XPENDING', key, name, '-', '+', String(group.pending)) as readonly (readonly [
-    string,
-    string,
-    number,
-    number,
-  ])[];
+  const pending = databaseQuery('XPENDING', key, name, '-', '+', String(group.pending)) as readonly Pending[];
   for (const [id, consumer, idle, deliveries] of pending)
     yield ['XCLAIM', key, name, consumer, '0', id, 'IDLE', String(idle), 'RETRYCOUNT', String(deliveries), 'FORCE', 'JUSTID'];
 }

@@ -66,7 +66,7 @@ export const interpret = (words: Words, session: Session, serverState: ServerSta
   if (name === 'EXEC' && transaction.open) return transaction.exec();
   if (name === 'DEBUG' && transaction.open && args[0]?.toUpperCase() === 'TALLY') return fail(session, TALLY_IN_TRANSACTION);
   if ('op' in command) {
-    const supported = serverState.supportedVersionOf(command);
+    const supported = serverState.logFormat.commandVersionOf(command);
     if (supported !== command && serverState.logFormat.isInDoubt) return afterFormatConfirmed(words, session, serverState);
     if (supported === undefined) return fail(session, serverState.backend.protocol === 'epaxos' ? LEADER_REQUIRED : UPGRADE_REQUIRED);
     const call: Call = { command: supported, args, database: transaction.database ?? session.database };

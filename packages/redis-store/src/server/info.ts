@@ -3,37 +3,29 @@ import type { ClosedGroupStatus, ClosedNodeStatus } from '@synod/core/internal';
 import { oneLine } from '@synod/core/internal/text';
 import { withCliCommands } from '../operator/rewrite-api-hints.js';
 import type { ProtocolName } from '../protocol-name.js';
-import type { BlockedClients } from '../store/blocked-clients.js';
 import { NEW_FORMAT } from '../store/log-format-versions.js';
 import type { Reply } from '../store/reply.js';
+import type { AvailabilityCheck } from './availability-check.js';
 import type { Backend } from './backend-interface.js';
 import { REDIS_VERSION } from './limits.js';
+import type { Session } from './session.js';
 import { KEEP_ALIVE_SECONDS, type ServerSettings } from './settings.js';
 
-/** The data from which the reply to INFO is built. */
-export interface InfoSource {
-  readonly status: ClosedNodeStatus;
-  /** The replication protocol. Default: Multi-Paxos. */
-  readonly protocol?: ProtocolName | undefined;
-  readonly group: string;
-  /** The reason that the other nodes have given for not letting this node vote, if any. */
-  readonly refusal: string | undefined;
-  /** True if this node is fit to serve clients, in which case its replies to SENTINEL commands name it as the master. */
-  readonly isServing: boolean;
+/** The members of `ServerState` that INFO reports. */
+interface Server {
+  readonly backend: Backend;
+  readonly settings: ServerSettings;
+  readonly availability: AvailabilityCheck;
+  readonly sessions: ReadonlySet<Session>;
+  readonly port: number;
+  readonly startedAt: number;
+}
+
+interface Counters {
   /** The reply to DEBUG KEYSPACE for each database; empty if the replica could not be queried. */
   readonly keyspaces: readonly Reply[];
-  readonly memory?: Backend['memory'] | undefined;
-  readonly port: number;
-  readonly connections: number;
-  /** Number of blocked clients. */
-  readonly blocked: number;
-  /** How many keys clients are blocked on, in total and by consumer groups; absent if the local replica cannot wake blocked clients. */
-  readonly awaited?: Pick<BlockedClients, 'size' | 'grouped'> | undefined;
   /** Client and keyspace counters for the `stats` section of INFO, by their Redis field names. */
   readonly traffic: Readonly<Record<string, number>>;
-  readonly settings: ServerSettings;
-  readonly startedAt: number;
-  readonly now: number;
 }
 
 /** Formats a size as Redis does, such as `1.50M`. */
@@ -42,7 +34,7 @@ const humanSize = (bytes: number): string => {
   return power === 0 ? `${bytes}B` : `${(bytes / 1024 ** power).toFixed(2)}${'BKMGT'[power]}`;
 };
 
-const memoryFields = ({ status, memory }: InfoSource): Record<string, unknown> => {
+const memoryFields = (status: ClosedNodeStatus, { memory }: Backend): Record<string, unknown> => {
   const { heapUsed, external, rss } = process.memoryUsage();
   const { usedBytes = 0, limitBytes = Number.POSITIVE_INFINITY } = status.memory ?? {};
   // The current usage includes garbage, which must not make a node look full.
@@ -56,12 +48,15 @@ const memoryFields = ({ status, memory }: InfoSource): Record<string, unknown> =
 };
 
 /** Formats the requested sections of INFO as Redis tools expect them. Every serving node accepts writes, so it reports `role:master`. */
-export const infoText = (source: InfoSource, sectionNames: readonly string[]): string => {
-  const { status, protocol = 'multi-paxos', group, keyspaces } = source;
+export const infoText = (server: Server, { keyspaces, traffic }: Counters, sectionNames: readonly string[]): string => {
+  const { backend, settings, sessions } = server;
+  const { protocol = 'multi-paxos', group, listeners } = backend;
+  const status: ClosedNodeStatus = backend.status();
+  const isServing = server.availability.whyNotServing === undefined;
   const groupStatus: ClosedGroupStatus = status.groups[group] ?? { roles: [] };
   const { leader, ballot, fast, lease, chosen, applied, roles, activeProtocol, switchWaitsFor, holdsFastVotes } = groupStatus;
-  const obstacle = obstacleToVoting(groupStatus, source.refusal);
-  const uptime = Math.floor((source.now - source.startedAt) / 1000);
+  const obstacle = obstacleToVoting(groupStatus, backend.refusal());
+  const uptime = Math.floor((Date.now() - server.startedAt) / 1000);
   const cpu = process.cpuUsage();
   const sections: Record<string, Record<string, unknown>> = {
     Server: {
@@ -69,24 +64,24 @@ export const infoText = (source: InfoSource, sectionNames: readonly string[]): s
       redis_mode: 'standalone',
       server_name: 'synod-kv',
       process_id: process.pid,
-      tcp_port: source.port,
+      tcp_port: server.port,
       uptime_in_seconds: uptime,
       uptime_in_days: Math.floor(uptime / 86_400),
     },
     Clients: {
-      connected_clients: source.connections,
-      maxclients: source.settings.maxclients,
-      blocked_clients: source.blocked,
-      total_blocking_keys: source.awaited?.size ?? 0,
-      total_blocking_keys_on_nokey: source.awaited?.grouped ?? 0,
-      timeout: source.settings.timeout,
+      connected_clients: sessions.size,
+      maxclients: settings.maxclients,
+      blocked_clients: [...sessions].filter(({ unblock }) => unblock !== undefined).length,
+      total_blocking_keys: listeners?.awaited.size ?? 0,
+      total_blocking_keys_on_nokey: listeners?.awaited.grouped ?? 0,
+      timeout: settings.timeout,
       tcp_keepalive: KEEP_ALIVE_SECONDS,
     },
-    Memory: memoryFields(source),
+    Memory: memoryFields(status, backend),
     Persistence: { loading: 0 },
-    Stats: source.traffic,
+    Stats: traffic,
     CPU: { used_cpu_sys: (cpu.system / 1e6).toFixed(6), used_cpu_user: (cpu.user / 1e6).toFixed(6) },
-    Replication: { ...(source.isServing ? { role: 'master' } : { role: 'slave', master_link_status: 'down' }), connected_slaves: 0 },
+    Replication: { ...(isServing ? { role: 'master' } : { role: 'slave', master_link_status: 'down' }), connected_slaves: 0 },
     Cluster: { cluster_enabled: 0 },
     Synod: {
       synod_node: status.node,
@@ -101,7 +96,7 @@ export const infoText = (source: InfoSource, sectionNames: readonly string[]): s
       ...(holdsFastVotes !== undefined && { synod_holds_fast_votes: holdsFastVotes ? 'yes' : 'no' }),
       synod_roles: roles.join(','),
       synod_may_vote: obstacle === undefined ? 'yes' : 'no',
-      synod_may_not_vote_because: withCliCommands(obstacle ?? '', source.settings.hasOperators ?? false),
+      synod_may_not_vote_because: withCliCommands(obstacle ?? '', settings.hasOperators ?? false),
       synod_members: groupStatus.members?.join(',') ?? '',
       synod_members_version: groupStatus.membersVersion ?? 0,
       synod_members_change_waits_for: groupStatus.change ?? '',

@@ -1,9 +1,8 @@
 import { MAX_REPLY_BYTES } from '../store/limits.js';
-import { Failure, REPLY_TOO_LARGE, type Reply } from '../store/reply.js';
+import { Failure, REPLY_TOO_LARGE, type Reply, type Words } from '../store/reply.js';
 import type { Call } from '../store/request-types.js';
 import { DoubleReply, MapReply, NULL_ARRAY, PairsReply, type ServerReply, SetReply } from './resp-encoder.js';
 
-type Words = readonly string[];
 type Shape = (replies: readonly Reply[], args: Words) => ServerReply;
 
 /** Groups a flat array of alternating names and values into pairs. */

@@ -1,6 +1,5 @@
 import { createHash, randomInt, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
-import type { StoreCommand } from '../store/command-definition.js';
 import { STORE_COMMANDS } from '../store/commands.js';
 import { DATABASE_COUNT, MAX_VALUE_BYTES } from '../store/limits.js';
 import { NEW_FORMAT, TYPES_FORMAT } from '../store/log-format-versions.js';
@@ -88,14 +87,6 @@ export class ServerState {
    */
   get supportsNewCommands(): boolean {
     return this.logFormat.isAtLeast(NEW_FORMAT);
-  }
-
-  /**
-   * Returns the newest implementation of a Redis command that every replica supports, or undefined if some replica may not know the
-   * command. EPaxos has no log to show when all nodes are upgraded, so its command set stays fixed.
-   */
-  supportedVersionOf(command: StoreCommand): StoreCommand | undefined {
-    return this.logFormat.commandVersionOf(command);
   }
 
   /** True if a password is required. */
@@ -195,36 +186,13 @@ export class ServerState {
   }
 
   async info(wanted: readonly string[]): Promise<string> {
-    const { client, group } = this.backend;
+    const { client } = this.backend;
     const command = STORE_COMMANDS.get('DEBUG')!;
     const requests = Array.from({ length: DATABASE_COUNT }, (_, database) => ({ command, args: ['KEYSPACE'], database }));
     const keyspaceQuery = client.query(requests, { consistency: 'local', deadline: 500 }).catch((): Reply[] => []);
     const [keyspaces, lookups] = await Promise.all([keyspaceQuery, this.#keyspaceCounters()]);
     const traffic = { ...this.stats.report(Date.now(), lookups), evicted_clients: this.memoryLimit.evictedCount };
-    const { port, startedAt, backend, settings } = this;
-    const { protocol, listeners } = backend;
-    const blocked = Array.from(this.sessions).filter(({ unblock }) => unblock !== undefined).length;
-    const [status, refusal, connections] = [backend.status(), backend.refusal(), this.sessions.size];
-    return infoText(
-      {
-        status,
-        protocol,
-        group,
-        refusal,
-        isServing: this.availability.whyNotServing === undefined,
-        keyspaces,
-        memory: backend.memory,
-        port,
-        connections,
-        blocked,
-        awaited: listeners?.awaited,
-        traffic,
-        settings,
-        startedAt,
-        now: Date.now(),
-      },
-      wanted,
-    );
+    return infoText(this, { keyspaces, traffic }, wanted);
   }
 
   /**
@@ -232,7 +200,7 @@ export class ServerState {
    * larger one, keys that are added or removed during the scan may or may not be included.
    */
   async keys(pattern: string, database: number): Promise<Reply> {
-    const command = this.supportedVersionOf(STORE_COMMANDS.get('SCAN')!)!;
+    const command = this.logFormat.commandVersionOf(STORE_COMMANDS.get('SCAN')!)!;
     const found: Reply[] = [];
     let bytes = 0;
     for (let cursor = '0'; ; ) {

@@ -21,6 +21,12 @@ export const ONE_KEY: KeyPositions = [1, 1, 1];
 export const TWO_KEYS: KeyPositions = [1, 2, 1];
 export const ALL_KEYS: KeyPositions = [1, -1, 1];
 export const KEYS_AND_VALUES: KeyPositions = [1, -1, 2];
+/** The key positions of commands such as BLPOP, where every argument is a key except the final timeout. */
+export const ALL_BUT_LAST: KeyPositions = [1, -2, 1];
+
+export const BLOCKING = ['write', 'blocking'];
+/** The Redis flags of a read whose keys have no fixed positions. */
+export const MOVABLE = ['readonly', 'movablekeys'];
 
 /** Returns the keys among a command's arguments, or none if it has no fixed key positions. */
 export const keysAt = ([first, last, step]: KeyPositions, args: readonly string[]): readonly string[] => {

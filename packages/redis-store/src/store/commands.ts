@@ -1,5 +1,14 @@
 import { BIT_COMMANDS, BITFIELD_COMMANDS } from './bits/commands.js';
-import { ALL_KEYS, KEYS_AND_VALUES, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from './command-definition.js';
+import {
+  ALL_KEYS,
+  KEYS_AND_VALUES,
+  MOVABLE,
+  NO_KEYS,
+  ONE_KEY,
+  type StoreCommand,
+  storeCommandsOf,
+  TWO_KEYS,
+} from './command-definition.js';
 import * as moves from './copy-and-move.js';
 import * as expiry from './expiry-commands.js';
 import * as hashes from './hashes.js';
@@ -31,22 +40,48 @@ export const returnsValues = (command: StoreCommand, args: readonly string[]): b
 /** The Redis flags of commands such as TTL, which change nothing but go through the log because they need the replicated clock. */
 const READONLY = ['readonly', 'fast'];
 
+const byName = (commands: readonly StoreCommand[]): ReadonlyMap<string, StoreCommand> => new Map(commands.map((each) => [each.name, each]));
+
 const string = storeCommandsOf('string');
 const hash = storeCommandsOf('hash');
 const generic = storeCommandsOf('generic');
 const server = storeCommandsOf('server');
 
 const scripting = storeCommandsOf('scripting');
-const [first, second] = [FIRST_EDITION, SECOND_EDITION].map((edition) => scriptCommands(() => LEGACY_SCRIPT_COMMANDS, edition)) as [
-  ScriptCommands,
-  ScriptCommands,
-];
 const scripts = scriptCommands(() => BEFORE_BITFIELD, THIRD_EDITION);
 /**
  * The Redis flags of EVAL and its variants: scripts cannot call them, and their keys have no fixed positions, because a key count precedes
  * them.
  */
 const SCRIPT = ['noscript', 'movablekeys'];
+const READONLY_SCRIPT = [...SCRIPT, 'readonly'];
+
+/** Defines EVAL, EVALSHA and their read-only variants, at four opcodes from `op` on. */
+const evalCommands = (op: number, { EVAL, EVAL_RO, EVALSHA, EVALSHA_RO }: ScriptCommands): readonly StoreCommand[] => [
+  scripting(op, 'EVAL', -3, 'write', NO_KEYS, EVAL, 'runs a script', SCRIPT),
+  scripting(op + 1, 'EVAL_RO', -3, 'write', NO_KEYS, EVAL_RO, 'runs a read-only script', READONLY_SCRIPT),
+  scripting(op + 2, 'EVALSHA', -3, 'write', NO_KEYS, EVALSHA, 'runs a cached script by its hash', SCRIPT),
+  scripting(op + 3, 'EVALSHA_RO', -3, 'write', NO_KEYS, EVALSHA_RO, 'runs a cached read-only script by its hash', READONLY_SCRIPT),
+];
+
+const legacyScripts = (op: number, edition: Edition): ReadonlyMap<string, StoreCommand> =>
+  byName(
+    evalCommands(
+      op,
+      scriptCommands(() => LEGACY_SCRIPT_COMMANDS, edition),
+    ),
+  );
+
+/**
+ * Legacy opcodes that run scripts in the first version of the Lua sandbox. They are used until the log's format version shows that all
+ * nodes support the second (`SCRIPTS_FORMAT`).
+ */
+export const FIRST_SCRIPTS = legacyScripts(54, FIRST_EDITION);
+/**
+ * Legacy opcodes that run scripts in the second version of the Lua sandbox. They are used until the log's format version shows that all
+ * nodes support the third (`TYPES_FORMAT`).
+ */
+export const SECOND_SCRIPTS = legacyScripts(78, SECOND_EDITION);
 
 /**
  * All Redis commands of the store, as they behaved before later corrections (`behaviour-version.ts`). Opcodes, the server's dispatch,
@@ -59,25 +94,8 @@ const VERSION_1: readonly StoreCommand[] = [
   generic(16, 'EXPIRE', -3, 'write', ONE_KEY, expiry.legacyExpire, 'sets the time to live of a key, in seconds'),
   generic(17, 'PEXPIRE', -3, 'write', ONE_KEY, expiry.legacyPexpire, 'sets the time to live of a key, in milliseconds'),
   generic(20, 'SCAN', -2, 'read', NO_KEYS, keys.scan, 'iterates over keys'),
-  // Legacy opcodes that run scripts in the first version of the Lua sandbox. They are used until the log's format version shows that all
-  // nodes support the second (`SCRIPTS_FORMAT`).
-  scripting(54, 'EVAL', -3, 'write', NO_KEYS, first.evaluate, 'runs a script', SCRIPT),
-  scripting(55, 'EVAL_RO', -3, 'write', NO_KEYS, first.evaluateReadonly, 'runs a read-only script', [...SCRIPT, 'readonly']),
-  scripting(56, 'EVALSHA', -3, 'write', NO_KEYS, first.evaluateHash, 'runs a cached script by its hash', SCRIPT),
-  scripting(57, 'EVALSHA_RO', -3, 'write', NO_KEYS, first.evaluateHashReadonly, 'runs a cached read-only script by its hash', [
-    ...SCRIPT,
-    'readonly',
-  ]),
-
-  // Legacy opcodes that run scripts in the second version of the Lua sandbox. They are used until the log's format version shows that all
-  // nodes support the third (`TYPES_FORMAT`).
-  scripting(78, 'EVAL', -3, 'write', NO_KEYS, second.evaluate, 'runs a script', SCRIPT),
-  scripting(79, 'EVAL_RO', -3, 'write', NO_KEYS, second.evaluateReadonly, 'runs a read-only script', [...SCRIPT, 'readonly']),
-  scripting(80, 'EVALSHA', -3, 'write', NO_KEYS, second.evaluateHash, 'runs a cached script by its hash', SCRIPT),
-  scripting(81, 'EVALSHA_RO', -3, 'write', NO_KEYS, second.evaluateHashReadonly, 'runs a cached read-only script by its hash', [
-    ...SCRIPT,
-    'readonly',
-  ]),
+  ...FIRST_SCRIPTS.values(),
+  ...SECOND_SCRIPTS.values(),
 
   string(1, 'GET', 2, 'read', ONE_KEY, strings.get, 'the value of a key'),
   string(27, 'SET', -3, 'write', ONE_KEY, strings.set, 'sets a value and, optionally, its expiry'),
@@ -152,33 +170,16 @@ const VERSION_1: readonly StoreCommand[] = [
   ...BIT_COMMANDS,
   server(240, 'MEMORY', -2, 'read', [2, 2, 1], introspection.memory, 'approximate size of a key in bytes'),
   generic(220, 'SORT', -2, 'write', ONE_KEY, sort, 'sorts elements, or the values that they refer to', ['write', 'movablekeys']),
-  generic(221, 'SORT_RO', -2, 'read', ONE_KEY, sortRo, 'SORT without STORE', ['readonly', 'movablekeys']),
+  generic(221, 'SORT_RO', -2, 'read', ONE_KEY, sortRo, 'SORT without STORE', MOVABLE),
   string(222, 'LCS', -3, 'read', TWO_KEYS, lcs, 'the longest common subsequence of two values'),
   PUBLISH,
-  scripting(82, 'EVAL', -3, 'write', NO_KEYS, scripts.evaluate, 'runs a script', SCRIPT),
-  scripting(83, 'EVAL_RO', -3, 'write', NO_KEYS, scripts.evaluateReadonly, 'runs a read-only script', [...SCRIPT, 'readonly']),
-  scripting(84, 'EVALSHA', -3, 'write', NO_KEYS, scripts.evaluateHash, 'runs a cached script by its hash', SCRIPT),
-  scripting(85, 'EVALSHA_RO', -3, 'write', NO_KEYS, scripts.evaluateHashReadonly, 'runs a cached read-only script by its hash', [
-    ...SCRIPT,
-    'readonly',
-  ]),
-  scripting(58, 'SCRIPT', -2, 'write', NO_KEYS, scripts.script, 'manages the script cache: LOAD, EXISTS, FLUSH', ['noscript']),
+  ...evalCommands(82, scripts),
+  scripting(58, 'SCRIPT', -2, 'write', NO_KEYS, scripts.SCRIPT, 'manages the script cache: LOAD, EXISTS, FLUSH', ['noscript']),
 ];
-
-const byName = (commands: readonly StoreCommand[]): ReadonlyMap<string, StoreCommand> => new Map(commands.map((each) => [each.name, each]));
 
 const NEWEST_OF_VERSION_1 = byName(VERSION_1);
 
-/** Returns the script commands of one version of the Lua sandbox, by name. Their scripts can call `commands`. */
-const scriptsCalling = (
-  commands: () => ReadonlyMap<string, StoreCommand>,
-  edition: Edition,
-): Readonly<Record<string, StoreCommand['run']>> => {
-  const { evaluate, evaluateReadonly, evaluateHash, evaluateHashReadonly, script } = scriptCommands(commands, edition);
-  return { EVAL: evaluate, EVAL_RO: evaluateReadonly, EVALSHA: evaluateHash, EVALSHA_RO: evaluateHashReadonly, SCRIPT: script };
-};
-
-const SCRIPTS_OF_VERSION_2 = scriptsCalling(() => BEFORE_BITFIELD, FOURTH_EDITION);
+const SCRIPTS_OF_VERSION_2: Readonly<Record<string, StoreCommand['run']>> = scriptCommands(() => BEFORE_BITFIELD, FOURTH_EDITION);
 
 /**
  * True if a command gets a second opcode for its corrected behaviour (`behaviour-version.ts`): a later release may have changed its
@@ -211,7 +212,7 @@ const BEFORE_BITFIELD: ReadonlyMap<string, StoreCommand> = byName([...VERSION_1,
  */
 const VERSION_3 = [
   ...BITFIELD_COMMANDS,
-  ...Object.entries({ ...scriptsCalling(() => STORE_COMMANDS, FIFTH_EDITION), HRANDFIELD: hashes.hrandfield }).map(([name, run]) => {
+  ...Object.entries({ ...scriptCommands(() => STORE_COMMANDS, FIFTH_EDITION), HRANDFIELD: hashes.hrandfield }).map(([name, run]) => {
     const command = BEFORE_BITFIELD.get(name)!;
     return { ...command, op: command.op + VERSION_2_OFFSET, run };
   }),
@@ -237,15 +238,6 @@ export const needsNewFormat = ({ op }: StoreCommand): boolean => op >= FIRST_NEW
  * before lists, sets and streams were added.
  */
 const LEGACY_SCRIPT_COMMANDS: ReadonlyMap<string, StoreCommand> = byName(VERSION_1.filter((each) => !needsNewFormat(each)));
-
-/**
- * Returns EVAL, EVALSHA and their read-only variants as an earlier release defined them, at four opcodes from `op` on. They are needed
- * while nodes of that release may still execute the log.
- */
-const scriptsFrom = (op: number): ReadonlyMap<string, StoreCommand> =>
-  byName(VERSION_1.filter((each) => each.op >= op && each.op < op + 4));
-export const FIRST_SCRIPTS = scriptsFrom(54);
-export const SECOND_SCRIPTS = scriptsFrom(78);
 
 /**
  * Returns the newest implementation of `command` that all nodes support when the log has the format version `format`. Returns undefined if

@@ -1,9 +1,8 @@
 import type { Databases } from './databases.js';
 import { parseDatabase } from './key-commands.js';
 import type { Keyspace } from './keyspace.js';
-import { Failure, OK, type Reply, SYNTAX_ERROR } from './reply.js';
+import { Failure, NO_SUCH_KEY, OK, type Reply, SYNTAX_ERROR } from './reply.js';
 
-const NO_SUCH_KEY = new Failure('ERR no such key');
 const SAME_SOURCE_AND_TARGET = new Failure('ERR source and destination objects are the same');
 
 /** `RENAME from to`. The key keeps its deadline. */

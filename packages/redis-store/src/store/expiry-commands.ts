@@ -41,21 +41,13 @@ export const persist = (keys: Keyspace, [key]: readonly string[]): Reply => {
   return 1;
 };
 
-/** `TTL key`: the remaining time in whole seconds, rounded as Redis does. */
-export const ttl = (keys: Keyspace, [key]: readonly string[]): Reply => {
-  const left = remaining(keys, key!);
-  return left < 0 ? left : Math.floor((left + 500) / 1000);
-};
+/** Rounds a time in ms to whole seconds, as Redis does. The negative replies stay unchanged. */
+const inSeconds = (ms: number): number => (ms < 0 ? ms : Math.floor((ms + 500) / 1000));
 
-export const pttl = (keys: Keyspace, [key]: readonly string[]): Reply => remaining(keys, key!);
-
-/** `EXPIRETIME key`: the deadline in whole seconds of Unix time, rounded as Redis does. */
-export const expiretime = (keys: Keyspace, [key]: readonly string[]): Reply => {
-  const at = unixDeadline(keys, key!);
-  return at < 0 ? at : Math.floor((at + 500) / 1000);
-};
-
-export const pexpiretime = (keys: Keyspace, [key]: readonly string[]): Reply => unixDeadline(keys, key!);
+export const ttl: Run = (keys, [key]) => inSeconds(remaining(keys, key!));
+export const pttl: Run = (keys, [key]) => remaining(keys, key!);
+export const expiretime: Run = (keys, [key]) => inSeconds(unixDeadline(keys, key!));
+export const pexpiretime: Run = (keys, [key]) => unixDeadline(keys, key!);
 
 /** Returns a key's deadline in ms since the Unix epoch; -2 if the key does not exist, -1 if it has no deadline. */
 const unixDeadline = (keys: Keyspace, key: string): number => {

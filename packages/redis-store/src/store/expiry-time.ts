@@ -1,4 +1,4 @@
-import { parseInteger } from './integers.js';
+import { MAX_INT64, parseInteger } from './integers.js';
 import { type Failure, NOT_AN_INTEGER } from './reply.js';
 
 /** The unit and origin of a command's time argument. */
@@ -18,8 +18,6 @@ export const deadlineFrom = (amount: string, { scale, from }: TimeUnit, now: num
   const at = Number(count) * scale + (from === 'now' ? now : 0);
   return Number.isSafeInteger(at) ? at : undefined;
 };
-
-const MAX_INT64 = 2n ** 63n - 1n;
 
 /**
  * Converts a command's expiry argument to an absolute time in ms on the replicated clock. Returns undefined beyond 64 bits, which is also

@@ -6,10 +6,18 @@ import { add, parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from './limits.js';
 import { checkPickCount, overflowsReply, randomSample } from './random-sample.js';
-import { Failure, NOT_A_FLOAT, NOT_AN_INTEGER, OK, REPLY_TOO_LARGE, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE } from './reply.js';
+import {
+  Failure,
+  NOT_A_FLOAT,
+  NOT_AN_INTEGER,
+  OK,
+  REPLY_TOO_LARGE,
+  type Reply,
+  SYNTAX_ERROR,
+  VALUE_TOO_LARGE,
+  type Words,
+} from './reply.js';
 import { parseScan, scanReply } from './scan-options.js';
-
-type Words = readonly string[];
 
 /** `HSET key field value …`. Returns the number of new fields. */
 export const hset = (keys: Keyspace, args: Words): Reply => {

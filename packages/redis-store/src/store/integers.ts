@@ -4,7 +4,7 @@
 export type Integer = number | bigint;
 
 const MIN_INT64 = -(2n ** 63n);
-const MAX_INT64 = 2n ** 63n - 1n;
+export const MAX_INT64 = 2n ** 63n - 1n;
 const CANONICAL = /^(0|-?[1-9][0-9]{0,18})$/;
 
 const ZERO_CHAR_CODE = 48;

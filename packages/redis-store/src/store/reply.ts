@@ -4,6 +4,9 @@
  */
 export type Reply = null | string | number | bigint | Status | Failure | readonly Reply[];
 
+/** The arguments of a command, as latin1 strings. */
+export type Words = readonly string[];
+
 /** A RESP simple string, such as `OK` or `QUEUED`. */
 export class Status {
   constructor(readonly status: string) {}
@@ -22,6 +25,7 @@ export const WRONG_TYPE = new Failure('WRONGTYPE Operation against a key holding
 export const SYNTAX_ERROR = new Failure('ERR syntax error');
 export const NOT_AN_INTEGER = new Failure('ERR value is not an integer or out of range');
 export const NOT_A_FLOAT = new Failure('ERR value is not a valid float');
+export const NO_SUCH_KEY = new Failure('ERR no such key');
 export const VALUE_TOO_LARGE = new Failure('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
 
 export const REPLY_TOO_LARGE = new Failure('ERR reply too large, ask for less at a time; nothing happened');

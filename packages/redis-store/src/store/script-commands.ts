@@ -11,13 +11,7 @@ const NO_SCRIPT = new Failure('NOSCRIPT No matching script. Please use EVAL.');
 
 type Run = StoreCommand['run'];
 
-export interface ScriptCommands {
-  readonly evaluate: Run;
-  readonly evaluateReadonly: Run;
-  readonly evaluateHash: Run;
-  readonly evaluateHashReadonly: Run;
-  readonly script: Run;
-}
+export type ScriptCommands = Readonly<Record<'EVAL' | 'EVAL_RO' | 'EVALSHA' | 'EVALSHA_RO' | 'SCRIPT', Run>>;
 
 const keyCountOf = (words: readonly string[]): number | Failure => {
   const count = parseInteger(words[1]!);
@@ -78,11 +72,5 @@ export const scriptCommands = (commands: () => ReadonlyMap<string, StoreCommand>
     }
   };
 
-  return {
-    evaluate: byText(false),
-    evaluateReadonly: byText(true),
-    evaluateHash: byHash(false),
-    evaluateHashReadonly: byHash(true),
-    script,
-  };
+  return { EVAL: byText(false), EVAL_RO: byText(true), EVALSHA: byHash(false), EVALSHA_RO: byHash(true), SCRIPT: script };
 };

@@ -1,4 +1,5 @@
 import { collectionReader, typeTagOf, writeCollection } from './collections/codecs.js';
+import { readNumber } from './collections/collection-codec.js';
 import { Databases } from './databases.js';
 import { UndecodedEntry } from './entry.js';
 import type { FrozenEntries } from './entry-table.js';
@@ -170,11 +171,6 @@ function* read(reader: ChunkReader): ChunkDecoder<Databases> {
   }
   databases.setTime(time);
   return databases;
-}
-
-function* readNumber(reader: ChunkReader): ChunkDecoder<number> {
-  yield* reader.awaitBytes(8);
-  return reader.f64();
 }
 
 function* readText(reader: ChunkReader, length: number): ChunkDecoder<string> {

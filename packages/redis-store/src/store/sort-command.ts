@@ -8,14 +8,12 @@ import { List } from './lists/list.js';
 import { checkAllocation } from './memory/allocation-limit.js';
 import { OVERHEAD_BYTES } from './memory/logical-size.js';
 import { type StringView, viewOf } from './paged-string.js';
-import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from './reply.js';
+import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, type Words } from './reply.js';
 import { SetMembers } from './sets/set-members.js';
 import { parseScore } from './sorted-sets/scores.js';
 import { SortedSet } from './sorted-sets/sorted-set.js';
 import { chargeBytes, chargeReads } from './work-counter.js';
 import { limitWork } from './work-limit.js';
-
-type Words = readonly string[];
 
 interface Order {
   /** The BY pattern, which names each item's sort key; undefined to sort by the item itself. A pattern without `*` disables sorting. */

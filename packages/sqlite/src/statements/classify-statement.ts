@@ -1,4 +1,4 @@
-import { sqliteError } from '../result-codes.js';
+import { refuse, sqliteError } from '../result-codes.js';
 import { isEmpty, stripComments, stripCommentsAndQuoted, usesRollback, verbOf, withoutLiterals } from '../sql-text.js';
 import { StatementCache } from '../statement-cache.js';
 import { nonPortableSyntaxOf, refuseNonPortable } from './portable-sql.js';
@@ -22,10 +22,6 @@ const SAVEPOINT =
   /^(savepoint|release|rollback)(?:\s+transaction)?(\s+to)?(?:\s+savepoint)?(?:\s+([\w$\P{ASCII}]+)|\s*["'`[](.*)["'`\]])$/isu;
 /** The keywords that make a `WITH` statement a write. SQLite allows none of them as a bare name. */
 const WRITE_VERB = /(?<![\w$:@\P{ASCII}])(insert|update|delete|replace\s+into)(?![\w$\P{ASCII}])/u;
-
-const refuse = (reason: string, sql: string): never => {
-  throw sqliteError('MISUSE', `${reason}: ${withoutLiterals(sql)}`);
-};
 
 const planPragma = (text: string): StatementKind => {
   const [, pragmaName = '', argument] = PRAGMA.exec(text) ?? [];

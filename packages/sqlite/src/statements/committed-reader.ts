@@ -2,8 +2,7 @@ import type { DatabaseCopier } from '../database-copier.js';
 import type { Connection } from '../driver-types.js';
 import { connect } from '../load-driver.js';
 import { MAX_RECURSION_STEPS, RecursionLimit } from '../recursion-limit.js';
-import { isLocalCorruption, sqliteError } from '../result-codes.js';
-import { withoutLiterals } from '../sql-text.js';
+import { isLocalCorruption, refuse, sqliteError } from '../result-codes.js';
 import { StatementCache } from '../statement-cache.js';
 import type { StatementRunner } from '../statement-runner.js';
 import { CompiledStatement, type MayRunHere, type StatementRequest } from './compiled-statement.js';
@@ -68,7 +67,7 @@ class ReadConnection implements Reads {
 const runReads = (reads: Reads, requests: readonly StatementRequest[], mayRunHere: MayRunHere): RawResult[] | undefined => {
   const statements = requests.map((request) => reads.check(request, 'read'));
   for (const { traits, request } of statements) {
-    if (traits.needsEarlierWrite) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${withoutLiterals(request.sql)}`);
+    if (traits.needsEarlierWrite) refuse(COUNTERS_ADVICE, request.sql);
     if (traits.usesImportedTable) throw sqliteError('MISUSE', GUARD_MESSAGE);
   }
   if (!mayRunHere(statements.some(({ traits }) => traits.isRecursive))) return undefined;

@@ -1,7 +1,7 @@
 import type { Database } from '../database.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
-import { sqliteError } from '../result-codes.js';
-import { hasDeferredKey, withoutLiterals } from '../sql-text.js';
+import { refuse, sqliteError } from '../result-codes.js';
+import { hasDeferredKey } from '../sql-text.js';
 import { classifyStatement, type StatementKind } from './classify-statement.js';
 import type { MayRunHere, StatementRequest } from './compiled-statement.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
@@ -105,7 +105,7 @@ export class OpenTransaction {
         state.changes ??= executor.counters[1];
       });
       const { traits, compiled } = statement;
-      if (traits.needsEarlierWrite && !state.hasWritten) throw sqliteError('MISUSE', `${COUNTERS_ADVICE}: ${withoutLiterals(request.sql)}`);
+      if (traits.needsEarlierWrite && !state.hasWritten) refuse(COUNTERS_ADVICE, request.sql);
       // The triggers of an import guard neither reads nor virtual tables.
       if (traits.usesImportedTable && !this.options.isImport) throw sqliteError('MISUSE', GUARD_MESSAGE);
       if (!mayRunHere(traits.isRecursive)) return undefined;
@@ -168,10 +168,7 @@ export class OpenTransaction {
     const { executor, runner } = this.db;
     const { request, compiled, traits } = statement;
     if (this.options.hasNamedWrites && hasDeferredKey(request.sql))
-      throw sqliteError(
-        'MISUSE',
-        `named writes cannot check deferred foreign keys. Remove "from" before you run: ${withoutLiterals(request.sql)}`,
-      );
+      refuse('named writes cannot check deferred foreign keys. Remove "from" before you run', request.sql);
     state.sawDeferredKey ||= executor.deferredTables.length > 0;
     return this.#record(request, (environment) => {
       // A failed statement is not logged, so it must leave no trace. SQLite undoes it by itself, except under FAIL, or if its result turns
@@ -255,8 +252,7 @@ export class OpenTransaction {
     const { runner } = this.db;
     if (plan.kind === 'vacuum') throw sqliteError('MISUSE', 'VACUUM cannot run in a transaction or a batch; pass it to execute()');
     // SQLite would ignore this pragma, and the DROP TABLE that usually follows would delete the rows that reference that table.
-    if (plan.kind === 'keys off' && !this.options.areKeysOff)
-      throw sqliteError('MISUSE', `pass { foreignKeys: false } to transaction() or batch() to run: ${withoutLiterals(sql)}`);
+    if (plan.kind === 'keys off' && !this.options.areKeysOff) refuse('pass { foreignKeys: false } to transaction() or batch() to run', sql);
     if (plan.kind === 'optimize') this.#runPragmaOptimize();
     if (plan.kind === 'legacy alter') state.usesLegacyAlter = plan.isOn;
     if (plan.kind === 'defer keys') {

@@ -1,7 +1,7 @@
 import type { Connection } from '../driver-types.js';
 import { connect } from '../load-driver.js';
-import { isLocalFailure, sqliteError } from '../result-codes.js';
-import { namesBeforeParenthesis, stripComments, stripCommentsAndQuoted, withoutLiterals } from '../sql-text.js';
+import { isLocalFailure, refuse } from '../result-codes.js';
+import { namesBeforeParenthesis, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
 import type { StatementBytecode } from './statement-bytecode.js';
 
 /** The functions of SQLite 3.50, the oldest supported version, that both drivers have and whose results depend only on the data. */
@@ -94,8 +94,5 @@ export const nonPortableCallIn = (db: Connection, sql: string): string | undefin
 export const refuseNonPortable = (part: string | undefined, sql: string): void => {
   if (part === undefined) return;
   const advice = 'Read the values first, and bind them';
-  throw sqliteError(
-    'MISUSE',
-    `a write cannot use ${part}, which is not the same in every supported SQLite. ${advice}: ${withoutLiterals(sql)}`,
-  );
+  refuse(`a write cannot use ${part}, which is not the same in every supported SQLite. ${advice}`, sql);
 };

@@ -2,9 +2,9 @@ import { forbidCurrentTime } from '../deterministic-functions.js';
 import type { Connection } from '../driver-types.js';
 import { termsAt } from '../guard-triggers.js';
 import { isError } from '../is-error.js';
-import { errorCodeOf, isLocalFailure, sqliteError } from '../result-codes.js';
+import { errorCodeOf, isLocalFailure, refuse } from '../result-codes.js';
 import { changedObjects, type Schema, type SchemaObject } from '../schema-catalog.js';
-import { blankCommentsAndQuoted, quoteIdentifier, stripComments, verbOf, withoutLiterals } from '../sql-text.js';
+import { blankCommentsAndQuoted, quoteIdentifier, stripComments, verbOf } from '../sql-text.js';
 import { IMPORT_MARKER_TABLE, IMPORTED_TABLES } from './import-target.js';
 import { nonPortableCallIn, nonPortablePartIn, refuseNonPortable } from './portable-sql.js';
 import { StatementBytecode } from './statement-bytecode.js';
@@ -37,10 +37,6 @@ const NO_TRAITS: StatementTraits = {
   mayKeepRowsOnError: false,
   isRecursive: false,
   usesImportedTable: false,
-};
-
-const refuse = (reason: string, sql: string): never => {
-  throw sqliteError('MISUSE', `${reason}: ${withoutLiterals(sql)}`);
 };
 
 export const COUNTERS_ADVICE =

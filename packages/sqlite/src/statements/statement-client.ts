@@ -2,8 +2,7 @@ import { type LogClient, OverloadedError, type QueryOptions } from '@synod/core'
 import { CHECK_OPTIONS } from '@synod/core/internal/text';
 import { firstValueFrom, race, timer } from 'rxjs';
 import type { Database } from '../database.js';
-import { sqliteError } from '../result-codes.js';
-import { withoutLiterals } from '../sql-text.js';
+import { refuse, sqliteError } from '../result-codes.js';
 import type {
   ManualSqlTransaction,
   SqlClient,
@@ -93,7 +92,7 @@ const limitsOf = (options: SqlTransactionOptions): Limits => {
 };
 
 const requireRead = (sql: string): void => {
-  if (classifyStatement(sql).kind !== 'read') throw sqliteError('MISUSE', `a read-only transaction cannot run: ${withoutLiterals(sql)}`);
+  if (classifyStatement(sql).kind !== 'read') refuse('a read-only transaction cannot run', sql);
 };
 
 const barrierOptionsOf = ({ consistency = 'linearizable', deadline = DEFAULT_DEADLINE_MS }: QueryOptions) => ({ consistency, deadline });
@@ -138,7 +137,7 @@ export class StatementClient implements SqlClient {
     const request = requestOf(sql, args, options);
     if (kind === 'read') return withRows((await this.#read([request], options))[0] as RawResult);
     if ('name' in plan || kind === 'defer keys' || (kind === 'legacy alter' && plan.isOn))
-      throw sqliteError('MISUSE', `this statement needs a transaction: ${withoutLiterals(sql)}`);
+      refuse('this statement needs a transaction', sql);
     const limits = limitsOf(options);
     const [result = emptyResult()] = await (kind === 'vacuum'
       ? this.#write([], { ...limits, isolation: kind })

@@ -3,7 +3,7 @@ import { addressText } from '../../text/actor-tables.js';
 import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { jsonLine } from './output.js';
-import { RemoteActors, ROUTES_SINCE } from './remote-actors.js';
+import { RemoteActors } from './remote-actors.js';
 
 /** The `synod actors delete` command, which deletes one durable actor. */
 export const actorsDelete: Command = {
@@ -19,7 +19,7 @@ export const actorsDelete: Command = {
     if (name === undefined || key === undefined)
       throw usageError('actors delete: name a class and a key, such as "synod actors delete Order o-17"');
     const address = { class: name, key };
-    const remote = await RemoteActors.connect(call, ROUTES_SINCE.browsing);
+    const remote = await RemoteActors.connect(call);
     // Fails for a mistyped key, which would otherwise seem to have been deleted.
     await remote.get('/actors/show', address);
     if (!call.values.yes)

@@ -1,10 +1,10 @@
 import { createReadStream } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { countText } from '../../text/format.js';
-import { jsonFrom, sendRequest } from '../../view/admin-http-client.js';
-import { ConnectionLostError, EXIT, usageError } from '../../view/cli-error.js';
+import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { decryptedBackup, KEY_HELP } from '../decrypted-backup.js';
+import { backupPath, download, transferInterrupted } from '../requests.js';
 import { asCliError } from '../sqlite/file-errors.js';
 import { ProgressLine } from '../sqlite/progress-line.js';
 import { jsonLine, printLines } from './output.js';
@@ -52,15 +52,9 @@ async function* bodyOf(response: IncomingMessage, connectionLost: Error): AsyncG
 const fromCluster = async (call: Invocation): Promise<void> => {
   const replicas = await findActorReplicas(call);
   const [{ address }] = replicas;
-  const groups = [...new Set(replicas.map(({ group }) => group))].map((group): [string, string] => ['group', group]);
-  const response = await sendRequest(address, `/backup?${new URLSearchParams(groups)}`, { token: call.token, within: IDLE_TIMEOUT_MS });
-  if (response.statusCode !== 200) await jsonFrom(address, response);
-  const problem = `the node at ${address.text} closed the connection during the transfer; try again`;
-  await printRecords(
-    call,
-    `the backup from ${address.text}`,
-    bodyOf(response, new ConnectionLostError(EXIT.failure, problem, 'NOBODY_ANSWERS')),
-  );
+  const path = backupPath(new Set(replicas.map(({ group }) => group)));
+  const response = await download(address, path, { token: call.token, within: IDLE_TIMEOUT_MS });
+  await printRecords(call, `the backup from ${address.text}`, bodyOf(response, transferInterrupted(address)));
 };
 
 /** Opens the file only once it is read, so that its errors reach the reader. */

@@ -2,7 +2,7 @@ import type { HistoryReport } from '@synod/durable-actors/internal';
 import { CliError, EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, printLines } from './output.js';
-import { RemoteActors, ROUTES_SINCE } from './remote-actors.js';
+import { RemoteActors } from './remote-actors.js';
 
 const entryLine = ({ number, time, entry }: HistoryReport['entries'][number]): string => `${number}  ${time}  ${jsonLine(entry)}`;
 
@@ -23,7 +23,7 @@ export const actorsHistory: Command = {
     if (className === undefined || key === undefined || name === undefined)
       throw usageError('actors history: pass CLASS KEY NAME, such as "synod actors history Room lobby posts"');
     if (last !== undefined && !/^\d{1,15}$/.test(last)) throw usageError(`--last is ${JSON.stringify(last)}; pass a whole number`);
-    const remote = await RemoteActors.connect(call, ROUTES_SINCE.browsing);
+    const remote = await RemoteActors.connect(call);
     const read = (start: Readonly<Record<string, string>>): Promise<HistoryReport> =>
       remote.get('/actors/history', { class: className, key, name, ...start });
 

@@ -3,7 +3,7 @@ import type { KeyReport } from '@synod/durable-actors/internal';
 import { EXIT, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, printLines } from './output.js';
-import { RemoteActors, ROUTES_SINCE } from './remote-actors.js';
+import { RemoteActors } from './remote-actors.js';
 
 /** The `synod actors keys` command, which lists the actors of a class. */
 export const actorsKeys: Command = {
@@ -17,7 +17,7 @@ export const actorsKeys: Command = {
   run: async (call) => {
     const [name] = call.words;
     if (name === undefined) throw usageError('actors keys: name a class, such as "synod actors keys Order". "synod actors" lists them');
-    const remote = await RemoteActors.connect(call, ROUTES_SINCE.browsing);
+    const remote = await RemoteActors.connect(call);
     let [after, isStale] = [undefined as string | undefined, false];
     do {
       const page = await remote.search<KeyReport>('/actors/keys', { class: name, after });

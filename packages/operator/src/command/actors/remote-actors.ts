@@ -4,8 +4,8 @@ import { actorStatusOf } from '../../view/actor-status.js';
 import type { AdminAddress } from '../../view/admin-address.js';
 import { jsonFrom, sendRequest } from '../../view/admin-http-client.js';
 import { CliError, EXIT, isTransient, usageError } from '../../view/cli-error.js';
-import { fetchStatuses } from '../../view/fetch-statuses.js';
 import type { Invocation } from '../command-interface.js';
+import { fetchRunningNodes, noneRunning } from '../requests.js';
 
 /** Max time in ms to wait for a response. It covers the node's own deadlines for a read and a write, and the scan of a large store. */
 const RESPONSE_TIMEOUT_MS = 30_000;
@@ -16,27 +16,18 @@ export interface ActorReplica {
   readonly node: string;
   readonly address: AdminAddress;
   readonly members: readonly string[];
-  /** The newest version of the store that the node supports, which also shows the routes that it has. */
-  readonly newestVersion: number;
 }
-
-/** The versions of the store with which `synod actors` has gained routes. */
-export const ROUTES_SINCE = { inspection: 2, browsing: 3 } as const;
 
 /** Finds the replicas of the groups that `--group` names, or of all groups. Those that serve come first. Throws `CliError`. */
 export const findActorReplicas = async ({ places, values }: Invocation): Promise<readonly [ActorReplica, ...ActorReplica[]]> => {
-  const running = (await fetchStatuses(places))
-    .flatMap((answer) => ('status' in answer && answer.status.state === 'running' ? [answer] : []))
-    .sort((a, b) => Number(a.status.notReady !== undefined) - Number(b.status.notReady !== undefined));
-  if (running.length === 0)
-    throw new CliError(EXIT.failure, 'none of the responding nodes is running yet; see "synod status"', 'NOT_RUNNING');
+  const running = (await fetchRunningNodes(places)).sort(
+    (a, b) => Number(a.status.notReady !== undefined) - Number(b.status.notReady !== undefined),
+  );
+  if (running.length === 0) throw noneRunning();
   const replicas = running.flatMap(({ place: address, status: { node, groups } }) =>
-    Object.entries(groups).flatMap(([group, report]): ActorReplica[] => {
-      const actors = actorStatusOf(report);
-      if (actors === undefined) return [];
-      const newestVersion = Math.max(Number(report.newestVersion ?? 1), actors.storeVersion !== undefined ? ROUTES_SINCE.inspection : 1);
-      return [{ group, node, address, members: report.members ?? [], newestVersion }];
-    }),
+    Object.entries(groups).flatMap(([group, report]) =>
+      actorStatusOf(report) === undefined ? [] : { group, node, address, members: report.members ?? [] },
+    ),
   );
   const names = [...new Set(replicas.map(({ group }) => group))];
   const unknown = values.group?.find((name) => !names.includes(name));
@@ -62,14 +53,11 @@ export class RemoteActors {
     private readonly token: string | undefined,
   ) {}
 
-  static async connect(call: Invocation, minVersion: number = ROUTES_SINCE.inspection): Promise<RemoteActors> {
+  static async connect(call: Invocation): Promise<RemoteActors> {
     const replicas = await findActorReplicas(call);
     const names = [...new Set(replicas.map(({ group }) => group))];
     if (names.length > 1) throw usageError(`choose one group of actors with --group: ${names.join(', ')}`);
-    const [first, ...others] = replicas.filter(({ newestVersion }) => newestVersion >= minVersion);
-    if (first !== undefined) return new RemoteActors([first, ...others], call.token);
-    const message = 'the responding nodes run a release of Synod that lacks this command; upgrade one, and pass its port in --at';
-    throw new CliError(EXIT.failure, message, 'OLDER_PROGRAM');
+    return new RemoteActors(replicas, call.token);
   }
 
   get group(): string {

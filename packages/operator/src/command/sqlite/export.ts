@@ -4,11 +4,11 @@ import { oneLine } from '@synod/core/internal/text';
 import type { Exported } from '@synod/sqlite';
 import { bytesText } from '../../text/format.js';
 import type { AdminAddress } from '../../view/admin-address.js';
-import { jsonFrom, sendRequest } from '../../view/admin-http-client.js';
-import { CliError, ConnectionLostError, EXIT, isTransient, usageError } from '../../view/cli-error.js';
+import { CliError, EXIT, isTransient, usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { decryptedBackup, KEY_HELP } from '../decrypted-backup.js';
 import { interruptible } from '../interrupt.js';
+import { backupPath, download, transferInterrupted } from '../requests.js';
 import { asCliError, interruptedError } from './file-errors.js';
 import { ProgressLine } from './progress-line.js';
 import { findReplicas } from './remote-database.js';
@@ -85,14 +85,8 @@ const consume = (stream: Readable, read: () => Promise<Exported>): Promise<Expor
 const fromCluster = async (call: Invocation, write: Write): Promise<Exported> => {
   const { database, places: addresses } = await findReplicas(call);
   const fromNode = async (address: AdminAddress): Promise<Exported> => {
-    const path = `/backup?${new URLSearchParams({ group: database })}`;
-    const response = await sendRequest(address, path, { token: call.token, within: IDLE_TIMEOUT_MS });
-    if (response.statusCode !== 200) await jsonFrom(address, response);
-    const connectionLost = new ConnectionLostError(
-      EXIT.failure,
-      `the node at ${address.text} closed the connection during the transfer; try again`,
-      'NOBODY_ANSWERS',
-    );
+    const response = await download(address, backupPath([database]), { token: call.token, within: IDLE_TIMEOUT_MS });
+    const connectionLost = transferInterrupted(address);
     response.setTimeout(IDLE_TIMEOUT_MS, () => response.destroy(connectionLost));
     return consume(response, () => write(response, `the backup from ${address.text}`, database)).catch((error: NodeJS.ErrnoException) => {
       throw error.code === 'ECONNRESET' || error.code === 'BACKUP_TRUNCATED' ? connectionLost : error;

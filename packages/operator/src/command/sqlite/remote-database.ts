@@ -3,8 +3,8 @@ import type { DatabaseInfo } from '../../http/sqlite.js';
 import type { AdminAddress } from '../../view/admin-address.js';
 import { type AdminRequestOptions, jsonFrom, sendRequest } from '../../view/admin-http-client.js';
 import { CliError, EXIT, isTransient, usageError } from '../../view/cli-error.js';
-import { fetchStatuses } from '../../view/fetch-statuses.js';
 import type { Invocation } from '../command-interface.js';
+import { fetchRunningNodes } from '../requests.js';
 
 /**
  * Max time in ms to wait for the response to an SQL request. It covers the node's own deadlines for acquiring the write lock, running the
@@ -20,9 +20,7 @@ export interface Replicas {
 
 /** Finds the database that `--database` names, or else the only one. Throws `CliError`. */
 export const findReplicas = async ({ places: addresses, values }: Invocation): Promise<Replicas> => {
-  const running = (await fetchStatuses(addresses)).flatMap((answer) =>
-    'status' in answer && answer.status.state === 'running' ? [answer] : [],
-  );
+  const running = await fetchRunningNodes(addresses);
   if (running.length === 0)
     throw new CliError(EXIT.failure, 'no node that answers is running yet; "synod status" shows them', 'NOT_RUNNING');
   const replicas = running.flatMap(({ place, status }) =>

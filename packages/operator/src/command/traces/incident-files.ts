@@ -6,6 +6,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip, type Gzip } from 'node:zlib';
 import { KIND, type TraceHeader } from '../../recorder/format.js';
+import { fileTimeText } from '../../text/format.js';
 import { CliError, EXIT } from '../../view/cli-error.js';
 
 /** Traces written within this many ms of each other belong to the same incident, since some nodes notice it later than others. */
@@ -66,7 +67,7 @@ export class IncidentFiles {
     );
     existing?.nodes.add(node);
     if (existing !== undefined) return existing;
-    const name = why === undefined ? 'now' : `${new Date(time).toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
+    const name = why === undefined ? 'now' : fileTimeText(time);
     const file = join(this.folder, `${name}.trace.gz`);
     await mkdir(this.folder, { recursive: true });
     const [text, written] = [createGzip(), createWriteStream(file, { mode: 0o600 })];

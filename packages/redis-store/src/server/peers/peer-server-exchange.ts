@@ -6,7 +6,7 @@ import { MAX_VALUE_BYTES } from '../../store/limits.js';
 import type { Backend } from '../backend-interface.js';
 import { encodePeerMessage, type PeerChannel, type PeerMessage, type PeerMessageOf } from './peer-channel.js';
 import { PeerTable } from './peer-table.js';
-import { type AnnouncerOptions, SubscriberCountAnnouncer } from './subscriber-count-announcer.js';
+import { type AnnouncingServer, SubscriberCountAnnouncer } from './subscriber-count-announcer.js';
 
 /** Time in ms that CLIENT LIST waits for the other nodes to send their clients. A node that answers later is omitted. */
 const LIST_TIMEOUT_MS = 2_000;
@@ -14,7 +14,7 @@ const LIST_TIMEOUT_MS = 2_000;
 /**
  * What `PeerServerExchange` needs from this node's Redis server in order to share its subscriber counts and client list with other nodes.
  */
-export interface LocalServer extends Pick<AnnouncerOptions, 'isEnabled' | 'format' | 'address'> {
+export interface LocalServer extends AnnouncingServer {
   /** Returns the CLIENT LIST output of this node. */
   listClients(args: readonly string[]): string;
   /**
@@ -48,13 +48,7 @@ export class PeerServerExchange {
     private readonly server: LocalServer,
   ) {
     this.node = backend.status().node;
-    this.announcer = new SubscriberCountAnnouncer({
-      node: this.node,
-      client: backend.client,
-      isEnabled: server.isEnabled,
-      format: server.format,
-      address: server.address,
-    });
+    this.announcer = new SubscriberCountAnnouncer(this.node, backend.client, server);
     this.#subscription.add(channel.messages$.subscribe((message) => this.#receive(message)));
     this.#subscription.add(channel.gaps$.subscribe(() => this.#onGap()));
   }

@@ -16,9 +16,8 @@ const DEADLINE_MS = 5_000;
  */
 export type ConfirmCallback = (isConfirmed: boolean) => void;
 
-export interface AnnouncerOptions {
-  readonly node: string;
-  readonly client: StoreClient;
+/** What the announcer needs from this node's Redis server. */
+export interface AnnouncingServer {
   /**
    * Returns true if this node can write its pub/sub subscriber counts to the log now: the log's format version supports them, and the node
    * has a replica and can reach the cluster.
@@ -49,7 +48,11 @@ export class SubscriberCountAnnouncer {
   #isSending = false;
   #inFlight: { readonly sequence: number; readonly settle: ConfirmCallback } | undefined;
 
-  constructor(private readonly options: AnnouncerOptions) {}
+  constructor(
+    private readonly node: string,
+    private readonly client: StoreClient,
+    private readonly server: AnnouncingServer,
+  ) {}
 
   adjustCount(kind: Kind, name: string, change: 1 | -1): void {
     this.#counts.set(kind, name, this.#counts.get(kind, name) + change);
@@ -71,7 +74,7 @@ export class SubscriberCountAnnouncer {
    * callbacks of earlier calls.
    */
   flush(confirm?: ConfirmCallback): void {
-    const format = this.options.format();
+    const format = this.server.format();
     // After an upgrade of the log's format version, send all subscriber counts again, because the replicated state ignores counts that were
     // sent before the upgrade.
     if (format !== this.#format) this.repeatAll(false);
@@ -115,7 +118,7 @@ export class SubscriberCountAnnouncer {
   }
 
   #read(): Promise<boolean> {
-    return this.options.client.query([], { deadline: DEADLINE_MS }).then(
+    return this.client.query([], { deadline: DEADLINE_MS }).then(
       () => true,
       () => false,
     );
@@ -127,7 +130,7 @@ export class SubscriberCountAnnouncer {
     const sync = this.#needsSync;
     this.#needsSync = this.#isDue = false;
     const payloads = this.#payloadsOf(changes);
-    let isSent = this.options.isEnabled();
+    let isSent = this.server.isEnabled();
     for (const [i, payload] of payloads.entries())
       isSent &&= await this.#send(payload, sync && i === 0, i === payloads.length - 1 ? onExecuted : undefined);
     if (isSent) return true;
@@ -157,7 +160,7 @@ export class SubscriberCountAnnouncer {
    * `submit` is not enough: it may come earlier, from another replica.
    */
   #send(payload: readonly string[], sync: boolean, onExecuted?: () => void): Promise<boolean> {
-    const { node, client, address, format } = this.options;
+    const { address, format } = this.server;
     const sequence = ++this.#sequence;
     return new Promise((resolve) => {
       const settle: ConfirmCallback = (isExecuted) => {
@@ -170,10 +173,10 @@ export class SubscriberCountAnnouncer {
       const timeout = setTimeout(settle, DEADLINE_MS, false).unref();
       this.#inFlight = { sequence, settle };
       const requests = encodePeerMessage(
-        { type: 'subscriptions', node, run: this.run, sequence, sync, address: address(), payload },
+        { type: 'subscriptions', node: this.node, run: this.run, sequence, sync, address: address(), payload },
         format(),
       );
-      client.submit(requests, { deadline: DEADLINE_MS }).catch(() => settle(false));
+      this.client.submit(requests, { deadline: DEADLINE_MS }).catch(() => settle(false));
     });
   }
 }

@@ -1,12 +1,10 @@
 import { normalized, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_VALUE_BYTES } from '../limits.js';
-import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
+import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE, type Words } from '../reply.js';
 import { overwrite } from '../string-ranges.js';
 import { chargeSteps } from '../work-counter.js';
 import { BAD_OFFSET, offsetOf } from './bits.js';
-
-type Words = readonly string[];
 
 const BAD_TYPE = new Failure('ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.');
 const BAD_OVERFLOW = new Failure('ERR Invalid OVERFLOW type specified');

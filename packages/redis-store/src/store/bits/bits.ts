@@ -3,12 +3,10 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_VALUE_BYTES } from '../limits.js';
 import type { StringView } from '../paged-string.js';
-import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
+import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE, type Words } from '../reply.js';
 import { overwrite } from '../string-ranges.js';
 import { chargeBytes } from '../work-counter.js';
 import { limitWork } from '../work-limit.js';
-
-type Words = readonly string[];
 
 export const BAD_OFFSET = new Failure('ERR bit offset is not an integer or out of range');
 const BAD_BIT = new Failure('ERR bit is not an integer or out of range');

@@ -1,12 +1,9 @@
 import { withTimeout } from '../blocking-timeouts.js';
-import { NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command-definition.js';
+import { ALL_BUT_LAST, BLOCKING, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command-definition.js';
 import * as lists from './lists.js';
 import * as moving from './moving.js';
 
 const list = storeCommandsOf('list');
-/** The key positions (first, last, step) of commands such as BLPOP, where every argument is a key except the final timeout. */
-const ALL_BUT_LAST = [1, -2, 1] as const;
-const BLOCKING = ['write', 'blocking'];
 
 /** The definitions of Redis's list commands, such as LPUSH: opcode, arity, key positions and implementation. */
 export const LIST_COMMANDS: readonly StoreCommand[] = [

@@ -1,15 +1,23 @@
 import { negate, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
-import { Failure, NOT_AN_INTEGER, OK, REPLY_TOO_LARGE, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE, wrongArity } from '../reply.js';
+import {
+  Failure,
+  NO_SUCH_KEY,
+  NOT_AN_INTEGER,
+  OK,
+  REPLY_TOO_LARGE,
+  type Reply,
+  SYNTAX_ERROR,
+  VALUE_TOO_LARGE,
+  type Words,
+  wrongArity,
+} from '../reply.js';
 import { List } from './list.js';
-
-type Words = readonly string[];
 
 export type End = 'left' | 'right';
 
 const OUT_OF_RANGE = new Failure('ERR index out of range');
-const NO_SUCH_KEY = new Failure('ERR no such key');
 
 export const addTo = (list: List, end: End, text: string): void => list.insert(end === 'left' ? 0 : list.size, text);
 export const takeFrom = (list: List, end: End): string => list.remove(end === 'left' ? 0 : list.size - 1);

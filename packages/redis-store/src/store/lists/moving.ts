@@ -1,11 +1,9 @@
 import { checkTimeout } from '../blocking-timeouts.js';
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
-import { Failure, type Reply, SYNTAX_ERROR } from '../reply.js';
+import { Failure, type Reply, SYNTAX_ERROR, type Words } from '../reply.js';
 import { List } from './list.js';
 import { addTo, type End, popMany, takeFrom } from './lists.js';
-
-type Words = readonly string[];
 
 const move = (keys: Keyspace, from: string, to: string, fromEnd: End, toEnd: End): Reply => {
   if (keys.collection(List, from) === undefined) return null;

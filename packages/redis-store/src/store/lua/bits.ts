@@ -34,34 +34,29 @@ const OPERATIONS: Readonly<Record<string, readonly [least: number, run: (first: 
   bswap: [1, (bits) => (bits << 24) | ((bits & 0xff00) << 8) | ((bits >>> 8) & 0xff00) | (bits >>> 24)],
 };
 
-const argumentsOf = (name: string, minArgs: number): ((...called: Parameters<HostFunction>) => [number, ...number[]]) => {
-  return (lua, state) => {
-    const { api } = lua;
-    const count = Math.max(minArgs, api.lua_gettop(state));
-    const given = Array.from({ length: count }, (_, i) => {
-      if (hasRulesOf(3)) return lowWordOf(api.luaL_checknumber(state, i + 1) + ROUNDING_BIAS);
-      if (!isNumber(lua, state, i + 1)) throw new LuaError(`bad argument #${i + 1} to '${name}' (number expected)`);
-      const shifted = api.lua_tonumber(state, i + 1) + ROUNDING_BIAS;
-      return hasLegacyRules() ? (shifted - ROUNDING_BIAS) | 0 : lowWordOf(shifted);
-    });
-    return given as [number, ...number[]];
-  };
+const argumentsOf = (lua: Interpreter, state: number, name: string, minArgs: number): [number, ...number[]] => {
+  const { api } = lua;
+  const count = Math.max(minArgs, api.lua_gettop(state));
+  const given = Array.from({ length: count }, (_, i) => {
+    if (hasRulesOf(3)) return lowWordOf(api.luaL_checknumber(state, i + 1) + ROUNDING_BIAS);
+    if (!isNumber(lua, state, i + 1)) throw new LuaError(`bad argument #${i + 1} to '${name}' (number expected)`);
+    const shifted = api.lua_tonumber(state, i + 1) + ROUNDING_BIAS;
+    return hasLegacyRules() ? (shifted - ROUNDING_BIAS) | 0 : lowWordOf(shifted);
+  });
+  return given as [number, ...number[]];
 };
 
-const operations = Object.entries(OPERATIONS).map(([name, [minArgs, run]]): [string, HostFunction] => {
-  const readArgs = argumentsOf(name, minArgs);
-  return [
-    name,
-    (lua, state) => {
-      lua.api.lua_pushnumber(state, run(...readArgs(lua, state)) | 0);
-      return 1;
-    },
-  ];
-});
+const operations = Object.entries(OPERATIONS).map(([name, [minArgs, run]]): [string, HostFunction] => [
+  name,
+  (lua, state) => {
+    lua.api.lua_pushnumber(state, run(...argumentsOf(lua, state, name, minArgs)) | 0);
+    return 1;
+  },
+]);
 
 /** `bit.tohex(x, n)`: the last `n` hex digits of `x`, in upper case if `n` is negative. */
 const tohex: HostFunction = (lua, state) => {
-  const [bits, digits = 8] = argumentsOf('tohex', 1)(lua, state);
+  const [bits, digits = 8] = argumentsOf(lua, state, 'tohex', 1);
   const text = (bits >>> 0).toString(16).padStart(8, '0');
   const shown = text.slice(8 - Math.min(8, Math.abs(digits)));
   lua.pushText(state, digits < 0 ? shown.toUpperCase() : shown);

@@ -30,7 +30,6 @@ export interface LuaApi {
   lua_gettop(state: number): number;
   lua_settop(state: number, index: number): void;
   lua_pushvalue(state: number, index: number): void;
-  lua_remove(state: number, index: number): void;
   lua_replace(state: number, index: number): void;
   lua_type(state: number, index: number): number;
   lua_isnumber(state: number, index: number): number;

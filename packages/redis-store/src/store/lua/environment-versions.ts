@@ -66,19 +66,14 @@ export const FIRST_EDITION: Edition = {
 
 /** The second version of the Lua script environment. Adds `bit`, a configurable `cjson`, a seeded `math.random`, PING and ECHO. */
 export const SECOND_EDITION: Edition = {
+  ...FIRST_EDITION,
   prelude: preludeWith(PRELUDE_EXTENSION),
   functions: { ...BIT_FUNCTIONS, json, read, write },
-  rollsBackOnOutOfMemory: false,
-  steps: SHORT_SCRIPT_STEPS,
-  texts: LEGACY_STRING_SETTINGS,
-  validate: () => undefined,
-  isTranspiled: false,
   seeded: true,
   words: {
     PING: ([text = new Status('PONG'), ...more]) => (more.length > 0 ? undefined : text),
     ECHO: ([text, ...more]) => (more.length > 0 ? undefined : text),
   },
-  unknownCommandHint: legacyUnsupportedReason,
 };
 
 /** The third version of the Lua script environment. Adds the commands of all data types, and `cmsgpack`. */

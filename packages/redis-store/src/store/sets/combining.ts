@@ -3,11 +3,10 @@ import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { checkAllocation } from '../memory/allocation-limit.js';
 import { OVERHEAD_BYTES } from '../memory/logical-size.js';
-import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
+import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, type Words } from '../reply.js';
 import { limitWork, repeated, totalOf } from '../work-limit.js';
 import { SetMembers } from './set-members.js';
 
-type Words = readonly string[];
 type Sets = readonly (SetMembers | undefined)[];
 
 /**

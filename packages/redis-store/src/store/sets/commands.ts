@@ -1,4 +1,4 @@
-import { ALL_KEYS, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command-definition.js';
+import { ALL_KEYS, MOVABLE, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command-definition.js';
 import * as combining from './combining.js';
 import * as sets from './sets.js';
 
@@ -22,5 +22,5 @@ export const SET_COMMANDS: readonly StoreCommand[] = [
   set(143, 'SUNIONSTORE', -3, 'write', ALL_KEYS, combining.sunionstore, 'stores the result of SUNION'),
   set(144, 'SINTERSTORE', -3, 'write', ALL_KEYS, combining.sinterstore, 'stores the result of SINTER'),
   set(145, 'SDIFFSTORE', -3, 'write', ALL_KEYS, combining.sdiffstore, 'stores the result of SDIFF'),
-  set(146, 'SINTERCARD', -3, 'read', NO_KEYS, combining.sintercard, 'the size of the intersection of sets', ['readonly', 'movablekeys']),
+  set(146, 'SINTERCARD', -3, 'read', NO_KEYS, combining.sintercard, 'the size of the intersection of sets', MOVABLE),
 ];

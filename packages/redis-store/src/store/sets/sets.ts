@@ -3,11 +3,9 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
 import { checkPickCount, randomSample } from '../random-sample.js';
-import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
+import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, VALUE_TOO_LARGE, type Words } from '../reply.js';
 import { parseMemberScan, scanReply } from '../scan-options.js';
 import { SetMembers } from './set-members.js';
-
-type Words = readonly string[];
 
 export const sadd = (keys: Keyspace, [key, ...members]: Words): Reply => {
   if (members.some(({ length }) => length > MAX_VALUE_BYTES)) return VALUE_TOO_LARGE;

@@ -1,10 +1,8 @@
 import type { Keyspace } from '../keyspace.js';
 import { MAX_VALUE_BYTES } from '../limits.js';
-import { Failure, NOT_A_FLOAT, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
+import { Failure, NOT_A_FLOAT, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE, type Words } from '../reply.js';
 import { parseScore, scoreText } from './scores.js';
 import { SortedSet } from './sorted-set.js';
-
-type Words = readonly string[];
 
 const NOT_A_NUMBER = new Failure('ERR resulting score is not a number (NaN)');
 

@@ -2,14 +2,12 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { chargeAllocation, checkAllocation } from '../memory/allocation-limit.js';
-import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
+import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, type Words } from '../reply.js';
 import { countUpTo } from '../sets/combining.js';
 import { SetMembers } from '../sets/set-members.js';
 import { type Extent, limitWork, repeated, totalOf } from '../work-limit.js';
 import { membersReply, parseScore } from './scores.js';
 import { SortedSet } from './sorted-set.js';
-
-type Words = readonly string[];
 
 type Scores = Iterable<readonly [member: string, score: number]>;
 

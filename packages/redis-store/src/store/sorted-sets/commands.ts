@@ -1,5 +1,5 @@
 import { withTimeout } from '../blocking-timeouts.js';
-import { NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command-definition.js';
+import { ALL_BUT_LAST, BLOCKING, MOVABLE, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command-definition.js';
 import * as adding from './adding.js';
 import * as combining from './combining.js';
 import * as popping from './popping.js';
@@ -7,9 +7,6 @@ import * as selecting from './selecting.js';
 import * as sets from './sorted-sets.js';
 
 const sorted = storeCommandsOf('sorted-set');
-/** Key positions of commands whose keys are followed by a timeout. */
-const ALL_BUT_LAST = [1, -2, 1] as const;
-const BLOCKING = ['write', 'blocking'];
 
 /** The definitions of Redis's sorted-set commands, such as ZADD: opcode, arity, key positions and implementation. */
 export const SORTED_SET_COMMANDS: readonly StoreCommand[] = [
@@ -40,16 +37,10 @@ export const SORTED_SET_COMMANDS: readonly StoreCommand[] = [
   sorted(174, 'BZPOPMAX', -3, 'write', ALL_BUT_LAST, withTimeout(popping.bzpopmax), 'blocking ZPOPMAX', BLOCKING),
   sorted(210, 'ZMPOP', -4, 'write', NO_KEYS, popping.zmpop, 'pops from the first non-empty sorted set', ['write', 'movablekeys']),
   sorted(211, 'BZMPOP', -5, 'write', NO_KEYS, popping.bzmpop, 'blocking ZMPOP', [...BLOCKING, 'movablekeys']),
-  sorted(212, 'ZUNION', -3, 'read', NO_KEYS, combining.zunion, 'the union of sorted sets', ['readonly', 'movablekeys']),
-  sorted(213, 'ZINTER', -3, 'read', NO_KEYS, combining.zinter, 'the intersection of sorted sets', ['readonly', 'movablekeys']),
-  sorted(214, 'ZDIFF', -3, 'read', NO_KEYS, combining.zdiff, 'the members of the first sorted set that are in no other', [
-    'readonly',
-    'movablekeys',
-  ]),
-  sorted(215, 'ZINTERCARD', -3, 'read', NO_KEYS, combining.zintercard, 'the size of the intersection of sorted sets', [
-    'readonly',
-    'movablekeys',
-  ]),
+  sorted(212, 'ZUNION', -3, 'read', NO_KEYS, combining.zunion, 'the union of sorted sets', MOVABLE),
+  sorted(213, 'ZINTER', -3, 'read', NO_KEYS, combining.zinter, 'the intersection of sorted sets', MOVABLE),
+  sorted(214, 'ZDIFF', -3, 'read', NO_KEYS, combining.zdiff, 'the members of the first sorted set that are in no other', MOVABLE),
+  sorted(215, 'ZINTERCARD', -3, 'read', NO_KEYS, combining.zintercard, 'the size of the intersection of sorted sets', MOVABLE),
   sorted(216, 'ZUNIONSTORE', -4, 'write', ONE_KEY, combining.zunionstore, 'stores the result of ZUNION', ['write', 'movablekeys']),
   sorted(217, 'ZINTERSTORE', -4, 'write', ONE_KEY, combining.zinterstore, 'stores the result of ZINTER', ['write', 'movablekeys']),
   sorted(218, 'ZDIFFSTORE', -4, 'write', ONE_KEY, combining.zdiffstore, 'stores the result of ZDIFF', ['write', 'movablekeys']),

@@ -2,11 +2,9 @@ import { checkTimeout } from '../blocking-timeouts.js';
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
-import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
+import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, type Words } from '../reply.js';
 import { membersReply } from './scores.js';
 import { SortedSet } from './sorted-set.js';
-
-type Words = readonly string[];
 
 type Extreme = 'lowest' | 'highest';
 

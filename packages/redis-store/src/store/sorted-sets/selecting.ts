@@ -3,12 +3,10 @@ import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { rangeOf } from '../lists/lists.js';
 import { checkAllocation } from '../memory/allocation-limit.js';
-import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, SYNTAX_ERROR } from '../reply.js';
+import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, SYNTAX_ERROR, type Words } from '../reply.js';
 import { store } from './combining.js';
 import { byLex, byScore, type RangeSelector, scoreText } from './scores.js';
 import { type ScoredMember, SortedSet } from './sorted-set.js';
-
-type Words = readonly string[];
 
 const EMPTY = new SortedSet({});
 

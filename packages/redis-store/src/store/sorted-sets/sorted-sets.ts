@@ -3,12 +3,10 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { checkPickCount, randomSample } from '../random-sample.js';
-import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
+import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, type Words } from '../reply.js';
 import { parseMemberScan, scanReply } from '../scan-options.js';
 import { membersReply, scoreText } from './scores.js';
 import { SortedSet } from './sorted-set.js';
-
-type Words = readonly string[];
 
 export const zrem = (keys: Keyspace, [key, ...members]: Words): Reply => {
   if (keys.collection(SortedSet, key!) === undefined) return 0;

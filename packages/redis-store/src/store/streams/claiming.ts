@@ -1,14 +1,12 @@
 import { type Integer, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
-import { Failure, type Reply, SYNTAX_ERROR } from '../reply.js';
+import { Failure, type Reply, SYNTAX_ERROR, type Words } from '../reply.js';
 import type { ConsumerGroup, PendingEntry } from './consumer-group.js';
 import { asCounter, plus } from './counter-arithmetic.js';
 import { changeGroup, noKeyOrGroup } from './group-commands.js';
 import { BAD_ID, FIRST_ID, idText, isBefore, parseBound, parseId, type StreamId } from './ids.js';
 import { entryReply } from './replies.js';
 import { Stream } from './stream.js';
-
-type Words = readonly string[];
 
 interface Claim {
   /** The time to record as the last delivery of each claimed entry, in ms on the replicated clock. */

@@ -1,12 +1,10 @@
 import { type Integer, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
-import { Failure, NOT_AN_INTEGER, OK, type Reply, Status, SYNTAX_ERROR, wrongArity } from '../reply.js';
+import { Failure, NO_SUCH_KEY, NOT_AN_INTEGER, OK, type Reply, Status, SYNTAX_ERROR, type Words, wrongArity } from '../reply.js';
 import { ConsumerGroup } from './consumer-group.js';
 import { asCounter } from './counter-arithmetic.js';
 import { BAD_ID, FIRST_ID, isBefore, parseId, type StreamId } from './ids.js';
 import { Stream } from './stream.js';
-
-type Words = readonly string[];
 
 const NO_STREAM = new Failure(
   'ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.',
@@ -149,7 +147,7 @@ export const xsetid = (keys: Keyspace, [key, text, ...words]: Words): Reply => {
     } else return SYNTAX_ERROR;
   }
   const stream = keys.collection(Stream, key!);
-  if (stream === undefined) return new Failure('ERR no such key');
+  if (stream === undefined) return NO_SUCH_KEY;
   if (isBefore(last, stream.deleted)) return new Failure(`${ID_TOO_SMALL_PREFIX} current max_deleted_entry_id`);
   if (stream.size > 0 && isBefore(last, stream.at(stream.size - 1)!.id))
     return new Failure(`${ID_TOO_SMALL_PREFIX} the target stream top item`);

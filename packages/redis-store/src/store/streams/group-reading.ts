@@ -1,6 +1,6 @@
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
-import { Failure, type Reply } from '../reply.js';
+import { Failure, type Reply, type Words } from '../reply.js';
 import type { ConsumerGroup, PendingEntry } from './consumer-group.js';
 import { plus } from './counter-arithmetic.js';
 import { changeGroup, noKeyOrGroup } from './group-commands.js';
@@ -9,8 +9,6 @@ import { after, BAD_ID, idText, parseId, type StreamId } from './ids.js';
 import { parseReadOptions, type ReadOptions } from './reading.js';
 import { entriesThatFit, entryBytes, entryReply } from './replies.js';
 import { Stream, type StreamEntry } from './stream.js';
-
-type Words = readonly string[];
 
 const LAST_ID_NOT_ALLOWED = new Failure(
   'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.',

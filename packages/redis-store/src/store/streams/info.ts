@@ -1,14 +1,12 @@
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
-import { Failure, NOT_AN_INTEGER, type Reply, Status, SYNTAX_ERROR, wrongArity } from '../reply.js';
+import { Failure, NO_SUCH_KEY, NOT_AN_INTEGER, type Reply, Status, SYNTAX_ERROR, type Words, wrongArity } from '../reply.js';
 import type { ConsumerGroup } from './consumer-group.js';
 import { noGroup, noKeyOrGroup } from './group-commands.js';
 import { lagOf } from './group-lag.js';
 import { FIRST_ID, idText, isBefore, parseBound } from './ids.js';
 import { entriesReply, entryReply } from './replies.js';
 import { Stream } from './stream.js';
-
-type Words = readonly string[];
 
 /** Flattens an object into alternating names and values. */
 const flat = (fields: Readonly<Record<string, Reply>>): Reply => Object.entries(fields).flat();
@@ -131,7 +129,7 @@ export const xinfo = (keys: Keyspace, [word, key, ...words]: Words): Reply => {
   const unknown = new Failure(`ERR unknown subcommand or wrong number of arguments for '${word!.slice(0, 128)}'. Try XINFO HELP.`);
   if (key === undefined) return unknown;
   const stream = keys.collection(Stream, key);
-  if (stream === undefined) return new Failure('ERR no such key');
+  if (stream === undefined) return NO_SUCH_KEY;
   if (subcommand === 'GROUPS' && words.length === 0) return groupsOf(stream);
   if (subcommand === 'CONSUMERS' && words.length === 1) {
     const group = stream.group(words[0]!);

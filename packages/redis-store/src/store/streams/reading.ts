@@ -1,12 +1,10 @@
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
-import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR } from '../reply.js';
+import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, type Words } from '../reply.js';
 import { after, BAD_ID, parseId } from './ids.js';
 import { entriesThatFit, entryBytes, entryReply } from './replies.js';
 import { Stream } from './stream.js';
-
-type Words = readonly string[];
 
 /** The parsed arguments of XREAD or XREADGROUP. */
 export interface ReadOptions {

@@ -1,13 +1,11 @@
 import { type Integer, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_VALUE_BYTES } from '../limits.js';
-import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE, wrongArity } from '../reply.js';
+import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE, type Words, wrongArity } from '../reply.js';
 import { after, BAD_ID, idText, isBefore, parseBound, parseId, type StreamId } from './ids.js';
 import { entriesReply } from './replies.js';
 import { Stream } from './stream.js';
 import { parseStreamOptions, parseTrimStrategy, surplus, trim } from './trimming.js';
-
-type Words = readonly string[];
 
 const ID_NOT_INCREASING = new Failure('ERR The ID specified in XADD is equal or smaller than the target stream top item');
 const ID_IS_ZERO = new Failure('ERR The ID specified in XADD must be greater than 0-0');

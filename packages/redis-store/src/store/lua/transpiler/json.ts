@@ -16,12 +16,9 @@ export const decodeJson = (json: string, budget: Budget): Value => {
     return valueFrom(JSON.parse(decodeEscapes(json, budget.charge)), 0);
   } catch (error) {
     // Invalid JSON falls back to the interpreter, which reports the error.
-    return error instanceof SyntaxError ? bailOut() : raise(error);
+    if (error instanceof SyntaxError) return bailOut();
+    throw error;
   }
-};
-
-const raise = (error: unknown): never => {
-  throw error;
 };
 
 const valueFrom = (value: unknown, depth: number): Value => {

@@ -1,2 +1,0 @@
-export { secretIn } from '@synod/core/internal/text';
-export type { Environment } from '@synod/core/text';
