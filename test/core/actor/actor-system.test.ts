@@ -1,7 +1,7 @@
 import type { ActorContext, Effects } from '@synod/core/consensus';
 import { delay } from 'rxjs';
 import { describe, expect, test } from 'vitest';
-import { AddressBook, formatAddress } from '../../../packages/core/src/actor/address.js';
+import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import { Bench, bytes, handling, textMessage } from './harness.js';
 
 describe('a turn', () => {
@@ -228,7 +228,7 @@ describe('the queue of a node', () => {
     bench.start();
     bench.deliver(one, 'x');
     bench.run();
-    expect(bench.dead.map(({ from, to }) => [formatAddress(from), formatAddress(to)])).toEqual([['here/group/one', 'here/group/nobody']]);
+    expect(bench.dead.map(({ from, to }) => [from, to])).toEqual([[one, { node: 'here', group: 'group', role: 'nobody' }]]);
   });
 });
 

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { IncrementalCollector } from '../../../packages/core/src/memory/incremental-collector.js';
-import type { NodeProcess } from '../../../packages/core/src/memory/node-process.js';
+import type { NodeProcess } from '../../../packages/core/src/node-process.js';
 
 const [MAJOR, MARKING] = [4, 8].map((kind) => ({ detail: { kind } })) as [object, object];
 

@@ -2,9 +2,10 @@ import { type Changes, colocated, decorate, group, type MemoryStorage, multiPaxo
 import type { Message } from '@synod/core/consensus';
 import { filter, firstValueFrom, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
-import { bootstrapSetField, encodeField } from '../../../packages/core/src/cluster/identity/founding-nodes.js';
+import { bootstrapSetField } from '../../../packages/core/src/cluster/identity/founding-nodes.js';
 import { IDENTITY_KEY } from '../../../packages/core/src/cluster/identity/stored-identity.js';
 import { Kind } from '../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
+import { encodeField } from '../../../packages/core/src/encoding/field-bytes.js';
 import { follow } from '../../support/follow.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 

@@ -1,4 +1,5 @@
 import { Observable } from 'rxjs';
+import { nodeProcess } from '../node-process.js';
 
 /*
  * A node handles the work of many callers in one callback, which inherits the `AsyncLocalStorage` of whichever caller scheduled it.
@@ -8,12 +9,8 @@ import { Observable } from 'rxjs';
 /** Runs `work` in one async context. */
 export type RunInContext = <Result>(work: () => Result) => Result;
 
-interface NodeProcess {
-  getBuiltinModule?(name: 'node:async_hooks'): { readonly AsyncResource: new (type: string) => { runInAsyncScope: RunInContext } };
-}
-
 /** Undefined in browsers, which have no async context. */
-const asyncHooks = (globalThis as { readonly process?: NodeProcess }).process?.getBuiltinModule?.('node:async_hooks');
+const asyncHooks = nodeProcess()?.getBuiltinModule?.('node:async_hooks');
 
 /** Returns a function that runs work in the current async context, whichever context it is called from. */
 export const captureContext = (): RunInContext => {

@@ -1,7 +1,6 @@
 import { StorageError } from '../errors.js';
 import {
   type BackupMetadata,
-  decodeExactly,
   FILE_HEADER_BYTES,
   type GroupState,
   groupField,
@@ -15,6 +14,7 @@ import {
 import { ByteReader, MalformedError, sameBytes } from './byte-reader-writer.js';
 import { concatBytes } from './concat-bytes.js';
 import { crc32 } from './crc32.js';
+import { decodeExactly } from './field-bytes.js';
 
 /** The decoded contents of a backup. */
 export interface Backup extends BackupMetadata {

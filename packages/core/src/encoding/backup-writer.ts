@@ -1,6 +1,7 @@
-import { ByteReader, ByteWriter } from './byte-reader-writer.js';
+import { ByteWriter } from './byte-reader-writer.js';
 import { concatBytes } from './concat-bytes.js';
 import { crc32 } from './crc32.js';
+import { encodeField } from './field-bytes.js';
 import { type Field, index, list, structure, text } from './field-codecs.js';
 
 /**
@@ -68,11 +69,11 @@ export class BackupWriter {
     writer.u32(VERSION);
     this.#checksum = crc32(writer.bytes, 0, 0, writer.length);
     writer.u32(this.#checksum);
-    return concatBytes([writer.bytes, this.#encodePart('about', encoded(metadataField, metadata))]);
+    return concatBytes([writer.bytes, this.#encodePart('about', encodeField(metadataField, metadata))]);
   }
 
   encodeGroup(state: GroupState): Uint8Array {
-    return this.#encodePart('group', encoded(groupField, state));
+    return this.#encodePart('group', encodeField(groupField, state));
   }
 
   /** Encodes a fragment of state. `ends` is true if it is the last fragment of a chunk. */
@@ -99,17 +100,3 @@ export class BackupWriter {
     return writer.bytes;
   }
 }
-
-const encoded = <T>(field: Field<T>, value: T): Uint8Array => {
-  const writer = new ByteWriter(field.size(value), true);
-  field.write(value, writer);
-  return writer.bytes;
-};
-
-/** Decodes `bytes` as exactly one `field` value. Throws `MalformedError` on invalid input. */
-export const decodeExactly = <T>(field: Field<T>, bytes: Uint8Array): T => {
-  const reader = new ByteReader(bytes);
-  const value = field.read(reader);
-  reader.end();
-  return value;
-};

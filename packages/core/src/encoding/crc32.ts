@@ -3,17 +3,10 @@
  * 0.27; for 16 KiB the tables take 30 µs and zlib 5. So headers go through the tables, and payloads through zlib where it exists.
  */
 
-const tables = Array.from({ length: 8 }, () => new Uint32Array(256));
-const [t0, t1, t2, t3, t4, t5, t6, t7] = tables as [
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-];
+import { nodeProcess } from '../node-process.js';
+
+const table = () => new Uint32Array(256);
+const [t0, t1, t2, t3, t4, t5, t6, t7] = [table(), table(), table(), table(), table(), table(), table(), table()];
 for (let byte = 0; byte < 256; byte++) {
   let crc = byte;
   for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ 0xedb88320 : crc >>> 1;
@@ -21,7 +14,7 @@ for (let byte = 0; byte < 256; byte++) {
 }
 for (let byte = 0; byte < 256; byte++) {
   let crc = t0[byte]!;
-  for (const table of tables.slice(1)) table[byte] = crc = t0[crc & 0xff]! ^ (crc >>> 8);
+  for (const next of [t1, t2, t3, t4, t5, t6, t7]) next[byte] = crc = t0[crc & 0xff]! ^ (crc >>> 8);
 }
 
 const crc32SliceBy8 = (bytes: Uint8Array, start: number, end: number, seed: number): number => {
@@ -43,13 +36,8 @@ const crc32SliceBy8 = (bytes: Uint8Array, start: number, end: number, seed: numb
   return ~crc >>> 0;
 };
 
-/** The subset of Node's `process` that is used here, when running on Node. */
-interface NodeProcess {
-  readonly getBuiltinModule?: (name: 'node:zlib') => { readonly crc32?: (bytes: Uint8Array, seed: number) => number };
-}
-
 // Look up zlib at run time instead of importing it, because this code also runs outside Node.
-const nativeCrc32 = (globalThis as { readonly process?: NodeProcess }).process?.getBuiltinModule?.('node:zlib')?.crc32;
+const nativeCrc32 = nodeProcess()?.getBuiltinModule?.('node:zlib')?.crc32;
 
 /** Min size in bytes for using zlib. Below it, the native call costs more than it saves. */
 const MIN_NATIVE_CRC_BYTES = 128;

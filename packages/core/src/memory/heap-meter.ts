@@ -1,7 +1,7 @@
+import { type Builtins, type NodeProcess, nodeProcess } from '../node-process.js';
 import { oldSpaceLimit } from './heap-limit.js';
 import { IncrementalCollector } from './incremental-collector.js';
 import { NativeMemory } from './native-memory.js';
-import type { Builtins, NodeProcess } from './node-process.js';
 
 /** The memory that a thread uses, in bytes. */
 export interface HeapUsage {
@@ -113,7 +113,7 @@ let meter: HeapMeter | undefined;
 
 /** Returns the meter of the current thread, or undefined where memory cannot be measured, as in a browser. */
 export const heapMeter = (): HeapMeter | undefined => {
-  const { process } = globalThis as { readonly process?: NodeProcess };
+  const process = nodeProcess();
   if (process?.getBuiltinModule === undefined || !PerformanceObserver.supportedEntryTypes.includes('gc')) return undefined;
-  return (meter ??= new V8HeapMeter(process));
+  return (meter ??= new V8HeapMeter(process as NodeProcess));
 };

@@ -1,4 +1,4 @@
-import type { NodeProcess } from './node-process.js';
+import type { NodeProcess } from '../node-process.js';
 
 /** An event of the garbage collector, as Node reports it. */
 interface GcEntry extends PerformanceEntry {

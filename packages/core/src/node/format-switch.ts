@@ -2,12 +2,12 @@ import { defer, first, map, type Observable, tap, timeout, timer } from 'rxjs';
 import type { Address } from '../actor/address.js';
 import type { SwitchFormatOptions } from '../api/admin-options.js';
 import type { FormatSwitchStatus } from '../api/node-status.js';
-import { NODES } from '../cluster/messages/directory.js';
 import { NODE_METADATA, type RefreshMetadata } from '../cluster/messages/node-metadata.js';
 import { callDeadline } from '../consensus/call-options.js';
 import { Kind } from '../consensus/multi-paxos/messages/kinds.js';
 import type { SwitchFormat } from '../consensus/multi-paxos/messages.js';
 import { RefusedError } from '../errors.js';
+import { processEnvironment } from '../node-process.js';
 import {
   type AdminContext,
   checkOptions,
@@ -39,13 +39,11 @@ interface SwitchingNode {
   readonly requiredClients: GroupClients;
   readonly contactedMembers: readonly string[];
   adminContext(): AdminContext;
+  sendToRole(role: string, message: RefreshMetadata): void;
 }
 
-const isHeldByVariable = (): boolean => {
-  const { process } = globalThis as { readonly process?: { readonly env?: Readonly<Record<string, string | undefined>> } };
-  // The switch is irreversible, so a value that is not understood holds it.
-  return !['', '0', 'false'].includes(process?.env?.SYNOD_HOLD_FORMAT ?? '');
-};
+/** The switch is irreversible, so a value that is not understood holds it. */
+const isHeldByVariable = (): boolean => !['', '0', 'false'].includes(processEnvironment().SYNOD_HOLD_FORMAT ?? '');
 
 /**
  * Switches the groups that this node leads from the previous log format to the newest: by itself once every member is ready, or on an
@@ -126,10 +124,8 @@ export class FormatSwitch {
     this.#pending = this.#isReady ? node.groups.filter((group) => this.#isPending(group) && leads(node, group)) : [];
     if (this.#pending.length === 0) return;
     this.runtime.components.peers.clear('isReadyToSwitchFormat');
-    const address = node.addresses.of(node.identity.self, NODES, NODE_METADATA);
     const nodes = this.runtime.contactedMembers.filter((member) => member !== node.identity.self);
-    const message: RefreshMetadata = { kind: 'refreshMetadata', nodes, wantsAdminAddress: true, wantsFormatReadiness: true };
-    node.system.deliver({ from: address, to: address, message });
+    this.runtime.sendToRole(NODE_METADATA, { kind: 'refreshMetadata', nodes, wantsAdminAddress: true, wantsFormatReadiness: true });
   }
 
   #formatOf({ group }: ResolvedGroup): number {

@@ -31,10 +31,7 @@ export const startClient = async (
     wait.reasons = reasons;
   };
   const create = async () => runEagerly(compose(scope, 'async', { ...options, onJoinFailure }, [...parts, refuseStorage()]));
-  const node = await create().catch(async (error) => {
-    await scope.abort();
-    throw error;
-  });
+  const node = await create().catch(scope.abortWith);
   const { container } = scope;
   const scheduler = container.get(SCHEDULER);
   const wait = new ClusterWait(options.name ?? 'synod', scheduler);

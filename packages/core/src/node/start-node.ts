@@ -16,11 +16,7 @@ import { compose } from './create-node.js';
 export const startNode = async (options: NodeOptions | JoinOptions, ...parts: ContainerModule[]): Promise<RunningNode> => {
   const scope = nodeScopeOf(parts);
   const composed = runEagerly(compose(scope, 'async', options, parts));
-  const abort = async (error: unknown): Promise<never> => {
-    await scope.abort();
-    throw error;
-  };
-  const node = composed instanceof Promise ? await composed.catch(abort) : composed;
+  const node = composed instanceof Promise ? await composed.catch(scope.abortWith) : composed;
   await lastValueFrom(node.start$(), { defaultValue: undefined }).catch((error) => {
     unclaimReplicas(scope);
     throw error;

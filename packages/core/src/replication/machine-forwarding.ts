@@ -1,4 +1,4 @@
-import type { StateMachine, StateOnDisk } from './state-machine.js';
+import type { IncrementalRestore, StateMachine, StateOnDisk } from './state-machine.js';
 
 /** The name of an optional member of `StateMachine`. */
 export type Capability = { [Name in keyof StateMachine]-?: undefined extends StateMachine[Name] ? Name : never }[keyof StateMachine];
@@ -97,4 +97,10 @@ export const wrapOnDisk = (target: () => StateMachine, overrides: Partial<StateO
     close: () => disk().close(),
     ...overrides,
   };
+};
+
+/** Starts an incremental restore. A machine that has none receives all chunks at the end. */
+export const restoringOf = (machine: StateMachine): IncrementalRestore => {
+  const chunks: Uint8Array[] = [];
+  return machine.restoring?.() ?? { add: (chunk) => void chunks.push(chunk), finish: () => machine.restore(chunks) };
 };

@@ -1,5 +1,6 @@
 import { needsLegacyState } from './format-rules.js';
 import type { MachineCall } from './machine-call.js';
+import { restoringOf } from './machine-forwarding.js';
 import type { IncrementalRestore, StateMachine } from './state-machine.js';
 import { checkState, unwrapManagedState } from './versioned-machine.js';
 
@@ -213,11 +214,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
   /** Like `restore`, but takes the snapshot one chunk at a time. */
   restoring(): IncrementalRestore {
     const { machine } = this;
-    const chunks: Uint8Array[] = [];
-    const state = machine.restoring?.() ?? {
-      add: (chunk: Uint8Array) => chunks.push(chunk),
-      finish: () => machine.restore(chunks),
-    };
+    const state = restoringOf(machine);
     if (machine.onDisk !== undefined) return state;
     const copy = new StateCopy(MAX_COPY_BYTES, (first) => checkState(machine, first));
     return {

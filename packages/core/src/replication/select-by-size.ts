@@ -5,9 +5,7 @@
 export const indexesThatFit = (sizes: readonly number[], maxBytes: number): ReadonlySet<number> => {
   const fit = new Set<number>();
   let left = maxBytes;
-  for (const { size, place: index } of sizes
-    .map((size, index) => ({ size, place: index }))
-    .sort((a, b) => a.size - b.size || a.place - b.place)) {
+  for (const [index, size] of [...sizes.entries()].sort(([, a], [, b]) => a - b)) {
     left -= size;
     if (left < 0) break;
     fit.add(index);

@@ -1,3 +1,5 @@
+import { nodeProcess } from '../node-process.js';
+
 /**
  * On Windows, a virus scanner or an indexer briefly keeps new files open, which makes renaming or deleting them fail. These functions repeat
  * such an operation for about 2.5 s. Never use them for a sync: a second sync would not report that the first one lost data.
@@ -9,7 +11,7 @@ const BLOCKED_CODES: readonly unknown[] = ['EPERM', 'EACCES', 'EBUSY', 'ENOTEMPT
 
 /** Returns the delay before the next attempt, or rethrows `error` if there is none. */
 const delayMsAfter = (error: unknown, attempt: number): number => {
-  const isWindows = (globalThis as { readonly process?: { readonly platform: string } }).process?.platform === 'win32';
+  const isWindows = nodeProcess()?.platform === 'win32';
   const delayMs = RETRY_DELAYS_MS[attempt];
   if (isWindows && delayMs !== undefined && BLOCKED_CODES.includes((error as { readonly code?: unknown }).code)) return delayMs;
   throw error;

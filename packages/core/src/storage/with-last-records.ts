@@ -1,3 +1,4 @@
+import type { RecoveredRole } from '../actor/actor.js';
 import type { Recovered } from './storage.js';
 
 /** Returns the recovered `roles`, with each of `records` after the others of its role. It is for the records of `Storage.keepUnsynced`. */
@@ -13,3 +14,7 @@ export const withLastRecords = (roles: Recovered['roles'], records: ReadonlyMap<
   }
   return extended;
 };
+
+/** Returns the newest record of a role whose records each replace the earlier ones, and whose checkpoint is such a record. */
+export const lastRecordOf = (role: RecoveredRole | undefined): Uint8Array | undefined =>
+  role && [...(role.checkpoint ?? []), ...role.records].at(-1);

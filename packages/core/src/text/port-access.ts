@@ -1,4 +1,5 @@
 import { ConfigurationError } from '../errors.js';
+import { processEnvironment } from '../node-process.js';
 import { ClusterSecret } from './cluster-secret.js';
 import { type Environment, secretIn } from './secret-variable.js';
 
@@ -37,8 +38,6 @@ const LOOPBACK = /^((::ffff:)?127(\.\d+){1,3}|::1|lo0?|(.+\.)?localhost\.?)$/i;
 
 /** True for the addresses and names that mean "this machine" everywhere. An IPv6 address must have no brackets. */
 export const isLoopback = (host: string): boolean => LOOPBACK.test(host);
-
-const processEnvironment = (): Environment => (globalThis as { readonly process?: { readonly env: Environment } }).process?.env ?? {};
 
 const refuse = (message: string): never => {
   throw new ConfigurationError('BAD_CREDENTIALS', message);

@@ -20,7 +20,8 @@ const EMPTY_LIVENESS_VIEW: LivenessView = {
  * up to date.
  */
 export class PeerLivenessView {
-  #view = EMPTY_LIVENESS_VIEW;
+  /** The last report of the main thread. */
+  view = EMPTY_LIVENESS_VIEW;
   readonly #watched = new Set<string>();
   #reportedAt = Number.NEGATIVE_INFINITY;
 
@@ -29,20 +30,16 @@ export class PeerLivenessView {
     private readonly now: () => number,
   ) {}
 
-  update(view: LivenessView): void {
-    this.#view = view;
-  }
-
   /** Returns the last heartbeat received from a peer, and subscribes to its later ones; implements `ActorContext.lastHeartbeat`. */
   lastHeartbeat(node: string): NodeHeartbeat | undefined {
     if (!this.#watched.has(node)) {
       this.#watched.add(node);
       this.portBatcher.add('watched', node);
     }
-    const last = this.#view.pulses.get(node);
+    const last = this.view.pulses.get(node);
     if (last === undefined) return undefined;
     const [incarnation, at, extensionMs] = last;
-    return { incarnation, at: aliveUntil(at, extensionMs, this.#view.busySince ?? this.now()) };
+    return { incarnation, at: aliveUntil(at, extensionMs, this.view.busySince ?? this.now()) };
   }
 
   /** Asks the main thread for fast failure detection, because this worker has work. Rate-limited; implements `ActorContext.watchNodes`. */
@@ -51,21 +48,5 @@ export class PeerLivenessView {
     if (now - this.#reportedAt < BUSY_REPORT_INTERVAL_MS) return;
     this.#reportedAt = now;
     this.portBatcher.next.isBusy = true;
-  }
-
-  lostAt(node: string): number | undefined {
-    return this.#view.lostAt.get(node);
-  }
-
-  get lag(): number {
-    return this.#view.lag;
-  }
-
-  slowSyncMsOf(node: string): number {
-    return this.#view.slowSyncMs.get(node) ?? 0;
-  }
-
-  get freeBytes(): number {
-    return this.#view.freeBytes;
   }
 }

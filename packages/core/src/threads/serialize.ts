@@ -1,5 +1,6 @@
 import type { Address, AddressBook } from '../actor/address.js';
 import type { Envelope, Message } from '../actor/envelope.js';
+import { foundersOf } from '../cluster/messages/directory.js';
 import { ConfigurationError, RefusedError, StorageError, SynodError } from '../errors.js';
 import { ApplyError } from '../replication/apply-errors.js';
 import type { NodeIdentity } from '../wiring/injection-tokens.js';
@@ -22,23 +23,10 @@ export const envelopeOf = (addresses: AddressBook, { from, to, message }: CrossT
   message: message as Message,
 });
 
-export const plainIdentity = ({
-  self,
-  cluster,
-  topology,
-  joins = false,
-  quorumsAtFirst,
-  changed,
-  lostGroups,
-}: NodeIdentity): CloneableNodeIdentity => ({
-  self,
-  cluster,
-  nodes: topology.nodes.map((node) => ({ node, roles: topology.roles(node) })),
-  joins,
-  quorumsAtFirst,
-  changed,
-  lostGroups,
-});
+export const plainIdentity = (identity: NodeIdentity): CloneableNodeIdentity => {
+  const { self, cluster, topology, joins = false, quorumsAtFirst, changed, lostGroups } = identity;
+  return { self, cluster, nodes: foundersOf(topology), joins, quorumsAtFirst, changed, lostGroups };
+};
 
 export const identityOf = ({ nodes, quorumsAtFirst, changed, ...identity }: CloneableNodeIdentity): NodeIdentity => ({
   ...identity,

@@ -10,29 +10,20 @@ import { FrameOutbox, oversizedMessageText } from '../cluster/network/frame-outb
 import { codecOf } from '../cluster/network/frame-router.js';
 import { decorated } from '../deployment/load-deployment.js';
 import type { AdminContext } from '../operations/admin/admin-context.js';
+import { gaugesOf } from '../operations/monitoring/group-status.js';
 import type { BriefStatus } from '../status/group-status.js';
 import { NO_HANDSHAKE } from '../transport/cluster-handshake-interface.js';
 import type { FrameCodec } from '../transport/frame-codec.js';
 import type { NodeIdentity } from '../wiring/injection-tokens.js';
 import { get } from '../wiring/resolve-dependencies.js';
-import { offloadableRoles, rolesOn, type WiredGroup, withoutContainers } from '../wiring/resolved-group.js';
-import type { WorkerInit } from './messages.js';
+import { offloadableRoles, type WiredGroup, withoutContainers } from '../wiring/resolved-group.js';
+import type { FromThread, WorkerInit } from './messages.js';
+import { pack } from './packed-buffers.js';
+import type { PortBatcher } from './port-batcher.js';
+import { plainMessage } from './serialize.js';
 
 /** Bytes of each frame that are reserved for the cluster-id header, which the main thread adds. */
 const CLUSTER_ID_HEADER_BYTES = 1024;
-
-/** The callbacks through which a worker thread sends messages to actors outside it: on other nodes, or in other threads of this node. */
-export interface WorkerOutputs {
-  /** Sends a frame to node `to`, which is this node itself if the recipient role runs in another thread. */
-  frame(to: string, frame: Uint8Array): void;
-  /** Schedules a call of `ThreadActors.flush`, which sends the queued messages for roles in the main thread. */
-  scheduleFlush(): void;
-  /**
-   * Posts a message to another thread of this node as a plain object. Used for messages that have no wire codec, and so cannot be put in a
-   * frame.
-   */
-  local(envelope: Envelope): void;
-}
 
 type FromNode = Omit<SystemParts, 'node' | 'generation' | 'position' | 'addresses' | 'outbox' | 'elsewhere' | 'broadcasts'>;
 
@@ -47,6 +38,8 @@ export class ThreadActors {
   readonly system: ActorSystem;
   readonly #codec: FrameCodec;
   readonly #self: string;
+  /** The frames for the next batch. Those for this node's roles in other threads are addressed to the node itself. */
+  readonly #frames: { readonly to: string; readonly frame: Uint8Array }[] = [];
   /** The outbox for this node's roles in the main thread. */
   readonly #mainThreadOutbox: FrameOutbox;
 
@@ -56,7 +49,7 @@ export class ThreadActors {
     all: readonly WiredGroup[],
     { generation, position, broadcasts, capabilities, groups, roles }: WorkerInit,
     systemParts: FromNode,
-    private readonly out: WorkerOutputs,
+    private readonly portBatcher: PortBatcher<FromThread>,
     onFailure: (error: Error) => void,
   ) {
     const { self, topology } = identity;
@@ -65,19 +58,14 @@ export class ThreadActors {
     this.addresses = addresses;
     const codec = codecOf(identity, addresses, withoutContainers(all), [NODES_WIRE, HEARTBEAT_WIRE], NO_HANDSHAKE);
     this.#codec = codec;
+    const send = (to: string, frame: Uint8Array): boolean => {
+      this.#frames.push({ to, frame });
+      void portBatcher.next;
+      return true;
+    };
     const outboxOf = (maxFrameBytes: number): FrameOutbox =>
       new FrameOutbox(
-        {
-          capabilities: { ...capabilities, maxFrameBytes },
-          send: (to, frame) => {
-            out.frame(to, frame);
-            return true;
-          },
-          broadcast: (frame) => {
-            out.frame(EVERY_NODE, frame);
-            return true;
-          },
-        },
+        { capabilities: { ...capabilities, maxFrameBytes }, send, broadcast: (frame) => send(EVERY_NODE, frame) },
         codec,
         () => {},
         (envelope) => systemParts.logger.warn(`message too large: ${oversizedMessageText(envelope, maxFrameBytes)}`),
@@ -88,10 +76,8 @@ export class ThreadActors {
     this.system = system;
     const wired = all.filter(({ group }) => groups.has(group.name));
     const leaderOf: AdminContext['leaderOf'] = (resolved) => {
-      const { group, protocol } = resolved;
-      const gauges = Object.fromEntries(
-        rolesOn(identity, resolved).map(({ name }) => [name, system.gauges(addresses.of(self, group.name, name))]),
-      );
+      const { protocol } = resolved;
+      const gauges = gaugesOf(resolved, { identity, addresses, system });
       const status: BriefStatus = protocol.brief?.(gauges) ?? protocol.status(gauges);
       return status.leader;
     };
@@ -116,9 +102,11 @@ export class ThreadActors {
     this.#codec.decode(frame, deliver, (why, detail) => why !== 'plugin' && onDropped(detail));
   }
 
-  /** Sends the queued messages for this node's roles in the main thread. */
-  flush(): void {
+  /** Returns the frames for the next batch, if any, including the queued messages for this node's roles in the main thread. */
+  takeFrames(): FromThread['frames'] {
     this.#mainThreadOutbox.flush();
+    const frames = this.#frames.splice(0);
+    return frames.length === 0 ? undefined : { to: frames.map(({ to }) => to), bytes: pack(frames.map(({ frame }) => frame)) };
   }
 
   #mainThreadActors(): WorkerActors {
@@ -129,9 +117,9 @@ export class ThreadActors {
       gauges: () => ({}),
       isFull: () => false,
       send: (envelope) => {
-        if (!this.#codec.canEncode(envelope)) return this.out.local(envelope);
+        if (!this.#codec.canEncode(envelope)) return this.portBatcher.add('local', plainMessage(envelope));
         this.#mainThreadOutbox.push(envelope);
-        this.out.scheduleFlush();
+        void this.portBatcher.next;
       },
     };
   }

@@ -1,15 +1,4 @@
-import {
-  catchError,
-  concat,
-  defer,
-  type Observable,
-  ReplaySubject,
-  type SchedulerLike,
-  type Subscription,
-  takeUntil,
-  throwError,
-  timer,
-} from 'rxjs';
+import { defer, type Observable, ReplaySubject, type SchedulerLike, type Subscription, takeUntil, timer } from 'rxjs';
 import type { ActorSystem } from '../actor/actor-system.js';
 import { type Address, type AddressBook, EVERY_NODE } from '../actor/address.js';
 import type { Envelope } from '../actor/envelope.js';
@@ -27,6 +16,7 @@ import type { ObservedGauges } from '../status/log-gauges.js';
 import type { SavedStatesLocation } from '../storage/storage.js';
 import type { FrameCodec } from '../transport/frame-codec.js';
 import type { Transport } from '../transport/transport.js';
+import { closingWith$ } from '../wiring/close-all.js';
 import type { SuspendedTime, WallClock } from '../wiring/injection-tokens.js';
 import { ForwardedReadTracker } from './forwarded-read-tracker.js';
 import type { AdminRequest, FromThread, LivenessView, MetricSamples, RelayedEvent, ThreadLoad, ToThread, WorkerInit } from './messages.js';
@@ -232,18 +222,7 @@ export class WorkerHandle {
     };
     if (!this.#needsClose || this.#watchdog?.isHungFor(CLOSE_TIMEOUT_MS)) return terminate();
     this.port.post({ close: true } satisfies ToThread, []);
-    return concat(
-      this.#closed$.pipe(
-        takeUntil(timer(CLOSE_TIMEOUT_MS, this.scheduler)),
-        catchError((error) =>
-          concat(
-            defer(terminate),
-            throwError(() => error),
-          ),
-        ),
-      ),
-      defer(terminate),
-    );
+    return closingWith$(this.#closed$.pipe(takeUntil(timer(CLOSE_TIMEOUT_MS, this.scheduler))), defer(terminate));
   }
 
   get #name(): string {

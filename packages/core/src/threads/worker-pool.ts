@@ -1,6 +1,5 @@
 import {
   catchError,
-  concat,
   defer,
   EMPTY,
   ignoreElements,
@@ -11,7 +10,6 @@ import {
   type Subscription,
   takeUntil,
   tap,
-  throwError,
   timer,
 } from 'rxjs';
 import type { RecoveredRole } from '../actor/actor.js';
@@ -27,7 +25,7 @@ import { formatGroupNames } from '../operations/admin/admin-context.js';
 import type { RoleGauges } from '../status/role-gauges.js';
 import type { Recovered, Storage } from '../storage/storage.js';
 import type { ForwardToThread } from '../transport/frame-codec.js';
-import { closeAll$ } from '../wiring/close-all.js';
+import { closeAll$, closingWith$ } from '../wiring/close-all.js';
 import type { ContainerScope } from '../wiring/container-scope.js';
 import { LOGGER, type NodeIdentity } from '../wiring/injection-tokens.js';
 import { type JoinPolicy, joinPolicyOf } from '../wiring/join-policy.js';
@@ -59,8 +57,10 @@ export class WorkerPool implements WorkerActors {
   readonly #entries = new Map<Address, WorkerHandle>();
   /** The names of each worker's groups, each with a summary of its configuration (`signatureOf`) that the worker checks against its own. */
   readonly #groups = new Map<WorkerHandle, Map<string, string>>();
-  readonly #loaded$ = new ReplaySubject<never>();
-  readonly #ready$ = new ReplaySubject<never>();
+  /** Completes once all workers have loaded the program. */
+  readonly loaded$ = new ReplaySubject<never>();
+  /** Completes once the actors of all workers have recovered their data. */
+  readonly ready$ = new ReplaySubject<never>();
   readonly #isMonitored: boolean;
   /** The names of the groups that the workers found among the exports of the module given to `threads(…)`. */
   #exportedGroups: ReadonlySet<string> = new Set();
@@ -89,27 +89,17 @@ export class WorkerPool implements WorkerActors {
     const onLoaded = (groups: readonly string[]): void => {
       this.#exportedGroups = new Set(groups);
       if (--loading > 0) return;
-      if (threads.exports === undefined) this.#loaded$.complete();
-      else imported$.pipe(takeUntil(timer(IMPORT_GRACE_MS, scheduler))).subscribe(this.#loaded$);
+      if (threads.exports === undefined) this.loaded$.complete();
+      else imported$.pipe(takeUntil(timer(IMPORT_GRACE_MS, scheduler))).subscribe(this.loaded$);
     };
     const onReady = (): void => {
-      if (--recovering === 0) this.#ready$.complete();
+      if (--recovering === 0) this.ready$.complete();
     };
     this.#isMonitored = threads.timeout !== undefined;
     this.#threads = Array.from(
       { length: threads.count },
       (_, index) => new WorkerHandle(threads.open(index), scheduler, threads.timeout, onLoaded, onReady, onFailure),
     );
-  }
-
-  /** Completes once all workers have loaded the program. */
-  get loaded$(): Observable<never> {
-    return this.#loaded$;
-  }
-
-  /** Completes once the actors of all workers have recovered their data. */
-  get ready$(): Observable<never> {
-    return this.#ready$;
   }
 
   /** Assigns groups to worker threads. */
@@ -183,13 +173,12 @@ export class WorkerPool implements WorkerActors {
       };
       thread.initialize(node, workerInit, savedStates);
     }
-    // Every batch carries the suspended time, which idle leaders must learn.
-    this.#resumes = node.suspendedTime?.resumes$.subscribe(() => {
-      for (const thread of this.#threads) thread.sendLiveness();
-    });
-    node.pulses.onChange = () => {
+    const sendLiveness = (): void => {
       for (const thread of this.#threads) thread.sendLiveness();
     };
+    // Every batch carries the suspended time, which idle leaders must learn.
+    this.#resumes = node.suspendedTime?.resumes$.subscribe(sendLiveness);
+    node.pulses.onChange = sendLiveness;
   }
 
   /** Resends the frames that workers sent before this node learned its cluster id, since peers may have rejected them. */
@@ -232,7 +221,6 @@ export class WorkerPool implements WorkerActors {
     return this.#threads.reduce((sum, { load }) => sum + load.queued, 0);
   }
 
-  /** True if any worker is short of memory. */
   get snapshotBytes(): number {
     return this.#threads.reduce((sum, { checkpointBytes }) => sum + checkpointBytes, 0);
   }
@@ -269,19 +257,7 @@ export class WorkerPool implements WorkerActors {
   /** Terminates all workers, and only then closes the storage, because its lock protects the files of their state machines. */
   end$(closeStorage: () => ObservableInput<unknown> = () => EMPTY): Observable<never> {
     this.#resumes?.unsubscribe();
-    const storage$ = closeAll$(closeStorage);
-    const threads$ = closeAll$(...this.#threads.map((thread) => () => thread.end()));
-    return concat(
-      threads$.pipe(
-        catchError((error) =>
-          concat(
-            storage$,
-            throwError(() => error),
-          ),
-        ),
-      ),
-      storage$,
-    );
+    return closingWith$(closeAll$(...this.#threads.map((thread) => () => thread.end())), closeAll$(closeStorage));
   }
 
   #recoveredDataFor(thread: WorkerHandle, { roles }: Recovered): ReadonlyMap<string, RecoveredRole> {

@@ -20,11 +20,11 @@ import { get } from '../wiring/resolve-dependencies.js';
 import { type Mode, runAsync, runSync, type Steps } from '../wiring/setup-steps.js';
 import { LongCallNotifier } from './long-call-notifier.js';
 import type { AdminRequest, FromThread, ToThread, WorkerInit } from './messages.js';
-import { pack, unpack } from './packed-buffers.js';
+import { unpack } from './packed-buffers.js';
 import { PeerLivenessView } from './peer-liveness-view.js';
 import { isPart } from './placement.js';
 import { PortBatcher } from './port-batcher.js';
-import { envelopeOf, identityOf, plainAddress, plainDetails, plainError, plainMessage } from './serialize.js';
+import { envelopeOf, identityOf, plainAddress, plainDetails, plainError } from './serialize.js';
 import { ThreadActors } from './thread-actors.js';
 import { wireWorker } from './worker-deployment.js';
 import { WorkerJournalProxy } from './worker-journal-proxy.js';
@@ -66,7 +66,6 @@ class WorkerRuntime {
   readonly #portBatcher: PortBatcher<FromThread>;
   readonly #metricsBuffer = new MetricsBuffer();
   readonly #gaugeDiffer = new GaugeDiffer();
-  readonly #frames: { readonly to: string; readonly frame: Uint8Array }[] = [];
   readonly #liveness: PeerLivenessView;
   readonly #journal: WorkerJournalProxy;
   /** The callers that wait for the main thread to encrypt a part of a saved state, oldest first. */
@@ -94,7 +93,7 @@ class WorkerRuntime {
     this.#journal = new WorkerJournalProxy(
       this.#portBatcher,
       scheduler,
-      () => this.#liveness.freeBytes,
+      () => this.#liveness.view.freeBytes,
       (work) => (this.#longCallNotifier === undefined ? work() : this.#longCallNotifier.run(work)),
     );
     this.#try(() => {
@@ -111,7 +110,7 @@ class WorkerRuntime {
     // Reading `next` schedules a reply. The main thread waits for this acknowledgment, so it must be sent even if handling the batch fails.
     void this.#portBatcher.next;
     this.#try(() => {
-      if (surroundings !== undefined) this.#liveness.update(surroundings);
+      if (surroundings !== undefined) this.#liveness.view = surroundings;
       if (begin !== undefined && this.mode === 'sync') runSync(this.#initialize(begin));
       else if (begin !== undefined) this.#wiring = runAsync(this.#initialize(begin)).catch((error) => this.#fail(errorFrom(error)));
       const actors = this.#actors;
@@ -188,19 +187,11 @@ class WorkerRuntime {
       beforeSlowHandler: () => this.#portBatcher.flush(),
       lastHeartbeat: (node: string) => this.#liveness.lastHeartbeat(node),
       watchNodes: () => this.#liveness.watch(),
-      lostAt: (node: string) => this.#liveness.lostAt(node),
-      slowSyncMs: (node: string) => this.#liveness.slowSyncMsOf(node),
-      lag: () => Math.max(this.#liveness.lag, this.#actors?.system.delay ?? 0),
+      lostAt: (node: string) => this.#liveness.view.lostAt.get(node),
+      slowSyncMs: (node: string) => this.#liveness.view.slowSyncMs.get(node) ?? 0,
+      lag: () => Math.max(this.#liveness.view.lag, this.#actors?.system.delay ?? 0),
     };
-    const out = {
-      frame: (to: string, frame: Uint8Array) => {
-        this.#frames.push({ to, frame });
-        void this.#portBatcher.next;
-      },
-      scheduleFlush: () => void this.#portBatcher.next,
-      local: (envelope: Parameters<typeof plainMessage>[0]) => this.#portBatcher.add('local', plainMessage(envelope)),
-    };
-    const actors = new ThreadActors(identity, groups, workerInit, systemParts, out, (error) => this.#fail(error));
+    const actors = new ThreadActors(identity, groups, workerInit, systemParts, this.#portBatcher, (error) => this.#fail(error));
     actors.system.notices$.subscribe(({ from, notice }) =>
       this.#portBatcher.add('relayed', { kind: 'notice', from: plainAddress(from), notice }),
     );
@@ -253,12 +244,10 @@ class WorkerRuntime {
   }
 
   #completeBatch(next: { -readonly [Field in keyof FromThread]?: FromThread[Field] }, transferList: ArrayBufferLike[]): void {
-    this.#actors?.flush();
-    const frames = this.#frames.splice(0);
-    if (frames.length > 0) {
-      const bytes = pack(frames.map(({ frame }) => frame));
-      next.frames = { to: frames.map(({ to }) => to), bytes };
-      transferList.push(bytes.bytes.buffer);
+    const frames = this.#actors?.takeFrames();
+    if (frames !== undefined) {
+      next.frames = frames;
+      transferList.push(frames.bytes.bytes.buffer);
     }
     if (this.#scope !== undefined) next.needsClose = true;
     next.heard = this.#unacknowledged;

@@ -18,3 +18,13 @@ export const closeAll$ = (...closers: readonly (() => ObservableInput<unknown>)[
       defer(() => (firstError === undefined ? EMPTY : throwError(() => firstError))),
     );
   });
+
+/** Runs `close$` after `source$`, even if that fails. An error of `close$` takes precedence. */
+export const closingWith$ = <T>(source$: Observable<T>, close$: Observable<T>): Observable<T> => {
+  const fail$ = (error: unknown) =>
+    concat(
+      close$,
+      throwError(() => error),
+    );
+  return concat(source$.pipe(catchError(fail$)), close$);
+};

@@ -127,6 +127,12 @@ export class ContainerScope {
     await this.close().catch(() => {});
   }
 
+  /** Aborts the scope, and rejects with the error that has caused that. */
+  readonly abortWith = async (error: unknown): Promise<never> => {
+    await this.abort();
+    throw error;
+  };
+
   async #close(): Promise<void> {
     const errors: unknown[] = [];
     const attempt = async (cleanup: Cleanup): Promise<void> => {

@@ -96,10 +96,7 @@ export const resolveDependencies = async (
   directory: () => string,
 ): Promise<void> => {
   const scope = scopeOf(source, group, directory);
-  const machine = await scope.container.getAsync(source).catch(async (error) => {
-    await scope.abort();
-    throw error;
-  });
+  const machine = await scope.container.getAsync(source).catch(scope.abortWith);
   (machine as Partial<StateMachine>).onDisk?.close();
   await scope.close();
 };

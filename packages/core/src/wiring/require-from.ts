@@ -1,4 +1,5 @@
-import { builtin, type Require } from './state-directories.js';
+import type { Require } from '../node-process.js';
+import { builtin } from './state-directories.js';
 
 declare const __filename: string | undefined;
 

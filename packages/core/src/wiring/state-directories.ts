@@ -1,43 +1,11 @@
 import { ConfigurationError, errorFrom, StorageError } from '../errors.js';
+import { type Builtins, nodeProcess } from '../node-process.js';
 import { retryIfBlockedSync } from '../storage/retry-if-blocked.js';
 
 const OWNER_WRITE_MODE = 0o200;
 
-export interface Require {
-  (name: string): unknown;
-  resolve(name: string): string;
-}
-
-/** The Node.js built-ins that are loaded at run time. Core also runs in browsers, so it cannot import `node:` modules. */
-interface Builtins {
-  'node:fs': {
-    mkdirSync(path: string, options: { recursive: true; mode?: number }): string | undefined;
-    mkdtempSync(prefix: string): string;
-    rmSync(path: string, options: { recursive: true; force: true }): void;
-    appendFileSync(path: string, data: Uint8Array, options: { mode: number }): void;
-    utimesSync(path: string, accessed: Date, modified: Date): void;
-    rmdirSync(path: string): void;
-    readdirSync(path: string): string[];
-    existsSync(path: string | URL): boolean;
-    renameSync(from: string, to: string): void;
-    statSync(path: string): { readonly mode: number; readonly mtimeMs: number; isDirectory(): boolean; isFile(): boolean };
-    copyFileSync(from: string, to: string, mode: number): void;
-    chmodSync(path: string, mode: number): void;
-    readonly constants: { readonly COPYFILE_FICLONE: number };
-    openSync(path: string, flags: 'r' | 'r+'): number;
-    fsyncSync(descriptor: number): void;
-    closeSync(descriptor: number): void;
-  };
-  'node:module': { createRequire(from: string | undefined): Require };
-  'node:os': { tmpdir(): string; platform(): string };
-}
-
-interface NodeProcess {
-  getBuiltinModule?<Name extends keyof Builtins>(name: Name): Builtins[Name];
-}
-
 export const builtin = <Name extends keyof Builtins>(name: Name): Builtins[Name] => {
-  const module = (globalThis as { readonly process?: NodeProcess }).process?.getBuiltinModule?.(name);
+  const module = nodeProcess()?.getBuiltinModule?.(name);
   if (module !== undefined) return module;
   throw new ConfigurationError(
     'BAD_STATE_MACHINE',

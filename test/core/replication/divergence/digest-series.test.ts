@@ -20,11 +20,6 @@ test('only positions that both series have can differ', () => {
   expect([0, 2, 8].map((from) => one.firstDifference(other, from))).toEqual([1, 7, Infinity]);
 });
 
-test('the last agreement is the highest position at which both series have the same digest', () => {
-  const [one, other] = [seriesOf({ 1: 'x', 2: 'a', 4: 'b', 7: 'c', 9: 'e' }), seriesOf({ 1: 'x', 3: 'a', 4: 'b', 7: 'd', 8: 'e' })];
-  expect([0, 4, 5].flatMap((from) => [one.lastAgreement(other, from), other.lastAgreement(one, from)])).toEqual([4, 4, 4, 4, 0, 0]);
-});
-
 test('a full series drops a quarter at once, so that the cost of a digest does not grow with the capacity', () => {
   const series = seriesOf({}, 8);
   const sizes = Array.from({ length: 12 }, (_, position) => {

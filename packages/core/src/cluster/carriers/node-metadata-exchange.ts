@@ -4,7 +4,6 @@ import type { ActorContext } from '../../actor/actor.js';
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
-import { react } from '../../actor/react.js';
 import type { Role } from '../../actor/role.js';
 import {
   type MetadataMessage,
@@ -24,7 +23,7 @@ export const ADMIN_ADDRESS = Symbol.for('@synod/core/admin-address') as ServiceI
 const REPLY_TIMEOUT_MS = 1_000;
 
 /** Exchanges node metadata: serves this node's `remark` string and memory reports to other nodes, and records their replies. */
-class NodeMetadataExchange implements Role<MetadataMessage> {
+export class NodeMetadataExchange implements Role<MetadataMessage> {
   #isPolling = false;
 
   constructor(
@@ -83,12 +82,6 @@ class NodeMetadataExchange implements Role<MetadataMessage> {
     return { kind: 'metadataResponse', text: this.ownRemark, adminAddress, isMemoryFull };
   }
 }
-
-/** Adds the actor that exchanges metadata with other nodes. `ownRemark` is this node's `remark` option. */
-export const addNodeMetadata = (system: ActorSystem, address: Address, ownRemark: string, reports: MemoryReports): void => {
-  const actor = react<MetadataMessage>((context, effects) => new NodeMetadataExchange(context, effects, ownRemark, reports, reports.peers));
-  system.add(address, actor as Parameters<ActorSystem['add']>[1]);
-};
 
 /** Asks `nodes` for the addresses of their operator ports. Emits the latest known ones, by node, once all have replied or after a timeout. */
 export const adminAddresses$ = (

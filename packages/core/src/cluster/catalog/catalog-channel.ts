@@ -57,8 +57,6 @@ class CatalogRelay implements Role<RelayMessage> {
     private readonly effects: Effects<RelayMessage | InboundMessage>,
   ) {}
 
-  start(): void {}
-
   request({ node, message }: OutboundRequest): void {
     this.#incarnation ??= this.context.random.uint32();
     this.effects.send(this.context.address(CATALOG, node), { ...message, incarnation: this.#incarnation });

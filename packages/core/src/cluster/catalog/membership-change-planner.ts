@@ -89,13 +89,7 @@ export class MembershipChangePlanner {
    */
   #orderOf(log: ClusterGroup): number {
     if (this.#mayNeverForm(log)) return 3;
-    if (
-      this.#nodesWithout(
-        log,
-        this.deciders.filter((node) => log.entry.members.includes(node)),
-      ).length > 0
-    )
-      return 2;
+    if (this.#decidersWithout(log).length > 0) return 2;
     // `AutoJoin` recognizes an interrupted addition by a missing group that is not placed, so those groups must follow the placed ones.
     const { add, unlessRemoved, isApprovedJoin } = this.changes;
     if (add.length > 0 && (unlessRemoved || isApprovedJoin) && this.placedGroups.includes(log.entry.name)) return -1;
@@ -106,10 +100,7 @@ export class MembershipChangePlanner {
     const { entry, hosts } = log;
     const preference = (node: string): number => (entry.members.includes(node) ? 0 : 2) + (namedIn(this.changes).includes(node) ? 1 : 0);
     const delegates = [...hosts].filter(([, { acceptsCalls }]) => acceptsCalls).map(([node]) => node);
-    const missingOn = this.#nodesWithout(
-      log,
-      this.deciders.filter((node) => entry.members.includes(node)),
-    );
+    const missingOn = this.#decidersWithout(log);
     const stranded = this.stranded.get(entry.name);
     const formationWait = stranded === undefined ? this.#formationWait(log) : { reason: stranded.reason, mayBeUnformed: true };
     return {
@@ -229,6 +220,11 @@ export class MembershipChangePlanner {
       if (missingOn.length > 0) return { group: group.entry.name, ...notInProgram(missingOn) };
     }
     return undefined;
+  }
+
+  #decidersWithout(log: ClusterGroup): readonly string[] {
+    const deciders = this.deciders.filter((node) => log.entry.members.includes(node));
+    return this.#nodesWithout(log, deciders);
   }
 
   /** Returns those of `nodes` that have reported their list of groups, and whose list lacks the given group. */

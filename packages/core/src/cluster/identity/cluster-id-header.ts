@@ -1,5 +1,6 @@
-import { ascii, type Field, flag, structure, trailing } from '../../encoding/field-codecs.js';
-import { type BootstrapSet, bootstrapSetField, decodeField, encodeField } from './founding-nodes.js';
+import { decodeField, encodeField } from '../../encoding/field-bytes.js';
+import { ascii, flag, structure, trailing } from '../../encoding/field-codecs.js';
+import { type BootstrapSet, bootstrapSetField } from './founding-nodes.js';
 
 /**
  * The frame header that identifies the sender's cluster. Nodes that know the cluster id are sent only the id (`identity`); others also get
@@ -7,7 +8,7 @@ import { type BootstrapSet, bootstrapSetField, decodeField, encodeField } from '
  */
 export interface ClusterIdHeader {
   readonly identity: string;
-  readonly more?: HeaderDetails;
+  readonly more?: HeaderDetails | undefined;
 }
 
 interface HeaderDetails {
@@ -28,17 +29,7 @@ const detailsField = structure<HeaderDetails>({
   isRestored: trailing(flag),
 });
 
-const field: Field<ClusterIdHeader> = {
-  size: ({ identity, more }) => ascii.size(identity) + (more === undefined ? 0 : detailsField.size(more)),
-  write({ identity, more }, writer) {
-    ascii.write(identity, writer);
-    if (more !== undefined) detailsField.write(more, writer);
-  },
-  read(reader) {
-    const identity = ascii.read(reader);
-    return reader.remaining === 0 ? { identity } : { identity, more: detailsField.read(reader) };
-  },
-};
+const field = structure<ClusterIdHeader>({ identity: ascii, more: trailing(detailsField) });
 
 export const encodeClusterIdHeader = (clusterIdHeader: ClusterIdHeader): Uint8Array => encodeField(field, clusterIdHeader);
 

@@ -1,4 +1,3 @@
-import { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
 import { ascii, type Field, list, structure } from '../../encoding/field-codecs.js';
 
 /**
@@ -37,12 +36,3 @@ export const bootstrapSetField: Field<BootstrapSet> = {
   write: (bootstrapSet, writer) => nodes.write(toEntries(bootstrapSet), writer),
   read: (reader) => new Map(nodes.read(reader).map(({ node, data }) => [node, data])),
 };
-
-export const encodeField = <T>(field: Field<T>, value: T): Uint8Array => {
-  const writer = new ByteWriter(field.size(value), true);
-  field.write(value, writer);
-  return writer.bytes;
-};
-
-/** Decodes a `field` value, ignoring trailing bytes that a later version may have written. Throws `MalformedError`. */
-export const decodeField = <T>(field: Field<T>, bytes: Uint8Array): T => field.read(new ByteReader(bytes));

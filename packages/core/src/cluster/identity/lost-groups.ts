@@ -1,12 +1,12 @@
 import { catchError, concat, defer, ignoreElements, type Observable, of, throwError } from 'rxjs';
 import { type Journal, storageFailure } from '../../actor/durability-gate.js';
+import { decodeField, encodeField } from '../../encoding/field-bytes.js';
 import { list, text } from '../../encoding/field-codecs.js';
 import { FOUNDER_GENERATION } from '../../replication/log/membership.js';
 import type { Recovered } from '../../storage/storage.js';
 import { ALL_ROLES } from '../../wiring/topology.js';
 import type { InitialTopology } from '../directory/initial-topology.js';
 import type { TopologyResponse } from '../messages/directory.js';
-import { decodeField, encodeField } from './founding-nodes.js';
 import { dataAtFirstStart, LOST_GROUPS_KEY } from './stored-identity.js';
 
 /** The format of the record, since 42982981: the names of the groups. Readers ignore further bytes. */

@@ -1,6 +1,7 @@
 import { concatBytes } from '../../encoding/concat-bytes.js';
 import { StorageError } from '../../errors.js';
 import type { Recovered } from '../../storage/storage.js';
+import { lastRecordOf } from '../../storage/with-last-records.js';
 
 /**
  * Storage key of the record that marks a restore as in progress or complete. It cannot collide with a role's key, since these contain a
@@ -25,20 +26,15 @@ export interface RestoreManifest {
 export const doneMark = (manifest: RestoreManifest): Uint8Array =>
   concatBytes([Uint8Array.of(DONE), new TextEncoder().encode(JSON.stringify(manifest))]);
 
-const lastMarkIn = ({ roles }: Pick<Recovered, 'roles'>): Uint8Array | undefined => {
-  const mark = roles.get(RESTORE_ROLE);
-  return mark && [...(mark.checkpoint ?? []), ...mark.records].at(-1);
-};
-
 /** Returns the manifest of the restore that wrote this data, if there was one and it recorded a manifest. */
 export const restoreManifestIn = (recovered: Pick<Recovered, 'roles'>): RestoreManifest | undefined => {
-  const mark = lastMarkIn(recovered);
+  const mark = lastRecordOf(recovered.roles.get(RESTORE_ROLE));
   return mark === undefined || mark.length === 1 ? undefined : JSON.parse(new TextDecoder().decode(mark.subarray(1)));
 };
 
 /** True if a restore was started but not finished, so the data is incomplete. */
 export const isHalfRestored = (recovered: Pick<Recovered, 'roles'>): boolean =>
-  recovered.roles.has(RESTORE_ROLE) && lastMarkIn(recovered)?.[0] !== DONE;
+  recovered.roles.has(RESTORE_ROLE) && lastRecordOf(recovered.roles.get(RESTORE_ROLE))?.[0] !== DONE;
 
 /** Throws `StorageError` (`HALF_RESTORED`) if the data is from an unfinished restore. */
 export const refuseHalfRestored = (node: string, recovered: Recovered): void => {

@@ -1,10 +1,12 @@
 import { ByteReader } from '../../encoding/byte-reader-writer.js';
 import { concatBytes } from '../../encoding/concat-bytes.js';
+import { decodeField, encodeField } from '../../encoding/field-bytes.js';
 import { list, text } from '../../encoding/field-codecs.js';
 import type { Recovered } from '../../storage/storage.js';
+import { lastRecordOf } from '../../storage/with-last-records.js';
 import { ANNOUNCER } from '../messages/announcer.js';
 import { NODES } from '../messages/directory.js';
-import { type BootstrapSet, bootstrapSetField, decodeField, encodeField } from './founding-nodes.js';
+import { type BootstrapSet, bootstrapSetField } from './founding-nodes.js';
 import { RESTORE_ROLE, restoreManifestIn } from './restore-mark.js';
 
 /** Storage key of the role that persists the cluster id. */
@@ -21,17 +23,12 @@ export const encodeIdentityRecord = (bootstrapSet: BootstrapSet, rivalAddresses?
   return rivalAddresses === undefined ? founding : concatBytes([founding, encodeField(addressesField, rivalAddresses)]);
 };
 
-const lastRecordIn = ({ roles }: Pick<Recovered, 'roles'>): Uint8Array | undefined => {
-  const recovered = roles.get(IDENTITY_KEY);
-  return [...(recovered?.checkpoint ?? []), ...(recovered?.records ?? [])].at(-1);
-};
-
 /**
  * Returns the persisted set of nodes that had met when the cluster got its id, or undefined if the data predates cluster ids. Throws
  * `MalformedError`.
  */
 export const storedBootstrapSet = (recovered: Pick<Recovered, 'roles'>): BootstrapSet | undefined => {
-  const last = lastRecordIn(recovered);
+  const last = lastRecordOf(recovered.roles.get(IDENTITY_KEY));
   return last && decodeField(bootstrapSetField, last);
 };
 
@@ -53,7 +50,7 @@ export const restoredGenerations = (recovered: Pick<Recovered, 'roles'>): Readon
 
 /** Returns the addresses of the rival cluster that has stopped this node, or undefined if none has. Throws `MalformedError`. */
 export const storedRivalAddresses = (recovered: Pick<Recovered, 'roles'>): readonly string[] | undefined => {
-  const last = lastRecordIn(recovered);
+  const last = lastRecordOf(recovered.roles.get(IDENTITY_KEY));
   if (last === undefined) return undefined;
   const reader = new ByteReader(last);
   bootstrapSetField.read(reader);

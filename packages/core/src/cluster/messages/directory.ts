@@ -112,15 +112,6 @@ export interface MembershipUpdate extends GroupMembers {
   readonly kind: 'membershipUpdate';
 }
 
-export interface GossipTimer {
-  readonly kind: 'gossipTimer';
-}
-
-/** Local: the changed memberships have been sent, and the gossip of all memberships is due. */
-export interface FullGossipTimer {
-  readonly kind: 'fullGossipTimer';
-}
-
 /** Local: reports whether the transport can reach a node at its current address. */
 export interface PeerReachabilityUpdate {
   readonly kind: 'reachabilityUpdate';
@@ -149,19 +140,19 @@ export type DirectoryMessage =
   | MembershipUpdate
   | PeerReachabilityUpdate
   | AddressProbeResult
-  | GossipTimer
-  | FullGossipTimer
+  | { readonly kind: 'gossipTimer' }
+  /** The changed memberships have been sent, and the gossip of all memberships is due. */
+  | { readonly kind: 'fullGossipTimer' }
   | CheckpointDurable;
 
-const news = {
+export const gossipFields = {
   places: list(structure<PeerAddress>({ node: ascii, at: text, moves: index }), 13),
   groups: list(structure<GroupMembers>({ group: ascii, membership: membershipField }), 5),
 };
 
 export const founders = list(structure<Founder>({ node: ascii, roles: list(ascii, 1) }), 5);
-export const gossipFields = news;
 
-export const gossipWire = message<Gossip>('gossip', { ...news, ask: oneOf('nothing', 'answer', 'again') });
+export const gossipWire = message<Gossip>('gossip', { ...gossipFields, ask: oneOf('nothing', 'answer', 'again') });
 
 const data = trailing(
   structure<DataReport>({ round: index, generation: ascii, isRestored: flag, isFounder: flag, requesterData: trailing(ascii) }),
@@ -170,7 +161,10 @@ const data = trailing(
 const wire: WireMessages<Gossip | TopologyRequest | TopologyResponse> = {
   gossip: gossipWire,
   topologyRequest: { ...message<TopologyRequest>('topologyRequest', { round: trailing(index) }), isAcceptedFromAnyCluster: true },
-  topologyResponse: { ...message<TopologyResponse>('topologyResponse', { ...news, founders, data }), isAcceptedFromAnyCluster: true },
+  topologyResponse: {
+    ...message<TopologyResponse>('topologyResponse', { ...gossipFields, founders, data }),
+    isAcceptedFromAnyCluster: true,
+  },
 };
 
 /** The id of the directory's group in frames. It is a constant, so that a node that knows nothing about the cluster can send requests. */

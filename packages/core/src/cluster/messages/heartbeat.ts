@@ -28,26 +28,14 @@ export interface HeartbeatTimer {
   readonly kind: 'nodeHeartbeatTimer';
 }
 
+const nodeHeartbeat = withLater<Omit<HeartbeatMessage, 'slowSyncMs' | 'format'>, Pick<HeartbeatMessage, 'slowSyncMs' | 'format'>>(
+  message('nodeHeartbeat', { incarnation: u32, pause: u32, busy: oneOf<BusyState>('nobody', 'another node', 'this node') }),
+  { slowSyncMs: index, format: u32 },
+);
+
 /** Wire definition of the heartbeat group. */
 export const HEARTBEAT_WIRE: GroupWire = {
   name: HEARTBEAT_GROUP,
   fingerprint: 'pulses/2',
-  roles: [
-    {
-      name: FAILURE_DETECTOR,
-      kinds: [
-        [
-          'nodeHeartbeat',
-          withLater<Omit<HeartbeatMessage, 'slowSyncMs' | 'format'>, Pick<HeartbeatMessage, 'slowSyncMs' | 'format'>>(
-            message('nodeHeartbeat', {
-              incarnation: u32,
-              pause: u32,
-              busy: oneOf<BusyState>('nobody', 'another node', 'this node'),
-            }),
-            { slowSyncMs: index, format: u32 },
-          ),
-        ],
-      ],
-    },
-  ],
+  roles: [{ name: FAILURE_DETECTOR, kinds: Object.entries({ nodeHeartbeat }) }],
 };

@@ -1,4 +1,4 @@
-import { flag, message, text, withLater } from '../../encoding/field-codecs.js';
+import { flag, message, since, text, withLater } from '../../encoding/field-codecs.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 
 /**
@@ -48,20 +48,17 @@ interface MemoryPollTimer {
 
 export type MetadataMessage = MetadataRequest | MetadataResponse | RefreshMetadata | ReportMemory | MemoryPollTimer;
 
+const request = withLater<MetadataRequest, Omit<MetadataRequest, 'kind'>>(message<Pick<MetadataRequest, 'kind'>>('metadataRequest', {}), {
+  wantsAdminAddress: flag,
+  wantsFormatReadiness: flag,
+});
+const response = withLater<MetadataResponse, Omit<MetadataResponse, 'kind' | 'text'>>(
+  message<Pick<MetadataResponse, 'kind' | 'text'>>('metadataResponse', { text }),
+  { adminAddress: text, isMemoryFull: flag, isReadyToSwitchFormat: flag },
+);
+
 /** Codecs of the request and reply that fetch a node's metadata string (its `remark` option). */
 export const metadataWire: Readonly<Record<'metadataRequest' | 'metadataResponse', MessageCodec>> = {
-  metadataRequest: {
-    ...withLater<MetadataRequest, Omit<MetadataRequest, 'kind'>>(message<Pick<MetadataRequest, 'kind'>>('metadataRequest', {}), {
-      wantsAdminAddress: flag,
-      wantsFormatReadiness: flag,
-    }),
-    since: 2,
-  },
-  metadataResponse: {
-    ...withLater<MetadataResponse, Omit<MetadataResponse, 'kind' | 'text'>>(
-      message<Pick<MetadataResponse, 'kind' | 'text'>>('metadataResponse', { text }),
-      { adminAddress: text, isMemoryFull: flag, isReadyToSwitchFormat: flag },
-    ),
-    since: 2,
-  },
+  metadataRequest: since(2, request),
+  metadataResponse: since(2, response),
 };

@@ -1,8 +1,12 @@
+import type { Actor } from '../../actor/actor.js';
 import type { ActorSystem } from '../../actor/actor-system.js';
+import type { Message } from '../../actor/envelope.js';
+import { react } from '../../actor/react.js';
+import type { RoleFactory } from '../../actor/role.js';
 import { MemoryReporter } from '../../cluster/carriers/memory-reporter.js';
-import { addMissingGroupsProbe } from '../../cluster/carriers/missing-groups-probe.js';
-import { addNodeMetadata } from '../../cluster/carriers/node-metadata-exchange.js';
-import { addServiceProbe, nodesToPoll } from '../../cluster/carriers/service-probe.js';
+import { MissingGroupsProbe } from '../../cluster/carriers/missing-groups-probe.js';
+import { NodeMetadataExchange } from '../../cluster/carriers/node-metadata-exchange.js';
+import { nodesToPoll, type ProbeMessage, ServiceProbe } from '../../cluster/carriers/service-probe.js';
 import type { DirectoryContext } from '../../cluster/directory/directory.js';
 import { DirectoryTransportBridge } from '../../cluster/directory/directory-transport-bridge.js';
 import type { InitialTopology } from '../../cluster/directory/initial-topology.js';
@@ -11,13 +15,16 @@ import { KnownVoters } from '../../cluster/identity/known-voters.js';
 import { restoredGenerations, storedBootstrapSet } from '../../cluster/identity/stored-identity.js';
 import { NODES, NODES_WIRE } from '../../cluster/messages/directory.js';
 import { HEARTBEAT_WIRE } from '../../cluster/messages/heartbeat.js';
+import type { MissingGroupsMessage } from '../../cluster/messages/missing-groups.js';
 import { MISSING_GROUPS } from '../../cluster/messages/missing-groups.js';
+import type { MetadataMessage } from '../../cluster/messages/node-metadata.js';
 import { NODE_METADATA, type ReportMemory } from '../../cluster/messages/node-metadata.js';
 import { codecOf } from '../../cluster/network/frame-router.js';
 import type { ReadReplicas } from '../../cluster/peers/read-replicas.js';
+import { hash32 } from '../../encoding/hash32.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { FrameCodec } from '../../transport/frame-codec.js';
-import { isMemberOrJoining } from '../../wiring/resolved-group.js';
+import { fingerprintOf, isMemberOrJoining } from '../../wiring/resolved-group.js';
 import { ACTORS_WIRE } from '../user-actors/messages.js';
 import type { StartupContext } from './startup-context.js';
 
@@ -86,15 +93,20 @@ export const addCarriers = (
   { components: { transport, addresses, memoryReports, peers }, identity, groups }: StartupContext,
   system: ActorSystem,
 ): void => {
-  addNodeMetadata(system, addresses.of(identity.self, NODES, NODE_METADATA), identity.remark ?? '', memoryReports);
-  const probe = addresses.of(identity.self, NODES, MISSING_GROUPS);
+  const add = <In extends Message>(role: string, create: RoleFactory<In>): void =>
+    system.add(addresses.of(identity.self, NODES, role), react(create) as Actor);
+  const { remark = '' } = identity;
+  add<MetadataMessage>(NODE_METADATA, (context, effects) => new NodeMetadataExchange(context, effects, remark, memoryReports, peers));
   // An emptied member sends frames without a cluster id while it looks for its cluster.
   const isRunning = (node: string): boolean => peers.get(node).hasSentClusterId || peers.get(node).service !== undefined;
   // A response to a shared name would reach every client of that name, whatever its settings, and the traffic would grow quadratically.
   const mayPoll = (node: string): boolean => isRunning(node) && (transport.clientInstance?.usesOwnName(node) ?? true);
+  const polled = () => nodesToPoll(peers.directory, identity.topology).filter(mayPoll);
+  const hashed = groups.map((each) => ({ ...each, name: each.group.name, fingerprint: hash32(fingerprintOf(each)) }));
+  const byName = new Map(hashed.map((each) => [each.name, each]));
   const frameBytes = transport.capabilities.frameBytesBeforeSwap ?? transport.capabilities.maxFrameBytes;
   // Like peer discovery, the polls are left out on a fixed network of known nodes, such as the simulator's.
   if (!isMemberOrJoining(identity) && (transport.reach !== undefined || identity.called !== undefined))
-    addServiceProbe(system, probe, groups, frameBytes, () => nodesToPoll(peers.directory, identity.topology).filter(mayPoll), peers);
-  else addMissingGroupsProbe(system, probe, groups, frameBytes, peers);
+    add<ProbeMessage>(MISSING_GROUPS, (context, effects) => new ServiceProbe(context, effects, hashed, frameBytes, polled, peers));
+  else add<MissingGroupsMessage>(MISSING_GROUPS, (context, effects) => new MissingGroupsProbe(context, effects, byName, frameBytes, peers));
 };

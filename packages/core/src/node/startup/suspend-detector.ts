@@ -1,16 +1,12 @@
 import { type SchedulerLike, Subject } from 'rxjs';
 import type { SuspendedTime } from '../../actor/actor.js';
+import { nodeProcess } from '../../node-process.js';
 import type { WallClock } from '../../wiring/injection-tokens.js';
 
 /** Min jump of the wall clock in ms after which the uptime is read, which takes a system call. */
 const MIN_JUMP_MS = 250;
 /** Max time in ms between readings of the clocks that count as simultaneous. */
 const MAX_READING_MS = 100;
-
-interface NodeProcess {
-  readonly platform: string;
-  getBuiltinModule?(name: 'node:os'): { uptime(): number };
-}
 
 /** Counts the suspends of a machine whose monotonic clock omits them: the jumps of its wall clock that its uptime confirms. */
 export class SuspendDetector implements SuspendedTime {
@@ -33,7 +29,7 @@ export class SuspendDetector implements SuspendedTime {
 
   /** Returns a detector for this machine; undefined except on Linux, because the monotonic clocks of other systems count a suspend. */
   static ofMachine(scheduler: SchedulerLike, wallClock: WallClock): SuspendDetector | undefined {
-    const { process } = globalThis as { readonly process?: NodeProcess };
+    const process = nodeProcess();
     const os = process?.platform === 'linux' ? process.getBuiltinModule?.('node:os') : undefined;
     return os && new SuspendDetector(scheduler, wallClock, () => os.uptime() * 1000);
   }

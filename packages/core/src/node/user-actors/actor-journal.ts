@@ -1,7 +1,8 @@
 import type { RecoveredRole } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Message } from '../../actor/envelope.js';
-import { RecordHistory } from './record-history.js';
+import { concatBytes } from '../../encoding/concat-bytes.js';
+import { encodeCommands as joinChunks, decodeCommands as splitChunks } from '../../replication/log/batch-encoding.js';
 
 /** Timer message that starts a compaction, which moves a user actor's records from the node's log to a storage checkpoint. */
 export interface Compact {
@@ -12,6 +13,12 @@ export interface Compact {
 export interface Compacted {
   readonly kind: 'compacted';
 }
+
+/** The first byte of each stored entry of a user actor, which marks the entry as a record or as a checkpoint. */
+const RECORD = Uint8Array.of(0);
+const CHECKPOINT = Uint8Array.of(1);
+
+const isCheckpoint = (entry: Uint8Array | undefined): boolean => entry?.[0] === CHECKPOINT[0];
 
 const MIN_COMPACTION_DELAY_MS = 10_000;
 /**
@@ -25,7 +32,12 @@ const COMPACTION_BYTES_PER_MS = 1000;
  * journal moves the records to a storage checkpoint soon after they were written, whether or not the actor emits checkpoints itself.
  */
 export class ActorJournal {
-  readonly #history: RecordHistory;
+  /**
+   * The newest checkpoint of the actor and its records since then, each after its type byte. They stay in memory, because a storage is read
+   * only when the node starts, and an actor can restart at any time.
+   */
+  #entries: Uint8Array[] = [];
+  #bytes = 0;
   /**
    * True if the user actor has records in the node's log that are newer than its last storage checkpoint, so that another checkpoint is
    * needed.
@@ -39,12 +51,15 @@ export class ActorJournal {
     private readonly effects: Effects,
   ) {
     const records = [...recovered.records];
-    this.#history = new RecordHistory({ checkpoint: recovered.checkpoint ?? [], records });
+    for (const entries of [recovered.checkpoint ?? [], records]) for (const entry of entries) this.#add(new Uint8Array(entry));
     if (records.length > 0) this.#scheduleCompaction();
   }
 
+  /** Returns a copy of the history for a starting actor. */
   recovered(): RecoveredRole {
-    return this.#history.recovered();
+    const contents = this.#entries.map((entry) => entry.slice(1));
+    if (!isCheckpoint(this.#entries[0])) return { records: contents };
+    return { checkpoint: splitChunks(contents[0] as Uint8Array), records: contents.slice(1) };
   }
 
   /**
@@ -52,7 +67,7 @@ export class ActorJournal {
    * actor.
    */
   persist(record: Uint8Array, then: Message | undefined): void {
-    this.effects.persist(this.#history.addRecord(record), then);
+    this.effects.persist(this.#add(concatBytes([RECORD, record])), then);
     this.#scheduleCompaction();
   }
 
@@ -61,13 +76,13 @@ export class ActorJournal {
    * is durable, and the actor may emit checkpoints at any rate.
    */
   checkpoint(chunks: readonly Uint8Array[], then: Message | undefined): void {
-    this.effects.persist(this.#history.addCheckpoint(chunks), then);
+    this.effects.persist(this.#add(concatBytes([CHECKPOINT, joinChunks(chunks)])), then);
     this.#scheduleCompaction();
   }
 
   compact(): void {
     this.#dirty = false;
-    this.effects.checkpoint(this.#history.entries(), { kind: 'compacted' } satisfies Compacted);
+    this.effects.checkpoint([...this.#entries], { kind: 'compacted' } satisfies Compacted);
   }
 
   compacted(): void {
@@ -75,11 +90,21 @@ export class ActorJournal {
     if (this.#dirty) this.#scheduleCompaction();
   }
 
+  #add(entry: Uint8Array): Uint8Array {
+    if (isCheckpoint(entry)) {
+      this.#entries = [];
+      this.#bytes = 0;
+    }
+    this.#entries.push(entry);
+    this.#bytes += entry.length;
+    return entry;
+  }
+
   #scheduleCompaction(): void {
     this.#dirty = true;
     if (this.#compacting) return;
     this.#compacting = true;
-    const delay = Math.max(MIN_COMPACTION_DELAY_MS, this.#history.bytes / COMPACTION_BYTES_PER_MS);
+    const delay = Math.max(MIN_COMPACTION_DELAY_MS, this.#bytes / COMPACTION_BYTES_PER_MS);
     this.effects.startTimer('compact', delay, { kind: 'compact' } satisfies Compact);
   }
 }

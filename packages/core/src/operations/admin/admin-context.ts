@@ -1,7 +1,9 @@
 import type { SchedulerLike } from 'rxjs';
+import { filter, Observable } from 'rxjs';
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address, AddressBook } from '../../actor/address.js';
 import { ConfigurationError, RefusedError } from '../../errors.js';
+import type { BuiltInEvent, BuiltInEventName } from '../../status/events.js';
 import { unknownOptions } from '../../text/option-names.js';
 import { oneLine } from '../../text/sanitize-line.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
@@ -59,3 +61,16 @@ export const notLeadingError = (node: AdminContext, groups: readonly ResolvedGro
     `node ${node.identity.self} does not lead ${formatGroupNames(others.map(({ group }) => group.name))}: ${advice}`,
   );
 };
+
+/** Calls `request` on subscription, and emits the events named `name` with which these roles respond. */
+export const responses$ = <Name extends BuiltInEventName>(
+  { system }: AdminContext,
+  roles: readonly Address[],
+  name: Name,
+  request: () => void,
+): Observable<BuiltInEvent<Name>> =>
+  new Observable((subscriber) => {
+    const notices$ = system.notices$.pipe(filter(({ from, notice }) => roles.includes(from) && notice.event === name));
+    subscriber.add(notices$.subscribe(({ notice }) => subscriber.next(notice as BuiltInEvent<Name>)));
+    request();
+  });

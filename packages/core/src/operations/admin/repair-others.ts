@@ -1,9 +1,8 @@
-import { defer, first, map, Observable } from 'rxjs';
+import { defer, first, map, type Observable } from 'rxjs';
 import type { RepairOptions } from '../../api/admin-options.js';
 import { ConfigurationError, RefusedError, SynodError } from '../../errors.js';
-import type { BuiltInEvent } from '../../status/events.js';
 import type { RepairOthers } from '../../wiring/repair-others.js';
-import { type AdminContext, checkOptions, groupsNamed, matchingRoles } from './admin-context.js';
+import { type AdminContext, checkOptions, groupsNamed, matchingRoles, responses$ } from './admin-context.js';
 
 /** Validates the options of `node.repairOthers`, and returns the request for `repairInThread$`. */
 export const repairRequestOf = (options: RepairOptions): { readonly groups: readonly string[] } => {
@@ -23,16 +22,8 @@ export const repairInThread$ = (node: AdminContext, request: object): Observable
         'REPAIR_REFUSED',
         `node ${node.identity.self} has no replica of that group, or its protocol repairs no replicas. Choose a learner of Multi-Paxos or Fast Paxos`,
       );
-    return new Observable<BuiltInEvent<'repair ended'>>((subscriber) => {
-      subscriber.add(
-        node.system.notices$.subscribe(({ from, notice }) => {
-          const event = notice as BuiltInEvent;
-          if (from === role && event.event === 'repair ended') subscriber.next(event);
-        }),
-      );
-      const message: RepairOthers = { kind: 'repairOthers' };
-      node.system.deliverLocal({ from: role, to: role, message });
-    }).pipe(
+    const message: RepairOthers = { kind: 'repairOthers' };
+    return responses$(node, [role], 'repair ended', () => node.system.deliverLocal({ from: role, to: role, message })).pipe(
       first(),
       map(({ outcome, copied, reason = '' }) => {
         if (outcome === 'refused') throw new RefusedError('REPAIR_REFUSED', reason);

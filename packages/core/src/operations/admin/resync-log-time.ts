@@ -1,11 +1,19 @@
-import { defer, first, forkJoin, map, merge, Observable, of, timer } from 'rxjs';
+import { defer, first, forkJoin, map, merge, type Observable, of, timer } from 'rxjs';
 import type { ResyncLogTimeOptions } from '../../api/admin-options.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { RefusedError } from '../../errors.js';
-import type { BuiltInEvent } from '../../status/events.js';
 import type { ResyncLogTime } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
-import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, leads, matchingRoles, notLeadingError } from './admin-context.js';
+import {
+  type AdminContext,
+  checkOptions,
+  formatGroupNames,
+  groupsNamed,
+  leads,
+  matchingRoles,
+  notLeadingError,
+  responses$,
+} from './admin-context.js';
 
 const OPTION_NAMES: readonly string[] = ['groups', 'deadline'] satisfies readonly (keyof ResyncLogTimeOptions)[];
 
@@ -37,18 +45,12 @@ export const resyncLogTime$ = (node: AdminContext, options: ResyncLogTimeOptions
   });
 
 /** Steps one group's log time forward. Emits the size of the step in ms once the log entry that records it is committed. */
-const stepForward$ = (node: AdminContext, group: ResolvedGroup): Observable<number> =>
-  new Observable((subscriber) => {
-    const { system } = node;
-    const roles = matchingRoles(node, group, ({ keepsLogTime }) => keepsLogTime);
-    subscriber.add(
-      system.notices$.subscribe(({ from, notice }) => {
-        const event = notice as BuiltInEvent;
-        if (roles.includes(from) && event.event === 'clocks believed') subscriber.next(event.by);
-      }),
-    );
-    const message: ResyncLogTime = { kind: 'synod:resyncLogTime' };
-    for (const role of roles) system.deliver({ from: role, to: role, message });
-  });
+const stepForward$ = (node: AdminContext, group: ResolvedGroup): Observable<number> => {
+  const roles = matchingRoles(node, group, ({ keepsLogTime }) => keepsLogTime);
+  const message: ResyncLogTime = { kind: 'synod:resyncLogTime' };
+  return responses$(node, roles, 'clocks believed', () => {
+    for (const role of roles) node.system.deliver({ from: role, to: role, message });
+  }).pipe(map(({ by }) => by));
+};
 
 const namesOf = (groups: readonly ResolvedGroup[]): readonly string[] => groups.map(({ group }) => group.name);

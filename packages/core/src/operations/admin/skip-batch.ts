@@ -1,11 +1,9 @@
-import { defer, first, map, Observable, throwError, timeout } from 'rxjs';
-import type { Address } from '../../actor/address.js';
+import { defer, first, map, type Observable, throwError, timeout } from 'rxjs';
 import type { SkipOptions } from '../../api/admin-options.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { ConfigurationError, RefusedError, SynodError } from '../../errors.js';
-import type { BuiltInEvent } from '../../status/events.js';
 import type { SkipBatch } from '../../wiring/quarantined-batch.js';
-import { type AdminContext, checkOptions, groupsNamed, matchingRoles } from './admin-context.js';
+import { type AdminContext, checkOptions, groupsNamed, matchingRoles, responses$ } from './admin-context.js';
 
 /** `SkipOptions` in the form that is sent to worker threads. */
 interface SkipRequest extends Omit<SkipOptions, 'group'> {
@@ -41,8 +39,9 @@ export const skipInThread$ = (node: AdminContext, request: object): Observable<R
         `node ${node.identity.self} has no quarantined slot in that group. Call this on a node that has one`,
       );
     const timeoutMessage = `the log has not recorded the skip of slot ${slot} within ${timeoutMs} ms. The node keeps trying, and needs a majority of the voting nodes; its status shows when the quarantine has ended`;
-    return outcomeOf$(node, role, { kind: 'skipBatch', slot, commands, force }).pipe(
-      first(),
+    const message: SkipBatch = { kind: 'skipBatch', slot, commands, force };
+    return responses$(node, [role], 'skip ended', () => node.system.deliverLocal({ from: role, to: role, message })).pipe(
+      first((event) => event.slot === slot),
       timeout({
         first: timeoutMs,
         scheduler: node.scheduler,
@@ -57,15 +56,4 @@ export const skipInThread$ = (node: AdminContext, request: object): Observable<R
         return new Map([[role.group, slot]]);
       }),
     );
-  });
-
-const outcomeOf$ = ({ system }: AdminContext, role: Address, message: SkipBatch): Observable<BuiltInEvent<'skip ended'>> =>
-  new Observable((subscriber) => {
-    subscriber.add(
-      system.notices$.subscribe(({ from, notice }) => {
-        const event = notice as BuiltInEvent;
-        if (from === role && event.event === 'skip ended' && event.slot === message.slot) subscriber.next(event);
-      }),
-    );
-    system.deliverLocal({ from: role, to: role, message });
   });

@@ -43,10 +43,7 @@ export const readData = async (copy: DataCopy, ...parts: readonly Part[]): Promi
   // Use a one-node topology: only one node's votes are read, so the cluster's real nodes and quorums do not matter.
   const identityOf = ({ cluster, node }: PersistedData) => ({ self: node, cluster, topology: colocated([node]) });
   const scope = new ContainerScope(parentAmong(parts));
-  const recovered = await recoverFromCopies(scope, [copy], parts, { purpose: 'read', identityOf }).catch(async (error) => {
-    await scope.abort();
-    throw error;
-  });
+  const recovered = await recoverFromCopies(scope, [copy], parts, { purpose: 'read', identityOf }).catch(scope.abortWith);
   const salvagedOf = (part: GroupLike<unknown>) => {
     const { name } = groupOf(part);
     const salvaged = recovered.groups.get(name)?.salvaged;

@@ -158,6 +158,10 @@ const restore = async (
   const { self, name, cluster, otherNodes = {}, onProgress = () => {}, confirm = confirmIfComplete, checkMembers } = options;
   checkOtherNodes(Object.keys(otherNodes), self, cluster);
   const identity = { self, cluster: name, topology: cluster };
+  const refuseTarget = (error: unknown): never => {
+    options.onTargetRefused?.();
+    throw error;
+  };
   let addresses: ReadonlyMap<string, string> = new Map();
   const identityOf = (first: PersistedData, label: string) => {
     if (first.cluster === name) throw sameNameError(name, label);
@@ -165,12 +169,7 @@ const restore = async (
     return withStoredTopology(identity, stored ?? first);
   };
   const checkTargets = async (mayAssign: boolean): Promise<void> => {
-    try {
-      for (const target of targets) await target.check(targets[0]?.isRetry === true, mayAssign);
-    } catch (error) {
-      options.onTargetRefused?.();
-      throw error;
-    }
+    for (const target of targets) await target.check(targets[0]?.isRetry === true, mayAssign).catch(refuseTarget);
   };
   const { groups, ...origin } = await recoverFromCopies(scope, copies, parts, {
     purpose: 'restore',
@@ -180,7 +179,8 @@ const restore = async (
       for (const [node, part] of [[self, storagePart] as const, ...Object.entries(otherNodes)])
         targets.push(new RestoreTarget(node, name, await storageOf(new ContainerScope(scope), part)));
       await checkTargets(false);
-      await checkPeers(options);
+      const obstacle = options.transport && (await refuseRunningCluster(options, options.transport).catch(refuseTarget));
+      if (obstacle !== undefined) options.onPeersNotAsked?.(obstacle);
       return (members) => targetAmong(targets, nodesWithRole(cluster, members, 'learner'))?.staging.create();
     },
     beforeOwnFilesChange: () => checkTargets(true),
@@ -210,16 +210,6 @@ const confirmIfComplete = (_: RestoreResult, mayLackWrites: boolean): true => {
     'NOT_CONFIRMED',
     'the copies may lack acknowledged writes. Add the directories of other nodes. Only if none is left, accept the loss with the option "confirm", which gets the report. Nothing was written',
   );
-};
-
-const checkPeers = async (options: RestoreOptions): Promise<void> => {
-  try {
-    const obstacle = options.transport && (await refuseRunningCluster(options, options.transport));
-    if (obstacle !== undefined) options.onPeersNotAsked?.(obstacle);
-  } catch (error) {
-    options.onTargetRefused?.();
-    throw error;
-  }
 };
 
 const memberAddressesIn = ({ roles }: StoredDirectory): ReadonlyMap<string, string> => {

@@ -1,6 +1,7 @@
-import { bootstrapSetField, decodeField, formatClusterIds } from '../../cluster/identity/founding-nodes.js';
+import { bootstrapSetField, formatClusterIds } from '../../cluster/identity/founding-nodes.js';
 import { BackupReader } from '../../encoding/backup-reader.js';
 import type { BackupMetadata } from '../../encoding/backup-writer.js';
+import { decodeField } from '../../encoding/field-bytes.js';
 
 /** One chunk of a group's snapshot in a backup. */
 export interface BackupChunk {

@@ -1,6 +1,7 @@
 import { GroupRefusedError } from '../../cluster/catalog/change-status.js';
-import { type BootstrapSet, bootstrapSetField, encodeField } from '../../cluster/identity/founding-nodes.js';
+import { type BootstrapSet, bootstrapSetField } from '../../cluster/identity/founding-nodes.js';
 import { type BackupMetadata, BackupWriter } from '../../encoding/backup-writer.js';
+import { encodeField } from '../../encoding/field-bytes.js';
 import { ConfigurationError, RefusedError } from '../../errors.js';
 import type { GivesState } from '../../storage/snapshot-stream-interface.js';
 import type { Protocol } from '../../wiring/protocol.js';

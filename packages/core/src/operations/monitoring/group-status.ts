@@ -104,7 +104,10 @@ export const briefStatusOf = (
   return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs) };
 };
 
-export const gaugesOf = (resolved: ResolvedGroup, { identity, addresses, system }: GroupStatusInputs): ObservedRoles => {
+export const gaugesOf = (
+  resolved: ResolvedGroup,
+  { identity, addresses, system }: Pick<GroupStatusInputs, 'identity' | 'addresses' | 'system'>,
+): ObservedRoles => {
   const gauges: Record<string, ObservedGauges> = {};
   for (const { name } of rolesOn(identity, resolved))
     gauges[name] = system?.gauges(addresses.of(identity.self, resolved.group.name, name)) ?? {};

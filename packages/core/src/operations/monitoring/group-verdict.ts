@@ -7,17 +7,7 @@ import type { GroupStatusInputs } from './group-status-inputs.js';
 /** Collects this node's evidence about a group, and returns the verdict. `roles` are the group's roles on this node. */
 export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], brief: BriefStatus, inputs: GroupStatusInputs): Verdict => {
   const { group, protocol, topology } = resolved;
-  const {
-    obstacle,
-    obstacleDiagnosis,
-    members = topology.nodes,
-    mayLead,
-    unexecutedSlot,
-    quarantined,
-    health,
-    stallReason,
-    fullDisks,
-  } = brief;
+  const { obstacle, obstacleDiagnosis, members = topology.nodes, mayLead, unexecutedSlot } = brief;
   const isMember = members.includes(inputs.identity.self);
   const replicaRole = protocol.roles.find(({ savesState }) => savesState)?.name;
   const hasReplica = isMember && replicaRole !== undefined && roles.includes(replicaRole);
@@ -26,21 +16,15 @@ export const verdictOf = (resolved: ResolvedGroup, roles: readonly string[], bri
   // A group without a log has no leader, and sends no heartbeats. Its proposers can judge only by the node's connections.
   const isProposer = protocol.follows !== undefined && isMember && roles.includes('proposer');
   return nodeVerdict({
+    ...brief,
     state: inputs.state,
     blockedThread: obstacleDiagnosis?.code === 'THREAD_BLOCKED' ? obstacle : undefined,
     noQuorum: obstacle ?? (isProposer ? missingQuorum(resolved, playing('acceptor'), inputs) : undefined),
     watchesQuorum: mayLead ?? (protocol.follows === undefined ? roles.includes('acceptor') : isProposer),
     hasReplica,
     unreachableReplicas: replicas.length > 0 && !replicas.some((node) => responds(node, inputs)) ? replicas : undefined,
-    quarantined,
-    health,
-    stallReason,
     stalledAt: hasReplica ? inputs.ifStalled('unexecuted', group.name, unexecutedSlot) : undefined,
     unchosenAt: inputs.ifStalled('unchosen', group.name, brief.unchosenSlot),
-    fullDisks,
-    isLogFull: brief.isLogFull,
-    witnessShortage: brief.witnessShortage,
-    isSplit: brief.isSplit,
     isMemoryFull: hasReplica || (replicaRole !== undefined && roles.includes(protocol.entry)) ? inputs.isMemoryFull() : undefined,
   });
 };

@@ -1,5 +1,6 @@
-import { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
+import { ByteReader } from '../../encoding/byte-reader-writer.js';
 import { extendDigest } from '../../encoding/digest.js';
+import { encodeField } from '../../encoding/field-bytes.js';
 import { index, list, structure, u32 } from '../../encoding/field-codecs.js';
 
 /** A replica's write checksum after it has executed all slots below `next`. */
@@ -100,9 +101,7 @@ export class ChecksumChain implements ChainState {
   /** Returns undefined if the chain has never been extended. */
   encode(): Uint8Array | undefined {
     if (this.head.next === 0 && this.round === 0) return undefined;
-    const writer = new ByteWriter(chainField.size(this));
-    chainField.write(this, writer);
-    return writer.bytes;
+    return encodeField(chainField, this);
   }
 
   restore({ round, membersEnd, head, confirmed, unconfirmed }: ChainState): void {

@@ -55,18 +55,6 @@ export class DigestSeries<Digest> {
     return Number.POSITIVE_INFINITY;
   }
 
-  /** Returns the last position from `from` on at which both series have the same digest, or else 0. */
-  lastAgreement(other: DigestSeries<Digest>, from: number): number {
-    const [ours, theirs] = [this.#positions, other.#positions];
-    for (let i = ours.length - 1, j = theirs.length - 1; i >= 0 && j >= 0 && (ours[i] as number) >= from; ) {
-      const gap = (ours[i] as number) - (theirs[j] as number);
-      if (gap === 0 && this.#digests[i] === other.#digests[j]) return ours[i] as number;
-      if (gap >= 0) i--;
-      if (gap <= 0) j--;
-    }
-    return 0;
-  }
-
   dropFrom(position: number): void {
     this.#remove(this.#countBelow(position), this.#positions.length);
   }

@@ -1,4 +1,6 @@
 import { describeValue, MAX_DESCRIBED_VALUES, nameIn, shortened } from '../describe-value.js';
+import { isObject } from '../values/owned-object.js';
+import { kindOf } from '../values/plain-data.js';
 import { childrenOf, hasKeys, type PathStep, stepToKey } from '../values/property-paths.js';
 
 /** The first difference between two values: its path, and a human-readable description of each value there. */
@@ -127,10 +129,6 @@ const itemsOf = (value: object): ReadonlyMap<unknown, Part> => {
 };
 
 const bytesOf = ({ buffer, byteOffset, byteLength }: DataView): Uint8Array => new Uint8Array(buffer, byteOffset, byteLength);
-
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
-
-const kindOf = (value: object): string => Object.prototype.toString.call(value);
 
 const differenceAt = (path: string, one: unknown, other: unknown): Difference => ({
   path,

@@ -1,4 +1,5 @@
-import { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
+import { ByteReader } from '../../encoding/byte-reader-writer.js';
+import { encodeField } from '../../encoding/field-bytes.js';
 import { blob, flag, index, list, orNone, structure, u32 } from '../../encoding/field-codecs.js';
 import type { MachineCall } from '../machine-call.js';
 
@@ -35,9 +36,7 @@ export const encodeCalls = (calls: readonly MachineCall[]): Uint8Array => {
       isExact: rules === 'exact',
     }),
   );
-  const writer = new ByteWriter(field.size(written));
-  field.write(written, writer);
-  return writer.bytes;
+  return encodeField(field, written);
 };
 
 /** Decodes the output of `encodeCalls`. Throws `MalformedError`. */

@@ -42,7 +42,6 @@ export class NormalizedEntries<Value> extends Entries<Value> {
     return value;
   }
 
-  /** Stores a value and returns it, so that a command can use it as its result. */
   /** Returns a value that the caller will not change. */
   peek(key: string): Value | undefined {
     return this.#map.get(key);

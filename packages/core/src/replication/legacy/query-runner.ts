@@ -1,3 +1,4 @@
+import { processEnvironment } from '../../node-process.js';
 import type { WarnOnce } from '../values/managed-state.js';
 import { deepCopy } from './deep-copy.js';
 import { ReadonlyProxy } from './readonly-proxy.js';
@@ -70,7 +71,4 @@ export interface StateViews<State> {
 }
 
 /** True under the values of `NODE_ENV` that test runners and development servers set. */
-const isDevelopment = (): boolean => {
-  const { process } = globalThis as { readonly process?: { readonly env?: Readonly<Record<string, string | undefined>> } };
-  return ['development', 'test'].includes(process?.env?.NODE_ENV ?? '');
-};
+const isDevelopment = (): boolean => ['development', 'test'].includes(processEnvironment().NODE_ENV ?? '');

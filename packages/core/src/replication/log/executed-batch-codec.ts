@@ -1,4 +1,5 @@
-import { ByteReader, ByteWriter, sameBytes } from '../../encoding/byte-reader-writer.js';
+import { sameBytes } from '../../encoding/byte-reader-writer.js';
+import { decodeExactly, encodeField } from '../../encoding/field-bytes.js';
 import { blob, type Field, index, list, structure } from '../../encoding/field-codecs.js';
 import { encodeSeparateResults } from './batch-encoding.js';
 
@@ -7,19 +8,10 @@ const time: Field<number> = { size: () => 8, write: (value, writer) => writer.f6
 const batches = list(structure<ExecutedBatch>({ slot: index, time, commands: blob, results: blob }), 24);
 
 /** Serializes a list of executed batches. */
-export const encodeBatches = (executed: readonly ExecutedBatch[]): Uint8Array => {
-  const writer = new ByteWriter(batches.size(executed), true);
-  batches.write(executed, writer);
-  return writer.bytes;
-};
+export const encodeBatches = (executed: readonly ExecutedBatch[]): Uint8Array => encodeField(batches, executed);
 
 /** Decodes the output of `encodeBatches`. The result holds views of `bytes`. Throws `MalformedError`. */
-export const decodeBatches = (bytes: Uint8Array): readonly ExecutedBatch[] => {
-  const reader = new ByteReader(bytes);
-  const executed = batches.read(reader);
-  reader.end();
-  return executed;
-};
+export const decodeBatches = (bytes: Uint8Array): readonly ExecutedBatch[] => decodeExactly(batches, bytes);
 
 /** The results of a migration marker. Earlier releases read them as one refused command, which their change feeds skip. */
 const MIGRATION_RESULTS = encodeSeparateResults([{ ok: false, bytes: new TextEncoder().encode('\u0000migration') }]);

@@ -1,7 +1,8 @@
-import { ByteReader, ByteWriter, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
+import { ByteReader, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
 import { concatBytes } from '../../encoding/concat-bytes.js';
 import { digestBytes } from '../../encoding/digest.js';
-import { blob, type Field, list, structure, u32 } from '../../encoding/field-codecs.js';
+import { encodeField } from '../../encoding/field-bytes.js';
+import { blob, list, structure, u32 } from '../../encoding/field-codecs.js';
 import { type Entry, EntryType } from './entry.js';
 
 /*
@@ -46,19 +47,13 @@ const NO_PART = new Uint8Array(4);
 const partsField = list(partField, 20);
 const chunksField = list(blob, sizeOfBlob(new Uint8Array(0)));
 
-const encode = <Value>(field: Field<Value>, value: Value): Uint8Array => {
-  const writer = new ByteWriter(field.size(value));
-  field.write(value, writer);
-  return writer.bytes;
-};
-
 /** Returns copies of `barrier`, which must name a version, that together record `initial`. Each holds at most `partBytes` bytes of it. */
 export const initialStateEntries = (barrier: Entry, { version, chunks }: InitialSnapshot, partBytes: number): readonly Entry[] => {
-  const all = encode(chunksField, chunks);
+  const all = encodeField(chunksField, chunks);
   const [digest, count] = [digestBytes(all) >>> 0, Math.ceil(all.length / partBytes)];
   return Array.from({ length: count }, (_, index) => {
     const bytes = all.subarray(index * partBytes, (index + 1) * partBytes);
-    return { ...barrier, payload: concatBytes([barrier.payload, encode(partField, { version, digest, index, count, bytes })]) };
+    return { ...barrier, payload: concatBytes([barrier.payload, encodeField(partField, { version, digest, index, count, bytes })]) };
   });
 };
 
@@ -69,7 +64,7 @@ export const initialPartOf = (entry: Entry): Part | undefined => contentsOf(entr
 export const withDeclaration = (barrier: Entry, declaration: Declaration): Entry => {
   const { payload } = barrier;
   const start = payload.length > BARRIER_HEADER_BYTES ? [payload] : [payload, NO_PART];
-  return { ...barrier, payload: concatBytes([...start, encode(declarationField, declaration)]) };
+  return { ...barrier, payload: concatBytes([...start, encodeField(declarationField, declaration)]) };
 };
 
 /** Returns the declaration that the entry holds, if any. Throws `MalformedError`. */
@@ -117,7 +112,7 @@ export class InitialStateAssembler {
 
   /** Encodes the parts of an incomplete state for a snapshot header. */
   encode(): Uint8Array | undefined {
-    return this.isIncomplete ? encode(partsField, [...this.#parts.values()]) : undefined;
+    return this.isIncomplete ? encodeField(partsField, [...this.#parts.values()]) : undefined;
   }
 
   /** Throws `MalformedError`. */

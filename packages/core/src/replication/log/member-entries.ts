@@ -1,6 +1,9 @@
-import { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
+import { decodeField, encodeField } from '../../encoding/field-bytes.js';
+import { index, structure } from '../../encoding/field-codecs.js';
 import { type Entry, EntryType, memberEntry } from './entry.js';
 import { decodeMembership, encodeMembership, type Membership } from './membership.js';
+
+const settledField = structure<Membership['settled']>({ era: index, floor: index });
 
 /**
  * Creates the entry that installs `membership`. It takes effect only if it is the successor of the membership recorded earlier in the log.
@@ -12,18 +15,11 @@ export const membersEntry = (time: number, firstBallot: string, membership: Memb
  * Creates the entry that completes a membership change. `era` numbers the new set of acceptors; earlier sets are no longer needed, and
  * everything that they chose is below slot `floor`.
  */
-export const settledEntry = (time: number, firstBallot: string, { era, floor }: Membership['settled']): Entry => {
-  const writer = new ByteWriter(16);
-  writer.f64(era);
-  writer.f64(floor);
-  return memberEntry(EntryType.Settled, time, firstBallot, writer.bytes);
-};
+export const settledEntry = (time: number, firstBallot: string, settled: Membership['settled']): Entry =>
+  memberEntry(EntryType.Settled, time, firstBallot, encodeField(settledField, settled));
 
 /** Decodes the entry that completes a membership change (`settledEntry`). Throws `MalformedError`. */
-export const settledIn = ({ payload }: Entry): Membership['settled'] => {
-  const reader = new ByteReader(payload);
-  return { era: reader.index(), floor: reader.index() };
-};
+export const settledIn = ({ payload }: Entry): Membership['settled'] => decodeField(settledField, payload);
 
 const INITIAL_MEMBERSHIP = { version: 0, era: 0, settled: 0 };
 

@@ -1,5 +1,6 @@
-import { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
-import { type Field, index, list, structure, u32 } from '../../encoding/field-codecs.js';
+import { ByteReader } from '../../encoding/byte-reader-writer.js';
+import { decodeField, encodeField } from '../../encoding/field-bytes.js';
+import { type Field, index, list, structure, trailing, u32 } from '../../encoding/field-codecs.js';
 import { type Entry, EntryType, emptyEntry } from './entry.js';
 import type { LeaderFence } from './leader-fence.js';
 
@@ -17,9 +18,8 @@ export const skippedCommandsField: Field<SkippedCommands> = structure<SkippedCom
  * releases would ignore the payload, but never reach the entry, because they stop at the batch that threw.
  */
 export const skippedCommandsEntry = (time: number, firstBallot: string | undefined, skipped: SkippedCommands): Entry => {
-  const writer = new ByteWriter(skippedCommandsField.size(skipped));
-  skippedCommandsField.write(skipped, writer);
-  return { ...emptyEntry(EntryType.Tick, time), firstBallot, payload: writer.bytes };
+  const payload = encodeField(skippedCommandsField, skipped);
+  return { ...emptyEntry(EntryType.Tick, time), firstBallot, payload };
 };
 
 /** Returns the skipped commands that an entry records, if it is a `skippedCommandsEntry`. Throws `MalformedError`. */
@@ -63,7 +63,11 @@ export class LookAhead {
 const MAX_REMEMBERED_BATCHES = 10_000;
 
 const slotsField = list(index, 8);
-const historyField = structure<{ readonly since: number; readonly slots: readonly number[] }>({ since: index, slots: slotsField });
+const historyField = structure<{ since: number; slots: readonly number[]; upheld?: readonly number[] | undefined }>({
+  since: index,
+  slots: slotsField,
+  upheld: trailing(slotsField),
+});
 
 /** Adds a slot to a bounded set. Returns the slot that it evicts, or -1. */
 const addBounded = (slots: Set<number>, slot: number): number => {
@@ -105,12 +109,8 @@ export class SkipHistory {
   }
 
   encode(): Uint8Array {
-    const history = { since: this.#since, slots: [...this.#slots] };
-    const upheld = [...this.#upheld];
-    const writer = new ByteWriter(historyField.size(history) + (upheld.length > 0 ? slotsField.size(upheld) : 0));
-    historyField.write(history, writer);
-    if (upheld.length > 0) slotsField.write(upheld, writer);
-    return writer.bytes;
+    const upheld = this.#upheld.size > 0 ? [...this.#upheld] : undefined;
+    return encodeField(historyField, { since: this.#since, slots: [...this.#slots], upheld });
   }
 
   /**
@@ -118,9 +118,8 @@ export class SkipHistory {
    * that snapshot, if any. Throws `MalformedError`.
    */
   restore(next: number, saved: Uint8Array | undefined): void {
-    const reader = saved && new ByteReader(saved);
-    const { since, slots } = reader === undefined ? { since: next, slots: [] } : historyField.read(reader);
-    this.#upheld = new Set(reader?.remaining ? slotsField.read(reader) : []);
+    const { since, slots, upheld } = saved === undefined ? { since: next, slots: [], upheld: [] } : decodeField(historyField, saved);
+    this.#upheld = new Set(upheld);
     this.#since = since;
     this.#slots = new Set(slots);
   }

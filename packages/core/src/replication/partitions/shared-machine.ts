@@ -1,5 +1,6 @@
 import { MalformedError } from '../../encoding/byte-reader-writer.js';
 import type { Codec } from '../codec.js';
+import { restoringOf } from '../machine-forwarding.js';
 import type { IncrementalRestore, LogPosition, StateMachine, StateMachineCodecs } from '../state-machine.js';
 import { plainData } from '../values/plain-data-codec.js';
 import { managedStateOf, setManagedState } from '../values/value-machine.js';
@@ -104,7 +105,7 @@ export class SharedMachine implements StateMachine<PartitionCall, unknown, Parti
   }
 
   restoring(): IncrementalRestore {
-    const restorings = this.machines.map((machine) => machine.restoring?.() ?? buffered(machine));
+    const restorings = this.machines.map(restoringOf);
     return {
       add: (chunk) => {
         const restoring = chunk.length < INDEX_BYTES ? undefined : restorings[(chunk[0] as number) | ((chunk[1] as number) << 8)];
@@ -177,8 +178,3 @@ function* indexedChunks(snapshots: readonly Iterable<Uint8Array>[]): Generator<U
     for (const snapshot of snapshots.slice(index + 1)) snapshot[Symbol.iterator]().return?.();
   }
 }
-
-const buffered = (machine: StateMachine): IncrementalRestore => {
-  const chunks: Uint8Array[] = [];
-  return { add: (chunk) => void chunks.push(chunk), finish: () => machine.restore(chunks) };
-};

@@ -3,6 +3,8 @@
  * migration runs, and call the previous functions unless a command is running.
  */
 
+import { nodeProcess } from '../../node-process.js';
+
 /** The time and the randomness of the running command. */
 export interface CommandSources {
   readonly time: number;
@@ -92,12 +94,7 @@ const WEB_CRYPTO = [uuid(), refusing('getRandomValues')];
 const NODE_CRYPTO = [uuid(), ...['randomBytes', 'randomFill', 'randomFillSync', 'randomInt'].map(refusing)];
 const ALL = [DATE, DATE_CONSTRUCTOR, DATE_NOW, MATH_RANDOM, ...WEB_CRYPTO, ...NODE_CRYPTO];
 
-interface NodeProcess {
-  getBuiltinModule?(name: 'node:crypto'): object;
-  getBuiltinModule?(name: 'node:module'): { syncBuiltinESMExports(): void };
-}
-
-const { process } = globalThis as { readonly process?: NodeProcess };
+const process = nodeProcess();
 let nodeCrypto: object | undefined;
 let depth = 0;
 

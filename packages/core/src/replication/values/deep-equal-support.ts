@@ -1,8 +1,5 @@
+import { nodeProcess } from '../../node-process.js';
 import { replaceNamedImports } from './command-globals.js';
-
-interface NodeProcess {
-  getBuiltinModule?(name: 'node:util'): { isDeepStrictEqual(a: unknown, b: unknown, ...options: unknown[]): boolean };
-}
 
 const converters = new Set<(value: unknown) => unknown>();
 
@@ -11,7 +8,7 @@ const converters = new Set<(value: unknown) => unknown>();
  * silently find records unequal to literals, because it checks their `constructor` or their prototype.
  */
 export const convertForDeepEqual = (toOrdinary: (value: unknown) => unknown): void => {
-  const util = (globalThis as { readonly process?: NodeProcess }).process?.getBuiltinModule?.('node:util');
+  const util = nodeProcess()?.getBuiltinModule?.('node:util');
   if (util === undefined || converters.has(toOrdinary)) return;
   converters.add(toOrdinary);
   const isEqual = util.isDeepStrictEqual;

@@ -1,4 +1,5 @@
-import { ByteReader, ByteWriter, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
+import { sizeOfBlob } from '../../encoding/byte-reader-writer.js';
+import { decodeField, encodeField } from '../../encoding/field-bytes.js';
 import { blob, list } from '../../encoding/field-codecs.js';
 import { classify, Shape } from './container-contents.js';
 import { Entries } from './entries.js';
@@ -68,15 +69,13 @@ export const encodeNewFields = (initial: ProgramInitial, recorded: ReadonlySet<s
     if (!add([name])) break;
   }
   const chunks = Array.from(new SnapshotWriter({ version, fields } satisfies InitialFields).chunks(), (chunk) => new Uint8Array(chunk));
-  const writer = new ByteWriter(chunksField.size(chunks));
-  chunksField.write(chunks, writer);
-  return { bytes: writer.bytes, omitted };
+  return { bytes: encodeField(chunksField, chunks), omitted };
 };
 
 /** Returns undefined for empty or malformed bytes. A leader logs a learner's fields unread, so they must not stop the replicas. */
 export const decodeFields = (bytes: Uint8Array): InitialFields | undefined => {
   try {
-    const { version, fields } = valueIn(chunksField.read(new ByteReader(bytes))) as InitialFields;
+    const { version, fields } = valueIn(decodeField(chunksField, bytes)) as InitialFields;
     return Number.isInteger(version) && fields.every(([name]) => typeof name === 'string') ? { version, fields } : undefined;
   } catch {
     return undefined;

@@ -1,7 +1,7 @@
 import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { msgpack } from '../codec.js';
 import { detach } from './detach.js';
-import { rawOf } from './owned-object.js';
+import { isObject, rawOf } from './owned-object.js';
 
 const codec = msgpack<unknown>();
 
@@ -68,5 +68,3 @@ const looksLikeNextState = (state: unknown, command: unknown, result: unknown): 
   if (keys.length > 0) return keys.every((key) => Object.hasOwn(result, key));
   return isObject(command) && Object.values(command).some((name) => typeof name === 'string' && Object.hasOwn(result, name));
 };
-
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;

@@ -1,0 +1,59 @@
+/** The subset of Node's `process` that the core uses. It also runs in browsers, so it has no access to Node's types. */
+export interface NodeProcess {
+  readonly platform?: string;
+  readonly versions: { readonly v8?: string };
+  readonly execArgv?: readonly string[];
+  readonly env?: Readonly<Record<string, string | undefined>>;
+  emitWarning: unknown;
+  constrainedMemory?(): number | undefined;
+  getBuiltinModule<Name extends keyof Builtins>(name: Name): Builtins[Name];
+}
+
+export interface Require {
+  (name: string): unknown;
+  resolve(name: string): string;
+}
+
+/** The Node.js built-ins that are loaded at run time, because the core cannot import `node:` modules. */
+export interface Builtins {
+  'node:async_hooks': { readonly AsyncResource: new (type: string) => { runInAsyncScope<Result>(work: () => Result): Result } };
+  'node:zlib': { readonly crc32?: (bytes: Uint8Array, seed: number) => number };
+  'node:fs': {
+    mkdirSync(path: string, options: { recursive: true; mode?: number }): string | undefined;
+    mkdtempSync(prefix: string): string;
+    rmSync(path: string, options: { recursive: true; force: true }): void;
+    appendFileSync(path: string, data: Uint8Array, options: { mode: number }): void;
+    utimesSync(path: string, accessed: Date, modified: Date): void;
+    rmdirSync(path: string): void;
+    readdirSync(path: string): string[];
+    existsSync(path: string | URL): boolean;
+    renameSync(from: string, to: string): void;
+    statSync(path: string): { readonly mode: number; readonly mtimeMs: number; isDirectory(): boolean; isFile(): boolean };
+    copyFileSync(from: string, to: string, mode: number): void;
+    chmodSync(path: string, mode: number): void;
+    readonly constants: { readonly COPYFILE_FICLONE: number };
+    openSync(path: string, flags: 'r' | 'r+'): number;
+    fsyncSync(descriptor: number): void;
+    closeSync(descriptor: number): void;
+  };
+  'node:crypto': object;
+  'node:module': { createRequire(from: string | undefined): Require; syncBuiltinESMExports(): void };
+  'node:util': { isDeepStrictEqual(a: unknown, b: unknown, ...options: unknown[]): boolean };
+  'node:os': { platform(): string; tmpdir(): string; totalmem(): number; uptime(): number };
+  'node:timers/promises': { setImmediate(): Promise<void> };
+  'node:vm': {
+    runInNewContext(code: string): unknown;
+    measureMemory(options: { readonly execution: 'eager' }): Promise<unknown>;
+  };
+  'node:v8': {
+    getHeapStatistics(): { readonly heap_size_limit: number; readonly used_heap_size: number; readonly external_memory: number };
+    getHeapSpaceStatistics(): readonly { readonly space_name: string; readonly space_used_size: number }[];
+    setFlagsFromString(flags: string): void;
+    GCProfiler: new () => { start(): void; stop(): { readonly statistics: readonly { readonly gcType: string }[] } };
+  };
+}
+
+/** Returns undefined in a browser. A bundler's substitute may lack any member. */
+export const nodeProcess = (): Partial<NodeProcess> | undefined => (globalThis as { readonly process?: NodeProcess }).process;
+
+export const processEnvironment = (): NonNullable<NodeProcess['env']> => nodeProcess()?.env ?? {};
