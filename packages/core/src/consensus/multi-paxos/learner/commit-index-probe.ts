@@ -1,23 +1,7 @@
-import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
-import type { Effects } from '../../../actor/effect.js';
-import type { Replica } from '../../../replication/replica.js';
 import { Kind } from '../messages/kinds.js';
-import type { CatchUpRequest, CatchUpResponse, MultiPaxosMessage } from '../messages.js';
-import type { MembershipView } from '../shared/membership-view.js';
-import type { CatchUpClient } from './catch-up/catch-up-client.js';
-import type { ReplicaRetentionPolicy } from './replica-retention-policy.js';
-
-/** The learner's components that the probe uses. */
-interface ProbeDependencies {
-  readonly context: ActorContext;
-  readonly effects: Effects<MultiPaxosMessage>;
-  readonly membershipView: Pick<MembershipView, 'catchUpSources'>;
-  readonly replica: Pick<Replica, 'next'>;
-  readonly catchUp: Pick<CatchUpClient, 'commit' | 'learnCommit' | 'requestSoon'>;
-  readonly retention: Pick<ReplicaRetentionPolicy, 'isDormant' | 'hasDecidedLocally'>;
-  readonly batcher: { flush(): void };
-}
+import type { CatchUpRequest, CatchUpResponse } from '../messages.js';
+import type { LearnerCore } from './learner-core.js';
 
 /**
  * Asks the peers for their commit index when a learner starts, and reports the learner as catching up until it has reached the answers.
@@ -29,10 +13,7 @@ export class CommitIndexProbe {
   #target: number | undefined;
   #isTimerRunning = false;
 
-  constructor(
-    private readonly learner: ProbeDependencies,
-    private readonly retryMs: number,
-  ) {}
+  constructor(private readonly learner: LearnerCore) {}
 
   /** Human-readable reason why the learner may still be behind; undefined once it is not. */
   get status(): string | undefined {
@@ -45,7 +26,7 @@ export class CommitIndexProbe {
   /** Called when the learner starts or stops being dormant. The timer runs even without peers, since the local log may still name some. */
   start(): void {
     this.#isTimerRunning = true;
-    this.learner.effects.startTimer('commitIndexProbe', this.retryMs, { kind: Kind.commitIndexProbeTimer });
+    this.learner.effects.startTimer('commitIndexProbe', this.learner.healthContext.retryMs, { kind: Kind.commitIndexProbeTimer });
     if (this.#needsAnswer) for (const peer of this.#peers) this.#ask(peer);
   }
 

@@ -1,52 +1,13 @@
-import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
-import type { Effects } from '../../../actor/effect.js';
 import { unpinned } from '../../../encoding/unpinned.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import { impliesCapability } from '../../../replication/peer-capabilities.js';
-import type { Replica } from '../../../replication/replica.js';
 import { Kind } from '../messages/kinds.js';
-import type { CatchUpResponse, Chosen, Decided, MembershipUpdate, MultiPaxosMessage, NewLeaderCommitIndex } from '../messages.js';
-import type { MembershipView } from '../shared/membership-view.js';
+import type { CatchUpResponse, Chosen, Decided, MembershipUpdate, NewLeaderCommitIndex } from '../messages.js';
 import { ReplicaProbes } from '../shared/replica-probes.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../shared/report-intervals.js';
-import type { ApplyLoop } from './apply-loop.js';
-import type { CatchUpClient } from './catch-up/catch-up-client.js';
-import type { CatchUpServer } from './catch-up/catch-up-server.js';
 import { ExecutionBatcher } from './execution-batcher.js';
-import type { CrashGuard } from './health/crash-guard.js';
-import type { ReplicaRepair } from './health/replica-repair.js';
-import type { LearnerHooks } from './learner-hooks.js';
-import type { ProgressReporter } from './progress-reporter.js';
-import type { QueryExecutor } from './query-executor.js';
-import type { ReplayCheck } from './replay/replay-check.js';
-import type { ReplicaRetentionPolicy } from './replica-retention-policy.js';
-import type { CheckpointScheduler } from './snapshots/checkpoint-scheduler.js';
-import type { SnapshotWriter } from './snapshots/snapshot-writer.js';
-import type { InitialStateClient } from './versions/initial-state-client.js';
-import type { SwitchSnapshotTrigger } from './versions/switch-snapshot-trigger.js';
-
-/** The components that the learner drives. */
-interface LearnerDependencies {
-  readonly context: ActorContext;
-  readonly effects: Effects<MultiPaxosMessage>;
-  readonly membershipView: MembershipView;
-  readonly replica: Replica;
-  readonly applyLoop: ApplyLoop;
-  readonly catchUp: CatchUpClient;
-  readonly retention: ReplicaRetentionPolicy;
-  readonly repair: ReplicaRepair;
-  readonly guard: CrashGuard;
-  readonly snapshots: SnapshotWriter;
-  readonly reports: ProgressReporter;
-  readonly replay: ReplayCheck;
-  readonly queries: QueryExecutor;
-  readonly catchUpServer: CatchUpServer;
-  readonly checkpoints: CheckpointScheduler;
-  readonly initialState: InitialStateClient;
-  readonly switchSnapshots: SwitchSnapshotTrigger;
-  readonly hasAcceptor: boolean;
-}
+import type { LearnerCore } from './learner-core.js';
 
 /**
  * Receives chosen entries, and has the `ApplyLoop` execute them in slot order. The entries come from a leader, the
@@ -59,13 +20,10 @@ interface LearnerDependencies {
 export class EntryReceiver {
   readonly batcher: ExecutionBatcher;
 
-  constructor(
-    private readonly components: LearnerDependencies,
-    private readonly hooks: Pick<LearnerHooks, 'proceed' | 'afterExecution'>,
-  ) {
+  constructor(private readonly components: LearnerCore) {
     this.batcher = new ExecutionBatcher(components.context, components.effects, components.membershipView, components.replica, {
       execute: (first, entries) => this.#receiveChosen(first, entries, first + entries.length),
-      check: () => hooks.proceed(),
+      check: () => components.hooks.proceed(),
     });
     const { context, replica } = components;
     // A leader without a replica does not know that results wait for this one.
@@ -170,7 +128,7 @@ export class EntryReceiver {
 
   onResumeExecution(): void {
     this.components.applyLoop.resume();
-    this.hooks.proceed();
+    this.components.hooks.proceed();
   }
 
   /** Records the executed slots for a restart, and handles the queries and reports that were waiting for them. */
@@ -178,7 +136,7 @@ export class EntryReceiver {
     const { applyLoop, replay, guard, queries, reports } = this.components;
     replay.flush();
     guard.flush();
-    this.hooks.afterExecution();
+    this.components.hooks.afterExecution();
     queries.answerQueued();
     reports.reportChanges();
     applyLoop.execution.report();
@@ -201,7 +159,7 @@ export class EntryReceiver {
     const hasAll = applyLoop.take(first, entries);
     if (isAwaited && catchUp.behind === 0 && this.batcher.defersChecks(entries)) this.#publishExecuted();
     else {
-      this.hooks.proceed();
+      this.components.hooks.proceed();
       catchUp.requestSoon();
     }
     return hasAll;

@@ -33,7 +33,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
     role.installer.onSnapshotFragment(message, from);
   },
   [Kind.snapshotSizeOrGone]: (role, message, from) => role.catchUp.onSnapshotSizeOrGone(message, from),
-  [Kind.fragmentDurable]: (role, message) => role.catchUp.onFragmentDurable(message),
+  [Kind.fragmentDurable]: (role, message) => role.catchUp.fetcher.onFragmentDurable(message),
 
   // Serving peers that catch up
   [Kind.catchUpRequest]: (role, message, from) => {
@@ -63,9 +63,9 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
 
   // Restarts, batches that throw, and repairs
   [Kind.logRecovered]: (role, message) => role.replicaRecovery.onLogRecovered(message),
-  [Kind.throwReport]: (role, message, from) => role.throwPoll.onThrowReport(message, from),
-  [Kind.peerExecutedBatch]: (role, message, from) => role.throwPoll.onPeerExecutedBatch(message, from),
-  [Kind.throwReportTimer]: (role) => role.throwPoll.onThrowReportTimer(),
+  [Kind.throwReport]: (role, message, from) => role.applyLoop.throws.onThrowReport(message, from),
+  [Kind.peerExecutedBatch]: (role, message, from) => role.applyLoop.throws.onPeerExecutedBatch(message, from),
+  [Kind.throwReportTimer]: (role) => role.applyLoop.throws.onThrowReportTimer(),
   [Kind.repairRetryTimer]: (role) => role.replicaRecovery.onRepairRetryTimer(),
   [Kind.saveStepTimer]: (role) => role.saver.onSaveStepTimer(),
   [Kind.saveRetryTimer]: (role) => role.saver.onSaveRetryTimer(),

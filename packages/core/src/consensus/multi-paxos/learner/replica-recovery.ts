@@ -1,44 +1,12 @@
 import type { LogRecovered } from '../messages.js';
-import type { ApplyLoop } from './apply-loop.js';
-import type { CatchUpClient } from './catch-up/catch-up-client.js';
-import type { CatchUpServer } from './catch-up/catch-up-server.js';
-import type { CrashGuard } from './health/crash-guard.js';
-import type { HealthContext } from './health/health-context.js';
-import type { HealthRecord } from './health/health-record.js';
-import type { HealthSupervisor } from './health/health-supervisor.js';
-import type { ReplicaRepair } from './health/replica-repair.js';
-import type { StateSaver } from './health/state-saver.js';
-import type { ProgressReporter } from './progress-reporter.js';
-import type { CheckpointScheduler } from './snapshots/checkpoint-scheduler.js';
-import type { VersionAnnouncer } from './versions/version-announcer.js';
-
-/** The learner's components that recovery uses. */
-interface RecoveryDependencies {
-  readonly applyLoop: ApplyLoop;
-  readonly catchUp: CatchUpClient;
-  readonly catchUpServer: CatchUpServer;
-  readonly checkpoints: CheckpointScheduler;
-  readonly confirmer: { onLogRecovered(end: number): void };
-  readonly guard: CrashGuard;
-  readonly record: HealthRecord;
-  readonly repair: ReplicaRepair;
-  readonly reports: ProgressReporter;
-  readonly saver: StateSaver;
-  readonly healthContext: HealthContext;
-  readonly snapshots: { readonly next: number };
-  readonly supervisor: HealthSupervisor;
-  readonly versionAnnouncer: VersionAnnouncer;
-}
+import type { LearnerCore } from './learner-core.js';
 
 /** Handles the events by which a restarted or stalled replica resumes: the recovered log, its repair, and its health record. */
 export class ReplicaRecovery {
   /** False while the learner recovers. A repair that it resumes then keeps the snapshot fragments on disk. */
   #hasStarted = false;
 
-  constructor(
-    private readonly learner: RecoveryDependencies,
-    private readonly host: { proceed(): void },
-  ) {}
+  constructor(private readonly learner: LearnerCore) {}
 
   /** Continues a repair that a restart has interrupted. */
   start(): void {
@@ -94,6 +62,6 @@ export class ReplicaRecovery {
     record.onDurable();
     const mayProceed = guard.onRecordDurable();
     supervisor.stopIfFailed();
-    if (mayProceed) this.host.proceed();
+    if (mayProceed) this.learner.hooks.proceed();
   }
 }

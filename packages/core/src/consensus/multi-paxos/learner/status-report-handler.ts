@@ -1,47 +1,15 @@
-import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
-import type { Effects } from '../../../actor/effect.js';
-import type { Replica } from '../../../replication/replica.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { Kind } from '../messages/kinds.js';
-import type { LearnerStateRequest, MultiPaxosMessage, ProgressReportRequest } from '../messages.js';
-import type { MembershipView } from '../shared/membership-view.js';
-import type { CatchUpClient } from './catch-up/catch-up-client.js';
-import type { CatchUpServer } from './catch-up/catch-up-server.js';
-import type { ExecutionBatcher } from './execution-batcher.js';
-import type { HealthContext } from './health/health-context.js';
-import type { ProgressReporter } from './progress-reporter.js';
-import type { ReplayCheck } from './replay/replay-check.js';
-import type { ReplicaRetentionPolicy } from './replica-retention-policy.js';
-import type { CheckpointScheduler } from './snapshots/checkpoint-scheduler.js';
-import type { SnapshotWriter } from './snapshots/snapshot-writer.js';
+import type { LearnerStateRequest, ProgressReportRequest } from '../messages.js';
+import type { LearnerCore } from './learner-core.js';
 
 /** Interval in ms at which a dormant learner releases the snapshots that it served before. */
 const DORMANT_CLEANUP_INTERVAL_MS = 60_000;
 
-/** The learner's components that the reports and the periodic checks use. */
-interface StatusReportDependencies {
-  readonly context: ActorContext;
-  readonly effects: Effects<MultiPaxosMessage>;
-  readonly healthContext: HealthContext;
-  readonly membershipView: MembershipView;
-  readonly replica: Replica;
-  readonly batcher: ExecutionBatcher;
-  readonly catchUp: CatchUpClient;
-  readonly retention: ReplicaRetentionPolicy;
-  readonly catchUpServer: CatchUpServer;
-  readonly replay: ReplayCheck;
-  readonly reports: ProgressReporter;
-  readonly snapshots: SnapshotWriter;
-  readonly checkpoints: CheckpointScheduler;
-  readonly admission: { poll(): void };
-  readonly hasAcceptor: boolean;
-  announceVersion(): void;
-}
-
 /** Reports a learner's progress, state and version at startup, periodically and on request. Its timer also runs the periodic checks. */
 export class StatusReportHandler {
-  constructor(private readonly learner: StatusReportDependencies) {}
+  constructor(private readonly learner: LearnerCore) {}
 
   /** Reports the recovered state to the other roles, and starts the periodic work. */
   start(): void {

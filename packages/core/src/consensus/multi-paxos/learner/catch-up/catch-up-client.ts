@@ -5,14 +5,14 @@ import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import type { Replica, ReplicaRestoring } from '../../../../replication/replica.js';
 import { emitEvent } from '../../../../status/events.js';
 import { Kind } from '../../messages/kinds.js';
-import type { FragmentDurable, MultiPaxosMessage, SnapshotFragment, SnapshotSizeOrGone } from '../../messages.js';
+import type { MultiPaxosMessage, SnapshotFragment, SnapshotSizeOrGone } from '../../messages.js';
 import { LossDetector, transferAllowanceMs } from '../../shared/loss-detector.js';
 import type { MembershipView } from '../../shared/membership-view.js';
 import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 import { withoutDownNodes } from '../../shared/peer-liveness.js';
 import { EtaEstimator } from './eta-estimator.js';
 import { LagDetector } from './lag-detector.js';
-import { type FetchedState, SnapshotFetcher } from './snapshot-fetcher.js';
+import { SnapshotFetcher } from './snapshot-fetcher.js';
 import { MAX_SHARED_LINK_FACTOR } from './snapshot-transfer.js';
 
 /** The number of retry intervals for which a learner that prefers entries keeps asking for entries after a snapshot offer. */
@@ -63,7 +63,7 @@ export class CatchUpClient {
   /** The commit index that came with the leader's last entries, and their arrival time. A voter tracks them only in a catch-up. */
   #leaderStream = { commit: 0, at: Number.NEGATIVE_INFINITY };
   readonly #lossDetector = new LossDetector();
-  readonly #snapshotFetcher: SnapshotFetcher;
+  readonly fetcher: SnapshotFetcher;
   readonly #lagDetector = new LagDetector();
   readonly #etaEstimator = new EtaEstimator();
 
@@ -84,7 +84,7 @@ export class CatchUpClient {
     retained?: Iterable<Uint8Array>,
     private readonly retention: { readonly isDormant: boolean } = { isDormant: false },
   ) {
-    this.#snapshotFetcher = new SnapshotFetcher(context, effects, replica, retryMs, snapshotBytes, (ms) => this.#armTimer(ms), retained);
+    this.fetcher = new SnapshotFetcher(context, effects, replica, retryMs, snapshotBytes, (ms) => this.#armTimer(ms), retained);
     this.#commit = replica.next;
     this.#nextAtLastCheck = replica.next;
   }
@@ -134,13 +134,9 @@ export class CatchUpClient {
     return Math.max(0, this.commit - this.replica.next);
   }
 
-  get hasFragmentsOnDisk(): boolean {
-    return this.#snapshotFetcher.hasFragmentsOnDisk;
-  }
-
   /** Total number of snapshot fragments received, across all transfers. */
   get fetchedFragments(): number {
-    return this.#snapshotFetcher.fetched;
+    return this.fetcher.fetched;
   }
 
   /** A count that grows with each snapshot fragment, when large responses begin, and while the bandwidth limits them. */
@@ -156,7 +152,7 @@ export class CatchUpClient {
   /** Human-readable description of what this learner must still fetch to catch up; undefined if it is keeping up. */
   get status(): string | undefined {
     this.#updateLag();
-    if (this.#snapshotFetcher.isActive) return this.#snapshotFetcher.status;
+    if (this.fetcher.isActive) return this.fetcher.status;
     if (this.#lostStateMessage !== undefined && this.replica.next === 0)
       return `${this.#lostStateMessage}, and no other node has offered the state yet. If none has it, put it back and restart that node, or restore a backup`;
     if (!this.#lagDetector.isBehind(this.context.now())) return undefined;
@@ -174,7 +170,7 @@ export class CatchUpClient {
   #updateLag(): void {
     const now = this.context.now();
     this.#lagDetector.update(this.#commit, this.replica.next, now);
-    if (this.#lagDetector.isLagging && !this.#snapshotFetcher.isActive) this.#etaEstimator.sample(this.behind, now);
+    if (this.#lagDetector.isLagging && !this.fetcher.isActive) this.#etaEstimator.sample(this.behind, now);
     else this.#etaEstimator.reset();
   }
 
@@ -204,7 +200,7 @@ export class CatchUpClient {
 
   /** True if the missing slots may still be on a slow link, so that a request would only queue a copy behind them. */
   get isInTransit(): boolean {
-    return this.#snapshotFetcher.isReceiving || this.#isResponseInTransit || this.#areEntriesInTransit;
+    return this.fetcher.isReceiving || this.#isResponseInTransit || this.#areEntriesInTransit;
   }
 
   get #isResponseInTransit(): boolean {
@@ -249,16 +245,14 @@ export class CatchUpClient {
   continueFromDonor(address: Address): void {
     this.#donor = { address, advancedAt: this.context.now(), overflowSlot: 0 };
     // No response has shown its size yet. After a large copy, the donor is likely to have a full one.
-    this.#responseBytes = Math.min(this.#snapshotFetcher.completed.bytes, MESSAGE_CHUNK_BYTES);
+    this.#responseBytes = Math.min(this.fetcher.completed.bytes, MESSAGE_CHUNK_BYTES);
     this.continueFrom(address);
   }
 
   /** The donor of the installed snapshot, unless it has timed out. */
   get #activeDonor(): Donor | undefined {
     const donor = this.#donor;
-    return donor !== undefined && this.context.now() - donor.advancedAt < this.#snapshotFetcher.completed.donorTimeoutMs
-      ? donor
-      : undefined;
+    return donor !== undefined && this.context.now() - donor.advancedAt < this.fetcher.completed.donorTimeoutMs ? donor : undefined;
   }
 
   /** Records that the leader's entries from slot `first` on did not all fit in the buffer. */
@@ -271,7 +265,7 @@ export class CatchUpClient {
 
   /** True while a donor sends this learner its state, or the entries after it with no room left for the leader's. */
   get isCopying(): boolean {
-    return this.#snapshotFetcher.isReceiving || this.replica.next < (this.#activeDonor?.overflowSlot ?? 0);
+    return this.fetcher.isReceiving || this.replica.next < (this.#activeDonor?.overflowSlot ?? 0);
   }
 
   /** Sends the next progress report now if `isCopying` has changed, so that the leader pauses or resumes its entries. */
@@ -327,7 +321,7 @@ export class CatchUpClient {
   onTimer(): void {
     this.#isTimerRunning = false;
     // Retry an active snapshot transfer. If its sender has stopped responding, abandon it and try another peer.
-    if (this.#snapshotFetcher.isActive && this.#snapshotFetcher.retryOrAbandon()) return;
+    if (this.fetcher.isActive && this.fetcher.retryOrAbandon()) return;
     this.#reportCopying();
     if (this.behind === 0) {
       this.#responseBytes = this.#duplicates = 0;
@@ -365,7 +359,7 @@ export class CatchUpClient {
       return this.requestSoon();
     }
     this.#request = undefined;
-    if (next <= this.replica.next || this.#snapshotFetcher.isActive) return;
+    if (next <= this.replica.next || this.fetcher.isActive) return;
     if (this.#source !== undefined && this.#source.node !== node) return;
     if (this.#source === undefined && this.replica.next > this.#nextAtLastCheck) return this.requestSoon();
     if (!this.#delaysOffer(prefersEntries) && mayReplaceState()) return this.fetchSnapshotFrom(node, next);
@@ -385,31 +379,26 @@ export class CatchUpClient {
   fetchSnapshotFrom(node: string, next: number): void {
     emitEvent(this.effects, { event: 'snapshot transfer', from: node, next });
     this.#donor = undefined;
-    this.#snapshotFetcher.begin(node);
+    this.fetcher.begin(node);
   }
 
   get isFetching(): boolean {
-    return this.#snapshotFetcher.isActive;
+    return this.fetcher.isActive;
   }
 
   /** Abandons the snapshot that this learner is fetching, if any, and deletes the fragments received so far. */
   abandonSnapshot(): void {
-    this.#snapshotFetcher.discardTransfer();
+    this.fetcher.discardTransfer();
     this.#reportCopying();
   }
 
-  /** Resumes the snapshot transfer that an earlier incarnation started. Returns the state if all its fragments are already on disk. */
-  resumeSnapshot(): FetchedState | undefined {
-    return this.#snapshotFetcher.resume();
-  }
-
   sizeAtStart(fragment: SnapshotFragment, { node }: Address): number | undefined {
-    return this.#snapshotFetcher.sizeAtStart(fragment, node);
+    return this.fetcher.sizeAtStart(fragment, node);
   }
 
   /** Handles a snapshot fragment. Returns the restored state if the fragment was the last one. */
   onFragment(fragment: SnapshotFragment, { node }: Address): ReplicaRestoring | undefined {
-    const state = this.#snapshotFetcher.onFragment(fragment, node);
+    const state = this.fetcher.onFragment(fragment, node);
     if (state === undefined) return undefined;
     this.#isTimerRunning = false;
     this.effects.stopTimer('catchUp');
@@ -417,12 +406,8 @@ export class CatchUpClient {
     return state;
   }
 
-  onFragmentDurable(message: FragmentDurable): void {
-    this.#snapshotFetcher.onFragmentDurable(message);
-  }
-
   onSnapshotSizeOrGone(message: SnapshotSizeOrGone, { node }: Address): void {
-    const isGone = this.#snapshotFetcher.isGone(message, node);
+    const isGone = this.fetcher.isGone(message, node);
     this.#reportCopying();
     if (!isGone) return;
     this.#isTimerRunning = false;
@@ -431,7 +416,7 @@ export class CatchUpClient {
 
   /** Releases the fetched fragments, once this learner's state is in a durable snapshot or is ahead of the fetched one. */
   onStateSaved(): void {
-    if (!this.#snapshotFetcher.isActive) this.#snapshotFetcher.discardTransfer();
+    if (!this.fetcher.isActive) this.fetcher.discardTransfer();
   }
 
   #armTimer(ms: number): void {

@@ -1,22 +1,12 @@
 import type { Address } from '../../../../actor/address.js';
 import { impliesCapability } from '../../../../replication/peer-capabilities.js';
-import type { Replica } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
 import type { CatchUpRequest, ComparisonStateRequest, SnapshotRequest, SnapshotWindow } from '../../messages.js';
-import type { ReplicaRepair } from '../health/replica-repair.js';
-import type { CatchUpServer } from './catch-up-server.js';
-
-/** The learner's components that the admission of catch-up requests uses. */
-interface AdmissionDependencies {
-  readonly replica: Replica;
-  readonly catchUpServer: CatchUpServer;
-  readonly repair: ReplicaRepair;
-  readonly confirmer: { readonly forbidsCopy: boolean };
-}
+import type { LearnerCore } from '../learner-core.js';
 
 /** Passes the peers' requests for entries and snapshots to the `CatchUpServer`, unless this replica's state must not be copied. */
 export class CatchUpRequestHandler {
-  constructor(private readonly learner: AdmissionDependencies) {}
+  constructor(private readonly learner: LearnerCore) {}
 
   onCatchUpRequest(request: CatchUpRequest, sender: Address): void {
     const { replica, catchUpServer } = this.learner;

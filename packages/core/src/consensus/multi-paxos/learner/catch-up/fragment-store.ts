@@ -37,7 +37,7 @@ export class FragmentStore {
   #bufferedBytes = 0;
   #isPersisting = false;
   /** True if no fragments are on disk. */
-  #isEmpty = true;
+  isEmpty = true;
 
   /**
    * `snapshotBytes` is the amount of log between two snapshots. `retained` yields the learner's other records that share the auxiliary
@@ -58,13 +58,9 @@ export class FragmentStore {
     for (const record of this.context.recovered.aside ?? []) {
       const reader = new ByteReader(record);
       if (reader.u8() !== FRAGMENT_RECORD_TAG) continue;
-      this.#isEmpty = false;
+      this.isEmpty = false;
       yield storedFragmentField.read(reader);
     }
-  }
-
-  get isEmpty(): boolean {
-    return this.#isEmpty;
   }
 
   /** Continues a snapshot transfer that was interrupted by a restart: further fragments are written to disk after those already there. */
@@ -99,8 +95,8 @@ export class FragmentStore {
   /** Deletes the stored fragments, because the state is in a durable snapshot or a different one will be fetched. */
   clear(): void {
     this.#isPersisting = false;
-    if (!this.#isEmpty) this.effects.clearAside(this.retained);
-    this.#isEmpty = true;
+    if (!this.isEmpty) this.effects.clearAside(this.retained);
+    this.isEmpty = true;
   }
 
   /** Deletes the stored fragments of any earlier snapshot, and starts buffering those of a new transfer in memory. */
@@ -112,7 +108,7 @@ export class FragmentStore {
 
   #persist(donor: string, fragment: SnapshotFragment): void {
     this.#isPersisting = true;
-    this.#isEmpty = false;
+    this.isEmpty = false;
     const { transfer, fragment: number } = fragment;
     this.effects.setAside(recordOf(FRAGMENT_RECORD_TAG, storedFragmentField, { donor, fragment }), {
       kind: Kind.fragmentDurable,

@@ -1,14 +1,10 @@
-import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
-import type { Effects } from '../../../../actor/effect.js';
 import { StorageError } from '../../../../errors.js';
-import type { Replica, ReplicaRestoring } from '../../../../replication/replica.js';
+import type { ReplicaRestoring } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
-import type { MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
+import type { SnapshotFragment } from '../../messages.js';
 import { isMajority } from '../../shared/learner-majority.js';
-import type { HealthContext } from '../health/health-context.js';
-import type { ProgressReporter } from '../progress-reporter.js';
-import type { CatchUpClient } from './catch-up-client.js';
+import type { LearnerCore } from '../learner-core.js';
 
 /** The pause after an attempt that has failed. It doubles with each one. */
 const [MIN_BACKOFF_MS, MAX_BACKOFF_MS] = [1000, 300_000];
@@ -17,17 +13,6 @@ const OFFER_TTL_MS = 10_000;
 /** Max number of snapshots that a paused replica requests while its donors are behind it. */
 const MAX_STALE_SNAPSHOTS = 3;
 const PAUSE_POLL_MS = 100;
-
-/** The learner's components that the admission uses. */
-interface AdmissionDependencies {
-  readonly context: ActorContext;
-  readonly effects: Effects<MultiPaxosMessage>;
-  readonly healthContext: HealthContext;
-  readonly replica: Replica;
-  readonly catchUp: CatchUpClient;
-  readonly reports: ProgressReporter;
-  readonly snapshots: { readonly next: number };
-}
 
 /**
  * Decides when a state on disk receives a copy. A copy needs room beside the old state. A state with a damaged record needs a copy although
@@ -44,7 +29,7 @@ export class SnapshotAdmission {
   /** Present while the replica is paused. `donors` are the peers that it asks before it resumes. */
   #pause: { readonly donors: string[]; staleSnapshots: number } | undefined;
 
-  constructor(private readonly learner: AdmissionDependencies) {}
+  constructor(private readonly learner: LearnerCore) {}
 
   /** A replica that starts with damage first asks each peer, because the read that has stopped it is likely to be repeated. */
   start(): void {

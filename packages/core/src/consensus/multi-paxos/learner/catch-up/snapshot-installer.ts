@@ -1,57 +1,23 @@
-import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
-import type { Effects } from '../../../../actor/effect.js';
-import type { ChainState } from '../../../../replication/divergence/checksum-chain.js';
-import type { Replica, ReplicaRestoring } from '../../../../replication/replica.js';
+import type { ReplicaRestoring } from '../../../../replication/replica.js';
 import { emitEvent } from '../../../../status/events.js';
 import type { ConsensusEvent } from '../../../trace-events.js';
 import { Kind } from '../../messages/kinds.js';
-import type { MultiPaxosMessage, SnapshotFragment, SnapshotOffer } from '../../messages.js';
-import type { ApplyLoop } from '../apply-loop.js';
-import type { ReplicaRepair } from '../health/replica-repair.js';
-import type { StateSaver } from '../health/state-saver.js';
-import type { ProgressReporter } from '../progress-reporter.js';
-import type { ReplayCheck } from '../replay/replay-check.js';
-import type { ShutdownSnapshot } from '../snapshots/shutdown-snapshot.js';
-import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
-import type { CatchUpClient } from './catch-up-client.js';
+import type { SnapshotFragment, SnapshotOffer } from '../../messages.js';
+import type { LearnerCore } from '../learner-core.js';
 import type { SnapshotAdmission } from './snapshot-admission.js';
-
-/** The learner's components that the installer uses. */
-interface InstallerDependencies {
-  readonly context: ActorContext;
-  readonly effects: Effects<MultiPaxosMessage>;
-  readonly replica: Replica;
-  readonly applyLoop: ApplyLoop;
-  readonly replay: ReplayCheck;
-  readonly catchUp: CatchUpClient;
-  readonly admission: SnapshotAdmission;
-  readonly confirmer: { readonly voter: { readonly copied: { onRefused(): void }; accepts(chain: ChainState, next: number): boolean } };
-  readonly repair: ReplicaRepair;
-  readonly reports: ProgressReporter;
-  readonly saver: StateSaver;
-  readonly snapshots: SnapshotWriter;
-  readonly finalSnapshot: ShutdownSnapshot;
-}
-
-/** The learner's reactions to an installed snapshot. */
-export interface InstallerHost {
-  /** Called when the state has been replaced, before the replica serves again. */
-  afterInstall(): void;
-  proceed(): void;
-}
 
 /** Replaces a learner's state with another learner's snapshot, to catch up or to repair it. */
 export class SnapshotInstaller {
   constructor(
-    private readonly learner: InstallerDependencies,
-    private readonly host: InstallerHost,
+    private readonly learner: LearnerCore,
+    private readonly admission: SnapshotAdmission,
   ) {}
 
   /** Continues a transfer that a restart has interrupted. */
   resume(): void {
     const { context, catchUp, confirmer, repair, saver } = this.learner;
-    const fetched = catchUp.resumeSnapshot();
+    const fetched = catchUp.fetcher.resume();
     if (fetched === undefined) return;
     if (repair.accepts(fetched.next) && confirmer.voter.accepts(fetched.state.chain, fetched.next) && !saver.isPending)
       this.#install(fetched.state, context.address('learner', fetched.donor));
@@ -61,7 +27,7 @@ export class SnapshotInstaller {
   onSnapshotOffer({ next }: SnapshotOffer, peer: Address): void {
     const { replica, catchUp, repair, saver, finalSnapshot } = this.learner;
     const { health } = replica;
-    if (!this.learner.admission.admitsOffer(next, peer)) return;
+    if (!this.admission.admitsOffer(next, peer)) return;
     repair.peerReached(next, peer);
     if (!health.isTrusted || health.needsSnapshot || finalSnapshot.isFrozen) return;
     catchUp.onSnapshotOffer(next, peer, health.current.split.isOpen, () => saver.prepare());
@@ -72,7 +38,7 @@ export class SnapshotInstaller {
     const { health } = replica;
     repair.checkDamage();
     if (!(health.isTrusted || health.needsSnapshot) || finalSnapshot.isFrozen) return;
-    const state = this.learner.admission.receive(fragment, peer);
+    const state = this.admission.receive(fragment, peer);
     if (state === undefined) return;
     const { voter } = this.learner.confirmer;
     if (!voter.accepts(state.chain, fragment.next)) {
@@ -101,18 +67,18 @@ export class SnapshotInstaller {
     // The stored digests of the slots after the snapshot may stem from a different history, which a replay would not match.
     replay.discardFrom(next);
     catchUp.learnCommit(next);
-    this.host.afterInstall();
+    this.learner.hooks.afterInstall();
     if (health.needsSnapshot) {
       repair.installed(donor.node);
       reports.repaired(snapshots.next);
     } else health.report({ kind: 'installed' });
     // Such a copy would otherwise never regain its vote.
     if (!replica.digestLog.canCompareCopies) health.report({ kind: 'agreed', isUnanimous: true });
-    this.learner.admission.installed();
+    this.admission.installed();
     emitEvent(effects, { event: 'snapshot installed', from: donor.node, next });
     if (context.tracing) effects.trace({ event: 'install', next, state: replica.metadata } satisfies ConsensusEvent);
     // Opening an on-disk state is slow, so in that case yield to the event loop before executing further entries.
-    if (replica.bytesOnDisk === undefined) this.host.proceed();
+    if (replica.bytesOnDisk === undefined) this.learner.hooks.proceed();
     else effects.startTimer('busy', 0, { kind: Kind.continueExecution });
     reports.resumeAcceptor();
     catchUp.continueFromDonor(donor);

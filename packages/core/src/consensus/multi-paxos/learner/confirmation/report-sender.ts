@@ -16,7 +16,7 @@ const MAX_REPORTED_CHECKSUMS = 64;
  * and those that have subscribed. The others learn of the confirmed position periodically.
  */
 export class ReportSender {
-  #standing: ConfirmationStanding = 'agreeing';
+  standing: ConfirmationStanding = 'agreeing';
   /** The learners that reply for the slots since the last vote. */
   readonly #replying = new Set<string>();
   /** What the subscribers have last been sent. */
@@ -31,10 +31,6 @@ export class ReportSender {
     private readonly voter: LocalVoter,
     private readonly disputes: { readonly evidence: DisputeEvidence },
   ) {}
-
-  get standing(): ConfirmationStanding {
-    return this.#standing;
-  }
 
   /** The leader according to the executed log. */
   get leader(): string {
@@ -84,8 +80,8 @@ export class ReportSender {
 
   /** Sends a new standing to all learners, and a new vote or confirmed position to those that wait for it. */
   flush(standing: ConfirmationStanding): void {
-    if (standing !== this.#standing) {
-      this.#standing = standing;
+    if (standing !== this.standing) {
+      this.standing = standing;
       if (standing !== 'passive') this.broadcast(standing === 'agreeing' ? 'nothing' : 'report');
     }
     const { chain, electorates, healthContext, peers } = this.voter;
@@ -110,7 +106,7 @@ export class ReportSender {
   #send(nodes: readonly string[], wants: ConfirmationReport['wants'], isEvidenceRequested = false): void {
     if (nodes.length === 0) return;
     const { chain, healthContext, record } = this.voter;
-    const isCalm = this.#standing === 'agreeing' || this.#standing === 'passive';
+    const isCalm = this.standing === 'agreeing' || this.standing === 'passive';
     const evidence = isCalm && !isEvidenceRequested ? undefined : this.disputes.evidence;
     const kind = Kind.confirmationReport;
     if (!chain.isEnforced) {
@@ -120,7 +116,7 @@ export class ReportSender {
     }
     this.voter.persist();
     const { promised, round, confirmed } = record;
-    const standing = this.#standing;
+    const standing = this.standing;
     const votes = evidence === undefined ? [record.vote] : [...this.#olderVotes, record.vote];
     healthContext.sendToLearners({ kind, standing, promised, round, votes, confirmed, wants, evidence }, nodes);
   }

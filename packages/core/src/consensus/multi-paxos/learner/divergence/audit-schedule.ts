@@ -1,4 +1,5 @@
 import { Kind } from '../../messages/kinds.js';
+import { DEFAULT_COMPARE_INTERVAL_MS } from '../../shared/options.js';
 import type { HealthContext } from '../health/health-context.js';
 
 /** Interval in ms between comparisons while no state has a majority, and the first interval for a copied state. */
@@ -16,7 +17,7 @@ export class AuditSchedule {
 
   constructor(
     private readonly healthContext: HealthContext,
-    private readonly compareIntervalMs: number,
+    readonly compareIntervalMs = DEFAULT_COMPARE_INTERVAL_MS,
   ) {}
 
   get isActive(): boolean {

@@ -2,13 +2,7 @@ import type { Address } from '../../../../actor/address.js';
 import { type BuiltInEvent, emitEvent } from '../../../../status/events.js';
 import { Kind } from '../../messages/kinds.js';
 import type { CopyRequest, CopyResponse } from '../../messages.js';
-import type { CatchUpClient } from '../catch-up/catch-up-client.js';
-import type { HealthContext } from '../health/health-context.js';
-import type { HealthRecord } from '../health/health-record.js';
-import type { ReplicaRepair } from '../health/replica-repair.js';
-import type { StateSaver } from '../health/state-saver.js';
-import type { ReplicaRecovery } from '../replica-recovery.js';
-import type { DivergenceHandler } from './divergence-handler.js';
+import type { LearnerCore } from '../learner-core.js';
 import type { StateAuditor } from './state-auditor.js';
 
 /** Time in ms without progress on any replica after which the command ends. */
@@ -23,19 +17,6 @@ const OBSTACLES: Readonly<Record<Exclude<CopyResponse['stage'], 'copied'> | 'sil
   unsaved: 'cannot save its own state first. Make room on its disk, because the next repair replaces that state without saving it',
   busy: 'cannot copy a state now. See "synod why"',
 };
-
-/** The learner's components that a manual repair uses. */
-interface ManualRepairDependencies {
-  readonly healthContext: HealthContext;
-  readonly record: HealthRecord;
-  readonly catchUp: CatchUpClient;
-  readonly saver: StateSaver;
-  readonly repair: ReplicaRepair;
-  readonly replicaRecovery: ReplicaRecovery;
-  readonly divergence: DivergenceHandler;
-  readonly auditor: StateAuditor;
-  readonly confirmer: { onChosen(): void };
-}
 
 /** An operator's command on the chosen replica. */
 interface Command {
@@ -55,7 +36,10 @@ export class ManualRepair {
   /** The last command of another replica. */
   #request: { readonly id: number; readonly donor: string; isCopied: boolean } | undefined;
 
-  constructor(private readonly learner: ManualRepairDependencies) {}
+  constructor(
+    private readonly learner: LearnerCore,
+    private readonly auditor: StateAuditor,
+  ) {}
 
   /** True while the others are asked to copy this replica's state, which therefore cannot be outvoted. */
   get isChosen(): boolean {
@@ -64,7 +48,7 @@ export class ManualRepair {
 
   onRepairOthers(): void {
     if (this.isChosen) return;
-    const { healthContext, catchUp, saver, divergence, auditor, replicaRecovery } = this.learner;
+    const { healthContext, catchUp, saver, divergence, replicaRecovery } = this.learner;
     const { context, replica } = healthContext;
     const refusal = this.#refusal;
     if (refusal !== undefined) return this.#end('refused', refusal);
@@ -81,7 +65,7 @@ export class ManualRepair {
     context.logger.warn(
       `the operator has chosen the state of this node, and ${[...responses.keys()].join(', ') || 'no node'} must copy it`,
     );
-    auditor.cancel();
+    this.auditor.cancel();
     if (!replica.health.isServing) {
       catchUp.abandonSnapshot();
       saver.reset();
@@ -138,16 +122,16 @@ export class ManualRepair {
   }
 
   #end(outcome: BuiltInEvent<'repair ended'>['outcome'], reason?: string): void {
-    const { healthContext, auditor } = this.learner;
+    const { healthContext } = this.learner;
     const copied = [...(this.#command?.responses ?? [])].flatMap(([node, response]) => (response?.stage === 'copied' ? [node] : []));
     const hasRun = this.isChosen;
     this.#command = undefined;
     emitEvent(healthContext.effects, { event: 'repair ended', outcome, copied, ...(reason && { reason }) });
-    if (hasRun) auditor.compareAgain();
+    if (hasRun) this.auditor.compareAgain();
   }
 
   onCopyRequest({ id, time }: CopyRequest, { node: donor }: Address): void {
-    const { healthContext, catchUp, saver, repair, record, auditor } = this.learner;
+    const { healthContext, catchUp, saver, repair, record } = this.learner;
     const { health } = healthContext.replica;
     if (!healthContext.peers.includes(donor) || healthContext.replica.time > time + REQUEST_TTL_MS) return;
     const respond = (stage: CopyResponse['stage']): void =>
@@ -161,7 +145,7 @@ export class ManualRepair {
     if (!this.#isCopyingFrom(donor)) {
       health.report({ kind: 'overruled', donor });
       if (!this.#isCopyingFrom(donor)) return respond('busy');
-      auditor.cancel();
+      this.auditor.cancel();
       catchUp.abandonSnapshot();
     }
     repair.noteProgress();

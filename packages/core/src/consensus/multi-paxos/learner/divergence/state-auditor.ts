@@ -1,24 +1,7 @@
 import type { Address } from '../../../../actor/address.js';
 import { impliesCapability } from '../../../../replication/peer-capabilities.js';
-import type { Replica } from '../../../../replication/replica.js';
 import type { DigestMismatch, LegacyStateDigest, StateDigest } from '../../messages.js';
-import type { HealthContext } from '../health/health-context.js';
-import type { ReplicaRepair } from '../health/replica-repair.js';
-import type { ReplicaRetentionPolicy } from '../replica-retention-policy.js';
-import type { AuditSchedule } from './audit-schedule.js';
-import type { DivergenceHandler } from './divergence-handler.js';
-import type { StateHasher } from './state-hasher.js';
-
-/** The learner's components that the auditor uses. */
-interface AuditorDependencies {
-  readonly healthContext: HealthContext;
-  readonly replica: Replica;
-  readonly retention: ReplicaRetentionPolicy;
-  readonly repair: ReplicaRepair;
-  readonly audits: AuditSchedule;
-  readonly divergence: DivergenceHandler;
-  readonly hasher: StateHasher;
-}
+import type { LearnerCore } from '../learner-core.js';
 
 /** The comparisons that replace the hashes at marks in log formats 1 to 9, which have no marks. */
 export interface UnmarkedComparisons {
@@ -31,9 +14,8 @@ export interface UnmarkedComparisons {
 /** Decides when the learners compare their states: after their digests have differed, after a snapshot was installed, and periodically. */
 export class StateAuditor {
   constructor(
-    private readonly learner: AuditorDependencies,
+    private readonly learner: LearnerCore,
     readonly unmarked: UnmarkedComparisons,
-    private readonly mayBeOutvoted: () => boolean,
   ) {}
 
   /** Repeats the comparisons whose outcome was open when the node stopped. */
@@ -78,7 +60,7 @@ export class StateAuditor {
     const { status, repairs } = replica.health.current;
     if (repair.checkDamage() || status.cause === 'tied' || dispute.to < repairs.next) return;
     if (dispute.most === 'hold the same') return divergence.conclude('majority', dispute);
-    if (dispute.most !== 'differed earlier' && !this.mayBeOutvoted()) return;
+    if (dispute.most !== 'differed earlier' && this.learner.manualRepair.isChosen) return;
     if (this.#hasMarks) divergence.compare(dispute);
     else this.unmarked.compare(dispute);
   }

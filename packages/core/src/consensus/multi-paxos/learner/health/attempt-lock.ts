@@ -7,12 +7,8 @@ import type { Address } from '../../../../actor/address.js';
 export class AttemptLock {
   #holder: Address | undefined;
   readonly #waiting = new Set<Address>();
-  #attempts = 0;
-
   /** Number of times that the lock was acquired since startup: once for each batch whose execution the crash guard recorded on disk. */
-  get attempts(): number {
-    return this.#attempts;
-  }
+  attempts = 0;
 
   /** True if another learner holds the lock. In that case `learner` is queued, and `release` returns it. */
   blocks(learner: Address): boolean {
@@ -23,7 +19,7 @@ export class AttemptLock {
 
   acquire(learner: Address): void {
     this.#holder = learner;
-    this.#attempts++;
+    this.attempts++;
   }
 
   /** Releases the lock. Returns the learners to wake, in the order in which they were blocked. */

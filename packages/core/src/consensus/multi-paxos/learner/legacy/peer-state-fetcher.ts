@@ -16,7 +16,8 @@ const MAX_FRAGMENTS = 16;
 export class PeerStateFetcher {
   readonly #receiver: SnapshotReceiver;
   #requestedAt = Number.NEGATIVE_INFINITY;
-  #isComplete = false;
+  /** True once the state has been received completely and can be compared. */
+  isComplete = false;
 
   constructor(
     private readonly context: ActorContext,
@@ -28,26 +29,21 @@ export class PeerStateFetcher {
     this.#receiver = new SnapshotReceiver(node, context.random.uint32(), replica.restoring());
   }
 
-  /** True once the state has been received completely and can be compared. */
-  get isComplete(): boolean {
-    return this.#isComplete;
-  }
-
   /** Asks the other learner for the next fragment of its state, unless the reply to a recent request may still be in flight. */
   requestNext(): void {
     const { transfer, expected: fragment } = this.#receiver;
     const now = this.context.now();
-    if (this.#isComplete || fragment >= MAX_FRAGMENTS || now - this.#requestedAt < FRAGMENT_RETRY_MS) return;
+    if (this.isComplete || fragment >= MAX_FRAGMENTS || now - this.#requestedAt < FRAGMENT_RETRY_MS) return;
     this.#requestedAt = now;
     this.effects.send(this.context.address('learner', this.node), { kind: this.kind, transfer, fragment });
   }
 
   /** Adds a fragment. Throws the state machine's error if it cannot read the state. */
   onFragment(fragment: SnapshotFragment): void {
-    if (this.#isComplete || !this.#receiver.acceptFragment(fragment)) return;
+    if (this.isComplete || !this.#receiver.acceptFragment(fragment)) return;
     if (fragment.last) {
       this.#receiver.into.finish();
-      this.#isComplete = true;
+      this.isComplete = true;
     }
     this.#requestedAt = Number.NEGATIVE_INFINITY;
     this.requestNext();

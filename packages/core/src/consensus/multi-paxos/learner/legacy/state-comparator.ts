@@ -115,8 +115,10 @@ interface SameStateGroup {
 class FetchedStates {
   /** The fetched states that have not failed to decode. */
   #readable: readonly PeerStateFetcher[];
-  #stateDifference: StateDifference | undefined;
-  #majority: readonly string[] | undefined;
+  /** The first known difference between this node's state and the most common state that differs from it. */
+  found: StateDifference | undefined;
+  /** The other learners that hold identical states, if they are a majority of all learners; otherwise undefined. */
+  majority: readonly string[] | undefined;
   #cached: { readonly slot: number; readonly states: number; readonly verdict: StateVerdict | undefined } | undefined;
 
   /**
@@ -130,16 +132,6 @@ class FetchedStates {
     private readonly entryAt: (slot: number) => Entry | undefined,
   ) {
     this.#readable = others;
-  }
-
-  /** The first known difference between this node's state and the most common state that differs from it. */
-  get found(): StateDifference | undefined {
-    return this.#stateDifference;
-  }
-
-  /** The other learners that hold identical states, if they are a majority of all learners; otherwise undefined. */
-  get majority(): readonly string[] | undefined {
-    return this.#majority;
   }
 
   /** Requests the missing fragments. */
@@ -170,11 +162,11 @@ class FetchedStates {
   #compare(advanced: readonly PeerStateFetcher[]): StateVerdict | undefined {
     const [own, ...groups] = this.#groupByState(advanced);
     groups.sort((a, b) => b.nodes.length - a.nodes.length);
-    this.#stateDifference = groups.find(({ found }) => found !== undefined)?.found;
+    this.found = groups.find(({ found }) => found !== undefined)?.found;
     const isMajority = ({ nodes }: SameStateGroup): boolean => nodes.length >= this.majoritySize;
     if (isMajority(own)) return 'majority';
-    this.#majority = groups.find(isMajority)?.nodes;
-    if (this.#majority !== undefined) return 'minority';
+    this.majority = groups.find(isMajority)?.nodes;
+    if (this.majority !== undefined) return 'minority';
     if (advanced.length < this.#readable.length) return undefined;
     const compared = groups.reduce((sum, { nodes }) => sum + nodes.length, own.nodes.length - 1);
     return compared === this.others.length ? 'split' : 'unknown';

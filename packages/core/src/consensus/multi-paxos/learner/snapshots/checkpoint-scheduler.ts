@@ -1,40 +1,6 @@
 import type { Address } from '../../../../actor/address.js';
-import type { Effects } from '../../../../actor/effect.js';
-import type { Replica } from '../../../../replication/replica.js';
-import type { MultiPaxosMessage, ReconfigurationSnapshotRequest, VotedEndAtShutdown } from '../../messages.js';
-import type { CatchUpClient } from '../catch-up/catch-up-client.js';
-import type { CrashGuard } from '../health/crash-guard.js';
-import type { HealthSupervisor } from '../health/health-supervisor.js';
-import type { ReplicaRepair } from '../health/replica-repair.js';
-import type { StateSaver } from '../health/state-saver.js';
-import type { ProgressReporter } from '../progress-reporter.js';
-import type { ReplayCheck } from '../replay/replay-check.js';
-import type { ReplicaRetentionPolicy } from '../replica-retention-policy.js';
-import type { ShutdownSnapshot } from './shutdown-snapshot.js';
-import type { SnapshotWriter } from './snapshot-writer.js';
-
-/** The learner's components that the scheduler uses. */
-interface SchedulerDependencies {
-  readonly effects: Effects<MultiPaxosMessage>;
-  readonly replica: Replica;
-  readonly replay: ReplayCheck;
-  readonly guard: CrashGuard;
-  readonly catchUp: CatchUpClient;
-  readonly repair: ReplicaRepair;
-  readonly reports: ProgressReporter;
-  readonly saver: StateSaver;
-  readonly snapshots: SnapshotWriter;
-  readonly finalSnapshot: ShutdownSnapshot;
-  readonly changeLogSaver: { readonly hasRecords: boolean; takeRecords(next: number): Uint8Array[] };
-  readonly record: { write(record: Uint8Array): void };
-  readonly retention: ReplicaRetentionPolicy;
-  readonly supervisor: HealthSupervisor;
-  /** Holds the entries whose execution is deferred. */
-  readonly batcher: { flush(): void; markAwaited(): void };
-  readonly confirmer: { onStateSaved(): void; rewriteIdleRecord(): boolean };
-  readonly hasAcceptor: boolean;
-  readonly retained: Iterable<Uint8Array>;
-}
+import type { ReconfigurationSnapshotRequest, VotedEndAtShutdown } from '../../messages.js';
+import type { LearnerCore } from '../learner-core.js';
 
 /** Decides when a learner may write a snapshot of its replica, and releases the records that a durable snapshot makes unnecessary. */
 export class CheckpointScheduler {
@@ -43,7 +9,7 @@ export class CheckpointScheduler {
 
   /** `isDisputed` returns true while the state may turn out to be wrong, so that no snapshot of it may be written. */
   constructor(
-    private readonly learner: SchedulerDependencies,
+    private readonly learner: LearnerCore,
     private readonly isDisputed: () => boolean,
   ) {}
 
@@ -77,7 +43,7 @@ export class CheckpointScheduler {
   #saveChangeLog(): void {
     const { effects, replica, changeLogSaver, snapshots, catchUp, record, retained } = this.learner;
     const records = snapshots.isDiskSpaceLow ? [] : changeLogSaver.takeRecords(replica.next);
-    if (records.length > 0 && changeLogSaver.hasRecords && !catchUp.hasFragmentsOnDisk) effects.clearAside(retained);
+    if (records.length > 0 && changeLogSaver.hasRecords && !catchUp.fetcher.hasFragmentsOnDisk) effects.clearAside(retained);
     for (const each of records) record.write(each);
   }
 
@@ -135,7 +101,7 @@ export class CheckpointScheduler {
     // Delete the replay digests that the snapshot covers, unless fragments of an incoming snapshot are on disk. Both share the auxiliary
     // storage, so the digests are then deleted later, with the fragments.
     const hasRewritten = this.learner.confirmer.rewriteIdleRecord();
-    if ((replay.compact(snapshots.next) || hasRewritten) && !catchUp.hasFragmentsOnDisk) effects.clearAside(retained);
+    if ((replay.compact(snapshots.next) || hasRewritten) && !catchUp.fetcher.hasFragmentsOnDisk) effects.clearAside(retained);
     if (!this.isInstallUnsaved) catchUp.onStateSaved();
     reports.reportSnapshot(snapshots.next);
     reports.broadcastProgress(snapshots.next);

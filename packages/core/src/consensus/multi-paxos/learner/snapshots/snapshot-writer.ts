@@ -76,7 +76,8 @@ export class SnapshotWriter {
   #shortCooldownUntil = Number.NEGATIVE_INFINITY;
   /** The membership in the last snapshot, and the number of snapshots that have had it. */
   #lastMembership: { readonly membership: Replica['membership']; readonly snapshots: number };
-  #bytesWritten = 0;
+  /** Total bytes of snapshot data that the storage has consumed since startup. */
+  bytesWritten = 0;
 
   /**
    * `interval` is the snapshot interval in slots or bytes of log, whichever comes first. For a large snapshot, the interval grows to the
@@ -119,11 +120,6 @@ export class SnapshotWriter {
   /** True while a snapshot that was explicitly requested through `request` is not durable yet. */
   get isRequested(): boolean {
     return this.#ordinaryNext < this.#requestedBelow;
-  }
-
-  /** Total bytes of snapshot data that the storage has consumed since startup. */
-  get bytesWritten(): number {
-    return this.#bytesWritten;
   }
 
   /**
@@ -217,7 +213,7 @@ export class SnapshotWriter {
 
   *#countingBytes(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
     for (const chunk of chunks) {
-      this.#bytesWritten += chunk.length;
+      this.bytesWritten += chunk.length;
       yield chunk;
     }
   }
