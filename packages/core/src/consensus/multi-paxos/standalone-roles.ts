@@ -11,14 +11,15 @@ import type { Topology } from '../../wiring/topology.js';
 import type { Quorums } from '../quorum.js';
 import { PendingCalls } from './client/pending-calls.js';
 import { withCommonHandlers } from './injection/role-actor.js';
+import type { RoleOf } from './log-protocol-interface.js';
 import { CommandCall } from './messages/calls.js';
 import { Kind } from './messages/kinds.js';
 import type { ProposerMessage } from './messages.js';
 import { Proposer } from './proposer/proposer.js';
 import { multiPaxosLog } from './protocol.js';
 import { commonHandlers, replicaOf } from './replicated-log-assembly.js';
-import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from './shared/options.js';
-import { type Placement, placementOf } from './shared/role-placement.js';
+import { type MultiPaxosSettings, withDefaults } from './shared/options.js';
+import { placementOf } from './shared/role-placement.js';
 
 /** Options for running one Multi-Paxos role outside a node. */
 export interface LogAgent extends AgentOptions {
@@ -36,10 +37,8 @@ export interface LogAgent extends AgentOptions {
 /** All roles accept the same names, so that they can share one object. */
 const OPTION_NAMES = [...AGENT_OPTION_NAMES, 'cluster', 'quorums', 'settings', 'machine', 'commands'];
 
-type Create = (options: MultiPaxosOptions, placement: Placement) => RoleFactory<never>;
-
 /** Runs a Multi-Paxos role as a node does, but without storage. Throws `ConfigurationError` (`BAD_ROLE`, `BAD_OPTION`). */
-const runAgent = (role: string, agentOptions: LogAgent, network$: Observable<Envelope>, create: Create): Observable<Envelope> => {
+const runAgent = (role: string, agentOptions: LogAgent, network$: Observable<Envelope>, create: RoleOf): Observable<Envelope> => {
   refuseUnknownOptions('a standalone role', agentOptions, OPTION_NAMES);
   const { node, cluster, quorums, settings = {} } = agentOptions;
   const roles = cluster.nodes.includes(node) ? cluster.roles(node) : [role];
@@ -49,41 +48,28 @@ const runAgent = (role: string, agentOptions: LogAgent, network$: Observable<Env
       `the cluster assigns ${roles.join(', ')} to node ${node}, but an agent has exactly one role, here ${role}`,
     );
   const options = withDefaults(settings);
-  return agent<Message>(
-    role,
-    agentOptions,
-    withCommonHandlers(create(options, placementOf(cluster, quorums)), commonHandlers(options)),
-    network$,
-  );
+  const placement = placementOf(cluster, quorums);
+  const createRole: RoleFactory<never> = (context, effects) => create(context, effects, placement, options);
+  return agent<Message>(role, agentOptions, withCommonHandlers(createRole, commonHandlers(options)), network$);
 };
 
 /** Runs a leader, which campaigns when no other leader is active, and then proposes the requests that it receives. */
 export const leader = (agentOptions: LogAgent, network$: Observable<Envelope>): Observable<Envelope> =>
-  runAgent(
-    'leader',
-    agentOptions,
-    network$,
-    (options, placement) => (context, effects) => multiPaxosLog.leader(context, effects, placement, options),
-  );
+  runAgent('leader', agentOptions, network$, multiPaxosLog.leader);
 
 /**
  * Runs an acceptor outside a node. It starts voting only after all other acceptors have answered its startup check (enrolment), which shows
  * that none has lost a vote.
  */
 export const acceptor = (agentOptions: LogAgent, network$: Observable<Envelope>): Observable<Envelope> =>
-  runAgent(
-    'acceptor',
-    agentOptions,
-    network$,
-    (options, placement) => (context, effects) => multiPaxosLog.acceptor(context, effects, placement, options),
-  );
+  runAgent('acceptor', agentOptions, network$, multiPaxosLog.acceptor);
 
 /** Runs a learner, which executes the chosen commands in order on `machine`. */
 export const learner = (
   { machine, ...agentOptions }: LogAgent & { readonly machine: StateMachine },
   network$: Observable<Envelope>,
 ): Observable<Envelope> =>
-  runAgent('learner', agentOptions, network$, (options, placement) => (context, effects) => {
+  runAgent('learner', agentOptions, network$, (context, effects, placement, options) => {
     return multiPaxosLog.learner(context, effects, placement, options, replicaOf(machine, options));
   });
 
@@ -95,7 +81,7 @@ export const proposer = (
   { commands, ...agentOptions }: LogAgent & { readonly commands: readonly unknown[] },
   network$: Observable<Envelope>,
 ): Observable<Envelope> =>
-  runAgent('proposer', agentOptions, network$, (options, placement) => (context, effects) => {
+  runAgent('proposer', agentOptions, network$, (context, effects, placement, options) => {
     const codec = plainData<unknown>('the command');
     const role = new Proposer(context, effects, placement, options, batchOf(codec).join);
     // Add the commands to a set of pending calls, as a client would. Otherwise the proposer would drop them as abandoned by their callers.

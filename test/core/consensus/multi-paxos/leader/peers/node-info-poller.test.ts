@@ -48,7 +48,7 @@ test.each([
 
 test('a node reports its format and its wall clock in whole, non-negative ms', () => {
   const t = new RoleBench('acceptor');
-  t.role = new NodeInfoResponder(t.context, t.effects, 7);
+  t.role = new NodeInfoResponder(t.context, t.effects, { format: 7 });
   for (const now of [12.7, -5]) Object.assign(t, { now }).receive({ kind: 'synod:nodeInfoRequest' }, 'leader@b');
   expect(t.take()).toEqual([12, 0].map((clock) => ({ kind: 'synod:nodeInfoResponse', format: 7, clock, to: 'leader@b' })));
 });
