@@ -3,19 +3,14 @@ import type { SubmitOptions } from '../../../replication/client-types-and-errors
 import { callDeadline } from '../../call-options.js';
 import type { Settle } from '../../calls/call-completion.js';
 import { Kind } from '../messages/kinds.js';
-import type { Upgrade, Upgraded } from '../messages.js';
-
-/** The clock and send function that `FormatUpgradeClient` needs from its node. */
-interface UpgradeCallsPort {
-  now(): number;
-  send(message: Upgrade): void;
-}
+import type { Upgraded } from '../messages.js';
+import type { ProposerPort } from './proposer-port.js';
 
 /** Client-side calls to upgrade the log to the newest format. One response settles all pending calls. */
 export class FormatUpgradeClient {
   readonly #waiting: Settle[] = [];
 
-  constructor(private readonly port: UpgradeCallsPort) {}
+  constructor(private readonly port: Pick<ProposerPort, 'now' | 'send'>) {}
 
   start({ deadline }: SubmitOptions = {}): Promise<number> {
     return new Promise((resolve, reject) => {

@@ -8,15 +8,10 @@ import type { Quorums } from '../../quorum.js';
 import { nameOf } from '../../quorums/rule-serialization.js';
 import { Kind } from '../messages/kinds.js';
 import type { MemberChangeRequest, MemberChangeUpdate } from '../messages.js';
+import type { ProposerPort } from './proposer-port.js';
 
 /** Default timeout in ms for a membership change. It is long enough to copy a large state. */
 export const CHANGE_TIMEOUT_MS = 600_000;
-
-/** The part of the node's interface that `MemberChangeClient` needs: a clock, and a way to send a change request to the local proposer. */
-interface MemberChangeClientPort {
-  now(): number;
-  send(message: MemberChangeRequest): void;
-}
 
 /** Client-side membership change calls. Allows one call at a time, since the cluster makes one change at a time. */
 export class MemberChangeClient {
@@ -25,7 +20,7 @@ export class MemberChangeClient {
   /** True if the pending change is automatic. It may be waiting for an operator's change, so it yields to one, and its caller retries. */
   #isAutomatic = false;
 
-  constructor(private readonly memberCallsPort: MemberChangeClientPort) {}
+  constructor(private readonly port: Pick<ProposerPort, 'now' | 'send'>) {}
 
   /** Requests a membership change. Errors with `RefusedError` (`BAD_CHANGE`) if the request is empty or invalid. */
   change$(changes: MemberChanges, { deadline = CHANGE_TIMEOUT_MS }: SubmitOptions = {}): Observable<string> {
@@ -45,9 +40,9 @@ export class MemberChangeClient {
         kind: Kind.memberChangeRequest,
         call: ++this.#call,
         ...checked,
-        deadline: callDeadline(this.memberCallsPort.now(), deadline),
+        deadline: callDeadline(this.port.now(), deadline),
       };
-      this.memberCallsPort.send(request);
+      this.port.send(request);
       this.#caller = subscriber;
       return () => {
         if (this.#caller !== subscriber) return;
@@ -83,7 +78,7 @@ export class MemberChangeClient {
   /** Replaces a request with an expired copy, so that the proposer stops repeating it. A change that is already in the log completes. */
   #withdraw(request: MemberChangeRequest): void {
     try {
-      this.memberCallsPort.send({ ...request, deadline: 0 });
+      this.port.send({ ...request, deadline: 0 });
     } catch (error) {
       // The node accepts no calls, usually because it has stopped.
       if (!(error instanceof StoppedError || error instanceof RefusedError)) throw error;

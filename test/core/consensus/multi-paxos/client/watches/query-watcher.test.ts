@@ -1,10 +1,8 @@
 import { msgpack, OverloadedError, watch$ } from '@synod/core';
 import { SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
-import {
-  MultiPaxosClient,
-  type MultiPaxosClientPort,
-} from '../../../../../../packages/core/src/consensus/multi-paxos/client/multi-paxos-client.js';
+import { MultiPaxosClient } from '../../../../../../packages/core/src/consensus/multi-paxos/client/multi-paxos-client.js';
+import type { ProposerPort } from '../../../../../../packages/core/src/consensus/multi-paxos/client/proposer-port.js';
 import { Kind } from '../../../../../../packages/core/src/consensus/multi-paxos/messages/kinds.js';
 import { endOfSession } from '../../../../../../packages/core/src/consensus/multi-paxos/messages/watches.js';
 import type { Settlement } from '../../../../../../packages/core/src/consensus/multi-paxos/messages.js';
@@ -18,7 +16,7 @@ const BACKOFF_MS = [50, 100, 200, 400, 800, 1600, 2000, 2000];
 const watchDespite = (settlement?: Settlement, seed = 1) => {
   const scheduler = new VirtualScheduler();
   const [reads, sessions] = [[] as number[], [] as number[]];
-  const port: MultiPaxosClientPort = {
+  const port: ProposerPort = {
     now: () => scheduler.now(),
     soon: (work) => void scheduler.schedule(work),
     send(message) {

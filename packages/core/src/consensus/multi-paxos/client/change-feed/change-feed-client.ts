@@ -15,8 +15,7 @@ import {
 import { QueryError } from '../../../../replication/client-types-and-errors.js';
 import type { CommandBatches } from '../../../../replication/executor.js';
 import { type Outcome, readResults } from '../../../../replication/log/batch-encoding.js';
-import type { ExecutedBatch } from '../../../../replication/log/executed-batch-codec.js';
-import { decodeBatches, isMigrationMarker } from '../../../../replication/log/executed-batch-codec.js';
+import { decodeBatches, type ExecutedBatch, isMigrationMarker } from '../../../../replication/log/executed-batch-codec.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { StateMachineCodecs } from '../../../../replication/state-machine.js';
 import { hasResult, outcomeFor, resultIn } from '../../../../replication/values/lossless-results.js';
@@ -89,11 +88,6 @@ export class ChangeFeedClient {
       [Symbol.asyncIterator]: () => changes,
     };
     return changes;
-  }
-
-  /** Passes the proposer's reply to its reader. */
-  onResponse({ reading, found }: ChangePageRead): void {
-    reading.settle?.resolve(found);
   }
 
   /** Fails all readers because the node is stopping. */

@@ -9,7 +9,8 @@ const RETRY_INTERVAL_MS = 1000;
  * than the migration. It is therefore held back until the reader has received all commands that it includes, so that none is skipped.
  */
 export class MigrationReporter {
-  #isPending: boolean;
+  /** True if the reader has passed a migration, and has not received the state since. */
+  isPending: boolean;
   /** True until a reader that started at the beginning of the log has received anything. It has no data that a migration could outdate. */
   #isAtStart: boolean;
   #state: ChangedState | undefined;
@@ -21,23 +22,18 @@ export class MigrationReporter {
     private readonly clock: { now(): number },
     private readonly fetchState: (atLeast: number) => Promise<ChangedState | undefined>,
   ) {
-    this.#isPending = typeof from === 'object' && from.needsState;
+    this.isPending = typeof from === 'object' && from.needsState;
     this.#isAtStart = from === 'first';
-  }
-
-  /** True if the reader has passed a migration, and has not received the state since. */
-  get isPending(): boolean {
-    return this.#isPending;
   }
 
   /** Records that the reader has reached a batch, which either marks a migration or holds commands. */
   read(isMigration: boolean): void {
     if (!isMigration) this.#isAtStart = false;
-    else if (!this.#isAtStart) this.#isPending = true;
+    else if (!this.#isAtStart) this.isPending = true;
   }
 
   stateDelivered(): void {
-    this.#isPending = false;
+    this.isPending = false;
     this.#isAtStart = false;
     this.#state = undefined;
   }

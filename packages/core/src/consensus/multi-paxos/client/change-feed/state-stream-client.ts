@@ -53,11 +53,6 @@ export class StateStreamClient {
     }
   }
 
-  /** Passes the proposer's reply to its reader. */
-  onResponse({ reading, found }: StateFragmentRead): void {
-    reading.settle?.resolve(found);
-  }
-
   /** Fails all readers because the node is stopping. */
   stop(error: Error): void {
     this.#readCursors.stop(error);
