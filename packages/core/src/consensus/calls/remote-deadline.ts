@@ -14,7 +14,7 @@ export interface RemoteClock {
 const MAX_CLOCK_DRIFT_RATIO = 0.05;
 
 /** Clamps a time to a non-negative safe integer, because a deadline may be infinite, which a message cannot encode. */
-const clampTime = (time: number): number => Math.min(Math.max(0, Math.floor(time)), Number.MAX_SAFE_INTEGER);
+export const clampTime = (time: number): number => Math.min(Math.max(0, Math.floor(time)), Number.MAX_SAFE_INTEGER);
 
 /** Returns this node's clock reading in the form used in messages. */
 export const clockNow = ({ now }: { now(): number }): number =>

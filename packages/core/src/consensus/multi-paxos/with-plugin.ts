@@ -1,7 +1,6 @@
 import { PluginCodec } from '../../encoding/plugin-codec.js';
 import { ConfigurationError } from '../../errors.js';
-import type { PluginWire } from './injection/plugin-tokens.js';
-import { withoutVersion } from './injection/plugin-tokens.js';
+import { type PluginWire, withoutVersion } from './injection/plugin-tokens.js';
 import type { LogProtocol } from './log-protocol-interface.js';
 import { Kind } from './messages/kinds.js';
 import { laterWire } from './messages.js';

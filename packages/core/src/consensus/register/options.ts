@@ -1,5 +1,4 @@
-import type { SettingsOf } from '../settings-check.js';
-import { SettingsCheck } from '../settings-check.js';
+import { SettingsCheck, type SettingsOf } from '../settings-check.js';
 
 /** Register options. Times are in ms and sizes in bytes. The defaults suit a local network. */
 export interface RegisterOptions {

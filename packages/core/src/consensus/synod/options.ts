@@ -1,7 +1,6 @@
 import type { Codec } from '../../replication/codec.js';
 import { plainData } from '../../replication/values/plain-data-codec.js';
-import type { SettingsOf } from '../settings-check.js';
-import { SettingsCheck, shown } from '../settings-check.js';
+import { SettingsCheck, type SettingsOf, shown } from '../settings-check.js';
 
 /**
  * How learners learn the decision (Paxos Made Simple §2.3).

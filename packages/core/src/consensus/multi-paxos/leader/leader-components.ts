@@ -10,11 +10,9 @@ import { ReplicaProbes } from '../shared/replica-probes.js';
 import { DiskBackpressure } from './admission/disk-backpressure.js';
 import { DivergenceDetector } from './divergence-detector.js';
 import { LeadershipTransferForRepair } from './election/leadership-transfer-for-repair.js';
-import { QuiescenceHandler } from './election/quiescence-handler.js';
 import { exposeLeaderGauges } from './gauges.js';
 import type { LeaderFeatureClass } from './leader-feature.js';
-import type { LeaderHooks } from './leadership.js';
-import { Leadership } from './leadership.js';
+import { type LeaderHooks, Leadership } from './leadership.js';
 import { ReconfigurationHandler } from './members/reconfiguration-handler.js';
 import { PeerTracker } from './peer-tracker.js';
 import { LearnerReportHandler } from './peers/learner-report-handler.js';
@@ -29,7 +27,6 @@ const LEADER_FEATURES: readonly LeaderFeatureClass[] = [DiskBackpressure, SkipMa
 export class LeaderComponents {
   readonly leader: Leadership;
   readonly reconfiguration: ReconfigurationHandler;
-  readonly quiescence: QuiescenceHandler;
   readonly versions: VersionHandler;
   readonly learnerReports: LearnerReportHandler;
   readonly leadershipTransferForRepair: LeadershipTransferForRepair;
@@ -45,7 +42,6 @@ export class LeaderComponents {
   ) {
     const peers = new PeerTracker(context, effects, membershipView, options);
     const leader = (this.leader = new Leadership(context, effects, options, peers, strategies, LEADER_FEATURES, hooks));
-    this.quiescence = new QuiescenceHandler(context, effects, leader);
     this.reconfiguration = new ReconfigurationHandler(context, effects, leader, peers, hooks);
     this.versions = new VersionHandler(context, effects, options, leader, peers, hooks);
     this.learnerReports = new LearnerReportHandler(context, leader, peers);

@@ -58,9 +58,9 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   [Kind.checkpointDurable]: (role) => role.leader.ballots.onCheckpointDurable(),
 
   // Idle groups and lost connections
-  [Kind.endQuiescence]: (role) => role.quiescence.onEndQuiescence(),
-  [Kind.nodeHeartbeatTimeout]: (role, message) => role.quiescence.onNodeHeartbeatTimeout(message),
-  [Kind.nodeReturned]: (role, message) => role.quiescence.onNodeReturned(message),
+  [Kind.endQuiescence]: (role) => role.leader.onEndQuiescence(),
+  [Kind.nodeHeartbeatTimeout]: (role, message) => role.leader.onNodeHeartbeatTimeout(message),
+  [Kind.nodeReturned]: (role, message) => role.leader.activeLeader?.heartbeats.onNodeReturned(message),
   [Kind.connectionLost]: (role, message) => role.leader.follower?.onConnectionLost(message),
 
   // Reads and leases
@@ -70,7 +70,7 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
   // The learners' reports
   [Kind.progressReport]: (role, message, from) => {
     role.divergenceDetector.onProgressReport(message, from);
-    role.quiescence.onProgressReport(message, from);
+    role.leader.activeLeader?.heartbeats.onProgressReport(message, from);
     role.learnerReports.onProgressReport(message, from);
   },
   [Kind.learnerState]: (role, message) => {
@@ -83,8 +83,8 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
 
   // Log time
   [Kind.logTimeEstimateReport]: (role, message, from) => role.leader.phase1?.onLogTimeEstimateReport(message, from),
-  [Kind.resyncLogTime]: (role) => role.leader.activeLeader?.onResyncLogTime(),
-  [Kind.logTimeTickTimer]: (role) => role.leader.activeLeader?.onLogTimeTickTimer(),
+  [Kind.resyncLogTime]: (role) => role.leader.activeLeader?.logTime.onResyncLogTime(),
+  [Kind.logTimeTickTimer]: (role) => role.leader.activeLeader?.logTime.onLogTimeTickTimer(),
   [Kind.nextDeadlineReport]: (role, message) => role.learnerReports.onNextDeadlineReport(message),
 
   // Formats and versions

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { emitEvent, logEvent } from '../../../status/events.js';
-import type { TransferBlockedReason, TransferLeadership } from '../../../wiring/protocol.js';
+import type { NodeHeartbeatTimeout, TransferBlockedReason, TransferLeadership } from '../../../wiring/protocol.js';
 import { type Ballot, compareBallots, eraOf, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
 import { voterKey } from '../../membership/joint-quorum.js';
 import type { ConsensusEvent } from '../../trace-events.js';
@@ -215,6 +215,19 @@ export class Leadership {
     this.#tracePreempted(promised);
     this.stepDown(`preempted by ${formatBallot(promised)}`, promised.node);
     this.follower?.yieldTo(promised);
+  }
+
+  /** Ends quiescence, because another role doubts that there is a leader. */
+  onEndQuiescence(): void {
+    (this.activeLeader ?? this.follower)?.endQuiescence();
+  }
+
+  /** Ends quiescence if the silent node is the leader, or if the leader has no quorum without it. */
+  onNodeHeartbeatTimeout({ node, at }: NodeHeartbeatTimeout): void {
+    const { activeLeader, follower } = this;
+    if (activeLeader !== undefined) activeLeader.heartbeats.endQuiescenceIfQuorumLost();
+    // Wake the quiesced leader: if only its node heartbeats are late, it responds before any node campaigns.
+    else if (follower?.nodeSilent(node, at)) this.effects.send(this.context.address('leader', node), { kind: Kind.endQuiescence });
   }
 
   #newFollower(): Follower {

@@ -45,19 +45,11 @@ export class RequestForwarder implements RequestHandler {
   }
 
   onRequest(request: Request): void {
-    if (!this.#tryForward(request)) this.#requests.add(request);
+    if (!this.tryForward(request)) this.#requests.add(request);
   }
 
   onReadIndexRequest(read: ReadIndexRequest): void {
-    if (!this.#tryForward(read)) this.#reads.add(read);
-  }
-
-  switchFormat(message: SwitchFormat): void {
-    this.#tryForward(message);
-  }
-
-  changeMembers(message: ChangeMembers): void {
-    this.#tryForward(message);
+    if (!this.tryForward(read)) this.#reads.add(read);
   }
 
   /** Drains the queues once there is a leader. Passes the requests to `requestHandler`, this node's active leader, or else forwards them. */
@@ -92,7 +84,7 @@ export class RequestForwarder implements RequestHandler {
   }
 
   /** Forwards the message. Returns false if no leader is known. */
-  #tryForward(message: Request | ReadIndexRequest | SwitchFormat | ChangeMembers): boolean {
+  tryForward(message: Request | ReadIndexRequest | SwitchFormat | ChangeMembers): boolean {
     const knownLeader = this.state.freshLeader;
     const leader = knownLeader ?? this.#fallbackLeader(message.origin);
     if (leader === undefined) return false;

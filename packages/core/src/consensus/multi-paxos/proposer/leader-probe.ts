@@ -11,7 +11,7 @@ import type { MultiPaxosMessage } from '../messages.js';
 export class LeaderProbe {
   /** Each node has its own read id. The leader also answers the probes that others have forwarded, and those prove no direct link. */
   readonly #ids = new Map<string, number>();
-  #sentAt = Number.NEGATIVE_INFINITY;
+  sentAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly context: ActorContext,
@@ -19,15 +19,11 @@ export class LeaderProbe {
     private readonly reserveReadId: () => number,
   ) {}
 
-  get sentAt(): number {
-    return this.#sentAt;
-  }
-
   /** Probes `nodes`, unless the last probes were sent less than `intervalMs` ago. */
   send(nodes: readonly string[], intervalMs = 0): void {
     const now = this.context.now();
-    if (now < this.#sentAt + intervalMs) return;
-    this.#sentAt = now;
+    if (now < this.sentAt + intervalMs) return;
+    this.sentAt = now;
     const origin = this.context.self.node;
     for (const node of nodes) {
       const id = this.#ids.get(node) ?? this.reserveReadId();

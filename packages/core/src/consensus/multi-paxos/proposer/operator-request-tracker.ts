@@ -12,7 +12,7 @@ type OperatorMessage = ChangeMembers | SwitchFormat;
  * its owner finds a response final. `RequestRetrier` drives it, like commands and reads.
  */
 export class OperatorRequestTracker<Message extends OperatorMessage> implements PendingRequests {
-  #pending: { readonly message: Message; readonly deadline: number } | undefined;
+  pending: { readonly message: Message; readonly deadline: number } | undefined;
   /** When the first unanswered copy was sent. */
   #firstSentAt = 0;
   #sentAt = 0;
@@ -28,17 +28,13 @@ export class OperatorRequestTracker<Message extends OperatorMessage> implements 
     private readonly onDeadline: () => void,
   ) {}
 
-  get pending(): { readonly message: Message; readonly deadline: number } | undefined {
-    return this.#pending;
-  }
-
   get isBusy(): boolean {
-    return this.#pending !== undefined;
+    return this.pending !== undefined;
   }
 
   /** Sends a request, which replaces the pending one. */
   start(message: Message, deadline: number): void {
-    this.#pending = { message, deadline };
+    this.pending = { message, deadline };
     this.giveUp(this.context.now());
     // If the replaced request is unanswered, wait for its timeout. Frequent requests would otherwise never suspect the leader.
     if (this.#unanswered === 0) this.#send();
@@ -51,12 +47,12 @@ export class OperatorRequestTracker<Message extends OperatorMessage> implements 
   }
 
   end(): void {
-    this.#pending = undefined;
+    this.pending = undefined;
     this.#unanswered = 0;
   }
 
   giveUp(now: number): void {
-    if (this.#pending === undefined || now < this.#pending.deadline) return;
+    if (this.pending === undefined || now < this.pending.deadline) return;
     this.end();
     this.onDeadline();
   }
@@ -74,9 +70,9 @@ export class OperatorRequestTracker<Message extends OperatorMessage> implements 
   }
 
   #send(): void {
-    if (this.#pending === undefined) return;
+    if (this.pending === undefined) return;
     this.#sentAt = this.context.now();
     if (this.#unanswered++ === 0) this.#firstSentAt = this.#sentAt;
-    this.effects.send(this.context.address('leader', this.leaderHint.leader), this.#pending.message);
+    this.effects.send(this.context.address('leader', this.leaderHint.leader), this.pending.message);
   }
 }

@@ -1,4 +1,5 @@
 import { isLowerBallot } from '../../../replication/log/entry.js';
+import { clampTime } from '../../calls/remote-deadline.js';
 import { SLOWEST } from '../../log-clock.js';
 import type { LeaderTimeInOffice } from '../messages.js';
 import type { MultiPaxosOptions } from './options.js';
@@ -99,6 +100,3 @@ export class LogTimeDeadlines {
     );
   }
 }
-
-/** Clamps a time to a non-negative safe integer. A caller may wait forever, but messages cannot encode infinity. */
-const clampTime = (time: number): number => Math.min(Math.max(0, Math.floor(time)), Number.MAX_SAFE_INTEGER);

@@ -5,6 +5,7 @@ import type { Role } from '../../../actor/role.js';
 import { errorFrom } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
 import type { RegisterProposerGauges } from '../../../status/built-in-gauges.js';
+import { sameBallot } from '../../ballot.js';
 import { ConfigPhaseTracker } from '../../membership/config-phase-tracker.js';
 import type { GroupMigrationRequest, MembershipUpdate } from '../../membership/dependent-groups.js';
 import { type ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
@@ -32,7 +33,6 @@ import { Operation } from '../operation.js';
 import type { RegisterOptions } from '../options.js';
 import type { Placement } from '../placement.js';
 import { VersionAllocator } from '../version-allocator.js';
-import { ForgetResponseCache } from './forget-response-cache.js';
 import { KeyMigration } from './key-migration.js';
 import { abandonTask, KeyQueue, type ProposerContext } from './key-queue.js';
 import { PreparedBallotCache } from './prepared-ballot-cache.js';
@@ -43,6 +43,7 @@ import { SWEEP, TombstoneCollector } from './tombstone-collector.js';
 
 /** Interval in ms between checks for expired deadlines and unanswered messages. */
 const POLL_INTERVAL_MS = 25;
+const MAX_FORGET_RESPONSES = 1024;
 
 /** Looks up the functions for a registered change and query; undefined if there are none. Throws if the argument cannot be decoded. */
 export type Lookup = (namedFunctions: NamedFunctions) => Closures | undefined;
@@ -61,7 +62,8 @@ export class Proposer implements Role<ProposerMessage> {
   readonly #keyMigration: KeyMigration;
   readonly #remoteRequestHandler: RemoteRequestHandler;
   readonly #keyQueues = new Map<string, KeyQueue>();
-  readonly #forgetResponses = new ForgetResponseCache();
+  /** By key, the last response to `ForgetDeletedKey`, so that a repeated request does not raise the fencing counter a second time. */
+  readonly #forgetResponses = new Map<string, ForgetDeletedKeyResponse>();
   /** Number of callers' operations that have not settled yet. */
   #pendingCount = 0;
   /**
@@ -237,17 +239,17 @@ export class Proposer implements Role<ProposerMessage> {
 
   // ── deletion ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  forget(request: ForgetDeletedKey, from: Address): void {
-    let response = this.#forgetResponses.find(request);
-    if (response === undefined) {
-      const { key, ballot } = request;
+  forget({ key, ballot }: ForgetDeletedKey, from: Address): void {
+    let response = this.#forgetResponses.get(key);
+    if (response === undefined || !sameBallot(response.ballot, ballot)) {
       this.#preparedBallotCache.drop(key);
       this.#log.raiseFencingCounter(ballot.round);
       const { age } = this.#log;
       if (this.context.tracing) this.effects.trace({ event: 'fence', key, ballot, age } satisfies RegisterEvent);
       this.#phase.checkForNewPhase();
       this.#keyQueues.get(key)?.discardCachedState();
-      this.#forgetResponses.add((response = { kind: 'forgotten', key, ballot, age }));
+      if (this.#forgetResponses.size >= MAX_FORGET_RESPONSES) this.#forgetResponses.clear();
+      this.#forgetResponses.set(key, (response = { kind: 'forgotten', key, ballot, age }));
     }
     this.effects.send(from, response);
   }

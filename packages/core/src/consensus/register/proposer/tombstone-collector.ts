@@ -69,7 +69,22 @@ export class TombstoneCollector {
    * resume unfinished removals.
    */
   start(): void {
-    this.#startNext();
+    const [key] = this.#queue;
+    if (this.#key !== undefined || key === undefined) return;
+    const term = this.term();
+    // Remove no tombstones during a membership change. Phase 1 still reads from the old acceptors, which may hold the key's value from
+    // before the deletion but can no longer vote for the tombstone.
+    if (term === undefined || isJointPhase(term.number)) return this.#scheduleTick(STEP_TIMEOUT_MS / 2);
+    this.#queue.delete(key);
+    this.#key = key;
+    this.#configPhase = term;
+    this.#enterStep({ step: 'sweep' });
+    this.sweep(key, this.#stepDeadline, (result) => {
+      if (key !== this.#key || this.#deletionStep.step !== 'sweep') return;
+      if (result === 'in use') this.#finish(key);
+      else if (result === 'not yet') this.#postpone(key);
+      else this.#enterStep({ step: 'forget', ballot: result.ballot, ages: new Map() });
+    });
   }
 
   /**
@@ -110,31 +125,12 @@ export class TombstoneCollector {
 
   /** Called by the timer. Starts the next removal, resends the current step, or postpones a key that has timed out. */
   tick(): void {
-    if (this.#key === undefined) return this.#startNext();
+    if (this.#key === undefined) return this.start();
     if (this.context.now() >= this.#stepDeadline) this.#postpone(this.#key);
     else {
       this.#sendRequests();
       this.#scheduleTick(this.retryMs);
     }
-  }
-
-  #startNext(): void {
-    const [key] = this.#queue;
-    if (this.#key !== undefined || key === undefined) return;
-    const term = this.term();
-    // Remove no tombstones during a membership change. Phase 1 still reads from the old acceptors, which may hold the key's value from
-    // before the deletion but can no longer vote for the tombstone.
-    if (term === undefined || isJointPhase(term.number)) return this.#scheduleTick(STEP_TIMEOUT_MS / 2);
-    this.#queue.delete(key);
-    this.#key = key;
-    this.#configPhase = term;
-    this.#enterStep({ step: 'sweep' });
-    this.sweep(key, this.#stepDeadline, (result) => {
-      if (key !== this.#key || this.#deletionStep.step !== 'sweep') return;
-      if (result === 'in use') this.#finish(key);
-      else if (result === 'not yet') this.#postpone(key);
-      else this.#enterStep({ step: 'forget', ballot: result.ballot, ages: new Map() });
-    });
   }
 
   #enterStep(step: DeletionStep): void {

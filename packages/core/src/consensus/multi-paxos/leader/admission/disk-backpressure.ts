@@ -19,20 +19,16 @@ const LATE_WINDOW_DIVISOR = 4;
  */
 export class DiskBackpressure implements LeaderFeature {
   readonly #reportedFullAt = new Map<string, number>();
-  #nodes: readonly string[] = [];
+  /** The nodes whose full disks block new commands. Usually empty. */
+  nodes: readonly string[] = [];
   /** Bytes of commands that have reached this leader since the acceptors' disks became full. Only a small allowance of them is accepted. */
   #lateBytes = 0;
 
   constructor(private readonly leader: Pick<LeaderContext, 'context' | 'effects' | 'placement' | 'options' | 'truncation'>) {}
 
-  /** The nodes whose full disks block new commands. Usually empty. */
-  get nodes(): readonly string[] {
-    return this.#nodes;
-  }
-
   /** True while the disks are full. This keeps heartbeats going, which detect when space is free again. */
   get isBusy(): boolean {
-    return this.#nodes.length > 0;
+    return this.nodes.length > 0;
   }
 
   /** Records that the acceptor's disk is nearly full. */
@@ -51,7 +47,7 @@ export class DiskBackpressure implements LeaderFeature {
     for (const [node, at] of this.#reportedFullAt) if (at < since) this.#reportedFullAt.delete(node);
     const withSpace = new Set([...alive].filter((node) => !this.#reportedFullAt.has(node)));
     const wasFull = this.isBusy;
-    this.#nodes = placement.quorum.isPhase2(withSpace) ? [] : [...this.#reportedFullAt.keys()].sort();
+    this.nodes = placement.quorum.isPhase2(withSpace) ? [] : [...this.#reportedFullAt.keys()].sort();
     if (this.isBusy === wasFull) return;
     this.#lateBytes = 0;
     this.#reportChange();
@@ -74,7 +70,7 @@ export class DiskBackpressure implements LeaderFeature {
   notifyIfFull(proposer: string): boolean {
     if (!this.isBusy) return false;
     const { context, effects } = this.leader;
-    effects.send(context.address('proposer', proposer), { kind: Kind.diskFull, nodes: this.#nodes });
+    effects.send(context.address('proposer', proposer), { kind: Kind.diskFull, nodes: this.nodes });
     return true;
   }
 
@@ -84,7 +80,7 @@ export class DiskBackpressure implements LeaderFeature {
       emitEvent(effects, { event: 'disks have room' });
       return;
     }
-    const reason = `the disks of ${this.#nodes.join(', ')} are nearly full: new commands are refused; reads still work. Free disk space there`;
-    emitEvent(effects, { event: 'disks full', nodes: this.#nodes, reason });
+    const reason = `the disks of ${this.nodes.join(', ')} are nearly full: new commands are refused; reads still work. Free disk space there`;
+    emitEvent(effects, { event: 'disks full', nodes: this.nodes, reason });
   }
 }

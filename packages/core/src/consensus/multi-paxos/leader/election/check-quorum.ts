@@ -17,7 +17,8 @@ export class CheckQuorum {
   readonly #lastSeen: LastSeen;
   /** The allowance of the leader's disk at its election, until that disk has recovered. Another election would find nothing better. */
   #electedAllowanceMs: number;
-  #quorumAllowanceMs = 0;
+  /** The time in ms for which slow disks may hold back the replies of a phase-2 quorum, as of the last call to `responsive`. */
+  quorumAllowanceMs = 0;
 
   /** Each acceptor's silence is first measured from `electedAt`. `maxAllowanceMs` bounds the extra time for an acceptor's slow disk. */
   constructor(
@@ -44,13 +45,8 @@ export class CheckQuorum {
   responsive(now: number, timeoutMs: number): ReadonlySet<string> {
     const { quorum } = this.placement;
     const inTime = this.#inTime(now, timeoutMs);
-    this.#quorumAllowanceMs = quorumAllowanceMs(inTime, this.#allowanceMs, (nodes) => quorum.isPhase2(nodes));
-    return new Set(inTime.filter((node) => this.#lastSeen.hasRepliedSince(node, now - timeoutMs - this.#quorumAllowanceMs)));
-  }
-
-  /** The time in ms for which slow disks may hold back the replies of a phase-2 quorum, as of the last call to `responsive`. */
-  get quorumAllowanceMs(): number {
-    return this.#quorumAllowanceMs;
+    this.quorumAllowanceMs = quorumAllowanceMs(inTime, this.#allowanceMs, (nodes) => quorum.isPhase2(nodes));
+    return new Set(inTime.filter((node) => this.#lastSeen.hasRepliedSince(node, now - timeoutMs - this.quorumAllowanceMs)));
   }
 
   /**

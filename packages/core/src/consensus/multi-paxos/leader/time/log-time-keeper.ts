@@ -76,7 +76,7 @@ export class LogTimeKeeper {
     if (!this.isResyncing) this.#clock.checkSkew();
   }
 
-  onTickTimer(): void {
+  onLogTimeTickTimer(): void {
     const time = this.#ticks.onTimer();
     if (time === undefined) return;
     this.endQuiescence();
@@ -84,7 +84,7 @@ export class LogTimeKeeper {
   }
 
   /** Steps log time forward to the nodes' wall clocks, which an operator has confirmed as correct. */
-  startResync(): void {
+  onResyncLogTime(): void {
     this.endQuiescence();
     this.#resync.start();
   }

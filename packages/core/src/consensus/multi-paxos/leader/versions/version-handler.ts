@@ -43,7 +43,7 @@ export class VersionHandler {
   /** Handles a request to upgrade the log's format. Replies immediately; the proposer retries until the log has the format. */
   onSwitchFormat(request: SwitchFormat): void {
     const { activeLeader, forwarding } = this.leader;
-    if (activeLeader === undefined) return request.isFormatOnly ? undefined : forwarding.switchFormat(request);
+    if (activeLeader === undefined) return request.isFormatOnly ? undefined : void forwarding.tryForward(request);
     const { nodeInfo, learners } = this.peers;
     const missing = nodeInfo.nodesWithoutFormat(nodeInfo.nodes, this.options.format);
     // A new log must start with its initial state, and not with the barrier of an upgrade.
