@@ -30,7 +30,7 @@ const MAX_RETRY_BACKOFF_FACTOR = 4;
 const INTERVAL_DECAY = 15 / 16;
 
 /** A completely received snapshot of all slots below `next`, sent by node `donor`, which has not replaced this replica's state yet. */
-export interface FetchedState {
+interface FetchedState {
   readonly state: ReplicaRestoring;
   readonly donor: string;
   readonly next: number;
