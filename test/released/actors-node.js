@@ -44,6 +44,13 @@ const tickets = replicated({
   commands: { draw: (value) => ++value.last },
   reads: { last: (value) => value.last },
 });
+const receipts = replicated({
+  name: 'receipts',
+  initial: { count: 0 },
+  commands: { issue: (value) => ++value.count },
+  reads: { count: (value) => value.count },
+});
+const ledger = (await load('sqlite')).sqliteDatabase({ name: 'ledger' });
 const locks = (await load('coordination')).coordination();
 const warn = (warning) => process.send({ warning: `${self}: ${warning}` });
 const isMember = members.includes(self);
@@ -63,6 +70,8 @@ const requests = {
       logger({ ...silentLogger, warn, error: warn }),
       bank,
       tickets,
+      receipts,
+      ledger,
       locks,
     );
     actors = node.of(bank);
@@ -71,6 +80,8 @@ const requests = {
   },
   pay: (from, to) => actors.Account(from, LONG).pay(to),
   draw: () => node.of(tickets).draw(undefined, LONG),
+  issue: () => node.of(receipts).issue(undefined, LONG),
+  sql: async (text, ...parameters) => (await node.of(ledger).execute(text, parameters, LONG)).values,
   /** Resolves with the fencing token, and holds the lock until `release`. */
   acquire: () =>
     new Promise((granted) => {

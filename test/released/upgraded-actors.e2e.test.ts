@@ -1,8 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { buildDriver as buildDriverOf } from '../bench/src/sqlite/build-driver.js';
+import { buildDriver } from '../sqlite/driver.js';
 import { ForkedNode } from '../support/forked-node.js';
 import { directory } from '../support/machine.js';
+import { withRegistryAccess } from '../support/registry-access.js';
 import { byTier } from '../support/tier.js';
 import { type Network, natsWithTlsAndNkeys, tcpWithTls, zmqWithCurve } from './networks.js';
 import { ReleasedBuild } from './released-build.js';
@@ -23,6 +26,7 @@ const PACKAGES = [
   'coordination',
   'durable-actors',
   'fast-paxos',
+  'sqlite',
   'storage-file',
   'transport-nats',
   'transport-tcp',
@@ -34,7 +38,7 @@ const ascending = (values: readonly number[]): number[] => [...new Set(values)].
 
 /**
  * Starts the members of a release, and two of its clients that pay throughout each step. Each payment also draws a ticket from a group under
- * Fast Paxos, and the clients watch that group and compete for a lock.
+ * Fast Paxos, and inserts a receipt from a replicated value into SQLite. The clients watch the tickets and compete for a lock.
  */
 const startRelease = async (released: URL, network: Network) => {
   const [data, transports] = [await directory(), await network(NODES, CLIENTS)];
@@ -60,6 +64,14 @@ const startRelease = async (released: URL, network: Network) => {
   const members = await Promise.all(NODES.map((self) => fork(self, released)));
   const clients = await Promise.all(CLIENTS.map((self) => fork(self, released)));
   await Promise.all([...members, ...clients].map(start));
+  await members[0]!.ask('sql', 'CREATE TABLE receipts (number INTEGER)');
+  /** Only members run SQL. This is the index of one that is not being replaced. */
+  let sqlMember = 0;
+  const inserts: Promise<unknown>[] = [];
+  const insert = (receipt: unknown): Promise<unknown> => {
+    inserts.push(members[sqlMember]!.ask('sql', 'INSERT INTO receipts VALUES (?)', receipt));
+    return inserts.at(-1)!;
+  };
 
   const payments = CLIENTS.map(() => 0);
   const pay = async (client: number): Promise<void> => {
@@ -67,6 +79,7 @@ const startRelease = async (released: URL, network: Network) => {
     await Promise.all([
       clients[client]!.ask('pay', KEYS[i % 6], KEYS[(i * 5) % 6]),
       clients[client]!.ask<number>('draw').then((ticket) => tickets.push(ticket)),
+      clients[client]!.ask('issue').then(insert),
     ]);
     payments[client] = i + 1;
   };
@@ -117,6 +130,8 @@ const startRelease = async (released: URL, network: Network) => {
     replace: async (index: number, root: URL): Promise<void> => {
       const next = await fork(NODES[index]!, root);
       await whilePaying(async () => {
+        sqlMember = (index + 1) % NODES.length;
+        await Promise.all(inserts);
         await members[index]!.stop();
         await morePayments(PAYMENTS_PER_STEP / 2);
         members[index] = await start(next);
@@ -145,7 +160,10 @@ const startRelease = async (released: URL, network: Network) => {
         expect(totals).toEqual([paid, paid, paid, paid]);
       }
       expect(new Set(turnIds).size).toBe(paid);
-      expect(tickets.sort((a, b) => a - b)).toEqual(Array.from({ length: paid }, (_, i) => i + 1));
+      const numbers = Array.from({ length: paid }, (_, i) => i + 1);
+      expect(tickets.sort((a, b) => a - b)).toEqual(numbers);
+      for (const node of members)
+        expect((await node.ask<number[][]>('sql', 'SELECT number FROM receipts ORDER BY number')).flat()).toEqual(numbers);
       expect(tokens).toEqual(ascending(tokens));
     },
   };
@@ -159,9 +177,12 @@ const NETWORKS = [
 
 // In CI, `mixed-versions` upgrades a cluster over the other transports.
 test.each(NETWORKS.slice(0, byTier(1, NETWORKS.length)))(
-  'nodes and clients of the last release are upgraded and rolled back one at a time over %s, while actors on disk, Fast Paxos, locks and watches stay correct, and raise no false alarm',
+  'nodes and clients of the last release are upgraded and rolled back one at a time over %s, while values, SQLite, actors on disk, Fast Paxos, locks and watches stay correct, and raise no false alarm',
   async (_, network) => {
-    const released = await ReleasedBuild.of(LAST_RELEASE).bundledPackages(PACKAGES);
+    const build = ReleasedBuild.of(LAST_RELEASE);
+    buildDriver();
+    withRegistryAccess(() => buildDriverOf(build.url('packages/sqlite/package.json')));
+    const released = await build.bundledPackages(PACKAGES);
     const { unexpectedWarnings, fileCounts, replace, replaceClient, verify } = await startRelease(released, network);
     // A client of each version pays through every mix of members.
     await replaceClient(0, CURRENT);
