@@ -1,14 +1,22 @@
-import type { RecoveredRole } from '../actor/actor.js';
-import type { Address } from '../actor/address.js';
 import type { TraceEvent } from '../actor/effect.js';
 import type { Envelope } from '../actor/envelope.js';
-import type { Applied, Crash, LogLevel, Observer, Operation, Restored, Sample } from '../consensus/simulation-observer-types.js';
+import type { Applied, Observer, Sample } from '../consensus/simulation-observer-types.js';
 import { getOrCreate } from './get-or-create.js';
 
+type Callbacks = Required<Omit<Observer, 'traces' | 'messageKinds'>>;
 type ObserversWith<Method extends keyof Observer> = readonly Required<Pick<Observer, Method>>[];
 
 /** Dispatches simulation events to all observers. Each is called only for the events and messages that it subscribes to. */
-export class ObserverDispatcher implements Required<Omit<Observer, 'traces' | 'messageKinds'>> {
+export class ObserverDispatcher implements Callbacks {
+  readonly booted = this.#toAll('booted');
+  readonly crashed = this.#toAll('crashed');
+  readonly wiped = this.#toAll('wiped');
+  readonly restored = this.#toAll('restored');
+  readonly recovered = this.#toAll('recovered');
+  readonly logged = this.#toAll('logged');
+  readonly invoked = this.#toAll('invoked');
+  readonly answered = this.#toAll('answered');
+  readonly converged = this.#toAll('converged');
   readonly #applied: ObserversWith<'applied'>;
   readonly #sampled: ObserversWith<'sampled'>;
   /** The subscribed observers, by trace event name. */
@@ -26,24 +34,8 @@ export class ObserverDispatcher implements Required<Omit<Observer, 'traces' | 'm
     return this.#sampled.length > 0;
   }
 
-  booted(node: string, incarnation: number): void {
-    for (const observer of this.observers) observer.booted?.(node, incarnation);
-  }
-
-  crashed(node: string, how: Crash): void {
-    for (const observer of this.observers) observer.crashed?.(node, how);
-  }
-
-  wiped(node: string): void {
-    for (const observer of this.observers) observer.wiped?.(node);
-  }
-
   applied(event: Applied): void {
     for (const observer of this.#applied) observer.applied(event);
-  }
-
-  restored(event: Restored): void {
-    for (const observer of this.observers) observer.restored?.(event);
   }
 
   traced(node: string, event: TraceEvent): void {
@@ -52,34 +44,14 @@ export class ObserverDispatcher implements Required<Omit<Observer, 'traces' | 'm
     for (const observer of interested) observer.traced(node, event);
   }
 
-  recovered(actor: Address, recovered: RecoveredRole, generation?: string): void {
-    for (const observer of this.observers) observer.recovered?.(actor, recovered, generation);
-  }
-
   received(envelope: Envelope): void {
     const { kind } = envelope.message;
     const interested = getOrCreate(this.#received, kind, () => withMethod(subscribedTo(this.observers, 'messageKinds', kind), 'received'));
     for (const observer of interested) observer.received(envelope);
   }
 
-  logged(node: string, level: LogLevel, message: string, details?: object): void {
-    for (const observer of this.observers) observer.logged?.(node, level, message, details);
-  }
-
-  invoked(operation: Operation): void {
-    for (const observer of this.observers) observer.invoked?.(operation);
-  }
-
-  answered(operation: Operation): void {
-    for (const observer of this.observers) observer.answered?.(operation);
-  }
-
   sampled(node: string, sample: Sample): void {
     for (const observer of this.#sampled) observer.sampled(node, sample);
-  }
-
-  converged(withoutReplica?: readonly string[]): void {
-    for (const observer of this.observers) observer.converged?.(withoutReplica);
   }
 
   dangers(): readonly string[] {
@@ -88,6 +60,13 @@ export class ObserverDispatcher implements Required<Omit<Observer, 'traces' | 'm
 
   holdAll(nodes: readonly string[]): boolean | undefined {
     return this.observers.map((observer) => observer.holdAll?.(nodes)).find((answer) => answer !== undefined);
+  }
+
+  /** Returns a function that calls `method` on every observer that has it. */
+  #toAll<Method extends keyof Callbacks>(method: Method): (...args: Parameters<Callbacks[Method]>) => void {
+    return (...args) => {
+      for (const observer of this.observers) (observer[method] as ((...given: typeof args) => void) | undefined)?.(...args);
+    };
   }
 }
 

@@ -1,13 +1,31 @@
 import { type SchedulerAction, type SchedulerLike, Subscription } from 'rxjs';
-import { type Entry, EventHeap, NOT_SCHEDULED } from './event-heap.js';
+import TinyQueue from 'tinyqueue';
 import { type MachineClock, TRUE_RATE_PER_MILLE } from './machine-clock.js';
 
 type Work<T> = (this: SchedulerAction<T>, state: T) => void;
 
 /** An event that runs in virtual time. `owner` is the process that it belongs to, if any. */
-export interface VirtualEvent extends Entry {
+export interface VirtualEvent {
   readonly owner: ChildScheduler | undefined;
+  /**
+   * The sequence number under which the event is scheduled, or `NOT_SCHEDULED`. A heap item with an older number is stale, and is skipped when
+   * its time comes.
+   */
+  sequence: number;
+  run(): void;
 }
+
+/** The `sequence` of an event that is not scheduled. */
+export const NOT_SCHEDULED = -1;
+
+interface HeapItem {
+  readonly time: number;
+  readonly sequence: number;
+  readonly event: VirtualEvent;
+}
+
+/** Orders by (time, sequence), so that simultaneous events run in the order in which they were scheduled. */
+const heapOf = (items: HeapItem[]): TinyQueue<HeapItem> => new TinyQueue(items, (a, b) => a.time - b.time || a.sequence - b.sequence);
 
 /**
  * Discrete-event scheduler for virtual time. Events run one at a time in (time, sequence) order, time does not advance while one runs, and
@@ -15,7 +33,7 @@ export interface VirtualEvent extends Entry {
  * clocks on every machine, and is reported in ms.
  */
 export class VirtualScheduler implements SchedulerLike {
-  readonly #heap = new EventHeap<VirtualEvent>();
+  #heap = heapOf([]);
   #now = 0;
   #sequence = 0;
   #stale = 0;
@@ -40,7 +58,7 @@ export class VirtualScheduler implements SchedulerLike {
 
   /** The number of scheduled events, excluding cancelled ones. */
   get pending(): number {
-    return this.#heap.size - this.#stale;
+    return this.#heap.length - this.#stale;
   }
 
   /** Runs `work` after `delay` ms, rounded to µs. A positive delay is never rounded to zero. */
@@ -70,7 +88,7 @@ export class VirtualScheduler implements SchedulerLike {
   postAt(event: VirtualEvent, micros: number): void {
     if (event.sequence !== NOT_SCHEDULED) this.cancel(event);
     event.sequence = ++this.#sequence;
-    this.#heap.push(Math.max(micros, this.#now), event.sequence, event);
+    this.#heap.push({ time: Math.max(micros, this.#now), sequence: event.sequence, event });
   }
 
   /** Cancels an event. It stays in the heap, ignored, until its time comes or half of the heap is cancelled events. */
@@ -78,7 +96,7 @@ export class VirtualScheduler implements SchedulerLike {
     if (event.sequence === NOT_SCHEDULED) return;
     event.sequence = NOT_SCHEDULED;
     this.#stale++;
-    if (this.#stale > 64 && this.#stale * 2 > this.#heap.size) this.#removeCancelled();
+    if (this.#stale > 64 && this.#stale * 2 > this.#heap.length) this.#removeCancelled();
   }
 
   /** Cancels all scheduled events of the simulated process whose scheduler is `owner`. */
@@ -90,7 +108,8 @@ export class VirtualScheduler implements SchedulerLike {
   stretch(owner: ChildScheduler, stretch: (micros: number) => number): void {
     this.#removeCancelled();
     const now = this.#now;
-    this.#heap.reschedule((event, time) => (event.owner === owner && time > now ? now + stretch(time - now) : time));
+    const stretched = ({ time, event }: HeapItem): number => (event.owner === owner && time > now ? now + stretch(time - now) : time);
+    this.#heap = heapOf(this.#heap.data.map((item) => ({ ...item, time: stretched(item) })));
   }
 
   /** Runs the next event, and returns false if there is none. Errors from the event propagate. */
@@ -125,10 +144,11 @@ export class VirtualScheduler implements SchedulerLike {
     this.#stopped = false;
     let ran = 0;
     try {
-      while (ran < limit && !this.#stopped && this.#heap.size > 0 && this.#heap.firstTime <= until) {
-        const time = this.#heap.firstTime;
-        const sequence = this.#heap.firstSequence;
-        const event = this.#heap.pop();
+      while (ran < limit && !this.#stopped) {
+        const first = this.#heap.peek();
+        if (first === undefined || first.time > until) break;
+        this.#heap.pop();
+        const { time, sequence, event } = first;
         if (event.sequence !== sequence) {
           this.#stale--;
           continue;
@@ -151,7 +171,7 @@ export class VirtualScheduler implements SchedulerLike {
   }
 
   #removeCancelled(keep: (event: VirtualEvent) => boolean = () => true): void {
-    this.#heap.retain((event, sequence) => event.sequence === sequence && keep(event));
+    this.#heap = heapOf(this.#heap.data.filter(({ event, sequence }) => event.sequence === sequence && keep(event)));
     this.#stale = 0;
   }
 }
