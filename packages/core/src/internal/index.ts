@@ -35,7 +35,7 @@ export { RULES } from '../consensus/quorums/built-in-rules.js';
 export { groupQuorums, namedRule, nameOf, ruleOf, ruleReference } from '../consensus/quorums/rule-serialization.js';
 export { describeGap } from '../consensus/quorums/validation-helpers.js';
 export { shown } from '../consensus/settings-check.js';
-export { unknownRecord } from '../consensus/storage-records.js';
+export { recordOf, unknownRecord } from '../consensus/storage-records.js';
 export { acceptorCheckpoint, recoverAcceptor } from '../consensus/synod/acceptor/acceptor-log.js';
 export { AcceptorRules } from '../consensus/synod/acceptor/acceptor-rules.js';
 export { finishing } from '../consensus/synod/client/proposer-selector.js';

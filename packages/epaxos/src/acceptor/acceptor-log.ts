@@ -10,7 +10,7 @@ import {
   sizeOfAdmission,
   writeAdmission,
 } from '@synod/core/consensus';
-import { unknownRecord } from '@synod/core/internal';
+import { recordOf, unknownRecord } from '@synod/core/internal';
 import { commandField, withCopiedPayloads } from '../command.js';
 import type { Prefixes } from '../instance-numbering.js';
 import { STATUSES } from '../messages.js';
@@ -54,13 +54,6 @@ const classesField = fields.list(
   }),
   12,
 );
-
-const recordOf = <T>(kind: number, field: fields.Field<T>, value: T): Uint8Array => {
-  const writer = new ByteWriter(1 + field.size(value));
-  writer.u8(kind);
-  field.write(value, writer);
-  return writer.bytes;
-};
 
 /** Encodes the full state of an instance as a record. */
 export const voteRecord = (instance: number, state: InstanceState): Uint8Array =>

@@ -1,3 +1,4 @@
+import type { LogExecutor } from '@synod/core/consensus';
 import {
   type AdmissionState,
   ByteReader,
@@ -12,11 +13,10 @@ import {
   sizeOfAdmission,
   writeAdmission,
 } from '@synod/core/consensus';
-import { unknownRecord } from '@synod/core/internal';
+import { recordOf, unknownRecord } from '@synod/core/internal';
 import { type Command, commandField, commandsField, withCopiedPayloads } from '../command.js';
 import { HashChainedLog } from './hash-chained-log.js';
 import { ORDERS, type Order } from './log-merge.js';
-import type { SpeculativeExecution } from './speculative-execution.js';
 
 /** An acceptor's view state: its promise, and its current view. */
 export interface ViewState {
@@ -61,13 +61,6 @@ interface ReplaceRecord {
 }
 const replacedField = fields.structure<ReplaceRecord>({ place: viewStateField, keep: fields.index, commands: commandsField });
 
-const recordOf = <T>(kind: number, field: fields.Field<T>, value: T): Uint8Array => {
-  const writer = new ByteWriter(1 + field.size(value));
-  writer.u8(kind);
-  field.write(value, writer);
-  return writer.bytes;
-};
-
 export const appendRecord = (command: Command): Uint8Array => recordOf(RecordKind.Append, commandField, command);
 export const promiseRecord = (view: number): Uint8Array => recordOf(RecordKind.Promise, fields.index, view);
 /** Encodes a record that truncates the log to its first `keep` commands, and appends `commands`. */
@@ -94,10 +87,7 @@ export const checkpointOf = ({ place, history, admission }: DurableState, { leng
  * Rebuilds the durable state from the checkpoint and records, and restores the state machine from the checkpoint. Throws `MalformedError`
  * for data that no acceptor wrote, and `StorageError` (`UNKNOWN_FORMAT`) for data from a newer version; both stop the node.
  */
-export const recoverState = (
-  { checkpoint = [], records }: RecoveredRole,
-  execution: Pick<SpeculativeExecution, 'restore'>,
-): DurableState => {
+export const recoverState = ({ checkpoint = [], records }: RecoveredRole, executor: Pick<LogExecutor, 'restore'>): DurableState => {
   const durableState: DurableState = { place: INITIAL_VIEW, history: new HashChainedLog(), admission: noAdmission() };
   const pieces = checkpoint[Symbol.iterator]();
   const head = pieces.next();
@@ -107,7 +97,7 @@ export const recoverState = (
     durableState.place = viewStateField.read(reader);
     readAdmission(durableState.admission, reader);
     const laterCommands = commandsField.read(reader).map(withCopiedPayloads);
-    const { length, hash } = execution.restore({ [Symbol.iterator]: () => pieces });
+    const { length, hash } = executor.restore({ [Symbol.iterator]: () => pieces });
     durableState.history.reset(length, hash);
     for (const command of laterCommands) durableState.history.push(command);
   }

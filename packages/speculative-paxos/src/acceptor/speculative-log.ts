@@ -1,5 +1,5 @@
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
-import { type ActorContext, assertionFailed, type CallOutcome, type Effects, type FrozenLog } from '@synod/core/consensus';
+import { type ActorContext, assertionFailed, type CallOutcome, type Effects, type FrozenLog, LogExecutor } from '@synod/core/consensus';
 import { ExecutionDigests, placeOfLog } from '@synod/core/internal';
 import { type Command, sizeOf, withCopiedPayloads } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
@@ -17,7 +17,9 @@ import {
 } from './acceptor-log.js';
 import { type Hash, type HashChainedLog, hashesFrom } from './hash-chained-log.js';
 import type { Report } from './log-merge.js';
-import { SpeculativeExecution } from './speculative-execution.js';
+import type { RollbackStrategy } from './rollback-strategy.js';
+import { SnapshotRollback } from './snapshot-rollback.js';
+import { UndoRollback } from './undo-rollback.js';
 
 /**
  * An acceptor's durable log, and the state that results from it. Every change is persisted, and outgoing replies are held back until it is
@@ -26,7 +28,8 @@ import { SpeculativeExecution } from './speculative-execution.js';
 export class SpeculativeLog {
   readonly digests: ExecutionDigests;
   readonly #durableState: DurableState;
-  readonly #execution: SpeculativeExecution;
+  readonly #executor: LogExecutor;
+  readonly #rollback: RollbackStrategy;
   /** Number of commands at the start of the log that this acceptor knows to be chosen, and so will never roll back. */
   #chosen: number;
   #rolledBack = 0;
@@ -51,10 +54,11 @@ export class SpeculativeLog {
     private readonly hasPeers: boolean,
   ) {
     this.digests = new ExecutionDigests(context, effects, { changedReplay: options.changedReplay, comparesWrites: true });
-    this.#execution = new SpeculativeExecution(machine, codecs, options.resultBytes, (slot, digest, describe) =>
+    this.#executor = new LogExecutor(machine, codecs, options.resultBytes, (slot, digest, describe) =>
       this.digests.verifyOrRecord(slot, this.history.hashAt(slot + 1) as Hash, digest, describe),
     );
-    this.#durableState = recoverState(context.recovered, this.#execution);
+    this.#rollback = machine.undo === undefined ? new SnapshotRollback(this.#executor) : new UndoRollback(this.#executor);
+    this.#durableState = recoverState(context.recovered, this.#executor);
     this.#chosen = this.history.first;
     this.#savedLength = this.#chosen;
   }
@@ -82,7 +86,7 @@ export class SpeculativeLog {
 
   /** True if the log contains the `UPGRADE` command, which switches the state machine to data format 8. It need not be chosen yet. */
   get isUpgraded(): boolean {
-    return this.#execution.isUpgraded;
+    return this.#executor.isUpgraded;
   }
 
   get isStopping(): boolean {
@@ -105,19 +109,21 @@ export class SpeculativeLog {
 
   start(): void {
     this.#gauges.saving = true;
-    this.#execution.executeRemaining(this.history);
+    this.#executeRemaining();
   }
 
   outcomesOf(command: Pick<Command, 'incarnation' | 'number'>): readonly CallOutcome[] | undefined {
-    return this.#execution.outcomesOf(command);
+    return this.#executor.sessions.outcomesOf(command);
   }
 
+  /** Returns the outcomes to send to the proposer of an executed command, or undefined if the proposer is not waiting for them. */
   outcomesToSend(command: Command): readonly CallOutcome[] | undefined {
-    return this.#execution.outcomesToSend(command);
+    return command.type === 'upgrade' ? undefined : this.#executor.sessions.answerTo(command);
   }
 
+  /** True if the command is a late duplicate that no proposer waits for. */
   isStale(command: Command): boolean {
-    return this.#execution.isStale(command);
+    return command.type === 'upgrade' ? this.isUpgraded : this.#executor.sessions.isStale(command);
   }
 
   /** Returns this acceptor's view and its commands from slot `first` on, to send to the candidate leader in a view change. */
@@ -145,7 +151,7 @@ export class SpeculativeLog {
     const copy = withCopiedPayloads(command);
     this.history.push(copy);
     this.#persist(appendRecord(copy));
-    this.#execution.executeRemaining(this.history);
+    this.#executeRemaining();
     this.#saveIfDue();
   }
 
@@ -166,15 +172,21 @@ export class SpeculativeLog {
     const later = commands.slice(commonLength).map(withCopiedPayloads);
     if (keep < history.length) {
       this.#rolledBack += history.length - keep;
-      if (this.context.tracing) this.#trace({ event: 'take back', from: keep, length: history.length, commands: history.from(keep) });
+      if (this.context.tracing)
+        this.effects.trace({
+          event: 'take back',
+          from: keep,
+          length: history.length,
+          commands: history.from(keep),
+        } satisfies SpeculativeEvent);
     }
     history.truncateFrom(keep);
     this.#durableState.place = viewState;
     this.#persist(replaceRecord({ place: viewState, keep, commands: later }));
     this.#pendingSnapshot = undefined;
-    this.#execution.rollBack(keep, history);
+    if (keep < this.#executor.length) this.#rollback.rollBack(keep, history);
     for (const command of later) history.push(command);
-    this.#execution.executeRemaining(history);
+    this.#executeRemaining();
     this.#saveIfDue();
   }
 
@@ -186,10 +198,10 @@ export class SpeculativeLog {
     if (this.context.tracing && this.hasPeers) {
       const hashes = Array.from({ length: length - this.#chosen }, (_, i) => this.history.hashAt(this.#chosen + i + 1) as Hash);
       const commands = this.history.from(this.#chosen).slice(0, hashes.length);
-      this.#trace({ event: 'choose', from: this.#chosen, hashes, commands });
+      this.effects.trace({ event: 'choose', from: this.#chosen, hashes, commands } satisfies SpeculativeEvent);
     }
     this.#chosen = length;
-    this.#execution.markChosen(length);
+    this.#rollback.markChosen(length);
     this.#saveIfDue();
     this.#compact();
   }
@@ -199,7 +211,9 @@ export class SpeculativeLog {
     // Taking this snapshot may undo commands, so first discard the snapshot that waits to be written as a checkpoint. With write tracking
     // (data format 8), it shares dates and byte arrays with the live state, and an undo could overwrite them unnoticed.
     if (this.isUpgraded) this.#pendingSnapshot = undefined;
-    return this.#execution.freezeChosen(this.#chosen, this.history);
+    const { length } = this.#executor;
+    if (length > this.#chosen) return this.#rollback.freeze(this.#chosen, this.history);
+    return this.#executor.freeze(this.history.hashAt(length) as Hash);
   }
 
   /** Installs another acceptor's snapshot of a chosen log, unless as many commands are already chosen here. */
@@ -212,10 +226,11 @@ export class SpeculativeLog {
     // Installing a received snapshot writes a checkpoint, and only one is written at a time. If one is in progress, drop the snapshot; the
     // peer will send it again.
     if (this.#saving) return;
-    this.#execution.restore(pieces);
+    this.#rollback.clear();
+    this.#executor.restore(pieces);
     this.history.reset(length, hash);
     this.#chosen = length;
-    if (this.context.tracing) this.#trace({ event: 'install', length, hash });
+    if (this.context.tracing) this.effects.trace({ event: 'install', length, hash } satisfies SpeculativeEvent);
     this.#installing = true;
     this.#pendingSnapshot = undefined;
     this.#save(this.freeze());
@@ -229,6 +244,11 @@ export class SpeculativeLog {
     this.#saveIfDue();
   }
 
+  /** Executes all remaining commands of the log. Throws `ExecutionError`. */
+  #executeRemaining(): void {
+    while (this.#executor.length < this.history.length) this.#rollback.executeNext(this.history);
+  }
+
   #persist(record: Uint8Array): void {
     this.#bytesSinceCheckpoint += record.length;
     this.effects.persist(record);
@@ -238,7 +258,7 @@ export class SpeculativeLog {
     if (this.#saving) return;
     if (this.#finalLength !== undefined) return this.#saveFinal(this.#finalLength);
     if (this.#pendingSnapshot === undefined && this.#bytesSinceCheckpoint >= this.options.logBytes)
-      this.#pendingSnapshot = this.#execution.freeze(this.history.hash);
+      this.#pendingSnapshot = this.#executor.freeze(this.history.hash);
     if (this.#pendingSnapshot !== undefined && this.#pendingSnapshot.length <= this.#chosen) this.#save(this.#pendingSnapshot);
   }
 
@@ -268,12 +288,8 @@ export class SpeculativeLog {
   }
 
   #compact(): void {
-    const needed = Math.min(this.#execution.first, this.#chosen, this.#pendingSnapshot?.length ?? this.#chosen);
+    const needed = Math.min(this.#rollback.first, this.#chosen, this.#pendingSnapshot?.length ?? this.#chosen);
     this.history.compact(needed - this.options.tail);
-  }
-
-  #trace(event: SpeculativeEvent): void {
-    this.effects.trace(event);
   }
 
   get #gauges(): AcceptorGauges {
