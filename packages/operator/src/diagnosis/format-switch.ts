@@ -30,7 +30,8 @@ export const pendingFormatSwitch: Check = (view) => {
           ? `The switch waits for ${waits.join('; and for ')}.`
           : 'It switches within seconds, if the other members are ready too.'
       }`,
-      advice: 'Until then, no majority confirms the writes of values. "synod upgrade" switches at once, and rules out a rollback.',
+      advice:
+        'Until then, no majority confirms the writes of values, so edit no command without a version, and add no field to "initial". "synod upgrade" switches at once, and rules out a rollback.',
       short: '',
       nodes: [],
       groups: names,

@@ -10,8 +10,8 @@ const LIMITS =
   'A node reports an outage only after some seconds, and traces contain no heartbeats. A gap between votes can be an outage or idle time.';
 
 /**
- * Quotes what the nodes reported about outages and new leaders. It infers no leaderless periods: one node's trace cannot tell a lost leader
- * from its own isolation, and an idle leader leaves no events.
+ * Quotes what the nodes reported about outages and new leaders. It infers no leaderless periods: one node's trace cannot distinguish a lost
+ * leader from its own isolation, and an idle leader leaves no events.
  */
 export const leadershipReportsIn = (events: readonly TracedEvent[], timeOf: (at: number) => string): readonly string[] => {
   const reports: string[] = [];
