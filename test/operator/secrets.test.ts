@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { secretIn } from '@synod/core/internal/text';
 import type { Environment } from '@synod/core/text';
 import { expect, test } from 'vitest';
-
 import { directory } from '../support/machine.js';
 
 const read = (env: Environment): string | undefined =>

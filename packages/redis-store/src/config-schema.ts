@@ -1,7 +1,6 @@
 import { describeValue, splitHostPort } from '@synod/run/internal/settings';
 import { z } from 'zod';
 import type { NodeConfig } from './node-config-type.js';
-
 import { allowed, pemPath, redisSettings } from './redis-settings-schema.js';
 import type { AnnouncedAddress } from './server/settings.js';
 

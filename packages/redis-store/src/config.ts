@@ -6,7 +6,6 @@ import { ConfigError } from '@synod/run/internal/settings';
 import { configProblems, schemaFor } from './config-schema.js';
 import { parseLenientJson } from './lenient-json.js';
 import type { NodeConfig } from './node-config-type.js';
-
 import type { ProtocolName } from './protocol-name.js';
 import type { RedisSettings } from './redis-settings-schema.js';
 

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { access, chmod, constants, open, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { errorFrom, StorageError } from '@synod/core';
@@ -55,7 +54,10 @@ const lockNatively = async (locks: NativeLocks, path: string): Promise<FileLock 
  * among its own connections.
  */
 const lockWithSqlite = async ({ DatabaseSync }: Sqlite, path: string): Promise<FileLock | undefined> => {
-  const existed = existsSync(path);
+  const existed = await stat(path).then(
+    () => true,
+    () => false,
+  );
   const database = new DatabaseSync(path);
   try {
     database.exec('PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE');
@@ -73,7 +75,13 @@ const lockWithSqlite = async ({ DatabaseSync }: Sqlite, path: string): Promise<F
  * Throws the OS error if this user may not write or create the lock file; SQLite's own error would be less specific. The file is not opened
  * here, because closing it again could drop this process's POSIX lock on it.
  */
-const checkWritable = (path: string): Promise<void> => access(existsSync(path) ? path : dirname(path), constants.R_OK | constants.W_OK);
+const checkWritable = async (path: string): Promise<void> => {
+  const target = await stat(path).then(
+    () => path,
+    () => dirname(path),
+  );
+  await access(target, constants.R_OK | constants.W_OK);
+};
 
 /** True if this module was bundled. Bundlers move it into a file with another name, and omit the addon's binary. */
 const isBundled = !/\/file-lock\.[jt]s$/.test(import.meta.url ?? '');

@@ -1,10 +1,8 @@
 import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { promisify } from 'node:util';
 import type { Disk, DiskFile } from '@synod/core/storage';
 import { defer, EMPTY, lastValueFrom, type Observable, of } from 'rxjs';
 import { NodeDisk } from './node-disk.js';
-import { readAll } from './node-file.js';
 
 const LOCK = 'LOCK';
 /** Error codes for media or copies that this user may only read, which means that no node is running there. */
@@ -21,7 +19,14 @@ class ReadOnlyFile implements DiskFile {
   read(position: number, length: number): Observable<Uint8Array> {
     return defer(async () => {
       const bytes = new Uint8Array(Math.max(0, Math.min(length, this.size - position)));
-      return this.handle === undefined ? bytes : promisify(readAll)(this.handle.fd, bytes, 0, position);
+      let filled = 0;
+      while (this.handle !== undefined && filled < bytes.length) {
+        // Node reads less than 2 GiB per call.
+        const { bytesRead } = await this.handle.read(bytes, filled, Math.min(bytes.length - filled, 1 << 30), position + filled);
+        if (bytesRead === 0) return bytes.subarray(0, filled);
+        filled += bytesRead;
+      }
+      return bytes;
     });
   }
 
