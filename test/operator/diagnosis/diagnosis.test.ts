@@ -617,6 +617,8 @@ const unaware = (
     time: 60_000,
     events: down.map((each) => ({ event: 'transport', status: 'disconnected', node: each, time: longLost.includes(each) ? 0 : 59_900 })),
   });
+const withoutEvents = (result: StatusResult): StatusResult =>
+  'status' in result ? { ...result, status: { ...result.status, events: [] } } : result;
 const leaderlessB = answer('b', { groups: { counters: { roles: ['acceptor'], obstacle: 'no node leads' } } });
 
 test.each([
@@ -626,6 +628,12 @@ test.each([
   ['the leader loses one follower', [unaware('a', true, ['c'], 'a')], 'yes', 'serves'],
   ['the leader has just lost both followers', [unaware('a', true, ['b', 'c'], 'a')], 'unconfirmed', 'quorum unconfirmed'],
   ['the leader has long led without a majority', [unaware('a', true, ['b', 'c'], 'a', ['b', 'c'])], 'yes', 'serves'],
+  [
+    'the events of the lost followers were evicted',
+    [withoutEvents(unaware('a', true, ['b', 'c'], 'a'))],
+    'unconfirmed',
+    'quorum unconfirmed',
+  ],
   ['the leader has just lost its last follower', [unaware('a', true, ['b', 'c'], 'a', ['b'])], 'unconfirmed', 'quorum unconfirmed'],
   [
     'the followers have just lost the leader',

@@ -1,5 +1,5 @@
 import type { ClosedGroupStatus } from '@synod/core/internal';
-import { type EventView, groupVerdict, nodeVerdict } from '@synod/core/internal/text';
+import { groupVerdict, nodeVerdict } from '@synod/core/internal/text';
 import type { ConnectionDiagnosis, Verdict } from '@synod/core/text';
 import { reportedVerdict } from '../reported-verdict.js';
 import type { ClosedOperatorStatus } from '../status/status.js';
@@ -91,9 +91,12 @@ export const hasMember = ({ members }: Pick<GroupView, 'members'>, node: string)
 const STEP_DOWN_MS = 5_000;
 
 /** Returns true if the reporting node has had no connection to `other` for at least `STEP_DOWN_MS`. */
-const hasLongLost = ({ peers, events, time }: ClosedOperatorStatus, other: string): boolean =>
-  peers[other] === 'disconnected' &&
-  events?.some((each) => each.event === 'transport' && (each as EventView).node === other && time - each.time < STEP_DOWN_MS) === false;
+const hasLongLost = ({ peers, events = [], time }: ClosedOperatorStatus, other: string): boolean => {
+  const recent = events.filter((each) => time - each.time < STEP_DOWN_MS);
+  // Only an older event proves that no recent one was evicted.
+  if (recent.length === events.length) return false;
+  return peers[other] === 'disconnected' && !recent.some(({ event, node }) => event === 'transport' && node === other);
+};
 
 type ContactTest = (node: string, other: string) => boolean;
 
