@@ -140,6 +140,9 @@ test('traces of real nodes show the leader and the reported outages', async () =
     .getByRole('button', { name: /leader leads with/ })
     .first()
     .click();
-  expect((await page.locator('.node').allTextContents()).join()).toMatch(new RegExp(`leads, \\d+\\.${leader}`));
+  expect((await page.locator('.node').allTextContents()).join()).toMatch(new RegExp(`as of [\\d:.]+leads, \\d+\\.${leader}`));
+  // The panel of the top node reaches into the caption, which must not cover its close button.
+  await page.getByRole('button', { name: /^node a:/ }).click();
+  await page.getByRole('button', { name: 'close', exact: true }).click();
   expect(problems).toEqual([]);
 });

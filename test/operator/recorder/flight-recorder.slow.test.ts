@@ -176,10 +176,8 @@ test('a killed process leaves a trace of its node events and elections; a clean 
   next.start();
   const [trace, ...others] = readdirSync(directory).flatMap((name) => tracesIn(unpacked(join(directory, name))));
   expect(others).toEqual([]);
-  expect(trace).toMatchObject({
-    node: 'a',
-    why: 'the process of node a exited before the node had stopped, for example because it was killed',
-  });
+  expect(trace?.node).toBe('a');
+  expect(trace?.why).toMatch(/^the process of node a was killed .*, at an unknown time between \S+Z and its restart at \S+Z$/);
   expect(trace?.events.map(({ event }) => event)).toEqual(['lead', 'says']);
   await killed.stop();
   await next.stop();

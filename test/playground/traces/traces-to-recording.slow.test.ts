@@ -66,7 +66,7 @@ describe('traces of three nodes', () => {
     const [trace] = traces as [Trace];
     const clock = { at: trace.clock.at - 100, time: trace.clock.time - 100 };
     const recording = recordingOfTraces([...traces, { ...trace, clock, why: 'an outage' }]);
-    expect(JSON.stringify(recording)).toContain(`At ${clockText(clock.time)}, a node saved its trace: an outage`);
+    expect(JSON.stringify(recording)).toContain(`A trace of a ends at ${clockText(clock.time)}: an outage`);
   });
 });
 

@@ -14,6 +14,7 @@ export const record: Command = {
   summary: 'collects the recorded traces of all nodes, for viewing in the playground',
   help: `Nodes with the recorder() part keep the last minutes in memory: elections, promises, votes and events. When an incident occurs, they write that
 to disk. This command downloads all of it: "now", and one file per incident with the traces of all nodes that recorded it.
+A file is named after the time at which one of its traces ends. For a killed node, that is its last event, which may be long before the kill.
 
   synod record
   synod record last-night --at 10.0.0.1:7300,10.0.0.2:7300,10.0.0.3:7300

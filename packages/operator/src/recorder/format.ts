@@ -24,7 +24,7 @@ export interface TraceHeader {
   /** The incident that caused the trace to be written; undefined if it was requested. */
   readonly why?: string;
   readonly state: NodeStatus['state'];
-  /** When the trace was written: `at` on the events' clock, in ms, and `time` on the wall clock, in ms since the epoch. */
+  /** When the trace ends: `at` on the events' clock, in ms, and `time` on the wall clock, in ms since the epoch. */
   readonly clock: { readonly at: number; readonly time: number };
   readonly groups: Readonly<Record<string, ClosedGroupStatus>>;
 }

@@ -63,8 +63,11 @@ export class RotatingTraceFile {
       const events = others.filter((line) => !line.startsWith('{"kind":'));
       const { at } = JSON.parse(events.at(-1) ?? first) as { readonly at?: number };
       const last = at ?? clock.at;
-      const why = `the process of node ${node} exited before the node had stopped, for example because it was killed`;
-      const finalHeader: TraceHeader = { ...header, why, clock: { at: last, time: clock.time - clock.at + last } };
+      const time = clock.time - clock.at + last;
+      // An idle node records nothing, so the process may have run long after its last event.
+      const period = `between ${new Date(time).toISOString()} and its restart at ${new Date().toISOString()}`;
+      const why = `the process of node ${node} was killed or exited without a clean stop, at an unknown time ${period}`;
+      const finalHeader: TraceHeader = { ...header, why, clock: { at: last, time } };
       return `${[JSON.stringify(finalHeader), ...events].join('\n')}\n`;
     } catch {
       // A machine crash may have left a truncated file.

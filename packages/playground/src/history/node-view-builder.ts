@@ -17,6 +17,8 @@ export interface NodeView {
   readonly state: 'up' | 'down' | 'paused';
   /** The status text on the card of a node that is down, such as `✗ no response`. Set only if the cause is not a power loss. */
   readonly down?: string;
+  /** When this state was recorded, such as `as of 12:00:00.000`. Set only in the traces of real nodes. */
+  readonly asOf?: string;
   /** True if the node's disk was lost, so that it may not vote. */
   readonly isWiped: boolean;
   /**

@@ -6,6 +6,8 @@ interface Props {
   readonly name: string;
   /** A short status text, such as "leads", shown on the card next to the node's name. */
   readonly state: string;
+  /** The status for screen readers. Default: `state`. */
+  readonly label?: string;
   /** CSS classes in addition to `node`. */
   readonly classes: readonly (string | false)[];
   readonly place: Point;
@@ -15,14 +17,14 @@ interface Props {
 }
 
 /** The card that represents a node in a diagram, for any kind of content. */
-export const Card = ({ name, state, classes, place: center, choose, children }: Props) => (
+export const Card = ({ name, state, label = state, classes, place: center, choose, children }: Props) => (
   // biome-ignore lint/a11y/useSemanticElements: a button of HTML cannot stand in a picture.
   <g
     class={['node', ...classes].filter(Boolean).join(' ')}
     transform={`translate(${center.x - CARD.width / 2} ${center.y - CARD.height / 2})`}
     role="button"
     tabindex={0}
-    aria-label={`node ${name}: ${state}`}
+    aria-label={`node ${name}: ${label}`}
     onClick={choose}
     onKeyDown={onActivate(choose)}
   >

@@ -1,7 +1,8 @@
 import type { NodeView } from '../history/node-view-builder.js';
 import { HOUSEKEEPING_ENTRIES } from '../history/text-patterns.js';
 import { Card } from './card.js';
-import { ballotLabel, CellRow, ROW } from './cell-row.js';
+import { cardTextsOf } from './card-texts.js';
+import { CellRow, ROW } from './cell-row.js';
 import type { IsChosen } from './chosen-value-tracker.js';
 import { ClientFigure } from './client-figure.js';
 import type { Client } from './client-requests.js';
@@ -34,30 +35,6 @@ interface Props {
   readonly choose: () => void;
 }
 
-const MEMBERSHIP_LABELS = { joins: 'joining', leaves: 'leaving', gone: 'removed', asks: 'client only' } as const;
-
-const stateOf = ({ state, leading, ballot, isWiped, standing, idle = 'follows', leads = 'leads', down = 'down' }: NodeView): string => {
-  if (state === 'down') return isWiped ? 'down, disk lost' : down;
-  if (state === 'paused') return 'suspended';
-  if (leading === 'leads') return `${leads}, ${ballot}`;
-  if (leading === 'stands') return `prepares ${ballot}`;
-  if (standing !== 'member') return MEMBERSHIP_LABELS[standing];
-  return isWiped ? 'cannot vote' : idle;
-};
-
-/** Describes the node's promise. Empty if the protocol has no node-wide promises, in which case the `idle` label describes the node. */
-const promiseOf = ({ promised, idle }: NodeView): string =>
-  promised !== undefined ? `promised ${ballotLabel(promised)}` : idle ? '' : 'no promise yet';
-
-/** The role name with which a topology gives a node all roles. */
-const ALL_ROLES = '*';
-
-/** Describes the node's promise and, unless it has all roles, its roles. */
-const describeRoles = (view: NodeView, roles: readonly string[]): string => {
-  if (roles.length === 0 || roles.includes(ALL_ROLES)) return promiseOf(view);
-  return [...roles, ...(view.promised === undefined ? [] : [promiseOf(view)])].join(', ');
-};
-
 /** A node's card in the diagram: its state, its promise, its newest slots or keys, and its client. */
 export const NodeCard = (props: Props) => {
   const {
@@ -75,18 +52,20 @@ export const NodeCard = (props: Props) => {
     choose,
   } = props;
   const { node, state, leading, promised, cells, standing, facts } = view;
+  const { heading, detail, label } = cardTextsOf(view, roles);
   const shown = showsAll ? cells : cells.filter((cell) => !HOUSEKEEPING_ENTRIES.includes(cell.chosen ?? cell.vote?.text ?? ''));
   return (
     <Card
       name={node}
-      state={stateOf(view)}
+      state={heading}
+      label={label}
       classes={[state, leading, standing, isSelected && 'selected', isHighlighted && 'about']}
       place={place}
       choose={choose}
     >
       {facts === undefined ? (
         <text class={promised?.durable === false ? 'promise pending' : 'promise'} x={14} y={46}>
-          {describeRoles(view, roles)}
+          {detail}
         </text>
       ) : (
         <Facts facts={facts} />

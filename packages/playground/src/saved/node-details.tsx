@@ -17,6 +17,12 @@ const describeCell = ({ vote, chosen, isExecuted, takenBack, isForgotten }: Cell
  */
 export const KnownCells = ({ of }: { readonly of: NodeView | undefined }) => (
   <dl>
+    {of?.asOf !== undefined && (
+      <div>
+        <dt>last recorded</dt>
+        <dd>{of.asOf}</dd>
+      </div>
+    )}
     {of?.promised !== undefined && (
       <div>
         <dt>promised</dt>

@@ -6,7 +6,6 @@ import type { SavedRecording } from '../saved/format.js';
 import { Recorder } from '../saved/recorder.js';
 import { clockText } from '../viewer/clock-text.js';
 import { flightsIn } from './inferred-messages.js';
-import { statesIn } from './inferred-node-states.js';
 import { CHECKED_PROTOCOLS, violationIn } from './invariant-check.js';
 import { leadershipReportsIn } from './leadership-reports.js';
 import { isTextEvent, type MergedTraces, mergeTraces } from './merge-traces.js';
@@ -20,17 +19,11 @@ export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
   const events = all.events.filter((event) => event.group === group || (isTextEvent(event) && event.group === undefined));
   const protocol = protocolOf(all, group);
   const { nodes, roles } = clusterIn(all, group);
-  // A node that does not lead may have no leader to follow.
-  const recorder = new Recorder({ protocol, nodes, roles, seed: 0 }, new Map(), { idle: 'up', ...readingOf(protocol, events) });
+  const recorder = new Recorder({ protocol, nodes, roles, seed: 0 }, new Map(), readingOf(protocol, events));
   const end = Math.max(0, ...all.traces.map(({ clock }) => clock.time - all.begun), events.at(-1)?.at ?? 0);
-  feedRecorder(recorder, events, statesIn(all, events, nodes), flightsIn(events));
+  feedRecorder(recorder, events, restartsIn(all, nodes), flightsIn(events));
   const saved = recorder.end(end, violationIn(protocol, nodes, events));
   const recorded = new Set(all.traces.map(({ node }) => node));
-  const views = saved.views.map((view) => ({
-    ...view,
-    ...(view.state === 'down' && { down: 'down or unknown' }),
-    ...(!recorded.has(view.node) && { idle: 'not recorded' }),
-  }));
   const unrecorded = nodes.filter((node) => !recorded.has(node));
   const hasOtherGroups = all.traces.some(({ groups }) => Object.keys(groups).some((name) => name !== group));
   const findings = [
@@ -40,8 +33,29 @@ export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
     ...saveReasons(all),
     ...leadershipReportsIn(events, (at) => clockText(all.begun + at)),
   ];
-  return { ...saved, views, begun: all.begun, findings };
+  return { ...saved, views: datedViews(saved, all.begun), begun: all.begun, findings };
 };
+
+/** Returns synthetic events that give every node a card, and clear a node's volatile state where the trace of a new process starts. */
+const restartsIn = ({ traces, begun }: MergedTraces, nodes: readonly string[]): readonly TracedEvent[] =>
+  [
+    ...nodes.map((node) => ({ at: 0, node })),
+    ...traces.map(({ node, events, clock }) => ({ at: (events[0]?.at ?? clock.time) - begun, node })),
+  ]
+    .sort((a, b) => a.at - b.at)
+    .flatMap((start) => ['crash', 'boot'].map((event) => ({ ...start, event })));
+
+const NO_STATE = 'no state recorded';
+
+/** Dates each state of a node, since a trace cannot show what the node did later, or whether it was still up. */
+const datedViews = ({ views, from }: SavedRecording, begun: number): SavedRecording['views'] =>
+  views.map((view) => {
+    const time = clockText(begun + view.at);
+    // Only synthetic restarts and a node's first view set `state`. The first view summarizes any events that were dropped.
+    if (view.state === undefined) return { ...view, asOf: `as of ${time}` };
+    const isSummary = view.at === from && (view.promised ?? view.cells) !== undefined;
+    return { ...view, idle: NO_STATE, down: NO_STATE, ...(isSummary && { asOf: `before ${time}` }) };
+  });
 
 /** Selects the group to display: the one with the most events, since a program may have many. */
 const groupIn = ({ traces, events }: MergedTraces): string => {
@@ -69,7 +83,9 @@ const clusterIn = ({ traces }: MergedTraces, group: string): Pick<SavedRecording
 };
 
 const saveReasons = ({ given }: MergedTraces): readonly string[] => [
-  ...new Set(given.flatMap(({ why, clock }) => (why === undefined ? [] : [`At ${clockText(clock.time)}, a node saved its trace: ${why}`]))),
+  ...new Set(
+    given.flatMap(({ node, why, clock }) => (why === undefined ? [] : [`A trace of ${node} ends at ${clockText(clock.time)}: ${why}`])),
+  ),
 ];
 
 /** Names of node events (from `node.events$`) that get no transcript line, because a protocol trace event already reports the same fact. */

@@ -15,10 +15,8 @@ import { takeReloadState, useSavedForReload } from '../page/use-reload-state.js'
 import { withoutMessages } from '../page/without-messages.js';
 import { linkToChallenge } from '../rule-challenges/challenge-scenario.js';
 import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
-import { injectedFaultsAt, isRoundStuck, PROPOSE_AT_MS, roundOf } from './round-scenarios.js';
+import { injectedFaultsAt, isAgreed, isRoundStuck, NEXT_ROUND_DELAY_MS, PROPOSE_AT_MS, roundOf } from './round-scenarios.js';
 
-/** Simulated time in ms after a decision for all nodes to learn it. Then the next round starts. */
-const NEXT_ROUND_DELAY_MS = 60;
 /** Playback speed in simulated ms per second. A message then takes 1 to 2 s. */
 const SPEED = 15;
 
@@ -64,7 +62,7 @@ export const Dare = () => {
   const [first] = choices;
   const isOver = first === undefined ? isRoundStuck(scene, time) : !isBroken && time >= first.at + NEXT_ROUND_DELAY_MS;
 
-  const agreed = before.agreed + Number(first !== undefined && !isBroken);
+  const agreed = before.agreed + Number(isAgreed(scene, choices, time));
   const disagreed = before.disagreed + Number(isBroken);
 
   /**
@@ -130,7 +128,7 @@ export const Dare = () => {
               {without === undefined ? 'Only one value can be chosen.' : 'Without the rule, one vote chooses a value.'}
             </>
           ) : (
-            <b>They agree on {first.text}.</b>
+            <b>{without === undefined ? `They agree on ${first.text}.` : `So far, only ${first.text} is chosen.`}</b>
           )}
         </p>
         <p class="score">

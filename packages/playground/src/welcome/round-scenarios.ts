@@ -8,6 +8,9 @@ const FAULTS_AT_MS = 480;
 /** Time in ms between the proposals of two concurrent clients. */
 const PROPOSAL_GAP_MS = 4;
 
+/** Simulated time in ms after a decision for all nodes to learn it. Then the next round starts. */
+export const NEXT_ROUND_DELAY_MS = 60;
+
 const NODES = ['a', 'b', 'c'] as const;
 const VALUES = ['tea', 'coffee', 'milk', 'mint', 'water', 'juice'] as const;
 
@@ -39,6 +42,10 @@ export const isRoundStuck = (scenario: Scenario, time: number): boolean =>
     (proposal, i) =>
       proposal.do !== 'propose' || scenario.acts.slice(i).some((act) => act.do === 'kill' && act.node === proposal.node && act.at <= time),
   );
+
+/** True if the round's outcome is agreement. With a rule removed, a second value may be chosen until the round ends. */
+export const isAgreed = ({ without }: Scenario, [first, second]: readonly { readonly at: number }[], time: number): boolean =>
+  first !== undefined && second === undefined && (without === undefined || time >= first.at + NEXT_ROUND_DELAY_MS);
 
 /**
  * Returns the scenario of a round: two clients concurrently propose different values at two running nodes. The round number selects the
