@@ -18,6 +18,11 @@ describe('a follower', () => {
     expect(t.gauges).toMatchObject({ phase: 'passive', leader: 'b', ballot: '3.b', chosen: 16 });
   });
 
+  test("reports its leader's ballot, and not a higher one that has not won", () => {
+    const t = new LeaderBench().receive(nack('1.a', '9.c')).follow('3.b');
+    expect(t.notices).toEqual([{ event: 'following', leader: 'b', ballot: '3.b' }]);
+  });
+
   test('switches to a higher ballot, and ignores lower and implausible ones', () => {
     const t = new LeaderBench().follow('3.b');
     expect(['2.c', `${2 ** 34}.c`, '4.c'].map((ballot) => t.follow(ballot).gauges.leader)).toEqual(['b', 'b', 'c']);

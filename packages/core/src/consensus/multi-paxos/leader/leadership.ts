@@ -199,7 +199,7 @@ export class Leadership {
       this.#tracePreempted(ballot);
       this.effects.stopTimer('scout');
       this.#state = follower;
-      this.#announceLeader(ballot.node);
+      this.#announceLeader(ballot);
     }
     this.forwarding.drainToLeader();
     this.requester.scheduleCheck();
@@ -243,7 +243,8 @@ export class Leadership {
    * Notifies this node's proposer of the leader. If this node is the leader, also notifies the proposers on nodes without a leader role,
    * which would not learn of it otherwise.
    */
-  #announceLeader(leader: string): void {
+  #announceLeader(ballot: Ballot): void {
+    const leader = ballot.node;
     if (leader !== this.#announced) this.context.meter?.count('leader.changes');
     this.#announced = leader;
     this.requester.setLeader(leader);
@@ -253,7 +254,7 @@ export class Leadership {
       if (node === own || (leader === own && !leaders.includes(node)))
         this.effects.send(this.context.address('proposer', node), { kind: Kind.leaderRedirect, node: leader });
     if (leader === own) return;
-    emitEvent(this.effects, { event: 'following', leader, ballot: formatBallot(this.ballots.highest) });
+    emitEvent(this.effects, { event: 'following', leader, ballot: formatBallot(ballot) });
   }
 
   // ── Candidate ──────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -413,7 +414,7 @@ export class Leadership {
     const activeLeader = new ActiveLeader(context, effects, options, this.peers, election, this.#strategies, this.features);
     activeLeader.start(phase1);
     this.#state = activeLeader;
-    this.#announceLeader(context.self.node);
+    this.#announceLeader(ballot);
     this.forwarding.drainToLeader(activeLeader);
   }
 
