@@ -5,6 +5,7 @@ import { phrase, transcriptOf } from '@synod/core/internal';
 import type { Fields, TracedEvent } from '@synod/core/tracing';
 import { stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
+import { beginOf, formatBallot } from '../../../packages/core/src/consensus/ballot.js';
 import { BatchDescriptions } from '../../../packages/playground/src/history/batch-descriptions.js';
 import { withContents } from '../../../packages/playground/src/history/describe-slot-contents.js';
 import {
@@ -15,6 +16,7 @@ import {
   NODE_FAULT_LINE,
   paxosKindOf,
   SIMPLIFICATIONS,
+  simplify,
 } from '../../../packages/playground/src/history/text-patterns.js';
 import { namedIn, slotsNamed } from '../../../packages/playground/src/saved/relevant-lines.js';
 
@@ -89,6 +91,11 @@ test('every pattern that simplifies a transcript matches a phrase that transcrip
   ];
   const patterns = SIMPLIFICATIONS.map(([pattern]) => pattern);
   expect(unmatched(patterns, texts)).toEqual([]);
+});
+
+test('the simple transcript keeps the era of a ballot, and an entry for each slot', () => {
+  const fields = { role: 'leader', ballot: formatBallot({ round: beginOf(1) + 1, node: 'c' }), first: 3, entries: [noop, barrier] };
+  expect(simplify(lineOf('multi-paxos', 'choose', fields))).toContain('slots 3-4 = no-op, barrier is chosen at 1:1.c');
 });
 
 test('every pattern for detail lines matches a current transcript line', () => {

@@ -22,15 +22,13 @@ export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: 
   [/the change is not done: .*/, 'the change is pending'],
   [/ \((?:chosen below|commit) \d+\)/, ''],
   [/members are settled/, 'settled'],
-  // Hide the mention of the barrier, the first log entry that a new leader proposes after the entries that it recovered.
-  [/, barrier\b/, ''],
   [/voted at (\S+) for ([^(]+?)(?= \(|$)/, 'voted $2 at $1'],
   // Shorten the descriptions of Fast Paxos messages.
   [/propose at \S+ (from slot .+ = )/, 'propose $1'],
   [/voted at \S+ (from slot .+ = )/, 'voted $1'],
   // Shorten the descriptions of Egalitarian Paxos messages.
   [/\binstance (\w+\.\d+)/g, '$1'],
-  [/ at \d+(?=:|$)/, ''],
+  [/ at \d+(?=: |$)/, ''],
   [/, unchanged| after nothing/, ''],
   // Shorten the descriptions of Speculative Paxos messages.
   [/executed \d+ in slot (\d+) of view .*/, 'executed slot $1'],
@@ -45,9 +43,10 @@ export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: 
 export const simplify = (description: string): string =>
   SIMPLIFICATIONS.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), description);
 
-/** Simplifies a message's description for the diagram. Slot numbers are omitted, since the transcript has them. */
+/** Simplifies a message's description for the diagram. It omits slot numbers and a new leader's barrier, which the transcript has. */
 export const labelOf = (description: string): string =>
   simplify(description)
+    .replace(/, barrier\b/, '')
     .replace(/,? (?:from |for |in )?slots? \d+(?:-\d+)?(?: =)?/, '')
     .replace(/ \([^)]*\)/, '');
 
