@@ -45,6 +45,14 @@ test.each([
   expect(headlineOf(builderWith(...MEMBERS.map((node) => statusOf(node, verdicts))))).toBe(headline);
 });
 
+test("after a pause of the page's own node, the old statuses of its peers show no health", () => {
+  const { status, ...own } = statusOf('a');
+  const resumed = { ...own, asked: 34_000, answered: 34_000, status: { ...status, time: 34_000 } };
+  expect(headlineOf(builderWith(...MEMBERS.map((node) => statusOf(node)), resumed))).toBe(
+    '? It is unknown whether the cluster serves reads and writes: one status is 34 s old.',
+  );
+});
+
 test('without a majority, the first line says so, and names its source', () => {
   expect(headlineOf(builderWith(statusOf('a', { kv: NO_QUORUM }, ['b', 'c']), failureOf('b'), failureOf('c')))).toBe(
     '✗ The cluster serves neither reads nor writes (no quorum), according to node a. There is no status from b and c.',

@@ -6,6 +6,7 @@ import {
   groupByValue,
   groupsText,
   hasProblems,
+  spanText,
 } from '@synod/operator/internal/browser';
 import type { LiveView } from './live-view-builder.js';
 
@@ -18,6 +19,11 @@ export interface ClusterHealth {
   /** The mark and a few words, for the tab's title. */
   readonly title: string;
 }
+
+/** Age in ms from which a node's status no longer shows that the cluster is healthy, as after a pause of the page's own node. */
+const OUTDATED_STATUS_MS = 5_000;
+/** The feed polls a large cluster less often, so that age is at least this many ms per node. */
+const OUTDATED_STATUS_MS_PER_NODE = 500;
 
 const SERVES = 'serves reads and writes';
 
@@ -36,12 +42,18 @@ const describeService = (view: ClusterView): string => {
   return [...parts, ...(outages.length < services.length ? [`${SERVES} in the rest`] : [])].join(', and ');
 };
 
-export const healthOf = ({ view, findings }: Pick<LiveView, 'view' | 'findings'>): ClusterHealth => {
+export const healthOf = ({ view, findings, now, oldestStatusAt }: LiveView): ClusterHealth => {
   const { nodes, groups } = view;
   const seen = nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
   const unseen = nodes.filter(({ status }) => status === undefined).map(({ name }) => name);
   const hasOutage = groups.length === 0 || groups.some(({ verdict }) => !verdict.writes);
   const serves = !hasOutage && groups.every((group) => serviceOf(group) === SERVES);
+  if (serves && now - oldestStatusAt >= Math.max(OUTDATED_STATUS_MS, OUTDATED_STATUS_MS_PER_NODE * nodes.length))
+    return {
+      isHealthy: false,
+      headline: `? It is unknown whether the cluster ${SERVES}: one status is ${spanText(now - oldestStatusAt)} old.`,
+      title: '? no new status ·',
+    };
   // A node that has just started causes no finding while its connections are missing.
   const areConnected = nodes.every(({ status, missedBy }) => status?.state === 'running' && missedBy.length === 0);
   if (serves && areConnected && !hasProblems(findings))
