@@ -68,7 +68,7 @@ describe('synod why draws its conclusions from a code, whatever the text', () =>
     expectDifferent(warned('refused')(TEXT, diagnosis), warned('refused')(TEXT)),
   );
 
-  test('preemption', () => expect(eventText({ event: 'stepped down', reason: TEXT, preemptedBy: 'c' })).toContain('c took over'));
+  test('preemption', () => expect(eventText({ event: 'stepped down', reason: TEXT, preemptedBy: 'c' })).toContain('c has a higher ballot'));
 });
 
 describe('messages have a code', () => {

@@ -34,8 +34,8 @@ test('a joining node logs its join address, and its name only once', () => {
 
 test.each<[NodeEvent, string]>([
   [{ event: 'leading', group: 'kv', role: 'leader', ballot: '2.b', from: 9 }, 'leads (ballot 2.b)'],
-  [{ event: 'stepped down', ballot: '1.b', reason: 'preempted by 12.c', preemptedBy: 'c' }, 'stepped down: c took over'],
-  [{ event: 'stepped down', ballot: '1.b', reason: 'preempted by 2:3.c', preemptedBy: 'c' }, 'stepped down: c took over'],
+  [{ event: 'stepped down', ballot: '1.b', reason: 'preempted by 12.c', preemptedBy: 'c' }, 'stepped down: c has a higher ballot'],
+  [{ event: 'stepped down', ballot: '1.b', reason: 'preempted by 2:3.c', preemptedBy: 'c' }, 'stepped down: c has a higher ballot'],
   [{ event: 'stepped down', ballot: '1.b', reason: 'it leaves' }, 'stepped down: it leaves'],
   [{ event: 'disks full', nodes: ['a'], reason: 'the disk of a is full' }, 'warns: the disk of a is full'],
   [{ event: 'waiting', reason: 'waits for a server' }, 'waits for a server'],

@@ -18,7 +18,7 @@ export const lateLogTime: Check = (view) => {
     {
       code: 'LOG_TIME_BEHIND',
       weight: 'work fails',
-      text: `Log time is ${spanText(lagMs)} behind the clocks in ${groupsText(groups)}, probably because virtual machines were paused or the clocks were set forward. Commands see an old time, and timers and keys expire late. It catches up by itself in about ${spanText(8 * lagMs)}.`,
+      text: `Log time is ${spanText(lagMs)} behind the clocks in ${groupsText(groups)}, as happens if clocks are set forward, or nodes are paused or stall. Commands see an old time, and timers and keys expire late. It catches up by itself in about ${spanText(8 * lagMs)}.`,
       advice: RESYNC_ADVICE,
       short: '',
       nodes: [...new Set(late.flatMap(({ leader }) => leader ?? []))],

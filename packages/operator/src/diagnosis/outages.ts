@@ -155,7 +155,7 @@ const quorumAdvice = (
     };
   const starting = view.nodes.filter(isWarmingUp).map(({ name }) => name);
   if (starting.length > 0)
-    return { step: 'WAIT', advice: `Wait: ${formatList(starting)} ${starting.length === 1 ? 'is' : 'are'} starting.` };
+    return { step: 'WAIT', advice: `Wait: ${formatList(starting)} ${starting.length === 1 ? 'has' : 'have'} just started or resumed.` };
   const isRefused = refusalsWithoutId(view);
   const areConnected = view.nodes.every(({ name, missedBy }) => missedBy.every(({ node }) => isRefused(name, node)));
   // Only a voter that restarts reports `VOTERS_LOST_DATA`. It also counts a majority, whereas the quorum rule or the roles may need more.

@@ -20,14 +20,15 @@ const EXPLANATIONS: Readonly<Record<Bottleneck | 'actors', Explanation>> = {
   },
   replication: {
     code: 'OVERLOADED_REPLICATION',
-    cause: 'commands arrive faster than its links or disks replicate them',
-    advice: 'Send fewer or smaller commands, or add bandwidth. The SYNC column of "synod status" shows whether the disks are the limit.',
+    cause: 'commands wait too long to be replicated',
+    advice:
+      'If the load is high, send fewer or smaller commands, or add bandwidth. Otherwise check whether the machines are busy, and whether the SYNC column of "synod status" shows slow disks.',
     sheds: 'batches',
   },
   commands: {
     code: 'OVERLOADED_COMMANDS',
-    cause: 'commands arrive faster than they are replicated and executed',
-    advice: 'Unless this is a short burst, send fewer commands, or make them smaller or cheaper.',
+    cause: 'commands wait too long to be replicated and executed',
+    advice: 'If the load stays high, send fewer commands, or make them smaller or cheaper. Otherwise check whether the machines are busy.',
     sheds: 'batches',
   },
   reads: {

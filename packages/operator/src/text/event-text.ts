@@ -85,7 +85,7 @@ const clockText = ({ node, by, reason }: BuiltInEvent<'clock off'>): string =>
     : `warns: ${reason}`;
 
 const stepDownReason = ({ reason, preemptedBy }: BuiltInEvent<'stepped down'>): string =>
-  preemptedBy === undefined ? String(reason) : `${preemptedBy} took over`;
+  preemptedBy === undefined ? String(reason) : `${preemptedBy} has a higher ballot`;
 
 const isNonMember = (members: readonly string[], self: string | undefined): boolean => self !== undefined && !members.includes(self);
 

@@ -63,7 +63,7 @@ export class LeaderLogTime {
     const reason =
       direction === 'ahead'
         ? `log time is ${seconds} s ahead of the clocks, or appears so because messages are delayed: if a clock was wrong earlier, absolute deadlines expire early until the clocks catch up, in about ${8 * seconds} s`
-        : `log time is ${seconds} s behind the clocks, because the clocks were set forward or virtual machines were paused: deadlines expire late until it has caught up, in about ${8 * seconds} s; if the clocks are correct and you cannot wait, ${legacyText.RESYNC_ADVICE}`;
+        : `log time is ${seconds} s behind the clocks, as happens if clocks are set forward, or nodes are paused or stall: deadlines expire late until it has caught up, in about ${8 * seconds} s; if the clocks are correct and you cannot wait, ${legacyText.RESYNC_ADVICE}`;
     if (direction === 'ahead') emitEvent(this.effects, { event: 'log time ahead', by, reason });
     else emitEvent(this.effects, { event: 'log time behind', by, reason });
     logEvent(this.context.logger, `log time ${direction}`, reason);
