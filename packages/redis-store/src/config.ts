@@ -1,8 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { textOfFile } from '@synod/core/internal/text';
-import type { PeerTls } from '@synod/run/internal/settings';
-import { ConfigError } from '@synod/run/internal/settings';
+import { ConfigError, type PeerTls } from '@synod/run/internal/settings';
 import { configProblems, schemaFor } from './config-schema.js';
 import { parseLenientJson } from './lenient-json.js';
 import type { NodeConfig } from './node-config-type.js';

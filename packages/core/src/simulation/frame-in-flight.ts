@@ -1,7 +1,6 @@
 import type { TracedEvent } from '../actor/tracer.js';
 import type { Link } from './network-link-types.js';
-import type { ChildScheduler, VirtualEvent } from './virtual-scheduler.js';
-import { NOT_SCHEDULED } from './virtual-scheduler.js';
+import { type ChildScheduler, NOT_SCHEDULED, type VirtualEvent } from './virtual-scheduler.js';
 
 /** A frame in flight between two nodes, scheduled as the event of its arrival. */
 export class FrameInFlight implements VirtualEvent {

@@ -1,5 +1,4 @@
-import type { ResolutionContext, ServiceIdentifier } from 'inversify';
-import { ContainerModule } from 'inversify';
+import { ContainerModule, type ResolutionContext, type ServiceIdentifier } from 'inversify';
 import { tap } from 'rxjs';
 import type { Message } from '../actor/envelope.js';
 import type { Invariant } from '../consensus/simulation-observer-types.js';

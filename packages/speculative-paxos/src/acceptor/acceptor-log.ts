@@ -1,10 +1,10 @@
-import type { LogExecutor } from '@synod/core/consensus';
 import {
   type AdmissionState,
   ByteReader,
   ByteWriter,
   type FrozenLog,
   fields,
+  type LogExecutor,
   MalformedError,
   noAdmission,
   type RecoveredRole,

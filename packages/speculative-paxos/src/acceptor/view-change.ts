@@ -5,8 +5,7 @@ import type { SpeculativePaxosOptions } from '../options.js';
 import { nextViewOf, othersOf, type Placement } from '../view-quorums.js';
 import type { ViewState } from './acceptor-log.js';
 import type { Hash } from './hash-chained-log.js';
-import type { Report } from './log-merge.js';
-import { type Order, pick } from './log-merge.js';
+import { type Order, pick, type Report } from './log-merge.js';
 import type { SpeculativeLog } from './speculative-log.js';
 
 /**

@@ -1,5 +1,4 @@
-import type { SchedulerLike } from 'rxjs';
-import { filter, Observable } from 'rxjs';
+import { filter, Observable, type SchedulerLike } from 'rxjs';
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address, AddressBook } from '../../actor/address.js';
 import { ConfigurationError, RefusedError } from '../../errors.js';

@@ -1,4 +1,5 @@
 import { getOrCreate } from '../get-or-create.js';
+
 /**
  * Records which operations with an unknown outcome the search has linearized. They are grouped by effect; each element is the index, within
  * one group, of the operation after the last linearized one.

@@ -12,8 +12,8 @@ export const ballotUnique: Invariant = { name: 'BallotUnique', watch: (report) =
 
 class BallotUnique implements Observer {
   readonly traces = ['stand', 'propose', 'promise', 'vote'];
-  /** The ballots that have reached an acceptor, and so must not be reused after a restart, each as its node and round. */
-  readonly #used = new Set<string>();
+  /** For each node, the round numbers of its ballots that have reached an acceptor, and so must not be reused after a restart. */
+  readonly #used = new Map<string, Set<number>>();
   /** For each node, the last ballot with which it has tried to become leader since it last started. */
   readonly #campaignBallots = new Map<string, Ballot>();
 
@@ -37,15 +37,21 @@ class BallotUnique implements Observer {
       }
       case 'promise':
       case 'vote':
-        this.#used.add(`${event.ballot.node} ${event.ballot.round}`);
+        this.#usedBy(event.ballot.node).add(event.ballot.round);
         break;
     }
   }
 
   #onCampaign(node: string, ballot: Ballot): void {
     if (ballot.node !== node) this.report(`${node} campaigns with ballot ${formatBallot(ballot)}, which it does not own`);
-    if (this.#used.has(`${node} ${ballot.round}`))
+    if (this.#usedBy(node).has(ballot.round))
       this.report(`${node} campaigns with ballot ${formatBallot(ballot)}, which acceptors have already seen`);
     this.#campaignBallots.set(node, ballot);
+  }
+
+  #usedBy(node: string): Set<number> {
+    let used = this.#used.get(node);
+    if (used === undefined) this.#used.set(node, (used = new Set()));
+    return used;
   }
 }
