@@ -8,7 +8,7 @@ const describeCell = ({ vote, chosen, isExecuted, takenBack, isForgotten }: Cell
   if (isForgotten) return 'vote lost';
   if (isExecuted) return chosen === undefined ? 'executed speculatively' : 'executed';
   if (vote === undefined && takenBack !== undefined) return `rolled back ${takenBack}`;
-  return chosen !== undefined ? 'known to be chosen' : vote?.durable ? 'voted, on disk' : 'voted, not on disk yet';
+  return chosen !== undefined ? 'known to be chosen' : vote?.durable ? 'voted' : 'voted, not on disk yet';
 };
 
 /**
