@@ -108,8 +108,8 @@ export const SYNC_SITES: Readonly<Record<string, SyncSite>> = {
   'the sync option of LevelDB': levelSync('key-layout', '{ sync: true }'),
   'the directory sync after LevelDB opens': site(
     'storage-level/level-storage',
-    'lockedDirectory.disk.syncDirectory()',
-    'from([0])',
+    'lastValueFrom(lockedDirectory.disk.syncDirectory())',
+    'Promise.resolve()',
     'the LevelDB storage',
     'ext4',
   ),
