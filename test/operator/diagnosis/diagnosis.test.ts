@@ -421,7 +421,7 @@ test('a node that has just resumed, and that others still miss, is not reported 
   const away = { a: 'connected', b: 'connected', c: 'disconnected' } as const;
   const found = foundIn(answer('a', { peers: away }), answer('b', { peers: away }), answer('c', { lately }));
   expect(found.map(({ code, weight, text }) => [code, weight, text])).toEqual([
-    ['STOOD_STILL', 'note', 'Node c was stalled for 12.0 s, has just resumed, and is reconnecting.'],
+    ['STOOD_STILL', 'note', 'Node c was stalled for at least 12.0 s, has just resumed, and is reconnecting.'],
   ]);
 });
 

@@ -98,6 +98,11 @@ test('the simple transcript keeps the era of a ballot, and an entry for each slo
   expect(simplify(lineOf('multi-paxos', 'choose', fields))).toContain('slots 3-4 = no-op, barrier is chosen at 1:1.c');
 });
 
+test.each(['choose', 'fastChoose'])("the event %s of Fast Paxos does not attribute the votes to the leader's classic ballot", (event) => {
+  const line = lineOf('fast-paxos', event, { role: 'leader', ballot, slot: 3, first: 3, entries: [noop] });
+  expect(line).toMatch(/slot 3.* chosen$|chosen slot 3$/);
+});
+
 test('every pattern for detail lines matches a current transcript line', () => {
   const lines = [
     lineOf('multi-paxos', 'request', { role: 'proposer', session: 0, seq: 0 }),

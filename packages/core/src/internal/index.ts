@@ -25,6 +25,7 @@ export { placeOfLog } from '../consensus/log-executor.js';
 export { refuseFastVote, refuseUnguardedFastVotes } from '../consensus/multi-paxos/acceptor/refuse-fast-vote.js';
 export type { ResumeLearnerFeed } from '../consensus/multi-paxos/messages/acceptor.js';
 export type { CatchUpResponse, Decided } from '../consensus/multi-paxos/messages/learner.js';
+export { formatSlotEntries } from '../consensus/multi-paxos/messages/transcript-templates.js';
 export { type AcceptorLogDump, readAcceptorLog } from '../consensus/multi-paxos/offline/acceptor-log-dump.js';
 export { productParts, productProtocol } from '../consensus/multi-paxos/product-options.js';
 export { withBuiltInRoles } from '../consensus/multi-paxos/relays.js';

@@ -1,4 +1,4 @@
-import { phrase } from '@synod/core/internal';
+import { formatSlotEntries, phrase } from '@synod/core/internal';
 import { multiPaxosPhrases, type Phrasebook } from '@synod/core/tracing';
 
 /** The templates for rendering Fast Paxos messages and events in transcripts: those of Multi-Paxos plus its own, in the paper's terms. */
@@ -14,7 +14,9 @@ export const fastPaxosPhrases: Phrasebook = {
   events: {
     ...multiPaxosPhrases.events,
     open: 'opens {ballot} to proposers from slot {from}',
-    fastChoose: 'learns that a fast quorum has chosen slot {slot} at {ballot}',
+    // Both events carry the leader's classic ballot, at which the slot may have no votes.
+    choose: (fields) => `knows that ${formatSlotEntries(fields)} is chosen`,
+    fastChoose: 'learns that a fast quorum has chosen slot {slot}',
     collided: (fields) =>
       `settles slot ${fields.slot}, ${fields.forced === true ? 'where one value may be chosen' : 'where no value can have been chosen'}`,
     lost: 'reproposes the entries that lost their slots',

@@ -270,7 +270,7 @@ export const notRunning: Check = ({ nodes, groups }) =>
       return [
         {
           ...{ code: 'STOOD_STILL', weight: 'note', nodes: [name], short: 'just resumed' },
-          text: `Node ${name} was stalled for ${msText(status.lately.stoodStill ?? 0)}, has just resumed, and is reconnecting.`,
+          text: `Node ${name} was stalled for at least ${msText(status.lately.stoodStill ?? 0)}, has just resumed, and is reconnecting.`,
           advice: 'Unless the process or its machine was suspended, it was overloaded.',
         },
       ];

@@ -75,7 +75,8 @@ export const PastNotice = ({ seen, now, leave }: PastProps) => (
   <ul class="caption verdict past-notice">
     <li>
       <b>
-        Past view: the diagram and the figures show {timeText(seen.now)}, {spanText(now - seen.now)} before the newest status.
+        Past view: the diagram and the figures show the state around {timeText(seen.now)}, about {spanText(now - seen.now)} before the
+        newest status.
       </b>{' '}
       <button type="button" onClick={leave}>
         back to the present
