@@ -13,8 +13,11 @@ import { TRANSPORT_PROGRAMS } from './programs/transports.js';
 import { TUTORIALS_PROGRAMS } from './programs/tutorials.js';
 import { WEB_TIER_PROGRAMS } from './programs/web-tier.js';
 
+const ROLLING_VARIANT = { excerptOf: 'test/released/rolling-variant.e2e.test.ts' };
+
 /** The programs that run the TypeScript blocks of each page, in the order of the blocks. */
 export const PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
+  'CHANGELOG.md': [ROLLING_VARIANT, ROLLING_VARIANT],
   ...BULK_WORK_PROGRAMS,
   ...CONCEPTS_PROGRAMS,
   ...DEVELOP_PROGRAMS,
