@@ -52,14 +52,14 @@ export const Tally = ({ tallies, needed, values }: Props) => (
     {tallies.map(({ slot, round, counts }) => (
       <span key={slot} class="tally">
         <span>
-          slot {slot}, ballot {ballotLabel(round)}:
+          slot {slot}, votes held at {ballotLabel(round)}:
         </span>
         {counts.map(([text, votes]) => (
           <span key={text} style={painted(values.colorOf(text))}>
             {text} <i aria-hidden="true">{'▮'.repeat(votes)}</i> {votes}
           </span>
         ))}
-        <span>(needs {needed(round.step ?? 0)})</span>
+        <span>(quorum {needed(round.step ?? 0)})</span>
       </span>
     ))}
   </span>
