@@ -1,7 +1,10 @@
 import { Session } from 'node:inspector/promises';
 
-/** The packages and their dependencies, without the simulated network, disk and scheduler. Node's own modules differ between versions. */
-const COUNTED_FILE = /\/((?:packages|node_modules)\/(?!.*\/(?:packages|node_modules)\/)(?!core\/dist\/simulation\/).*)$/;
+/**
+ * The packages and their dependencies, without the simulated network, disk and scheduler, whose heap is `tinyqueue`. Node's own modules
+ * differ between versions.
+ */
+const COUNTED_FILE = /\/((?:packages|node_modules)\/(?!.*\/(?:packages|node_modules)\/)(?!core\/dist\/simulation\/|tinyqueue\/).*)$/;
 
 /** Counts function calls exactly, with V8's precise coverage. Start it before loading the code to count. */
 export class CallCounter {
