@@ -111,6 +111,18 @@ test('a node reports an obstacle while it cannot reach a majority', () => {
   expect(obstacle()).toBeUndefined();
 });
 
+test('a node reports no obstacle once a majority has voted for its command', () => {
+  const cluster = new Cluster(THREE).startAll();
+  cluster.run(1000);
+  cluster.crash('b', 'c');
+  cluster.run(15_000);
+  expect(cluster.status('a')?.obstacle).toBeDefined();
+  const call = cluster.add('a', 'x');
+  cluster.restart('b');
+  cluster.runUntil(() => call.completed);
+  expect([call.value, cluster.status('a')?.obstacle]).toEqual([1, undefined]);
+});
+
 test('a node that missed truncated commands receives a snapshot', () => {
   const cluster = new Cluster(THREE, { snapshot: 20, retry: 50 }).startAll();
   cluster.crash('c');

@@ -328,6 +328,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#recoveryTimers.cancel(instance);
     this.#outbidBallots.delete(instance);
     this.#ledLocally.delete(instance);
+    if (broadcast) this.#gossip.onQuorumResponded();
     // The decision is persisted above, so it is durable before any message reveals it. Recovery relies on that.
     if (broadcast)
       for (const node of this.placement.members)

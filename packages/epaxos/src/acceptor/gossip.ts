@@ -44,6 +44,8 @@ export class Gossip {
   #nextPeer = 0;
   /** The time in ms of the last progress message from each peer. */
   readonly #lastSeenAt = new Map<string, number>();
+  /** The time in ms at which a quorum last voted for one of this node's proposals. */
+  #quorumSeenAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly context: ActorContext,
@@ -69,13 +71,20 @@ export class Gossip {
     this.effects.startTimer('tell', hasUndecided ? this.options.retry : IDLE_INTERVAL_FACTOR * this.options.retry, { kind: 'tell' });
   }
 
+  /** Ends a reported outage, since votes arrive sooner than gossip. */
+  onQuorumResponded(): void {
+    this.#quorumSeenAt = this.context.now();
+    this.#gauges.silence = undefined;
+  }
+
   /**
    * Returns a status text if too many peers seem to be down for the group to be available. Each peer gossips to this node regularly, so a
    * peer that has been silent for long is presumed down.
    */
   #unavailableReason(): string | undefined {
     const timeoutMs = 2 * IDLE_INTERVAL_FACTOR * this.options.retry * this.#peers.length;
-    const isSilent = ([, lastSeenAt]: readonly [string, number]): boolean => this.context.now() - lastSeenAt > timeoutMs;
+    const isSilent = ([, lastSeenAt]: readonly [string, number]): boolean =>
+      this.context.now() - Math.max(lastSeenAt, this.#quorumSeenAt) > timeoutMs;
     // A peer that has lost its data still gossips, but does not vote.
     const withoutVote = Object.keys(this.#gauges.refuses ?? {});
     const silent = [...this.#lastSeenAt].filter((each) => isSilent(each) || withoutVote.includes(each[0])).map(([node]) => node);
@@ -96,6 +105,7 @@ export class Gossip {
   /** Handles a peer's gossip: sends it the decisions that it lacks, and notes its snapshot. Returns true if that allowed log compaction. */
   onProgress({ committed, saved }: ProgressGossip, peer: Address): boolean {
     this.#lastSeenAt.set(peer.node, this.context.now());
+    if (this.#gauges.silence !== undefined) this.#gauges.silence = this.#unavailableReason();
     if (this.admission.mayVote) this.#sendMissing(committed, peer);
     this.#recordPeerSnapshot(peer.node, saved);
     return this.#compact();
