@@ -1,5 +1,6 @@
 import type { TracedEvent } from '@synod/core/tracing';
 import { describe, expect, test } from 'vitest';
+import { clockOffsetsOf } from '../../../packages/playground/src/traces/clock-skew-correction.js';
 import { violationIn } from '../../../packages/playground/src/traces/invariant-check.js';
 import { type Trace, tracesIn } from '../../../packages/playground/src/traces/parse-traces.js';
 import { recordingOfTraces } from '../../../packages/playground/src/traces/traces-to-recording.js';
@@ -47,6 +48,10 @@ describe('traces of three nodes', () => {
     expect(first(new RegExp(`leads with ${ballot}`))).toBeLessThan(first(new RegExp(`votes at ${ballot}`)));
   });
 
+  test('name the nodes whose times are shifted', () => {
+    expect(recordingOfTraces(traces).findings?.join()).toMatch(/The events of c are shown 1\d{3} ms earlier than its clock recorded/);
+  });
+
   test('identify the violated invariant', () => {
     const wrong = traces.map((trace) => ({ ...trace, events: trace.events.map((event) => (trace.node === 'b' ? changed(event) : event)) }));
     expect(recordingOfTraces(wrong).violation).toMatch(/^Agreement does not hold: slot \d+: /);
@@ -92,6 +97,12 @@ describe('in partial traces', () => {
     ({ at: 0, node, event, group: 'list', ballot: { round, node: owner }, ...more }) as TracedEvent;
   const slot = (seq: number): object => ({ first: 70, entries: [entry(seq)] });
   const violation = (...events: readonly TracedEvent[]): string | undefined => violationIn('multi-paxos', NODES, events);
+
+  test('a fast vote that precedes the classic proposal for its slot shows no clock skew', () => {
+    const vote = step('b', 'vote', 3, 'a', { ...slot(1), ballot: { round: 3, node: 'a', step: -1 } });
+    const traces = [vote, step('a', 'propose', 3, 'a', { ...slot(1), at: 200 })].map((event) => ({ node: event.node, events: [event] }));
+    expect(clockOffsetsOf(traces as unknown as Trace[])).toEqual([0, 0]);
+  });
 
   test('a broken promise is reported, unless the node has restarted since', () => {
     const [promise, vote] = [step('b', 'promise', 4, 'c'), step('b', 'vote', 3, 'a', slot(1))];

@@ -1,4 +1,4 @@
-import type { Ballot } from '@synod/core/consensus';
+import { type Step as BallotStep, formatBallot } from '@synod/core/consensus';
 import type { TracedEvent } from '@synod/core/tracing';
 import type { Trace } from './parse-traces.js';
 
@@ -6,7 +6,7 @@ import type { Trace } from './parse-traces.js';
 const MIN_CAUSAL_GAP_MS = 0.001;
 
 interface Step extends TracedEvent {
-  readonly ballot?: Ballot;
+  readonly ballot?: BallotStep;
   readonly first?: number;
   readonly entries?: readonly { readonly session: number; readonly seq: number }[];
   readonly session?: number;
@@ -22,22 +22,20 @@ const causesIn = (step: Step, node: string): readonly string[] => {
   const { event, ballot, first, session, seq } = step;
   if (event === 'request' && session !== undefined && session > 0) return [`batch ${session} ${seq}`];
   if (ballot === undefined || ballot.node !== node)
-    return event === 'promise' && ballot !== undefined ? [`promise ${textOf(ballot)} ${node}`] : [];
-  if (event === 'stand') return [`ballot ${textOf(ballot)}`];
-  return event === 'propose' ? [`proposal ${textOf(ballot)} ${first}`] : [];
+    return event === 'promise' && ballot !== undefined ? [`promise ${formatBallot(ballot)} ${node}`] : [];
+  if (event === 'stand') return [`ballot ${formatBallot(ballot)}`];
+  return event === 'propose' ? [`proposal ${formatBallot(ballot)} ${first}`] : [];
 };
 
 const effectsIn = (step: Step, node: string): readonly string[] => {
   const { event, ballot, first, entries = [], by = [] } = step;
   if (ballot === undefined) return [];
   if (event === 'propose') return entries.map(({ session, seq }) => `batch ${session} ${seq}`);
-  if (event === 'lead') return by.map((other) => `promise ${textOf(ballot)} ${other}`);
+  if (event === 'lead') return by.map((other) => `promise ${formatBallot(ballot)} ${other}`);
   if (ballot.node === node) return [];
-  if (event === 'promise') return [`ballot ${textOf(ballot)}`];
-  return event === 'vote' ? [`proposal ${textOf(ballot)} ${first}`] : [];
+  if (event === 'promise') return [`ballot ${formatBallot(ballot)}`];
+  return event === 'vote' ? [`proposal ${formatBallot(ballot)} ${first}`] : [];
 };
-
-const textOf = ({ round, node }: Ballot): string => `${round}.${node}`;
 
 /**
  * Corrects clock skew: returns the offset in ms to add to each trace so that no effect precedes its cause. For example, a vote must follow

@@ -9,6 +9,8 @@ export interface MergedTraces {
   readonly traces: readonly Trace[];
   /** The traces before the merge, each with the time and reason of its own save. */
   readonly given: readonly Trace[];
+  /** For each of `traces`, the ms that were added to its times. */
+  readonly offsets: readonly number[];
   readonly events: readonly TracedEvent[];
   /** The wall-clock time, in ms since the epoch, from which the merged events' times (`at`) are counted. */
   readonly begun: number;
@@ -27,7 +29,7 @@ export const mergeTraces = (given: readonly Trace[]): MergedTraces => {
   events.sort((a, b) => a.at - b.at);
   const begun = events[0]?.at ?? traces[0]?.clock.time ?? 0;
   // Round to whole µs, as transcript lines do, so that seeking to a line's time shows its event.
-  return { traces, given, events: events.map((event) => ({ ...event, at: Number((event.at - begun).toFixed(3)) })), begun };
+  return { traces, given, offsets, events: events.map((event) => ({ ...event, at: Number((event.at - begun).toFixed(3)) })), begun };
 };
 
 /** Merges overlapping traces into one for each run of a node's process. */

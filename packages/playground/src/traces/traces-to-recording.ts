@@ -30,6 +30,7 @@ export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
     ...(CHECKED_PROTOCOLS.includes(protocol) ? [] : [`This page checks no invariants of ${protocol}.`]),
     ...(hasOtherGroups ? [`Only group ${group} is shown.`] : []),
     ...(unrecorded.length > 0 ? [`There is no trace of ${formatList(unrecorded)}.`] : []),
+    ...clockShifts(all),
     ...saveReasons(all),
     ...leadershipReportsIn(events, (at) => clockText(all.begun + at)),
   ];
@@ -44,6 +45,12 @@ const restartsIn = ({ traces, begun }: MergedTraces, nodes: readonly string[]): 
   ]
     .sort((a, b) => a.at - b.at)
     .flatMap((start) => ['crash', 'boot'].map((event) => ({ ...start, event })));
+
+const clockShifts = ({ traces, offsets }: MergedTraces): readonly string[] =>
+  traces.flatMap(({ node }, i) => {
+    const ms = Math.round(-(offsets[i] as number));
+    return ms === 0 ? [] : `The events of ${node} are shown ${ms} ms earlier than its clock recorded, so that they precede their effects.`;
+  });
 
 const NO_STATE = 'no state recorded';
 
