@@ -29,7 +29,7 @@ test('the summary names the fastest protocol, and the latency of the runner-up',
 
 test('the summary reports a tie if two protocols show the same latency', () => {
   expect(resultOf([...served([20.1, 30, 40, 20, 25]), ...lost(3, [80, 70, 60])], contenders, situation)).toBe(
-    'Fast Paxos and Multi-Paxos (leader in Paris) are fastest: a write takes 20 ms on average. With Fast Paxos, if Dublin fails, writes in the other regions take up to 80 ms.',
+    'Fast Paxos and Multi-Paxos (leader in Paris) are fastest: a write takes 20 ms on average. With Fast Paxos, if Dublin fails, the slowest simulated write in the other regions takes 80 ms.',
   );
 });
 
@@ -38,7 +38,7 @@ test('the summary includes the worst outage once the loss of every region has be
   const all = lost(0, [80, 1240, 90]);
   expect(resultOf([...findings, ...all.slice(1)], contenders, situation)).not.toContain('fails');
   expect(resultOf([...findings, ...all], contenders, situation)).toMatch(
-    /\. If Paris fails, writes in the other regions take up to 1\.2 s\.$/,
+    /\. If Paris fails, the slowest simulated write in the other regions takes 1\.2 s\.$/,
   );
   expect(resultOf([...findings, ...lost(0, [80, Number.POSITIVE_INFINITY, 90])], contenders, situation)).toMatch(
     /\. If Paris fails, at least one other region can no longer write\.$/,

@@ -43,6 +43,6 @@ export const resultOf = (findings: readonly Finding[], contenders: readonly Cont
       ? ''
       : worst.ms === Number.POSITIVE_INFINITY
         ? `${ifLost}, at least one other region can no longer write`
-        : `${ifLost}, writes in the other regions take up to ${worst.ms < 1000 ? msText(worst.ms) : `${(worst.ms / 1000).toFixed(1)} s`}`;
+        : `${ifLost}, the slowest simulated write in the other regions takes ${worst.ms < 1000 ? msText(worst.ms) : `${(worst.ms / 1000).toFixed(1)} s`}`;
   return `${isTie ? `${title} and ${nextTitle} are` : `${title} is`} fastest: a write takes ${average} on average${comparison}${loss}.`;
 };
