@@ -133,7 +133,7 @@ test('traces of real nodes show the leader and the reported outages', async () =
   const { page, problems } = await open();
   await drop(page, 'now.trace.gz', readFileSync(join(to, 'now.trace.gz')));
   await page.getByText('These traces show no invariant violation.').waitFor();
-  await page.getByText(/reported that it has been unavailable for 3 s: no node leads/).waitFor();
+  await page.getByText(/reported that it has been unavailable for at least 3 s: no node leads/).waitFor();
   await page.getByText(`There is no trace of ${others.join(' and ')}.`).waitFor();
   expect(await page.locator('.node').count()).toBe(3);
   await page

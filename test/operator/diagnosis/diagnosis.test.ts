@@ -583,7 +583,7 @@ test('a replica that is being repaired is reported with its own reason, and as a
       code: 'REPLICA_REPAIRING',
       weight: 'may soon',
       text: expect.stringMatching(
-        /^Node a cannot serve requests in group counters, although other nodes can\..*b and c have another state/,
+        /^Node a cannot serve requests in group counters, although other nodes last reported that they can\..*b and c have another state/,
       ),
     },
   ]);

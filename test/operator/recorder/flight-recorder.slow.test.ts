@@ -111,11 +111,11 @@ test('a node writes one trace file when a group is unavailable', async () => {
   trace$.next(vote(5));
   const line = nextLine();
   for (const seconds of [3, 33]) events$.next({ event: 'unavailable', group: 'shop', seconds, reason: 'no node leads' });
-  expect(await line).toContain('group shop has been unavailable for 3 s: no node leads');
+  expect(await line).toContain('group shop has been unavailable for at least 3 s: no node leads');
   const [text = '', ...others] = files();
   expect(others).toEqual([]);
   const [trace] = tracesIn(text);
-  expect(trace).toMatchObject({ node: 'a', why: 'group shop has been unavailable for 3 s: no node leads' });
+  expect(trace).toMatchObject({ node: 'a', why: 'group shop has been unavailable for at least 3 s: no node leads' });
   expect(trace?.events.map(({ event }) => event)).toEqual(['vote', 'says', 'says']);
 });
 

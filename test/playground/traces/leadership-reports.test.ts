@@ -21,8 +21,8 @@ test.each<[string, object[], string[]]>([
     'only a follower recorded an outage',
     [loses(1000), unavailable(4000), says(9000, 'b', 'available', { seconds: 8 })],
     [
-      'At 4000, b reported that it has been unavailable for 3 s: no node leads.',
-      'At 9000, b reported that it is available again after 8 s.',
+      'At 4000, b reported that it has been unavailable for at least 3 s: no node leads.',
+      'At 9000, b reported that it is available again, 8 s after it noticed the outage.',
     ],
   ],
   [

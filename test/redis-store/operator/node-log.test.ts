@@ -29,8 +29,8 @@ test('an outage and its end are each printed once', async () => {
   cluster.crash('b', 'c').runUntil(() => lines().some((line) => line.includes('unavailable')));
   cluster.startAll(['b', 'c']).run(10_000);
   expect(lines().filter((line) => line.includes('available'))).toEqual([
-    expect.stringMatching(/^has been unavailable for \d+ s: /),
-    expect.stringMatching(/^is available again after/),
+    expect.stringMatching(/^has been unavailable for at least \d+ s: /),
+    expect.stringMatching(/^is available again, \d+ s after/),
   ]);
 });
 

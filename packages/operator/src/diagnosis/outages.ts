@@ -72,7 +72,11 @@ type Explainer = (outages: readonly Outage[], view: ClusterView) => readonly Fin
 const findingOf = ({ cause, reason, reads, nodes, groups, isTotal }: Outage, advice: string): Finding => {
   const names = groups.map(({ name }) => name);
   const subject = `${nodes.length === 1 ? 'Node' : 'Nodes'} ${formatList(nodes)}`;
-  const others = isTotal ? ', and no other node can' : groups.every(({ verdict }) => verdict.writes) ? ', although other nodes can' : '';
+  const others = isTotal
+    ? ', and no other node can'
+    : groups.every(({ verdict }) => verdict.writes)
+      ? ', although other nodes last reported that they can'
+      : '';
   return {
     code: cause,
     weight: isTotal ? 'nothing commits' : 'may soon',

@@ -14,7 +14,7 @@ export class IncidentDetector {
   onEvent({ event, group, status, node, reason, seconds }: EventView): void {
     if (event === 'unavailable' && !this.#unavailableGroups.has(group)) {
       this.#unavailableGroups.add(group);
-      this.raise(`group ${group} has been unavailable for ${seconds} s: ${reason}`);
+      this.raise(`group ${group} has been unavailable for at least ${seconds} s: ${reason}`);
     } else if (event === 'available') this.#unavailableGroups.delete(group);
     else if (event === 'replicas differ') this.raise(String(reason));
     else if (event === 'transport' && status === 'disconnected') this.#onDisconnected(node);

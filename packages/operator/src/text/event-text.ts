@@ -33,9 +33,9 @@ const textOfEvent = (event: BuiltInEvent, self?: string): string => {
       return `gets responses from leader ${event.leader} again`;
     case 'unavailable':
     case 'read-only':
-      return `has been ${event.event} for ${event.seconds} s: ${event.reason}`;
+      return `has been ${event.event} for at least ${event.seconds} s: ${event.reason}`;
     case 'available':
-      return `is available again after ${event.seconds} s`;
+      return `is available again, ${event.seconds} s after it noticed the outage`;
     case 'clock off':
       return clockText(event);
     case 'unexpected join':
