@@ -137,6 +137,13 @@ test('the globals are restored after a command, also if it throws and with fake 
   expect(Date.now()).toBe(77);
 });
 
+test('a read-only global stays as it is, and the others are replaced', () => {
+  const { random } = Math;
+  Object.defineProperty(Math, 'random', { writable: false });
+  onTestFinished(() => void Object.defineProperty(Math, 'random', { writable: true }));
+  expect(inCommand(() => [Math.random === random, Date.now()])).toEqual([true, 1000]);
+});
+
 test('a read, and a function that a command has captured, see the real globals', () => {
   let captured = (): number => 0;
   inCommand(() => void (captured = Date.now));

@@ -16,39 +16,62 @@ export interface CommandSources {
 
 type Callable = (this: unknown, ...args: unknown[]) => unknown;
 type Holder = Record<string, unknown>;
+type Accessors = [get: (holder: Holder) => unknown, set: (holder: Holder, value: unknown) => unknown];
 
 /** Holds the sources of the running command. A single variable suffices, because commands are synchronous. */
 export const running: { command: CommandSources | undefined } = { command: undefined };
 
+/** The getter and setter of each replaced property. They run for every slot, and a computed name would make them three times slower. */
+const ACCESSORS = {
+  Date: [(holder) => holder.Date, (holder, value) => (holder.Date = value)],
+  dateConstructor: [(holder) => holder.constructor, (holder, value) => (holder.constructor = value as DateConstructor)],
+  now: [(holder) => holder.now, (holder, value) => (holder.now = value)],
+  random: [(holder) => holder.random, (holder, value) => (holder.random = value)],
+  randomUUID: [(holder) => holder.randomUUID, (holder, value) => (holder.randomUUID = value)],
+  getRandomValues: [(holder) => holder.getRandomValues, (holder, value) => (holder.getRandomValues = value)],
+  randomBytes: [(holder) => holder.randomBytes, (holder, value) => (holder.randomBytes = value)],
+  randomFill: [(holder) => holder.randomFill, (holder, value) => (holder.randomFill = value)],
+  randomFillSync: [(holder) => holder.randomFillSync, (holder, value) => (holder.randomFillSync = value)],
+  randomInt: [(holder) => holder.randomInt, (holder, value) => (holder.randomInt = value)],
+} satisfies Record<string, Accessors>;
+
+type Name = keyof typeof ACCESSORS;
+
 /** One property of a global object, and the function that builds its replacement from whatever it holds, such as a fake timer. */
 class Replacement {
+  readonly #get: Accessors[0];
+  readonly #set: Accessors[1];
   #holder: Holder | undefined;
   #original: unknown;
   #replacement: unknown;
 
   constructor(
-    readonly name: string,
+    readonly name: Name,
     private readonly wrap: (original: Callable) => unknown,
-  ) {}
+  ) {
+    [this.#get, this.#set] = ACCESSORS[name];
+  }
 
   /** A property that is missing or read-only stays as it is. */
   install(holder: object | undefined): void {
-    const original = (holder as Holder | undefined)?.[this.name];
+    const original = holder && this.#get(holder as Holder);
     if (typeof original !== 'function') return;
     if (original !== this.#original) [this.#original, this.#replacement] = [original, this.wrap(original as Callable)];
-    if (Reflect.set(holder as Holder, this.name, this.#replacement)) this.#holder = holder as Holder;
+    try {
+      this.#set(holder as Holder, this.#replacement);
+      this.#holder = holder as Holder;
+    } catch {
+      // The property is read-only.
+    }
   }
 
   restore(): void {
-    if (this.#holder !== undefined) this.#holder[this.name] = this.#original;
+    if (this.#holder !== undefined) this.#set(this.#holder, this.#original);
     this.#holder = undefined;
   }
 }
 
-const replacing = (
-  name: string,
-  inCommand: (command: CommandSources, callOriginal: () => unknown, first: unknown) => unknown,
-): Replacement =>
+const replacing = (name: Name, inCommand: (command: CommandSources, callOriginal: () => unknown, first: unknown) => unknown): Replacement =>
   new Replacement(
     name,
     (original) =>
@@ -62,7 +85,7 @@ const replacing = (
 const MIN_POOL_BYTES = 128;
 
 /** Seeded bytes could stay in a library's pool, and make later tokens outside commands equal on all nodes. So these functions fail. */
-const refusing = (name: string): Replacement =>
+const refusing = (name: Name): Replacement =>
   replacing(name, (command, callOriginal, buffer) => {
     const error = new TypeError(
       `${name}() would give each replica different results. In a command, use crypto.randomUUID() or Math.random(), or pass the random data in the argument`,
@@ -87,11 +110,11 @@ const dateOf = (Original: DateConstructor): DateConstructor => {
 const uuid = (): Replacement => replacing('randomUUID', (command) => command.randomUUID());
 
 const DATE = new Replacement('Date', (original) => dateOf(original as unknown as DateConstructor));
-const DATE_CONSTRUCTOR = new Replacement('constructor', () => Date);
+const DATE_CONSTRUCTOR = new Replacement('dateConstructor', () => Date);
 const DATE_NOW = replacing('now', (command) => command.time);
 const MATH_RANDOM = replacing('random', (command) => command.random());
 const WEB_CRYPTO = [uuid(), refusing('getRandomValues')];
-const NODE_CRYPTO = [uuid(), ...['randomBytes', 'randomFill', 'randomFillSync', 'randomInt'].map(refusing)];
+const NODE_CRYPTO = [uuid(), ...(['randomBytes', 'randomFill', 'randomFillSync', 'randomInt'] as const).map(refusing)];
 const ALL = [DATE, DATE_CONSTRUCTOR, DATE_NOW, MATH_RANDOM, ...WEB_CRYPTO, ...NODE_CRYPTO];
 
 const process = nodeProcess();
