@@ -11,7 +11,7 @@ import { type Build, base64, driverOf, logOf, observe, type Recording, restored 
 const build: Build = { ...CURRENT, state, entries };
 
 // b13e0776 has no new log format, and its recording equals that of 74f5653d byte for byte.
-describe.each(['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20', '74f5653d'])('replicated values of %s', (release) => {
+describe.each(['524464f', '8803312', '3ac3ade5', 'd4863737', '10b70c20', '74f5653d', '0.14.0'])('replicated values of %s', (release) => {
   const recordings: readonly Recording[] = JSON.parse(
     gunzipSync(readFileSync(new URL(`values-${release}.json.gz`, import.meta.url))).toString(),
   );
