@@ -70,8 +70,18 @@ describe('traces of three nodes', () => {
   test('keep the time of an incident when they are merged with a later trace', () => {
     const [trace] = traces as [Trace];
     const clock = { at: trace.clock.at - 100, time: trace.clock.time - 100 };
-    const recording = recordingOfTraces([...traces, { ...trace, clock, why: 'an outage' }]);
+    const events = trace.events.filter(({ at }) => at <= clock.time);
+    const recording = recordingOfTraces([...traces, { ...trace, clock, events, why: 'an outage' }]);
     expect(JSON.stringify(recording)).toContain(`A trace of a ends at ${clockText(clock.time)}: an outage`);
+  });
+
+  test('end at their last event if it follows the header', () => {
+    const [trace] = traces as [Trace];
+    const end = trace.events.at(-1)?.at as number;
+    const clock = { at: trace.clock.at - 100, time: end - 100 };
+    expect(recordingOfTraces([{ ...trace, clock, why: 'an outage' }]).findings).toContain(
+      `A trace of a ends at ${clockText(end)}: an outage`,
+    );
   });
 });
 

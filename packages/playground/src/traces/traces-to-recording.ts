@@ -89,9 +89,12 @@ const clusterIn = ({ traces }: MergedTraces, group: string): Pick<SavedRecording
   return { nodes, roles: Object.fromEntries(nodes.map((node) => [node, abbreviate(rolesOf(node))])) };
 };
 
+/** A node keeps recording while it saves a trace, so events can follow the time in the header. */
+const endOf = ({ clock, events }: Trace): number => Math.max(clock.time, events.at(-1)?.at ?? 0);
+
 const saveReasons = ({ given }: MergedTraces): readonly string[] => [
   ...new Set(
-    given.flatMap(({ node, why, clock }) => (why === undefined ? [] : [`A trace of ${node} ends at ${clockText(clock.time)}: ${why}`])),
+    given.flatMap((trace) => (trace.why === undefined ? [] : `A trace of ${trace.node} ends at ${clockText(endOf(trace))}: ${trace.why}`)),
   ),
 ];
 
