@@ -198,7 +198,7 @@ test.each<[string, readonly StatusResult[], string]>([
   [
     'refused messages',
     [answer('a', { refusal: 'a frame of another cluster' })],
-    'Node a refuses messages from other nodes: a frame of another cluster.',
+    'In the last 10 s, node a refused a message from another node: a frame of another cluster.',
   ],
   [
     'an expiring certificate',
@@ -371,7 +371,7 @@ test('refused messages are reported once', () => {
 
 test('a node that restarted on an empty disk is not given as the reason why others need their former data', () => {
   const refusal = 'node c does not know to which cluster it belongs, since it is new, or because of lost data, and waits';
-  const obstacle = `no node leads; not connected to b (no response from b:7101); this node refuses frames: ${refusal}`;
+  const obstacle = `no node leads; not connected to b (no response from b:7101); in the last 10 s, this node refused a frame: ${refusal}`;
   const [finding] = foundIn(
     answer('a', { groups: { counters: { roles: ['acceptor'], obstacle, members: NODES } }, peers: { b: 'disconnected', c: 'connected' } }),
     silence('b', NOTHING_LISTENS),

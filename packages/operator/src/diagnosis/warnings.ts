@@ -111,9 +111,9 @@ export const refusals: Check = (view) => {
     return {
       code: 'FRAMES_REFUSED',
       weight: 'may soon',
-      text: `Node ${name} refuses messages from other nodes: ${status.refusal}.`,
+      text: `In the last 10 s, node ${name} refused a message from another node: ${status.refusal}.`,
       advice: `Nodes of one cluster need the same initial nodes, cluster name, groups, protocols and maxFrameBytes; other nodes need different addresses. ${NEW_NODE_ADVICE} A rollout that adds initialMembers to a group also causes this: finish it.`,
-      short: 'refuses messages',
+      short: 'refused messages',
       nodes: [name],
     };
   });

@@ -335,7 +335,7 @@ describe('frame sizes', () => {
     cluster.crash('b');
     start('c', 4, { parts: [to('c'), group('counters', multiPaxos({ resultBytes: 9_000 }), counter)] });
     cluster.run(10_000);
-    expect(reason('a')).toContain('this node refuses frames');
+    expect(reason('a')).toContain('in the last 10 s, this node refused a frame');
   });
 
   test('step 1 refuses smaller frames only if a limit would change, and names the size that is enough', () => {

@@ -72,7 +72,7 @@ describe('an unavailable group', () => {
     cluster.start('b');
     cluster.run(1000);
     expect(obstacle()).toBe(
-      '1 of 3 voting nodes can vote, and 2 are needed; waiting for b and c; this node refuses frames: node b does not know its cluster id, since it is new or because of lost data, and is waiting to learn it from a majority of the other nodes',
+      '1 of 3 voting nodes can vote, and 2 are needed; waiting for b and c; in the last 10 s, this node refused a frame: node b does not know its cluster id, since it is new or because of lost data, and is waiting to learn it from a majority of the other nodes',
     );
     cluster.start('c');
     cluster.run(1000);
@@ -97,7 +97,7 @@ test('a group that differs on one node reports this to its callers, and which no
   const submitted = follow(cluster.node('a').of(counters).submit$({ add: 1 }, { deadline: 1000 }));
   cluster.run(1500);
   expect((submitted.error as Error).message).toContain(
-    'this node refuses frames: a message from c for a group that this node does not have',
+    'in the last 10 s, this node refused a frame: a message from c for a group that this node does not have',
   );
 });
 

@@ -10,7 +10,7 @@ describe('the reason why a group is unavailable', () => {
     const peers = { b: 'disconnected', c: 'connected' } as const;
     const connections = { peers, whyDisconnected: { b: 'ECONNREFUSED' } };
     expect(unavailableReason(identity('a'), { obstacle: 'no node leads' }, connections, 'a frame of another cluster')).toBe(
-      'no node leads; not connected to b (ECONNREFUSED); this node refuses frames: a frame of another cluster',
+      'no node leads; not connected to b (ECONNREFUSED); in the last 10 s, this node refused a frame: a frame of another cluster',
     );
   });
 

@@ -3,7 +3,7 @@ import type { BriefStatus } from '../../status/group-status.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import type { GroupStatusInputs } from './group-status-inputs.js';
 import { hasRole } from './group-verdict.js';
-import { notConnectedReason } from './unavailable-reason.js';
+import { notConnectedReason, refusalReason } from './unavailable-reason.js';
 
 /** Returns why no member can serve a group to this client. Undefined if one can, if nothing is known yet, or if this node is no client. */
 export const clientObstacle = (resolved: ResolvedGroup, brief: BriefStatus, inputs: GroupStatusInputs): string | undefined => {
@@ -28,7 +28,7 @@ export const clientObstacle = (resolved: ResolvedGroup, brief: BriefStatus, inpu
     });
     const causes = [
       ...(disconnected.length > 0 ? [notConnectedReason(disconnected, traffic, true)] : []),
-      ...(traffic.refusal === undefined ? [] : [`this node refuses frames: ${traffic.refusal}`]),
+      ...(traffic.refusal === undefined ? [] : [refusalReason(traffic.refusal)]),
       ...(reportOfOther === undefined ? [] : [reportOfOther]),
     ];
     // Some transports cannot distinguish a member with another cluster name from a silent one.

@@ -24,7 +24,7 @@ export const unavailableReason = (
   if (obstacle === undefined && !isCutOff) return undefined;
   const lackedBy = nodesLacking();
   // Another frame size explains the refusal, whose own text can only list the possible causes.
-  const settingsProblem = frameSizeProblem() ?? (refusal && `this node refuses frames: ${refusal}`);
+  const settingsProblem = frameSizeProblem() ?? (refusal && refusalReason(refusal));
   return [
     ...(obstacle !== undefined ? [obstacle] : []),
     ...(disconnected.length > 0 ? [notConnectedReason(disconnected, connections, isCutOff)] : []),
@@ -32,6 +32,9 @@ export const unavailableReason = (
     ...(settingsProblem !== undefined ? [settingsProblem] : []),
   ].join('; ');
 };
+
+/** Dates a refusal, because its cause may have ended. */
+export const refusalReason = (refusal: string): string => `in the last 10 s, this node refused a frame: ${refusal}`;
 
 /** Lists the disconnected `nodes` with their reasons. `isCutOff` is true on a non-member that reaches no member. */
 export const notConnectedReason = (
