@@ -233,7 +233,7 @@ test.each<[string, readonly StatusResult[], string]>([
   [
     'a node that the leader reports as far behind',
     [answer('a', { groups: { counters: { ...counters, chosen: 50_000, applied: 50_000, executed: { a: 50_000, b: 20_000 } } } })],
-    'Node b is 30,000 entries behind in group counters',
+    'Node b is up to 30,000 entries behind in group counters',
   ],
   [
     'a long log',

@@ -2,8 +2,8 @@ import { legacyText } from '@synod/core/internal/text';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import { isPlacedElsewhere } from '../group-placement.js';
 import { MISSING_JOIN_ADVICE } from '../readiness.js';
-import { countText, formatList, groupsText, msText, sentence, withCommands } from '../text/format.js';
-import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';
+import { formatList, groupsText, msText, sentence, withCommands } from '../text/format.js';
+import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarmingUp, lagText, type NodeView } from '../view/cluster-view.js';
 import { unresponsiveText } from '../view/unresponsive-text.js';
 import { irreplaceableVotersOf, refusalsWithoutId } from './emptied-nodes.js';
 import type { Check, Finding } from './finding.js';
@@ -284,20 +284,20 @@ const MAX_LAG_ENTRIES = 10_000;
 
 /** Reports nodes that lag behind the others in executing the log. */
 export const laggingNodes: Check = (view) => {
-  const maxLag = new Map<string, { readonly group: string; readonly entries: number }>();
+  const maxLag = new Map<string, { readonly group: string; readonly entries: number; readonly lag: string }>();
   const catchUpFindings = catchingUpNodes(view);
-  for (const { name, behind: lags } of view.groups)
-    for (const [node, entries] of lags)
+  for (const group of view.groups)
+    for (const [node, entries] of group.behind)
       if (entries > (maxLag.get(node)?.entries ?? MAX_LAG_ENTRIES) && !catchUpFindings.some(({ nodes }) => nodes.includes(node)))
-        maxLag.set(node, { group: name, entries });
+        maxLag.set(node, { group: group.name, entries, lag: lagText(group, node) });
   return [
     ...catchUpFindings,
-    ...[...maxLag].map(([node, { group, entries }]) => ({
+    ...[...maxLag].map(([node, { group, lag }]) => ({
       code: 'BEHIND',
       weight: 'slow' as const,
-      text: `Node ${node} is ${countText(entries)} entries behind in group ${group}: its "local" reads return old data, and if other nodes fail it must catch up first.`,
+      text: `Node ${node} is ${lag} entries behind in group ${group}: its "local" reads return old data, and if other nodes fail it must catch up first.`,
       advice: `Check again in a minute. If the lag is not shrinking, ${node} lacks the CPU, disk or network capacity for the write load.`,
-      short: `${countText(entries)} entries behind`,
+      short: `${lag} entries behind`,
       nodes: [node],
       groups: [group],
     })),

@@ -3,6 +3,7 @@ import { groupVerdict, nodeVerdict } from '@synod/core/internal/text';
 import type { ConnectionDiagnosis, Verdict } from '@synod/core/text';
 import { reportedVerdict } from '../reported-verdict.js';
 import type { ClosedOperatorStatus } from '../status/status.js';
+import { countText } from '../text/format.js';
 import type { AdminAddress } from './admin-address.js';
 import type { CliError } from './cli-error.js';
 import type { StatusResult } from './status-result.js';
@@ -86,6 +87,10 @@ export const viewOf = (answers: readonly StatusResult[], justFailed: readonly st
 
 /** Returns true if the node is a member of the group. Empty `members` stand for all nodes. */
 export const hasMember = ({ members }: Pick<GroupView, 'members'>, node: string): boolean => members.length === 0 || members.includes(node);
+
+/** Formats a node's lag in entries. A node without a status may have executed more than it last reported. */
+export const lagText = ({ behind, told: reports }: GroupView, node: string): string =>
+  `${reports.has(node) ? '' : 'up to '}${countText(behind.get(node) ?? 0)}`;
 
 /** Time in ms within which a leader that has lost its quorum steps down, with a wide margin at the default election timeout. */
 const STEP_DOWN_MS = 5_000;

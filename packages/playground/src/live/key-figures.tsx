@@ -1,6 +1,7 @@
 import { countText, formatList, spanText } from '@synod/operator/internal/browser';
 import { electionsOf } from './elections.js';
 import type { LiveView } from './live-view-builder.js';
+import { largestLagText } from './replication-lag.js';
 
 interface Props {
   readonly seen: LiveView;
@@ -10,15 +11,15 @@ interface Props {
 /** The key figures of a group: leader, throughput, chosen entries and largest lag. */
 export const Numbers = ({ seen, group }: Props) => {
   const { view, paces: rates, now } = seen;
-  const { leader, chosen, behind, members = [], told: reports } = view.groups.find(({ name }) => name === group) ?? {};
+  const groupView = view.groups.find(({ name }) => name === group);
+  const { leader, chosen, told: reports } = groupView ?? {};
   // Leaderless protocols report no leader ballot.
   const hasLeaders = leader !== undefined || [...(reports?.values() ?? [])].some(({ ballot }) => ballot !== undefined);
   const election = electionsOf(seen, group).find(
     ({ reporter, ballot }) => reporter === leader && ballot === reports?.get(reporter)?.ballot,
   );
   const commands = [...rates.values()].reduce((sum, nodeRates) => sum + (nodeRates.commands[group] ?? 0), 0);
-  const furthest = [...(behind ?? [])].sort(([, a], [, b]) => b - a)[0];
-  const doAllServe = [...members, ...(behind?.keys() ?? [])].every((node) => reports?.get(node)?.verdict.reads);
+  const lag = groupView && largestLagText(groupView, view);
   return (
     <dl class="numbers">
       {hasLeaders && (
@@ -48,10 +49,10 @@ export const Numbers = ({ seen, group }: Props) => {
           <dd>{countText(chosen)}</dd>
         </div>
       )}
-      {furthest !== undefined && (
+      {lag !== undefined && (
         <div>
           <dt>largest lag, in entries</dt>
-          <dd>{furthest[1] === 0 ? (doAllServe ? 'none' : 'unknown') : `${countText(furthest[1])} (node ${furthest[0]})`}</dd>
+          <dd>{lag}</dd>
         </div>
       )}
     </dl>

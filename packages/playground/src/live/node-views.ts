@@ -1,5 +1,5 @@
 import type { ClosedGroupStatus } from '@synod/core/internal';
-import { countText, msText, type NodeView as SeenNode } from '@synod/operator/internal/browser';
+import { countText, lagText, msText, type NodeView as SeenNode } from '@synod/operator/internal/browser';
 import { UNSEEN } from '../history/initial-node-view.js';
 import type { NodeView, StatusLine } from '../history/node-view-builder.js';
 import { truncate } from '../page/truncate.js';
@@ -64,7 +64,7 @@ const factsOf = (
     problem !== undefined && { text: truncate(problem.replace(/^.*: /, ''), MAX_LINE_CHARACTERS) },
     chosen !== undefined && { text: `chosen ${countText(chosen)}` },
     applied !== undefined && { text: `executed ${countText(applied)}` },
-    behind !== undefined && (behind > 0 || isLagKnown) && { text: behind === 0 ? 'up to date' : `${countText(behind)} behind` },
+    behind === 0 ? isLagKnown && { text: 'up to date' } : groupView?.behind.has(name) && { text: `${lagText(groupView, name)} behind` },
     nodeRates && group !== undefined && { text: `${countText(Math.round(nodeRates.commands[group] ?? 0))} commands/s` },
     nodeRates && { text: diskText(nodeRates) },
     finding &&

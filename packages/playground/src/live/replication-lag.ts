@@ -1,5 +1,18 @@
-import type { ClusterView, GroupView } from '@synod/operator/internal/browser';
+import { type ClusterView, type GroupView, hasMember, lagText } from '@synod/operator/internal/browser';
 import type { StatusMessage } from './feed-messages.js';
+
+const membersOf = (group: GroupView, { nodes }: ClusterView): readonly string[] =>
+  nodes.map(({ name }) => name).filter((name) => hasMember(group, name));
+
+/** Describes the largest lag in a group, or returns undefined if no node reports its progress. */
+export const largestLagText = (group: GroupView, view: ClusterView): string | undefined => {
+  const [furthest] = [...group.behind].sort(([, a], [, b]) => b - a);
+  if (furthest === undefined) return undefined;
+  const [node, entries] = furthest;
+  const members = membersOf(group, view);
+  if (entries === 0) return members.every((each) => group.told.get(each)?.verdict.reads) ? 'none' : 'unknown';
+  return members.every((each) => group.behind.has(each) || group.told.has(each)) ? `${lagText(group, node)} (node ${node})` : 'unknown';
+};
 
 /**
  * Computes each node's replication lag. Nodes report at different times, and many entries are chosen in between, so each node is compared
@@ -29,11 +42,10 @@ export class ReplicationLag {
   withCorrectedLag(clusterView: ClusterView): ClusterView {
     const groups = clusterView.groups.map((group) => {
       // The leader still reports the progress of nodes that have been removed.
-      const isMember = (node: string): boolean =>
-        group.members.length > 0 ? group.members.includes(node) : clusterView.nodes.some(({ name }) => name === node);
+      const members = membersOf(group, clusterView);
       const nodes = new Set([...group.behind.keys(), ...this.#unresponsive]);
       const behind = [...nodes].flatMap((node): [string, number][] => {
-        const entries = isMember(node) ? (this.#lagOf(node, group) ?? group.behind.get(node)) : undefined;
+        const entries = members.includes(node) ? (this.#lagOf(node, group) ?? group.behind.get(node)) : undefined;
         return entries === undefined ? [] : [[node, entries]];
       });
       return { ...group, behind: new Map(behind) };
