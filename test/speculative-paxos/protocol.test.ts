@@ -46,6 +46,17 @@ test.each(THREE.nodes)('three nodes use leader ordering while %s is down, and ne
   expect(read.value).toBe(2);
 });
 
+test('a leader that has lost its disk does not report that it still leads', () => {
+  const cluster = start();
+  const leader = String(cluster.status('a')?.leader);
+  cluster.crash(leader);
+  cluster.wipe(leader);
+  cluster.restart(leader);
+  cluster.run(5000);
+  expect(cluster.status(leader)?.noVote).toBeDefined();
+  expect(THREE.nodes.map((node) => cluster.status(node)?.leader)).not.toContain(leader);
+});
+
 test('a node that missed truncated commands receives a snapshot', () => {
   const cluster = start({ tail: 5, logBytes: 1024 });
   cluster.crash('c');

@@ -12,8 +12,8 @@ interface GaugesByRole {
 }
 
 export const statusOf = ({ proposer, acceptor = {} }: GaugesByRole): ProtocolStatus => {
-  const status = { ...proposer, ...reportedGauges(acceptor, { ...SAVING_GAUGES, silence: true }) };
+  const status: ProtocolStatus = { ...proposer, ...reportedGauges(acceptor, { ...SAVING_GAUGES, silence: true }) };
   const obstacle = acceptor.obstacle ?? acceptor.silence;
-  // Omit the leader while the group is unavailable. Every view names a leader, even a view that cannot choose any command.
-  return obstacle === undefined ? status : { ...status, obstacle, leader: undefined };
+  // Every view names a leader, even one that cannot choose any command, and an acceptor without a vote never enters a newer view.
+  return obstacle === undefined && status.noVote === undefined ? status : { ...status, obstacle, leader: undefined };
 };
