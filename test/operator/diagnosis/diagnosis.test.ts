@@ -55,6 +55,21 @@ test('a healthy cluster has no findings', () => {
   expect(foundIn(answer('a'), answer('b'), answer('c'))).toEqual([]);
 });
 
+test.each([
+  ['nothing listens there', 'disconnected', 'AWAY'],
+  [HANGS, 'connected', 'STANDS_STILL'],
+] as const)('the lag of a silent node is not attributed to its capacity: %s', (why, c, code) => {
+  const groups = { counters: { ...counters, chosen: 50_000, applied: 50_000, executed: { c: 7 } } };
+  const [a, b] = [answer('a', { groups, peers: { b: 'connected', c } }), answer('b', { groups, peers: { a: 'connected', c } })];
+  expect(foundIn(a, b, silence('c', why))).toMatchObject([{ code }]);
+});
+
+test('a long log is not blamed on a node that is up to date', () => {
+  const [found] = foundIn(answer('a', { groups: { counters: { ...counters, unforgettableBytes: 3e9 } } }));
+  expect(found?.text).toContain('until enough replicas have saved newer snapshots');
+  expect(found?.advice).not.toContain('remove a');
+});
+
 test('nodes with a secret that still admit peers without one are a problem, which names those peers', () => {
   const found = foundIn(answer('a', { openAccess: { peers: ['web'] } }), answer('b', { openAccess: { peers: [] } }), answer('c'));
   expect(found).toMatchObject([{ code: 'PEERS_WITHOUT_SECRET', weight: 'may soon', nodes: ['a', 'b'] }]);

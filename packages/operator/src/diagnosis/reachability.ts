@@ -282,13 +282,15 @@ export const notRunning: Check = ({ nodes, groups }) =>
 /** Max number of log entries by which a node may fall behind in executing the log before `synod why` reports it as lagging. */
 const MAX_LAG_ENTRIES = 10_000;
 
-/** Reports nodes that lag behind the others in executing the log. */
+/** Reports nodes that lag behind the others in executing the log. Other checks report those that are down or hung. */
 export const laggingNodes: Check = (view) => {
   const maxLag = new Map<string, { readonly group: string; readonly entries: number; readonly lag: string }>();
   const catchUpFindings = catchingUpNodes(view);
+  const down = view.nodes.filter((node) => !isUp(node) || node.hangs).map(({ name }) => name);
+  const explained = [...down, ...catchUpFindings.flatMap(({ nodes }) => nodes)];
   for (const group of view.groups)
     for (const [node, entries] of group.behind)
-      if (entries > (maxLag.get(node)?.entries ?? MAX_LAG_ENTRIES) && !catchUpFindings.some(({ nodes }) => nodes.includes(node)))
+      if (entries > (maxLag.get(node)?.entries ?? MAX_LAG_ENTRIES) && !explained.includes(node))
         maxLag.set(node, { group: group.name, entries, lag: lagText(group, node) });
   return [
     ...catchUpFindings,
@@ -296,7 +298,7 @@ export const laggingNodes: Check = (view) => {
       code: 'BEHIND',
       weight: 'slow' as const,
       text: `Node ${node} is ${lag} entries behind in group ${group}: its "local" reads return old data, and if other nodes fail it must catch up first.`,
-      advice: `Check again in a minute. If the lag is not shrinking, ${node} lacks the CPU, disk or network capacity for the write load.`,
+      advice: `Check again in a minute. If the lag is not shrinking, ${node} may lack the CPU, disk or network capacity for the write load.`,
       short: `${lag} entries behind`,
       nodes: [node],
       groups: [group],
@@ -316,7 +318,7 @@ const catchingUpNodes = ({ nodes, groups }: ClusterView): readonly Finding[] =>
       code: 'BEHIND',
       weight: 'slow',
       text: `Node ${node} is catching up in ${groupsText(laggingGroups.map(({ name }) => name))}: ${first.told.get(node)?.catchingUp}. Until it has caught up it is not ready, and should not lead.`,
-      advice: `Check again in a minute. If the lag is not shrinking, ${node} lacks the CPU, disk or network capacity for the write load.`,
+      advice: `Check again in a minute. If the lag is not shrinking, ${node} may lack the CPU, disk or network capacity for the write load.`,
       short: 'catching up',
       nodes: [node],
       groups: laggingGroups.map(({ name }) => name),

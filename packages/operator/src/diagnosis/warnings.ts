@@ -182,17 +182,17 @@ const changesInProgress = (groups: readonly GroupView[]): readonly Finding[] =>
     }),
   );
 
-/** Reports logs that cannot be truncated, and keep growing, because a node has not executed them. */
+/** Reports logs that cannot be truncated, because too few replicas have a recent snapshot. */
 export const longLogs: Check = ({ groups }) =>
-  groups.flatMap(({ name, told: reports, behind }): Finding | [] => {
+  groups.flatMap(({ name, told: reports }): Finding | [] => {
     const bytes = Math.max(0, ...[...reports.values()].map(({ unforgettableBytes }) => Number(unforgettableBytes ?? 0)));
     if (bytes < LONG_LOG_BYTES) return [];
-    const [slowest] = [...behind].sort(([, a], [, b]) => b - a);
     return {
       code: 'LONG_LOG',
       weight: 'may soon',
-      text: `${bytesText(bytes)} of the log of group ${name} must be kept until ${slowest?.[0] ?? 'an unreachable node'} has executed them, and the log keeps growing.`,
-      advice: `Bring that node back. If it is permanently gone, remove it: "synod members remove ${slowest?.[0] ?? 'NODE'}".`,
+      text: `${bytesText(bytes)} of the log of group ${name} must be kept until enough replicas have saved newer snapshots.`,
+      advice:
+        'Start the replicas that are down, or remove them from the members if they are permanently lost. If all are up, check whether their snapshots fail.',
       short: '',
       nodes: [],
       groups: [name],
