@@ -7,7 +7,7 @@ import { newestOf, type ReceivedHistory, rateText, segmentsOf } from '../../../p
 import { electionsOf } from '../../../packages/playground/src/live/elections.js';
 import type { StatusMessage } from '../../../packages/playground/src/live/feed-messages.js';
 import { leadersText } from '../../../packages/playground/src/live/leaders-text.js';
-import type { LiveView } from '../../../packages/playground/src/live/live-view-builder.js';
+import { type LiveView, LiveViewBuilder } from '../../../packages/playground/src/live/live-view-builder.js';
 import { withSameAdvice } from '../../../packages/playground/src/live/merge-findings.js';
 import { withNewestLeaders } from '../../../packages/playground/src/live/newest-leader.js';
 import { viewsOf } from '../../../packages/playground/src/live/node-views.js';
@@ -56,6 +56,20 @@ test('the lag of an unresponsive node grows as the other nodes advance', () => {
   const later = statusOf('a', 5_000, { chosen: 900, applied: 900, executed: { a: 900, b: 120 } }, { peers: { b: 'disconnected' } });
   progress.onStatus(later);
   expect(progress.withCorrectedLag(seenIn(later)).groups[0]?.behind.get('b')).toBe(780);
+});
+
+test('the reports of a previous cluster at the same addresses cause no lag', () => {
+  const builder = new LiveViewBuilder('a:7300');
+  builder.onNodeMessage(statusOf('c', 0, { chosen: 210, applied: 210 }));
+  builder.onLost();
+  builder.onNodes({ self: 'a', others: {} });
+  builder.onNodeMessage(statusOf('a', 5_000, { chosen: 0, applied: 0 }));
+  expect(builder.build()?.view.groups[0]?.behind.get('a')).toBe(0);
+});
+
+test('a leader that reports no ballot is shown with an unknown one', () => {
+  const seen = { view: seenIn(statusOf('a', 0, {})), findings: [], paces: new Map(), problems: new Map() } as unknown as LiveView;
+  expect(viewsOf(seen, 'kv')[0]).toMatchObject({ leading: 'leads', ballot: 'ballot unknown' });
 });
 
 const factsOf = (node: string, seen: LiveView): readonly string[] =>

@@ -65,7 +65,7 @@ export class LiveViewBuilder {
   /** For each node that has stopped responding, the nodes whose last status is older than that, and may still list it as connected. */
   readonly #unaware = new Map<string, Set<string>>();
   readonly #rateTracker = new RateTracker();
-  readonly #progress = new ReplicationLag();
+  #progress = new ReplicationLag();
   readonly #events = new Map<string, readonly PastEvent[]>();
   readonly #histories = new Map<string, ReceivedHistory>();
   readonly #sightings = new Map<string, Sighting>();
@@ -85,6 +85,7 @@ export class LiveViewBuilder {
   /** Discards the nodes' responses, so that none of them appears in a view after the feed has resumed. */
   onLost(): void {
     for (const node of this.#answers.keys()) this.#forget(node);
+    this.#progress = new ReplicationLag();
     this.#nodes = undefined;
     this.#isComplete = false;
   }

@@ -19,19 +19,22 @@ export const viewsOf = (seen: LiveView, group: string | undefined): readonly Nod
 /** The phases, as named in a node's status, in which the node is campaigning to become the leader. */
 const CAMPAIGN_PHASES: readonly unknown[] = ['scouting', 'probing'];
 
+/** Speculative Paxos reports a leader, but no ballot. */
+const ballotText = (ballot: unknown): string => String(ballot ?? 'ballot unknown');
+
 const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | undefined, { view }: LiveView): Partial<NodeView> => {
   const groupView = view.groups.find((each) => each.name === group);
   if (status === undefined) {
     // Show the node as down if no peer is in contact with it, or if it hangs: peers keep their connections to a suspended process.
     if (heardBy.length === 0 || hangs) return { state: 'down', down: '✗ no response' };
     const ballot = [...(groupView?.told.values() ?? [])].find(({ leader }) => leader === name)?.ballot;
-    if (groupView?.leader === name) return { leading: 'leads', ballot: String(ballot) };
+    if (groupView?.leader === name) return { leading: 'leads', ballot: ballotText(ballot) };
     return { idle: 'no status' };
   }
   if (status.state !== 'running') return { state: 'down', down: status.state };
   const { leader, ballot, phase, noVote, noVoteDiagnosis }: Partial<ClosedGroupStatus> =
     (group !== undefined && status.groups[group]) || {};
-  if (leader === name) return groupView?.leader === name ? { leading: 'leads', ballot: String(ballot) } : { idle: 'stale leader' };
+  if (leader === name) return groupView?.leader === name ? { leading: 'leads', ballot: ballotText(ballot) } : { idle: 'stale leader' };
   if (noVoteDiagnosis?.code === 'REMOVED') return { idle: 'removed' };
   if (CAMPAIGN_PHASES.includes(phase)) return { idle: 'seeks election' };
   if (noVote !== undefined && noVoteDiagnosis?.code !== 'NOT_A_VOTER') return { idle: 'cannot vote' };
