@@ -1,6 +1,7 @@
 import type { TextTable } from '@synod/operator/internal/browser';
 import { useRef, useState } from 'preact/hooks';
 import { type ActorAccess, type Lookup, listDeadLetters, lookUpActor } from './actor-requests.js';
+import { timeText } from './health-summary.js';
 
 const Table = ({ title, columns, rows }: TextTable) => (
   <table>
@@ -32,13 +33,13 @@ const Table = ({ title, columns, rows }: TextTable) => (
 export const ActorInspector = ({ group }: { readonly group: string }) => {
   const form = useRef<HTMLFormElement>(null);
   const newestRequest = useRef(0);
-  const [lookup, setLookup] = useState<Lookup>();
+  const [lookup, setLookup] = useState<Lookup & { readonly receivedAt?: number }>();
   const field = (name: string): string => String(new FormData(form.current ?? undefined).get(name));
   const show = async (load: (access: ActorAccess) => Promise<Lookup>): Promise<void> => {
     const request = ++newestRequest.current;
     setLookup({ tables: [], warning: 'Loading…' });
     const result = await load({ group, token: field('token').trim() }).catch(({ message }: Error) => ({ tables: [], warning: message }));
-    if (request === newestRequest.current) setLookup(result);
+    if (request === newestRequest.current) setLookup(result.tables.length === 0 ? result : { ...result, receivedAt: Date.now() });
   };
   const onSubmit = (event: Event): void => {
     event.preventDefault();
@@ -64,6 +65,7 @@ export const ActorInspector = ({ group }: { readonly group: string }) => {
       </form>
       <div class="results" aria-live="polite">
         {lookup?.warning !== undefined && <p>{lookup.warning}</p>}
+        {lookup?.receivedAt !== undefined && <p>As of {timeText(lookup.receivedAt)}:</p>}
         {lookup?.tables.map((table) => (
           <Table key={table.title} {...table} />
         ))}

@@ -118,8 +118,8 @@ export const follow = ({ onNodes, onNodeMessage, onHistory, onLost, onTokenNeede
   listen();
 };
 
-const SILENT_REASON = 'the connection is open but silent, so the process is suspended or overloaded';
-const TIMEOUT_REASON = 'the request timed out, so the process is suspended or overloaded';
+const SILENT_REASON = 'the connection is open but silent, so the process is suspended or overloaded, or its machine is unreachable';
+const TIMEOUT_REASON = 'the request timed out, so the process is suspended or overloaded, or its machine is unreachable';
 const TOO_MANY_TABS_REASON =
   'this browser already shows it in five other tabs and limits the connections per host; close a tab, or open the page of another node';
 

@@ -5,7 +5,7 @@ import type { LiveView, Sighting } from './live-view-builder.js';
 import { withSameAdvice } from './merge-findings.js';
 import { pageUrlAt } from './read-token.js';
 
-const timeText = (time: number): string => new Date(time).toLocaleTimeString('en-GB');
+export const timeText = (time: number): string => new Date(time).toLocaleTimeString('en-GB');
 
 const FindingItems = ({ findings }: { readonly findings: readonly Finding[] }) => (
   <>
@@ -106,7 +106,7 @@ export const Unknown = ({ since, node, why, sightings }: LostProps) => (
     <li>
       <b>✗ No data since {timeText(since)}: it is unknown whether the cluster serves reads and writes.</b> The page cannot get data from
       node {node}: {why}. It keeps trying{sightings.length > 0 && ', and moves to another node if this browser reaches one'}. The diagram
-      shows an earlier state.
+      and the figures show an earlier state.
     </li>
     {sightings
       .filter(({ hasFailedSince }) => !hasFailedSince)

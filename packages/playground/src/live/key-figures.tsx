@@ -45,7 +45,7 @@ export const Numbers = ({ seen, group }: Props) => {
       </div>
       {chosen !== undefined && (
         <div>
-          <dt>entries chosen</dt>
+          <dt>entries known to be chosen</dt>
           <dd>{countText(chosen)}</dd>
         </div>
       )}
