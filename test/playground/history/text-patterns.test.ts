@@ -35,7 +35,7 @@ const describeMessage = (protocol: string, kind: string, fields: Fields): string
 const MESSAGES: readonly (readonly [protocol: string, kind: string, fields: Fields, label: string, paxosKind?: string])[] = [
   ['synod', 'prepare', { ballot }, 'prepare 1.a', 'prepare'],
   ['synod', 'probe', {}, 'what have you promised?', 'prepare'],
-  ['synod', 'enrol', { epochs: { first: 2, nonces: ['n'] } }, 'may I vote?', 'prepare'],
+  ['synod', 'enrol', { epochs: { first: 2, nonces: ['n'] } }, 'check my disk', 'prepare'],
   ['synod', 'enrolled', { recorded: { epoch: 2 } }, 'your disk on record', 'promise'],
   ['multi-paxos', 'prepare', { ballot, from: 3 }, 'prepare 1.a', 'prepare'],
   [
@@ -75,6 +75,7 @@ const lineOf = (protocol: string, event: string, fields: Fields): string =>
     .join()
     .trim();
 const sentLine = (protocol: string, message: Fields): string => lineOf(protocol, 'send', { to: { node: 'c' }, message });
+const FAST_VOTE = lineOf('fast-paxos', 'vote', { role: 'acceptor', ballot: { ...ballot, step: -1 }, first: 3, entries: [noop] });
 const unmatched = (patterns: readonly RegExp[], texts: readonly string[]): readonly RegExp[] =>
   patterns.filter((pattern) => texts.every((text) => text.search(pattern) === -1));
 
@@ -88,9 +89,19 @@ test('every pattern that simplifies a transcript matches a phrase that transcrip
   const texts = [
     ...MESSAGES.map(([protocol, kind, fields]) => describeMessage(protocol, kind, fields)),
     lineOf('speculative-paxos', 'execute', { role: 'acceptor', slot: 3, view: 1, hash: 5 }),
+    FAST_VOTE,
   ];
   const patterns = SIMPLIFICATIONS.map(([pattern]) => pattern);
   expect(unmatched(patterns, texts)).toEqual([]);
+});
+
+test('the simple transcript names a fast round as the diagram does', () => {
+  expect(simplify(FAST_VOTE)).toContain('votes at 1.a fast for slot 3');
+});
+
+test('the simple transcript does not describe entering a view as a message', () => {
+  const line = lineOf('speculative-paxos', 'enter', { role: 'acceptor', view: 4, order: 'network', length: 2 });
+  expect(simplify(line)).toContain('enters view 4, ordered by the network');
 });
 
 test('the simple transcript keeps the era of a ballot, and an entry for each slot', () => {

@@ -10,7 +10,7 @@
  * order.
  */
 export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
-  [/(?:enrol me|record my data directory)(?: in epoch \d+)?/, 'may I vote?'],
+  [/(?:enrol me|record my data directory)(?: in epoch \d+)?/, 'check my disk'],
   [/(?:enrolled|data directory recorded)(?: in epoch \d+)?/, 'your disk on record'],
   [/(?:probe|pre-vote): no leader for \d+ ms\?/, 'is the leader alive?'],
   [/(?:probed|pre-vote response): no leader/, 'no leader'],
@@ -26,6 +26,7 @@ export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: 
   // Shorten the descriptions of Fast Paxos messages.
   [/propose at \S+ (from slot .+ = )/, 'propose $1'],
   [/voted at \S+ (from slot .+ = )/, 'voted $1'],
+  [/(votes at \S+)-\d+ /, '$1 fast '],
   // Shorten the descriptions of Egalitarian Paxos messages.
   [/\binstance (\w+\.\d+)/g, '$1'],
   [/ at \d+(?=: |$)/, ''],
@@ -35,7 +36,7 @@ export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: 
   [/promise view \d+, and report .*/, 'send your log'],
   [/promised view \d+; .*/, 'my log'],
   [/view \d+, ordered by the leader, .*/, 'the leader’s order'],
-  [/view \d+, ordered by the network, .*/, 'my log'],
+  [/view \d+, ordered by the network, has .*/, 'my log'],
   [/: log \d+/, ''],
 ];
 
