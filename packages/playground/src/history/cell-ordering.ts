@@ -1,7 +1,7 @@
 import type { CellView } from './cell-view.js';
 
 /** Max number of cells (displayed slots or keys) retained per node. Only the newest are kept, since a log has thousands. */
-const MAX_CELLS = 200;
+export const MAX_CELLS = 200;
 
 /**
  * Returns the number by which a displayed cell is sorted: the slot number, or 3 for the Egalitarian Paxos instance `b.3`. Returns NaN for a

@@ -15,11 +15,13 @@ const MEANINGS: readonly (readonly [sign: string, meaning: string])[] = [
 /** The legend of the cell symbols that are currently visible. */
 export const Signs = ({ nodes }: Pick<Moment, 'nodes'>) => {
   const seen = new Set(nodes.flatMap((view) => view.cells).map(signOf));
+  // The trace of a real node does not record when a vote became durable.
+  const isTraced = nodes.some(({ asOf }) => asOf !== undefined);
   return (
     <>
       {MEANINGS.filter(([sign]) => seen.has(sign)).map(([sign, meaning]) => (
         <span key={sign}>
-          {sign} {meaning}
+          {sign} {isTraced && sign === '■' ? 'voted' : meaning}
         </span>
       ))}
     </>

@@ -1,3 +1,4 @@
+import { MAX_CELLS } from '../history/cell-ordering.js';
 import type { CellView, Vote } from '../history/cell-view.js';
 import type { NodeView } from '../history/node-view-builder.js';
 import type { LinkState } from '../page/link-state.js';
@@ -35,6 +36,8 @@ export const withNamed = (
     const mentioned = view.cells.filter(({ at }) => cells.has(at));
     const forgotten = [...cells].flatMap((at) => {
       if (mentioned.some((cell) => cell.at === at && cell.vote !== undefined)) return [];
+      // A view retains only the newest slots, so the absence of an old one is no loss.
+      if (Number(view.cells.at(-1)?.at) - Number(at) >= MAX_CELLS) return [];
       const vote = votes.findLast((cast) => cast.at <= time && cast.node === view.node && cast.cell === at)?.vote;
       return vote === undefined ? [] : [{ ...mentioned.find((cell) => cell.at === at), at, vote, isForgotten: true }];
     });

@@ -45,7 +45,7 @@ export const shownOf = (saved: SavedRecording): PreparedRecording => {
     protocol: saved.protocol,
     lines: allLinesOf(saved, about),
     story: storyOf(saved, about),
-    besides: saved.violation === undefined ? 'not only leadership changes' : 'not only those related to the violation',
+    besides: saved.violation === undefined ? 'not only those about nodes and leaders' : 'not only those related to the violation',
     linksAt: (time) => linksOf(faultsAt(saved.troubles, time)),
     drawn: (nodes, time) => withNamed(nodes, time, about, votes),
     proofIn: proofOf(about),

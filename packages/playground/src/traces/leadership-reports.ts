@@ -7,7 +7,7 @@ import { isTextEvent } from './merge-traces.js';
 const MAX_REPORTS = 12;
 const OUTAGE_EVENTS: readonly BuiltInEventName[] = ['unavailable', 'read-only', 'available', 'stepped down', 'failed'];
 const LIMITS =
-  'A node reports an outage only after some seconds, and traces contain no heartbeats. A gap between votes can be an outage or idle time.';
+  'A node reports an outage only after some seconds, and traces contain no heartbeats. A gap between votes can be an outage, idle time or missing data: the trace of a killed node omits most votes. The messages in the diagram are inferred.';
 
 /**
  * Quotes what the nodes reported about outages and new leaders. It infers no leaderless periods: one node's trace cannot distinguish a lost
