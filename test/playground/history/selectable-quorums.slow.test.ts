@@ -62,10 +62,10 @@ const describeFor = (protocol: string, nodes: number, quorums?: Parameters<typeo
 test('quorums have a short description', () => {
   expect(describeFor('synod', 3)).toBe('any 2 of 3 are a quorum');
   expect(describeFor('synod', 4, { kind: 'counts', phase1: 4, phase2: 1 })).toBe(
-    'a leader needs the promises of all 4, a decision the votes of any 1 of 4',
+    'a ballot needs the promises of all 4, a decision the votes of any 1 of 4',
   );
   expect(describeFor('multi-paxos', 4, { kind: 'grid', rows: 2 })).toBe(
-    'a leader needs the promises of a+c or b+d, a decision the votes of a+b or c+d',
+    'a ballot needs the promises of a+c or b+d, a decision the votes of a+b or c+d',
   );
   expect(describeFor('fast-paxos', 5)).toBe('any 3 of 5 are a quorum; without the leader, any 4 of 5 must vote');
 });

@@ -136,6 +136,6 @@ export const describeQuorums = (system: QuorumSystem): string => {
   const votes = describeSets(members, (nodes) => system.isPhase2(nodes));
   const fast = describeSets(members, (nodes) => system.isPhase2(nodes, -1));
   const classic =
-    promises === votes ? `${promises} are a quorum` : `a leader needs the promises of ${promises}, a decision the votes of ${votes}`;
+    promises === votes ? `${promises} are a quorum` : `a ballot needs the promises of ${promises}, a decision the votes of ${votes}`;
   return fast === votes ? classic : `${classic}; without the leader, ${fast} must vote`;
 };

@@ -19,7 +19,7 @@ export const speculative: Lesson = {
   from: 1000.1,
   captions: [
     {
-      text: 'In Speculative Paxos, nodes execute a command as soon as it arrives, before it is chosen. Node a has sent milk to all nodes, but its link to c is cut, so c never receives it.',
+      text: 'In Speculative Paxos, nodes execute a command as soon as it arrives, before it is chosen. Node a has sent milk to all nodes, but its link to c is cut, so the message to c is lost.',
       asks: 'What will node c do with the next command?',
       answers: ['execute it', 'wait for milk'],
       when: { a: { cells: [{ at: '1', vote: { text: 'milk' }, isExecuted: true }] } },

@@ -10,7 +10,7 @@ interface Props {
 }
 
 /**
- * Describes the two majorities, of the old and the new members, that are required during a membership change. A replaced node keeps its
+ * Describes the two quorums, of the old and the new members, that an election needs during a membership change. A replaced node keeps its
  * name, so the two lists may be equal.
  */
 const describeJointQuorum = (before: string, now: string): string =>
@@ -19,7 +19,7 @@ const describeJointQuorum = (before: string, now: string): string =>
 /** The button that adds a node, and the progress of the current membership change. */
 export const Members = ({ moment: { nodes, members }, canChange, act }: Props) => {
   if (canChange === undefined) return null;
-  if (!canChange) return <p class="members">This configuration does not support membership changes.</p>;
+  if (!canChange) return <p class="members">The playground cannot change the members in this configuration.</p>;
   const { change, eras = [], isSettled = true } = members ?? {};
   const [before = [], now = []] = eras.slice(-2);
   return (
@@ -30,7 +30,7 @@ export const Members = ({ moment: { nodes, members }, canChange, act }: Props) =
       <span>
         {change !== undefined && `${[change.what, change.waitsFor ?? []].flat().join(': ')}. `}
         {change?.later !== undefined && `Queued: ${formatList(change.later)}. `}
-        {!isSettled && `Two majorities are required during the change: ${describeJointQuorum(formatList(before), formatList(now))}.`}
+        {!isSettled && `During the change, an election needs two quorums: ${describeJointQuorum(formatList(before), formatList(now))}.`}
       </span>
     </p>
   );
