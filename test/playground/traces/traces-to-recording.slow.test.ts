@@ -13,12 +13,12 @@ const START_MS = 1.7e12;
 const CLOCK_OFFSETS_MS: Readonly<Record<string, number>> = { a: 0, b: -900, c: 400 };
 
 /** Returns the traces of a simulation in which the leader crashes, in the format of real nodes. */
-const recorded = (): readonly Trace[] => {
+const recorded = (protocol = 'multi-paxos'): readonly Trace[] => {
   const events: TracedEvent[] = [];
   const plan = [{ number: 0, fault: 'crash', at: 500, lasts: 300 }];
-  const history = { protocol: 'multi-paxos', nodes: 3, seed: 7, duration: 1200, clients: 1, network: 'calm' as const, plan };
+  const history = { protocol, nodes: 3, seed: 7, duration: 1200, clients: 1, network: 'calm' as const, plan };
   const { time } = play(history, () => {}, [{ tell: (event) => events.push(event) }]);
-  const groups = { list: { protocol: 'multi-paxos/2', members: NODES, roles: ['proposer', 'leader', 'acceptor', 'learner'] } };
+  const groups = { list: { protocol: `${protocol}/2`, members: NODES, roles: ['proposer', 'leader', 'acceptor', 'learner'] } };
   const group = events.find(({ event }) => event === 'vote')?.group as string;
   return NODES.map((node) => ({
     ...{ kind: 'synod trace', version: 1, node, life: 1, state: 'running' },
@@ -29,6 +29,11 @@ const recorded = (): readonly Trace[] => {
       .map((event) => ({ ...event, at: START_MS + event.at + (CLOCK_OFFSETS_MS[node] as number) })),
   }));
 };
+
+test.each(['multi-paxos', 'fast-paxos', 'epaxos', 'speculative-paxos'])('the traces of %s open, and show no violation', (protocol) => {
+  const { lines, violation } = recordingOfTraces(recorded(protocol));
+  expect([lines.length > 0, violation]).toEqual([true, undefined]);
+});
 
 describe('traces of three nodes', () => {
   const traces = recorded();

@@ -7,7 +7,7 @@ import { isTextEvent } from './merge-traces.js';
 const MAX_REPORTS = 12;
 const OUTAGE_EVENTS: readonly BuiltInEventName[] = ['unavailable', 'read-only', 'available', 'stepped down', 'failed'];
 const LIMITS =
-  'A node reports an outage only after some seconds, and traces contain no heartbeats. A gap between votes can be an outage, idle time or missing data: the trace of a killed node omits most votes. The messages in the diagram are inferred.';
+  'A node reports an outage only after some seconds, and traces omit ordinary heartbeats. A gap between votes can be an outage, idle time or missing data: the trace of a killed node omits most votes. The messages in the diagram are inferred.';
 
 /**
  * Quotes what the nodes reported about outages and new leaders. It infers no leaderless periods: one node's trace cannot distinguish a lost
@@ -26,7 +26,8 @@ export const leadershipReportsIn = (events: readonly TracedEvent[], timeOf: (at:
   };
   for (const event of events) {
     const { at, node } = event;
-    if (event.event === 'vote') {
+    // The votes of EPaxos have no ballot.
+    if (event.event === 'vote' && event.ballot !== undefined) {
       const { round, node: owner } = event.ballot as Ballot;
       lastVotes.set(formatBallot({ round, node: owner }), at);
     }
