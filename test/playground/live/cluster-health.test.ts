@@ -130,12 +130,17 @@ test('members whose status is missing are named, and their links are not shown a
     expect(healthOf(seen)).toMatchObject({ isHealthy: false, title: '✗ no status from b and c ·' });
     expect(seen.findings[0]).toMatchObject({ code: 'NOT_CHECKED', nodes: ['b', 'c'] });
     expect([...linksIn(seen)].map(([key, { isUnknown }]) => `${key} ${isUnknown}`)).toEqual([
-      'a→b true',
-      'a→c true',
+      'b→a true',
       'b→c true',
+      'c→a true',
       'c→b true',
     ]);
   }
+});
+
+test('a link that works in one direction is cut from the node that reports no connection', () => {
+  const seen = builderWith(statusOf('a', { kv: SERVES }, ['c']), statusOf('b'), statusOf('c')).build() as LiveView;
+  expect([...linksIn(seen)].map(([key, { isCut }]) => `${key} ${isCut}`)).toEqual(['a→c true']);
 });
 
 test('there is no view until every node has responded or failed, also after the feed was lost', () => {

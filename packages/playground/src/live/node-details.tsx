@@ -14,8 +14,8 @@ export const NodeRows = ({ of: name, seen }: Props) => {
   const readiness = status && readinessOf(status, seen.view.groups);
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['admin address', seen.problems.get(name) ?? (status === undefined ? 'unknown to the node that serves this page' : `${address?.text}`)],
-    ['connected to', formatList(heardBy) || 'no other responding node'],
-    ['not connected to', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
+    ['reachable from', formatList(heardBy) || 'no other responding node'],
+    ['unreachable from', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
     ['ready', readiness?.reason === undefined ? readiness?.label : `${readiness.label}: ${readiness.reason}`],
     ['disk', status && diskText(status)],
     ['event loop lag', status && `${msText(status.lately.lag.mean)} on average`],

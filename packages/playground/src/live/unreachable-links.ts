@@ -5,16 +5,16 @@ import type { LiveView } from './live-view-builder.js';
 const SILENT: LinkState = { isCut: true, isSilent: true, slower: 0, losses: 0 };
 const UNKNOWN: LinkState = { isCut: false, isUnknown: true, slower: 0, losses: 0 };
 
-/** Returns the directed links that no node has reported as connected, keyed by `linkKey`. */
+/** Returns the directed links that their source has not reported as connected, keyed by `linkKey`. */
 export const linksIn = ({ view: { nodes } }: LiveView): ReadonlyMap<string, LinkState> => {
   const links = new Map<string, LinkState>();
   for (const from of nodes)
     for (const to of nodes) {
       if (from === to) continue;
-      const missed = from.missedBy.find(({ node }) => node === to.name);
+      const missed = to.missedBy.find(({ node }) => node === from.name);
       const key = linkKey(from.name, to.name);
       if (missed !== undefined) links.set(key, missed.why === undefined ? SILENT : { ...SILENT, why: missed.why });
-      else if (!from.heardBy.includes(to.name)) links.set(key, from.status !== undefined && !isUp(to) ? SILENT : UNKNOWN);
+      else if (!to.heardBy.includes(from.name)) links.set(key, to.status !== undefined && !isUp(from) ? SILENT : UNKNOWN);
     }
   return links;
 };
