@@ -87,6 +87,7 @@ export const counted = (count: number, noun: string): string => `${countText(cou
 export const withCommands = (text: string): string =>
   legacyText
     .withMemberCommands(text, (change, nodes) => `"synod members ${change} ${nodes.join(' ')}"`)
+    .replace(/("synod [^"]+"), or \1/, '$1')
     .replace(legacyText.RESYNC_ADVICE, 'run "synod clocks resync"')
     .replace(legacyText.DEADLINE_ADVICE, '');
 
