@@ -40,7 +40,7 @@ export const ChallengeCaption = ({ scene, recording, time, choices, way: searchR
   const isBroken = recording.violation !== undefined && time >= recording.end;
   const shortest = searchResult?.acts?.length;
   const offence = recording.offences[0];
-  /** True if the user's latest action made a node take a step that the removed rule of Paxos would have forbidden. */
+  /** True if an invariant detected a violation after the user's latest action. An unsaved vote is detected only once it is lost. */
   const isOffence = offence !== undefined && last !== undefined && offence.at <= time && offence.at >= last.at;
   const next = REMOVABLE_RULES[REMOVABLE_RULES.findIndex(({ name }) => name === scene.without) + 1];
   return (
@@ -58,7 +58,7 @@ export const ChallengeCaption = ({ scene, recording, time, choices, way: searchR
         ) : (
           <>
             {isShared() && ahead > 0 && <b>This is a replay of a shared counterexample. </b>}
-            <b>{isOffence ? 'This step violates the disabled rule:' : 'Disabled rule:'}</b> {missing.rule}{' '}
+            <b>{isOffence ? 'This step reveals a violation of the disabled rule:' : 'Disabled rule:'}</b> {missing.rule}{' '}
             {done.length === 0 && `${missing.told} `}
             {done.length + ahead === 0 &&
               'Try to get two values chosen: select a node to propose a value, then click messages to deliver them.'}
@@ -69,7 +69,7 @@ export const ChallengeCaption = ({ scene, recording, time, choices, way: searchR
         <p>
           <b>Disabled rule:</b> {missing.rule} {missing.why}{' '}
           {offence !== undefined && (
-            <button type="button" title={`first violated ${describeStep(done, offence.at)}`} onClick={() => seek(offence.at)}>
+            <button type="button" title={`first revealed ${describeStep(done, offence.at)}`} onClick={() => seek(offence.at)}>
               show the violation
             </button>
           )}
