@@ -14,8 +14,14 @@ interface Measure {
 
 const MEASURES: readonly Measure[] = [
   { title: 'Commands/s', name: 'commands', told: "of each node's own callers, mean over 30 s,", text: rateText },
-  { title: 'Write latency', name: 'median', above: 'slow', told: 'median / p99 per batch or call, also of internal writes,', text: msText },
-  { title: 'Disk sync time', name: 'sync', above: 'slowSync', told: 'median / p99,', text: msText },
+  {
+    title: 'Write latency',
+    name: 'median',
+    above: 'slow',
+    told: 'estimated median / p99 per batch or call, also of internal writes,',
+    text: msText,
+  },
+  { title: 'Disk sync time', name: 'sync', above: 'slowSync', told: 'estimated median / p99,', text: msText },
   { title: 'Process memory', name: 'memory', text: bytesText },
   { title: 'Size of the last snapshots', name: 'state', text: bytesText },
 ];
