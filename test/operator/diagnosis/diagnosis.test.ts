@@ -121,7 +121,7 @@ test.each([
 test('requests that wait or expire during an outage are no overload', () => {
   const verdict = nodeVerdict({ state: 'running', watchesQuorum: true, hasReplica: true, noQuorum: 'no node leads' });
   const found = foundIn(loaded({ verdict, queueMs: 4000, readQueueMs: 4000 }, ['batches']), answer('b'), answer('c'));
-  expect(found.map(({ code }) => code)).toEqual(['SERVES_NOBODY']);
+  expect(found).toMatchObject([{ code: 'SERVES_NOBODY', text: expect.stringContaining('As seen from a, no node leads') }]);
 });
 
 test('the delays of an overloaded cluster are not attributed to the network or the clocks, unless a connection is missing', () => {
@@ -353,7 +353,7 @@ test('for a node that was started twice, the advice is to stop the second proces
 });
 
 test.each([
-  [{}, /^All nodes are connected.*SYNOD_PEERS/],
+  [{}, /^No node reports a lost connection.*SYNOD_PEERS/],
   [{ peers: { a: 'disconnected', b: 'connected' } } as const, /^Repair the network between c /],
   [{ refusal: 'a message from a for a group with other shared options' }, /^Give c the same .* maxFrameBytes/],
 ])('the advice for a node without a quorum depends on its connections, and on whether it refuses messages: %o', (changed, advice) => {
@@ -372,7 +372,7 @@ test.each([
     const waiting: GroupStatus = { roles: [], obstacle: 'waiting for a', obstacleDiagnosis: { code: 'AWAITING_BOOTSTRAP', nodes: ['a'] } };
     const findings = foundIn(loaded({ membersVersion }), answer('b'), answer(node, { groups: { counters: waiting } }));
     expect(findings.find(({ code }) => code === 'SERVES_NOBODY')?.advice).toMatch(
-      differ ? /SYNOD_ADDRESS.*synod members add/ : /^All nodes are connected/,
+      differ ? /SYNOD_ADDRESS.*synod members add/ : /^No node reports a lost connection/,
     );
   },
 );

@@ -203,7 +203,7 @@ const cutOffNodes: Explainer = (outages, { nodes }) => {
     const sizes = peerFrameSizes(outage);
     const advice = cutOff.every((node) => sizes.has(node)) ? frameSizeAdvice(sizes) : cutOffAdvice(cutOff, nodes);
     const finding = {
-      ...findingOf({ ...outage, nodes: cutOff }, advice),
+      ...findingOf({ ...outage, nodes: cutOff, reason: `as seen from ${names}, ${outage.reason}` }, advice),
       code: 'SERVES_NOBODY',
       short: 'unavailable',
     };
@@ -222,7 +222,7 @@ const cutOffAdvice = (cutOff: readonly string[], nodes: ClusterView['nodes']): s
   if (nodes.some(({ name, status }) => cutOff.includes(name) && status?.refusal !== undefined))
     return `Give ${names} the same initial nodes (SYNOD_PEERS), cluster name, groups, protocol options, initialMembers and maxFrameBytes as the other nodes; until then, send requests to them. If the settings already match, check the network.`;
   return nodes.every(({ missedBy }) => missedBy.length === 0)
-    ? `All nodes are connected. If this lasts, compare the initial nodes (SYNOD_PEERS) of ${names} with those of the other nodes, and check the network for lost or delayed messages. Until then, send requests to the other nodes.`
+    ? `No node reports a lost connection. If this lasts, compare the initial nodes (SYNOD_PEERS) of ${names} with those of the other nodes, and check the network for lost or delayed messages. Until then, send requests to the other nodes.`
     : `Repair the network between ${names} and the other nodes; until then, send requests to them.`;
 };
 
