@@ -35,6 +35,19 @@ test.each(['multi-paxos', 'fast-paxos', 'epaxos', 'speculative-paxos'])('the tra
   expect([lines.length > 0, violation]).toEqual([true, undefined]);
 });
 
+test('the instances of EPaxos keep their names if the trace of a member is missing', () => {
+  const traces = recorded('epaxos').map((trace) => ({
+    ...trace,
+    groups: Object.fromEntries(Object.entries(trace.groups).map(([name, { members: _, ...fixed }]) => [name, fixed])),
+  }));
+  const executedAtA = (some: readonly Trace[]) =>
+    recordingOfTraces(some).lines.flatMap(({ text }) => / a +learner executes (.+)/.exec(text)?.[1] ?? []);
+  const some = traces.slice(0, 2);
+  expect(executedAtA(traces).length).toBeGreaterThan(0);
+  expect(executedAtA(some.map((trace) => ({ ...trace, voters: NODES })))).toEqual(executedAtA(traces));
+  expect(() => recordingOfTraces(some)).toThrow('do not name the members');
+});
+
 describe('traces of three nodes', () => {
   const traces = recorded();
 

@@ -26,6 +26,8 @@ export interface TraceHeader {
   readonly state: NodeStatus['state'];
   /** When the trace ends: `at` on the events' clock, in ms, and `time` on the wall clock, in ms since the epoch. */
   readonly clock: { readonly at: number; readonly time: number };
+  /** The cluster's voting members, if a group has fixed members, which its status does not list. */
+  readonly voters?: readonly string[];
   readonly groups: Readonly<Record<string, ClosedGroupStatus>>;
 }
 

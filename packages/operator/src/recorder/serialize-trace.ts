@@ -13,8 +13,9 @@ const YIELD_AFTER_MS = 4;
  * Builds the header (first line) of a node's trace. `life` is when the node started recording, and `why` is the incident for which the
  * trace is saved, if any.
  */
-export const traceHeaderOf = (node: Pick<Node, 'id' | 'status'>, life: number, why: string | undefined): TraceHeader => {
+export const traceHeaderOf = (node: Pick<Node, 'id' | 'status' | 'members'>, life: number, why: string | undefined): TraceHeader => {
   const { cluster, version, state, groups }: ClosedNodeStatus = node.status();
+  const needsVoters = state === 'running' && Object.values(groups).some(({ members }) => members === undefined);
   return {
     ...{ kind: KIND, version: VERSION, node: node.id },
     ...(cluster !== undefined && { cluster }),
@@ -22,6 +23,7 @@ export const traceHeaderOf = (node: Pick<Node, 'id' | 'status'>, life: number, w
     ...(why !== undefined && { why }),
     ...{ life, state },
     clock: { at: performance.now(), time: Date.now() },
+    ...(needsVoters && { voters: node.members.list().flatMap((member) => (member.roles.includes('acceptor') ? member.node : [])) }),
     groups,
   };
 };

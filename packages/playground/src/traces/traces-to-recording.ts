@@ -18,7 +18,7 @@ export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
   const group = groupIn(all);
   const events = all.events.filter((event) => event.group === group || (isTextEvent(event) && event.group === undefined));
   const protocol = protocolOf(all, group);
-  const { nodes, roles } = clusterIn(all, group);
+  const { nodes, roles } = clusterIn(all, group, nodesIn(all, group));
   const recorder = new Recorder({ protocol, nodes, roles, seed: 0 }, new Map(), readingOf(protocol, events));
   const end = Math.max(0, ...all.traces.map(({ clock }) => clock.time - all.begun), events.at(-1)?.at ?? 0);
   feedRecorder(recorder, events, restartsIn(all, nodes), flightsIn(events));
@@ -80,8 +80,21 @@ const groupIn = ({ traces, events }: MergedTraces): string => {
 const protocolOf = ({ traces }: MergedTraces, group: string): string =>
   traces.flatMap(({ groups }) => groups[group]?.protocol?.replace(/\/\d+$/, '') ?? [])[0] ?? 'unknown protocol';
 
-const clusterIn = ({ traces }: MergedTraces, group: string): Pick<SavedRecording, 'nodes' | 'roles'> => {
-  const nodes = [...new Set(traces.flatMap(({ node, groups }) => [node, ...(groups[group]?.members ?? [])]))].sort();
+const nodesIn = ({ traces, events }: MergedTraces, group: string): readonly string[] => {
+  const named = traces.flatMap(({ node, groups }) => [node, ...(groups[group]?.members ?? [])]);
+  // EPaxos numbers its instances by member, and has one dependency for each, so their names need the exact list.
+  const { dependencies } = events.find((event) => event.group === group && Array.isArray(event.dependencies)) ?? {
+    dependencies: undefined,
+  };
+  const nodes = [named, traces.flatMap(({ voters = [] }) => voters)]
+    .map((names) => [...new Set(names)].sort())
+    .find(({ length }) => !Array.isArray(dependencies) || length === dependencies.length);
+  if (nodes === undefined)
+    throw new Error(`These traces do not name the members of group ${group}. Open the traces of exactly its members.`);
+  return nodes;
+};
+
+const clusterIn = ({ traces }: MergedTraces, group: string, nodes: readonly string[]): Pick<SavedRecording, 'nodes' | 'roles'> => {
   const rolesOf = (node: string): readonly string[] | undefined =>
     traces.findLast((trace) => trace.node === node && trace.groups[group] !== undefined)?.groups[group]?.roles;
   const all = new Set(nodes.flatMap((node) => rolesOf(node) ?? []));
