@@ -138,6 +138,13 @@ test('members whose status is missing are named, and their links are not shown a
   }
 });
 
+test('a hung node does not count for the quorum while another is down', () => {
+  const hung = { node: 'b', problem: { code: 'NO_RESPONSE', message: 'it does not respond', portState: 'HUNG' as const } };
+  const seen = builderWith(failureOf('c'), hung, statusOf('a', { kv: SERVES }, ['c'])).build() as LiveView;
+  expect(healthOf(seen).headline).toContain('quorum unconfirmed');
+  expect(seen.findings.map(({ code }) => code)).not.toContain('NOT_CHECKED');
+});
+
 test('a link that works in one direction is cut from the node that reports no connection', () => {
   const seen = builderWith(statusOf('a', { kv: SERVES }, ['c']), statusOf('b'), statusOf('c')).build() as LiveView;
   expect([...linksIn(seen)].map(([key, { isCut }]) => `${key} ${isCut}`)).toEqual(['a→c true']);

@@ -48,8 +48,11 @@ export interface ClusterView {
   readonly silent: readonly { readonly place: AdminAddress; readonly problem: CliError }[];
 }
 
-/** Merges the responses. `justFailed` names the nodes that stopped responding after some of the statuses were taken. */
-export const viewOf = (answers: readonly StatusResult[], justFailed: readonly string[] = []): ClusterView => {
+/**
+ * Merges the responses. `justFailed` names the nodes that stopped responding after some of the statuses were taken. A caller that knows the
+ * node of each address passes the `hung` ones.
+ */
+export const viewOf = (answers: readonly StatusResult[], justFailed: readonly string[] = [], hung?: readonly string[]): ClusterView => {
   const responses = answers.flatMap((answer) => ('status' in answer ? [answer] : []));
   const statuses = responses.map(({ status }) => status);
   const names = new Set(
@@ -61,7 +64,7 @@ export const viewOf = (answers: readonly StatusResult[], justFailed: readonly st
   const withoutStatus = [...names].filter((name) => !statuses.some(({ node }) => node === name));
   // An admin address that does not respond reveals no node name. So mark the nodes that sent no status as hung only if their number equals
   // that of the unresponsive addresses, and all those addresses hang (accept connections but never respond).
-  const hungNodes = silent.length > 0 && silent.length === withoutStatus.length && silent.every(isHanging) ? withoutStatus : [];
+  const hungNodes = hung ?? (silent.length > 0 && silent.length === withoutStatus.length && silent.every(isHanging) ? withoutStatus : []);
   const nodes = [...names].sort().map((name): NodeView => {
     const own = responses.find(({ status }) => status.node === name);
     return { name, ...own, ...(hungNodes.includes(name) && { hangs: true }), ...reachabilityOf(name, statuses, isPresumedUp) };

@@ -5,6 +5,7 @@ import {
   EXIT,
   type Finding,
   findingsOf,
+  isHanging,
   type PastEvent,
   type StatusResult,
   uncheckedNodes,
@@ -163,7 +164,8 @@ export class LiveViewBuilder {
     if (!this.#isComplete) return undefined;
     const answers = [...this.#answers.values()];
     const justFailed = [...this.#unaware].filter(([, nodes]) => [...nodes].some((node) => this.#hasStatus(node))).map(([node]) => node);
-    const view = withNewestLeaders(this.#progress.withCorrectedLag(viewOf(answers, justFailed)));
+    const hung = [...this.#answers].flatMap(([node, answer]) => ('problem' in answer && isHanging(answer) ? node : []));
+    const view = withNewestLeaders(this.#progress.withCorrectedLag(viewOf(answers, justFailed, hung)));
     const problems = [...this.#answers].flatMap(([node, answer]): [string, string][] =>
       'problem' in answer ? [[node, answer.problem.message]] : [],
     );
