@@ -118,6 +118,16 @@ test.each([
   ]);
 });
 
+test('a node that is cut off from a majority does not claim that the majority has stopped', () => {
+  const verdict = nodeVerdict({ state: 'running', watchesQuorum: true, hasReplica: true, noQuorum: 'no node leads' });
+  const a = answer('a', { groups: { counters: { ...counters, verdict } }, peers: { b: 'disconnected', c: 'disconnected' } });
+  const timedOut = (node: string): StatusResult => ({ ...silence(node, ''), problem: new CliError(EXIT.noResponse, 'timed out') });
+  expect(foundIn(a, timedOut('b'), timedOut('c'))[0]?.text).toBe(
+    'Nothing can be decided in group counters, unless b and c still run behind a network partition. No node leads.',
+  );
+  expect(foundIn(a, silence('b', NOTHING_LISTENS), silence('c', NOTHING_LISTENS))[0]?.text).not.toContain('partition');
+});
+
 test('requests that wait or expire during an outage are no overload', () => {
   const verdict = nodeVerdict({ state: 'running', watchesQuorum: true, hasReplica: true, noQuorum: 'no node leads' });
   const found = foundIn(loaded({ verdict, queueMs: 4000, readQueueMs: 4000 }, ['batches']), answer('b'), answer('c'));

@@ -118,12 +118,15 @@ const lostQuorums = (blocked: readonly GroupView[], view: ClusterView): readonly
   const unreachable = view.nodes.filter((node) => !isUp(node)).map(({ name }) => name);
   const stalled = nodesWithStalledDisks(view);
   const stalledText = stalled.length === 0 ? '' : ` Writes to disk have stalled on ${formatList(stalled)}.`;
+  // A host that neither accepts nor refuses a connection may run a node, and a majority of such nodes would still serve.
+  const mayBeMinority = 2 * unreachable.length > view.nodes.length && view.silent.some(({ problem }) => problem.portState === undefined);
+  const unless = mayBeMinority ? `, unless ${formatList(unreachable)} still run behind a network partition` : '';
   return groupByContent(blocked.map((group) => [group.name, lostQuorumOf(group)])).map(([{ text, code }, groups]) => {
     const affected = blocked.filter(({ name }) => groups.includes(name));
     return {
       code: 'NO_LEADER',
       weight: 'nothing commits',
-      text: `Nothing can be decided in ${groupsText(groups)}. ${sentence(withCommands(text))}${stalledText}`,
+      text: `Nothing can be decided in ${groupsText(groups)}${unless}. ${sentence(withCommands(text))}${stalledText}`,
       ...((code !== 'VOTERS_LOST_DATA' && rolledBackRemedy(affected)) ||
         quorumAdvice(view, code, unreachable, emptiedNodesIn(affected, view))),
       short: '',
