@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { recorder } from '@synod/operator';
 import { LESSONS } from '@synod/playground/lessons';
 import type { Page } from 'playwright-core';
@@ -144,5 +145,11 @@ test('traces of real nodes show the leader and the reported outages', async () =
   // The panel of the top node reaches into the caption, which must not cover its close button.
   await page.getByRole('button', { name: /^node a:/ }).click();
   await page.getByRole('button', { name: 'close', exact: true }).click();
+  const ofPlugIn = gunzipSync(readFileSync(join(to, 'now.trace.gz')))
+    .toString()
+    .replaceAll('multi-paxos', 'plug-in');
+  await drop(page, 'plug-in.trace.gz', gzipSync(ofPlugIn));
+  await page.getByText('This page checks no invariants of plug-in.').waitFor();
+  expect(await page.getByText('no invariant violation').count()).toBe(0);
   expect(problems).toEqual([]);
 });

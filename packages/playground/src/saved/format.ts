@@ -7,6 +7,12 @@ export const KIND = 'synod recording';
 /** The version of the recording format. The playground reads this version and older ones. */
 export const VERSION = 1;
 
+/**
+ * The protocols whose traces can be checked against the Paxos invariants: they emit the standard per-slot events, such as proposals and
+ * votes, of `consensus/trace-events.ts`.
+ */
+export const CHECKED_PROTOCOLS = ['multi-paxos', 'fast-paxos', 'synod'];
+
 /** A delta in a saved recording: the fields of a node's displayed state that changed at time `at`. */
 export interface ViewChange extends Partial<Omit<NodeView, 'cells'>> {
   readonly at: number;

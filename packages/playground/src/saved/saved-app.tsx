@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useMemo, useReducer } from 'preact/hooks';
 import { PlaybackController } from '../viewer/playback-controller.js';
 import { Viewer } from '../viewer/viewer.js';
-import type { SavedRecording } from './format.js';
+import { CHECKED_PROTOCOLS, type SavedRecording } from './format.js';
 import { ruleIn } from './invariant-explanations.js';
 import { KnownCells } from './node-details.js';
 import { shownOf } from './prepare-for-viewer.js';
@@ -23,8 +23,12 @@ const titleOf = ({ protocol, seed, begun, from }: SavedRecording): string =>
     ? `simulation: ${protocol}, seed ${seed}`
     : `trace of real nodes: ${protocol}, ${new Date(begun + from).toLocaleString()}`;
 
-const successText = ({ begun }: SavedRecording): string =>
-  begun === undefined ? 'This run violated no invariant.' : 'These traces show no invariant violation.';
+const successText = ({ begun, protocol }: SavedRecording): string => {
+  if (begun === undefined) return 'This run violated no invariant.';
+  return CHECKED_PROTOCOLS.includes(protocol)
+    ? 'These traces show no invariant violation.'
+    : `This page checks no invariants of ${protocol}.`;
+};
 
 const Header = ({ title, children }: { readonly title: string; readonly children: ComponentChildren }) => (
   <header>

@@ -4,13 +4,8 @@ import { agreement, oneValuePerBallot, oneVote, promiseMonotone, safeAt, voteGua
 import type { AcceptorEvidence, AcceptorReply, Invariant, Observer } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { SAFE_AT_VOTES } from '../history/text-patterns.js';
+import { CHECKED_PROTOCOLS } from '../saved/format.js';
 import { isTextEvent } from './merge-traces.js';
-
-/**
- * The protocols whose traces can be checked against the Paxos invariants: they emit the standard per-slot events, such as proposals and
- * votes, of `consensus/trace-events.ts`.
- */
-export const CHECKED_PROTOCOLS = ['multi-paxos', 'fast-paxos', 'synod'];
 
 /**
  * The kind of the made-up messages that pass ballots to the invariant checkers. The checkers expect to see the messages that a node

@@ -6,7 +6,7 @@ import type { SavedRecording } from '../saved/format.js';
 import { Recorder } from '../saved/recorder.js';
 import { clockText } from '../viewer/clock-text.js';
 import { flightsIn } from './inferred-messages.js';
-import { CHECKED_PROTOCOLS, violationIn } from './invariant-check.js';
+import { violationIn } from './invariant-check.js';
 import { leadershipReportsIn } from './leadership-reports.js';
 import { isTextEvent, type MergedTraces, mergeTraces } from './merge-traces.js';
 import type { Trace } from './parse-traces.js';
@@ -27,7 +27,6 @@ export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
   const unrecorded = nodes.filter((node) => !recorded.has(node));
   const hasOtherGroups = all.traces.some(({ groups }) => Object.keys(groups).some((name) => name !== group));
   const findings = [
-    ...(CHECKED_PROTOCOLS.includes(protocol) ? [] : [`This page checks no invariants of ${protocol}.`]),
     ...(hasOtherGroups ? [`Only group ${group} is shown.`] : []),
     ...(unrecorded.length > 0 ? [`There is no trace of ${formatList(unrecorded)}.`] : []),
     ...clockShifts(all),
