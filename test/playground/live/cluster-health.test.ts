@@ -24,7 +24,10 @@ const statusOf = (node: string, verdicts: object = { kv: SERVES }, down: readonl
   };
   return { node, asked: 0, answered: 0, status } as unknown as StatusMessage;
 };
-const failureOf = (node: string) => ({ node, problem: { code: 'NO_RESPONSE', message: 'nothing listens there' } });
+const failureOf = (node: string) => ({
+  node,
+  problem: { code: 'NO_RESPONSE', message: 'nothing listens there', portState: 'CLOSED' as const },
+});
 
 const builderWith = (...messages: readonly Parameters<LiveViewBuilder['onNodeMessage']>[0][]): LiveViewBuilder => {
   const builder = new LiveViewBuilder('a:7300');
