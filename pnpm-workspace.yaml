@@ -6,7 +6,7 @@ packages:
   - test/simulator
 
 # They ship prebuilt binaries (classic-level, zeromq) or work without one (msgpackr): nothing compiles on install.
-ignoredBuiltDependencies:
-  - classic-level
-  - msgpackr-extract
-  - zeromq
+allowBuilds:
+  classic-level: false
+  msgpackr-extract: false
+  zeromq: false

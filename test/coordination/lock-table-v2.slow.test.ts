@@ -1,5 +1,5 @@
 import type { QueueCommand } from '@synod/coordination';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LockTableV1 as LockTable } from '../../packages/coordination/src/legacy/lock-table-v1.js';
 import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
@@ -27,12 +27,12 @@ const anyCommand: fc.Arbitrary<QueueCommand> = (() => {
   ) as fc.Arbitrary<QueueCommand>;
 })();
 
-test('replicas return the same results, regardless of snapshots and of the number of ticks in their logs', () => {
+test('replicas return the same results, regardless of snapshots and of the number of ticks in their logs', async () => {
   const steps = fc.array(fc.record({ command: anyCommand, pause: fc.integer({ min: 0, max: 30 }), restarts: fc.boolean() }), {
     minLength: 20,
     maxLength: 80,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const steady = new LockTableV2();
       let other = new LockTableV2();

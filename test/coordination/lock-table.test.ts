@@ -1,5 +1,5 @@
 import type { QueueCommand } from '@synod/coordination';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type ExpireCommand, LEASE_SUMMARY_QUERY } from '../../packages/coordination/src/leases-by-duration.js';
 import { LockTableV2 } from '../../packages/coordination/src/legacy/lock-table-v2.js';
@@ -51,8 +51,8 @@ describe('the lock table', () => {
   ) as fc.Arbitrary<QueueCommand>;
   const expiry = fc.record({ do: fc.constant('expire' as const), elapsed: fc.array(fc.tuple(ms, number), { maxLength: 2 }) });
 
-  test('answers as version 2 does while no lease ends', () => {
-    fc.assert(
+  test('answers as version 2 does while no lease ends', async () => {
+    await fc.assert(
       fc.property(fc.array(command, { minLength: 40, maxLength: 60 }), (commands) => {
         const [table, before] = [new LockTable(), new LockTableV2()];
         expect(commands.map((each) => table.apply(each, at(0)))).toEqual(commands.map((each) => before.apply(each, at(0))));
@@ -60,8 +60,8 @@ describe('the lock table', () => {
     );
   });
 
-  test('answers the same after a snapshot', () => {
-    fc.assert(
+  test('answers the same after a snapshot', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof({ weight: 5, arbitrary: command }, { weight: 1, arbitrary: expiry }), { minLength: 40, maxLength: 60 }),
         (commands) => {

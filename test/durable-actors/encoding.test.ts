@@ -1,5 +1,5 @@
 import { MalformedError } from '@synod/core/consensus';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodedSize } from '../../packages/durable-actors/src/encoding/format.js';
 import { commandCodec } from '../../packages/durable-actors/src/store/command-codec.js';
@@ -102,9 +102,9 @@ const expectRoundTrip = (s: string): void => {
 
 test.each(Object.entries(STRINGS))('commands and packets preserve strings: %s', (_, s) => expectRoundTrip(s));
 
-test('commands and packets preserve any sequence of UTF-16 code units', () => {
+test('commands and packets preserve any sequence of UTF-16 code units', async () => {
   const unit = fc.oneof(fc.nat(0xff), fc.nat(0xffff), fc.integer({ min: 0xd800, max: 0xdfff })).map((code) => String.fromCharCode(code));
-  fc.assert(fc.property(fc.string({ unit, maxLength: 80, size: 'max' }), expectRoundTrip), { numRuns: 50 });
+  await fc.assert(fc.property(fc.string({ unit, maxLength: 80, size: 'max' }), expectRoundTrip), { numRuns: 50 });
 });
 
 test.each(Object.entries(STRINGS))('the limit on the size of a state also holds for bytes: %s', (_, s) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { FastTally } from '../../packages/fast-paxos/src/fast-tally.js';
 import { fastQuorumsOf } from '../../packages/fast-paxos/src/quorums.js';
@@ -69,7 +69,7 @@ describe('the votes of one fast step', () => {
     expect([counted.votes.size, counted.chosen]).toEqual([3, undefined]);
   });
 
-  test('agree with brute force on whether a value is or can still be chosen, in any order', () => {
+  test('agree with brute force on whether a value is or can still be chosen, in any order', async () => {
     const votes = fc
       .shuffledSubarray([...acceptors(5)])
       .chain((order) =>
@@ -77,7 +77,7 @@ describe('the votes of one fast step', () => {
           .array(fc.constantFrom('x', 'y', 'z'), { minLength: order.length, maxLength: order.length })
           .map((names) => order.map((node, i) => [node, names[i] as string] as const)),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(votes, (cast) => {
         const { vote, state } = tally();
         for (const [node, name] of cast) vote(node, name);

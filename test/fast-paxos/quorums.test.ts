@@ -1,6 +1,6 @@
 import { type ConfigurationError, counts, grid, majority, type Quorums } from '@synod/core';
 import { type FastQuorumSystem, fastCounts, fastMajority, fastSets, twoThirds } from '@synod/fast-paxos';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { crashesTolerated, fastQuorumsOf } from '../../packages/fast-paxos/src/quorums.js';
 import { acceptors, subsets } from './sets.js';
@@ -84,12 +84,12 @@ describe('quorum validation rejects', () => {
     );
   });
 
-  test('exactly the counts that violate the inequalities of `src/RULES.md`', () => {
+  test('exactly the counts that violate the inequalities of `src/RULES.md`', async () => {
     const sized = fc.integer({ min: 1, max: 5 }).chain((n) => {
       const count = fc.integer({ min: 1, max: n });
       return fc.record({ n: fc.constant(n), phase1: count, phase2: count, fast: count });
     });
-    fc.assert(
+    await fc.assert(
       fc.property(sized, ({ n, ...given }) => {
         const make = () => fastQuorumsOf(acceptors(n), fastCounts(given));
         if (given.phase1 + given.phase2 > n && given.phase1 + 2 * given.fast > 2 * n) expect(safe(make())).toBe(true);
@@ -98,13 +98,13 @@ describe('quorum validation rejects', () => {
     );
   });
 
-  test('exactly the sets that brute force finds unsafe, and names quorums without a common acceptor', () => {
+  test('exactly the sets that brute force finds unsafe, and names quorums without a common acceptor', async () => {
     const sized = fc.integer({ min: 1, max: 5 }).chain((n) => {
       const some = fc.array(fc.subarray([...acceptors(n)], { minLength: 1 }), { minLength: 1, maxLength: 3 });
       return fc.record({ n: fc.constant(n), phase1: some, phase2: some, fast: some });
     });
     const holds = (quorums: string[][]) => (nodes: ReadonlySet<string>) => quorums.some((one) => one.every((node) => nodes.has(node)));
-    fc.assert(
+    await fc.assert(
       fc.property(sized, ({ n, ...given }) => {
         const members = acceptors(n);
         const literal: FastQuorumSystem = {

@@ -1,6 +1,6 @@
 import type { Step } from '@synod/core/consensus';
 import { type FastQuorumSystem, fastCounts, fastMajority, fastSets } from '@synod/fast-paxos';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { fastQuorumsOf } from '../../packages/fast-paxos/src/quorums.js';
 import { pick, pickAt, votesByValue } from '../../packages/fast-paxos/src/safe-value-selection.js';
@@ -73,7 +73,7 @@ describe('with five acceptors', () => {
     expect(pick(responders, quorum, same)).toEqual({ forced: true, value: value('y') });
   });
 
-  test('a tie goes to the vote of the acceptor with the lowest name, regardless of arrival order', () => {
+  test('a tie goes to the vote of the acceptor with the lowest name, regardless of arrival order', async () => {
     const votes = [
       ['a5', 'x'],
       ['a2', 'y'],
@@ -81,7 +81,7 @@ describe('with five acceptors', () => {
       ['a1', 'z'],
       ['a4', 'y'],
     ] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray([...votes], { minLength: 5 }), (order) => {
         expect(votesByValue(votesOf(Object.fromEntries(order)), same).map(({ value }) => value.name)).toEqual(['y', 'x', 'z']);
       }),
@@ -151,8 +151,8 @@ describe('with arbitrary valid quorums', () => {
     }),
   );
 
-  test('at most one value may have been chosen, and a chosen value is always picked', () => {
-    fc.assert(
+  test('at most one value may have been chosen, and a chosen value is always picked', async () => {
+    await fc.assert(
       fc.property(situations, ({ system, responders, votes }) => {
         const all = new Map(system.members.map((node, i) => [node, votes[i]]));
         const known = cast(all, new Set(responders));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import * as current from '../../packages/durable-actors/src/store/actor-store.js';
 import { recordWrites } from '../durable-actors/store/actor-records.js';
@@ -14,9 +14,9 @@ const contentsOf = (store: current.ActorStore) => ({
   residentBytes: store.tables.actors.residentBytes,
 });
 
-test('packed records yield the same snapshots and totals as those of 0.11, for any id and state, also after a restore', () => {
+test('packed records yield the same snapshots and totals as those of 0.11, for any id and state, also after a restore', async () => {
   shrinkLimits({ minActorBytesToPack: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(recordWrites, (writes) => {
       const [ours, theirs] = [current, released].map(({ ActorStore }) => {
         const [written, restored] = [new ActorStore(), new ActorStore()];

@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyCommand, anyKinds } from '../support/random-programs.js';
 import { type Build, base64, driverOf, type History, logOf, observe, type Recording, restored } from './value-histories.js';
@@ -45,7 +45,7 @@ test.runIf(release !== undefined)('records the results of random programs in a r
     return { history, format, fromStart: observe(driverOf(build, history), log), snapshot, fromSnapshot };
   };
   const recordings: Recording[] = [];
-  for (const history of fc.sample(anyHistory(format), { seed: format, numRuns: 2 * HISTORIES, unbiased: true })) {
+  for (const history of await fc.sample(fc.noBias(anyHistory(format)), { seed: format, numRuns: 2 * HISTORIES })) {
     try {
       if (recordings.length < HISTORIES) recordings.push(record(history));
     } catch (error) {

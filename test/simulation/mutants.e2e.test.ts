@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { JsonTestResults } from 'vitest/reporters';
+import type { JsonTestResults } from 'vitest/node';
 import { ROOT } from '../packaging/checkout.js';
 import { DIRECTED_TESTS } from '../simulator/src/mutants/directed-tests.js';
 import { MUTANTS, mutantOf } from '../simulator/src/mutants/index.js';
@@ -9,14 +9,13 @@ import { REFRESH_COMMAND, readRecords } from '../simulator/src/mutation/records.
 import { searchFor } from '../simulator/src/mutation/search.js';
 import { TrialRunner } from '../simulator/src/mutation/trial-runner.js';
 import { ProcessCluster } from '../support/process-cluster.js';
-import { simulationNode } from '../support/simulation-node.js';
 import { FIRST_SEED } from '../support/tier.js';
 
 /** The number of further scenarios to try if a change to the product has invalidated a record. */
 const MAX_RUNS = 300;
 
 const records = readRecords();
-const runner = new TrialRunner(MUTANTS, { execPath: simulationNode() });
+const runner = new TrialRunner(MUTANTS);
 
 afterAll(() => runner.close());
 
@@ -39,7 +38,7 @@ test('each planted bug without a history fails its directed test', async () => {
   const options = ['--config', 'test/simulation/directed-mutants.config.ts', '--reporter', 'json', '--outputFile', report];
   // The preloaded bundles would bypass the mutants.
   const vitest = processes.spawn(
-    [simulationNode(), 'node_modules/vitest/vitest.mjs', 'run', ...options],
+    [process.execPath, 'node_modules/vitest/vitest.mjs', 'run', ...options],
     { NODE_OPTIONS: undefined },
     ROOT,
   );

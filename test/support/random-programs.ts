@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /*
  * Random initial values and commands, as JSON, and their interpreter. `test/released` replays recordings of this interpreter

@@ -1,7 +1,7 @@
 import { register } from 'node:module';
 import { relative } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type RunnerTestCase, TestRunner } from 'vitest';
 import { append, Journal, readPlan } from '../simulator/src/guards/journal.js';
 import { MutantSwitches } from '../simulator/src/guards/mutant-switches.js';
@@ -67,7 +67,7 @@ export default class MutationRunner extends TestRunner {
   }
 
   /** Vitest retries a test as long as it fails, so the test is marked as failed until no mutant is left. */
-  onAfterRetryTask(test: RunnerTestCase): void {
+  override async onAfterRetryTask(test: RunnerTestCase): Promise<void> {
     const { result } = test;
     if (result === undefined || result.state === 'skip') return;
     const runsAgain = this.#advance(nameOf(test), result.state !== 'fail');

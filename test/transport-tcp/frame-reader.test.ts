@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FrameReader } from '../../packages/transport-tcp/src/frame-reader.js';
 import { fragmentHeader, HEARTBEAT_MARKER, prefix, WireError } from '../../packages/transport-tcp/src/wire.js';
@@ -11,10 +11,10 @@ const word = (text: string): Buffer => Buffer.from(text);
 const readAll = (reader: FrameReader, chunks: readonly Buffer[]): Buffer[] =>
   chunks.flatMap((chunk) => [...reader.read(chunk)].map((frame) => Buffer.from(frame)));
 
-test('frames are decoded unchanged, however the stream is split into chunks', () => {
+test('frames are decoded unchanged, however the stream is split into chunks', async () => {
   const frames = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });
   const cuts = fc.array(fc.nat(3_000), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(frames, cuts, (sent, at) => {
       const stream = Buffer.concat(sent.flatMap((frame) => [framed(frame), prefix(HEARTBEAT_MARKER)]));
       const places = [0, ...at.filter((place) => place < stream.length).sort((a, b) => a - b), stream.length];

@@ -1,12 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Part } from 'synod';
 import { alreadyRunningError, DROP_REASONS, defineTransport, isPlainName } from 'synod/core/transport';
 import { redisConnection } from './redis-connection.js';
 
 const MAX_QUEUE_BYTES = 16 * 1024 * 1024;
 const ignore = () => {};
 
-export const redisTransport = (url: string, heartbeatMs = 1_000) =>
+export const redisTransport = (url: string, heartbeatMs = 1_000): Part =>
   defineTransport((host) => {
     const connection = redisConnection(url, heartbeatMs, host);
     const { redis } = connection;

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { ConfigurationError } from 'synod';
+import { ConfigurationError, type Part } from 'synod';
 import { DROP_REASONS, type DropReason, defineTransport, type TransportDriver, type TransportHost } from 'synod/core/transport';
 import { WebSocket, WebSocketServer } from 'ws';
 
@@ -148,4 +148,4 @@ const parseHandshake = (url = '') => {
 };
 
 /** The transport as a part of a deployment. */
-export const webSocketTransport = (options: WebSocketOptions) => defineTransport((host) => new WebSocketDriver(host, options));
+export const webSocketTransport = (options: WebSocketOptions): Part => defineTransport((host) => new WebSocketDriver(host, options));

@@ -1,4 +1,5 @@
 import { inject, injectable } from 'inversify';
+import type { Observable } from 'rxjs';
 import { type ClientOf, clientToken, watch$ } from 'synod';
 import { ledger } from './ledger.js';
 
@@ -10,7 +11,7 @@ export class Teller {
     return this.client.submit({ deposit: amount }, { deadline: 30_000 });
   }
 
-  balance$() {
+  balance$(): Observable<number> {
     return watch$(this.client, 'balance');
   }
 }

@@ -27,4 +27,4 @@ for (let order = 1; isOpen; order++) {
   await sleep(PACE);
 }
 await queue.close();
-process.disconnect();
+process.disconnect?.();

@@ -1,5 +1,5 @@
 import { filter, tap } from 'rxjs';
-import { decorate } from 'synod';
+import { decorate, type Part } from 'synod';
 
 /** Counts the requests that acceptors receive. Each acceptor receives one per round trip. */
 export class Meter {
@@ -7,7 +7,7 @@ export class Meter {
   #accepts = 0;
 
   /** The counter as a part of a deployment. */
-  readonly part = decorate('acceptor', (actor) => (mailbox$, context) => {
+  readonly part: Part = decorate('acceptor', (actor) => (mailbox$, context) => {
     const counted$ = mailbox$.pipe(
       tap(({ message }) => {
         if (message.kind === 'prepare') this.#prepares++;
@@ -29,7 +29,7 @@ export class Meter {
 export class LostAnswers {
   #lost: readonly string[] = [];
 
-  readonly part = decorate(
+  readonly part: Part = decorate(
     'proposer',
     (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter(({ message }) => !this.#lost.includes(message.kind))), context),
   );

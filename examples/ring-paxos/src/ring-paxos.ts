@@ -40,7 +40,7 @@ class RingPhase2 extends Proposals {
  * Multi-Paxos in which acceptors forward proposals to each other: the leader sends each command once, however many acceptors there are, so its network
  * is not a bottleneck. Each acceptor replies directly to the leader.
  */
-export const ringPaxos = () =>
+export const ringPaxos = (): ReturnType<typeof replicatedLog> =>
   replicatedLog({
     name: 'ring-paxos/1',
     wire: { acceptor: { pass } },

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteWriter, sizeOfAscii, sizeOfBlob } from '../../../packages/core/src/encoding/byte-reader-writer.js';
 import { ChunkWriter, MIN_ZERO_COPY_BYTES } from '../../../packages/core/src/encoding/chunk-writer.js';
@@ -20,8 +20,8 @@ const parts = fc.array(
   { maxLength: 40 },
 );
 
-test('the chunks contain the same bytes as ByteWriter writes, and large blobs are not copied', () => {
-  fc.assert(
+test('the chunks contain the same bytes as ByteWriter writes, and large blobs are not copied', async () => {
+  await fc.assert(
     fc.property(parts, (written) => {
       const [whole, chunked] = [new ByteWriter(written.reduce((sum, { size }) => sum + size, 0)), new ChunkWriter()];
       for (const part of written) {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { msgpack } from '@synod/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { byTier } from '../../support/tier.js';
 
@@ -34,8 +34,8 @@ const text = fc
 const packed = (bytes: Buffer): Buffer =>
   Buffer.concat([bytes.length < 32 ? Buffer.of(0xa0 | bytes.length) : Buffer.of(0xda, bytes.length >> 8, bytes.length & 0xff), bytes]);
 
-test('msgpack() decodes identically with and without the native addon of msgpackr', () => {
-  const samples = fc.sample(fc.array(text, { maxLength: 4 }), { numRuns: byTier(1000, 4000) });
+test('msgpack() decodes identically with and without the native addon of msgpackr', async () => {
+  const samples = await fc.sample(fc.array(text, { maxLength: 4 }), { numRuns: byTier(1000, 4000) });
   // A command as users send them: an object with strings, followed by binary data.
   const bytes = samples.map((texts) =>
     Buffer.concat([Buffer.of(0x92, 0x81, 0xa1, 0x6b, 0x90 | texts.length), ...texts.map(packed), Buffer.of(0xc4, 3, 0xef, 0xbb, 0xbf)]),

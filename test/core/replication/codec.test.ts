@@ -1,5 +1,5 @@
 import { msgpack } from '@synod/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { MalformedError } from '../../../packages/core/src/encoding/byte-reader-writer.js';
 import {
@@ -14,8 +14,8 @@ const plain = (values: readonly unknown[] | undefined): unknown[] | undefined =>
   values?.map((value) => (value instanceof Uint8Array ? [...value] : value));
 
 describe('a MessagePack batch', () => {
-  test('decodes to the same values whether they were encoded separately or together', () => {
-    fc.assert(
+  test('decodes to the same values whether they were encoded separately or together', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof(fc.integer(), fc.string(), fc.dictionary(fc.string(), fc.boolean()), fc.uint8Array()), { maxLength: 40 }),
         (values) => {
@@ -36,8 +36,8 @@ describe('a MessagePack batch', () => {
 describe('the codecs of a batch', () => {
   const blobs = fc.array(fc.uint8Array({ maxLength: 30 }), { maxLength: 8 });
 
-  test('round-trip commands and outcomes', () => {
-    fc.assert(
+  test('round-trip commands and outcomes', async () => {
+    await fc.assert(
       fc.property(blobs, (commands) => {
         expect(decodeCommands(encodeCommands(commands))).toEqual(commands);
       }),
@@ -45,15 +45,15 @@ describe('the codecs of a batch', () => {
     const bytes = fc.uint8Array({ maxLength: 30 });
     const withheld = fc.record({ ok: fc.constant(false), bytes, withheld: fc.constant(true as const) });
     const outcome = fc.oneof(fc.record({ ok: fc.boolean(), bytes }), withheld);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(outcome, { minLength: 1, maxLength: 8 }), (all) => {
         expect(decodeOutcomes(encodeOutcomes(all))).toEqual(all);
       }),
     );
   });
 
-  test('refuse truncated input and trailing bytes', () => {
-    fc.assert(
+  test('refuse truncated input and trailing bytes', async () => {
+    await fc.assert(
       fc.property(blobs, (commands) => {
         const whole = encodeCommands(commands);
         for (let length = 0; length < whole.length; length++)

@@ -1,6 +1,6 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { msgpack, type StateMachine } from '@synod/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeCommands } from '../../../packages/core/src/replication/log/batch-encoding.js';
 import { barrierEntry, type Entry, EntryType, emptyEntry, NEWEST_FORMAT } from '../../../packages/core/src/replication/log/entry.js';
@@ -115,7 +115,7 @@ const act: fc.Arbitrary<Act> = fc.oneof(
   fc.tuple(
     fc.constant('make' as const),
     place,
-    fc.anything({ withDate: true, withTypedArray: true, withUnicodeString: true, maxDepth: 2, maxKeys: 3 }),
+    fc.anything({ withDate: true, withTypedArray: true, stringUnit: 'binary', maxDepth: 2, maxKeys: 3 }),
   ),
   // Large enough to trigger a copy of the state.
   fc.tuple(fc.constant('make' as const), place, fc.constant('long'.repeat(20_000))),
@@ -139,9 +139,9 @@ const execute = (to: Replica, entry: Entry): unknown => {
 test.each<[string, unknown]>([
   ['', undefined],
   [', with a value too large to normalize after each slot', Array.from({ length: 200 }, (_, i) => i)],
-])('a replica that restarts between any two slots behaves like one that never restarts%s', (_, filler) => {
-  fc.assert(
-    fc.property(slots, fc.infiniteStream(fc.boolean()), (batches, restarts) => {
+])('a replica that restarts between any two slots behaves like one that never restarts%s', async (_, filler) => {
+  await fc.assert(
+    fc.property(slots, fc.iterator(fc.boolean(), { minLength: Infinity }), (batches, restarts) => {
       const machines = [program(filler), program(filler)];
       const [always, again] = machines.map((machine) => replica(machine as StateMachine)) as [Replica, Replica];
       let now = again;

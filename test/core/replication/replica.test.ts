@@ -1,5 +1,5 @@
 import { msgpack, type StateMachine, StorageError } from '@synod/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { MalformedError } from '../../../packages/core/src/encoding/byte-reader-writer.js';
 import { ApplyError } from '../../../packages/core/src/replication/apply-errors.js';
@@ -349,10 +349,10 @@ describe('a replica', () => {
     expect([ok, new TextDecoder().decode(bytes)]).toEqual([false, 'what total?']);
   });
 
-  test('continues from a snapshot with the same sessions, log time and state', () => {
+  test('continues from a snapshot with the same sessions, log time and state', async () => {
     const command = fc.oneof(fc.record({ add: fc.nat(9) }), fc.record({ wake: fc.nat(300) }));
     const slot = fc.record({ seq: fc.integer({ min: 1, max: 6 }), commands: fc.array(command, { maxLength: 3 }), time: fc.nat(400) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(slot, { maxLength: 30 }), fc.nat(30), fc.boolean(), (slots, at, inOneGo) => {
         const one = replicaOf();
         let other = replicaOf();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { copyOf, fingerprint } from '../../../packages/core/src/specification/state-helpers.js';
 import { WorkingCopy } from '../../../packages/core/src/specification/working-copy.js';
@@ -36,8 +36,8 @@ const apply = (state: object, edits: readonly Edit[]): void => {
   }
 };
 
-test('after any changes, a working copy has the fingerprint of a full copy, and returns to the original without changing kept states', () => {
-  fc.assert(
+test('after any changes, a working copy has the fingerprint of a full copy, and returns to the original without changing kept states', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.record({ edits: fc.array(edit, { maxLength: 4 }), isKept: fc.boolean() })), (steps) => {
       const original = begin();
       const copy = new WorkingCopy(original);

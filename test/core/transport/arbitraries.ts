@@ -1,6 +1,6 @@
 import { StorageError } from '@synod/core';
 import { ByteReader, MalformedError, type Message, type MessageCodec } from '@synod/core/consensus';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   acceptorWire,
   laterWire,

@@ -1,5 +1,5 @@
 import { type Envelope, fields, type Message, type MessageCodec } from '@synod/core/consensus';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import { FrameCodec, senderOf } from '../../../packages/core/src/transport/frame-codec.js';
@@ -53,8 +53,8 @@ describe('a frame', () => {
     for (const bytes of [new Uint8Array(0), new Uint8Array(20), one().subarray(0, 8)]) expect(senderOf(bytes)).toBeUndefined();
   });
 
-  test.each(WIRED)('carries $kind to the $role unchanged', ({ role, arbitrary }) => {
-    fc.assert(
+  test.each(WIRED)('carries $kind to the $role unchanged', async ({ role, arbitrary }) => {
+    await fc.assert(
       fc.property(arbitrary, (message) => {
         const sent = envelope({ to: role, from: 'leader', message });
         const { frames } = framesOf([sent]);
@@ -65,8 +65,8 @@ describe('a frame', () => {
     );
   });
 
-  test('carries all messages of a turn in order, with interned addresses', () => {
-    fc.assert(
+  test('carries all messages of a turn in order, with interned addresses', async () => {
+    await fc.assert(
       fc.property(fc.array(addressed, { minLength: 1, maxLength: 12 }), (messages) => {
         const sent = messages.map((message) => envelope(message));
         const { frames } = framesOf(sent);
@@ -82,8 +82,8 @@ describe('a frame', () => {
     );
   });
 
-  test('is split at the size limit without loss, and messages that fit in no frame are reported', () => {
-    fc.assert(
+  test('is split at the size limit without loss, and messages that fit in no frame are reported', async () => {
+    await fc.assert(
       fc.property(fc.array(addressed, { minLength: 1, maxLength: 20 }), fc.integer({ min: 20, max: 400 }), (messages, maxBytes) => {
         const sent = messages.map((message) => envelope(message));
         const { frames, tooLarge } = framesOf(sent, maxBytes);
@@ -172,13 +172,13 @@ describe('a node refuses', () => {
 });
 
 describe('a damaged frame', () => {
-  const several = (): Uint8Array => {
-    const messages = fc.sample(addressed, { numRuns: 20, seed: 11 });
+  const several = async (): Promise<Uint8Array> => {
+    const messages = await fc.sample(addressed, { numRuns: 20, seed: 11 });
     return framesOf(messages.map((message) => envelope(message))).frames[0] as Uint8Array;
   };
 
-  test('does not throw if truncated at any byte, and yields a prefix of its messages', () => {
-    const frame = several();
+  test('does not throw if truncated at any byte, and yields a prefix of its messages', async () => {
+    const frame = await several();
     const whole = read(frame).envelopes;
     for (let length = 0; length < frame.length; length++) {
       const { envelopes, refusals } = read(frame.subarray(0, length));
@@ -218,9 +218,9 @@ describe('a damaged frame', () => {
     ]);
   });
 
-  test('never throws, whichever bytes are changed, and yields only messages with a kind', () => {
-    const frame = several();
-    fc.assert(
+  test('never throws, whichever bytes are changed, and yields only messages with a kind', async () => {
+    const frame = await several();
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.nat(frame.length - 1), fc.nat(255)), { minLength: 1, maxLength: 8 }),
         fc.nat(frame.length),
@@ -236,8 +236,8 @@ describe('a damaged frame', () => {
     );
   });
 
-  test('made of noise is refused', () => {
-    fc.assert(
+  test('made of noise is refused', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (noise) => {
         // The right magic and version, so that the noise gets as far as it can.
         const frame = Uint8Array.of(0x53, 1, ...noise);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ActorRecord } from '../../../packages/durable-actors/src/store/actor-record.js';
 
 const LATIN_1 = ['a', '/', ':', '\0', '\n', 'é', '\xff'];

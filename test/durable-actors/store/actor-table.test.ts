@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { pack } from '../../../packages/durable-actors/src/store/actor-record.js';
 import { ActorTable, sizeOfActor } from '../../../packages/durable-actors/src/store/actor-table.js';
@@ -7,23 +7,26 @@ import { shrinkLimits } from './shrink-limits.js';
 
 const RECORD = { actor: 'Cart/zoë', writer: 2 ** 52, revision: 7, state: '0:{"city":"Köln"}', incarnation: 3 };
 
-test.each([0, 1500])('a table that packs from %i bytes returns, lists, captures and counts its records, for any id and state', (bytes) => {
-  shrinkLimits({ minActorBytesToPack: bytes });
-  fc.assert(
-    fc.property(recordWrites, (writes) => {
-      const table = new ActorTable({ file: undefined });
-      for (const record of writes) table.putRecord(record);
-      const last = [...new Map(writes.map((record) => [record.actor, { ...record }])).values()];
-      const present = last.filter(({ state }) => state !== undefined);
-      expect(last.map(({ actor }) => table.get(actor))).toStrictEqual(last);
-      expect(new Set(table.capture(undefined))).toStrictEqual(new Set(last));
-      expect([...table.listIds('Cart', null)].sort()).toEqual(present.map(({ actor }) => actor).sort());
-      expect(table.size).toBe(present.length);
-      expect(table.bytes).toBe(present.reduce((sum, { actor, state }) => sum + sizeOfActor(actor, state), 0));
-      expect(table.residentBytes).toBe(last.reduce((sum, { actor, state = '' }) => sum + sizeOfActor(actor, state), 0));
-    }),
-  );
-});
+test.each([0, 1500])(
+  'a table that packs from %i bytes returns, lists, captures and counts its records, for any id and state',
+  async (bytes) => {
+    shrinkLimits({ minActorBytesToPack: bytes });
+    await fc.assert(
+      fc.property(recordWrites, (writes) => {
+        const table = new ActorTable({ file: undefined });
+        for (const record of writes) table.putRecord(record);
+        const last = [...new Map(writes.map((record) => [record.actor, { ...record }])).values()];
+        const present = last.filter(({ state }) => state !== undefined);
+        expect(last.map(({ actor }) => table.get(actor))).toStrictEqual(last);
+        expect(new Set(table.capture(undefined))).toStrictEqual(new Set(last));
+        expect([...table.listIds('Cart', null)].sort()).toEqual(present.map(({ actor }) => actor).sort());
+        expect(table.size).toBe(present.length);
+        expect(table.bytes).toBe(present.reduce((sum, { actor, state }) => sum + sizeOfActor(actor, state), 0));
+        expect(table.residentBytes).toBe(last.reduce((sum, { actor, state = '' }) => sum + sizeOfActor(actor, state), 0));
+      }),
+    );
+  },
+);
 
 test('a capture keeps the records of its moment', () => {
   shrinkLimits({ minActorBytesToPack: 0 });

@@ -1,12 +1,12 @@
 import { IdempotencyTable, sizeOfKeyRecord } from '@synod/core/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { KeyRecord } from '../../../packages/durable-actors/src/encoding/idempotency-key.js';
 import { ActorStore } from '../../../packages/durable-actors/src/store/actor-store.js';
 
 const step = fc.record({ key: fc.nat(9), keptMs: fc.nat(60), outcome: fc.string(), waitMs: fc.nat(5), restores: fc.nat(9) });
 
-test('records expire exactly on time, whatever their retentions are and whenever a snapshot is restored', () => {
+test('records expire exactly on time, whatever their retentions are and whenever a snapshot is restored', async () => {
   const property = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
     const [store, model] = [new ActorStore(), new Map<string, KeyRecord>()];
     let time = 1000;
@@ -26,7 +26,7 @@ test('records expire exactly on time, whatever their retentions are and whenever
       ]);
     }
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });
 
 test.each([3, 30, 90, 100])('the expiry of %d%% of a large table keeps the other records in their order', (percent) => {

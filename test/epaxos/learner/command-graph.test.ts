@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Command, NO_OP } from '../../../packages/epaxos/src/command.js';
 import { emptyPrefixes, extendTo, type Prefixes } from '../../../packages/epaxos/src/instance-numbering.js';
@@ -94,15 +94,15 @@ const interfering = fc.array(fc.nat({ max: 2 ** 30 }), { minLength: 1, maxLength
   }));
 });
 
-const draws = fc.infiniteStream(fc.nat({ max: 1000 }));
+const draws = fc.iterator(fc.nat({ max: 1000 }), { minLength: Infinity });
 const shuffled = <T>(all: readonly T[], by: IterableIterator<number>): readonly T[] =>
   all
     .map((one) => ({ one, at: by.next().value as number }))
     .toSorted((a, b) => a.at - b.at)
     .map(({ one }) => one);
 
-test('commands that all interfere are executed in the same order, regardless of the order of decisions', () => {
-  fc.assert(
+test('commands that all interfere are executed in the same order, regardless of the order of decisions', async () => {
+  await fc.assert(
     fc.property(interfering, draws, (all, by) => {
       const order = executedOf(all);
       expect(order).toHaveLength(all.length);
@@ -112,8 +112,8 @@ test('commands that all interfere are executed in the same order, regardless of 
   );
 });
 
-test('a node that restores a snapshot midway executes the remaining commands in that same order', () => {
-  fc.assert(
+test('a node that restores a snapshot midway executes the remaining commands in that same order', async () => {
+  await fc.assert(
     fc.property(interfering, draws, (all, by) => {
       const order = executedOf(all);
       const [own, other] = [new CommandGraph(MEMBERS), new CommandGraph(MEMBERS)];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { keysTouched } from '../../../packages/redis-store/src/store/conflict-keys.js';
 import { WATCH_TTL_MS } from '../../../packages/redis-store/src/store/limits.js';
@@ -115,9 +115,9 @@ const copyOf = (machine: TimestampedMachine): TimestampedMachine => {
   return copy;
 };
 
-test('commands without a common key commute, for any clock skew and across snapshots', () => {
+test('commands without a common key commute, for any clock skew and across snapshots', async () => {
   const payloads = fc.array(step, { minLength: 1, maxLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ payloads, skew }), { minLength: 2, maxLength: 40 }),
       fc.array(fc.nat(), { maxLength: 400 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Entry } from '../../../packages/redis-store/src/store/entry.js';
 import { EntryTable, type FrozenEntries } from '../../../packages/redis-store/src/store/entry-table.js';
@@ -52,7 +52,7 @@ const HASHES = [() => 7, (key: string) => Number(key) & 3, (key: string) => Math
 const LENGTHS = [0, 1, 60, 1000, 17 << 10];
 
 describe('the entries of a database', () => {
-  test('match a Map for any hashes and lengths, and frozen views do not change', () => {
+  test('match a Map for any hashes and lengths, and frozen views do not change', async () => {
     const step = fc.record({
       first: fc.nat({ max: 900 }),
       times: fc.constantFrom(1, 1, 1, 500),
@@ -96,7 +96,7 @@ describe('the entries of a database', () => {
       }
       expect(entries.nextToExpire).toBeUndefined();
     };
-    fc.assert(fc.property(fc.constantFrom(...HASHES), fc.array(step, { maxLength: 40 }), fc.integer({ min: 1, max: 50 }), check), {
+    await fc.assert(fc.property(fc.constantFrom(...HASHES), fc.array(step, { maxLength: 40 }), fc.integer({ min: 1, max: 50 }), check), {
       seed: FIRST_SEED,
       numRuns: byTier(30, 120),
     });

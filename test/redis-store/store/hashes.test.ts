@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { randomSample } from '../../../packages/redis-store/src/store/random-sample.js';
 import { byTier, FIRST_SEED } from '../../support/tier.js';
@@ -68,7 +68,7 @@ test('HSCAN pages through a large hash and finds each field once; HRANDFIELD pic
   const names = Array.from({ length: 500 }, (_, i) => `field${i}`);
   replica.run('HSET', 'h', ...names.flatMap((name) => [name, 'v']));
   const found: string[] = [];
-  for (let cursor = '0'; ; ) {
+  for (let cursor = '0'; ;) {
     const [next, page] = replica.ask('HSCAN', 'h', cursor, 'COUNT', 7, 'NOVALUES') as [string, string[]];
     found.push(...page);
     cursor = next;
@@ -79,8 +79,8 @@ test('HSCAN pages through a large hash and finds each field once; HRANDFIELD pic
   expect(replica.ask('HRANDFIELD', 'h', -600)).toHaveLength(600);
 });
 
-test('sampling without replacement picks the same items as removing them from a list', () => {
-  fc.assert(
+test('sampling without replacement picks the same items as removing them from a list', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(), { maxLength: 40 }), (numbers) => {
       const left = numbers.map((_, i) => i);
       const randoms = numbers.slice();
@@ -100,8 +100,8 @@ const write: fc.Arbitrary<readonly [string, ...string[]]> = fc.oneof(
 const writes = fc.array(write, { maxLength: 300 });
 const many = Array.from({ length: 66 }, (_, i) => [`f${i}`, 'x']).flat();
 
-test('a snapshot preserves hashes, and the restored replica keeps the same field order', () => {
-  fc.assert(
+test('a snapshot preserves hashes, and the restored replica keeps the same field order', async () => {
+  await fc.assert(
     fc.property(writes, writes, (before, after) => {
       const replica = new Replica();
       for (const key of ['g', 'h']) replica.run('HSET', key, ...many);

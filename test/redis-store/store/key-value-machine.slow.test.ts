@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { byTier, FIRST_SEED } from '../../support/tier.js';
 import { Replica, scanAll } from '../support/store.js';
@@ -176,8 +176,8 @@ const contents = (replica: Replica): Record<string, unknown> =>
       .map((name) => [name, replica.ask('GET', name)]),
   );
 
-test('the store behaves like a plain Map with deadlines', () => {
-  fc.assert(
+test('the store behaves like a plain Map with deadlines', async () => {
+  await fc.assert(
     fc.property(events, (script) => {
       const replica = new Replica();
       const model = new Model(replica.time);
@@ -191,8 +191,8 @@ test('the store behaves like a plain Map with deadlines', () => {
   );
 });
 
-test('a snapshot restores the same state despite concurrent writes, and the copy then behaves like the original', () => {
-  fc.assert(
+test('a snapshot restores the same state despite concurrent writes, and the copy then behaves like the original', async () => {
+  await fc.assert(
     fc.property(events, events, (before, after) => {
       const original = new Replica();
       const model = new Model(original.time);
@@ -217,8 +217,8 @@ test('a snapshot restores the same state despite concurrent writes, and the copy
   );
 });
 
-test('the digest depends on the contents, not on their history', () => {
-  fc.assert(
+test('the digest depends on the contents, not on their history', async () => {
+  await fc.assert(
     fc.property(events, (script) => {
       const replica = new Replica();
       const model = new Model(replica.time);

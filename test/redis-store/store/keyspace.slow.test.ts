@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Fingerprint } from '../../../packages/redis-store/src/store/fingerprint.js';
 import { GlobMatcher } from '../../../packages/redis-store/src/store/glob-matcher.js';
@@ -13,8 +13,8 @@ interface Entry extends Item {
 const entry = (key: string, hash: number, value = ''): Entry => ({ key, hash, value });
 
 describe('the trie', () => {
-  test('distinguishes keys with equal and nearly equal hashes', () => {
-    fc.assert(
+  test('distinguishes keys with equal and nearly equal hashes', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.string({ maxLength: 2 }), fc.constantFrom(0, 1, 2, 3, -1, 1 << 31)), { maxLength: 200 }),
         (pairs) => {
@@ -64,7 +64,7 @@ describe('SCAN', () => {
 
     const [cursor, first] = replica.ask('SCAN', 0, 'COUNT', 500) as [string, string[]];
     const rest: string[] = [];
-    for (let next = cursor; next !== '0'; ) {
+    for (let next = cursor; next !== '0';) {
       const page = other.ask('SCAN', next, 'COUNT', 500) as [string, string[]];
       rest.push(...page[1]);
       next = page[0];

@@ -1,5 +1,5 @@
 import { createContext, Script } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
 import { byTier, FIRST_SEED } from '../../support/tier.js';
@@ -179,7 +179,7 @@ test('BITFIELD has the replies and effects of Redis for any sequence of subcomma
       fc.array(subcommand, { maxLength: 6 }),
     )
     .map(([name, key, subcommands]) => [name, key, ...subcommands.flat()]);
-  const histories = fc.sample(fc.array(command, { minLength: 8 }), { seed: FIRST_SEED, numRuns: 5 * ROUNDS });
+  const histories = await fc.sample(fc.array(command, { minLength: 8 }), { seed: FIRST_SEED, numRuns: 5 * ROUNDS });
   await compare(histories.map((commands) => [...commands, ['GET', 'new']]));
 });
 
@@ -202,6 +202,9 @@ test.each(TEMPLATES)('%s terminates with the reply and the effect that Redis has
   const key = template.split(' ').find((word) => /^(s|n|h|l|z|x)(\||$)/.test(word));
   const related = TEMPLATES.filter((other) => other === template || other.split(' ').includes(key?.[0] ?? ''));
   const first = fc.oneof(...related.map(commandsLike));
-  const pairs = fc.sample(fc.tuple(first, commandsLike(template)), { seed: FIRST_SEED + TEMPLATES.indexOf(template), numRuns: ROUNDS });
+  const pairs = await fc.sample(fc.tuple(first, commandsLike(template)), {
+    seed: FIRST_SEED + TEMPLATES.indexOf(template),
+    numRuns: ROUNDS,
+  });
   await compare(pairs.map((pair, i) => pair.slice(i % 2)));
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** One key of each type. The bitmap is long enough to be paged. */
 export const SETUP: readonly (readonly string[])[] = `

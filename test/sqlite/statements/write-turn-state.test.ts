@@ -1,5 +1,5 @@
 import { explore, rulesOf, without } from '@synod/core/specification';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   advanceTurn,
@@ -28,14 +28,14 @@ const send = (state: WriteTurnState, writer: string, time: number, given: Partia
     { base: state.writes, time, hasWrites: true },
   );
 
-test('no sequence of entries gets an outdated one accepted, or leaves a node waiting for a free turn', () => {
+test('no sequence of entries gets an outdated one accepted, or leaves a node waiting for a free turn', async () => {
   const entry = fc.record({
     writer: fc.constantFrom('a 1', 'a 2', 'b 1', 'c 1'),
     lag: fc.constantFrom(null, 0, 0, 1),
     next: fc.constantFrom('keep', 'requeue', 'release'),
     pauseMs: fc.constantFrom(0, 600),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry, { maxLength: 30, size: 'max' }), (entries) => {
       let [state, time] = [INITIAL_TURN, 0];
       for (const { writer, lag, next, pauseMs } of entries) {

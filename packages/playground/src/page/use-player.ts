@@ -41,7 +41,7 @@ const playerOf = ({ scene, time }: Bookmark, changed: () => void): PlayerHandle 
 export const usePlayer = (bookmark: Bookmark): { readonly player: Player; readonly changed: () => void } => {
   const [, rerender] = useReducer((before: number, _: undefined) => before + 1, 0);
   const changed = (): void => rerender(undefined);
-  const handle = useRef<PlayerHandle>();
+  const handle = useRef<PlayerHandle>(undefined);
   handle.current ??= playerOf(bookmark, changed);
   const { player, end } = handle.current;
   useEffect(() => end, [end]);

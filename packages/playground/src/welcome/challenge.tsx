@@ -109,7 +109,7 @@ export const Dare = () => {
   const obstacle = obstacleTo(moment.nodes, acceptors, links, quorum);
   const proposals = scene.acts.flatMap((each) => (each.do === 'propose' ? [each.text] : []));
   // Until the worker has simulated a new run, the picture keeps showing the previous one, and so must the caption.
-  const caption = useRef<VNode>();
+  const caption = useRef<VNode>(undefined);
   if (recording.end > 0 || caption.current === undefined)
     caption.current = (
       <>

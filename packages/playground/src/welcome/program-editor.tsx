@@ -14,7 +14,7 @@ export const Program = () => {
   useSavedForReload('program', () => ({ before, calls }));
   const [lines, setLines] = useState<readonly string[]>([]);
   const [isRunning, setRunning] = useState(false);
-  const worker = useRef<Worker>();
+  const worker = useRef<Worker>(undefined);
   const write = (line: string): void => setLines((written) => [...written, line]);
   const stop = (): void => {
     worker.current?.terminate();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeClusterIdHeader } from '../../../../packages/core/src/cluster/identity/cluster-id-header.js';
 import { ClusterIdentity } from '../../../../packages/core/src/cluster/identity/cluster-identity.js';
@@ -88,8 +88,8 @@ const follow = (handshakes: Handshakes, steps: readonly Step[]): void => {
   }
 };
 
-test('nodes agree on one cluster id, in any message order and across restarts', () => {
-  fc.assert(
+test('nodes agree on one cluster id, in any message order and across restarts', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 5 }), fc.array(step, { maxLength: 200 }), (size, steps) => {
       const handshakes = new Handshakes(['a', 'b', 'c', 'd', 'e'].slice(0, size));
       follow(handshakes, steps);
@@ -102,8 +102,8 @@ test('nodes agree on one cluster id, in any message order and across restarts', 
   );
 });
 
-test('nodes agree on the cluster id even if one of them loses its data during the handshake', () => {
-  fc.assert(
+test('nodes agree on the cluster id even if one of them loses its data during the handshake', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), fc.nat(2), fc.array(step, { maxLength: 60 }), (before, node, after) => {
       const handshakes = new Handshakes(['a', 'b', 'c']);
       follow(handshakes, before);
@@ -119,8 +119,8 @@ test('nodes agree on the cluster id even if one of them loses its data during th
   );
 });
 
-test('nodes agree on the cluster id even during a membership change that only some of them know of', () => {
-  fc.assert(
+test('nodes agree on the cluster id even during a membership change that only some of them know of', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(step, fc.nat(20)), { maxLength: 150 }), (steps) => {
       const handshakes = new Handshakes(['a', 'b', 'c', 'd']);
       for (const node of handshakes.voters) handshakes.seenBy.set(node, ['a', 'b', 'c']);

@@ -1,9 +1,9 @@
 import { majority } from '@synod/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
-test('every phase-1 quorum intersects every phase-2 quorum, and non-members do not count', () => {
-  fc.assert(
+test('every phase-1 quorum intersects every phase-2 quorum, and non-members do not count', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 9 }), fc.nat(), fc.nat(), (n, x, y) => {
       const members = Array.from({ length: n }, (_, i) => `n${i}`);
       const pick = (bits: number): Set<string> => new Set(members.filter((_, i) => bits & (1 << i)));

@@ -13,7 +13,7 @@ import {
 } from '@synod/core';
 import { type ActorContext, Effects } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BallotAllocator } from '../../../../packages/core/src/consensus/multi-paxos/leader/election/ballot-allocator.js';
 import { PreVoteRound } from '../../../../packages/core/src/consensus/multi-paxos/leader/election/pre-vote-round.js';
@@ -49,12 +49,12 @@ describe('quorum rules produce intersecting quorums, or are rejected', () => {
     for (let size = 1; size <= 7; size++) expect(findDisjointQuorums(majority(nodes(size)))).toBeUndefined();
   });
 
-  test('counts are accepted exactly if their sum exceeds the number of acceptors', () => {
+  test('counts are accepted exactly if their sum exceeds the number of acceptors', async () => {
     const sized = fc.integer({ min: 1, max: 7 }).chain((size) => {
       const count = fc.integer({ min: 1, max: size });
       return fc.record({ size: fc.constant(size), phase1: count, phase2: count });
     });
-    fc.assert(
+    await fc.assert(
       fc.property(sized, ({ size, ...given }) => {
         const make = () => counts(given)(nodes(size));
         if (given.phase1 + given.phase2 > size) expect(findDisjointQuorums(make())).toBeUndefined();
@@ -63,12 +63,12 @@ describe('quorum rules produce intersecting quorums, or are rejected', () => {
     );
   });
 
-  test('weights are accepted exactly if no two quorums are disjoint', () => {
+  test('weights are accepted exactly if no two quorums are disjoint', async () => {
     const given = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 6 }).chain((weights) => {
       const needed = fc.integer({ min: 1, max: weights.reduce((sum, weight) => sum + weight) });
       return fc.record({ weights: fc.constant(weights), phase1: needed, phase2: needed });
     });
-    fc.assert(
+    await fc.assert(
       fc.property(given, ({ weights, phase1, phase2 }) => {
         const members = nodes(weights.length);
         const weigh = (of: Iterable<string>): number => [...of].reduce((sum, node) => sum + weights[members.indexOf(node)]!, 0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NO_STATE, type RegisterState } from '../../../../packages/core/src/consensus/register/state.js';
 import { VersionAllocator } from '../../../../packages/core/src/consensus/register/version-allocator.js';
 

@@ -1,5 +1,5 @@
 import { msgpack } from '@synod/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Operation } from '../../../../packages/core/src/consensus/register/operation.js';
 import { NO_STATE, type RegisterState } from '../../../../packages/core/src/consensus/register/state.js';
@@ -10,8 +10,8 @@ describe('an operation', () => {
   /** The attempts of `a`: each is either found by the next attempt or lost, and other proposers change the value in between. */
   const attempts = fc.array(fc.record({ found: fc.boolean(), others: fc.integer({ min: 0, max: 12 }) }), { minLength: 1, maxLength: 8 });
 
-  test('changes the value at most once, whichever of its attempts survive', () => {
-    fc.assert(
+  test('changes the value at most once, whichever of its attempts survive', async () => {
+    await fc.assert(
       fc.property(attempts, (rounds) => {
         const codec = msgpack<unknown>();
         let runs = 0;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type SessionLimits, SessionTable } from '../../../../packages/core/src/replication/log/session-table.js';
 
@@ -155,8 +155,8 @@ const step = fc.oneof(
 describe('the session table', () => {
   const limits = { sessions: 3, bytes: 120, outstanding: 4 };
 
-  test('is identical on every replica, including one that was restored from a snapshot', () => {
-    fc.assert(
+  test('is identical on every replica, including one that was restored from a snapshot', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.nat(60), (steps, at) => {
         const one = table(limits);
         let other = table(limits);
@@ -178,8 +178,8 @@ describe('the session table', () => {
     );
   });
 
-  test('never executes a sequence number twice, and stays within its limits', () => {
-    fc.assert(
+  test('never executes a sequence number twice, and stays within its limits', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
         const { sessions, run } = table(limits);
         const executed = new Set<string>();

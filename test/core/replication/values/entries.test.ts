@@ -1,5 +1,5 @@
 import { Entries, MemoryStorage, entries as many, memoryStorage, multiPaxos, replicated } from '@synod/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { startSingleNode } from '../../../support/virtual-cluster.js';
 
@@ -30,8 +30,8 @@ const restored = (pieces: Iterable<Uint8Array>): Entries<Counted> => {
 
 const contents = (entries: Entries<Counted>) => JSON.stringify([...entries]);
 
-test('a snapshot has the entries and the order from its start, despite changes while it is read', () => {
-  fc.assert(
+test('a snapshot has the entries and the order from its start, despite changes while it is read', async () => {
+  await fc.assert(
     fc.property(fc.array(change), fc.array(change), fc.array(change), (before, during, after) => {
       const entries = new Entries<Counted>();
       for (const each of before) apply(entries, each);

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { deepCopy } from '../../../../packages/core/src/replication/legacy/deep-copy.js';
 import { decodeData, encodeData } from '../../../../packages/core/src/replication/values/compatible-data-encoding.js';
@@ -18,15 +18,15 @@ const data = fc
     withSet: true,
     withSparseArray: true,
     withTypedArray: true,
-    withUnicodeString: true,
+    stringUnit: 'binary',
     key: fc.oneof(fc.string({ unit: 'binary' }), fc.constantFrom('__proto__', 'constructor', '\ud800', '7', '')),
   })
   .filter((value) => isDeepStrictEqual(value, value) && !hasInvalidDate(value));
 
 const hasInvalidDate = (value: unknown): boolean => !isDeepStrictEqual(structuredClone(value), value);
 
-test('any JavaScript data survive a snapshot unchanged', () => {
-  fc.assert(
+test('any JavaScript data survive a snapshot unchanged', async () => {
+  await fc.assert(
     fc.property(data, (value) => {
       expect(isDeepStrictEqual(kept(value), value)).toBe(true);
       expect(isDeepStrictEqual(plainCopy(value).copy, value)).toBe(true);
@@ -35,7 +35,7 @@ test('any JavaScript data survive a snapshot unchanged', () => {
   );
 });
 
-test('plainCopy copies shared objects, instances and non-data as the recursive copier of earlier releases does', () => {
+test('plainCopy copies shared objects, instances and non-data as the recursive copier of earlier releases does', async () => {
   class Point {
     x = 1;
     move = (): void => {};
@@ -61,7 +61,7 @@ test('plainCopy copies shared objects, instances and non-data as the recursive c
     new DataView(new ArrayBuffer(2)),
     new Map([[shared, shared]]),
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.anything({ values: [fc.constantFrom<unknown>(...values), data], withMap: true, withSet: true, maxKeys: 3 }),
       fc.boolean(),

@@ -1,12 +1,12 @@
 import { msgpack } from '@synod/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkSendable } from '../../../../packages/core/src/replication/values/plain-data-codec.js';
 import { decodeIntegers, encodeSmall } from '../../../../packages/core/src/replication/values/small-value-encoder.js';
 
 const packed = (value: unknown): Uint8Array => Uint8Array.from(msgpack().encode(value));
 
-test('a value that the fast path encodes passes validation, and has the bytes of MessagePack', () => {
+test('a value that the fast path encodes passes validation, and has the bytes of MessagePack', async () => {
   const values = [fc.nat(300), fc.nat(), fc.string(), fc.boolean(), fc.constant(null), fc.constantFrom(-1, 0.5, 'é')];
   let encoded = 0;
   const property = fc.property(
@@ -18,7 +18,7 @@ test('a value that the fast path encodes passes validation, and has the bytes of
       expect([bytes, checkSendable(value, 'command', undefined, 'exact')]).toEqual([packed(value), false]);
     },
   );
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
   expect(encoded).toBeGreaterThan(40);
 });
 

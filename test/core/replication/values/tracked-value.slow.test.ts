@@ -1,5 +1,5 @@
 import { entries, msgpack, state } from '@synod/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeCommands, readResults } from '../../../../packages/core/src/replication/log/batch-encoding.js';
 import { NEWEST_FORMAT } from '../../../../packages/core/src/replication/log/entry.js';
@@ -78,51 +78,54 @@ test.each([
   { size: '2 MB', filler: 0, megabytes: 2, isEntries: false, runs: 3 },
 
   { size: '34 MB', filler: 0, megabytes: 34, isEntries: false, runs: 1 },
-])('with $size, a restored replica, one that never restarted, and plain JavaScript agree', ({ filler, megabytes, isEntries, runs }) => {
-  const ballast = new Array<string>(megabytes).fill('x'.repeat(1024 * 1024));
-  const slots = fc.array(slot, { minLength: 4, maxLength: megabytes > 2 ? 4 : 10 });
-  const property = fc.property(anyKinds, slots, (kinds, history) => {
-    const initial = initialOf(kinds, filler);
-    const inner = (value: object): object => (isEntries ? value : (value as { inner: object }).inner);
-    const part = state({
-      initial: (isEntries ? entries(initial) : { ballast, inner: initial }) as object,
-      apply: (value, command: Command) => execute(inner(value), command),
-      read: (value, command: Command | null) =>
-        command === null ? dump(inner(value)) : execute(inner(value), { ...command, throws: false }),
+])(
+  'with $size, a restored replica, one that never restarted, and plain JavaScript agree',
+  async ({ filler, megabytes, isEntries, runs }) => {
+    const ballast = new Array<string>(megabytes).fill('x'.repeat(1024 * 1024));
+    const slots = fc.array(slot, { minLength: 4, maxLength: megabytes > 2 ? 4 : 10 });
+    const property = fc.property(anyKinds, slots, (kinds, history) => {
+      const initial = initialOf(kinds, filler);
+      const inner = (value: object): object => (isEntries ? value : (value as { inner: object }).inner);
+      const part = state({
+        initial: (isEntries ? entries(initial) : { ballast, inner: initial }) as object,
+        apply: (value, command: Command) => execute(inner(value), command),
+        read: (value, command: Command | null) =>
+          command === null ? dump(inner(value)) : execute(inner(value), { ...command, throws: false }),
+      });
+      const model = new Model(initial, isEntries);
+      const log = new LogBuilder(CURRENT);
+      const steady = new ReplicaDriver(CURRENT, part);
+      let restarting = new ReplicaDriver(CURRENT, part);
+      for (const entry of [log.barrier(NEWEST_FORMAT), log.open()]) for (const driver of [steady, restarting]) driver.execute(entry);
+      for (const { commands, restarts, read } of history) {
+        // The snapshot is read only after the slot has been executed.
+        const late = restarts ? restarting.replica.snapshot() : undefined;
+        const entry = log.batch(commands);
+        // The read fails if it writes.
+        if (read !== null) steady.replica.query(msgpack().encode(read));
+        if (late !== undefined) {
+          restarting.execute(entry);
+          restarting = new ReplicaDriver(CURRENT, part);
+          restarting.replica.restore(late);
+        }
+        const expected = commands.map((command) => model.run(command));
+        for (const driver of [steady, restarting]) {
+          expect(resultsIn(driver.execute(entry).results)).toEqual(expected);
+          expect(driver.query(null)).toBe(model.text);
+        }
+        const [one, other] = [steady, restarting].map(({ machine, replica }) => [
+          replica.lastDigest.writes,
+          unwrapManagedState(machine)?.digest(),
+        ]);
+        expect(one?.[0]).toBe(other?.[0]);
+        if (megabytes === 0) expect(one?.[1]).toBe(other?.[1]);
+      }
     });
-    const model = new Model(initial, isEntries);
-    const log = new LogBuilder(CURRENT);
-    const steady = new ReplicaDriver(CURRENT, part);
-    let restarting = new ReplicaDriver(CURRENT, part);
-    for (const entry of [log.barrier(NEWEST_FORMAT), log.open()]) for (const driver of [steady, restarting]) driver.execute(entry);
-    for (const { commands, restarts, read } of history) {
-      // The snapshot is read only after the slot has been executed.
-      const late = restarts ? restarting.replica.snapshot() : undefined;
-      const entry = log.batch(commands);
-      // The read fails if it writes.
-      if (read !== null) steady.replica.query(msgpack().encode(read));
-      if (late !== undefined) {
-        restarting.execute(entry);
-        restarting = new ReplicaDriver(CURRENT, part);
-        restarting.replica.restore(late);
-      }
-      const expected = commands.map((command) => model.run(command));
-      for (const driver of [steady, restarting]) {
-        expect(resultsIn(driver.execute(entry).results)).toEqual(expected);
-        expect(driver.query(null)).toBe(model.text);
-      }
-      const [one, other] = [steady, restarting].map(({ machine, replica }) => [
-        replica.lastDigest.writes,
-        unwrapManagedState(machine)?.digest(),
-      ]);
-      expect(one?.[0]).toBe(other?.[0]);
-      if (megabytes === 0) expect(one?.[1]).toBe(other?.[1]);
-    }
-  });
-  fc.assert(property, { seed: FIRST_SEED, numRuns: Math.ceil(runs * SCALE), endOnFailure: megabytes > 0 });
-});
+    await fc.assert(property, { seed: FIRST_SEED, numRuns: Math.ceil(runs * SCALE), endOnFailure: megabytes > 0 });
+  },
+);
 
-test('a snapshot has the value of its beginning, whichever commands and rollbacks come between its pieces', () => {
+test('a snapshot has the value of its beginning, whichever commands and rollbacks come between its pieces', async () => {
   const property = fc.property(
     anyKinds,
     fc.array(fc.tuple(anyCommand, fc.boolean()), { minLength: 5, maxLength: 25 }),
@@ -155,5 +158,5 @@ test('a snapshot has the value of its beginning, whichever commands and rollback
       }
     },
   );
-  fc.assert(property, { seed: FIRST_SEED, numRuns: Math.ceil(60 * SCALE) });
+  await fc.assert(property, { seed: FIRST_SEED, numRuns: Math.ceil(60 * SCALE) });
 });

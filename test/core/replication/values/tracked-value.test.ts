@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Adopter } from '../../../../packages/core/src/replication/values/adopter.js';
 import { detach } from '../../../../packages/core/src/replication/values/detach.js';
@@ -54,7 +54,7 @@ const executeSlot = (commands: readonly Command[], end: 'commit' | 'rollback') =
   return { text: textOf(detach(tracked.root) as Value), digest: tracked.takeWriteDigest() };
 };
 
-test('a command that is rolled back leaves no trace in the value, its order or its digest, and the slot can still be rolled back', () => {
+test('a command that is rolled back leaves no trace in the value, its order or its digest, and the slot can still be rolled back', async () => {
   const property = fc.property(fc.array(command, { maxLength: 12, size: 'max' }), (commands) => {
     const successful = commands.filter(({ throws }) => !throws);
     const model = initial();
@@ -62,5 +62,5 @@ test('a command that is rolled back leaves no trace in the value, its order or i
     expect(executeSlot(commands, 'commit')).toEqual({ text: textOf(model), digest: executeSlot(successful, 'commit').digest });
     expect(executeSlot(commands, 'rollback').text).toBe(textOf(initial()));
   });
-  fc.assert(property, { seed: FIRST_SEED, numRuns: 1500 });
+  await fc.assert(property, { seed: FIRST_SEED, numRuns: 1500 });
 });

@@ -7,7 +7,7 @@ import {
   type RegisterInvocation,
   register,
 } from '@synod/core/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../../../packages/core/src/simulation/linearizability/check.js';
 import { type HistoryOperation, historyLines } from '../../../../packages/core/src/simulation/linearizability/history-format.js';
@@ -47,8 +47,8 @@ const models = [
 ] as unknown as [string, Model<unknown>, fc.Arbitrary<Invocation>][];
 
 describe.each(models)('%s', (_, model, invocation) => {
-  test('the client history of a real execution is linearizable', () => {
-    fc.assert(
+  test('the client history of a real execution is linearizable', async () => {
+    await fc.assert(
       fc.property(fc.array(scripted(invocation, 35), { maxLength: 40 }), (script) => {
         const history = seen(model, script);
         const verdict = checkLinearizability(history, model);
@@ -62,7 +62,7 @@ describe.each(models)('%s', (_, model, invocation) => {
     );
   });
 
-  test('the search agrees with brute force on both verdicts', () => {
+  test('the search agrees with brute force on both verdicts', async () => {
     const found = { linearizable: 0, 'not linearizable': 0, undecided: 0 };
     // Takes the results of a real execution, moves some to other operations, and makes unknown operations expire earlier.
     const history = fc
@@ -83,7 +83,7 @@ describe.each(models)('%s', (_, model, invocation) => {
           }),
         );
       });
-    fc.assert(
+    await fc.assert(
       fc.property(history, (operations) => {
         const { outcome } = checkLinearizability(operations, model);
         found[outcome]++;
@@ -96,8 +96,8 @@ describe.each(models)('%s', (_, model, invocation) => {
     expect(found['not linearizable']).toBeGreaterThan(byTier(150, 600));
   });
 
-  test('a history survives serialization and parsing', () => {
-    fc.assert(
+  test('a history survives serialization and parsing', async () => {
+    await fc.assert(
       fc.property(fc.array(scripted(invocation, 35), { maxLength: 20 }), (script) => {
         const history = seen(model, script);
         const lines = historyLines(history).split('\n').slice(0, -1);

@@ -1,5 +1,5 @@
 import type { Invocation, Model, RegisterInvocation, RegisterResult } from '@synod/core/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { HistoryOperation } from '../../../../packages/core/dist/simulation/linearizability/history-format.js';
 
 export type RegisterOperation = HistoryOperation<RegisterInvocation<number>, RegisterResult<number>>;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { byTier, FIRST_SEED } from '../../../support/tier.js';
 import { ReferenceRedis } from '../../support/reference-redis.js';
@@ -91,7 +91,7 @@ const withoutHash = (reply: unknown): unknown => (typeof reply === 'string' ? re
 test.each(EXPRESSIONS)('%s gives the values of Redis, translated and interpreted', async (template) => {
   const replica = new Replica();
   const expression = redis.isOlder ? template.replace('0x070200', '0x7fffff') : template;
-  const instances = fc.sample(instancesOf(expression), { seed: FIRST_SEED, numRuns: ROUNDS });
+  const instances = await fc.sample(instancesOf(expression), { seed: FIRST_SEED, numRuns: ROUNDS });
   const replies = await Promise.all(instances.map((instance) => redis.send('EVAL', scriptOf(instance), '0')));
   for (const [i, instance] of instances.entries()) {
     const script = scriptOf(instance);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { byTier, FIRST_SEED } from '../../../support/tier.js';
 import { Replica } from '../../support/store.js';
@@ -33,9 +33,9 @@ test('ZADD changes only what its options allow', () => {
   ]);
 });
 
-test('a large sorted set behaves like a sorted array, also in frozen views', () => {
+test('a large sorted set behaves like a sorted array, also in frozen views', async () => {
   const change = fc.tuple(fc.nat(200), fc.integer({ min: -5, max: 5 }), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 100, maxLength: 600 }), (changes) => {
       const replica = new Replica();
       const model = new Map<string, number>();

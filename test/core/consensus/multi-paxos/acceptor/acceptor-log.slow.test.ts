@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   type DataEpoch,
@@ -62,9 +62,9 @@ describe('recovery', () => {
     return answers.map(({ kind }) => kind);
   };
 
-  test('restores its promise and votes, so that an acceptor that restarts often replies like one that never does', () => {
+  test('restores its promise and votes, so that an acceptor that restarts often replies like one that never does', async () => {
     let checkpoints = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const [steady, restarting] = [bench(), bench()];
         // A restart may undo a truncation, so proposals stay above the truncation point, where both acceptors store votes.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   erase,
@@ -8,9 +8,9 @@ import {
 } from '../../../../../packages/core/src/consensus/register/acceptor/acceptor-log.js';
 import { ballot, bytes, versions } from '../arbitraries.js';
 
-test('an acceptor recovers its persisted records in write order', () => {
+test('an acceptor recovers its persisted records in write order', async () => {
   const register = fc.record({ promised: ballot, accepted: ballot, state: bytes });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.string({ maxLength: 3 }), register), { maxLength: 20 }), (kept) => {
       const records = kept.map(([key, held]) => registerRecord(key, held));
       const state = recoverAcceptor({ records });
@@ -20,10 +20,10 @@ test('an acceptor recovers its persisted records in write order', () => {
   );
 });
 
-test('a key is erased only if both its promise and its vote are at the ballot of the tombstone', () => {
+test('a key is erased only if both its promise and its vote are at the ballot of the tombstone', async () => {
   // Few ballots, so that they are often equal.
   const few = fc.record({ round: fc.constantFrom(1, 2), node: fc.constant('a') });
-  fc.assert(
+  await fc.assert(
     fc.property(few, few, few, (promised, accepted, tombstone) => {
       const state = recoverAcceptor({ records: [] });
       storeRegister(state, 'k', { promised, accepted, state: new Uint8Array() });

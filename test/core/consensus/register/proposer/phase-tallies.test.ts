@@ -1,5 +1,5 @@
 import { counts, sets } from '@synod/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Phase1Tally, Phase2Tally } from '../../../../../packages/core/src/consensus/register/proposer/phase-tallies.js';
 import { ballot, versions } from '../arbitraries.js';
@@ -9,8 +9,8 @@ describe('phase tallies', () => {
   const quorum = counts({ phase1: 4, phase2: 2 })(members);
   const order = fc.shuffledSubarray(members, { minLength: 5 });
 
-  test('phase 1 continues from the vote at the highest ballot of a quorum, in any order of replies', () => {
-    fc.assert(
+  test('phase 1 continues from the vote at the highest ballot of a quorum, in any order of replies', async () => {
+    await fc.assert(
       fc.property(order, fc.array(ballot, { minLength: 5, maxLength: 5 }), (nodes, ballots) => {
         const tally = new Phase1Tally({ ...quorum, hasAnswered: (node, counted) => counted.has(node) });
         const answers = nodes.map((node, i) => tally.promise(node, { accepted: ballots[i]!, state: Uint8Array.of(i) }));
@@ -27,8 +27,8 @@ describe('phase tallies', () => {
     expect(tally.chosen).toBe(false);
   });
 
-  test('the next ballot counts as prepared exactly if a phase-1 quorum has promised it', () => {
-    fc.assert(
+  test('the next ballot counts as prepared exactly if a phase-1 quorum has promised it', async () => {
+    await fc.assert(
       fc.property(order, fc.integer({ min: 0, max: 5 }), (nodes, promising) => {
         const next = { round: 2, node: 'a' };
         const derived = sets({

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test, vi } from 'vitest';
 import { TranspiledScripts } from '../../../../../packages/redis-store/src/store/lua/transpiler/transpiled-scripts.js';
 import { byTier, FIRST_SEED } from '../../../../support/tier.js';
@@ -204,9 +204,9 @@ const { block } = fc.letrec<{ block: string; step: string }>((tie) => ({
   ),
 }));
 
-test('random scripts have the same replies and effects, transpiled or interpreted', () => {
+test('random scripts have the same replies and effects, transpiled or interpreted', async () => {
   let [all, quickly] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(block, (steps) => {
       const script =
         `local n, m, s, t, o = 1, 2, 'x', {}, {} local function twice(a, b) return a * 2, b .. b end ${steps} ` +

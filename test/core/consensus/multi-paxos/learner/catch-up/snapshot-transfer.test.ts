@@ -1,5 +1,5 @@
 import { SeededRandom } from '@synod/core/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   SnapshotReceiver,
@@ -18,8 +18,8 @@ describe('a snapshot', () => {
     .array(fc.integer({ min: 0, max: 600_000 }), { minLength: 1, maxLength: 4 })
     .map((sizes) => sizes.map((size, i) => new Uint8Array(size).fill(i + 1)));
 
-  test('arrives with its original chunks over a network that loses, delays and duplicates fragments', () => {
-    fc.assert(
+  test('arrives with its original chunks over a network that loses, delays and duplicates fragments', async () => {
+    await fc.assert(
       fc.property(pieces, fc.array(fc.constantFrom('lose', 'twice', 'late', 'once'), { maxLength: 40 }), (cut, fates) => {
         const sender = new SnapshotSender(new SeededRandom(1));
         const received = receiving();
