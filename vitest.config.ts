@@ -3,7 +3,6 @@ import { defineConfig } from 'vitest/config';
 import { EarlyFailureReporter } from './test/support/early-failure-reporter.js';
 import { LongestFirstSequencer } from './test/support/longest-first-sequencer.js';
 import { RunJournal } from './test/support/run-journal.js';
-import { SIMULATION_POOL } from './test/support/simulation-pool-worker.js';
 import { byTier, isDeep } from './test/support/tier.js';
 
 const source = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
@@ -18,10 +17,7 @@ const source = (path: string): string => fileURLToPath(new URL(path, import.meta
  * Each `e2e` file has its own process. The other files share processes, which saves loading the packages for each of them.
  */
 const SLOW = 'test/**/*.slow.test.ts';
-/**
- * These files only compute. `.ci/run` runs them at a low priority, so they must not wait in real time, and on another version of Node, so
- * they cannot load SQLite's driver. See `simulationNode`.
- */
+/** These files only compute. `.ci/run` runs them at a low priority, so they must not wait in real time. */
 const SIMULATED = [
   '{coordination,epaxos,operator-week,playground,simulation,speculative-paxos}/**/*',
   'core/{consensus,simulation,specification,wiring}/**/*',
@@ -47,9 +43,8 @@ const SIMULATED_TIMEOUT_MS = Math.max(LONG_TIMEOUT_MS, 30 * MINUTE_MS);
 const SIMULATED_RUN = { ...LONG_RUN, testTimeout: SIMULATED_TIMEOUT_MS, hookTimeout: SIMULATED_TIMEOUT_MS };
 const REPORTS_FAILURES_EARLY =
   isDeep || process.env.npm_lifecycle_event === 'test:long:built' || process.env.SYNOD_TESTS_EARLY_FAILURES === '1';
-const E2E_PRELOADS = ['load-bundled-modules.cjs', 'tune-v8.cjs'].map((name) => `--require "${source(`test/support/${name}`)}"`);
 const E2E_ENVIRONMENT = {
-  NODE_OPTIONS: [process.env.NODE_OPTIONS ?? '', ...E2E_PRELOADS].join(' '),
+  NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --require "${source('test/support/load-bundled-modules.cjs')}"`,
   // See `withRegistryAccess`.
   ...(process.env.NODE_EXTRA_CA_CERTS && { NODE_EXTRA_CA_CERTS: '', REGISTRY_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS }),
 };
@@ -109,7 +104,7 @@ export default defineConfig(({ mode }) => ({
     // A project does not inherit `mode`.
     projects: [
       { extends: true, mode, test: { name: 'quick', include: ['test/**/*.test.ts'], exclude: [SLOW, E2E, ...GENERATED], isolate: false } },
-      { extends: true, mode, test: { ...SIMULATED_RUN, name: 'simulated', include: SIMULATED, pool: SIMULATION_POOL, isolate: false } },
+      { extends: true, mode, test: { ...SIMULATED_RUN, name: 'simulated', include: SIMULATED, isolate: false } },
       { extends: true, mode, test: { ...LONG_RUN, name: 'slow', include: [SLOW], exclude: [...SIMULATED, ...GENERATED], isolate: false } },
       {
         extends: true,

@@ -16,13 +16,9 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
     # As root on Debian, the tests install the servers and tools that they need.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       options: --init --cap-add=SYS_PTRACE --shm-size=1g
     steps:
       - uses: actions/checkout@v4
@@ -41,12 +37,11 @@ jobs:
       fail-fast: false
       matrix:
         os: [macos-latest, windows-latest]
-        node: [24, 26]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - run: npm test
       - id: pack
         run: npm run pack

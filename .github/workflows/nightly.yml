@@ -18,7 +18,7 @@ jobs:
         shard: [1, 2, 3, 4]
     # As root on Debian, the tests install the servers and tools that they need.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --init --cap-add=SYS_PTRACE --shm-size=1g
     steps:
       - uses: actions/checkout@v4
@@ -38,7 +38,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --init --cap-add=SYS_PTRACE
     steps:
       - uses: actions/checkout@v4

@@ -26,7 +26,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
           registry-url: https://registry.npmjs.org
       - name: Check that the tag names the version of the packages
         run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"

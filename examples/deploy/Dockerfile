@@ -2,8 +2,8 @@
 # The store of packages/redis-store. At the root of the repository:
 #   docker build --file examples/deploy/Dockerfile --tag synod-kv .
 
-FROM node:24-bookworm-slim AS build
-RUN npm install --global pnpm@10.34.8
+FROM node:26-bookworm-slim AS build
+RUN npm install --global pnpm@12.31.0
 WORKDIR /synod
 # Fetching depends only on these two files, so a source change does not fetch the dependencies again.
 COPY pnpm-lock.yaml pnpm-workspace.yaml ./
@@ -14,7 +14,7 @@ RUN node scripts/build.js packages/redis-store
 RUN pnpm --filter @synod/redis-store --prod --offline --ignore-scripts --config.inject-workspace-packages=true deploy /kv
 RUN chmod +x /kv/dist/command.js && ln -s ../../dist/command.js /kv/node_modules/.bin/redis-store
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 # Provides the commands "synod" and "redis-store": docker exec CONTAINER synod why
 ENV NODE_ENV=production PATH=/kv/node_modules/.bin:$PATH
 # The data directory, the Redis address and the admin address. Peers connect to port 7101.

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { transformWithOxc } from 'vite';
 import { expect, test } from 'vitest';
-import { buildDriver } from '../sqlite/driver.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { freeAddresses } from '../support/sockets.js';
 import { API_EXAMPLES, API_SOURCES } from './api-examples.js';
@@ -18,7 +17,6 @@ const LOG_LINE = /^node a: .*\n/gm;
 // `code.e2e.test.ts` type-checks them, together with the manual.
 test('every example of the API reference and the home page prints the output that is shown', async () => {
   expect(API_EXAMPLES.length).toBeGreaterThan(30);
-  buildDriver();
   const nats = await runningNatsServer();
   const fixed = [...new Set(API_SOURCES.flatMap(([, code]) => code.match(LOOPBACK) ?? []))];
   const free = await freeAddresses(fixed.length);

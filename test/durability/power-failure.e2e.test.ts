@@ -4,7 +4,6 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { buildDriver } from '../sqlite/driver.js';
 import { bundleProgram } from './bundle-program.js';
 import { checkTrace, DurabilityViolation } from './check-trace.js';
 import { GUARANTEES } from './file-system-model.js';
@@ -35,7 +34,6 @@ describe.runIf(process.platform === 'linux')('a power failure', () => {
   let program: string;
 
   beforeAll(async () => {
-    buildDriver();
     scratch = realpathSync(mkdtempSync(join(tmpdir(), 'synod-durability-')));
     program = await bundleProgram(scratch);
   });

@@ -1,13 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished } from 'vitest';
 import { Program } from '../support/program.js';
-import { simulationNode } from '../support/simulation-node.js';
 
 /** Starts a built program of an example. `path` is the example's name, or a name and a file, such as `custom-actor/simulate.js`. */
 export const startExample = (path: string, ...args: readonly string[]): Program => {
   const [name, ...file] = path.split('/');
   const main = fileURLToPath(new URL(`../../examples/${name}/dist/${file.join('/') || 'main.js'}`, import.meta.url));
-  const program = new Program([name === 'simulation' ? simulationNode() : process.execPath, main, ...args], { FORCE_COLOR: undefined });
+  const program = new Program([process.execPath, main, ...args], { FORCE_COLOR: undefined });
   // On SIGTERM, an example stops its child processes and removes their data.
   onTestFinished(async () => void (await program.kill('SIGTERM')));
   return program;

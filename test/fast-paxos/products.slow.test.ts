@@ -20,13 +20,10 @@ import { epaxos } from '@synod/epaxos';
 import { fastPaxos, twoThirds } from '@synod/fast-paxos';
 import { sqliteDatabase } from '@synod/sqlite';
 import { from, lastValueFrom, map, merge, timer, toArray } from 'rxjs';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { textOf } from '../docs/blocks.js';
-import { buildDriver } from '../sqlite/driver.js';
 import { constantPart } from '../support/part.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
-
-beforeAll(buildDriver);
 
 type Protocol = ProtocolPart<ReplicatesStateMachine>;
 

@@ -1,11 +1,8 @@
-import { beforeAll, expect, test } from 'vitest';
-import { buildDriver } from '../sqlite/driver.js';
+import { expect, test } from 'vitest';
 import { directory } from '../support/machine.js';
 import { Cluster } from './cluster.js';
 import { ALL_COMBINATIONS, pairsOf, ROWS, type Row, refusalOf, titleOf } from './rows.js';
 import { SUITE } from './suite.js';
-
-beforeAll(buildDriver);
 
 const clusterOf = async (row: Row): Promise<Cluster> => new Cluster(row, await directory());
 

@@ -4,7 +4,6 @@ import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
 import { called } from '../operator/command.js';
 import { type Network, natsWithTlsAndNkeys, plainTcp, zmqWithCurve } from '../released/networks.js';
-import { buildDriver } from '../sqlite/driver.js';
 import { ForkedNode } from '../support/forked-node.js';
 import { directory } from '../support/machine.js';
 import { ProcessCluster } from '../support/process-cluster.js';
@@ -121,7 +120,7 @@ test('web calls succeed beside an import whose queue is longer than their deadli
   let nextId = 0;
   const write = (): Promise<Outcome> => web.ask('write', nextId++);
   // The leader learns that commands are slow.
-  for (let done = 0; done < 3; ) done += Number((await write()) === 'done');
+  for (let done = 0; done < 3;) done += Number((await write()) === 'done');
   const imported = importer.ask<number[]>('runImport', IMPORT_QUEUE_MS / COST_MS);
   const end = performance.now() + 1000 * MAX_PHASE_SECONDS;
   let [hasFailed, streak] = [false, 0];
@@ -136,7 +135,6 @@ test('web calls succeed beside an import whose queue is longer than their deadli
 });
 
 test.runIf(isDeep)('SQLite recovers from a surge of transactions on all members', async () => {
-  buildDriver();
   const nodes = await startNodes(plainTcp, [], true);
   await expectRecovery({ write: (id) => nodes[id % nodes.length]!.ask('write', id), ids: () => nodes[0]!.ask('ids') });
 });

@@ -18,17 +18,7 @@ const EXPECTED_FAILURES = ['OLD_DATA', 'OTHER_CLUSTER', 'CANNOT_JOIN'];
 export const IDENTITY_FAILURES = ['CHANGED_ACCEPTORS', 'CHANGED_PROTOCOL'];
 
 export type Rule =
-  | 'durability'
-  | 'progress'
-  | 'change'
-  | 'completion'
-  | 'backup'
-  | 'switch'
-  | 'remedy'
-  | 'restart'
-  | 'restore'
-  | 'failure'
-  | FoundingRule;
+  'durability' | 'progress' | 'change' | 'completion' | 'backup' | 'switch' | 'remedy' | 'restart' | 'restore' | 'failure' | FoundingRule;
 
 /** A failed check. It ends the history. */
 export class Violation extends Error {

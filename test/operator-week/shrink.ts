@@ -48,10 +48,10 @@ export const shrink = async (history: History, fails: (smaller: History) => Prom
   };
   const dropSteps = async (largest: number): Promise<void> => {
     for (let size = largest; size >= 1; size >>= 1)
-      for (let at = 0; at < best.steps.length; ) if (!(await attempt({ ...best, steps: best.steps.toSpliced(at, size) }))) at += size;
+      for (let at = 0; at < best.steps.length;) if (!(await attempt({ ...best, steps: best.steps.toSpliced(at, size) }))) at += size;
   };
   const simplify = async (variantsOf: (history: History) => readonly History[]): Promise<void> => {
-    for (let at = 0; at < variantsOf(best).length; ) if (!(await attempt(variantsOf(best)[at]!))) at++;
+    for (let at = 0; at < variantsOf(best).length;) if (!(await attempt(variantsOf(best)[at]!))) at++;
   };
   await dropSteps(Math.max(1, best.steps.length >> 1));
   await simplify((each) => [...smallerThan(each.deployment)].map((deployment) => ({ ...each, deployment }) as History));

@@ -35,7 +35,7 @@ const STEPS: { readonly [Name in keyof StepArguments]: Perform<StepArguments[Nam
     for (const { id, isUp } of cluster.servers)
       if (isUp) cluster.node(id).events$.subscribe(({ event }) => (isChanging ||= event === 'joins' || event === 'members changed'));
     const end = week.now + CHANGE_START_TIMEOUT_MS;
-    for (let next = 0; !isChanging && week.now < end && cluster.scheduler.step(); ) {
+    for (let next = 0; !isChanging && week.now < end && cluster.scheduler.step();) {
       if (week.now < next) continue;
       week.observe();
       next = week.now + OBSERVATION_INTERVAL_MS;

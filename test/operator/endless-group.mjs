@@ -12,7 +12,7 @@ export const counter = replicated({
     spin: (_, fault) => {
       writeSync(1, 'stuck\n');
       if (fault === 'block') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
-      for (const kept = []; ; ) kept.push(new Array(100_000).fill(0));
+      for (const kept = []; ;) kept.push(new Array(100_000).fill(0));
     },
   },
   reads: { total: (value) => value.total },

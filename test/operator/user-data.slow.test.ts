@@ -10,15 +10,12 @@ import { operator, recorder } from '@synod/operator';
 import { KeyValueMachine } from '@synod/redis-store';
 import { sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { call } from '../redis-store/support/store.js';
-import { buildDriver } from '../sqlite/driver.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { called } from './command.js';
-
-beforeAll(buildDriver);
 
 /** Arguments, results and states contain this. No output may. */
 const DATA = 'tulip-harbour-42';

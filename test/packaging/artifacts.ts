@@ -8,7 +8,7 @@ import { buildOnce } from '../support/build-once.js';
 import { withRegistryAccess } from '../support/registry-access.js';
 import { copyBuildOutput, copySources, ROOT } from './checkout.js';
 
-export { downloadedPackage, nodeExecutable } from '../support/downloads.js';
+export { downloadedPackage, nodeExecutable, OLDEST_NODE } from '../support/downloads.js';
 
 export interface Tarballs {
   /** The path of the all-in-one package, as `npm run pack` prints it. */

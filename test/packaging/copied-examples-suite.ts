@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { stdoutOf } from '../examples/run-example.js';
 import { freePorts } from '../support/machine.js';
-import { simulationNode } from '../support/simulation-node.js';
-import { type Project, TUNE_V8 } from './project.js';
+import type { Project } from './project.js';
 
 const EXAMPLES = [
   'topologies',
@@ -17,15 +16,11 @@ const EXAMPLES = [
   'custom-storage',
   'custom-protocol',
 ];
-/** These spend most of their time in simulations. */
-const SIMULATING = ['fast-paxos-plugin', 'custom-protocol'];
 
 /** Copies the standalone examples out of a project's installed `synod`, and runs them unchanged. They share one installation. */
 export const copiedExamplesSuite = (getProject: () => Project): void => {
   const start = (example: string, ...args: readonly string[]) =>
-    getProject().start([SIMULATING.includes(example) ? simulationNode() : process.execPath, `${example}/dist/main.js`, ...args], {
-      NODE_OPTIONS: `--require "${TUNE_V8}"`,
-    });
+    getProject().start([process.execPath, `${example}/dist/main.js`, ...args], {});
   const outputOf = (example: string, ...args: readonly string[]): Promise<string> => stdoutOf(start(example, ...args));
 
   beforeAll(async () => {

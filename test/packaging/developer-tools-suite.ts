@@ -1,8 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { byTier } from '../support/tier.js';
-import { nodeExecutable } from './artifacts.js';
 import type { Project } from './project.js';
 
 /** Uses SQLite's child processes, its checkpoint thread and a group's thread, and then starts a turn that never ends. */
@@ -99,15 +97,14 @@ export const developerToolsSuite = (installed: () => Promise<Project>): void => 
   let project: Project;
 
   beforeAll(async () => {
-    const base = await installed();
-    await base.on(nodeExecutable('24')).install('--ignore-scripts', 'esbuild', 'jest@30', 'lmdb@3');
-    project = base.on(nodeExecutable('26'));
+    project = await installed();
+    await project.install('--ignore-scripts', 'esbuild', 'jest@30', 'lmdb@3');
     await project.write('counter.mjs', COUNTER);
   });
 
-  test.each(byTier(['26'], ['24', '26']))('run under node --watch on Node %s, and reload during a turn', async (version) => {
+  test('run under node --watch, and reload during a turn', async () => {
     await project.write('watched.mjs', WATCHED);
-    const program = project.on(nodeExecutable(version)).start(['node', '--watch', 'watched.mjs'], { SYNOD_DATA: `watched-${version}` });
+    const program = project.start(['node', '--watch', 'watched.mjs'], { SYNOD_DATA: 'watched' });
     await program.prints(/charging|Failed running/);
     expect(program.output).toContain('results 7 x 21 5');
     await project.write('watched.mjs', "console.log('reloaded');");

@@ -7,7 +7,7 @@ import { formatMessage } from 'publint/utils';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { PAGES } from '../docs/blocks.js';
 import { buildOnce } from '../support/build-once.js';
-import { nodeExecutable, packedTarballs, type Tarballs } from './artifacts.js';
+import { nodeExecutable, OLDEST_NODE, packedTarballs, type Tarballs } from './artifacts.js';
 import { copySources, ROOT } from './checkout.js';
 import { copiedExamplesSuite } from './copied-examples-suite.js';
 import { deadLinksIn } from './dead-links.js';
@@ -183,7 +183,7 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
     const separate = (...names: readonly string[]): string[] => names.map((name) => tarballs.separate(name));
     const add = async (paths: readonly string[]): Promise<void> => {
       const missing = paths.filter((path) => !installed.has(path));
-      if (missing.length > 0) await project.on(nodeExecutable('24')).install(...missing);
+      if (missing.length > 0) await project.install(...missing);
       for (const path of missing) installed.add(path);
     };
 
@@ -213,10 +213,10 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
       await expect(project.run('in-a-thread.mjs')).resolves.toBe('7\n');
     });
 
-    test.each(['20.19.0', '24'])('run on Node %s, and recover their data from disk', async (version) => {
+    test('run on the oldest supported Node, and recover their data from disk', async () => {
       await add(tarballs.all);
-      const onVersion = project.on(nodeExecutable(version));
-      await expect(onVersion.run('--print', 'process.version')).resolves.toMatch(new RegExp(`^v${version}`));
+      const onVersion = project.on(nodeExecutable(OLDEST_NODE));
+      await expect(onVersion.run('--print', 'process.version')).resolves.toBe(`v${OLDEST_NODE}\n`);
 
       await project.write('quickstart.mjs', await quickstart());
       await expect(onVersion.run('quickstart.mjs')).resolves.toBe(QUICKSTART_OUTPUT);
@@ -231,13 +231,13 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
     describe('with developer tools,', () => developerToolsSuite(() => add(tarballs.all).then(() => project)));
   });
 
-  describe('with only synod, installed on Node 20.19.0 with no other tarball beside it,', () => {
+  describe('with only synod, installed with no other tarball beside it,', () => {
     let project: Project;
 
     beforeAll(async () => {
       project = await createProject();
       await cp(tarballs.synod, join(project.folder, 'vendor/synod.tgz'));
-      await project.on(nodeExecutable('20.19.0')).install('./vendor/synod.tgz');
+      await project.install('./vendor/synod.tgz');
     });
 
     test("run the README's program, the chat's actors and actors on disk, and include the manual", async () => {
@@ -259,7 +259,7 @@ describe('the tarballs, with the current versions of their dependencies,', () =>
 
   test('install their Synod dependencies when only one is named, and run without install scripts', async () => {
     const project = await createProject();
-    await project.on(nodeExecutable('24')).install('--ignore-scripts', tarballs.separate('transport-zmq'));
+    await project.install('--ignore-scripts', tarballs.separate('transport-zmq'));
     await project.write(
       'main.mjs',
       "import { startNode } from '@synod/core';\nimport '@synod/transport-zmq';\nconsole.log(typeof startNode);",
@@ -284,8 +284,7 @@ describe('npm install git+URL', () => {
       await git('commit', '--quiet', '--message', 'Work tree');
     });
     project = await createProject();
-    // The tarballs are built on the Node that runs the tests, so this covers the build on another version.
-    await project.on(nodeExecutable('24')).install(`git+file://${repository}`, 'rxjs@6', 'typescript@5.2', '@types/node@20');
+    await project.install(`git+file://${repository}`, 'rxjs@6', 'typescript@5.2', '@types/node@20');
   });
 
   test("runs the README's program", () => expectReadmeProgramToRun(project));

@@ -3,13 +3,13 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { FILLING } from '../restore/filling.js';
-import { nodeExecutable } from './artifacts.js';
+import { nodeExecutable, OLDEST_NODE } from './artifacts.js';
 
 const run = promisify(execFile);
 const TESTS = fileURLToPath(new URL('..', import.meta.url));
 
-/** The oldest supported Node 22, and versions whose V8 accounts for memory differently. */
-test.each(['22.3.0', '22', '24'])(
+/** Versions of V8 account for memory differently. */
+test.each([OLDEST_NODE])(
   'on Node %s, a node whose heap is nearly full refuses writes that grow it, and does not crash',
   async (version) => {
     const node = nodeExecutable(version);

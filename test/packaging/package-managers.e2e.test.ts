@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { byTier } from '../support/tier.js';
-import { downloadedPackage, nodeExecutable, packedTarballs, type Tarballs } from './artifacts.js';
+import { downloadedPackage, packedTarballs, type Tarballs } from './artifacts.js';
 import { ROOT } from './checkout.js';
 import { Project } from './project.js';
 
@@ -109,16 +109,13 @@ const APPLICATION = `
 `;
 
 let tarballs: Tarballs;
-/** Some package managers need a newer Node than Synod does. */
-let node: string;
 
 beforeAll(async () => {
-  node = nodeExecutable('24');
   tarballs = await packedTarballs();
 });
 
 const createProject = async (): Promise<Project> => {
-  const project = await Project.create({ node });
+  const project = await Project.create();
   onTestFinished(() => project.remove());
   return project;
 };
@@ -132,7 +129,7 @@ test.each(Object.entries({ ...MANAGERS, ...byTier({}, DEEP_MANAGERS) }))(
     if (manager.settings !== undefined) await project.write('.yarnrc.yml', manager.settings);
     const isScript = /\.[cm]?js$/.test(program);
     const add = (...args: readonly string[]) =>
-      project.execute(isScript ? node : program, ...(isScript ? [program] : []), ...manager.add, ...args);
+      project.execute(isScript ? process.execPath : program, ...(isScript ? [program] : []), ...manager.add, ...args);
     if (manager.needsResolutions)
       await project.write(
         'package.json',
@@ -200,7 +197,7 @@ describe('a monorepo whose packages have declarations', () => {
         JSON.stringify({ compilerOptions: { ...compilerOptions, skipLibCheck }, include: ['src'], references });
       await project.write('packages/shared/tsconfig.json', config(true, []));
       await project.write('packages/app/tsconfig.json', config(skipLibCheck, [{ path: '../shared' }]));
-      await project.execute(node, join(downloadedPackage('pnpm@11'), 'bin/pnpm.mjs'), 'install', '--ignore-scripts');
+      await project.execute(process.execPath, join(downloadedPackage('pnpm@11'), 'bin/pnpm.mjs'), 'install', '--ignore-scripts');
 
       const compiled = await project
         .run('packages/app/node_modules/typescript/bin/tsc', '-b', 'packages/app')

@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, realpath, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { Program } from '../support/program.js';
@@ -10,7 +9,6 @@ import { withRegistryAccess } from '../support/registry-access.js';
 import { removeTree } from '../support/remove-tree.js';
 
 const run = promisify(execFile);
-export const TUNE_V8 = fileURLToPath(new URL('../support/tune-v8.cjs', import.meta.url));
 
 /** A user's project, in a folder outside this repository whose name contains a space. */
 export class Project {
@@ -19,8 +17,8 @@ export class Project {
     private readonly node: string,
   ) {}
 
-  static async create({ node = process.execPath }: { readonly node?: string } = {}): Promise<Project> {
-    const project = new Project(await realpath(await mkdtemp(join(tmpdir(), 'their project '))), node);
+  static async create(): Promise<Project> {
+    const project = new Project(await realpath(await mkdtemp(join(tmpdir(), 'their project '))), process.execPath);
     await project.write('package.json', '{ "name": "theirs", "version": "1.0.0", "private": true }');
     return project;
   }
@@ -64,7 +62,7 @@ export class Project {
   }
 
   async install(...args: readonly string[]): Promise<void> {
-    const env = { ...withRegistryAccess(() => this.environment()), NODE_OPTIONS: `--require "${TUNE_V8}"` };
+    const env = withRegistryAccess(() => this.environment());
     await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...args], { cwd: this.folder, env });
   }
 

@@ -9,6 +9,5 @@ if (folder === undefined) throw new Error('usage: create-project.mjs TARBALL FOL
 
 cpSync(fileURLToPath(new URL('project', import.meta.url)), folder, { recursive: true });
 writeFileSync(join(folder, 'package.json'), '{ "private": true }');
-// better-sqlite3 13 contains its binaries, and needs Node.js 22.
 const packages = [resolve(tarball), 'inversify@8', 'rxjs@7', 'tsx@4', 'ioredis@6', 'better-sqlite3@13'];
 npm(['install', '--no-audit', '--no-fund', '--ignore-scripts', ...packages, ...npmArguments], { cwd: folder, stdio: 'inherit' });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { nodeExecutable, packedTarballs } from '../packaging/artifacts.js';
+import { packedTarballs } from '../packaging/artifacts.js';
 import { directory } from '../support/machine.js';
 import { withRegistryAccess } from '../support/registry-access.js';
 import { isDeep } from '../support/tier.js';
@@ -36,7 +36,7 @@ const reportOf = async (cwd: string, node: readonly [string, ...string[]], env: 
 describe.runIf(isDeep)('the scenarios for other systems pass with the tarball', () => {
   test('on this system', async () => {
     const project = await createProject(await directory());
-    expect(await reportOf(project, [nodeExecutable('24')], { PATH: process.env.PATH })).toContain(`${process.platform} ${process.arch}`);
+    expect(await reportOf(project, [process.execPath], { PATH: process.env.PATH })).toContain(`${process.platform} ${process.arch}`);
   });
 
   test('on the Windows build of Node.js, under Wine', async () => {

@@ -13,10 +13,9 @@ import * as sqlite from '@synod/sqlite';
 import * as storageFile from '@synod/storage-file';
 import * as storageLevel from '@synod/storage-level';
 import { firstValueFrom, from } from 'rxjs';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import * as storageDriver from '../../examples/custom-storage/src/one-file-storage.js';
 import { recoverAcceptor } from '../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
-import { buildDriver } from '../sqlite/driver.js';
 import { directory } from '../support/machine.js';
 import type { Packages } from './data-set.js';
 import { DATA_SETS } from './data-sets.js';
@@ -49,7 +48,6 @@ const extract = async (name: string, release: string): Promise<string> => {
 
 test.each(archives)('the data set "%s" that release %s wrote is complete and writable', async (name, release) => {
   const dataSet = DATA_SETS[name]!;
-  if (dataSet.needs.includes('sqlite')) buildDriver();
   const data = await extract(name, release);
   const expected = JSON.parse(await readFile(join(HERE, release, `${name}.json`), 'utf8'));
   // Data that only later releases can store are ignored.
@@ -72,7 +70,6 @@ describe.each([
   ['named-writes', undefined],
   ['named-writes-encrypted', NAMED_WRITES_KEYS],
 ])('the data set "%s"', (name, keys) => {
-  beforeAll(buildDriver);
   const withFunctions = (note?: string) => sqlite.sqliteDatabase({ from: namedShopOf(CURRENT, note)[1] });
   const withoutFunctions = sqlite.sqliteDatabase({ name: 'shop' });
   const expectedRows = async (): Promise<unknown> => JSON.parse(await readFile(join(HERE, '0.13.0', `${name}.json`), 'utf8')).rows;

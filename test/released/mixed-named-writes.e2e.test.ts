@@ -1,9 +1,6 @@
 import * as core from '@synod/core';
 import * as sqlite from '@synod/sqlite';
 import { expect, test } from 'vitest';
-import { buildDriver as buildDriverOf } from '../bench/src/sqlite/build-driver.js';
-import { buildDriver } from '../sqlite/driver.js';
-import { withRegistryAccess } from '../support/registry-access.js';
 import { VirtualCluster } from '../support/virtual-cluster.js';
 import { LONG_DEADLINE, type Packages } from './data-set.js';
 import { type NamedClient, namedRowsOf, namedShopOf } from './named-writes-data.js';
@@ -12,8 +9,6 @@ import { ReleasedBuild } from './released-build.js';
 type Release = Pick<Packages, 'core' | 'sqlite'>;
 
 const build = ReleasedBuild.of('be8dbbf7a');
-buildDriver();
-withRegistryAccess(() => buildDriverOf(build.url('packages/sqlite/package.json')));
 const released: Release = {
   core: await import(build.url('packages/core/dist/index.js').href),
   sqlite: await import(build.url('packages/sqlite/dist/index.js').href),

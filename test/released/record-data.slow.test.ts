@@ -3,7 +3,6 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { test } from 'vitest';
-import { buildDriver } from '../sqlite/driver.js';
 import { directory } from '../support/machine.js';
 import type { Packages } from './data-set.js';
 import { DATA_SETS } from './data-sets.js';
@@ -19,7 +18,6 @@ for (const [name, dataSet] of Object.entries(DATA_SETS))
   test.runIf(release !== undefined && (dataSet.lastRelease ?? release) === release && dataSet.needs.map(entryOf).every(existsSync))(
     `archives the data set "${name}" of a release, with the contents that the same release reads from it`,
     async () => {
-      if (dataSet.needs.includes('sqlite')) buildDriver();
       const modules = await Promise.all(dataSet.needs.map(async (needed) => [needed, await import(pathToFileURL(entryOf(needed)).href)]));
       const packages = Object.fromEntries(modules) as Packages;
       const [data, folder] = [await directory(), fileURLToPath(new URL(`${release}/`, import.meta.url))];

@@ -1,11 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { buildDriver as buildDriverOf } from '../bench/src/sqlite/build-driver.js';
-import { buildDriver } from '../sqlite/driver.js';
 import { ForkedNode } from '../support/forked-node.js';
 import { directory } from '../support/machine.js';
-import { withRegistryAccess } from '../support/registry-access.js';
 import { byTier } from '../support/tier.js';
 import { type Network, natsWithTlsAndNkeys, tcpWithTls, zmqWithCurve } from './networks.js';
 import { ReleasedBuild } from './released-build.js';
@@ -180,8 +177,6 @@ test.each(NETWORKS.slice(0, byTier(1, NETWORKS.length)))(
   'nodes and clients of the last release are upgraded and rolled back one at a time over %s, while values, SQLite, actors on disk, Fast Paxos, locks and watches stay correct, and raise no false alarm',
   async (_, network) => {
     const build = ReleasedBuild.of(LAST_RELEASE);
-    buildDriver();
-    withRegistryAccess(() => buildDriverOf(build.url('packages/sqlite/package.json')));
     const released = await build.bundledPackages(PACKAGES);
     const { unexpectedWarnings, fileCounts, replace, replaceClient, verify } = await startRelease(released, network);
     // A client of each version pays through every mix of members.

@@ -6,17 +6,14 @@ import { DurableActor, durableActors } from '@synod/durable-actors';
 import { sqliteDatabase } from '@synod/sqlite';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { lastValueFrom } from 'rxjs';
-import { beforeAll, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { completenessText } from '../../packages/run/src/restore-text.js';
-import { buildDriver } from '../sqlite/driver.js';
 import { backupOf } from '../support/backup.js';
 import { FileCounter } from '../support/file-counter.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { counterAt } from './own-path.js';
-
-beforeAll(buildDriver);
 
 const cluster = topology({ a: ['acceptor', 'leader', 'learner', 'proposer'], r: ['learner', 'proposer'] });
 

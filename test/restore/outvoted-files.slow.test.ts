@@ -5,15 +5,12 @@ import { Kind } from '@synod/core/multi-paxos';
 import { sqliteDatabase } from '@synod/sqlite';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { lastValueFrom } from 'rxjs';
-import { beforeAll, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { connect } from '../../packages/sqlite/src/load-driver.js';
 import { losing } from '../core/consensus/multi-paxos/learner/confirmation/ledger-cluster.js';
-import { buildDriver } from '../sqlite/driver.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
-
-beforeAll(buildDriver);
 
 const cluster = topology({ a: ['acceptor', 'leader', 'learner', 'proposer'], r: ['learner', 'proposer'], s: ['learner', 'proposer'] });
 const WAIT = { timeout: 30_000 };

@@ -3,15 +3,12 @@ import { colocated, memoryTransport, type Node, readData, restoreNode } from '@s
 import type { DataCopy } from '@synod/core/storage';
 import { whyNotReady } from '@synod/operator';
 import { fileCopy, fileStorage } from '@synod/storage-file';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { actorsAt, locksAt, type Product, type Stage, sqliteAt, storeAt } from '../fast-paxos/switch/trial.js';
-import { buildDriver } from '../sqlite/driver.js';
 import { backupOf } from '../support/backup.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { isDeep } from '../support/tier.js';
-
-beforeAll(buildDriver);
 
 const IDS = ['a', 'b', 'c'];
 const productsAt = (stage: Stage): readonly Product[] => [actorsAt(stage), sqliteAt(stage), storeAt(stage), locksAt(stage)];

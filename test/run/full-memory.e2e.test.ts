@@ -1,6 +1,5 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { nodeExecutable } from '../support/downloads.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import type { Program } from '../support/program.js';
@@ -9,8 +8,7 @@ import { byTier } from '../support/tier.js';
 const PROGRAM = fileURLToPath(new URL('./full-memory-program.mjs', import.meta.url));
 
 const TCP = { TRANSPORT: 'tcp' };
-const OTHER_NODES = ['22', '24', '26'].map((SERVER_NODE) => ({ ...TCP, SERVER_NODE }));
-const SETUPS = byTier([TCP], [TCP, { TRANSPORT: 'zmq' }, { TRANSPORT: 'nats' }, { ...TCP, THREADS: 'one' }, ...OTHER_NODES]);
+const SETUPS = byTier([TCP], [TCP, { TRANSPORT: 'zmq' }, { TRANSPORT: 'nats' }, { ...TCP, THREADS: 'one' }]);
 
 /** Goes into the messages of the assertions, because CI prints these at once, but the console only after all tests. */
 const lastOutputOf = (servers: readonly Program[]): string => servers.map(({ output }) => output.slice(-1000)).join('\n');
@@ -30,8 +28,7 @@ test.each(SETUPS)('with %o, servers survive clients that write until they are re
   const clientVariables = { ...variables, ...(setup.TRANSPORT === 'zmq' && { SYNOD_PEERS: peersAt((id) => processes.clientPort(id)) }) };
   const startServers = async () => {
     const own = { SYNOD_OPERATOR: '127.0.0.1:0', SYNOD_DATA: directory, SYNOD_MAXMEMORY: `${budgetMib}mb` };
-    const executable = 'SERVER_NODE' in setup ? nodeExecutable(String(setup.SERVER_NODE)) : process.execPath;
-    const command = [executable, heapFlag, PROGRAM, 'serve'];
+    const command = [process.execPath, heapFlag, PROGRAM, 'serve'];
     const servers = ids.map((id) =>
       processes.spawn(command, { ...variables, ...own, SYNOD_NODE: id, CLIENT_PORT: String(processes.clientPort(id)) }, directory),
     );

@@ -3,7 +3,6 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync } from 
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { buildDriver } from '../sqlite/driver.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { isDeep } from '../support/tier.js';
 
@@ -16,7 +15,6 @@ const contentsOf = (directory: string) =>
   });
 
 test('a program whose machines were all replaced gains a group, loses two disks, and is restored from the third', async () => {
-  await buildDriver();
   const cluster = await ProcessCluster.open({ ids: [...'abcdef'] });
   const at = (id: string) => `127.0.0.1:${cluster.peerPort(id)}`;
   const peersOf = (ids: string) => [...ids].map((id) => `${id}=${at(id)}`).join();

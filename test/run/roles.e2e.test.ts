@@ -4,13 +4,11 @@ import { fileURLToPath } from 'node:url';
 import { coordination } from '@synod/coordination';
 import { connect } from '@synod/run';
 import { expect, test } from 'vitest';
-import { buildDriver } from '../sqlite/driver.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 
 const PROGRAM = fileURLToPath(new URL('roles-program.mjs', import.meta.url));
 
 test('a cluster with a witness and a read replica is founded, joined, stopped and restored', async () => {
-  await buildDriver();
   const cluster = await ProcessCluster.open({ ids: ['w', 'r', 'a'] });
   const at = (id: string) => `127.0.0.1:${cluster.peerPort(id)}`;
   const shared = {

@@ -7,7 +7,6 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type { NodeStatus } from '@synod/core';
 import { expect, test } from 'vitest';
-import { buildDriver } from '../sqlite/driver.js';
 import { launcherIn } from '../support/launcher.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ProcessCluster } from '../support/process-cluster.js';
@@ -102,7 +101,6 @@ test.each(['http', 'fastify'])(
 );
 
 test("a stop finishes the calls of a WebSocket's close handler to a value, a database and an actor", async () => {
-  await buildDriver();
   const { program, url, add } = await (await open()).start('presence');
   await add('tea');
   const [, socket] = await once(request(url, { headers: { connection: 'Upgrade', upgrade: 'test' } }).end(), 'upgrade');

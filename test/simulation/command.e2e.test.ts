@@ -8,7 +8,6 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { MUTANTS } from '../simulator/src/mutants/index.js';
 import { PROTOCOLS } from '../simulator/src/protocols.js';
 import { Simulations } from '../simulator/src/simulations.js';
-import { simulationNode } from '../support/simulation-node.js';
 import { byTier } from '../support/tier.js';
 
 const program = (name: string): string => fileURLToPath(new URL(`../simulator/dist/${name}.js`, import.meta.url));
@@ -19,7 +18,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 const simulate = (...args: string[]) => run('main', args);
 
 const run = (name: string, args: readonly string[]) => {
-  const { status, stdout, stderr } = spawnSync(simulationNode(), [program(name), ...args, '--out', directory], {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [program(name), ...args, '--out', directory], {
     encoding: 'utf8',
     maxBuffer: 1 << 28,
   });
@@ -122,7 +121,7 @@ describe('a violation', () => {
   test('is reported with the selected fault kinds, even if it cannot be saved', () => {
     writeFileSync(join(directory, 'file'), '');
     const { status, stdout, stderr } = spawnSync(
-      simulationNode(),
+      process.execPath,
       [
         program('main'),
         '--mutant',

@@ -3,7 +3,6 @@ import type { Mutant } from '../simulator/src/mutants/index.js';
 import type { ProfileName } from '../simulator/src/mutation/profiles.js';
 import type { Outcome } from '../simulator/src/mutation/trial.js';
 import { TrialRunner } from '../simulator/src/mutation/trial-runner.js';
-import { simulationNode } from '../support/simulation-node.js';
 import { seeds } from '../support/tier.js';
 
 const ACCEPTOR = 'packages/core/src/consensus/multi-paxos/acceptor';
@@ -30,7 +29,7 @@ const scenarios = [
   ...seeds(5, 40).flatMap((seed) => [scenarioOf(seed, 'busy-restarts'), scenarioOf(seed, 'all-faults')]),
   ...seeds(0, 20).map((seed) => scenarioOf(seed, 'standard')),
 ];
-const runner = new TrialRunner([ALWAYS_DEFER, OMIT_VOTES], { execPath: simulationNode() });
+const runner = new TrialRunner([ALWAYS_DEFER, OMIT_VOTES]);
 
 afterAll(() => runner.close());
 

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import type { Finding } from '../simulator/src/explore/task.js';
-import { simulationNode } from '../support/simulation-node.js';
 
 const program = (name: string): string => fileURLToPath(new URL(`../simulator/dist/${name}.js`, import.meta.url));
 const directory = mkdtempSync(join(tmpdir(), 'synod-explore-'));
@@ -14,7 +13,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test('npm run explore finds a planted bug, shrinks the schedule, and saves it for replay', () => {
   const args = ['--planted', 'vote-not-persisted', '--nodes', '3', '--minutes', '10', '--json', '--out', directory];
-  const { status, stdout } = spawnSync(simulationNode(), [program('explore/main'), ...args], { encoding: 'utf8' });
+  const { status, stdout } = spawnSync(process.execPath, [program('explore/main'), ...args], { encoding: 'utf8' });
   expect(status).toBe(1);
   const { rule, schedule, before } = JSON.parse(stdout) as Finding;
   expect(schedule.steps.length).toBeLessThan(before);

@@ -26,7 +26,7 @@ test('an idle cluster whose nodes occasionally pause for 200 ms keeps its leader
   world.runFor(5000);
   const before = changes.length;
   const random = world.random.split('pauses');
-  for (const end = world.now() + MINUTES * 60_000; world.now() < end; ) {
+  for (const end = world.now() + MINUTES * 60_000; world.now() < end;) {
     world.runFor(2000 + random.below(3000));
     world.pause(random.pick(ids), PAUSE_MS);
   }

@@ -13,15 +13,12 @@ import {
 import { sqliteDatabase } from '@synod/sqlite';
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { lastValueFrom } from 'rxjs';
-import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { RestoreTarget } from '../../packages/core/src/operations/backup/restore-target.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { startOnDisk } from './cluster.js';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
 
 const items = sqliteDatabase();
 const add = async (node: RunningNode, name: string) =>

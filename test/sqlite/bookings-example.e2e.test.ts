@@ -2,12 +2,9 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { ProcessCluster, type ProcessClusterOptions } from '../support/process-cluster.js';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
 
 const NODES = ['a', 'b', 'c'] as const;
 const program = fileURLToPath(new URL('../../examples/bookings/dist/main.js', import.meta.url));

@@ -2,10 +2,8 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { directory, freePorts } from '../support/machine.js';
-import { buildDriver } from './driver.js';
-import { nodeWithSqlite } from './node-with-sqlite.js';
 
 const PROGRAM = fileURLToPath(new URL('./crash-node.mjs', import.meta.url));
 const IDS = ['a', 'b', 'c'] as const;
@@ -22,13 +20,7 @@ interface Reply {
   readonly error?: { readonly code: string };
 }
 
-let node24 = '';
 let calls = 0;
-
-beforeAll(() => {
-  buildDriver();
-  node24 = nodeWithSqlite();
-});
 
 class NodeProcess {
   readonly #waiting = new Map<number, (reply: Reply) => void>();
@@ -83,7 +75,7 @@ test.each([
   const deploy = async (self: Id, release: number): Promise<void> => {
     const driver = (release + IDS.indexOf(self)) % 2 === 0 ? 'better-sqlite3' : 'node:sqlite';
     const options = JSON.stringify({ self, peers, directory: join(folder, self), release, isEncrypted, driver });
-    const child = fork(PROGRAM, [options], { execPath: driver === 'node:sqlite' ? node24 : process.execPath, execArgv: ['--no-warnings'] });
+    const child = fork(PROGRAM, [options], { execArgv: ['--no-warnings'] });
     const node = new NodeProcess(child);
     running.set(self, node);
     await Promise.race([once(child, 'message'), once(child, 'close')]);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { logger, memoryTransport, silentLogger } from '@synod/core';
 import { encrypted } from '@synod/encryption';
 import { sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { DatabaseRepair } from '../../packages/sqlite/dist/database-repair.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
@@ -14,9 +14,6 @@ import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { smallFileStorage } from '../support/small-file-storage.js';
 import { runUntilRepaired, virtualClients } from './cluster.js';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
 
 const IDS = ['a', 'b', 'c'];
 const SCHEMA = [

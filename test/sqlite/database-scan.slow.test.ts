@@ -1,9 +1,6 @@
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { DatabaseScan } from '../../packages/sqlite/dist/database-scan.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
 
 const finish = (scan: DatabaseScan): { readonly digest: string; readonly steps: number } => {
   for (let steps = 1; ; steps++) {

@@ -1,15 +1,12 @@
 import { type Db, sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { replyCodec } from '../../packages/sqlite/dist/encoded-reply.js';
 import type { DatabaseDefinition } from '../../packages/sqlite/dist/legacy/call-types.js';
 import { packTransactions } from '../../packages/sqlite/dist/statements/entry.js';
 import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';
 import { countStatements, STATEMENT_BUDGET } from '../bench/src/sqlite/statement-count.js';
 import { virtualClients } from './cluster.js';
-import { buildDriver } from './driver.js';
 import { ReadableMachine } from './suites.js';
-
-beforeAll(buildDriver);
 
 const ITEMS = 'CREATE TABLE items (id INTEGER PRIMARY KEY, name UNIQUE)';
 const ADD = 'INSERT INTO items (name) VALUES (?)';

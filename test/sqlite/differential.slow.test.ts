@@ -1,11 +1,8 @@
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { directory } from '../support/machine.js';
 import { smallFileStorage } from '../support/small-file-storage.js';
 import { offloaded, runInSqlite, runInSynod, SCRIPTS } from './differential-scripts.js';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
 
 test.each(Object.entries(SCRIPTS))('a database in memory behaves like plain SQLite: %s', async (_, script) => {
   expect(await runInSynod(script)).toEqual(await runInSqlite(script));

@@ -1,16 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import type { NamedWriteDatabase } from '../../packages/sqlite/dist/legacy/named-write-database.js';
 import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { connect, driverModule } from '../../packages/sqlite/dist/load-driver.js';
 import { directory } from '../support/machine.js';
-import { buildDriver } from './driver.js';
 import { execute, openerOf } from './execute.js';
-
-beforeAll(buildDriver);
 
 const SCHEMA = 'CREATE TABLE items (slot INTEGER)';
 const opener = openerOf(SCHEMA);

@@ -1,13 +1,10 @@
 import type { Db } from '@synod/sqlite';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
 import { statementMachine } from '../../packages/sqlite/dist/sqlite-machine.js';
 import { packTransactions } from '../../packages/sqlite/dist/statements/entry.js';
 import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
 
 const ITEMS = 'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT)';
 

@@ -1,10 +1,7 @@
-import { beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Db } from '../../packages/sqlite/dist/legacy/call-types.js';
 import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
 
 const TABLE = 'CREATE TABLE t (id INTEGER PRIMARY KEY, at, other)';
 const REFUSED = expect.stringContaining('depends on the present time');

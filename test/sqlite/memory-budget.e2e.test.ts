@@ -1,9 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { beforeAll, expect, test } from 'vitest';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
+import { expect, test } from 'vitest';
 
 /** Runs `body` beside a node with an in-memory database and a budget of 128 MiB, and returns its result. `shell` prepares the process. */
 const resultOf = async (body: string, shell = 'true'): Promise<unknown> => {

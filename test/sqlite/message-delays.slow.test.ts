@@ -1,11 +1,8 @@
 import { multiPaxos } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { DistantCluster } from '../support/distant-cluster.js';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
 
 test.each([
   { name: 'Multi-Paxos', protocol: multiPaxos, busy: 4, idle: 4 },

@@ -1,30 +1,18 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
-import { nodeSqlite } from '../../packages/sqlite/dist/node-sqlite.js';
 import { checksumsOfAllWrites } from './checksummed-writes.js';
 import { SCRIPTS } from './differential-scripts.js';
-import { buildDriver } from './driver.js';
 import { LARGE_INTEGERS, readLargeIntegers } from './large-integers.js';
-import { nodeWithSqlite } from './node-with-sqlite.js';
 import { databaseSuites } from './suites.js';
 import { transcript } from './transcript.js';
 
 const run = promisify(execFile);
 const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
-const hasBuiltInDriver = nodeSqlite() !== undefined;
-/** The path of a Node whose `node:sqlite` is a complete driver. */
-let node = process.execPath;
-
-beforeAll(buildDriver);
-
-beforeAll(() => {
-  node = nodeWithSqlite();
-});
 
 /** Runs a program as if `better-sqlite3` were not installed, and returns the JSON that it prints. */
-const runWithoutAddon = async (text: string, by = node): Promise<unknown> => {
+const runWithoutAddon = async (text: string, flags: readonly string[] = []): Promise<unknown> => {
   const program = `
     const { Module } = await import('node:module');
     const find = Module._resolveFilename;
@@ -34,7 +22,7 @@ const runWithoutAddon = async (text: string, by = node): Promise<unknown> => {
     };
     const { connect } = await import(${urlOf('../../packages/sqlite/dist/load-driver.js')});
     ${text}`;
-  const { stdout } = await run(by, ['--no-warnings', '--input-type=module', '-e', program], { maxBuffer: 2 ** 26 });
+  const { stdout } = await run(process.execPath, [...flags, '--no-warnings', '--input-type=module', '-e', program], { maxBuffer: 2 ** 26 });
   return JSON.parse(stdout);
 };
 
@@ -82,10 +70,10 @@ test('databases on node:sqlite pass the state machine conformance suite', async 
   expect(kept).toEqual(rules);
 });
 
-test.skipIf(hasBuiltInDriver)('without any driver, the error names the package to install', async () => {
+test('without any driver, the error names the package to install', async () => {
   const error = await runWithoutAddon(
     `try { connect(':memory:'); } catch ({ code, message }) { console.log(JSON.stringify([code, message])); }`,
-    process.execPath,
+    ['--no-experimental-sqlite'],
   );
-  expect(error).toEqual(['MISSING_PACKAGE', expect.stringMatching(/Node 24\.16 or later.*npm install better-sqlite3/)]);
+  expect(error).toEqual(['MISSING_PACKAGE', expect.stringMatching(/node:sqlite.*npm install better-sqlite3/)]);
 });

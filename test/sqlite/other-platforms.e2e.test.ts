@@ -1,14 +1,11 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import { driverModule, useDriverModule } from '../../packages/sqlite/dist/load-driver.js';
 import { directory } from '../support/machine.js';
 import { simulatePlatform, simulateVirusScanner } from '../support/other-platforms.js';
-import { buildDriver } from './driver.js';
 import { execute, openerOf } from './execute.js';
-
-beforeAll(buildDriver);
 
 const opener = openerOf('CREATE TABLE items (content BLOB)');
 

@@ -3,17 +3,14 @@ import { join } from 'node:path';
 import { memoryTransport } from '@synod/core';
 import { sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
-import { buildDriver } from './driver.js';
 import { execute, openerOf } from './execute.js';
-
-beforeAll(buildDriver);
 
 const PAGE_BYTES = 4096;
 const MARKER = 'account-4000-1234';

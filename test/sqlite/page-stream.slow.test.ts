@@ -2,16 +2,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { DatabaseFileHandles } from '../../packages/sqlite/dist/database-file-handles.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import type { NamedWriteDatabase } from '../../packages/sqlite/dist/legacy/named-write-database.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { directory } from '../support/machine.js';
-import { buildDriver } from './driver.js';
 import { execute, openerOf } from './execute.js';
-
-beforeAll(buildDriver);
 
 const SCHEMA = 'CREATE TABLE items (id INTEGER PRIMARY KEY, round INTEGER NOT NULL, what TEXT NOT NULL)';
 const ROWS = 300;

@@ -2,14 +2,11 @@ import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { colocated, MemoryNetwork, memoryTransport, type Node, startNode } from '@synod/core';
 import { sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { directory } from '../support/machine.js';
 import { RealTimeNodes } from '../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { smallFileStorage } from '../support/small-file-storage.js';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
 
 const items = sqliteDatabase({ settings: { snapshot: { slots: 8, bytes: 1000 }, tail: 1 } });
 const add = (node: Node) =>

@@ -1,5 +1,5 @@
 import { sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Database } from '../../packages/sqlite/dist/database.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import { connect, sqliteVersion } from '../../packages/sqlite/dist/load-driver.js';
@@ -9,9 +9,6 @@ import { LocalReplica } from '../../packages/sqlite/dist/statements/local-replic
 import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';
 import { directory } from '../support/machine.js';
 import { virtualClients } from './cluster.js';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
 
 const shop = sqliteDatabase();
 const LARGE = 'INSERT INTO items VALUES (zeroblob(1000000))';

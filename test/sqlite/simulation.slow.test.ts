@@ -17,9 +17,6 @@ import { TransactionScheduler } from '../../packages/sqlite/dist/statements/tran
 import { encodeArguments, type RawResult } from '../../packages/sqlite/dist/statements/values.js';
 import { LEASE_MS } from '../../packages/sqlite/dist/statements/write-turn-state.js';
 import { seeds } from '../support/tier.js';
-import { buildDriver } from './driver.js';
-
-beforeAll(buildDriver);
 
 // The simulator compares the bytes of snapshots, and those of a database also depend on when each node committed.
 beforeAll(() => {

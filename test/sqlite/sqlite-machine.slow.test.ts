@@ -1,13 +1,10 @@
-import { beforeAll, describe, expect, it, test } from 'vitest';
+import { describe, expect, it, test } from 'vitest';
 import type { Statement } from '../../packages/sqlite/dist/driver-types.js';
 import { type Reply, replyCodec } from '../../packages/sqlite/dist/encoded-reply.js';
 import type { Db, NamedCall } from '../../packages/sqlite/dist/legacy/call-types.js';
 import { NamedWriteMachine } from '../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-database-store.js';
-import { buildDriver } from './driver.js';
 import { databaseSuites } from './suites.js';
-
-beforeAll(buildDriver);
 
 databaseSuites({ describe, it });
 

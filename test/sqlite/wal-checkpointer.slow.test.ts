@@ -1,17 +1,14 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { DatabaseFileHandles } from '../../packages/sqlite/dist/database-file-handles.js';
 import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
 import { connect } from '../../packages/sqlite/dist/load-driver.js';
 import { PageChecksums } from '../../packages/sqlite/dist/page-checksums.js';
 import { WalCheckpointer } from '../../packages/sqlite/dist/wal-checkpointer.js';
 import { directory } from '../support/machine.js';
-import { buildDriver } from './driver.js';
 import { execute, openerOf } from './execute.js';
-
-beforeAll(buildDriver);
 
 const SCHEMA = 'CREATE TABLE items (what BLOB)';
 /** A WAL size that is above the threshold for a checkpoint. */

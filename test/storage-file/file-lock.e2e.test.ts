@@ -2,18 +2,13 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface, type Interface } from 'node:readline';
 import { promisify } from 'node:util';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { nodeWithSqlite } from '../sqlite/node-with-sqlite.js';
+import { expect, onTestFinished, test } from 'vitest';
 import { directory } from '../support/machine.js';
 
-/** Without the addon, as on Alpine, in Bun or in a bundle, SQLite locks the directory. It comes with Node from 22.13 on. */
+/** Without the addon, as on Alpine, in Bun or in a bundle, SQLite locks the directory. */
 const built = new URL('../../packages/storage-file/dist/index.js', import.meta.url).href;
 const run = promisify(execFile);
-let node = process.execPath;
-
-beforeAll(() => {
-  if (process.getBuiltinModule('node:sqlite') === undefined) node = nodeWithSqlite();
-});
+const node = process.execPath;
 
 const WITHOUT_ADDON = `
   const { register } = await import('node:module');

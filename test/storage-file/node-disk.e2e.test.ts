@@ -168,7 +168,7 @@ test('an open file can be renamed, and its removal under the new name is detecte
   await done(disk.lock());
   const file = (await done(disk.open('next', 'create'))) as DiskFile;
   // Runs for longer than the interval between checks of the file name.
-  for (const since = performance.now(); performance.now() - since < 300; ) {
+  for (const since = performance.now(); performance.now() - since < 300;) {
     const writing = done(file.writeDurably(0, Buffer.from('written')));
     await done(disk.rename('next', 'data'));
     await writing;

@@ -29,7 +29,7 @@ test('a corrupt byte in a table is refused, is harmless or aborts the process, b
     return Array.from({ length: Math.ceil(size / STRIDE_BYTES) }, (_, i) => ({ table, offset: i * STRIDE_BYTES }));
   });
   const outcomes = new Map<string, number>();
-  for (let next = 0; next < cases.length; ) {
+  for (let next = 0; next < cases.length;) {
     // LevelDB does not verify its tables, and may fail an assertion, so the copies are opened in another process.
     const { results, signal } = await openDamaged(at, cases.slice(next));
     next += results.length;

@@ -13,6 +13,9 @@ export const downloadedPackage = (specifier: string, ...paths: readonly string[]
     rmSync(join(cwd, tarball));
   });
 
-/** Returns the path of the executable of a Node version, such as `24` or `20.19.0`. */
+/** The lowest version that `engines` admits. */
+export const OLDEST_NODE = '26.1.0';
+
+/** Returns the path of the executable of a Node version, such as `26` or `26.1.0`. */
 export const nodeExecutable = (version: string): string =>
   join(downloadedPackage(`node-${process.platform}-${process.arch}@${version}`, 'bin/node'), 'bin/node');

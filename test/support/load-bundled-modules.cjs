@@ -1,10 +1,5 @@
-/**
- * Preloaded into every process and thread of the e2e tests: loads the substitutes that `bundled-modules.ts` has written.
- *
- * Node 20 runs module hooks in a thread, which would cost most of the saving. Its loader reads modules with `fs.promises.readFile`, so this
- * wraps that function. Newer versions read them differently, and have hooks that run in the same thread.
- */
-const { existsSync, promises, readFileSync } = require('node:fs');
+/** Preloaded into every process and thread of the e2e tests: loads the substitutes that `bundled-modules.ts` has written. */
+const { existsSync, readFileSync } = require('node:fs');
 const { createRequire, registerHooks } = require('node:module');
 const { join } = require('node:path');
 const { pathToFileURL } = require('node:url');
@@ -16,17 +11,12 @@ const substituteOf = ({ pathname }) => {
   return existsSync(file) ? readFileSync(file) : undefined;
 };
 
-if (registerHooks === undefined) {
-  const { readFile } = promises;
-  promises.readFile = async (path, options) =>
-    (path instanceof URL && options === undefined && substituteOf(path)) || readFile(path, options);
-} else
-  registerHooks({
-    load: (url, context, nextLoad) => {
-      const source = url.startsWith('file:') && substituteOf(new URL(url));
-      return source ? { format: 'module', source, shortCircuit: true } : nextLoad(url, context);
-    },
-  });
+registerHooks({
+  load: (url, context, nextLoad) => {
+    const source = url.startsWith('file:') && substituteOf(new URL(url));
+    return source ? { format: 'module', source, shortCircuit: true } : nextLoad(url, context);
+  },
+});
 
 // The CommonJS libraries are bundled into scripts, which have a code cache.
 const loadScript = require.extensions['.js'];

@@ -34,7 +34,7 @@ const leads = (node) => Object.entries(node.status().groups).flatMap(([group, { 
 const led = leads(first);
 const handedOver = led.length === 0 ? new Map() : await first.transferLeadership({ groups: led, ...LONG_DEADLINE });
 // A worker reports its gauges and metrics up to a second late.
-for (const end = Date.now() + 60_000; Date.now() < end && !(first.status().groups['orders-6-0'].applied > 0); ) await delay(20);
+for (const end = Date.now() + 60_000; Date.now() < end && !(first.status().groups['orders-6-0'].applied > 0);) await delay(20);
 const measured = first.measures().durations.some(({ name }) => name === 'turn');
 console.log(
   JSON.stringify({

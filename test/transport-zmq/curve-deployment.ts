@@ -81,7 +81,7 @@ export const connectAsClient = (at: Endpoints, options: SocketOptions<Dealer>): 
 export const corruptingProxy = async (endpoint: string) => {
   const due = new Set<'requests' | 'answers'>();
   const pass = (what: 'requests' | 'answers', from: Socket, to: Socket) => {
-    from.on('data', (data) => {
+    from.on('data', (data: Buffer) => {
       if (due.delete(what)) data[data.length - 1]! ^= 1;
       to.write(data);
     });

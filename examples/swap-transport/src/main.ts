@@ -63,7 +63,7 @@ const rollOut = async (step: number, effect: string): Promise<void> => {
   for (const [id, node] of members) {
     await node.stop();
     members.set(id, await startMember(id, step));
-    for (const goal = written.length + 20; written.length < goal; ) await sleep(20);
+    for (const goal = written.length + 20; written.length < goal;) await sleep(20);
   }
   console.log(`step ${step}: the members ${effect} (${written.length} writes so far)`);
 };

@@ -169,15 +169,7 @@ interface KindOnly<Kind extends string> {
 }
 
 export type ProposerMessage =
-  | SubmitCall
-  | RetryCall
-  | ClockReading
-  | HelloReply
-  | Executed
-  | BroadcastProbeReply
-  | FlushCalls
-  | CallTooLate
-  | KindOnly<'look'>;
+  SubmitCall | RetryCall | ClockReading | HelloReply | Executed | BroadcastProbeReply | FlushCalls | CallTooLate | KindOnly<'look'>;
 export type AcceptorMessage =
   | AdmissionMessage
   | RelayRequest

@@ -129,7 +129,7 @@ export class DatabaseFileHandles {
 
   /** Yields the page number of each WAL frame from `first` (zero-based) up to, but excluding, `end`. */
   *#pagesOfFrames(first: number, end: number): Generator<readonly [frame: number, page: number]> {
-    for (let frame = first; frame < end; ) {
+    for (let frame = first; frame < end;) {
       const entryIndex = (frame + INDEX_HEADER_ENTRIES) % PAGES_IN_BLOCK;
       const count = Math.min(end - frame, PAGES_IN_BLOCK - entryIndex);
       const pages = this.#read(Math.floor((frame + INDEX_HEADER_ENTRIES) / PAGES_IN_BLOCK) * INDEX_BLOCK_BYTES + entryIndex * 4, count * 4);

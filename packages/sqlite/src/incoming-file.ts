@@ -28,7 +28,7 @@ export class IncomingFile {
 
   add(chunk: Uint8Array): void {
     this.#withStorageError(() => {
-      for (let at = 0; at < chunk.length; ) at += writeSync(this.file, chunk, at);
+      for (let at = 0; at < chunk.length;) at += writeSync(this.file, chunk, at);
       this.hasher.advance((this.#bytes += chunk.length));
     });
     this.#unsyncedBytes += chunk.length;

@@ -47,17 +47,16 @@ const load = (module?: string): LoadedDriver => {
   try {
     const require = requireFrom(import.meta.url);
     const better = (module === undefined ? require('better-sqlite3') : require(module)) as Driver;
-    // The native binary is loaded on first use. It is missing if packages were installed without running their install scripts.
+    // The native binary is loaded on first use. The package has none for some platforms.
     new better(':memory:').close();
     return { driver: better, module: module ?? require.resolve('better-sqlite3') };
   } catch (cause) {
     const builtIn = nodeSqlite();
     if (builtIn !== undefined) return { driver: builtIn, module: 'node:sqlite' };
-    const { node } = process.versions;
     const reason = (cause as Error).message.split('\n')[0];
     throw new ConfigurationError(
       'MISSING_PACKAGE',
-      `sqliteDatabase() needs the package better-sqlite3, or a Node whose SQLite has serialize(): Node 24.16 or later, but not 25 or 26.0. This is Node ${node}, and the package cannot be loaded: ${reason}. Install it: npm install better-sqlite3${node.startsWith('20.') ? '@12' : ''}. pnpm skips its install script until you run "pnpm approve-builds"`,
+      `sqliteDatabase() needs the package better-sqlite3, or the node:sqlite of Node.js 26.1 or later. This runtime lacks that, and the package cannot be loaded: ${reason}. Install it: npm install better-sqlite3`,
       { cause },
     );
   }

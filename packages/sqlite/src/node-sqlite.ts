@@ -1,3 +1,4 @@
+import type { DatabaseSync, StatementResultingChanges, StatementSync } from 'node:sqlite';
 import { requireFrom } from '@synod/core/transport';
 import type { Connection, Driver, DriverStatement, Statement } from './driver-types.js';
 import { codeOf } from './result-codes.js';
@@ -5,39 +6,17 @@ import { isEmpty } from './sql-text.js';
 
 type Value = null | number | bigint | string | Uint8Array;
 
-/** The subset of `node:sqlite` that is used here, declared locally because Node 20 lacks the types. */
-interface NativeStatement {
-  readonly sourceSQL: string;
-  run(...values: unknown[]): { readonly changes: number | bigint; readonly lastInsertRowid: number | bigint };
+type Module = typeof import('node:sqlite');
+
+/** The subset of `StatementSync` that is used here. Its own types do not know that a row is an array after `setReturnArrays`. */
+interface NativeStatement extends Pick<StatementSync, 'sourceSQL' | 'columns' | 'setReturnArrays' | 'setReadBigInts'> {
+  run(...values: unknown[]): StatementResultingChanges;
   get(...values: unknown[]): Value[] | undefined;
   all(...values: unknown[]): Value[][];
   iterate(...values: unknown[]): IterableIterator<Value[]>;
-  columns(): readonly { readonly name: string }[];
-  setReturnArrays(isOn: boolean): void;
-  setReadBigInts(isOn: boolean): void;
 }
 
-interface DatabaseSync {
-  readonly isTransaction: boolean;
-  prepare(sql: string): NativeStatement;
-  exec(sql: string): void;
-  function(name: string, options: object, run: (...args: never[]) => unknown): void;
-  setAuthorizer(callback: (action: number, first: string | null) => number): void;
-  enableDefensive(isOn: boolean): void;
-  serialize(): Uint8Array;
-  deserialize(bytes: Uint8Array): void;
-  close(): void;
-}
-
-interface Module {
-  readonly DatabaseSync: new (path: string, options: { readonly readOnly: boolean }) => DatabaseSync;
-  readonly constants: Readonly<Record<string, number>>;
-}
-
-/**
- * The newest `node:sqlite` methods that this driver needs. A Node version check cannot replace testing for them: Node 24.16 has them all,
- * but Node 25 does not.
- */
+/** The newest `node:sqlite` methods that this driver needs. Other runtimes may lack them. */
 const REQUIRED_METHODS = ['function', 'setAuthorizer', 'enableDefensive', 'serialize', 'deserialize'];
 /** The actions that SQLite reports to its authorizer callback for a read-only statement. */
 const READ_ACTIONS = ['SELECT', 'READ', 'FUNCTION', 'RECURSIVE'];
@@ -59,7 +38,7 @@ interface AuthorizerFindings {
 
 /**
  * Returns a driver that makes `node:sqlite` behave like `better-sqlite3`, since a cluster may temporarily run both. Returns undefined if
- * this Node lacks a required feature.
+ * this runtime lacks a required feature.
  */
 export const nodeSqlite = (): Driver | undefined => {
   let module: Module;
@@ -91,12 +70,12 @@ export const nodeSqlite = (): Driver | undefined => {
       db.setAuthorizer((action, first) => {
         const findings = this.#authorizerFindings;
         const name = actions.get(action) ?? '';
-        if (findings === undefined) return constants.SQLITE_OK as number;
+        if (findings === undefined) return constants.SQLITE_OK;
         findings.reads &&= READ_ACTIONS.includes(name);
         const isForbidden = !ALLOWED_ACTIONS.includes(name) && (REFUSED_ACTIONS.test(name) || RESERVED_NAME.test(first ?? ''));
-        if (!findings.isUsers || !isForbidden) return constants.SQLITE_OK as number;
+        if (!findings.isUsers || !isForbidden) return constants.SQLITE_OK;
         findings.isRefused = true;
-        return constants.SQLITE_DENY as number;
+        return constants.SQLITE_DENY;
       });
     }
 
@@ -120,11 +99,7 @@ export const nodeSqlite = (): Driver | undefined => {
       const findings = { isUsers: isUserStatement, isRefused: false, reads: true };
       this.#authorizerFindings = findings;
       try {
-        return new NodeStatement(
-          withErrorCodes(() => this.#db.prepare(sql)),
-          sql,
-          findings,
-        );
+        return new NodeStatement(withErrorCodes(() => this.#db.prepare(sql)) as unknown as NativeStatement, sql, findings);
       } catch (error) {
         throw findings.isRefused ? new Error(`a call may not do that: ${sql}`, { cause: error }) : error;
       } finally {
@@ -147,7 +122,7 @@ export const nodeSqlite = (): Driver | undefined => {
       const wrapper = (...args: Value[]): unknown => run(...(args.map(convert) as never[]));
       // `node:sqlite` takes a SQL function's argument count from the callback's `length`, so copy that to the wrapper.
       Object.defineProperty(wrapper, 'length', { value: run.length });
-      this.#db.function(name, { ...options, useBigIntArguments: true }, wrapper as (...args: never[]) => unknown);
+      this.#db.function(name, { ...options, useBigIntArguments: true }, wrapper as (...args: unknown[]) => Value);
     }
 
     unsafeMode(isOn: boolean): void {

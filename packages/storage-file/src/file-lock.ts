@@ -7,10 +7,7 @@ import { PRIVATE_FILE_MODE } from './node-file.js';
 
 type NativeLocks = typeof import('fs-native-extensions').default;
 
-/** The subset of `node:sqlite` that is used here. */
-interface Sqlite {
-  readonly DatabaseSync: new (path: string) => { exec(statements: string): void; close(): void };
-}
+type Sqlite = typeof import('node:sqlite');
 
 /** The byte range to lock. On Windows a lock also blocks readers, so there it covers only one byte, at an offset that no file reaches. */
 const LOCK_BYTE_RANGE: readonly number[] = process.platform === 'win32' ? [2 ** 52, 1] : [];
@@ -94,7 +91,7 @@ const whyNoAddon = (): string => {
     ? 'fs-native-extensions cannot find its binary, because it was bundled. Exclude it from the bundle and install it alongside: with esbuild ' +
         '--external:fs-native-extensions, with other bundlers as "external" (docs/install.md)'
     : `fs-native-extensions has no binary for ${process.platform}-${process.arch} with this C library, and Node ${process.versions.node} has ` +
-        "no SQLite. Run Node 22.13 or later, or an image with glibc (Debian's, not Alpine's)";
+        "no SQLite. Run a build of Node.js with node:sqlite, or an image with glibc (Debian's, not Alpine's)";
 };
 
 /**

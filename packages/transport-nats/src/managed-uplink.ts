@@ -93,7 +93,7 @@ export class ManagedUplink implements Uplink {
    */
   async #connect(phase: Phase, replacement?: NatsConnection): Promise<ServerMonitor | undefined> {
     const { signal, reportStatus } = this.context;
-    for (let next = replacement; ; ) {
+    for (let next = replacement; ;) {
       const connection = next ?? (await this.#dialer.dial(signal, (failures) => this.#onRoundFailed(phase, failures)));
       if (connection === undefined) return undefined;
       const link = new NodeConnection(connection, this.context);

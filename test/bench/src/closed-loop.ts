@@ -40,7 +40,7 @@ export const closedLoop = async (load: Load, targets: readonly Target[]): Promis
   const end = start + load.seconds * 1000;
   const { commands = Number.POSITIVE_INFINITY } = load;
   const client = async (target: Target): Promise<void> => {
-    for (let now = performance.now(); now < end && sent < commands; ) {
+    for (let now = performance.now(); now < end && sent < commands;) {
       const n = sent++;
       const key = load.key ?? `k${n % (load.keys ?? KEYS)}`;
       await (reading(n) ? target.get(key) : target.put(key));

@@ -57,7 +57,7 @@ const cpuOf = (nodes: readonly WorkerProcess[]): Promise<number> => sumOf(nodes,
 /** Returns the seconds until the groups quiesced, or undefined on timeout. */
 const restedAfter = async (nodes: readonly WorkerProcess[], groups: number, since: () => number): Promise<number | undefined> => {
   const heartbeats = (): Promise<number> => sumOf(nodes, (node) => node.heartbeats());
-  for (let before = await heartbeats(); since() < SETTLES; ) {
+  for (let before = await heartbeats(); since() < SETTLES;) {
     const from = since();
     await sleep(1000);
     const now = await heartbeats();

@@ -74,7 +74,7 @@ const measureFromClient = async (peers: LibraryCluster['peers'], count: number, 
       times[kind].push(performance.now() - began);
     };
     const calls: Promise<void>[] = [];
-    for (const start = performance.now(); calls.length < 2 * duration * WRITES_PER_SECOND; ) {
+    for (const start = performance.now(); calls.length < 2 * duration * WRITES_PER_SECOND;) {
       const key = keyOf(KEY_STRIDE * ++writes);
       const isWrite = calls.length % 2 === 0;
       calls.push(

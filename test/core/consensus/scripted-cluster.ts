@@ -187,7 +187,7 @@ export class ScriptedCluster extends ScriptedWire {
 
   /** Advances time, delivering all messages among these nodes (default: all) and dropping the others. */
   runFor(ms: number, ...nodes: string[]): this {
-    for (const end = this.scheduler.now() + ms; this.scheduler.now() < end; ) {
+    for (const end = this.scheduler.now() + ms; this.scheduler.now() < end;) {
       this.wait(Math.min(5, end - this.scheduler.now())).deliverAll(...nodes);
       this.lose('*→*');
     }

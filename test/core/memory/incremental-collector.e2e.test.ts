@@ -2,11 +2,9 @@ import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { describe, expect, test } from 'vitest';
-import { nodeExecutable } from '../../support/downloads.js';
+import { expect, test } from 'vitest';
 import { directory } from '../../support/machine.js';
 import { WAIT_TIMEOUT_MS } from '../../support/probe.js';
-import { byTier } from '../../support/tier.js';
 
 const CORE = new URL('../../../packages/core/dist/index.js', import.meta.url).href;
 const METER = new URL('../../../packages/core/dist/memory/heap-meter.js', import.meta.url).href;
@@ -84,21 +82,18 @@ console.log(forced);
 process.exit();
 `;
 
-describe.each(byTier(['this version'], ['20', '22', '24', '26']))('on Node.js (%s)', (version) => {
-  const run = (...args: string[]) =>
-    promisify(execFile)(version === 'this version' ? process.execPath : nodeExecutable(version), args, { timeout: WAIT_TIMEOUT_MS });
+const run = (...args: string[]) => promisify(execFile)(process.execPath, args, { timeout: WAIT_TIMEOUT_MS });
 
-  test('the collections end if V8 turns the minor ones into full ones, as it does near its heap limit', async () => {
-    const { stdout } = await run('--gc-global', '--input-type=module', '--eval', ONE_COLLECTION);
-    expect(Number(stdout)).toBe(2);
-  });
+test('the collections end if V8 turns the minor ones into full ones, as it does near its heap limit', async () => {
+  const { stdout } = await run('--gc-global', '--input-type=module', '--eval', ONE_COLLECTION);
+  expect(Number(stdout)).toBe(2);
+});
 
-  test.each([0, 1])('with %i worker threads, garbage beyond the budget is collected incrementally, without a warning', async (threads) => {
-    const folder = await directory();
-    await writeFile(join(folder, 'group.mjs'), GROUP);
-    await writeFile(join(folder, 'main.mjs'), program(threads));
-    const { stdout, stderr } = await run(join(folder, 'main.mjs'));
-    expect(JSON.parse(stdout)).toMatchObject({ isMainThread: threads === 0, forced: 0, isMarkingProfiled: true });
-    expect(new Set(stderr.match(/\w+Warning: .*/g))).toEqual(new Set(['ExperimentalWarning: a warning of the program']));
-  });
+test.each([0, 1])('with %i worker threads, garbage beyond the budget is collected incrementally, without a warning', async (threads) => {
+  const folder = await directory();
+  await writeFile(join(folder, 'group.mjs'), GROUP);
+  await writeFile(join(folder, 'main.mjs'), program(threads));
+  const { stdout, stderr } = await run(join(folder, 'main.mjs'));
+  expect(JSON.parse(stdout)).toMatchObject({ isMainThread: threads === 0, forced: 0, isMarkingProfiled: true });
+  expect(new Set(stderr.match(/\w+Warning: .*/g))).toEqual(new Set(['ExperimentalWarning: a warning of the program']));
 });

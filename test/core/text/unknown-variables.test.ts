@@ -17,7 +17,7 @@ test.each([
   ['runNode', NODE_VARIABLES],
   ['the store', [...DEPLOYMENT_VARIABLES, ...SECURITY_VARIABLES]],
   ['the synod command', ['SYNOD_AT', 'SYNOD_KEY', 'SYNOD_KEY_FILE']],
-  ['the test tools', ['SYNOD_TESTS', 'SYNOD_TESTS_SEED', 'SYNOD_SIMULATION_NODE', 'SYNOD_BROWSER', 'SYNOD_MUTATION_PLAN']],
+  ['the test tools', ['SYNOD_TESTS', 'SYNOD_TESTS_SEED', 'SYNOD_BROWSER', 'SYNOD_MUTATION_PLAN']],
   ['Kubernetes', LINKS.flatMap((suffix) => [`SYNOD_${suffix}`, `SYNOD_REDIS_${suffix}`])],
 ])('the variables of %s cause no warning', (_, names) => {
   expect(unknownVariablesWarning(Object.fromEntries(names.map((name) => [name, 'tcp://10.0.0.1:7101'])))).toBeUndefined();

@@ -5,14 +5,11 @@ import { DurableActor, durableActors } from '@synod/durable-actors';
 import { sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { firstValueFrom } from 'rxjs';
-import { beforeAll, describe, expect, test } from 'vitest';
-import { buildDriver } from '../../sqlite/driver.js';
+import { describe, expect, test } from 'vitest';
 import { FileCounter } from '../../support/file-counter.js';
 import { directory } from '../../support/machine.js';
 import { simulateIgnoredCase } from '../../support/other-platforms.js';
 import { LONG_DEADLINE, quickPaxos, startAlone } from '../../support/single-node.js';
-
-beforeAll(buildDriver);
 
 interface Counter {
   readonly part: Part;

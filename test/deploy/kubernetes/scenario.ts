@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, test } from 'vitest';
-import { buildDriver } from '../../bench/src/sqlite/build-driver.js';
 import { checker } from '../../support/checkers.js';
 import { removeTree } from '../../support/remove-tree.js';
 import { isDeep } from '../../support/tier.js';
@@ -37,7 +36,6 @@ export const useControlPlane = (topic: string, helm: HelmProgram = 'helm'): Scen
   beforeAll(async () => {
     // Downloads and builds block this process, which will run the kubelet.
     for (const program of [helm, 'kubectl', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const) checker(program);
-    buildDriver();
     rmSync(logs, { recursive: true, force: true });
     mkdirSync(logs, { recursive: true });
     directory = mkdtempSync(join(tmpdir(), 'synod-kubernetes-'));

@@ -4,8 +4,6 @@ import { ADDRESSES, TEST_PLACES } from '../snippets.js';
 /** A node with a table of seats, for an ORM. */
 const SHOP_WITH_SEATS = `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
 import { sqliteDatabase } from '@synod/sqlite';
-import { buildDriver } from '../../sqlite/driver.js';
-buildDriver();
 const shop = sqliteDatabase();
 const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), shop);
 await node.of(shop).execute('CREATE TABLE seats (seat TEXT PRIMARY KEY, who TEXT NOT NULL)');`;
@@ -32,13 +30,7 @@ const ORM_PROGRAM: Program = {
 export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'packages/sqlite/README.md': [
     {
-      before: [
-        "import { buildDriver } from '../../sqlite/driver.js';",
-        TEST_PLACES.replace('peers =', 'endpoints ='),
-        ADDRESSES,
-        'buildDriver();',
-        'export const observed: unknown[] = [];',
-      ].join('\n'),
+      before: [TEST_PLACES.replace('peers =', 'endpoints ='), ADDRESSES, 'export const observed: unknown[] = [];'].join('\n'),
       replace: {
         "{ a: '127.0.0.1:7111', b: '127.0.0.1:7112', c: '127.0.0.1:7113' }": '{ a: addresses.a }',
         'process.argv[2]': "'a'",
@@ -64,12 +56,7 @@ const sendRefund = async (who: string) => observed.push(who);`,
   'packages/sqlite/tutorial.md': [
     schemaWith(['seat', 'who']),
     {
-      before: [
-        "import { buildDriver } from '../../sqlite/driver.js';",
-        TEST_PLACES.replace('peers =', 'endpoints ='),
-        ADDRESSES,
-        'buildDriver();',
-      ].join('\n'),
+      before: [TEST_PLACES.replace('peers =', 'endpoints ='), ADDRESSES].join('\n'),
       replace: {
         "{ a: '127.0.0.1:7111', b: '127.0.0.1:7112', c: '127.0.0.1:7113' }": '{ a: addresses.a }',
         '127.0.0.1:7300': '127.0.0.1:0',
@@ -90,9 +77,7 @@ const sendRefund = async (who: string) => observed.push(who);`,
         "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
         "import { sqliteDatabase } from '@synod/sqlite';",
         "import { sqliteTable, text } from 'drizzle-orm/sqlite-core';",
-        "import { buildDriver } from '../../sqlite/driver.js';",
         "import { places } from '../../docs/addresses.js';",
-        'buildDriver();',
         'const place = await places();',
         "mkdirSync(place.directory + '/meta');",
         "writeFileSync(place.directory + '/meta/_journal.json', JSON.stringify({ entries: [{ when: 1, tag: 'create_seats' }] }));",

@@ -160,7 +160,7 @@ test('a state can be cloned, printed and frozen', async () => {
   const initial = () => ({ config: { limits: { max: 1 } }, map: new Map([[1, { at: new Date(5) }]]) });
   const run = await actorWith(initial);
   expect(await run((state) => structuredClone(state))).toStrictEqual(initial());
-  expect(await run((state) => inspect(state.config))).toBe('{ limits: { max: 1 } }');
+  expect(await run((state) => inspect(state.config))).toBe('Proxy({ limits: { max: 1 } })');
   expect(await run(({ config }) => ++Object.freeze(config).limits.max)).toBe(2);
   expect(await run(({ config }) => config)).toStrictEqual({ limits: { max: 2 } });
 });

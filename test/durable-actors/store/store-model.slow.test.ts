@@ -94,7 +94,7 @@ const SMALL_REPLICATED_LIMITS = {
 
 const readHistory = (store: ActorStore, actor: string): readonly string[] => {
   const entries: string[] = [];
-  for (let next = 0; ; ) {
+  for (let next = 0; ;) {
     const page = runQuery(store.tables, ['history', actor, 'posts', next, null]);
     if (page.entries.length === 0) return entries;
     entries.push(...page.entries);

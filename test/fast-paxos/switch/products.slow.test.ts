@@ -4,15 +4,12 @@ import { type GroupStatus, MemoryStorage, type Part, type RunningNode } from '@s
 import { between } from '@synod/core/internal/simulation';
 import { calm, SeededRandom } from '@synod/core/simulation';
 import { whyNotReady } from '@synod/operator';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { simulatedThreads } from '../../../packages/core/src/simulation/simulated-threads.js';
-import { buildDriver } from '../../sqlite/driver.js';
 import { directory } from '../../support/machine.js';
 import { seeds } from '../../support/tier.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 import { actorsAt, locksAt, type Product, type Stage, sqliteAt, storeAt, valueAt } from './trial.js';
-
-beforeAll(buildDriver);
 
 const MEMBERS = ['a', 'b', 'c'];
 /** Long enough for the fast path to stay open at times, and short enough for collisions. */

@@ -184,7 +184,7 @@ test('viewers receive keep-alives between status samples', async () => {
   const port = await serve((_, response) => feed.addViewer(response));
   // A slow status makes the feed lengthen its sampling interval.
   const status = () => {
-    for (const end = performance.now() + 50; performance.now() < end; );
+    for (const end = performance.now() + 50; performance.now() < end;);
     return {};
   };
   const feed = new StatusFeed({ self: 'a', status, others: async () => [] });

@@ -10,7 +10,7 @@ export class WriteCounter {
 
   /** Calls `increment` until it has succeeded `count` times. It resolves with the new total, or with undefined if it failed. */
   async write(count, increment) {
-    for (let failures = 0, goal = this.#acknowledged + count; this.#acknowledged < goal; ) {
+    for (let failures = 0, goal = this.#acknowledged + count; this.#acknowledged < goal;) {
       this.#attempted++;
       const total = await increment();
       failures = total === undefined ? failures + 1 : 0;

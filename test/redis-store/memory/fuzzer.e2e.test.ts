@@ -65,7 +65,7 @@ test('three nodes stay up, agree, and keep near maxmemory under growing commands
   };
 
   const fill = async (shouldStop: () => boolean): Promise<void> => {
-    for (let fullRounds = 0; fullRounds < FULL_ROUNDS && !shouldStop(); ) {
+    for (let fullRounds = 0; fullRounds < FULL_ROUNDS && !shouldStop();) {
       if ((await unlessCrashed(Promise.all(running.flatMap((id) => clients.get(id)!.map(grow))))).includes(true)) {
         fullRounds++;
         expect(String(await unlessCrashed(send(clientAt(running[random(running.length)]!), requests.removal())))).not.toContain('OOM');

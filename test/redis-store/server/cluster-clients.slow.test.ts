@@ -65,7 +65,7 @@ test('CLIENT LIST shows the clients of all nodes, under distinct ids', async () 
     String(await workers[0]!.call('CLIENT', 'LIST', ...args))
       .match(/worker-\w/g)
       ?.sort();
-  await expect.poll(names, EVENTUALLY).toEqual(['worker-a', 'worker-b', 'worker-c']);
+  await expect.poll(() => names(), EVENTUALLY).toEqual(['worker-a', 'worker-b', 'worker-c']);
   await expect.poll(() => names('ID', String(ids[2])), EVENTUALLY).toEqual(['worker-c']);
 });
 

@@ -60,7 +60,7 @@ test('SSCAN and ZSCAN return all members, page by page', () => {
   const replica = filled();
   for (const [command, key, step] of [['SSCAN', 'set', 1] as const, ['ZSCAN', 'zset', 2] as const]) {
     const found: string[] = [];
-    for (let cursor = '0'; ; ) {
+    for (let cursor = '0'; ;) {
       const [next, page] = replica.ask(command, key, cursor, 'COUNT', 20) as [string, string[]];
       found.push(...page.filter((_, i) => i % step === 0));
       cursor = next;

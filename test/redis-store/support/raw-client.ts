@@ -43,7 +43,7 @@ export class RawClient {
 
   /** Consumes all input up to and including `expected`. */
   async pass(expected: string): Promise<void> {
-    for (let at = -1; at < 0; ) {
+    for (let at = -1; at < 0;) {
       at = this.#received.indexOf(expected);
       if (at >= 0) this.#received = this.#received.slice(at + expected.length);
       else

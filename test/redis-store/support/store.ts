@@ -61,7 +61,7 @@ export class Replica {
 /** Every key, by SCAN. */
 export const scanAll = (replica: Replica, count = 10, meanwhile: () => void = () => {}): string[] => {
   const found: string[] = [];
-  for (let cursor = '0'; ; ) {
+  for (let cursor = '0'; ;) {
     const [next, keys] = replica.ask('SCAN', cursor, 'COUNT', count) as [string, string[]];
     found.push(...keys);
     cursor = next;

@@ -4,7 +4,6 @@ import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { buildDriver } from '../../bench/src/sqlite/build-driver.js';
 import { ReleasedBuild } from '../released-build.js';
 import { LAST_RELEASE } from '../releases.js';
 import { ACCEPTED } from './accepted.js';
@@ -90,8 +89,6 @@ export const main = async (args: string[]): Promise<number> => {
     console.log(selected.join('\n'));
     return 0;
   }
-  if (selected.some((file) => file.includes('sqlite')))
-    for (const checkout of [ROOT, release]) buildDriver(join(checkout, 'test/package.json'));
 
   const differences = await findDifferences(release, selected);
   const skipped = programs.filter((file) => !isSelected(file));

@@ -26,7 +26,7 @@ try {
   );
   process.on('message', async (ms: number) => {
     const took: number[] = [];
-    for (const end = performance.now() + ms; performance.now() < end; ) {
+    for (const end = performance.now() + ms; performance.now() < end;) {
       const begun = performance.now();
       await node.of(served).submit('everybody');
       took.push(performance.now() - begun);

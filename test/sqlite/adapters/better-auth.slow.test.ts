@@ -2,12 +2,9 @@ import { kyselyDialect, type SqlClient, sqliteDatabase } from '@synod/sqlite';
 import { type BetterAuthOptions, betterAuth } from 'better-auth';
 import { getMigrations } from 'better-auth/db/migration';
 import * as kysely from 'kysely';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { clientsOf, LONG_TRANSACTION, startOnDisk } from '../cluster.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const optionsOf = (db: SqlClient) =>
   ({

@@ -5,12 +5,9 @@ import { eq, relations, sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/libsql';
 import { migrate } from 'drizzle-orm/libsql/migrator';
 import { alias, blob, integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { directory } from '../../support/machine.js';
 import { virtualClients } from '../cluster.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const shop = sqliteDatabase();
 

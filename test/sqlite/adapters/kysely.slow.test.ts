@@ -1,11 +1,8 @@
 import { kyselyDialect, type SqlClient, sqliteDatabase } from '@synod/sqlite';
 import * as kysely from 'kysely';
 import { Migrator } from 'kysely/migration';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { virtualClients } from '../cluster.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const shop = sqliteDatabase();
 

@@ -11,7 +11,6 @@ import { cachedDirectory } from '../../bench/src/cache.js';
 import { directory } from '../../support/machine.js';
 import { withRegistryAccess } from '../../support/registry-access.js';
 import { virtualClients } from '../cluster.js';
-import { buildDriver } from '../driver.js';
 
 const PACKAGES = { 'drizzle-oldest': 'drizzle-orm@0.30.10', 'drizzle-newest': 'drizzle-orm@1.0.0-rc.6', 'kysely-oldest': 'kysely@0.27.6' };
 
@@ -19,7 +18,6 @@ const shop = sqliteDatabase();
 let load: NodeJS.Require;
 
 beforeAll(() => {
-  buildDriver();
   const specifiers = Object.entries(PACKAGES).map(([alias, name]) => `${alias}@npm:${name}`);
   const installed = cachedDirectory(Object.values(PACKAGES).join('+'), (cwd) => {
     const flags = ['--no-audit', '--no-fund', '--ignore-scripts', '--legacy-peer-deps'];

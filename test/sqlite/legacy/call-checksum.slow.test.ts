@@ -1,11 +1,8 @@
 import type { ContentScan } from '@synod/core';
 import { digestText } from '@synod/core/internal';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { NamedWriteMachine } from '../../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { checksumsOfAllWrites, machineAfter, SCHEMAS, WRITES, type Write } from '../checksummed-writes.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const contentsOf = (machine: NamedWriteMachine): string => {
   const scan = machine.repair.scan() as ContentScan;

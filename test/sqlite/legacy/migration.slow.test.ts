@@ -1,15 +1,12 @@
 import { sqlite, sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import { replyCodec } from '../../../packages/sqlite/dist/encoded-reply.js';
 import type { Db } from '../../../packages/sqlite/dist/legacy/call-types.js';
 import { directory } from '../../support/machine.js';
 import { EPOCH_MS } from '../../support/virtual-cluster.js';
 import { startVirtual } from '../cluster.js';
-import { buildDriver } from '../driver.js';
 import { ReadableMachine } from '../suites.js';
-
-beforeAll(buildDriver);
 
 const functions = {
   write: { order: (db: Db, user: number) => db.prepare('INSERT INTO orders VALUES (?)').run(user).changes },

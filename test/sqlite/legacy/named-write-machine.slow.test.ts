@@ -1,14 +1,11 @@
 import { join } from 'node:path';
-import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import type { Connection } from '../../../packages/sqlite/dist/driver-types.js';
 import type { Db, NamedCall } from '../../../packages/sqlite/dist/legacy/call-types.js';
 import { NamedWriteMachine } from '../../../packages/sqlite/dist/legacy/named-write-machine.js';
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { directory } from '../../support/machine.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const SCHEMA = 'CREATE TABLE items (id INTEGER PRIMARY KEY, what); CREATE TABLE parts (item REFERENCES items ON DELETE CASCADE)';
 const PEN: NamedCall = ['each', ["INSERT INTO items (what) VALUES ('pen')"]];

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
 import { sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Database } from '../../../packages/sqlite/dist/database.js';
 import { DatabaseCopier } from '../../../packages/sqlite/dist/database-copier.js';
 import { SqlProcess } from '../../../packages/sqlite/dist/statements/sql-process.js';
@@ -10,10 +10,7 @@ import { directory } from '../../support/machine.js';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { smallFileStorage } from '../../support/small-file-storage.js';
 import { LONG_TRANSACTION } from '../cluster.js';
-import { buildDriver } from '../driver.js';
 import { spawnedProcesses } from './spawned-processes.js';
-
-beforeAll(buildDriver);
 
 const shop = sqliteDatabase();
 const SERIES = 'WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 5000)';

@@ -3,15 +3,12 @@ import { syncBuiltinESMExports } from 'node:module';
 import workerThreads from 'node:worker_threads';
 import { logger, MemoryNetwork, memoryStorage, memoryTransport, silentLogger, startNode } from '@synod/core';
 import { drizzleClient, type SqlClient, sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { directory } from '../../support/machine.js';
 import { ALONE, LONG_DEADLINE } from '../../support/single-node.js';
 import { smallFileStorage } from '../../support/small-file-storage.js';
 import { LONG_TRANSACTION } from '../cluster.js';
-import { buildDriver } from '../driver.js';
 import { spawnedProcesses } from './spawned-processes.js';
-
-beforeAll(buildDriver);
 
 const shop = sqliteDatabase();
 const SERIES = 'WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 3)';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { type ImportProgress, sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { DatabaseAdmin } from '../../../packages/sqlite/dist/admin/database-admin.js';
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import type { StatementClient } from '../../../packages/sqlite/dist/statements/statement-client.js';
@@ -9,9 +9,6 @@ import { type ImportClient, importTargetOf } from '../../../packages/sqlite/src/
 import { SWAP_SQL } from '../../../packages/sqlite/src/statements/staging-table.js';
 import { directory } from '../../support/machine.js';
 import { clientsOf, startOnDisk, startVirtual, virtualClients } from '../cluster.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const shop = sqliteDatabase();
 

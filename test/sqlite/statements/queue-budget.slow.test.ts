@@ -1,12 +1,9 @@
 import { MEMORY } from '@synod/core';
 import { sqliteDatabase } from '@synod/sqlite';
 import { ContainerModule } from 'inversify';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 import { virtualClients } from '../cluster.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const codesOf = (calls: readonly Promise<unknown>[]): Promise<string[]> =>
   Promise.all(calls.map((call) => call.then(() => 'done').catch(({ code }) => code)));

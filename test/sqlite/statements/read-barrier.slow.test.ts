@@ -1,11 +1,8 @@
 import { type SqlClient, sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { BARRIER } from '../../../packages/sqlite/dist/statements/entry.js';
 import { LocalReplica } from '../../../packages/sqlite/dist/statements/local-replica.js';
 import { runUntilRepaired, virtualClients } from '../cluster.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 test('a node that cannot reach the leader reads the newest rows from its own replica', async () => {
   const shop = sqliteDatabase();

@@ -2,14 +2,11 @@ import { MEMORY, memoryStorage } from '@synod/core';
 import { MemoryBudget, NativeMemory } from '@synod/core/internal';
 import { sqliteDatabase } from '@synod/sqlite';
 import { ContainerModule } from 'inversify';
-import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { SqlProcess } from '../../../packages/sqlite/dist/statements/sql-process.js';
 import { LONG_DEADLINE, startAlone } from '../../support/single-node.js';
 import { LONG_TRANSACTION } from '../cluster.js';
-import { buildDriver } from '../driver.js';
 import { spawnedProcesses } from './spawned-processes.js';
-
-beforeAll(buildDriver);
 
 const MIB = 2 ** 20;
 const shop = sqliteDatabase();

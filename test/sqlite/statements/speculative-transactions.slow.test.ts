@@ -1,6 +1,6 @@
 import { cpSync } from 'node:fs';
 import { sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { Database } from '../../../packages/sqlite/dist/database.js';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import type { Connection, Statement } from '../../../packages/sqlite/dist/driver-types.js';
@@ -9,9 +9,6 @@ import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-databa
 import { applyEntry } from '../../../packages/sqlite/dist/statements/apply-entry.js';
 import { directory } from '../../support/machine.js';
 import { startVirtual, virtualClients } from '../cluster.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const shop = sqliteDatabase();
 

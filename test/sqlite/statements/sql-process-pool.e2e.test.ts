@@ -3,13 +3,10 @@ import { promisify } from 'node:util';
 import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
 import { type ManualSqlTransaction, type SqlClient, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { directory } from '../../support/machine.js';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { LONG_TRANSACTION } from '../cluster.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const shop = sqliteDatabase();
 const FILL = 'CREATE TABLE t AS WITH n(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM n WHERE x < 5000) SELECT x FROM n';

@@ -1,13 +1,10 @@
 import { colocated, MemoryNetwork, memoryTransport, type Part, type RunningNode, startNode, topology } from '@synod/core';
 import { type SqlClient, sqlite, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { directory } from '../../support/machine.js';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const bank = sqliteDatabase();
 const ACCOUNTS = ['CREATE TABLE accounts (id INTEGER PRIMARY KEY, balance INTEGER)', 'INSERT INTO accounts VALUES (0, 0), (1, 0), (2, 0)'];

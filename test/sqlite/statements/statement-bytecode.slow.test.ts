@@ -1,10 +1,7 @@
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { RecursionLimit, withRecursionLimit } from '../../../packages/sqlite/dist/recursion-limit.js';
 import { StatementBytecode } from '../../../packages/sqlite/dist/statements/statement-bytecode.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const SERIES = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10)';
 const SCHEMA = `

@@ -1,10 +1,7 @@
 import { type SqlClient, sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { LONG_TRANSACTION, startOnDisk, startVirtual, virtualClients } from '../cluster.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const shop = sqliteDatabase();
 const ITEMS = 'CREATE TABLE items (id INTEGER PRIMARY KEY, name UNIQUE)';

@@ -1,11 +1,8 @@
 import { StoppedError, type UnknownOutcomeError } from '@synod/core';
 import { type SqlClient, sqliteDatabase } from '@synod/sqlite';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { LONG_DEADLINE } from '../../support/single-node.js';
 import { clientsOf, LONG_TRANSACTION, startOnDisk, virtualClients } from '../cluster.js';
-import { buildDriver } from '../driver.js';
-
-beforeAll(buildDriver);
 
 const bank = sqliteDatabase();
 const ACCOUNTS = ['CREATE TABLE accounts (id INTEGER PRIMARY KEY, balance INTEGER)', 'INSERT INTO accounts VALUES (0, 0), (1, 0), (2, 0)'];

@@ -48,7 +48,7 @@ interface Frame {
 const framesOf = (disk: MemoryDisk, number: number): Frame[] => {
   const bytes = disk.contents(segment(number));
   const frames: Frame[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const header = readHeader(bytes, viewOf(bytes), offset, saltOf('first', number));
     if (!header) return frames;
     frames.push({ offset, size: frameBytes(header), start: header.start, end: header.end });

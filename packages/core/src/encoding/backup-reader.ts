@@ -177,7 +177,7 @@ class ByteQueue {
   take(length: number): Uint8Array | undefined {
     if (length > this.length) return undefined;
     const taken: Uint8Array[] = [];
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       const first = this.#chunks[0] as Uint8Array;
       taken.push(first.subarray(0, left));
       if (first.length > left) this.#chunks[0] = first.subarray(left);

@@ -2,8 +2,6 @@
 export interface V8Setup {
   /** `heap_size_limit` from V8's statistics, in bytes. It includes the young generation, which holds only short-lived objects. */
   readonly limit: number;
-  /** V8's version, such as `13.6.233`. */
-  readonly version: string;
   /** Node's command-line flags, such as `--max-old-space-size=256`. If a flag is repeated, the last one wins. */
   readonly flags: readonly string[];
 }
@@ -12,18 +10,23 @@ const BYTES_PER_MB = 1024 * 1024;
 
 /** Number of spaces in the young generation at its largest. They have equal size, a power of two in MB. */
 const YOUNG_GENERATION_SPACES = 3;
+/** By default, such a space has this share of the old space's size, up to the max. */
+const SEMI_SPACE_SHARE = 1 / 32;
+const MAX_SEMI_SPACE_MB = 32;
 
 /**
  * Returns the max bytes of live objects in V8's heap (the old-space limit). V8 reports only the total limit, so the young generation is
- * subtracted. Its size depends on the version, flags and machine memory: up to 48 MB until Node 23, and 192 MB since Node 24.
+ * subtracted. Its size depends on the flags and the machine's memory.
  */
-export const oldSpaceLimit = ({ limit, version, flags }: V8Setup): number => {
+export const oldSpaceLimit = ({ limit, flags }: V8Setup): number => {
   const oldSpaceMb = megabytesIn(flags, 'max-old-space-size');
   if (oldSpaceMb > 0) return Math.min(limit, oldSpaceMb * BYTES_PER_MB);
   const semiSpaceMb = megabytesIn(flags, 'max-semi-space-size');
   if (semiSpaceMb > 0) return Math.max(limit / 2, limit - YOUNG_GENERATION_SPACES * 2 ** Math.ceil(Math.log2(semiSpaceMb)) * BYTES_PER_MB);
-  const [largest, share] = Number.parseInt(version, 10) >= 13 ? [64, 1 / 32] : [16, 1 / 128];
-  return Math.max(limit - YOUNG_GENERATION_SPACES * largest * BYTES_PER_MB, limit / (1 + YOUNG_GENERATION_SPACES * share));
+  return Math.max(
+    limit - YOUNG_GENERATION_SPACES * MAX_SEMI_SPACE_MB * BYTES_PER_MB,
+    limit / (1 + YOUNG_GENERATION_SPACES * SEMI_SPACE_SHARE),
+  );
 };
 
 /** Returns the value of a size flag in MB, or 0 if it is not set. V8 accepts `_` for `-` in flag names. */

@@ -43,10 +43,10 @@ class V8HeapMeter implements HeapMeter {
   #collector: Collector | undefined;
 
   constructor(private readonly process: NodeProcess) {
-    const { versions, execArgv = [], env } = process;
+    const { execArgv = [], env } = process;
     this.#v8 = process.getBuiltinModule('node:v8');
     const flags = [...(env?.NODE_OPTIONS ?? '').split(/\s+/), ...execArgv];
-    this.heapLimitBytes = oldSpaceLimit({ limit: this.#v8.getHeapStatistics().heap_size_limit, version: versions.v8 ?? '', flags });
+    this.heapLimitBytes = oldSpaceLimit({ limit: this.#v8.getHeapStatistics().heap_size_limit, flags });
     const machineBytes = process.getBuiltinModule('node:os').totalmem();
     // If the system sets no limit, `constrainedMemory` returns 0 or more than any machine has.
     this.systemBytes = Math.min(process.constrainedMemory?.() || Number.POSITIVE_INFINITY, machineBytes);

@@ -32,7 +32,7 @@ export class IncrementalCollector {
   /** Resolves at the end of the running collection, or else of a new one. Rejects if the runtime cannot start one. */
   async collect(): Promise<void> {
     // Node queues its entries once per iteration of the event loop. Only the profiler shows a marking that has started since then.
-    for (let isStale = true; isStale; ) {
+    for (let isStale = true; isStale;) {
       const profiler = new (this.process.getBuiltinModule('node:v8').GCProfiler)();
       profiler.start();
       await this.process.getBuiltinModule('node:timers/promises').setImmediate();

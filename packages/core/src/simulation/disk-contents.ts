@@ -64,7 +64,7 @@ export class DiskContents {
 
   read(position: number, length: number): Uint8Array {
     const bytes = new Uint8Array(Math.max(0, Math.min(length, this.size - position)));
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const at = position + done;
       const start = at % SECTOR_BYTES;
       const part = this.#sector(Math.floor(at / SECTOR_BYTES)).subarray(start, Math.min(SECTOR_BYTES, start + bytes.length - done));
@@ -97,7 +97,7 @@ export class DiskContents {
   /** Writes the sectors for which `keep` returns true: all of them, unless a power cut tears the write. */
   write(position: number, bytes: Uint8Array, keep: () => boolean = () => true): void {
     let reached = this.size;
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const at = position + done;
       const number = Math.floor(at / SECTOR_BYTES);
       const start = at % SECTOR_BYTES;

@@ -33,7 +33,7 @@ export const shrink = async (
     best = { history: candidate, run: outcome, tried };
     return true;
   };
-  for (let before: Shrunk | undefined; before !== best && shouldContinue(); ) {
+  for (let before: Shrunk | undefined; before !== best && shouldContinue();) {
     before = best;
     await shorten(best, attempt);
     await removeFaults(() => best.history.plan ?? [], attempt);
@@ -69,5 +69,5 @@ const shorten = async ({ history, run }: Shrunk, attempt: Attempt): Promise<void
 /** Removes halves of the fault plan, then quarters, down to single faults, keeping each removal with which the history still fails. */
 const removeFaults = async (plan: () => NonNullable<History['plan']>, attempt: Attempt): Promise<void> => {
   for (let size = Math.ceil(plan().length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2))
-    for (let at = 0; at < plan().length; ) if (!(await attempt({ plan: [...plan().slice(0, at), ...plan().slice(at + size)] }))) at += size;
+    for (let at = 0; at < plan().length;) if (!(await attempt({ plan: [...plan().slice(0, at), ...plan().slice(at + size)] }))) at += size;
 };

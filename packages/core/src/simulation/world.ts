@@ -219,7 +219,7 @@ export class World {
   async runForAsync(ms: number): Promise<void> {
     const { mostEvents = Number.POSITIVE_INFINITY } = this.options;
     const end = this.now() + ms;
-    for (let ran = 1; ran > 0; ) {
+    for (let ran = 1; ran > 0;) {
       await new Promise<void>((resolve) => nextMacrotask(resolve));
       this.#runActors(() => (ran = this.scheduler.runUntil(end, 1)));
       this.#check();

@@ -103,7 +103,7 @@ export class DriverStorage implements Storage {
 
   append(records: readonly LogRecord[]): Promise<unknown> {
     return this.#write(async () => {
-      for (let start = 0; start < records.length; ) {
+      for (let start = 0; start < records.length;) {
         this.#ended.signal.throwIfAborted();
         const batch = this.#nextBatch(records, start);
         start += batch.length;

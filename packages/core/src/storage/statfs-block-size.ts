@@ -2,7 +2,7 @@
 const FUSE_FS_TYPE = 0x65735546;
 
 /**
- * Returns the size in bytes of the blocks that `statfs` counts. Node 26 and later report it as `frsize`. Earlier versions only have
+ * Returns the size in bytes of the blocks that `statfs` counts. Node.js reports it as `frsize`. Other runtimes may only have
  * `bsize`, which is the same except on FUSE, where it is the preferred write size: 1 MiB with Docker Desktop, whose blocks are 4 KiB. So
  * FUSE blocks are capped at 4 KiB. Smaller blocks are rare, and larger ones only make the disk appear smaller than it is.
  */

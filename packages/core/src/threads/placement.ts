@@ -141,7 +141,7 @@ export const planPlacement = (
   if (exported === undefined) return { movable: movableGroups(groups, exportedNames) };
   // If one group of a module export must stay in the main thread, workers do not load that export, so its other groups must stay too.
   // Repeat until the set of movable groups is stable.
-  for (let candidates = groups; ; ) {
+  for (let candidates = groups; ;) {
     const selection = selectExports(exported, scope, candidates);
     const movable = movableGroups(groups, selection.groups);
     if (movable.length === selection.groups.size) return { movable, selection };

@@ -29,7 +29,7 @@ export const runSync = <Result>(steps: Steps<Result>): Result => {
  */
 export const runEagerly = <Result>(steps: Steps<Result>, resume = () => steps.next(undefined)): Result | Promise<Result> => {
   try {
-    for (let next = resume(); ; ) {
+    for (let next = resume(); ;) {
       if (next.done) return next.value;
       const result = attempt(next.value);
       if (result instanceof Promise)

@@ -9,7 +9,7 @@ export const builtin = <Name extends keyof Builtins>(name: Name): Builtins[Name]
   if (module !== undefined) return module;
   throw new ConfigurationError(
     'BAD_STATE_MACHINE',
-    'the state machine needs a directory, and this runtime has no process.getBuiltinModule to create one; use Node.js 20.16 or later',
+    'the state machine needs a directory, and this runtime has no process.getBuiltinModule to create one; use Node.js',
   );
 };
 

@@ -123,7 +123,7 @@ export class CommandGraph {
   }
 
   #visitAll(roots: readonly number[], execute: Execute): void {
-    for (let next = roots; next.length > 0; ) {
+    for (let next = roots; next.length > 0;) {
       for (const root of next) this.#visit(root, execute);
       next = this.#unblocked;
       this.#unblocked = [];

@@ -98,11 +98,6 @@ export type LearnerMessage = Accepted | Chosen | SeekDecision | VoteQueryTimer;
  * the proposer.
  */
 export type ProposerMessage =
-  | Propose
-  | Learn
-  | WatchDecision
-  | ProposerRedirect
-  | CallExpiryAndRetryTimer
-  | Extract<ClientMessage, { kind: 'decided' }>;
+  Propose | Learn | WatchDecision | ProposerRedirect | CallExpiryAndRetryTimer | Extract<ClientMessage, { kind: 'decided' }>;
 
 export type FastSynodMessage = AcceptorMessage | CoordinatorMessage | LearnerMessage | ProposerMessage | ClientMessage;

@@ -75,7 +75,7 @@ const withFailover = async <Written>(
   write: (source: BackupSource) => Promise<Written>,
 ): Promise<Written> => {
   const failedNodes: string[] = [];
-  for (let lastError: CliError | undefined; ; ) {
+  for (let lastError: CliError | undefined; ;) {
     const source = await pickBackupSource(addresses, failedNodes).catch((error) => {
       throw lastError ?? error;
     });

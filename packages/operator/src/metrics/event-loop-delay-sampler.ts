@@ -1,4 +1,4 @@
-import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
+import { type ELDHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** The same as the Prometheus client's. Every sample includes the resolution, so alert thresholds depend on it. */
@@ -13,7 +13,7 @@ export type EventLoopDelay = Readonly<Record<'min' | 'max' | 'mean' | 'stddev' |
 
 /** Samples the event loop delay only while it is being read, because sampling wakes the process 100 times per second. */
 export class EventLoopDelaySampler {
-  #histogram: IntervalHistogram | undefined;
+  #histogram: ELDHistogram | undefined;
   #stopTimer: NodeJS.Timeout | undefined;
   #reading: Promise<EventLoopDelay> | undefined;
 

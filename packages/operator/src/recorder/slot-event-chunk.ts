@@ -73,7 +73,7 @@ export class SlotEventChunk implements TraceChunk {
   }
 
   *read(end: number): Generator<Line> {
-    for (let at = 0; at < end; ) {
+    for (let at = 0; at < end;) {
       const length = this.#numbers[at + NUMBERS_PER_HEADER - 1] as number;
       yield { number: this.#numbers[at] as number, json: this.#jsonAt(at) };
       at += NUMBERS_PER_HEADER + length * NUMBERS_PER_ENTRY;

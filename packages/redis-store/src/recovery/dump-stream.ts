@@ -15,7 +15,7 @@ export function* dumpStream(key: string, databaseQuery: DatabaseQuery): Iterable
   // A stream can exist without ever having had an entry, so create it through a temporary group.
   yield ['XGROUP', 'CREATE', key, '', '0', 'MKSTREAM'];
   yield ['XGROUP', 'DESTROY', key, ''];
-  for (let from = '-'; ; ) {
+  for (let from = '-'; ;) {
     const [entry] = databaseQuery('XRANGE', key, from, '+', 'COUNT', '1') as readonly (readonly [id: string, fields: Words])[];
     if (entry === undefined) break;
     const [id, fields] = entry;

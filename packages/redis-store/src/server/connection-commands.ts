@@ -43,7 +43,7 @@ const hello = ([version, ...words]: readonly string[], session: Session, serverS
   if (protocol === undefined) return new Failure('ERR Protocol version is not an integer or out of range');
   if (protocol !== 2 && protocol !== 3) return new Failure('NOPROTO unsupported protocol version');
   let { user, name } = session;
-  for (let i = 0; i < words.length; ) {
+  for (let i = 0; i < words.length;) {
     const option = words[i]!.toUpperCase();
     const valueCount = option === 'AUTH' ? 2 : option === 'SETNAME' ? 1 : Number.POSITIVE_INFINITY;
     if (i + valueCount >= words.length) return new Failure(`ERR Syntax error in HELLO option '${words[i]!.slice(0, 128)}'`);

@@ -203,7 +203,7 @@ export class ServerState {
     const command = this.logFormat.commandVersionOf(STORE_COMMANDS.get('SCAN')!)!;
     const found: Reply[] = [];
     let bytes = 0;
-    for (let cursor = '0'; ; ) {
+    for (let cursor = '0'; ;) {
       const [page] = await this.backend.client.query([{ command, args: [cursor, 'MATCH', pattern, 'COUNT', '10000'], database }]);
       if (page instanceof Failure) return page;
       const [next, keys] = page as [string, string[]];

@@ -73,7 +73,7 @@ export class PagedString implements Collection, StringView {
   write(offset: number, text: string): void {
     const from = Math.min(offset, this.bytes);
     const patch = '\0'.repeat(offset - from) + text;
-    for (let done = 0; done < patch.length; ) {
+    for (let done = 0; done < patch.length;) {
       const [index, within] = [Math.floor((from + done) / PAGE_BYTES), (from + done) % PAGE_BYTES];
       const part = patch.slice(done, done + PAGE_BYTES - within);
       const page = this.#pages.at(index) ?? '';

@@ -36,7 +36,7 @@ export class ChunkWriter {
 
   /** Writes the chars of a string without a length prefix. The reader must know the length. */
   text(text: string): void {
-    for (let from = 0; from < text.length; ) {
+    for (let from = 0; from < text.length;) {
       if (this.#at === CHUNK_BYTES) this.#finishChunk();
       const to = Math.min(text.length, from + CHUNK_BYTES - this.#at);
       this.#at += this.#chunk.write(from === 0 && to === text.length ? text : text.slice(from, to), this.#at, 'latin1');
@@ -46,7 +46,7 @@ export class ChunkWriter {
 
   /** Appends the range from `from` to `to` of `bytes` to the store snapshot that is being written, without a length prefix. */
   copy(bytes: Buffer, from: number, to: number): void {
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       if (this.#at === CHUNK_BYTES) this.#finishChunk();
       const end = Math.min(to, at + CHUNK_BYTES - this.#at);
       this.#at += bytes.copy(this.#chunk, this.#at, at, end);

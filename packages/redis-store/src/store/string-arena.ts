@@ -148,7 +148,7 @@ export class StringArena {
     const entries: Entry[] = [];
     let keyBytes = 0;
     let last = -1;
-    for (let start = from; start < 2 ** 32; ) {
+    for (let start = from; start < 2 ** 32;) {
       const { places, end } = this.#index.range(start);
       for (const { hash, location } of places) {
         if ((entries.length >= count || keyBytes >= bytes) && hash !== last) return { entries, next: hash };

@@ -46,7 +46,7 @@ const fieldsOf = (reply: readonly Value[]): Readonly<Record<string, Value>> =>
 
 const readRange = async <Item extends Entry | Pending>(from: Endpoint, command: (start: string, count: string) => Command) => {
   const items: Item[] = [];
-  for (let start: string | undefined = '-'; start !== undefined; ) {
+  for (let start: string | undefined = '-'; start !== undefined;) {
     const first: string = start;
     const page = await from.page<Item[]>((count) => command(first, String(count)));
     items.push(...page);

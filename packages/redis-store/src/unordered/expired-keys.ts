@@ -23,7 +23,7 @@ export const removeExpired = (node: RunningNode, machine: TimestampedMachine, cl
   const staggerMs = NODE_STAGGER_MS * members.sort().indexOf(node.id);
   const command = STORE_COMMANDS.get('TOUCH')!;
   const sweep = async (): Promise<void> => {
-    for (let found = MAX_KEYS_PER_COMMAND; found === MAX_KEYS_PER_COMMAND; ) {
+    for (let found = MAX_KEYS_PER_COMMAND; found === MAX_KEYS_PER_COMMAND;) {
       const due = machine.due(staggerMs, MAX_KEYS_PER_COMMAND);
       found = due.reduce((sum, { keys }) => sum + keys.length, 0);
       if (found > 0) await client.submit(due.map(({ database, keys }) => ({ command, args: keys, database })));

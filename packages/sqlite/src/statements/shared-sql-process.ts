@@ -59,7 +59,7 @@ export class SharedSqlProcess implements SqlProcesses {
   }
 
   async read(requests: readonly StatementRequest[], timeoutMs: number): Promise<RawResult[] | undefined> {
-    for (let leftMs = timeoutMs; ; ) {
+    for (let leftMs = timeoutMs; ;) {
       const child = await this.#take('read', Math.max(timeoutMs, MIN_WAIT_MS));
       if (child === undefined) return undefined;
       this.#state = 'reading';

@@ -220,7 +220,7 @@ const rereadChunks = (
     for (let i = 1; i < offsets.length; i++) {
       const [start, end] = [offsets[i - 1] as number, offsets[i] as number];
       const window = readNow(start, end - start);
-      for (let at = 0; at < end - start; ) {
+      for (let at = 0; at < end - start;) {
         const header = window.subarray(at, at + BLOCK_HEADER_BYTES);
         if (header.length < BLOCK_HEADER_BYTES) throw corruptionError(start + at);
         const chunk = window.subarray(at + BLOCK_HEADER_BYTES, at + BLOCK_HEADER_BYTES + viewOf(header).getUint32(0, true));

@@ -55,7 +55,7 @@ export class RecoveredRecords implements Iterable<Uint8Array> {
     // Decode the records inline, because passing millions of them through a nested generator takes longer than reading them.
     for (const part of this.#parts)
       for (const { bytes, view, used } of (typeof part === 'function' ? part() : part).chunks)
-        for (let at = 0; at < used; ) {
+        for (let at = 0; at < used;) {
           const start = at + LENGTH_BYTES;
           at = start + view.getUint32(at);
           yield bytes.subarray(start, at);

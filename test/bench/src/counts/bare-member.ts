@@ -53,7 +53,7 @@ const follow = (socket: Socket, log: RingLog, recordBytes: number): void => {
   let missing = recordBytes;
   socket.on('error', () => {});
   socket.on('data', (chunk: Buffer) => {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const part = chunk.subarray(at, at + missing);
       parts.push(part);
       at += part.length;

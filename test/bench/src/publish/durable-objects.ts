@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { cachedPackages } from '../cache.js';
 import { closedLoop, KEYS, type Load, type Measured } from '../closed-loop.js';
 
-/** The last version that supports Node.js 20. It is not a dependency, because its `workerd` is large and only this benchmark needs it. */
+/** It is not a dependency, because its `workerd` is large and only this benchmark needs it. */
 const MINIFLARE = 'miniflare@4.20260426.0';
 const COMPATIBILITY_DATE = '2026-04-01';
 

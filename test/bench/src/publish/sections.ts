@@ -5,7 +5,6 @@ import { versionOf } from '../connections/server-process.js';
 import { measureOverload } from '../overload/measure.js';
 import { measurePauses } from '../pauses/measure.js';
 import { measureRestate } from '../restate/measure.js';
-import { buildDriver } from '../sqlite/build-driver.js';
 import { DEFAULT_WATCHES, timeWatches, WRITES_PER_SECOND } from '../watches.js';
 import { WorkerProcess } from '../worker-process.js';
 import { compareWithEtcd } from './compare-with-etcd.js';
@@ -125,7 +124,6 @@ const compareTransports = async (run: Run, clusters: readonly LibraryCluster[], 
 export const SECTIONS: Readonly<Record<SectionName, (run: Run) => Promise<void>>> = {
   async products(run) {
     await run.attempt(PLAIN_SQLITE, async () => {
-      buildDriver();
       const plain = await WorkerProcess.start({ role: 'sqlite alone', directory: run.newDirectory(), bytes: run.bytes });
       const measured = await measure(plain, loadOf(run, 1, run.seconds * SINGLE_ROUND_FACTOR)).finally(() => plain.stop());
       run.record({ system: PLAIN_SQLITE, callers: 1, ...figuresOf(measured) });

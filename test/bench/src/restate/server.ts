@@ -31,12 +31,6 @@ interface ObjectContext {
 }
 
 const serviceHandler = (packages: string): Handler => {
-  // The SDK needs this function of Node.js 22.
-  (Promise as { withResolvers?: () => object }).withResolvers ??= () => {
-    const resolvers = {};
-    const promise = new Promise((resolve, reject) => Object.assign(resolvers, { resolve, reject }));
-    return { ...resolvers, promise };
-  };
   const restate = createRequire(join(packages, 'package.json'))('@restatedev/restate-sdk') as RestateSdk;
   const set = async (context: ObjectContext, value: string): Promise<void> => {
     const writes = (await context.get('state'))?.writes ?? 0;

@@ -14,8 +14,7 @@ export interface LargeNodeOptions {
 }
 
 export type LargeStep =
-  | { readonly step: 'start' | 'count' | 'usage' }
-  | { readonly step: 'import' | 'backup' | 'restore'; readonly file: string };
+  { readonly step: 'start' | 'count' | 'usage' } | { readonly step: 'import' | 'backup' | 'restore'; readonly file: string };
 
 /** The reply to a step. `peakBytes` and `writtenBytes` cover the whole life of the process. */
 export interface LargeReply {

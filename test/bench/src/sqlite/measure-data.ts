@@ -1,6 +1,5 @@
 import type { Measured } from '../closed-loop.js';
 import type { BenchOptions } from '../options.js';
-import { buildDriver } from './build-driver.js';
 import { NODES, type NodeName, SqliteNodes } from './nodes.js';
 
 const CALLERS = 64;
@@ -14,7 +13,6 @@ const rateOf = (...measured: readonly Measured[]): string => {
 
 /** Measures the cost of a database of the given size: startup time, memory, pauses, and the transfer to a node that has lost its disk. */
 export const measureSqliteData = async (megabytes: number, { seconds, warmup, bytes, directory }: Options): Promise<string> => {
-  buildDriver();
   const nodes = await SqliteNodes.start(directory, bytes);
   const leader = await nodes.leader();
   const [follower, lost] = NODES.filter((node) => node !== leader) as [NodeName, NodeName];

@@ -4,7 +4,6 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve-ports.js';
 import { connect } from '../../../../packages/sqlite/dist/load-driver.js';
-import { buildDriver } from './build-driver.js';
 import type { LargeNodeOptions, LargeReply, LargeStep } from './large-node.js';
 import { NODES } from './nodes.js';
 
@@ -63,7 +62,6 @@ class LargeNode {
 
 /** Imports a file into three nodes, backs it up, restores it as a new cluster, and lets the two empty nodes of that catch up. */
 export const measureLargeSqlite = async (megabytes: number, place: string): Promise<void> => {
-  buildDriver();
   mkdirSync(resolve(place), { recursive: true });
   const root = mkdtempSync(join(resolve(place), 'bench-'));
   const started: LargeNode[] = [];

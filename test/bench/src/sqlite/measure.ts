@@ -2,7 +2,6 @@ import type { Load, Measured } from '../closed-loop.js';
 import { NotInstalledError } from '../connections/server-process.js';
 import type { BenchOptions } from '../options.js';
 import { WorkerProcess } from '../worker-process.js';
-import { buildDriver } from './build-driver.js';
 import { dqliteRate } from './dqlite.js';
 import { SqliteNodes } from './nodes.js';
 import { countStatements, STATEMENT_BUDGET } from './statement-count.js';
@@ -42,7 +41,6 @@ const checkStatementBudget = async (): Promise<string> => {
  * that syncs each write, and dqlite. Each `times` column divides the rate of `sqliteDatabase()` by the rate to its left.
  */
 export const measureSqlite = async ({ clients, seconds, warmup, pairs, bytes, reads, directory }: Options): Promise<string> => {
-  buildDriver();
   const counts = await checkStatementBudget();
   const statements = await SqliteNodes.start(directory, bytes);
   const alone = await WorkerProcess.start({ role: 'sqlite alone', directory: statements.directory, bytes });

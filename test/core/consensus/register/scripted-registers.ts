@@ -184,7 +184,7 @@ export class ScriptedRegisters {
   /** Delivers messages between a proposer and these acceptors until none is in flight. */
   deliverAll(proposer: string, ...acceptors: string[]): this {
     const some = acceptors.length > 0 ? acceptors.join(',') : '*';
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const before = this.wire.lines(`${proposer}→${some}`).length + this.wire.lines(`${some as '*'}→${proposer}`).length;
       this.deliver(`${proposer}→${some}`).deliver(`${some as '*'}→${proposer}`);
       more = before > 0;

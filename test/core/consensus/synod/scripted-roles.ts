@@ -138,7 +138,7 @@ export class ScriptedRoles {
   /** Advances time, and delivers every message immediately. */
   runFor(ms: number): this {
     this.deliverAll();
-    for (const end = this.now + ms; ; ) {
+    for (const end = this.now + ms; ;) {
       const next = this.#nextTimer();
       if (next === undefined || next.at > end) {
         this.now = end;

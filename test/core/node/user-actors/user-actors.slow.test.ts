@@ -27,9 +27,7 @@ import { oldCopies } from '../../../../packages/core/src/simulation/faults/disk.
 import { startSingleNode, VirtualCluster } from '../../../support/virtual-cluster.js';
 
 type Request =
-  | { kind: 'add'; value: unknown }
-  | { kind: 'list' | 'compact' | 'throw' | 'complete' | 'ignore' }
-  | { kind: 'emit'; effect: unknown };
+  { kind: 'add'; value: unknown } | { kind: 'list' | 'compact' | 'throw' | 'complete' | 'ignore' } | { kind: 'emit'; effect: unknown };
 type Reply = { kind: 'values'; values: unknown[] };
 
 const codec = msgpack<unknown>();

@@ -237,7 +237,7 @@ test('an export has every kind of record, and is the same from the cluster and f
   await order('o-3').pay([2], 5);
   await order('deleted').fix();
   await actors.Order.delete('deleted');
-  await expect.poll(json, POLL).toMatchObject({ classes: [{ deadLetters: 1 }, {}], retrying: { total: 1 } });
+  await expect.poll(() => json(), POLL).toMatchObject({ classes: [{ deadLetters: 1 }, {}], retrying: { total: 1 } });
   const [plain, encrypted] = [join(await directory(), 'plain'), join(await directory(), 'encrypted')];
   const key = randomBytes(32);
   await writeFile(plain, node.backup());

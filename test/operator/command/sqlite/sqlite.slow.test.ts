@@ -8,16 +8,13 @@ import { encrypted, encryptedStream } from '@synod/encryption';
 import { operator } from '@synod/operator';
 import { sqliteDatabase } from '@synod/sqlite';
 import type { ContainerModule } from 'inversify';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { run } from '../../../../packages/operator/src/command/run-cli.js';
 import { connect } from '../../../../packages/sqlite/dist/load-driver.js';
-import { buildDriver } from '../../../sqlite/driver.js';
 import { directory } from '../../../support/machine.js';
 import { RealTimeNodes } from '../../../support/real-time-nodes.js';
 import { LONG_DEADLINE } from '../../../support/single-node.js';
 import { smallFileStorage } from '../../../support/small-file-storage.js';
-
-beforeAll(buildDriver);
 
 const TOKEN = 'token-of-the-test';
 const KEY = randomBytes(32);

@@ -13,7 +13,7 @@ export const shrinkSchedule = async (schedule: Schedule, fails: (less: Schedule)
     best = less;
     return true;
   };
-  for (let before: Schedule | undefined; before !== best; ) {
+  for (let before: Schedule | undefined; before !== best;) {
     before = best;
     for (let size = best.steps.length >> 1; size >= 1; size >>= 1)
       for (let at = best.steps.length - size; at >= 0; at -= size)

@@ -13,7 +13,7 @@ export const load: LoadHook = (url, context, nextLoad) => {
   const file = sourceByUrl.get(url);
   if (file === undefined) return nextLoad(url, context);
   const inFile = mutants.filter((mutant) => mutant.file === file);
-  const { code, errors } = transformSync(file, instrument(readFileSync(file, 'utf8'), inFile), { target: 'node20' });
+  const { code, errors } = transformSync(file, instrument(readFileSync(file, 'utf8'), inFile), { target: 'node26' });
   if (errors.length > 0) throw new AggregateError(errors, `cannot compile the mutants of ${file}`);
   return { format: 'module', source: code, shortCircuit: true };
 };

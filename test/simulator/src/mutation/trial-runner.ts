@@ -18,7 +18,7 @@ export class TrialRunner {
 
   constructor(
     private readonly mutants: readonly Mutant[],
-    private readonly options: { readonly timeoutMs?: number; readonly execPath?: string } = {},
+    private readonly options: { readonly timeoutMs?: number } = {},
   ) {}
 
   async run(trial: Trial): Promise<Outcome> {
@@ -49,7 +49,7 @@ export class TrialRunner {
   }
 
   async #start(): Promise<ChildProcess> {
-    const child = fork(WORKER, { execPath: this.options.execPath, execArgv: NODE_OPTIONS, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
+    const child = fork(WORKER, { execArgv: NODE_OPTIONS, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
     this.#stderr = '';
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.#stderr = (this.#stderr + text).slice(-MAX_STDERR_CHARACTERS);

@@ -46,13 +46,7 @@ export interface RivalGone {
 }
 
 export type AnnouncerMessage =
-  | RivalFound
-  | RivalRecorded
-  | RivalGone
-  | ClusterIdAnnouncement
-  | ClusterIdUpdate
-  | ClusterIdWaitTimer
-  | CheckpointDurable;
+  RivalFound | RivalRecorded | RivalGone | ClusterIdAnnouncement | ClusterIdUpdate | ClusterIdWaitTimer | CheckpointDurable;
 
 export const announcerWire: Readonly<Record<'clusterIdAnnouncement', MessageCodec>> = {
   clusterIdAnnouncement: { ...message<ClusterIdAnnouncement>('clusterIdAnnouncement', {}), isAcceptedFromAnyCluster: true },

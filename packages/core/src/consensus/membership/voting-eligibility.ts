@@ -8,12 +8,7 @@ import { configurationOf, membersWithRole } from './configuration-helpers.js';
  * acceptor that belongs only to the previous configuration.
  */
 export type EraEligibility =
-  | 'may vote'
-  | 'may promise'
-  | 'not admitted'
-  | 'not a member'
-  | 'past'
-  | 'a ballot of an era that is not known here';
+  'may vote' | 'may promise' | 'not admitted' | 'not a member' | 'past' | 'a ballot of an era that is not known here';
 
 /** The configurations that a role knows. */
 export interface KnownEras {

@@ -161,13 +161,7 @@ export interface CallsExpired {
 }
 
 export type AcceptorMessage =
-  | Prepare
-  | Accept
-  | LastVoteRequest
-  | PromisedBallotRequest
-  | MembershipUpdate
-  | CheckpointDurable
-  | AdmissionMessage;
+  Prepare | Accept | LastVoteRequest | PromisedBallotRequest | MembershipUpdate | CheckpointDurable | AdmissionMessage;
 export type ProposerMessage =
   | Promise1b
   | Accepted
@@ -183,15 +177,7 @@ export type ProposerMessage =
   | GroupMigrationRequest
   | CheckpointDurable;
 export type LearnerMessage =
-  | Accepted
-  | Chosen
-  | ProposerRedirect
-  | Propose
-  | Learn
-  | WatchDecision
-  | MembershipUpdate
-  | VoteQueryTimer
-  | CallExpiryAndRetryTimer;
+  Accepted | Chosen | ProposerRedirect | Propose | Learn | WatchDecision | MembershipUpdate | VoteQueryTimer | CallExpiryAndRetryTimer;
 /** Messages that a client receives from the roles of its node. */
 export type ClientMessage = Decided | CallsExpired;
 

@@ -46,7 +46,7 @@ export class DigestSeries<Digest> {
   /** Returns the first position from `from` on at which both series have a digest, and the two differ, or else Infinity. */
   firstDifference(other: DigestSeries<Digest>, from: number): number {
     const [ours, theirs] = [this.#positions, other.#positions];
-    for (let i = this.#countBelow(from), j = other.#countBelow(from); i < ours.length && j < theirs.length; ) {
+    for (let i = this.#countBelow(from), j = other.#countBelow(from); i < ours.length && j < theirs.length;) {
       const gap = (ours[i] as number) - (theirs[j] as number);
       if (gap === 0 && this.#digests[i] !== other.#digests[j]) return ours[i] as number;
       if (gap <= 0) i++;

@@ -22,7 +22,7 @@ export const doubleByteOrderMarks = (bytes: Uint8Array): Uint8Array => {
   const parts: Uint8Array[] = [];
   let copiedUpTo = 0;
   // A flat scan visits every value at any depth, because the header of an array or map holds only an element count.
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const typeByte = bytes[at] as number;
     const prefixBytes = PREFIX_BYTES_BY_TYPE[typeByte] ?? 0;
     const from = at + 1 + (typeByte >= 0xc0 && typeByte < 0xe0 ? (FIXED_BYTES_BY_TYPE[typeByte - 0xc0] as number) : 0);

@@ -91,7 +91,7 @@ export const contentsOf = (raw: object, shape: Shape): Contents => {
 export const numberObjects = (root: unknown): void => {
   const shared = new Set<object>();
   let id = 0;
-  for (const pending = isObject(root) ? [root] : []; pending.length > 0; ) {
+  for (const pending = isObject(root) ? [root] : []; pending.length > 0;) {
     const raw = pending.pop() as object;
     if (shared.has(raw)) continue;
     if (OwnedObject.mayBeShared(raw)) shared.add(raw);

@@ -21,7 +21,7 @@ export const GUARD = VALUE_MEMBERS.recordPrototype;
 export const guard = (root: unknown, objects: object[]): void => {
   guarded = objects;
   let collections: Set<object> | undefined;
-  for (const pending = [root]; pending.length > 0; ) {
+  for (const pending = [root]; pending.length > 0;) {
     const value = pending.pop();
     if (!isObject(value) || OwnedObject.has(rawOf(value) as object)) continue;
     if (Object.getPrototypeOf(value) === Object.prototype) {

@@ -88,13 +88,7 @@ export type ConditionName =
 export type BackgroundName = 'none' | 'member resets' | 'client resets' | 'random resets' | 'frame loss' | 'slow disks';
 
 export type EventName =
-  | 'crash leader'
-  | 'stop leader'
-  | 'isolate leader'
-  | 'restart leader'
-  | 'crash follower'
-  | 'restart follower'
-  | 'transfer';
+  'crash leader' | 'stop leader' | 'isolate leader' | 'restart leader' | 'crash follower' | 'restart follower' | 'transfer';
 
 /** A condition under which the bounds are not guaranteed. A `distant quorum` is further from the leader than the timeouts allow. */
 export type Exclusion = 'frame loss' | 'slow disks' | 'unstable leader' | 'one-way cut to a host' | 'distant quorum';

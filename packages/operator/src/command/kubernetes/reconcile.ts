@@ -71,7 +71,7 @@ export const reconcile = async (invocation: Invocation, set: StatefulSet): Promi
     return missing.size === 0 ? undefined : `${formatList([...missing])} must join`;
   };
 
-  for (let printed: string | undefined; ; ) {
+  for (let printed: string | undefined; ;) {
     const reason = await step().catch((error: unknown) => {
       if (error instanceof CliError && error.code !== 'INTERRUPTED') return error.message;
       throw error;

@@ -103,7 +103,7 @@ export class SubscriberCountAnnouncer {
     this.#isSending = true;
     // Continue in a microtask, so that this does not run within the replica's call stack, and synchronous changes are batched.
     await undefined;
-    for (let isSent = true; this.#waiting.length > 0 || (isSent && this.#isDue); ) {
+    for (let isSent = true; this.#waiting.length > 0 || (isSent && this.#isDue);) {
       const waiting = this.#waiting;
       this.#waiting = [];
       const confirmAll: ConfirmCallback = (isConfirmed) => {

@@ -41,7 +41,7 @@ const parseOperation = (name: string, [type, at, value = '0']: Words, overflow: 
 const parseOperations = (words: Words): readonly Operation[] | Failure => {
   const operations: Operation[] = [];
   let overflow = 'WRAP';
-  for (let i = 0; i < words.length; ) {
+  for (let i = 0; i < words.length;) {
     const name = words[i++]!.toUpperCase();
     const count = ARGUMENT_COUNTS.get(name);
     if (count === undefined || i + count > words.length) return SYNTAX_ERROR;

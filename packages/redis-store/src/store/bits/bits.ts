@@ -77,7 +77,7 @@ export const bitcount = (keys: Keyspace, [key, first, last, unit, ...rest]: Word
   if (range instanceof Failure) return range;
   const { bytes, from, to } = bytesOf(value, range);
   let count = 0;
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const isWhole = (at & 7) === 0 && at + 8 <= to;
     count += isWhole ? POPCOUNT[bytes.charCodeAt(at >> 3)]! : bitAt(bytes, at);
     at += isWhole ? 8 : 1;
@@ -101,7 +101,7 @@ export const bitpos = (keys: Keyspace, [key, bit, first, last, unit, ...rest]: W
   const range = rangeIn(value, first ?? '0', last ?? '-1', unit, false);
   if (range instanceof Failure) return range;
   const { bytes, from, to } = bytesOf(value, range);
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     // Skip whole bytes that do not contain the wanted bit.
     if ((at & 7) === 0 && bytes.charCodeAt(at >> 3) === (wanted === 1 ? 0 : 255)) at += 8;
     else if (bitAt(bytes, at) === wanted) return range.from - from + at;

@@ -97,7 +97,7 @@ export class CountedBTree<T> {
    */
   *items(from = 0, to = this.size): Generator<T> {
     const end = Math.min(to, this.size);
-    for (let index = Math.max(0, from); index < end; ) {
+    for (let index = Math.max(0, from); index < end;) {
       const { items, first } = this.#leafOf(index);
       for (; index < end && index - first < items.length; index++) {
         chargeReads(1);
@@ -109,7 +109,7 @@ export class CountedBTree<T> {
   /** Like `items`, but in reverse order. */
   *backwards(from = 0, to = this.size): Generator<T> {
     const start = Math.max(0, from);
-    for (let index = Math.min(to, this.size) - 1; index >= start; ) {
+    for (let index = Math.min(to, this.size) - 1; index >= start;) {
       const { items, first } = this.#leafOf(index);
       for (; index >= start && index >= first; index--) {
         chargeReads(1);

@@ -250,7 +250,7 @@ export const findPlain = (text: string, needle: string, start: number, spend: (s
     return text.indexOf(needle, start);
   }
   const head = needle.slice(0, MAX_NEEDLE_CHARS);
-  for (let from = start; ; ) {
+  for (let from = start; ;) {
     const at = text.indexOf(head, from);
     spend(((at < 0 ? text.length : at) - from + needle.length) >> 3);
     if (at < 0 || text.startsWith(needle, at)) return at;

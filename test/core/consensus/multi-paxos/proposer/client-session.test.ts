@@ -162,7 +162,7 @@ describe('a batch in flight', () => {
   /** Returns the times before `end` at which requests are sent. */
   const resends = (t: ProposerBench, end: number): number[] => {
     const times: number[] = [];
-    for (t.clear(); t.now < end; ) if (t.fire('retry').take('request').length > 0) times.push(t.now);
+    for (t.clear(); t.now < end;) if (t.fire('retry').take('request').length > 0) times.push(t.now);
     return times;
   };
 

@@ -49,7 +49,7 @@ export class PromiseSnapshot {
     const sizes = this.#sizes;
     if (sizes === undefined || first === undefined) return this.#chunks.map((_, chunk) => this.#message(chunk));
     let windowEnd = first === 0 ? 1 : first;
-    if (first > 0) for (let bytes = 0; windowEnd < sizes.length && bytes < WINDOW_BYTES; ) bytes += sizes[windowEnd++] as number;
+    if (first > 0) for (let bytes = 0; windowEnd < sizes.length && bytes < WINDOW_BYTES;) bytes += sizes[windowEnd++] as number;
     const window: Promise1b[] = [];
     for (let chunk = first; chunk < windowEnd; chunk++)
       window.push({ ...this.#message(chunk), windowEnd, nextBytes: bytesUntilArrival(sizes, chunk + 1) });

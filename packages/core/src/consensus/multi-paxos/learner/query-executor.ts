@@ -205,7 +205,7 @@ export class QueryExecutor {
     let outcomes: Outcome[] = [];
     let bytes = 0;
     let elapsedMs = 0;
-    for (let count = 1; read.executed < queries.length && elapsedMs < TIME_SLICE_MS; ) {
+    for (let count = 1; read.executed < queries.length && elapsedMs < TIME_SLICE_MS;) {
       for (const end = Math.min(read.executed + count, queries.length); read.executed < end; read.executed++) {
         const outcome = this.outcomeOf(queries[read.executed] as Uint8Array);
         const size = sizeOfOutcome(outcome);

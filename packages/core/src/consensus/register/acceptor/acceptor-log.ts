@@ -151,7 +151,7 @@ export const acceptorCheckpoint = (state: AcceptorState): Iterable<Uint8Array> =
     *[Symbol.iterator]() {
       yield first;
       if (members !== undefined) yield membersRecord(members);
-      for (let at = 0; at < registers.length; ) {
+      for (let at = 0; at < registers.length;) {
         const from = at;
         for (let bytes = 0; at < registers.length && bytes < CHECKPOINT_CHUNK_BYTES; at++) {
           const [key, register] = registers[at] as [string, Register];
@@ -173,7 +173,7 @@ export const acceptorCheckpoint = (state: AcceptorState): Iterable<Uint8Array> =
 export const recoverAcceptor = ({ checkpoint = [], records }: RecoveredRole): AcceptorState => {
   const state: AcceptorState = { registers: new Map(), ages: new Map(), round: 0, erased: 0, admission: noAdmission() };
   for (const chunks of [checkpoint, records])
-    for (const chunk of chunks) for (const reader = new ByteReader(chunk); reader.remaining > 0; ) replay(state, reader);
+    for (const chunk of chunks) for (const reader = new ByteReader(chunk); reader.remaining > 0;) replay(state, reader);
   return state;
 };
 

@@ -75,7 +75,7 @@ class Lineage implements Observer {
 
 /** True if `version` equals `ancestor` or was derived from it by changes. */
 const descends = ({ made, erased }: Key, version: number, ancestor: number): boolean => {
-  for (let at = version; ; ) {
+  for (let at = version; ;) {
     if (at === ancestor || ancestor === 0) return true;
     if (at < ancestor && at !== 0) return false;
     if (at !== 0) at = made.get(at) ?? 0;

@@ -3,8 +3,7 @@ import { type Model, unknownInvocation } from '../model.js';
 
 /** An operation on a list. `key` names the list; without it there is a single list. `arg` is the value to append. */
 export type ListInvocation =
-  | { readonly op: 'append'; readonly key?: string; readonly arg?: unknown }
-  | { readonly op: 'length'; readonly key?: string };
+  { readonly op: 'append'; readonly key?: string; readonly arg?: unknown } | { readonly op: 'length'; readonly key?: string };
 
 /**
  * Model of append-only lists, which start empty. An append returns its zero-based position. No result reveals the appended values, so the

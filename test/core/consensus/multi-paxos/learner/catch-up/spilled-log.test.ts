@@ -31,7 +31,7 @@ const setUp = (stateMib: number, diskMib = 10_000) => {
   /** Makes the requests of a learner, and returns the slots that it is sent. */
   const catchUp = (from: number, requests = Number.POSITIVE_INFINITY): number[] => {
     const slots: number[] = [];
-    for (let count = 1; count > 0 && requests-- > 0; ) {
+    for (let count = 1; count > 0 && requests-- > 0;) {
       const entries = tail.from(from + slots.length, 2 * ENTRY_BYTES);
       tail.onCatchUpRequest('b', from + slots.length, (count = entries.length), 0);
       for (const { payload } of entries) slots.push(new DataView(payload.buffer, payload.byteOffset).getUint32(0));

@@ -112,7 +112,7 @@ export class LogTail {
     this.#weights.push(weight);
     this.#next++;
     this.#bytes += weight;
-    for (let spillBudget = weight + MAX_SPILL_BURST_BYTES; spillBudget > 0 && this.#isTooLong; ) {
+    for (let spillBudget = weight + MAX_SPILL_BURST_BYTES; spillBudget > 0 && this.#isTooLong;) {
       const at = this.#first - this.#base;
       const oldest = this.#entries[at] as Entry;
       const oldestWeight = this.#weights[at] as number;

@@ -156,7 +156,7 @@ export class SnapshotFetcher {
     }
     this.#recordArrival(transfer);
     transfer.asked = 0;
-    for (let accepted = fragment; ; ) {
+    for (let accepted = fragment; ;) {
       this.fetched++;
       if (this.#store.add(donor, accepted, Math.max(size, receiver.bytes))) transfer.ackedBelow = receiver.expected;
       if (accepted.last) break;

@@ -51,7 +51,7 @@ export class ChangeLogSaver {
     if (!isNeeded || changes.isInSnapshots || this.#savedEnd === next) return [];
     this.#savedEnd = next;
     const records: Uint8Array[] = [];
-    for (let first = changes.first; first < next; ) {
+    for (let first = changes.first; first < next;) {
       const batches = changes.from(first, MESSAGE_CHUNK_BYTES);
       const last = batches.at(-1)?.slot;
       const end = last === undefined || last === changes.last ? next : last + 1;
