@@ -4,7 +4,10 @@ import type { LuaApi } from './c-api.js';
 import { metered } from './metering.js';
 import { type Imports, Instance, Module } from './webassembly-types.js';
 
-/** Path of the WebAssembly build of Lua 5.1, the version that Redis uses, compiled from its C sources. */
+/**
+ * Path of the WebAssembly build of Lua 5.1, the version that Redis uses, compiled from its C sources. The package's version is pinned: a
+ * script's steps are counted in this binary, so another build would replay old logs differently.
+ */
 const LUA = createRequire(import.meta.url).resolve('wasmoon-lua5.1/dist/liblua5.1.wasm');
 
 /** The exception that implements `longjmp` by unwinding Lua's C code. */
