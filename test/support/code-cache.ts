@@ -1,5 +1,5 @@
 /**
- * A process spends a third of a second on parsing its bundles, and Node 20 cannot cache the compiled code of ES modules. This plug-in moves the
+ * A process spends a third of a second on parsing its bundles if nothing caches their code. This plug-in moves the
  * body of each large chunk into a script, which `run-cached-script.cjs` compiles with V8's code cache. The chunk keeps its imports and exports.
  */
 import { createHash } from 'node:crypto';

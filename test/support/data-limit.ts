@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 
-/** Returns the KiB that V8 maps for the machine code of each thread. On Node 24 that is 512 MiB, nearly all of it never touched. */
+/** Returns the KiB that V8 maps for the machine code of each thread. That is about 512 MiB, nearly all of it never touched. */
 const codeRangeKib = (): number => {
   const maps = execFileSync(process.execPath, ['--print', 'fs.readFileSync("/proc/self/maps", "utf8")'], { encoding: 'utf8', env: {} });
   const sizes = Array.from(maps.matchAll(/^(\w+)-(\w+) rwxp/gm), ([, start, end]) => Number(`0x${end}`) - Number(`0x${start}`));

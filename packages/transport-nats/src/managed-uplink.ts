@@ -56,19 +56,16 @@ export class ManagedUplink implements Uplink {
   }
 
   async subscribeToBroadcasts(): Promise<void> {
-    let onFirstStatus = (): void => {};
-    const firstStatus = new Promise<void>((resolve) => {
-      onFirstStatus = resolve;
-    });
+    const firstStatus = Promise.withResolvers<void>();
     // Silence the broadcast connection's logs and status reports, since the main connection already reports server changes.
-    const context: UplinkContext = { ...this.context, logger: { ...silentLogger }, reportStatus: onFirstStatus };
+    const context: UplinkContext = { ...this.context, logger: { ...silentLogger }, reportStatus: () => firstStatus.resolve() };
     const broadcastUplink = new ManagedUplink(context, this.serverAccess, `${this.name} broadcasts`, async (link) => {
       link.subscribeToBroadcasts();
       await link.flush();
     });
     this.#broadcastUplink = broadcastUplink;
     broadcastUplink.#reconnectLoop = broadcastUplink.#connect('again').then((monitor) => broadcastUplink.#stayConnected(monitor));
-    await Promise.race([firstStatus, broadcastUplink.#reconnectLoop]);
+    await Promise.race([firstStatus.promise, broadcastUplink.#reconnectLoop]);
   }
 
   /** Closes the connections. The transport's signal must already be aborted. */

@@ -1,4 +1,4 @@
-// This module and `WorkingCopy` avoid `for…in`: with integer keys, Node 24 deoptimizes such a loop again and again.
+// This module and `WorkingCopy` avoid `for…in`: with integer keys, V8 deoptimizes such a loop again and again.
 
 /** Deep-copies plain data. Frozen objects are shared instead of copied. */
 export const copyOf = <Data>(data: Data): Data => {

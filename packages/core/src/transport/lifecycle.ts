@@ -30,10 +30,10 @@ export class Lifecycle {
     if (this.stopped) return Promise.reject(new StoppedError('STOPPED', 'this transport was stopped; start a new one'));
     if (this.#started !== undefined) return this.#started;
     // `open` may report a status before it returns, and a subscriber may then call `stop`, which must find the pending start.
-    let follow: (opening: Promise<void>) => void = () => {};
-    this.#started = new Promise((resolve) => (follow = resolve));
-    follow(this.#begin());
-    return this.#started;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#started = promise;
+    resolve(this.#begin());
+    return promise;
   }
 
   /** Implements `Transport.stop`. */

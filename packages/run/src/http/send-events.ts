@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Http2ServerResponse } from 'node:http2';
 import type { Server } from 'node:net';
-import { PassThrough, type Writable } from 'node:stream';
+import { PassThrough, Readable, type Writable } from 'node:stream';
 import { ConfigurationError } from '@synod/core';
 import { isObservable, Subject, takeUntil } from 'rxjs';
 import { dataFrame, type Events, frames$ } from './event-frames.js';
@@ -73,17 +73,10 @@ const sendToFetch = (request: Request, events: Events, options: SendEventsOption
   if (request.method === 'HEAD') return new Response(null, { headers: HEADERS });
   // With the smallest buffers, a response that is never read counts as blocked.
   const body = new PassThrough({ highWaterMark: 1 });
-  const chunks = body[Symbol.asyncIterator]();
-  // `Readable.toWeb` of Node.js 20 buffers thousands of chunks, whatever their size.
-  const pull = async (controller: ReadableStreamDefaultController): Promise<void> => {
-    const { done, value } = await chunks.next();
-    if (done) controller.close();
-    else controller.enqueue(value);
-  };
   writeEvents(body, events, lastIdOf(request.headers.get('last-event-id'), request.url), options, () => request.signal.aborted);
   // A browser that kept reconnecting through the same connection would keep a closing server open.
   const headers = options.signal?.aborted ? { ...HEADERS, connection: 'close' } : HEADERS;
-  return new Response(new ReadableStream({ pull, cancel: () => void body.destroy() }, { highWaterMark: 0 }), { headers });
+  return new Response(Readable.toWeb(body), { headers });
 };
 
 /** Writes the events until `output` closes. `isClosing` is polled, because a server emits no event when it starts to close. */

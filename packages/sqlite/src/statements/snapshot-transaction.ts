@@ -38,11 +38,10 @@ export const snapshotIn = (child: SqlProcess, release: () => void): Snapshot => 
 
 /** A read-only transaction on a snapshot. Its timeout also ends any read that is still running, even after the transaction has returned. */
 export class SnapshotTransaction {
+  readonly #outcome = Promise.withResolvers<unknown>();
   /** The result of the transaction. It rejects early at the timeout. */
-  readonly outcome: Promise<unknown>;
+  readonly outcome = this.#outcome.promise;
   readonly #timer: NodeJS.Timeout;
-  #resolve: (value: unknown) => void = () => {};
-  #reject: (error: unknown) => void = () => {};
   #closedBy: (() => unknown) | undefined;
   #pendingReads = 0;
 
@@ -50,10 +49,6 @@ export class SnapshotTransaction {
     private readonly snapshot: Snapshot,
     timeoutMs: number,
   ) {
-    this.outcome = new Promise((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
-    });
     // Suppress the unhandled rejection of a transaction that times out. The application sees the timeout on its next call to the
     // transaction.
     this.outcome.catch(() => {});
@@ -61,7 +56,7 @@ export class SnapshotTransaction {
       const error = readTimeoutError(timeoutMs);
       if (this.#pendingReads > 0) snapshot.interrupt?.(error);
       this.#close(() => error);
-      this.#reject(error);
+      this.#outcome.reject(error);
     }, timeoutMs);
   }
 
@@ -80,12 +75,12 @@ export class SnapshotTransaction {
 
   readonly commit = (value: unknown): void => {
     this.#close();
-    this.#resolve(value);
+    this.#outcome.resolve(value);
   };
 
   readonly rollback = (error: unknown): void => {
     this.#close();
-    this.#reject(error);
+    this.#outcome.reject(error);
   };
 
   #close(createError: () => unknown = endedError): void {
