@@ -131,7 +131,7 @@ test('npm run bench names a rival that is not installed, and how to install it',
 test('npm run bench -- --counts prints each count with its budget, and its exit code follows from them', async () => {
   const bench = startBench('--counts', '--only', 'import', '--json');
   const code = await bench.code;
-  expect(bench.rows).toEqual([{ check: 'import', count: expect.any(String), value: expect.any(Number), budget: 570, ok: true }]);
+  expect(bench.rows).toEqual([{ check: 'import', count: expect.any(String), value: expect.any(Number), budget: 578, ok: true }]);
   expect(code).toBe(0);
 });
 

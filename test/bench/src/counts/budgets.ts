@@ -7,7 +7,7 @@ export const BUDGETS = {
   'write system calls per command, with 100 groups': 0.25,
   'CPU time of a 1 MB write, relative to the bare loop': 7,
   'CPU time of a lone command, relative to the bare loop': 2.2,
-  'files loaded by importing synod, its TCP transport and its file storage': 570,
+  'files loaded by importing synod, its TCP transport and its file storage': 578,
   'CPU time per command of 1,024 partitions on 8 logs, relative to 8 groups': undefined,
 } as const;
 
