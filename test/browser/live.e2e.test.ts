@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
@@ -63,6 +64,23 @@ test('the page of a running store shows the leader, even after the leader that s
   await page.getByText(`Node ${leader} does not answer`).waitFor();
   expect(others.map(at)).toContain(new URL(page.url()).origin);
   expect(problems).toEqual([]);
+});
+
+test('statuses that were queued while the page was paused are not shown as the present', async () => {
+  const { at, suspend } = await startStore();
+  const { page } = await open(at('a'));
+  await page.getByText('The cluster is healthy').waitFor();
+  const debug = await page.context().newCDPSession(page);
+  await debug.send('Debugger.enable');
+  await Promise.all([new Promise((resolve) => debug.once('Debugger.paused', resolve)), debug.send('Debugger.pause')]);
+  // The pause is the fault: statuses queue up in its first part, and become old in the second.
+  await sleep(2_500);
+  for (const id of ['a', 'b', 'c']) suspend(id);
+  const suspendedAt = Date.now();
+  await sleep(3_000);
+  await debug.send('Debugger.resume');
+  const earlierTimes = Array.from({ length: 600 }, (_, seconds) => new Date(suspendedAt - 1000 * seconds).toLocaleTimeString('en-GB'));
+  expect(earlierTimes).toContain(/No data since ([\d:]{8})/.exec((await page.getByText('No data since').textContent()) ?? '')?.[1]);
 });
 
 test('the page of a suspended node fails over to another node, and shows the time of the last data once all are suspended', async () => {

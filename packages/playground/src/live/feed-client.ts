@@ -1,3 +1,4 @@
+import { DelayDetector } from './delay-detector.js';
 import type { HistoryMessage, NodeMessage, NodesMessage } from './feed-messages.js';
 import { feedUrl } from './read-token.js';
 
@@ -66,13 +67,15 @@ export const follow = ({ onNodes, onNodeMessage, onHistory, onLost, onTokenNeede
   const connect = (): void => {
     let isOpen = false;
     source = new EventSource(feedUrl());
+    const delays = new DelayDetector();
+    const reconnect = (reason: string): void => {
+      disconnect();
+      onLost(reason);
+      void findRespondingNode();
+    };
     const resetSilenceTimer = (): void => {
       clearTimeout(timer);
-      timer = setTimeout(() => {
-        disconnect();
-        onLost(isOpen ? SILENT_REASON : TIMEOUT_REASON);
-        void findRespondingNode();
-      }, SILENCE_TIMEOUT_MS);
+      timer = setTimeout(() => reconnect(isOpen ? SILENT_REASON : TIMEOUT_REASON), SILENCE_TIMEOUT_MS);
     };
     resetSilenceTimer();
     source.addEventListener('alive', resetSilenceTimer);
@@ -83,7 +86,9 @@ export const follow = ({ onNodes, onNodeMessage, onHistory, onLost, onTokenNeede
     });
     source.addEventListener('node', ({ data }) => {
       resetSilenceTimer();
-      onNodeMessage(parseNodeMessage(data));
+      const message = parseNodeMessage(data);
+      if (delays.isDelayed(message, Date.now())) reconnect(DELAYED_REASON);
+      else onNodeMessage(message);
     });
     source.addEventListener('hour', ({ data }) => {
       resetSilenceTimer();
@@ -120,6 +125,7 @@ export const follow = ({ onNodes, onNodeMessage, onHistory, onLost, onTokenNeede
 
 const SILENT_REASON = 'the connection is open but silent, so the process is suspended or overloaded, or its machine is unreachable';
 const TIMEOUT_REASON = 'the request timed out, so the process is suspended or overloaded, or its machine is unreachable';
+const DELAYED_REASON = 'its updates arrived too late to show the present, so this page was paused or the network is slow';
 const TOO_MANY_TABS_REASON =
   'this browser already shows it in five other tabs and limits the connections per host; close a tab, or open the page of another node';
 
