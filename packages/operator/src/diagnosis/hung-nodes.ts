@@ -4,7 +4,10 @@ import type { Check } from './finding.js';
 
 /** Reports hung nodes: their processes accept connections but do not respond. They must not be started a second time. */
 export const hungNodes: Check = ({ nodes, silent }) => {
-  const addresses = silent.filter(isHanging).map(({ place: address }) => address.text);
+  const addresses = silent
+    .filter(isHanging)
+    .map(({ place: address }) => address.text)
+    .sort();
   if (addresses.length === 0) return [];
   const names = nodes.filter(({ hangs }) => hangs).map(({ name }) => name);
   const isOne = addresses.length === 1;

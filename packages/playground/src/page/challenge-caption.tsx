@@ -83,7 +83,7 @@ export const ChallengeCaption = ({ scene, recording, time, choices, way: searchR
           <span role="status">
             {last !== undefined && `Step ${done.length}: ${describeAct(last)}. `}
             {ahead > 0
-              ? `Press continue: ${steps(ahead)} left.`
+              ? `The replay has ${steps(ahead)} left.`
               : searchResult === undefined
                 ? 'Searching for a counterexample.'
                 : shortest === undefined

@@ -67,7 +67,10 @@ export const Results = ({ situation, contenders, findings }: Props) => {
       {losses.length > 0 && (
         <>
           <h2>If a region fails</h2>
-          <p>The longest write latency in the remaining regions, in ms. All of them can still write, unless noted otherwise.</p>
+          <p>
+            The longest latency of test writes from the remaining regions, whatever their rates, in ms. All of them can still write, unless
+            noted otherwise.
+          </p>
           <table>
             <thead>
               <tr>
