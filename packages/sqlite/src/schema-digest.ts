@@ -1,7 +1,10 @@
 import { digestText, extendDigest } from '@synod/core/internal';
 import { memoized, type Schema } from './schema-catalog.js';
 
-const COLUMNS_SQL = `SELECT name || ' ' || upper(type) || ' ' || "notnull" || ' ' || pk FROM pragma_table_xinfo(?) ORDER BY cid`;
+/** SQLite 3.55 gives the hidden column that has an FTS5 table's name the type BLOB. Earlier versions give it none. */
+const COLUMNS_SQL = `
+  SELECT name || ' ' || iif(hidden = 1 AND name = arg AND type = 'BLOB', '', upper(type)) || ' ' || "notnull" || ' ' || pk
+  FROM pragma_table_xinfo(?) ORDER BY cid`;
 
 /** Describes each column of a table, or any other object by its name. */
 const linesOf = memoized(({ db, type, name }) => {
