@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { healthOf } from '../../../packages/playground/src/live/cluster-health.js';
+import { tenureText } from '../../../packages/playground/src/live/elections.js';
 import type { StatusMessage } from '../../../packages/playground/src/live/feed-messages.js';
 import { type LiveView, LiveViewBuilder } from '../../../packages/playground/src/live/live-view-builder.js';
 import { viewsOf } from '../../../packages/playground/src/live/node-views.js';
@@ -60,6 +61,16 @@ test('without a majority, the first line says so, and names its source', () => {
   expect(headlineOf(builderWith(statusOf('a', { kv: NO_QUORUM }, ['b', 'c']), failureOf('b'), failureOf('c')))).toBe(
     '✗ The cluster serves neither reads nor writes (no quorum), according to node a. There is no status from b and c.',
   );
+});
+
+test.each([
+  ['c', 'for 1 min'],
+  [undefined, 'as the others report'],
+])("a leader's tenure counts only while its own status names it (own leader: %s)", (leader, text) => {
+  const c = statusOf('c', undefined, ['b'], { leader, ballot: '3.c' });
+  Object.assign(c.status, { events: [{ event: 'leading', group: 'kv', ballot: '3.c', time: -60_000 }] });
+  const builder = builderWith(statusOf('a', undefined, ['b'], { leader: 'c', ballot: '3.c' }), failureOf('b'), c);
+  expect(tenureText(builder.build() as LiveView, 'kv')).toBe(text);
 });
 
 const UNCHECKED = { kv: { writes: true, reads: true, checks: { running: true, replica: true } } };

@@ -1,5 +1,5 @@
 import type { EventView } from '@synod/core/internal/text';
-import type { PastEvent } from '@synod/operator/internal/browser';
+import { type PastEvent, spanText } from '@synod/operator/internal/browser';
 import type { LiveView } from './live-view-builder.js';
 
 /** An election that a node won. */
@@ -33,4 +33,14 @@ export const electionsOf = ({ events, view }: Pick<LiveView, 'events' | 'view'>,
         byBallot.set(String(ballot), { leader: isLeader ? node : String(leader), ballot: String(ballot), reporter: node, at });
     }
   return [...byBallot.values()].sort((a, b) => b.at - a.at);
+};
+
+/** Says for how long a group's leader has led, if its own status confirms that it leads. */
+export const tenureText = (seen: Pick<LiveView, 'events' | 'view' | 'now'>, group: string): string | undefined => {
+  const { leader, told: reports } = seen.view.groups.find(({ name }) => name === group) ?? {};
+  if (leader === undefined) return undefined;
+  const own = reports?.get(leader);
+  if (own?.leader !== leader) return 'as the others report';
+  const election = electionsOf(seen, group).find(({ reporter, ballot }) => reporter === leader && ballot === own.ballot);
+  return election && `for ${spanText(seen.now - election.at)}`;
 };

@@ -1,5 +1,5 @@
-import { countText, formatList, spanText } from '@synod/operator/internal/browser';
-import { electionsOf } from './elections.js';
+import { countText, formatList } from '@synod/operator/internal/browser';
+import { tenureText } from './elections.js';
 import type { LiveView } from './live-view-builder.js';
 import { largestLagText } from './replication-lag.js';
 
@@ -10,14 +10,12 @@ interface Props {
 
 /** The key figures of a group: leader, throughput, chosen entries and largest lag. */
 export const Numbers = ({ seen, group }: Props) => {
-  const { view, paces: rates, now } = seen;
+  const { view, paces: rates } = seen;
   const groupView = view.groups.find(({ name }) => name === group);
   const { leader, chosen, told: reports } = groupView ?? {};
   // Leaderless protocols report no leader ballot.
   const hasLeaders = leader !== undefined || [...(reports?.values() ?? [])].some(({ ballot }) => ballot !== undefined);
-  const election = electionsOf(seen, group).find(
-    ({ reporter, ballot }) => reporter === leader && ballot === reports?.get(reporter)?.ballot,
-  );
+  const tenure = tenureText(seen, group);
   const commands = [...rates.values()].reduce((sum, nodeRates) => sum + (nodeRates.commands[group] ?? 0), 0);
   const lag = groupView && largestLagText(groupView, view);
   return (
@@ -26,13 +24,7 @@ export const Numbers = ({ seen, group }: Props) => {
         <div>
           <dt>leader</dt>
           <dd>
-            {leader ?? 'none known'}{' '}
-            {leader !== undefined &&
-              (reports?.has(leader) ? (
-                election !== undefined && <small>for {spanText(now - election.at)}</small>
-              ) : (
-                <small>as the others report</small>
-              ))}
+            {leader ?? 'none known'} {tenure !== undefined && <small>{tenure}</small>}
           </dd>
         </div>
       )}
