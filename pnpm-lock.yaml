@@ -45,8 +45,8 @@ importers:
         specifier: ^3.5.12
         version: 3.5.12
       msgpackr:
-        specifier: 2.1.6
-        version: 2.1.6
+        specifier: 2.1.3
+        version: 2.1.3
       preact:
         specifier: 11.3.0
         version: 11.3.0
@@ -332,8 +332,8 @@ importers:
         specifier: ^8.3.1
         version: 8.3.1(reflect-metadata@0.2.2)
       msgpackr:
-        specifier: 2.1.6
-        version: 2.1.6
+        specifier: 2.1.3
+        version: 2.1.3
       reflect-metadata:
         specifier: ^0.2.2
         version: 0.2.2
@@ -2778,6 +2778,9 @@ packages:
   msgpackr@1.12.1:
     resolution: {integrity: sha512-4EUH9tQHnMmEgzW/MdAP0KIfa1T9AF+htl0ffe2n5vb2EKn9y2co8ccpgWko6S52Jy1PQZKwRnx5/KkYjtd9MQ==}
 
+  msgpackr@2.1.3:
+    resolution: {integrity: sha512-C8pQ8SJjwH9C9JiCe5asXWvJC3melOxMuBj7vpTY95096ay6r1wPXG0XN56wMaRpzRPE3hdf4ufukia/j+beKQ==}
+
   msgpackr@2.1.4:
     resolution: {integrity: sha512-TvP18sX5U3MXoHHSUZen/FagaNTEJObyb8OlnJcNbqN6Ux/oCwYJrHhCOzi31bItyW/Efz1IDnRDKQ23j4ZuvA==}
 
@@ -4912,6 +4915,10 @@ snapshots:
     optional: true
 
   msgpackr@1.12.1:
+    optionalDependencies:
+      msgpackr-extract: 3.0.7
+
+  msgpackr@2.1.3:
     optionalDependencies:
       msgpackr-extract: 3.0.7
 
