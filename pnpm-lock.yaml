@@ -852,8 +852,8 @@ importers:
         specifier: ^6.2.0
         version: 6.2.0
       msgpackr:
-        specifier: ^2.1.6
-        version: 2.1.6
+        specifier: 2.1.3
+        version: 2.1.3
       nats:
         specifier: ^2.29.3
         version: 2.29.3
@@ -2783,9 +2783,6 @@ packages:
 
   msgpackr@2.1.4:
     resolution: {integrity: sha512-TvP18sX5U3MXoHHSUZen/FagaNTEJObyb8OlnJcNbqN6Ux/oCwYJrHhCOzi31bItyW/Efz1IDnRDKQ23j4ZuvA==}
-
-  msgpackr@2.1.6:
-    resolution: {integrity: sha512-2hvi26eiyGGxkn3vghdeGJ2q84YE3/8M7hBLh0ZTBDblR4Mls7FRRCNi+ywAy5IhaOL0rSZCulW7cokXu2YX0g==}
 
   nanoid@3.3.20:
     resolution: {integrity: sha512-uKdg2G3GNCKQn9byYOpxbGqrT2fGO5KRt5J/8b3pok8rT6qxGWF6hxMyJiEYtAf+FVyYuD9hRaDqX5uPFYJ4ZQ==}
@@ -4923,10 +4920,6 @@ snapshots:
       msgpackr-extract: 3.0.7
 
   msgpackr@2.1.4:
-    optionalDependencies:
-      msgpackr-extract: 3.0.7
-
-  msgpackr@2.1.6:
     optionalDependencies:
       msgpackr-extract: 3.0.7
 
