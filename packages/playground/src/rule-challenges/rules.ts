@@ -40,6 +40,6 @@ export const REMOVABLE_RULES: readonly RemovableRule[] = [
     title: 'send votes before saving them',
     rule: 'An acceptor writes its vote to disk before it sends the vote.',
     told: 'Without this rule, an acceptor sends its votes and later promises immediately, and writes them a second later. A crash in between loses them.',
-    why: 'In a crash, an acceptor forgot a vote or a promise that it had already sent, and on which a proposer relied.',
+    why: 'In a crash, an acceptor forgot a vote or a promise that it had already sent, and that had counted toward a quorum.',
   },
 ];
