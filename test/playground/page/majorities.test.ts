@@ -19,6 +19,12 @@ test('the majority of a decision and that of the next ballot have a node in comm
   expect(sharedBy(both)).toEqual(['b']);
 });
 
+test('the promises for a register are compared with the quorum of its last value', () => {
+  const milk = { text: 'milk', at: 2, by: { nodes: ['b', 'c'], ballot: '2.b' } };
+  const both = majoritiesIn(promising({ a: '3.a', b: '2.b', c: '3.a' }), [tea, milk], false);
+  expect([both.map(({ text }) => text), sharedBy(both)]).toEqual([['milk', undefined], ['c']]);
+});
+
 test('promises at the decision’s own ballot are not a second majority, and a log does not show a single majority', () => {
   const nodes = promising({ a: '1.a', b: '1.a', c: '1.a' });
   expect(majoritiesIn(nodes, [tea], true).map(({ does }) => does)).toEqual(['votes']);

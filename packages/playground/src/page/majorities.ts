@@ -29,7 +29,9 @@ export const majoritiesIn = (nodes: readonly NodeView[], choices: readonly Choic
   const isInformative = promisers.length > 1 && (votes.length > 0 || promisers.length < nodes.length);
   // Two chosen values already have two outlines.
   if (!isNext || !isInformative || (alone && votes.length > 1)) return alone ? votes : [];
-  return [...votes, { does: 'promises', ballot, nodes: promisers }];
+  // A register chooses one value after another, and the new ballot must learn of the last.
+  const last = votes.filter((vote) => !votes.some((other) => isHigher(other.ballot, vote.ballot))).slice(-1);
+  return [...last, { does: 'promises', ballot, nodes: promisers }];
 };
 
 /** Returns the nodes in the intersection of the outlined quorums. Returns an empty list if there are fewer than two quorums. */

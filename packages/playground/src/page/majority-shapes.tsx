@@ -38,7 +38,7 @@ export const MajorityWords = ({ majorities, shared, values }: Omit<Props, 'place
       </span>
     ))}
     {majorities.length > 1 && (
-      <b>{shared.length === 0 ? 'No node is in both.' : `${formatList(shared)} ${shared.length === 1 ? 'is' : 'are'} in both.`}</b>
+      <b>{`${formatList(shared) || 'No node'} ${shared.length > 1 ? 'are' : 'is'} in ${majorities.length === 2 ? 'both' : 'all of them'}.`}</b>
     )}
   </>
 );
