@@ -11,6 +11,8 @@ const ON_ERROR_FAIL = 3;
 const ROOT_IN_REGISTER = 0x10;
 
 const CALLS = /^(Function|PureFunc|AggStep1?)$/;
+/** The second instruction in the loop of a recursive `WITH`. It is `Stale` from SQLite 3.55 on. */
+const RESETS_ROW = /^(NullRow|Stale)$/;
 const OPENS = /^(OpenRead|OpenWrite|ReopenIdx)$/;
 
 const functionsIn = (instructions: readonly Instruction[]): ReadonlySet<string> =>
@@ -35,7 +37,7 @@ export class StatementBytecode {
 
   /** True if the statement, or a view or trigger that it uses, has a recursive `WITH`. Only its loop starts with these two instructions. */
   get isRecursive(): boolean {
-    return this.#all.some(([, opcode], index) => opcode === 'Rewind' && this.#all[index + 1]?.[1] === 'NullRow');
+    return this.#all.some(([, opcode], index) => opcode === 'Rewind' && RESETS_ROW.test(this.#all[index + 1]?.[1] ?? ''));
   }
 
   get writes(): boolean {
