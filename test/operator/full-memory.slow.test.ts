@@ -120,7 +120,14 @@ test('synod why reports refused clients first, unless no node serves writes', ()
   const advice = expect.stringContaining('Delete data');
   fill(['b', 'c']);
   expect(findings()).toMatchObject([
-    { code: 'CLIENTS_REFUSED', weight: 'nothing commits', nodes: ['b', 'c'], groups: ['data'], advice },
+    {
+      code: 'CLIENTS_REFUSED',
+      text: expect.stringMatching(/^Only callers at a replica with free memory/),
+      weight: 'nothing commits',
+      nodes: ['b', 'c'],
+      groups: ['data'],
+      advice,
+    },
     { code: 'MEMORY_FULL', step: 'FREE_MEMORY', nodes: ['b', 'c'], advice },
   ]);
   fill(['a']);

@@ -299,7 +299,7 @@ export const refusedClients: Check = (view) => {
   return groupByContent(refusing.map((group) => [group.name, clientsRefusedBy(group)])).map(([nodes, groups]) => ({
     code: 'CLIENTS_REFUSED',
     weight: 'nothing commits',
-    text: `Clients cannot add data to ${groupsText(groups)}: the memory of ${formatList(nodes)} is full, and the responding replicas with free memory are no majority.`,
+    text: `Only callers at a replica with free memory can add data to ${groupsText(groups)}: the memory of ${formatList(nodes)} is full, and the responding replicas with free memory are no majority.`,
     advice: `${FREE_MEMORY_ADVICE} Start the replicas that are down, and restart a node whose program leaks memory.`,
     short: CAUSE_LABELS.MEMORY_FULL,
     nodes,
