@@ -19,6 +19,7 @@ export const Popover = ({ ends, size, isNarrow, close, children }: Props) => {
   const panel = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const [box, opener] = [panel.current, document.activeElement as HTMLElement | SVGElement | null];
+    box?.scrollIntoView({ block: 'nearest' });
     // Move the focus into the panel for keyboard users, and restore it when the panel closes.
     if (opener?.matches(':focus-visible')) box?.querySelector<HTMLElement>('input, button')?.focus();
     return () => {
