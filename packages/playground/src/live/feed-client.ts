@@ -4,6 +4,8 @@ import { feedUrl } from './read-token.js';
 
 /** Interval in ms between attempts to find a responding node. */
 const RETRY_INTERVAL_MS = 1_000;
+/** Time in ms for which another node must keep responding before the page moves to it. */
+const FALLBACK_RECHECK_MS = 2_000;
 /** Timeout in ms of each request that checks whether a node responds, or asks why it refused the feed. */
 const REQUEST_TIMEOUT_MS = 2_000;
 /**
@@ -114,7 +116,7 @@ export const follow = ({ onNodes, onNodeMessage, onHistory, onLost, onTokenNeede
   };
   const findRespondingNode = async (): Promise<void> => {
     if (await responds('livez')) return listen();
-    for (const at of fallbacks()) if (await responds(`http://${at}/livez`)) return goTo(at);
+    for (const at of fallbacks()) if (await keepsResponding(`http://${at}/livez`)) return goTo(at);
     retryLater();
   };
   const retryLater = (): void => void setTimeout(() => void findRespondingNode(), RETRY_INTERVAL_MS);
@@ -151,6 +153,13 @@ const responds = (url: string): Promise<boolean> =>
     () => true,
     () => false,
   );
+
+/** True if the URL also responds a while later. If all nodes are stopping, a move to one of them would end on the browser's error page. */
+const keepsResponding = async (url: string): Promise<boolean> => {
+  if (!(await responds(url))) return false;
+  await new Promise((resolve) => setTimeout(resolve, FALLBACK_RECHECK_MS));
+  return responds(url);
+};
 
 /** Parses and validates a feed message. The serving node forwards its peers' responses without parsing them. */
 const parseNodeMessage = (data: string): NodeMessage => {
