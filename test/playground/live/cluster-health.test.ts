@@ -159,6 +159,26 @@ test('a hung node does not count for the quorum while another is down', () => {
   expect(seen.findings.map(({ code }) => code)).not.toContain('NOT_CHECKED');
 });
 
+test('a follower does not confirm the quorum of a leader that has lost it', () => {
+  const [stale, cutOff] = [{ leader: 'c' }, { leader: undefined }];
+  const others = ['b', 'c'].map((node) => statusOf(node, { kv: NO_QUORUM }, [], cutOff));
+  expect(headlineOf(builderWith(statusOf('a', { kv: SERVES }, [], stale), ...others))).toContain('quorum unconfirmed');
+});
+
+test('a node that has lost its data does not count toward the quorum', () => {
+  const headlineWith = (fields: object): string =>
+    headlineOf(
+      builderWith(
+        statusOf('a', undefined, [], { leader: 'b' }),
+        statusOf('b', undefined, [], { leader: 'b' }),
+        statusOf('c', undefined, [], { leader: 'b', ...fields }),
+      ),
+    );
+  expect(headlineWith({})).toContain('healthy');
+  // Of the two voters, b and c, only b remains.
+  expect(headlineWith({ noVoteDiagnosis: { code: 'DATA_REPLACED' } })).toContain('quorum unconfirmed');
+});
+
 test('a link that works in one direction is cut from the node that reports no connection', () => {
   const seen = builderWith(statusOf('a', { kv: SERVES }, ['c']), statusOf('b'), statusOf('c')).build() as LiveView;
   expect([...linksIn(seen)].map(([key, { isCut }]) => `${key} ${isCut}`)).toEqual(['a→c true']);

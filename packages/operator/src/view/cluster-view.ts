@@ -120,9 +120,12 @@ const isQuorumConfirmed = (
   areInContact: ContactTest,
 ): boolean => {
   const voters = allVoters.filter(({ name }) => hasMember(group, name));
+  // The followers of a leader that has stepped down may not have noticed yet.
+  if (group.leader !== undefined && group.told.get(group.leader)?.verdict.checks.quorum === false) return false;
+  const hasLostData = (name: string): boolean => group.told.get(name)?.noVoteDiagnosis?.code === 'DATA_REPLACED';
   return [...group.told].some(([node, { verdict }]) => {
     if (!verdict.checks.quorum || !areInContact(node, group.leader ?? node)) return false;
-    const lost = voters.filter(({ name }) => !areInContact(node, name));
+    const lost = voters.filter(({ name }) => !areInContact(node, name) || hasLostData(name));
     const leader = statuses.find((status) => status.node === node && node === group.leader);
     return 2 * lost.length < voters.length || (leader !== undefined && lost.every(({ name }) => hasLongLost(leader, name)));
   });
