@@ -1,6 +1,6 @@
 import { createServer, type RequestListener, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { fetchStatusText } from '../../../packages/operator/src/live/fetch-peer-status.js';
 import { StatusFeed } from '../../../packages/operator/src/live/status-feed.js';
 import type { HistoryMessage, NodeMessage, NodesMessage } from '../../../packages/playground/src/live/feed-messages.js';
@@ -178,6 +178,26 @@ test('repeated status requests do not leak event listeners', async () => {
   for (let times = 0; times < 15; times++) await fetchStatusText(place, new AbortController().signal);
   await new Promise(setImmediate);
   expect(warnings).toEqual([]);
+});
+
+test('one slow sample does not delay the next', async () => {
+  const port = await serve((_, response) => feed.addViewer(response));
+  let times = 0;
+  const status = () => {
+    // The first sample seems to take an hour.
+    if (++times === 1) {
+      const end = performance.now() + 3_600_000;
+      const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
+        clock.mockRestore();
+        return end;
+      });
+    }
+    return {};
+  };
+  const feed = new StatusFeed({ self: 'a', status, others: async () => [] });
+  onTestFinished(() => feed.close());
+  await Viewer.at(`http://127.0.0.1:${port}`);
+  await expect.poll(() => times).toBeGreaterThan(1);
 });
 
 test('viewers receive keep-alives between status samples', async () => {

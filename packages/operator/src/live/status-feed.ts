@@ -44,6 +44,7 @@ export class StatusFeed {
   #nodesMessage: string | undefined;
   #polling: AbortController | undefined;
   #intervalMs = MIN_SAMPLE_INTERVAL_MS;
+  #lastDurationMs = 0;
 
   constructor(private readonly options: FeedOptions) {}
 
@@ -133,11 +134,11 @@ export class StatusFeed {
     const startedAt = performance.now();
     const now = Date.now();
     this.#publishStatus(this.options.self, `"asked":${now},"answered":${now},"status":${line(this.options.status())}`);
-    this.#intervalMs = Math.max(
-      MIN_SAMPLE_INTERVAL_MS,
-      INTERVAL_PER_PEER_MS * this.#peers.size,
-      (performance.now() - startedAt) / MAX_STATUS_TIME_FRACTION,
-    );
+    const durationMs = performance.now() - startedAt;
+    // A single slow sample, as while the node starts, says nothing about the size of its status.
+    const costMs = Math.min(durationMs, this.#lastDurationMs);
+    this.#lastDurationMs = durationMs;
+    this.#intervalMs = Math.max(MIN_SAMPLE_INTERVAL_MS, INTERVAL_PER_PEER_MS * this.#peers.size, costMs / MAX_STATUS_TIME_FRACTION);
   }
 
   async #publishPeerStatus({ name }: PeerAdminAddress, answer: Promise<string>, signal: AbortSignal): Promise<void> {
