@@ -33,7 +33,7 @@ test('the replicas of a leader without a replica stay ready during such a burst'
   slow.add('b').add('c');
   cluster.burst(90, add);
   cluster.run(2500);
-  expect(cluster.node('b').status().groups.replicated?.catchingUp).toContain('it lacks');
+  expect(cluster.node('b').status().groups.replicated?.catchingUp).toContain('it must still execute');
   expect(ready()).toEqual(nodes);
 });
 

@@ -59,7 +59,9 @@ describe('a node that lags far behind', () => {
 
   test('is not ready until it has caught up, however few entries that are', () => {
     const { cluster, late, current, add, letThrough } = oneFarBehind();
-    expect(whyNotReady(cluster.node(late).status())).toMatch(/^group counters: this node is catching up: it lacks \d+ slots? of the log$/);
+    expect(whyNotReady(cluster.node(late).status())).toMatch(
+      /^group counters: this node is catching up: it must still execute at least \d+ slots? of the log$/,
+    );
     expect(whyNotReady(cluster.node(current).status())).toBeUndefined();
     letThrough();
     const appliedAt = (node: string) => cluster.node(node).status().groups.counters?.applied;

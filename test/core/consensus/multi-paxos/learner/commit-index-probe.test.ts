@@ -39,7 +39,7 @@ describe('a learner that has started', () => {
     ).toEqual(UNANSWERED);
     expect(t.timers.commitIndexProbe).toBe(DEFAULTS.retry);
     t.receive({ ...answer, commit: 4, nonce }, 'learner@b').receive({ ...answer, commit: 2, nonce }, 'learner@c');
-    expect(t.gauges.catchingUp).toBe('it lacks 2 slots of the log');
+    expect(t.gauges.catchingUp).toBe('it must still execute at least 2 slots of the log');
     expect(feed(t, 2, 4).gauges.catchingUp).toBeUndefined();
     expect([t.fire('commitIndexProbe').take('catchUp'), t.timers.commitIndexProbe]).toEqual([[], undefined]);
   });

@@ -20,7 +20,9 @@ export class CommitIndexProbe {
     const { replica, retention } = this.learner;
     if (this.#isTimerRunning && this.#needsAnswer) return 'it has started, and no other node has reported the end of the log yet';
     const behind = (this.#target ?? 0) - replica.next;
-    return behind > 0 && !retention.isDormant ? `it lacks ${behind} ${behind === 1 ? 'slot' : 'slots'} of the log` : undefined;
+    return behind > 0 && !retention.isDormant
+      ? `it must still execute at least ${behind} ${behind === 1 ? 'slot' : 'slots'} of the log`
+      : undefined;
   }
 
   /** Called when the learner starts or stops being dormant. The timer runs even without peers, since the local log may still name some. */

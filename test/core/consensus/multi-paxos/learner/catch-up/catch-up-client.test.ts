@@ -424,8 +424,8 @@ describe('a catch-up client', () => {
       return client.status;
     };
     expect([statusAt(0, 0), statusAt(2000, 20), statusAt(3000, 100), statusAt(5000, 100)]).toEqual([
-      'it lacks 100 slots of the log',
-      'it lacks 80 slots of the log, which takes about 8 s',
+      'it must still execute at least 100 slots of the log',
+      'it must still execute at least 80 slots of the log, which takes about 8 s',
       'it has just reached the known end of the log, and must keep up for a moment',
       undefined,
     ]);
@@ -437,7 +437,7 @@ describe('a catch-up client', () => {
     client.requestSoon();
     expect(client.status).toBeUndefined();
     t.fire('catchUp');
-    expect(client.status).toBe('it lacks 3 slots of the log');
+    expect(client.status).toBe('it must still execute at least 3 slots of the log');
   });
 
   test('reports a lost state only until it has another', () => {

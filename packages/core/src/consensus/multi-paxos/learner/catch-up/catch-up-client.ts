@@ -158,7 +158,7 @@ export class CatchUpClient {
     if (!this.#lagDetector.isBehind(this.context.now())) return undefined;
     if (!this.#lagDetector.isLagging) return 'it has just reached the known end of the log, and must keep up for a moment';
     const time = this.#etaEstimator.estimate(this.behind, this.context.now());
-    return `it lacks ${this.behind} ${this.behind === 1 ? 'slot' : 'slots'} of the log${time ? `, which takes ${time}` : ''}`;
+    return `it must still execute at least ${this.behind} ${this.behind === 1 ? 'slot' : 'slots'} of the log${time ? `, which takes ${time}` : ''}`;
   }
 
   /** True if `status` reports only that this learner executes its entries too slowly. */
