@@ -103,7 +103,8 @@ test('the page of a suspended node fails over to another node, and shows the tim
   for (const id of ['b', 'c']) suspend(id);
   await page.getByText(/No data since \d/).waitFor();
   expect(await page.title()).toMatch(/^✗ connection lost/);
-  expect(await page.getByText(/The cluster is healthy|does not answer/).count()).toBe(0);
+  // The list of past events may have these words too.
+  expect((await page.locator('.verdict').allTextContents()).join()).not.toMatch(/The cluster is healthy|does not answer/);
   for (const id of ['a', 'b', 'c']) wake(id);
   await page.getByText('● live').waitFor();
   expect(problems).toEqual([]);
