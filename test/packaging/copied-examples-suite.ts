@@ -19,8 +19,7 @@ const EXAMPLES = [
 
 /** Copies the standalone examples out of a project's installed `synod`, and runs them unchanged. They share one installation. */
 export const copiedExamplesSuite = (getProject: () => Project): void => {
-  const start = (example: string, ...args: readonly string[]) =>
-    getProject().start([process.execPath, `${example}/dist/main.js`, ...args], {});
+  const start = (example: string, ...args: readonly string[]) => getProject().start([process.execPath, `${example}/dist/main.js`, ...args]);
   const outputOf = (example: string, ...args: readonly string[]): Promise<string> => stdoutOf(start(example, ...args));
 
   beforeAll(async () => {

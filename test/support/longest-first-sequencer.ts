@@ -57,9 +57,6 @@ const LONGEST_FILES = [
   'examples/outbox.e2e',
 ].map((name) => `/test/${name}.test.ts`);
 
-/** On a new machine, the first of these files compiles SQLite's driver. The others would hold their workers while they wait for it. */
-const NEEDS_DRIVER = /\/test\/(operator\/command\/)?sqlite\/.*\.slow\.test\.ts$/;
-
 /** The e2e files come last, because a failed simulation explains a bug sooner and better than a failed process. */
 const PROJECTS = ['quick', 'simulated', 'slow', 'e2e'];
 
@@ -67,7 +64,7 @@ const projectRankOf = ({ project }: TestSpecification): number => PROJECTS.index
 
 const rankOf = ({ moduleId }: TestSpecification): number => {
   const index = LONGEST_FILES.findIndex((path) => moduleId.endsWith(path));
-  return index < 0 ? LONGEST_FILES.length + Number(NEEDS_DRIVER.test(moduleId)) : index;
+  return index < 0 ? LONGEST_FILES.length : index;
 };
 
 /**
