@@ -1,4 +1,5 @@
 import type { Db, SqlClient, SqliteDatabase } from '@synod/sqlite';
+import { firstValueFrom, merge } from 'rxjs';
 import { expect, vi } from 'vitest';
 import { type DataSet, LONG_DEADLINE, type Packages, type RunOptions, withNodes } from './data-set.js';
 
@@ -43,7 +44,9 @@ export const updateAndRead = (packages: Packages, options: Pick<RunOptions, 'dir
   const logged: string[] = [];
   const logger = packages.core.logger({ ...packages.core.silentLogger, error: (line) => void logged.push(line) });
   return withNodes(packages, { ...options, parts: [shop, logger] }, async (nodes) => {
-    await nodes[0].of(shop.group).upgrade(LONG_DEADLINE);
+    // A node that fails during its replay may do so before it has agreed to the upgrade.
+    const failure = firstValueFrom(merge(...nodes.map((node) => node.failure$))).then((error) => Promise.reject(error));
+    await Promise.race([nodes[0].of(shop.group).upgrade(LONG_DEADLINE), failure]);
     await nodes[2].of(shop).execute('UPDATE seats SET price = coalesce(price, 0)', [], LONG_DEADLINE);
     const rows = await Promise.all(nodes.map((node) => namedRowsOf(node.of(shop))));
     expect(rows).toEqual([rows[0], rows[0], rows[0]]);
