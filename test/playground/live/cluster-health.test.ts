@@ -165,6 +165,12 @@ test('a follower does not confirm the quorum of a leader that has lost it', () =
   expect(headlineOf(builderWith(statusOf('a', { kv: SERVES }, [], stale), ...others))).toContain('quorum unconfirmed');
 });
 
+test('a leader does not confirm a quorum of voters that report none', () => {
+  const leader = statusOf('b', undefined, [], { leader: 'b' });
+  const others = ['a', 'c'].map((node) => statusOf(node, { kv: NO_QUORUM }, [], { leader: undefined }));
+  expect(headlineOf(builderWith(leader, ...others))).toContain('quorum unconfirmed');
+});
+
 test('a node that has lost its data does not count toward the quorum', () => {
   const headlineWith = (fields: object): string =>
     headlineOf(

@@ -110,8 +110,8 @@ type ContactTest = (node: string, other: string) => boolean;
 
 /**
  * A node notices the loss of its quorum or its leader only after a timeout, and witnesses and read replicas never do. So a node that
- * reports a quorum must also be in contact with the leader, if there is one, and with a majority of the voters. A flexible quorum may be
- * smaller: a leader proves that by still leading long after it lost the other voters.
+ * reports a quorum must also be in contact with the leader, if there is one, and with a majority of voters that do not contradict it. A
+ * flexible quorum may be smaller: a leader proves that by still leading long after it lost the other voters.
  */
 const isQuorumConfirmed = (
   group: GroupView,
@@ -120,12 +120,13 @@ const isQuorumConfirmed = (
   areInContact: ContactTest,
 ): boolean => {
   const voters = allVoters.filter(({ name }) => hasMember(group, name));
+  const reportsNoQuorum = (name: string): boolean => group.told.get(name)?.verdict.checks.quorum === false;
   // The followers of a leader that has stepped down may not have noticed yet.
-  if (group.leader !== undefined && group.told.get(group.leader)?.verdict.checks.quorum === false) return false;
+  if (group.leader !== undefined && reportsNoQuorum(group.leader)) return false;
   const hasLostData = (name: string): boolean => group.told.get(name)?.noVoteDiagnosis?.code === 'DATA_REPLACED';
   return [...group.told].some(([node, { verdict }]) => {
     if (!verdict.checks.quorum || !areInContact(node, group.leader ?? node)) return false;
-    const lost = voters.filter(({ name }) => !areInContact(node, name) || hasLostData(name));
+    const lost = voters.filter(({ name }) => !areInContact(node, name) || hasLostData(name) || reportsNoQuorum(name));
     const leader = statuses.find((status) => status.node === node && node === group.leader);
     return 2 * lost.length < voters.length || (leader !== undefined && lost.every(({ name }) => hasLongLost(leader, name)));
   });
