@@ -1,7 +1,9 @@
 import { isLowerBallot } from '../../../replication/log/entry.js';
+import { clampTime } from '../../calls/remote-deadline.js';
+import { SLOWEST } from '../../log-clock.js';
 import type { LeaderTimeInOffice, Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
-import { LogTimeDeadlines, type ProposalDeadline, ProposalDeadlines } from '../shared/proposal-deadlines.js';
+import { type ProposalDeadline, ProposalDeadlines } from '../shared/proposal-deadlines.js';
 import type { Batch } from './in-flight-batches.js';
 
 /** The payload of a request, with the ballot and deadline under which it may be proposed. */
@@ -10,6 +12,11 @@ export type TimedPayload = Pick<Request, 'payload' | 'ballot' | 'until'>;
 /** A queued batch gets a later proposal deadline this many ms before the current one, if it gains at least `MIN_RENEWAL_GAIN_MS`. */
 const RENEWAL_MS = 700;
 const MIN_RENEWAL_GAIN_MS = 200;
+/**
+ * How long after a caller's deadline a leader may still propose the command if log time, which can be slowed to let the wall clocks catch
+ * up, runs at its slowest. In election timeouts.
+ */
+const GRACE_ELECTION_TIMEOUTS = 1 / 4;
 const EMPTY_BYTES = new Uint8Array();
 
 /**
@@ -18,12 +25,12 @@ const EMPTY_BYTES = new Uint8Array();
  */
 export class BatchDeadlines {
   readonly #proposalDeadlines: ProposalDeadlines;
-  readonly #logTimeDeadlines: LogTimeDeadlines;
+  /** The log time of the last reply, and the local time at which that reply arrived. */
+  #lastReply: { readonly time: number; readonly at: number } | undefined;
   #hasClockReport = false;
 
-  constructor(options: Pick<MultiPaxosOptions, 'clockDrift' | 'election'>) {
+  constructor(private readonly options: Pick<MultiPaxosOptions, 'clockDrift' | 'election'>) {
     this.#proposalDeadlines = new ProposalDeadlines(options);
-    this.#logTimeDeadlines = new LogTimeDeadlines(options);
   }
 
   /** Time in ms after a caller's deadline by which its command has either taken effect or never will. */
@@ -33,7 +40,7 @@ export class BatchDeadlines {
 
   /** True if replies carry the log time (the leader's timestamp in the log), which they do from log format 2 on. */
   get hasLogTime(): boolean {
-    return this.#logTimeDeadlines.hasLogTime;
+    return this.#lastReply !== undefined;
   }
 
   /** True if every request for a new batch can have its deadline on the leader's clock, whichever node leads. */
@@ -48,7 +55,7 @@ export class BatchDeadlines {
 
   /** Records the log time from a reply received at `at`. */
   recordLogTime(time: number, at: number): void {
-    this.#logTimeDeadlines.recordLogTime(time, at);
+    if (time >= (this.#lastReply?.time ?? 0)) this.#lastReply = { time, at };
   }
 
   /** Records a leader's report of the time since its election, received at local time `at`. Returns false if a later leader is known. */
@@ -90,10 +97,20 @@ export class BatchDeadlines {
    */
   fieldsForLogTime(batch: Batch): TimedPayload {
     // Fix the batch's deadline in log time at its first transmission. If no log time was known then, the batch never gets such a deadline.
-    batch.until ??= this.#logTimeDeadlines.toLogTimeDeadline(batch.deadline) ?? Number.POSITIVE_INFINITY;
+    batch.until ??= this.#toLogTimeDeadline(batch.deadline) ?? Number.POSITIVE_INFINITY;
     if (batch.until === Number.POSITIVE_INFINITY) return { payload: batch.payload };
     const isExpired = batch.sentAt >= batch.deadline + this.settledIn / 2;
     return { payload: batch.payload, until: isExpired ? 0 : batch.until };
+  }
+
+  #toLogTimeDeadline(deadline: number): number | undefined {
+    if (this.#lastReply === undefined) return undefined;
+    const drift = Math.min(this.options.clockDrift, 1);
+    const { time, at } = this.#lastReply;
+    const left = deadline - at;
+    return clampTime(
+      time + Math.min(left, (left * SLOWEST * (1 - drift)) / (1 + drift) + GRACE_ELECTION_TIMEOUTS * this.options.election.max),
+    );
   }
 
   /**

@@ -1,6 +1,5 @@
 import { isLowerBallot } from '../../../replication/log/entry.js';
 import { clampTime } from '../../calls/remote-deadline.js';
-import { SLOWEST } from '../../log-clock.js';
 import type { LeaderTimeInOffice } from '../messages.js';
 import type { MultiPaxosOptions } from './options.js';
 
@@ -62,41 +61,5 @@ export class ProposalDeadlines {
     // Spec rule "send: with a last moment that is not before its deadline"
     const tenure = this.timeInOfficeAt(deadline);
     return tenure && { ballot: tenure.ballot, until: tenure.time };
-  }
-}
-
-/**
- * How long after a caller's deadline a leader may still propose the command if log time, which can be slowed to let the wall clocks catch
- * up, runs at its slowest. In election timeouts.
- */
-const GRACE_ELECTION_TIMEOUTS = 1 / 4;
-
-/**
- * Computes proposal deadlines in log time, for requests that cannot have one on the leader's clock (`ProposalDeadlines`): those to other
- * receivers, and those that are sent before a leader has reported its clock.
- */
-export class LogTimeDeadlines {
-  /** The log time of the last reply, and the local time at which that reply arrived. */
-  #lastReport: { readonly time: number; readonly at: number } | undefined;
-
-  constructor(private readonly options: Pick<MultiPaxosOptions, 'clockDrift' | 'election'>) {}
-
-  /** True if replies carry the log time (the leader's timestamp in the log), which they do from log format 2 on. */
-  get hasLogTime(): boolean {
-    return this.#lastReport !== undefined;
-  }
-
-  recordLogTime(time: number, at: number): void {
-    if (time >= (this.#lastReport?.time ?? 0)) this.#lastReport = { time, at };
-  }
-
-  toLogTimeDeadline(deadline: number): number | undefined {
-    if (this.#lastReport === undefined) return undefined;
-    const drift = Math.min(this.options.clockDrift, 1);
-    const { time, at } = this.#lastReport;
-    const left = deadline - at;
-    return clampTime(
-      time + Math.min(left, (left * SLOWEST * (1 - drift)) / (1 + drift) + GRACE_ELECTION_TIMEOUTS * this.options.election.max),
-    );
   }
 }
