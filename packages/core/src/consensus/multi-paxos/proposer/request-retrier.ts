@@ -4,7 +4,6 @@ import { lagAllowanceMs } from '../../lag-timeout-extension.js';
 import { Kind } from '../messages/kinds.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { LeaderHint } from './leader-hint.js';
-import type { LeaderProbe } from './leader-probe.js';
 
 /** Interval in ms between checks for expired deadlines and unanswered requests. */
 const RETRY_CHECK_INTERVAL_MS = 50;
@@ -38,12 +37,15 @@ export class RequestRetrier {
   #isTimerRunning = false;
   /** True if frequent node heartbeats were requested since the last timer. */
   #isWatching = false;
+  /** The read id of each node's probe. The leader also answers the probes that others have forwarded, and those prove no direct link. */
+  readonly #probeIds = new Map<string, number>();
+  #probedAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly leaderHint: LeaderHint,
-    private readonly probe: LeaderProbe,
+    private readonly reserveReadId: () => number,
     private readonly kinds: readonly PendingRequests[],
   ) {}
 
@@ -54,7 +56,7 @@ export class RequestRetrier {
 
   /** Handles a read index from the leader on `node`, which may answer a probe. */
   onReadIndex(id: number, node: string): void {
-    if (this.probe.wasSentTo(node, id) && this.leaderHint.onProbeAnswered(node)) this.#resendAll();
+    if (this.#probeIds.get(node) === id && this.leaderHint.onProbeAnswered(node)) this.#resendAll();
   }
 
   #resendAll(): void {
@@ -69,7 +71,7 @@ export class RequestRetrier {
     for (const requests of this.kinds) requests.giveUp(now);
     // Allow for event-loop lag: the responses may already be in this node's queue.
     const due = now - 2 * (this.context.lag?.() ?? 0);
-    const { leaderHint, probe } = this;
+    const { leaderHint } = this;
     // Select the target before resending, so that all unanswered requests go to the same node.
     const isSuspected = leaderHint.onOverdue(
       due,
@@ -77,18 +79,35 @@ export class RequestRetrier {
       this.kinds.some((requests) => requests.isStarved?.(due)),
     );
     for (const requests of this.kinds) requests.resendOverdue(due);
-    if (isSuspected) probe.send(leaderHint.otherLeaders);
-    else if (this.kinds.some((requests) => requests.isStalled?.(due))) probe.send(leaderHint.otherLeaders, SEARCH_INTERVAL_MS);
+    if (isSuspected) this.#probe(leaderHint.otherLeaders);
+    else if (this.kinds.some((requests) => requests.isStalled?.(due))) this.#probe(leaderHint.otherLeaders, SEARCH_INTERVAL_MS);
     else this.#probeForRecovery();
   }
 
   #probeForRecovery(): void {
-    const { leaderHint, probe } = this;
+    const { leaderHint } = this;
     const { unresponsiveLeader, relay } = leaderHint;
     if (unresponsiveLeader === undefined) return;
     // The relay forwards its probe, which would keep an idle group awake for reads that need no leader.
-    const isRelayInUse = relay !== undefined && leaderHint.hasProgressedSince(probe.sentAt);
-    probe.send(isRelayInUse ? [unresponsiveLeader, relay] : [unresponsiveLeader], RECOVERY_PROBE_INTERVAL_MS);
+    const isRelayInUse = relay !== undefined && leaderHint.hasProgressedSince(this.#probedAt);
+    this.#probe(isRelayInUse ? [unresponsiveLeader, relay] : [unresponsiveLeader], RECOVERY_PROBE_INTERVAL_MS);
+  }
+
+  /**
+   * Probes `nodes`, unless the last probes were sent less than `intervalMs` ago. This finds the leader, and the nodes that can forward to
+   * it, without sending them any commands. A probe is a read without queries. The leader answers it with a read index, and a follower with a
+   * redirect. A node that knows no leader holds it until one is elected.
+   */
+  #probe(nodes: readonly string[], intervalMs = 0): void {
+    const now = this.context.now();
+    if (now < this.#probedAt + intervalMs) return;
+    this.#probedAt = now;
+    const origin = this.context.self.node;
+    for (const node of nodes) {
+      const id = this.#probeIds.get(node) ?? this.reserveReadId();
+      this.#probeIds.set(node, id);
+      this.effects.send(this.context.address('leader', node), { kind: Kind.readIndexRequest, origin, id, hops: 0, queries: [] });
+    }
   }
 
   /** Starts the retry timer if a request is pending, and requests frequent node heartbeats, so that a failed leader is replaced soon. */
