@@ -5,10 +5,11 @@ import { assertionFailed } from '../../../assertion.js';
 import { sameBytes } from '../../../encoding/byte-reader-writer.js';
 import type { RegisterAcceptorGauges } from '../../../status/built-in-gauges.js';
 import { type Ballot, compareBallots, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
-import { type Admitting, VoterAdmission } from '../../enrolment/voter-admission.js';
+import { type Admitting, NOT_ADMITTED, VoterAdmission } from '../../enrolment/voter-admission.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
 import { InheritedMembership } from '../../membership/inherited-membership.js';
-import { baseRoundOfPhase, isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
+import { baseRoundOfPhase, eraOfPhase, isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
+import { type EraEligibility, VotingEligibility } from '../../membership/voting-eligibility.js';
 import type { RegisterEvent } from '../events.js';
 import type { Accept, AcceptorMessage, EraseTombstone, HighestRoundRequest, ListKeys, Prepare, RegisterMessage } from '../messages.js';
 import type { RegisterOptions } from '../options.js';
@@ -19,13 +20,16 @@ import {
   bytesOf,
   erase,
   eraseRecord,
+  headRecord,
+  type KnownMembers,
+  membersRecord,
   type Register,
   recoverAcceptor,
   registerOf,
   registerRecord,
+  storeMembers,
   storeRegister,
 } from './acceptor-log.js';
-import { BallotEligibility } from './ballot-eligibility.js';
 import { VotedKeyListing } from './voted-key-listing.js';
 
 /**
@@ -36,7 +40,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #state: AcceptorState;
   readonly admission: VoterAdmission;
   readonly #members: InheritedMembership;
-  readonly #ballotEligibility: BallotEligibility;
+  /** Decides in which membership configurations this acceptor may vote. Every update is durable before the next response. */
+  readonly #eligibility: VotingEligibility;
   readonly #keyList: VotedKeyListing;
   /** Approximate total size in bytes of all keys and their registers. */
   #bytes = 0;
@@ -52,26 +57,15 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   ) {
     this.#state = recoverAcceptor(context.recovered);
     this.#members = new InheritedMembership(placement);
-    this.#ballotEligibility = new BallotEligibility(
+    const { admission, members } = this.#state;
+    this.#eligibility = new VotingEligibility(
       context,
-      effects,
       this.#members,
-      this.#state,
       () => this.admission,
-      (old) => this.#onKeysRemoved(old),
+      () => admission.formed,
     );
-    const { admission } = this.#state;
-    this.admission = new VoterAdmission(
-      context,
-      effects,
-      placement,
-      options.retry,
-      admission,
-      undefined,
-      undefined,
-      this.#ballotEligibility.eligibility,
-    );
-    this.#ballotEligibility.recover();
+    this.admission = new VoterAdmission(context, effects, placement, options.retry, admission, undefined, undefined, this.#eligibility);
+    if (members !== undefined) this.#eligibility.learn(members.membership);
     this.#keyList = new VotedKeyListing(context.random, this.#state);
     for (const [key, register] of this.#state.registers) this.#bytes += bytesOf(key, register);
     this.#loggedBytes = this.#bytes;
@@ -91,7 +85,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       this.#store(key, { promised: ballot, accepted, state });
       if (this.context.tracing) this.effects.trace({ event: 'promise', key, ballot } satisfies RegisterEvent);
     }
-    this.effects.send(proposer, { kind: 'promise', key, ballot, nonce, accepted, state, by: this.#ballotEligibility.generation });
+    this.effects.send(proposer, { kind: 'promise', key, ballot, nonce, accepted, state, by: this.#eligibility.by });
     this.#checkpointIfDue();
     this.#updateGauges();
   }
@@ -123,17 +117,11 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    * must carry. An acceptor that may have lost promises must not respond.
    */
   survey({ nonce, term = 0 }: HighestRoundRequest, proposer: Address): void {
-    if (term < this.#ballotEligibility.minTerm) this.#ballotEligibility.sendMembership(proposer);
-    const obstacle = this.#ballotEligibility.refusalReason(term, 'may promise');
+    if (term < this.#minTerm) this.#sendMembership(proposer);
+    const obstacle = this.#refusalReason(term, 'may promise');
     if (obstacle !== undefined) return this.#traceIgnored('survey', obstacle);
     const { ages, round } = this.#state;
-    this.effects.send(proposer, {
-      kind: 'surveyed',
-      nonce,
-      round,
-      age: ages.get(proposer.node) ?? 0,
-      by: this.#ballotEligibility.generation,
-    });
+    this.effects.send(proposer, { kind: 'surveyed', nonce, round, age: ages.get(proposer.node) ?? 0, by: this.#eligibility.by });
   }
 
   /**
@@ -141,21 +129,29 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    * terms (reconfiguration phases), so that the migration cannot miss a value chosen in the meantime.
    */
   list({ nonce, term, list, from }: ListKeys, proposer: Address): void {
-    const obstacle = this.#ballotEligibility.refusalReason(term, 'may promise');
+    const obstacle = this.#refusalReason(term, 'may promise');
     if (obstacle !== undefined) return this.#traceIgnored('list', obstacle);
-    this.#ballotEligibility.sealEarlierTerms(term);
-    this.effects.send(proposer, { kind: 'listed', nonce, ...this.#keyList.page(term, list, from), by: this.#ballotEligibility.generation });
+    if (term > this.#minTerm) this.#persistMembers(term);
+    this.effects.send(proposer, { kind: 'listed', nonce, ...this.#keyList.page(term, list, from), by: this.#eligibility.by });
   }
 
   members({ membership }: MembershipUpdate): void {
-    if (!this.#ballotEligibility.learnMembership(membership)) return;
+    const previousGeneration = this.#eligibility.by;
+    if (!this.#eligibility.learn(membership)) return;
+    if (previousGeneration === undefined && this.#eligibility.by !== undefined) {
+      // This acceptor has just joined, so other nodes now trust its records of which data each node runs on. Clear the earlier records,
+      // which may describe stale copies that the members had refused.
+      this.#state.admission.enrolled.clear();
+      this.effects.persist(headRecord(this.#state));
+    }
+    this.#persistMembers(Math.max(this.#minTerm, this.#members.settled));
     this.#keyList.clear();
     this.#updateGauges();
   }
 
   erase({ key, ballot, ages }: EraseTombstone, proposer: Address): void {
     const term = this.#members.termOf(ballot);
-    const obstacle = term < this.#ballotEligibility.minTerm ? 'past' : this.#ballotEligibility.refusalReason(term, 'may vote');
+    const obstacle = term < this.#minTerm ? 'past' : this.#refusalReason(term, 'may vote');
     if (obstacle !== undefined) return this.#traceIgnored('erase', obstacle);
     const before = this.#state.registers.get(key);
     const gone = erase(this.#state, key, ballot, ages);
@@ -182,14 +178,13 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    */
   #mayRespond(message: 'prepare' | 'accept', key: string, ballot: Ballot, nonce: number, proposer: Address): boolean {
     const term = this.#members.termOf(ballot);
-    const { minTerm } = this.#ballotEligibility;
-    if (term < minTerm) {
-      this.#ballotEligibility.sendMembership(proposer);
-      const promised = { round: baseRoundOfPhase(minTerm), node: this.context.self.node };
+    if (term < this.#minTerm) {
+      this.#sendMembership(proposer);
+      const promised = { round: baseRoundOfPhase(this.#minTerm), node: this.context.self.node };
       this.effects.send(proposer, { kind: 'nack', key, ballot, nonce, promised });
       return false;
     }
-    const obstacle = this.#ballotEligibility.refusalReason(term, message === 'accept' ? 'may vote' : 'may promise');
+    const obstacle = this.#refusalReason(term, message === 'accept' ? 'may vote' : 'may promise');
     if (obstacle === undefined) return true;
     this.#traceIgnored(message, obstacle);
     return false;
@@ -223,8 +218,33 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     return true;
   }
 
-  #onKeysRemoved(old: readonly [string, Register][]): void {
-    for (const [key, register] of old) this.#bytes -= bytesOf(key, register);
+  /** The earliest term (reconfiguration phase) whose ballots the acceptor still answers. */
+  get #minTerm(): number {
+    return this.#state.members?.least ?? 0;
+  }
+
+  /** Sends the current membership to a proposer that is still in a term (reconfiguration phase) that has ended. */
+  #sendMembership(proposer: Address): void {
+    const { membership } = this.#state.members as KnownMembers;
+    this.effects.send(proposer, { kind: 'members', membership });
+  }
+
+  /**
+   * Returns why the acceptor may not answer a ballot of the reconfiguration phase `term`, or undefined if it may. `counts` is the right
+   * that the answer needs: to vote, or only to promise.
+   */
+  #refusalReason(term: number, counts: Extract<EraEligibility, 'may vote' | 'may promise'>): string | undefined {
+    const eligibility = this.#eligibility.eligibilityAt(eraOfPhase(term));
+    if (eligibility === 'may vote' || eligibility === counts) return undefined;
+    return eligibility === 'not admitted' ? NOT_ADMITTED : eligibility;
+  }
+
+  /** Durably stops responding to the ballots of all terms before `minTerm`, and discards the keys whose votes are too old to count. */
+  #persistMembers(minTerm: number): void {
+    if (this.context.tracing && minTerm > this.#minTerm) this.effects.trace({ event: 'end', term: minTerm } satisfies RegisterEvent);
+    const members = { membership: this.#members.membership, least: minTerm };
+    for (const [key, register] of storeMembers(this.#state, members)) this.#bytes -= bytesOf(key, register);
+    this.effects.persist(membersRecord(members));
   }
 
   #store(key: string, register: Register): void {
