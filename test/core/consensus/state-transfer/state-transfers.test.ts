@@ -1,7 +1,6 @@
-import { type Address, type Effect, Effects, type NextStatePart, type StatePart } from '@synod/core/consensus';
+import { type Address, type Effect, Effects, type NextStatePart, type StatePart, StateTransfers } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
 import { AddressBook } from '../../../../packages/core/src/actor/address.js';
-import { StateSender } from '../../../../packages/core/src/consensus/state-transfer/state-transfers.js';
 
 /** 20 parts. */
 const SNAPSHOT = Array.from({ length: 20 }, () => new Uint8Array(48 * 1024));
@@ -14,15 +13,16 @@ const helped = (nodes: readonly string[], rounds: number, silent: readonly strin
   const book = new AddressBook(nodes);
   const whole = new Set<string>();
   let sent: { readonly to: Address; readonly part: StatePart }[] = [];
-  const sender = new StateSender(
+  let name = 0;
+  const sender = new StateTransfers(
+    { now: () => 0, random: { uint32: () => ++name } },
     new Effects((effect: Effect) => {
       if (effect.effect === 'send') sent.push({ to: effect.to, part: effect.message as StatePart });
     }),
+    300,
   );
-  let name = 0;
   for (let round = 0; round < rounds; round++) {
-    for (const node of nodes)
-      if (!whole.has(node)) sender.sendSnapshot(book.of(node, 'g', 'learner'), () => ({ name: ++name, pieces: SNAPSHOT }));
+    for (const node of nodes) if (!whole.has(node)) sender.sendSnapshot(book.of(node, 'g', 'learner'), () => SNAPSHOT);
     for (let i = 0; i < 10; i++) {
       const arriving = sent.filter(({ to }) => !silent.includes(to.node));
       sent = [];

@@ -36,19 +36,50 @@ function* partsOf(snapshot: number, chunks: Iterable<Uint8Array>): Generator<Sta
   return undefined;
 }
 
-/** Sends snapshots to replicas that lag too far behind. The receiver pulls one part at a time. */
-export class StateSender {
+/** Max time to wait for the next part before accepting a snapshot from another node, as a multiple of the reply timeout. */
+const PART_TIMEOUT_FACTOR = 5;
+
+/**
+ * Sends snapshots to lagging replicas and receives them from others, for a role that does both. The receiver pulls one part at a
+ * time. `retry` is the reply timeout in ms. The
+ * progress of an incoming snapshot appears in the node's status as `catchingUp`.
+ */
+export class StateTransfers {
   readonly #outgoing = new Map<string, OutgoingSnapshot>();
+  /** The id of the incoming snapshot. */
+  #snapshot: number | undefined;
+  #next = 0;
+  /** Time in ms at which the last part arrived. */
+  #lastPartAt = 0;
+  #chunks: Uint8Array[] = [];
+  #assembler = new ChunkAssembler();
+  #bytes = 0;
+  /** The time in ms after which a stalled incoming transfer may be abandoned for another snapshot. */
+  readonly #timeoutMs: number;
 
-  constructor(private readonly effects: Effects<StatePart | NextStatePart>) {}
+  constructor(
+    private readonly context: Pick<ActorContext, 'now' | 'random'> & Partial<Pick<ActorContext, 'gauges' | 'memory'>>,
+    private readonly effects: Effects<StatePart | NextStatePart>,
+    retry: number,
+  ) {
+    this.#timeoutMs = PART_TIMEOUT_FACTOR * retry;
+    const isCopyingState = (): true | undefined => this.#catchUpStatus !== undefined || undefined;
+    if (context.gauges !== undefined)
+      exposeGauges<StateTransferGauges>(context.gauges, { catchingUp: () => this.#catchUpStatus, isCopyingState });
+  }
 
-  /** Starts sending a snapshot, or resends the last part of a stalled transfer. `snapshot` creates the snapshot and a random id for it. */
-  sendSnapshot(to: Address, snapshot: () => { readonly name: number; readonly pieces: Iterable<Uint8Array> }): void {
+  /** Undefined if no snapshot is being received, or its sender has gone silent. */
+  get #catchUpStatus(): string | undefined {
+    if (this.#snapshot === undefined || this.context.now() - this.#lastPartAt > this.#timeoutMs) return undefined;
+    return `it is fetching the state of another node, and has ${Math.floor(this.#bytes / 1e6)} MB of it`;
+  }
+
+  /** Starts sending a snapshot, or resends the last part of a stalled transfer. */
+  sendSnapshot(to: Address, snapshot: () => Iterable<Uint8Array>): void {
     let transfer = this.#outgoing.get(to.node);
     if (transfer === undefined) {
       if (this.#outgoing.size >= MAX_OUTGOING_SNAPSHOTS && !this.#evictIdle()) return;
-      const { name, pieces: chunks } = snapshot();
-      const parts = partsOf(name, chunks);
+      const parts = partsOf(this.context.random.uint32(), snapshot());
       transfer = { to, parts, last: parts.next().value as StatePart, goesOn: false, isActive: true };
       this.#outgoing.set(to.node, transfer);
     }
@@ -80,34 +111,11 @@ export class StateSender {
     for (const transfer of this.#outgoing.values()) transfer.isActive = false;
     return false;
   }
-}
-
-/** Reassembles another replica's snapshot from its parts. */
-export class StateReceiver {
-  #snapshot: number | undefined;
-  #next = 0;
-  /** Time in ms at which the last part arrived. */
-  #lastPartAt = 0;
-  #chunks: Uint8Array[] = [];
-  #assembler = new ChunkAssembler();
-  #bytes = 0;
-
-  /** `timeoutMs` is the time in ms after which a stalled transfer may be abandoned for another snapshot. */
-  constructor(
-    private readonly effects: Effects<StatePart | NextStatePart>,
-    private readonly context: Pick<ActorContext, 'now'>,
-    private readonly timeoutMs: number,
-  ) {}
-
-  /** Number of bytes received so far of the incoming snapshot. Undefined if none is being received, or its sender has gone silent. */
-  get bytes(): number | undefined {
-    return this.#snapshot === undefined || this.context.now() - this.#lastPartAt > this.timeoutMs ? undefined : this.#bytes;
-  }
 
   /** Handles a part and requests the next one. Returns the snapshot's chunks once it is complete. */
   receivePart({ snapshot, part, bytes, ends }: StatePart, from: Address): readonly Uint8Array[] | undefined {
     const now = this.context.now();
-    if (part === 0 && this.#snapshot !== snapshot && (this.#snapshot === undefined || now - this.#lastPartAt > this.timeoutMs)) {
+    if (part === 0 && this.#snapshot !== snapshot && (this.#snapshot === undefined || now - this.#lastPartAt > this.#timeoutMs)) {
       this.#snapshot = snapshot;
       this.#next = 0;
       this.#chunks = [];
@@ -127,52 +135,8 @@ export class StateReceiver {
     const chunks = this.#chunks;
     this.#chunks = [];
     this.#snapshot = undefined;
-    return chunks;
-  }
-}
-
-/** Max time to wait for the next part before accepting a snapshot from another node, as a multiple of the reply timeout. */
-const PART_TIMEOUT_FACTOR = 5;
-
-/**
- * Sends snapshots to lagging replicas and receives them from others, for a role that does both. `retry` is the reply timeout in ms. The
- * progress of an incoming snapshot appears in the node's status as `catchingUp`.
- */
-export class StateTransfers {
-  readonly #sender: StateSender;
-  readonly #receiver: StateReceiver;
-
-  constructor(
-    private readonly context: Pick<ActorContext, 'now' | 'random'> & Partial<Pick<ActorContext, 'gauges' | 'memory'>>,
-    effects: Effects<StatePart | NextStatePart>,
-    retry: number,
-  ) {
-    this.#sender = new StateSender(effects);
-    this.#receiver = new StateReceiver(effects, context, PART_TIMEOUT_FACTOR * retry);
-    const isCopyingState = (): true | undefined => this.#receiver.bytes !== undefined || undefined;
-    if (context.gauges !== undefined)
-      exposeGauges<StateTransferGauges>(context.gauges, { catchingUp: () => this.#catchUpStatus, isCopyingState });
-  }
-
-  get #catchUpStatus(): string | undefined {
-    const { bytes } = this.#receiver;
-    return bytes === undefined ? undefined : `it is fetching the state of another node, and has ${Math.floor(bytes / 1e6)} MB of it`;
-  }
-
-  /** Starts sending a snapshot, or resends the last part of a stalled transfer. */
-  sendSnapshot(to: Address, snapshot: () => Iterable<Uint8Array>): void {
-    this.#sender.sendSnapshot(to, () => ({ name: this.context.random.uint32(), pieces: snapshot() }));
-  }
-
-  sendNextPart(message: NextStatePart, from: Address): void {
-    this.#sender.sendNextPart(message, from);
-  }
-
-  /** Handles a received part. Returns the snapshot's chunks once it is complete. */
-  receivePart(message: StatePart, from: Address): readonly Uint8Array[] | undefined {
-    const chunks = this.#receiver.receivePart(message, from);
     // The chunks and the replaced state are about to become garbage.
-    if (chunks !== undefined) this.context.memory?.stateReplaced?.();
+    this.context.memory?.stateReplaced?.();
     return chunks;
   }
 }
