@@ -112,8 +112,8 @@ export const synodMutants: readonly Mutant[] = [
     find: 'return meetsEveryPhase1(this.quorum, this.#answered);',
     replace: 'return true;',
     also: {
-      file: 'packages/core/src/consensus/synod/proposer/startup-ballot-delay.ts',
-      find: 'this.quorum.members.includes(node) && !this.#survey.has(node)',
+      file: 'packages/core/src/consensus/synod/proposer/ballot-allocator.ts',
+      find: 'this.#quorum.members.includes(node) && !this.#survey.has(node)',
       replace: 'false',
     },
     breaks: 'a proposer whose data is an old copy takes no ballot that it used before',

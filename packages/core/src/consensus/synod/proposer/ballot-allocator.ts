@@ -10,12 +10,13 @@ import type { DataDirectoryRecorded, RecordDataDirectory, RecordDataDirectoryRet
 import { ConfigPhaseTracker } from '../../membership/config-phase-tracker.js';
 import type { ConfigPhase, InheritedMembership } from '../../membership/inherited-membership.js';
 import { isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
+import { PromiseSurvey } from '../../promise-survey.js';
+import type { QuorumSystem } from '../../quorum.js';
 import { RoundAllocator } from '../../round-allocator.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { ProbeTimer, PromisedBallotRequest, PromisedBallotResponse } from '../messages.js';
 import type { Placement } from '../placement.js';
 import { SLOT } from '../trace-helpers.js';
-import { StartupBallotDelay } from './startup-ballot-delay.js';
 
 /** The messages of `BallotAllocator`, which determine when a proposer may take a ballot. */
 export type BallotMessage = DataDirectoryRecorded | RecordDataDirectoryRetryTimer | PromisedBallotResponse | ProbeTimer | CheckpointDurable;
@@ -27,7 +28,8 @@ export type BallotMessage = DataDirectoryRecorded | RecordDataDirectoryRetryTime
  */
 export class BallotAllocator implements Role<BallotMessage> {
   readonly #rounds: RoundAllocator;
-  readonly #firstBallot: StartupBallotDelay;
+  readonly #survey: PromiseSurvey<PromisedBallotRequest>;
+  readonly #quorum: QuorumSystem;
   #highest: Ballot = NO_BALLOT;
   /**
    * Tracks membership changes, to determine in which reconfiguration phase this proposer may use ballots. Undefined with fixed membership.
@@ -49,7 +51,8 @@ export class BallotAllocator implements Role<BallotMessage> {
     private readonly members?: InheritedMembership,
   ) {
     this.#rounds = new RoundAllocator(context, effects, acceptors, retry);
-    this.#firstBallot = new StartupBallotDelay(context, effects, quorum, retry);
+    this.#survey = new PromiseSurvey<PromisedBallotRequest>(context, effects, quorum, (nonce) => ({ kind: 'probe', nonce }));
+    this.#quorum = quorum;
     if (members?.canChange !== true) return;
     const log = {
       used: () => this.#highest.round,
@@ -97,7 +100,7 @@ export class BallotAllocator implements Role<BallotMessage> {
   }
 
   get mayTake(): boolean {
-    return this.#rounds.canAllocate && (this.#phase === undefined ? this.#firstBallot.mayBeTaken : this.#phase.current !== undefined);
+    return this.#rounds.canAllocate && (this.#phase === undefined ? this.#isSurveyed : this.#phase.current !== undefined);
   }
 
   /** Takes a ballot higher than all ballots seen. Requires `mayTake`. */
@@ -126,19 +129,34 @@ export class BallotAllocator implements Role<BallotMessage> {
 
   probed({ nonce, promised, by }: PromisedBallotResponse, { node }: Address): void {
     if (this.#phase !== undefined) return this.#phase.onSurveyReply(node, { nonce, round: promised.round, by });
-    if (!this.#firstBallot.answered(node, nonce)) return;
+    if (!this.#survey.recordResponse(node, nonce)) return;
+    if (this.#isSurveyed) this.effects.stopTimer('probe');
     this.seen(promised);
     if (this.mayTake) this.onReady();
   }
 
   probeTimer(): void {
-    if (this.#phase === undefined) return this.#firstBallot.sendProbes();
-    this.#phase.retryIfDue(this.context.now());
-    this.#checkTerm();
+    if (this.#phase !== undefined) {
+      this.#phase.retryIfDue(this.context.now());
+      this.#checkTerm();
+    } else if (!this.#isSurveyed) {
+      this.#survey.queryAcceptors();
+      this.effects.startTimer('probe', this.retry, { kind: 'probeTimer' });
+    }
   }
 
   checkpointed(): void {
     this.#rounds.checkpointed();
+  }
+
+  /**
+   * True once enough acceptors of a fixed membership have reported their promises. If the node also has an acceptor, that one must have
+   * replied too. An acceptor started from a stale copy of its data may never be allowed to reply, and its node then starts no futile ballots.
+   */
+  get #isSurveyed(): boolean {
+    const { node } = this.context.self;
+    if (this.#quorum.members.includes(node) && !this.#survey.has(node)) return false;
+    return this.#survey.done;
   }
 
   #raiseHighest(ballot: Ballot): void {
