@@ -68,7 +68,7 @@ export class RoundAllocator {
     return this.#log.reserveRound(seen);
   }
 
-  enrolled(response: DataDirectoryRecorded, { node }: Address): void {
+  onDataDirectoryRecorded(response: DataDirectoryRecorded, { node }: Address): void {
     if (this.canAllocate) return;
     this.#enrolment.onAcceptorReply(node, response);
     if (this.#enrolment.granted) this.#log.initialize();
@@ -78,7 +78,7 @@ export class RoundAllocator {
     if (!this.canAllocate) this.#enrolment.requestFromAcceptors();
   }
 
-  checkpointed(): void {
+  onCheckpointDurable(): void {
     this.#log.checkpointed();
   }
 }

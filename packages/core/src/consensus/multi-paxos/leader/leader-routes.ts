@@ -51,11 +51,11 @@ export const LEADER_ROUTES: Routes<LeaderComponents, LeaderMessage> = {
 
   // The durable record of this node's ballots
   [Kind.dataDirectoryRecorded]: (role, message, from) => {
-    role.leader.ballots.onDataDirectoryRecorded(message, from);
+    role.leader.ballots.rounds.onDataDirectoryRecorded(message, from);
     role.leader.dataLosses.onDataDirectoryRecorded();
   },
   [Kind.recordDataDirectoryRetryTimer]: (role) => role.leader.ballots.onRecordDataDirectoryRetryTimer(),
-  [Kind.checkpointDurable]: (role) => role.leader.ballots.onCheckpointDurable(),
+  [Kind.checkpointDurable]: (role) => role.leader.ballots.rounds.onCheckpointDurable(),
 
   // Idle groups and lost connections
   [Kind.endQuiescence]: (role) => role.leader.onEndQuiescence(),

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { emitEvent, logEvent } from '../../../status/events.js';
-import type { NodeHeartbeatTimeout, TransferBlockedReason, TransferLeadership } from '../../../wiring/protocol.js';
+import type { NodeHeartbeatTimeout, TransferLeadership } from '../../../wiring/protocol.js';
 import { type Ballot, compareBallots, eraOf, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
 import { voterKey } from '../../membership/joint-quorum.js';
 import type { ConsensusEvent } from '../../trace-events.js';
@@ -71,12 +71,12 @@ export class Leadership {
   readonly dataLosses: DataLossTracker;
   readonly preference: LeaderPreference;
   readonly requester: LeadershipRequester;
+  readonly leadershipTransfer: LeadershipTransfer;
   #state: State;
 
   // The fields below are kept when this node changes between follower, candidate and active leader.
   readonly #strategies: ResolvedStrategies;
   readonly #timer: ElectionTimer;
-  readonly #leadershipTransfer: LeadershipTransfer;
   /** The highest commit index that this node knows. Not updated while it leads. */
   #commit = 0;
   /** The ballots and times in office that other leaders have reported. */
@@ -110,7 +110,7 @@ export class Leadership {
     const timeout = this.#strategies.backOff(options.election, context.random);
     this.#timer = new ElectionTimer(context, effects, options, this.preference.order, timeout);
     this.requester = new LeadershipRequester(context, effects, this, peers, this.preference);
-    this.#leadershipTransfer = new LeadershipTransfer(context, effects, peers, this.preference, (reason) => this.stepDown(reason));
+    this.leadershipTransfer = new LeadershipTransfer(context, effects, peers, this.preference, (reason) => this.stepDown(reason));
     this.#state = this.#newFollower();
     this.#proposalDeadlines = new ProposalDeadlines(options);
     this.forwarding = new RequestForwarder(context, effects, this, membershipView);
@@ -473,12 +473,12 @@ export class Leadership {
     } else {
       const stallReason = learners.stallReason(activeLeader);
       if (stallReason !== undefined) this.stepDown(stallReason);
-      else if (changes.isRetired) this.#leadershipTransfer.transferAfterRemoval(activeLeader);
-      else if (this.#leadershipTransfer.transferForSwitch(activeLeader)) return;
+      else if (changes.isRetired) this.leadershipTransfer.transferAfterRemoval(activeLeader);
+      else if (this.leadershipTransfer.transferForSwitch(activeLeader)) return;
       else if (changes.advance(activeLeader, this.preference))
         this.campaignAgain('the roles of the members have changed', activeLeader.era);
-      else if (activeLeader.isQuiesced) this.#leadershipTransfer.transferToPreferred(activeLeader);
-      else this.#leadershipTransfer.pollCandidates(activeLeader);
+      else if (activeLeader.isQuiesced) this.leadershipTransfer.transferToPreferred(activeLeader);
+      else this.leadershipTransfer.pollCandidates(activeLeader);
     }
   }
 
@@ -489,32 +489,28 @@ export class Leadership {
   onLearnerProgress(): void {
     const { activeLeader } = this;
     activeLeader?.heartbeats.endQuiescenceIfTruncatable();
-    if (activeLeader !== undefined) this.#leadershipTransfer.completeIfReady(activeLeader);
+    if (activeLeader !== undefined) this.leadershipTransfer.completeIfReady(activeLeader);
     // Postpone transfers while this node lags: elections for a thousand groups can wait until it has caught up.
     if (activeLeader?.isQuiesced && (this.context.lag?.() ?? 0) < this.options.heartbeat)
-      this.#leadershipTransfer.transferToPreferred(activeLeader);
+      this.leadershipTransfer.transferToPreferred(activeLeader);
   }
 
   /** Transfers leadership once a successor is ready, by default to the node that has executed the most. */
   onTransferLeadership(request: TransferLeadership): void {
     if (request.otherwise === 'leave') this.requester.onNodeStopping();
-    this.#leadershipTransfer.startTransfer(this.activeLeader, request);
+    this.leadershipTransfer.startTransfer(this.activeLeader, request);
   }
 
   onLeadershipRequest(request: LeadershipRequest, { node: sender }: Address): void {
     const { activeLeader } = this;
     if (activeLeader === undefined || this.peers.membershipView.pendingChange !== undefined) return;
     if (sender === request.node) {
-      if (this.preference.grants(request, activeLeader)) this.#leadershipTransfer.startPreferredTransfer(activeLeader, request.node);
+      if (this.preference.grants(request, activeLeader)) this.leadershipTransfer.startPreferredTransfer(activeLeader, request.node);
     } else if (this.preference.grantsAcrossCut(request, activeLeader)) {
-      this.#leadershipTransfer.transferAcrossCut(activeLeader, request.node, sender);
+      this.leadershipTransfer.transferAcrossCut(activeLeader, request.node, sender);
       // No heartbeat of the successor will arrive, so leave it time for the relay, the pre-vote and phase 1.
       this.#timer.expireIn(3 * this.#timer.timeoutMs);
     }
-  }
-
-  get transferBlockedReason(): TransferBlockedReason {
-    return this.#leadershipTransfer.whyStays;
   }
 
   // ── re-election: to another ballot of this node ────────────────────────────────────────────────────────────────────

@@ -7,7 +7,6 @@ import type { MembershipView } from '../shared/membership-view.js';
 import type { MultiPaxosOptions } from '../shared/options.js';
 import { ExecutionPacer } from './admission/execution-pacer.js';
 import { LogTruncationPolicy } from './log-truncation-policy.js';
-import { JoiningNodes } from './members/joining-nodes.js';
 import { ReconfigurationCoordinator } from './members/reconfiguration-coordinator.js';
 import { LearnerTracker } from './peers/learner-tracker.js';
 import { NodeInfoPoller } from './peers/node-info-poller.js';
@@ -27,7 +26,6 @@ export class PeerTracker {
   readonly clocks: ClusterClock;
   readonly versions: VersionTracker;
   readonly changes: ReconfigurationCoordinator;
-  readonly #announcements: Pick<JoiningNodes, 'generationOf'>;
 
   constructor(
     context: ActorContext,
@@ -49,14 +47,13 @@ export class PeerTracker {
     this.clocks = new ClusterClock(context, effects, membershipView, peers);
     this.versions = new VersionTracker(context, membershipView, peers);
     this.changes = new ReconfigurationCoordinator(context, effects, membershipView, this.learners, this.nodeInfo, options, peers);
-    this.#announcements = new JoiningNodes(context, peers);
   }
 
   /** The voters that run with other data than the membership lists, if the rest are no phase-1 quorum. Otherwise undefined. */
   get irreplaceableVoters(): readonly string[] | undefined {
     const { membership, acceptors, quorum } = this.membershipView;
     const emptied = membersWithRole(membership.newest, 'acceptor')
-      .filter(({ node, data }) => (this.#announcements.generationOf(node) ?? data) !== data)
+      .filter(({ node, data }) => (this.changes.joiningNodes.generationOf(node) ?? data) !== data)
       .map(({ node }) => node);
     return emptied.length === 0 || quorum.isPhase1(new Set(acceptors.filter((node) => !emptied.includes(node)))) ? undefined : emptied;
   }

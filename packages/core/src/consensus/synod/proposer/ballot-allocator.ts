@@ -119,7 +119,7 @@ export class BallotAllocator implements Role<BallotMessage> {
 
   enrolled(response: DataDirectoryRecorded, acceptor: Address): void {
     const couldTake = this.mayTake;
-    this.#rounds.enrolled(response, acceptor);
+    this.#rounds.onDataDirectoryRecorded(response, acceptor);
     if (!couldTake && this.mayTake) this.onReady();
   }
 
@@ -146,7 +146,7 @@ export class BallotAllocator implements Role<BallotMessage> {
   }
 
   checkpointed(): void {
-    this.#rounds.checkpointed();
+    this.#rounds.onCheckpointDurable();
   }
 
   /**

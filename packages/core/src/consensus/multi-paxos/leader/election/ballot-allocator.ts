@@ -1,8 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
-import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { type Ballot, beginOf, eraOf, higherBallot, isPlausible, NO_BALLOT } from '../../../ballot.js';
-import type { DataDirectoryRecorded } from '../../../enrolment/messages.js';
 import { RoundAllocator } from '../../../round-allocator.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MembershipView } from '../../shared/membership-view.js';
@@ -32,14 +30,6 @@ export class BallotAllocator {
 
   onRecordDataDirectoryRetryTimer(): void {
     if (this.isNeeded()) this.rounds.onRetryTimer();
-  }
-
-  onDataDirectoryRecorded(answer: DataDirectoryRecorded, acceptor: Address): void {
-    this.rounds.enrolled(answer, acceptor);
-  }
-
-  onCheckpointDurable(): void {
-    this.rounds.checkpointed();
   }
 
   /** The highest ballot seen. */
