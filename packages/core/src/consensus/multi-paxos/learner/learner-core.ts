@@ -178,7 +178,7 @@ export abstract class LearnerCore {
       pollDonors: () => effects.startTimer('repair', 0, { kind: Kind.repairRetryTimer }),
     });
     this.versionAnnouncer = new VersionAnnouncer(context, effects, membershipView, replica, this.catchUp);
-    this.initialState = new InitialStateClient(context, effects, membershipView, replica, this.catchUp, options.commandBytes);
+    this.initialState = new InitialStateClient(healthContext, this.catchUp, options.commandBytes);
     this.switchSnapshots = new SwitchSnapshotTrigger(replica, this.snapshots);
 
     const mayBeOutvoted = (): boolean => !this.manualRepair.isChosen;

@@ -65,9 +65,9 @@ test.each([
   const snapshots = { next: 0, onStateInstalled: () => {}, writeIfDue: vi.fn() };
   const learner = {
     ...{ replica: { next: 4, health: { isTrusted: true } }, repair: { checkDamage: () => false }, replay: {}, catchUp: { behind: 0 } },
-    ...{ saver: {}, snapshots, finalSnapshot: { isFrozen, startIfDrained: () => {} } },
+    ...{ saver: {}, snapshots, finalSnapshot: { isFrozen, startIfDrained: () => {} }, hooks: { isDisputed: () => true } },
   };
-  const scheduler = new CheckpointScheduler(learner as never, () => true);
+  const scheduler = new CheckpointScheduler(learner as never);
   if (isInstalled) scheduler.installed();
   scheduler.writeIfDue();
   expect(snapshots.writeIfDue).toHaveBeenCalledTimes(writes);

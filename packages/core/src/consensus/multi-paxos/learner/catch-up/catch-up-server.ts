@@ -73,7 +73,7 @@ export class CatchUpServer {
     const found = this.#sender.fragment(requester.node, transfer, fragment, now, () => ({ next: this.replica.next, pieces: read() }));
     if (found === undefined) return;
     this.tail.retainFor(requester.node, found.next, now);
-    if (this.#sender.isAllowed(requester.node)) {
+    if (this.#sender.transferTo(requester.node)?.isAllowed) {
       this.effects.send(requester, { kind: Kind.snapshotSizeOrGone, transfer, bytes: Math.max(1, this.snapshots.estimate) });
       this.#sendSoon();
     }
@@ -83,8 +83,8 @@ export class CatchUpServer {
   updateSendWindow(ahead: SnapshotWindow, requester: Address): void {
     const now = this.context.now();
     if (!this.#sender.updateSendWindow(requester.node, ahead, now)) return this.#refuse(requester, ahead.transfer);
-    const next = this.#sender.snapshotEndSlotFor(requester.node);
-    if (next !== undefined && this.#sender.lastRequestOf(requester.node) === now) this.tail.retainFor(requester.node, next, now);
+    const transfer = this.#sender.transferTo(requester.node);
+    if (transfer?.requestedAt === now) this.tail.retainFor(requester.node, transfer.next, now);
     this.#sendSoon();
   }
 

@@ -43,6 +43,7 @@ class FragmentCursor {
   #received = Number.POSITIVE_INFINITY;
   /** The number of the last fragment that was requested after it had been sent. */
   #lastResent: number | undefined;
+  /** When the receiver last requested a fragment or moved its window. */
   requestedAt = 0;
   /** True if the state machine cannot produce the rest of the snapshot. */
   hasFailed = false;
@@ -94,6 +95,7 @@ class FragmentCursor {
     return hasMoved;
   }
 
+  /** True if the receiver has sent a flow-control window, and so accepts fragments without requesting each one. */
   get isAllowed(): boolean {
     return this.#end > 0;
   }
@@ -163,8 +165,9 @@ export class SnapshotSender {
     return this.#cursors.size;
   }
 
-  has(node: string): boolean {
-    return this.#cursors.has(node);
+  /** Returns the transfer to `node`, if there is one. */
+  transferTo(node: string): Readonly<Pick<FragmentCursor, 'next' | 'requestedAt' | 'isAllowed'>> | undefined {
+    return this.#cursors.get(node);
   }
 
   /** Ends the transfer to `node` and closes its view. */
@@ -212,21 +215,6 @@ export class SnapshotSender {
     // A receiver whose disk hangs repeats its window for as long as that lasts.
     if (cursor.updateSendWindow(receiveWindow)) cursor.requestedAt = now;
     return true;
-  }
-
-  /** @internal Returns the time at which `node` last requested a fragment or moved its window; undefined if it is sent no snapshot. */
-  lastRequestOf(node: string): number | undefined {
-    return this.#cursors.get(node)?.requestedAt;
-  }
-
-  /** Returns the first slot not included in the snapshot being sent to `node`; undefined if none is being sent. */
-  snapshotEndSlotFor(node: string): number | undefined {
-    return this.#cursors.get(node)?.next;
-  }
-
-  /** True if `node` has sent a flow-control window, and so accepts snapshot fragments without requesting each one. */
-  isAllowed(node: string): boolean {
-    return this.#cursors.get(node)?.isAllowed ?? false;
   }
 
   /**

@@ -42,7 +42,7 @@ export class StateStreamServer implements Role<StateRequest | SnapshotIdleTimer>
     this.#hasFailed = false;
     const found = this.#sender.fragment(reader, transfer, fragment, this.context.now(), takeSnapshot);
     if (found !== undefined) this.effects.send(requester, found);
-    else if (!this.#sender.has(reader))
+    else if (this.#sender.transferTo(reader) === undefined)
       this.effects.send(requester, { kind: Kind.stateRefused, transfer, why: fragment === 0 && !this.#hasFailed ? 'busy' : 'gone' });
     this.#armIdleTimer();
   }

@@ -7,11 +7,7 @@ export class CheckpointScheduler {
   /** The first slot not covered by the last snapshot installed from another node. */
   #installedEnd = 0;
 
-  /** `isDisputed` returns true while the state may turn out to be wrong, so that no snapshot of it may be written. */
-  constructor(
-    private readonly learner: LearnerCore,
-    private readonly isDisputed: () => boolean,
-  ) {}
+  constructor(private readonly learner: LearnerCore) {}
 
   /** True while a state that was installed from another node is not in a durable snapshot. */
   get isInstallUnsaved(): boolean {
@@ -30,7 +26,7 @@ export class CheckpointScheduler {
     // The checkpoint of a lost state may be the last copy of its slots, and becomes usable again if the operator puts the file back.
     if (replica.next < replica.lostNext) return finalSnapshot.startIfDrained(false, false);
     const { isTrusted } = replica.health;
-    const isDisputed = this.isDisputed() && !this.isInstallUnsaved && !finalSnapshot.isFrozen;
+    const isDisputed = this.learner.hooks.isDisputed() && !this.isInstallUnsaved && !finalSnapshot.isFrozen;
     finalSnapshot.startIfDrained(isTrusted, isDisputed);
     if (finalSnapshot.isFrozen && isTrusted && snapshots.next === replica.next) this.#saveChangeLog();
     const keepsOutvoted = saver.isBlocked && saver.isOnlyInMemory;

@@ -1,14 +1,10 @@
-import type { ActorContext } from '../../../../actor/actor.js';
-import type { Effects } from '../../../../actor/effect.js';
 import { ConfigurationError } from '../../../../errors.js';
 import { DeletedVersionError } from '../../../../replication/initial-snapshot.js';
-import type { Replica } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
-import type { MultiPaxosMessage } from '../../messages.js';
-import type { MembershipView } from '../../shared/membership-view.js';
 import { DEFAULTS } from '../../shared/options.js';
 import { withoutDownNodes } from '../../shared/peer-liveness.js';
 import type { CatchUpClient } from '../catch-up/catch-up-client.js';
+import type { HealthContext } from '../health/health-context.js';
 
 const RETRY_INTERVAL_MS = 500;
 
@@ -24,10 +20,7 @@ export class InitialStateClient {
   #isTimerRunning = false;
 
   constructor(
-    private readonly context: ActorContext,
-    private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly membershipView: MembershipView,
-    private readonly replica: Replica,
+    private readonly healthContext: HealthContext,
     private readonly catchUpClient: Pick<CatchUpClient, 'commit' | 'isFetching' | 'fetchSnapshotFrom' | 'lostState'>,
     /** Max size in bytes of the new fields, which share one log entry. */
     private readonly maxFieldBytes = DEFAULTS.commandBytes,
@@ -35,17 +28,17 @@ export class InitialStateClient {
 
   /** True while the replica of a value does not have the state that the log starts with, so that it must not answer linearizable reads. */
   get isWaiting(): boolean {
-    const { replica } = this;
+    const { replica } = this.healthContext;
     return replica.initial.isIncomplete || (replica.next === 0 && replica.isValue);
   }
 
   /** Handles an error from executing a slot. Returns true if a peer's snapshot will replace that slot, so that this node need not stop. */
   recoversFrom(error: unknown): boolean {
     if (!(error instanceof DeletedVersionError) || this.#peers.length === 0) return false;
-    if (this.#blockedAt === this.replica.next) return true;
-    this.#blockedAt = this.replica.next;
+    if (this.#blockedAt === this.healthContext.replica.next) return true;
+    this.#blockedAt = this.healthContext.replica.next;
     const problem = 'the log starts in a version of the state machine that this program no longer contains';
-    this.context.logger.info(`${problem}, so this node fetches the state from another node`);
+    this.healthContext.context.logger.info(`${problem}, so this node fetches the state from another node`);
     this.catchUpClient.lostState(problem);
     this.#request();
     return true;
@@ -53,7 +46,7 @@ export class InitialStateClient {
 
   /** Call at startup, and after executing entries. */
   executed(): void {
-    if (this.replica.initial.isIncomplete) this.#startTimer();
+    if (this.healthContext.replica.initial.isIncomplete) this.#startTimer();
     else if (!this.#isTimerRunning) this.#requestFields();
   }
 
@@ -65,7 +58,7 @@ export class InitialStateClient {
 
   /** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if the new fields are too large, because commands would run without them. */
   #requestFields(): void {
-    const { context, replica } = this;
+    const { replica } = this.healthContext;
     const fields = replica.newFields(this.maxFieldBytes);
     if (fields === undefined) return;
     this.#startTimer();
@@ -76,30 +69,28 @@ export class InitialStateClient {
         'BAD_STATE_MACHINE',
         `the new field "${fields.omitted}" of "initial" does not fit in commandBytes (${this.maxFieldBytes}). Add it in the "migrate" of a new version instead`,
       );
-    for (const node of this.membershipView.mayLead)
-      this.effects.send(context.address('leader', node), { kind: Kind.initialStateRequest, fields: fields.bytes });
+    this.healthContext.sendToLeaders({ kind: Kind.initialStateRequest, fields: fields.bytes });
   }
 
   #request(): void {
-    const { context, replica, catchUpClient } = this;
-    if (replica.initial.isIncomplete)
-      for (const node of this.membershipView.mayLead)
-        this.effects.send(context.address('leader', node), { kind: Kind.initialStateRequest });
+    const { context, replica } = this.healthContext;
+    if (replica.initial.isIncomplete) this.healthContext.sendToLeaders({ kind: Kind.initialStateRequest });
     else if (this.#blockedAt !== replica.next) return;
-    else if (!catchUpClient.isFetching) {
+    else if (!this.catchUpClient.isFetching) {
       const peers = withoutDownNodes(context, this.#peers);
       const peer = peers[this.#attempts++ % peers.length];
-      if (peer !== undefined) catchUpClient.fetchSnapshotFrom(peer, catchUpClient.commit);
+      if (peer !== undefined) this.catchUpClient.fetchSnapshotFrom(peer, this.catchUpClient.commit);
     }
     this.#startTimer();
   }
 
   #startTimer(): void {
-    if (!this.#isTimerRunning) this.effects.startTimer('initialState', RETRY_INTERVAL_MS, { kind: Kind.initialStateRetryTimer });
+    if (!this.#isTimerRunning)
+      this.healthContext.effects.startTimer('initialState', RETRY_INTERVAL_MS, { kind: Kind.initialStateRetryTimer });
     this.#isTimerRunning = true;
   }
 
   get #peers(): readonly string[] {
-    return this.membershipView.catchUpSources.learners.filter((node) => node !== this.context.self.node);
+    return this.healthContext.membershipView.catchUpSources.learners.filter((node) => node !== this.healthContext.self);
   }
 }
