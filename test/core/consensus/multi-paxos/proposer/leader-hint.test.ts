@@ -214,13 +214,13 @@ test('a relay forwards only the new answers of a read to the requesting node', (
 });
 
 test('a relayed read is not relayed again, so that it cannot loop between two nodes without a leader', () => {
-  const passedOn = (ask: 'start' | 'startProxied'): readonly string[] => {
+  const passedOn = (isProxied: boolean): readonly string[] => {
     const { reads, sent, call } = readsOfB({}, { belief: { leader: 'C', relay: 'C' } });
-    reads[ask]([call()]);
+    reads.start([call()], isProxied);
     return sent.map(([node, { kind }]) => `${kind} to ${node}`);
   };
-  expect(passedOn('start')).toEqual(['read to C', 'synod:proxyReadRequest to C']);
-  expect(passedOn('startProxied')).toEqual(['read to C']);
+  expect(passedOn(false)).toEqual(['read to C', 'synod:proxyReadRequest to C']);
+  expect(passedOn(true)).toEqual(['read to C']);
 });
 
 test('after a failover, a proposer resends all its batches only once it knows the new ballot', () => {

@@ -5,7 +5,7 @@ import type { Settle } from '../../../calls/call-completion.js';
 import { StateCursor } from '../../messages/cursors.js';
 import { Kind } from '../../messages/kinds.js';
 import type { ReadStateFragment, SnapshotFragment, StateFragmentRead } from '../../messages.js';
-import { type ReadCursorPort, ReadCursors } from './read-cursors.js';
+import type { ReadCursors } from './read-cursors.js';
 
 /** Max number of fragments read per event-loop iteration. */
 const MAX_FRAGMENTS_PER_ITERATION = 4;
@@ -23,39 +23,28 @@ export const barrierSettle = ({ resolve, reject }: Settle<void>): Settle => ({
   reject: (error) => (error instanceof RefusedError || error instanceof StoppedError ? reject(error) : resolve()),
 });
 
+export type StateCursors = ReadCursors<ReadStateFragment, StateFragmentRead['found']>;
+
 /** Client side of reading a group's whole state. Each reader pulls one fragment at a time. */
-export class StateStreamClient {
-  readonly #readCursors: ReadCursors<ReadStateFragment, StateFragmentRead['found']>;
-
-  constructor(port: ReadCursorPort<ReadStateFragment>) {
-    this.#readCursors = new ReadCursors(port);
-  }
-
-  async *read(atLeast: number): AsyncGenerator<StateFragment, void, undefined> {
-    const reading = new StateCursor(atLeast);
-    try {
-      let logTime = 0;
-      for (let fragment = 0, isLast = false; !isLast; fragment++) {
-        const found = await this.#readCursors.request(
-          reading,
-          { kind: Kind.readStateFragment, reading, fragment },
-          fragment % MAX_FRAGMENTS_PER_ITERATION === 0 ? 'soon' : 'now',
-        );
-        if (found === undefined) return;
-        if ('why' in found) throw errorOf(found);
-        const { next, bytes, ends, last } = found;
-        if (fragment === 0) logTime = snapshotPositionOf(bytes).time;
-        yield { next, logTime, bytes, ends };
-        isLast = last;
-      }
-    } finally {
-      this.#readCursors.closeCursor(reading, { kind: Kind.readStateFragment, reading, fragment: undefined });
+export async function* readState(cursors: StateCursors, atLeast: number): AsyncGenerator<StateFragment, void, undefined> {
+  const reading = new StateCursor(atLeast);
+  try {
+    let logTime = 0;
+    for (let fragment = 0, isLast = false; !isLast; fragment++) {
+      const found = await cursors.request(
+        reading,
+        { kind: Kind.readStateFragment, reading, fragment },
+        fragment % MAX_FRAGMENTS_PER_ITERATION === 0 ? 'soon' : 'now',
+      );
+      if (found === undefined) return;
+      if ('why' in found) throw errorOf(found);
+      const { next, bytes, ends, last } = found;
+      if (fragment === 0) logTime = snapshotPositionOf(bytes).time;
+      yield { next, logTime, bytes, ends };
+      isLast = last;
     }
-  }
-
-  /** Fails all readers because the node is stopping. */
-  stop(error: Error): void {
-    this.#readCursors.stop(error);
+  } finally {
+    cursors.closeCursor(reading, { kind: Kind.readStateFragment, reading, fragment: undefined });
   }
 }
 
