@@ -1,11 +1,10 @@
 import type { ActorContext } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
-import { ByteReader } from '../encoding/byte-reader-writer.js';
 import { index, list, structure, u32 } from '../encoding/field-codecs.js';
 import { emitEvent, logEvent } from '../status/events.js';
 import { type BatchDigest, ExecutionError } from './command-executor.js';
 import { REPLAY_ADVICE } from './replay-advice.js';
-import { recordOf } from './storage-records.js';
+import { recordOf, recordsIn } from './storage-records.js';
 
 /**
  * Messages that a role which records execution digests sends to itself. It must pass `digestTimer` to `ExecutionDigests.onIdleTimer`;
@@ -63,10 +62,8 @@ export class ExecutionDigests {
     private readonly effects: Effects<DigestMessage>,
     private readonly rules: DigestRules,
   ) {
-    for (const record of context.recovered.aside ?? []) {
-      const reader = new ByteReader(record);
-      if (reader.u8() === DIGESTS_RECORD_KIND) for (const digest of digestsField.read(reader)) this.#digests.set(digest.position, digest);
-    }
+    for (const digest of recordsIn(context.recovered.aside, DIGESTS_RECORD_KIND, digestsField).flat())
+      this.#digests.set(digest.position, digest);
     this.#unverified = new Set(this.#digests.keys());
   }
 

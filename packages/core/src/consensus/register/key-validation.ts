@@ -11,8 +11,5 @@ export const decodeText = (bytes: Uint8Array): string => strict.decode(bytes);
  * True if `key` is a string within the size limit that survives a UTF-8 round trip. A lone surrogate would be replaced, so two keys could
  * collide.
  */
-export const isKey = (key: unknown): key is string => {
-  if (typeof key !== 'string') return false;
-  const bytes = encodeText(key);
-  return bytes.length <= MAX_KEY_BYTES && decodeText(bytes) === key;
-};
+export const isKey = (key: unknown): key is string =>
+  typeof key === 'string' && key.isWellFormed() && encodeText(key).length <= MAX_KEY_BYTES;

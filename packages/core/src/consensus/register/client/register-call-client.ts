@@ -1,4 +1,4 @@
-import { firstValueFrom, Observable } from 'rxjs';
+import { firstValueFrom, map, type Observable } from 'rxjs';
 import { captureContext } from '../../../actor/async-context.js';
 import { errorFrom, RefusedError } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
@@ -134,13 +134,7 @@ export class RegisterCallClient implements RegisterClient {
   }
 
   delete$(key: string, options?: ChangeOptions): Observable<void> {
-    return new Observable((subscriber) =>
-      this.#builtIn$(key, DELETE, null, options).subscribe({
-        next: () => subscriber.next(),
-        error: (error) => subscriber.error(error),
-        complete: () => subscriber.complete(),
-      }),
-    );
+    return this.#builtIn$(key, DELETE, null, options).pipe(map(() => undefined));
   }
 
   change(key: string, change: Closures['change'], query?: Closures['query'], options?: ChangeOptions): Promise<never> {

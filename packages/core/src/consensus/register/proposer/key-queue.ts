@@ -74,10 +74,6 @@ export class KeyQueue {
     private readonly shared: ProposerContext,
   ) {}
 
-  get size(): number {
-    return this.#waiting.length + (this.#task === undefined ? 0 : 1);
-  }
-
   /** True if there is no task and no response to wait for. */
   get idle(): boolean {
     return this.#task === undefined && this.#chosen === undefined;
