@@ -13,4 +13,4 @@ export { oneLine } from '../text/sanitize-line.js';
 export { secretIn } from '../text/secret-variable.js';
 export { stackLinesOf } from '../text/stack-lines.js';
 export { CHECK_OPTIONS, checkCallOptions, refuseUnknownOptions } from '../text/typo-detector.js';
-export { TRANSPORT_VARIABLES, unknownVariablesWarning } from '../text/unknown-variables.js';
+export { NODE_VARIABLES, TRANSPORT_VARIABLES, unknownVariablesWarning } from '../text/unknown-variables.js';

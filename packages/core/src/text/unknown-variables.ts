@@ -1,7 +1,5 @@
 import { nearest } from './option-names.js';
 
-const SECRETS = ['SECRET', 'SECRET_ALTERNATE', 'TOKEN', 'TOKEN_ALTERNATE', 'KEY', 'REDIS_PASSWORD', 'REDIS_PASSWORD_ALTERNATE'];
-
 const NATS = ['URL', 'USER', 'PASSWORD', 'PASSWORD_FILE', 'TOKEN', 'TOKEN_FILE', 'NKEY_FILE', 'CREDS_FILE'];
 
 /** The variables that select and configure a transport other than the default. */
@@ -11,17 +9,24 @@ export const TRANSPORT_VARIABLES = [
   ...['ZMQ_PORT_OFFSETS', 'ZMQ_SECRET_KEY_FILE', 'ZMQ_PUBLIC_KEYS_FILE'],
 ].map((name) => `SYNOD_${name}`);
 
-/** The variables of all of Synod's programs. A node, its clients and the `synod` command often share one environment. */
-const KNOWN_VARIABLES = [
-  ...['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUSTER', 'DATA', 'OPERATOR', 'ROLES', 'MAXMEMORY', 'AT'],
+/** Every variable of `runNode`. The spelling checks of nodes, clients and the store derive from this list. */
+export const NODE_VARIABLES = [
+  ...['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUSTER', 'DATA', 'OPERATOR', 'ROLES', 'MAXMEMORY'],
   ...['SEEDS', 'FOUND_WITH', 'AUTO_JOIN', 'REFUSE_AUTO_JOIN', 'RESTORE', 'RESTORE_CONFIRM', 'RESTORE_OWN_FILES'],
   ...['HOLD_FORMAT', 'SHOW_DATA', 'RETIRED_GROUPS'],
   ...['TLS_KEY', 'TLS_CERT', 'TLS_CA', 'TLS_WILDCARD', 'INSECURE'],
-  ...['REDIS', 'ANNOUNCE', 'REDIS_MAXCLIENTS', 'REDIS_TLS_KEY', 'REDIS_TLS_CERT', 'REDIS_TLS_CA'],
-  ...SECRETS.flatMap((name) => [name, `${name}_FILE`]),
+  ...['SECRET', 'SECRET_ALTERNATE', 'TOKEN', 'TOKEN_ALTERNATE'].flatMap((name) => [name, `${name}_FILE`]),
 ]
   .map((name) => `SYNOD_${name}`)
   .concat(TRANSPORT_VARIABLES);
+
+const STORE_AND_COMMAND_NAMES = [
+  ...['AT', 'REDIS', 'ANNOUNCE', 'REDIS_MAXCLIENTS', 'REDIS_TLS_KEY', 'REDIS_TLS_CERT', 'REDIS_TLS_CA'],
+  ...['KEY', 'REDIS_PASSWORD', 'REDIS_PASSWORD_ALTERNATE'].flatMap((name) => [name, `${name}_FILE`]),
+];
+
+/** The variables of all of Synod's programs. A node, its clients and the `synod` command often share one environment. */
+const KNOWN_VARIABLES = [...NODE_VARIABLES, ...STORE_AND_COMMAND_NAMES.map((name) => `SYNOD_${name}`)];
 
 const TEST_TOOL_VARIABLE = /^SYNOD_(TESTS|FUZZ|SIMULATION|MUTATION|BROWSER)(_|$)/;
 
