@@ -1,17 +1,13 @@
 import { filter, type Observable, Subject } from 'rxjs';
-import type { ActorContext } from '../../actor/actor.js';
+import type { Actor } from '../../actor/actor.js';
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { Address, AddressBook } from '../../actor/address.js';
-import type { Effects } from '../../actor/effect.js';
 import { react } from '../../actor/react.js';
-import type { Role } from '../../actor/role.js';
 import {
   CATALOG,
   type CatalogRequest,
   type CatalogResponse,
   type ChangeGroupMembersRequest,
-  type ChangeGroupMembersResponse,
-  type GroupList,
   type ListGroups,
 } from '../messages/catalog.js';
 import { NODES } from '../messages/directory.js';
@@ -49,43 +45,25 @@ type RelayMessage = OutboundRequest | OutboundResponse | CatalogRequest | Catalo
  * The actor that sends and receives messages for `CatalogChannel`, since only actors can exchange messages with other nodes. It drops
  * responses to requests that were sent before this node restarted.
  */
-class CatalogRelay implements Role<RelayMessage> {
-  #incarnation: number | undefined;
-
-  constructor(
-    private readonly context: ActorContext,
-    private readonly effects: Effects<RelayMessage | InboundMessage>,
-  ) {}
-
-  request({ node, message }: OutboundRequest): void {
-    this.#incarnation ??= this.context.random.uint32();
-    this.effects.send(this.context.address(CATALOG, node), { ...message, incarnation: this.#incarnation });
-  }
-
-  respond({ node, message }: OutboundResponse): void {
-    this.effects.send(this.context.address(CATALOG, node), message);
-  }
-
-  listGroups(message: ListGroups, from: Address): void {
-    this.#forward(message, from);
-  }
-
-  changeGroup(message: ChangeGroupMembersRequest, from: Address): void {
-    this.#forward(message, from);
-  }
-
-  groupList(message: GroupList, from: Address): void {
-    if (message.incarnation === this.#incarnation) this.#forward(message, from);
-  }
-
-  groupChange(message: ChangeGroupMembersResponse, from: Address): void {
-    if (message.incarnation === this.#incarnation) this.#forward(message, from);
-  }
-
-  #forward(message: InboundMessage['message'], { node }: Address): void {
-    this.effects.send(this.context.address(CHANNEL), { kind: 'received', node, message });
-  }
-}
+const catalogRelay = react<RelayMessage, RelayMessage | InboundMessage>((context, effects) => {
+  let incarnation: number | undefined;
+  const forward = (message: InboundMessage['message'], { node }: Address): void =>
+    effects.send(context.address(CHANNEL), { kind: 'received', node, message });
+  const forwardIfCurrent = (message: CatalogResponse, from: Address): void => {
+    if (message.incarnation === incarnation) forward(message, from);
+  };
+  return {
+    request({ node, message }) {
+      incarnation ??= context.random.uint32();
+      effects.send(context.address(CATALOG, node), { ...message, incarnation });
+    },
+    respond: ({ node, message }) => effects.send(context.address(CATALOG, node), message),
+    listGroups: forward,
+    changeGroup: forward,
+    groupList: forwardIfCurrent,
+    groupChange: forwardIfCurrent,
+  };
+});
 
 /**
  * Carries the requests that list another node's groups (its catalog) or change their members, and the responses. Any message may be lost,
@@ -109,8 +87,7 @@ export class CatalogChannel {
 
   attachTo(system: ActorSystem): void {
     system.addCaller(this.#address, (message) => this.#received$.next(message as InboundMessage));
-    const actor = react<RelayMessage>((context, effects) => new CatalogRelay(context, effects));
-    system.add(this.#relay, actor as Parameters<ActorSystem['add']>[1]);
+    system.add(this.#relay, catalogRelay as Actor);
   }
 
   nextId(): number {
