@@ -1,4 +1,4 @@
-import { asyncScheduler, Observable, queueScheduler, type SchedulerLike, Subject, type Subscription } from 'rxjs';
+import { asyncScheduler, Observable, queueScheduler, type SchedulerLike, Subject } from 'rxjs';
 import type { ActorContext } from './actor.js';
 import { type Address, AddressBook } from './address.js';
 import type { Effect } from './effect.js';
@@ -7,6 +7,7 @@ import { silentLogger } from './logger.js';
 import { type Random, systemRandom } from './random.js';
 import { react } from './react.js';
 import type { RoleFactory } from './role.js';
+import { Timers } from './timers.js';
 
 /** Options of `agent`, which runs a role outside a node. */
 export interface AgentOptions {
@@ -37,7 +38,7 @@ export const agent = <In extends Message>(
     const { node, group = 'demo', scheduler = asyncScheduler, random = systemRandom() } = options;
     const addresses = new AddressBook();
     const self = addresses.of(node, group, role);
-    const timers = new Map<string, Subscription>();
+    const timers = new Timers(scheduler, (message) => enqueue(() => deliver(message)));
     const mailbox$ = new Subject<Envelope<In>>();
     const enqueue = (work: () => void): void => {
       const action = queueScheduler.schedule(function () {
@@ -55,14 +56,8 @@ export const agent = <In extends Message>(
       else if (effect.effect === 'send') subscriber.next({ from: self, to: effect.to, message: effect.message });
       else if ((effect.effect === 'checkpoint' || effect.effect === 'setAside') && effect.then !== undefined)
         enqueue(() => deliver(effect.then));
-      else if (effect.effect === 'stopTimer') timers.get(effect.name)?.unsubscribe();
-      else if (effect.effect === 'startTimer') {
-        timers.get(effect.name)?.unsubscribe();
-        timers.set(
-          effect.name,
-          scheduler.schedule(() => enqueue(() => deliver(effect.message)), effect.delay),
-        );
-      }
+      else if (effect.effect === 'stopTimer') timers.stop(effect.name);
+      else if (effect.effect === 'startTimer') timers.start(effect.name, effect.delay, effect.message);
     };
     const context: ActorContext = {
       self,
@@ -87,7 +82,5 @@ export const agent = <In extends Message>(
         }),
       );
     });
-    return () => {
-      for (const timer of timers.values()) timer.unsubscribe();
-    };
+    return () => timers.stopAll();
   });

@@ -79,14 +79,9 @@ export const checkInjectedRoles = (node: Container, groups: readonly WiredGroup[
 
 /** Returns a warning for each part that has no effect. Groups with the same mistake, such as those of a partitioned key space, share one. */
 export const ignoredPartWarnings = (node: Container, groups: readonly WiredGroup[]): readonly string[] => {
-  const groupsByProblem = new Map<string, string[]>();
-  for (const wired of groups)
-    for (const problem of problemsOf(wired)) {
-      if (!groupsByProblem.has(problem)) groupsByProblem.set(problem, []);
-      groupsByProblem.get(problem)?.push(wired.group.name);
-    }
-  const inGroups = [...groupsByProblem].map(
-    ([problem, [first, ...others]]) => `group ${first}${others.length > 0 ? ` and ${others.length} more` : ''}: ${problem}`,
+  const found = groups.flatMap((wired) => problemsOf(wired).map((problem) => ({ problem, group: wired.group.name })));
+  const inGroups = [...Map.groupBy(found, ({ problem }) => problem)].map(
+    ([problem, [first, ...others]]) => `group ${first?.group}${others.length > 0 ? ` and ${others.length} more` : ''}: ${problem}`,
   );
   const inNode = unusedByGroups(node, groups).map((name) => `${name} is a part of the node, where no group uses it. Pass it to a group`);
   return [...inGroups, ...inNode];

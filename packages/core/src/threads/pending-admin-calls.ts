@@ -1,6 +1,7 @@
 import { Observable, type SchedulerLike, type Subscriber, throwError, timeout } from 'rxjs';
 import { callDeadline } from '../consensus/call-options.js';
 import { ConfigurationError, errorFrom, RefusedError, StoppedError, SynodError } from '../errors.js';
+import { SKIP_DEADLINE_MS } from '../operations/admin/skip-batch.js';
 import type { AdminRequest, AdminResponse } from './messages.js';
 import { errorOf } from './serialize.js';
 
@@ -9,7 +10,6 @@ import { errorOf } from './serialize.js';
  * deadline itself, with a more specific error.
  */
 const ANSWER_GRACE_MS = 500;
-const SKIP_DEADLINE_MS = 10_000;
 /** Max timer delay in ms; longer delays overflow the platform's timers. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 

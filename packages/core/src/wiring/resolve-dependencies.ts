@@ -58,17 +58,16 @@ export const resolve = <T>(container: Container, token: ServiceIdentifier<T>, su
     ),
   );
 
+/** Resolves all bindings of a token. In synchronous mode, `sync` does that instead. */
+const resolveAll = <T>(container: Container, token: ServiceIdentifier<T>, subject: string, sync: () => T[]): Steps<T[]> =>
+  withConfigurationErrors(
+    subject,
+    step(sync, () => getEagerly<T[]>(container, { serviceIdentifier: token, isMultiple: true })),
+  );
+
 /** In asynchronous mode, resolves the async singletons behind these tokens, so that `get` finds them later. */
 export function* preload(container: Container, tokens: readonly ServiceIdentifier[]): Steps<void> {
-  for (const token of tokens)
-    if (container.isBound(token))
-      yield* withConfigurationErrors(
-        ANY_PART,
-        step(
-          () => [],
-          () => getEagerly<unknown[]>(container, { serviceIdentifier: token, isMultiple: true }),
-        ),
-      );
+  for (const token of tokens) if (container.isBound(token)) yield* resolveAll(container, token, ANY_PART, () => []);
 }
 
 export const missing = (owner: string, partName: string, example: string): ConfigurationError =>
@@ -77,13 +76,7 @@ export const missing = (owner: string, partName: string, example: string): Confi
 /** Resolves the only binding of a token. Throws `ConfigurationError` (`MISSING_PART`, `OVERLAPPING_PARTS`). */
 export function* one<T>(container: Container, token: ServiceIdentifier<T>, owner: string, partName: string, example = ''): Steps<T> {
   if (!container.isBound(token)) throw missing(owner, partName, example);
-  const all = yield* withConfigurationErrors(
-    `the ${partName} of ${owner}`,
-    step(
-      () => container.getAll(token),
-      () => getEagerly<T[]>(container, { serviceIdentifier: token, isMultiple: true }),
-    ),
-  );
+  const all = yield* resolveAll(container, token, `the ${partName} of ${owner}`, () => container.getAll(token));
   if (all.length > 1) throw new ConfigurationError('OVERLAPPING_PARTS', `${owner} has more than one ${partName}. Keep only one`);
   return all[0] as T;
 }

@@ -11,7 +11,7 @@ interface SkipRequest extends Omit<SkipOptions, 'group'> {
 }
 
 const OPTION_NAMES: readonly string[] = ['group', 'slot', 'commands', 'force', 'deadline'] satisfies readonly (keyof SkipOptions)[];
-const DEFAULT_DEADLINE_MS = 10_000;
+export const SKIP_DEADLINE_MS = 10_000;
 
 const isIndex = (value: number): boolean => Number.isSafeInteger(value) && value >= 0;
 
@@ -30,7 +30,7 @@ export const skipRequestOf = (options: SkipOptions): SkipRequest => {
 /** Skips a quarantined batch of a group in this thread. Emits a map from the group to the skipped slot. */
 export const skipInThread$ = (node: AdminContext, request: object): Observable<ReadonlyMap<string, number>> =>
   defer(() => {
-    const { groups, slot, commands, force = false, deadline = DEFAULT_DEADLINE_MS } = request as SkipRequest;
+    const { groups, slot, commands, force = false, deadline = SKIP_DEADLINE_MS } = request as SkipRequest;
     const timeoutMs = callDeadline(0, deadline);
     const [role] = groupsNamed(node, groups).flatMap((group) => matchingRoles(node, group, ({ quarantines }) => quarantines));
     if (role === undefined)
