@@ -25,7 +25,6 @@ const BOUNDARY = [
   'core/src/consensus/multi-paxos/status/plugin-gauges.ts',
   'core/src/consensus/simulation-observer-types.ts',
   'core/src/node/composed-node.ts',
-  'core/src/node/node-status.ts',
   'core/src/node/start-client.ts',
   'core/src/status/',
   'core/src/threads/',

@@ -25,9 +25,7 @@ import { skipInThread$, skipRequestOf } from '../operations/admin/skip-batch.js'
 import { transferLeadership$ } from '../operations/admin/transfer-leadership.js';
 import { askEverywhere$ } from '../threads/admin-fan-out.js';
 import type { Group } from '../wiring/group.js';
-import { type NodeIdentity, WALL_CLOCK } from '../wiring/injection-tokens.js';
 import type { Partitioned } from '../wiring/partitioned.js';
-import { get } from '../wiring/resolve-dependencies.js';
 import type { WiredGroup } from '../wiring/resolved-group.js';
 import { NodeLifecycle } from './node-lifecycle.js';
 import { NodeRuntime } from './node-runtime.js';
@@ -49,13 +47,9 @@ export class ComposedNode implements Node {
   readonly status$: Observable<NodeStatus>;
 
   /** `groups` is undefined if the program does not specify the cluster's initial topology. */
-  constructor(
-    configuredIdentity: NodeIdentity,
-    private readonly deployment: Deployment,
-    groups?: readonly WiredGroup[],
-  ) {
-    this.#runtime = new NodeRuntime(configuredIdentity, deployment, groups);
-    this.#lifecycle = new NodeLifecycle(this.#runtime, deployment, groups);
+  constructor(deployment: Deployment, groups?: readonly WiredGroup[]) {
+    this.#runtime = new NodeRuntime(deployment, groups);
+    this.#lifecycle = new NodeLifecycle(this.#runtime, groups);
     const { scheduler, eventReporter, tracer } = this.#runtime.components;
     this.id = this.#runtime.id;
     this.events$ = inSubscriberContext(eventReporter.events$);
@@ -97,8 +91,7 @@ export class ComposedNode implements Node {
   }
 
   async *backup(...groups: NamedGroups): AsyncGenerator<Uint8Array, void, undefined> {
-    const time = get(this.deployment.container, WALL_CLOCK).now();
-    yield* this.#runtime.requiredClients.backup(time, this.#runtime.clusterIdentity?.bootstrapSet, groups);
+    yield* this.#runtime.requiredClients.backup(groups);
   }
 
   get members(): Members {
@@ -110,15 +103,15 @@ export class ComposedNode implements Node {
   }
 
   remarks(): ReadonlyMap<string, string> {
-    const { components, configuredIdentity } = this.#runtime;
-    const address = components.addresses.of(configuredIdentity.self, NODES, NODE_METADATA);
+    const { components, identity } = this.#runtime;
+    const address = components.addresses.of(identity.self, NODES, NODE_METADATA);
     requestMetadata(this.#runtime.runningSystem(), address, this.#runtime.contactedMembers);
     return new Map(components.peers.all('remark'));
   }
 
   async adminAddresses(): Promise<ReadonlyMap<string, string>> {
     const { addresses, peers, scheduler } = this.#runtime.components;
-    const address = addresses.of(this.#runtime.configuredIdentity.self, NODES, NODE_METADATA);
+    const address = addresses.of(this.#runtime.identity.self, NODES, NODE_METADATA);
     const system = this.#runtime.runningSystem();
     const nodes = this.members.list().flatMap(({ node, answers }) => (answers && peers.get(node).hasSentClusterId ? [node] : []));
     return firstValueFrom(adminAddresses$(system, address, nodes, peers, scheduler));

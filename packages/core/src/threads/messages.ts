@@ -82,7 +82,7 @@ export interface LivenessView {
    * Each node's last heartbeat: the id of its incarnation, the arrival time, and the extra ms for which it stays valid
    * because the node is idle.
    */
-  readonly pulses: ReadonlyMap<string, readonly [incarnation: number, at: number, extensionMs: number]>;
+  readonly pulses: ReadonlyMap<string, readonly [incarnation: number, at: number, extensionMs: number] | undefined>;
   /**
    * Time since which some node of the cluster has had work, so that heartbeats are expected at the fast rate. Undefined if all are idle.
    */

@@ -66,11 +66,11 @@ export class SharedJournal {
         };
         this.#append({ records, onStart, done: () => subscriber.complete(), failed: (error) => subscriber.error(error) });
       });
-    const placeOf = (covers: number): number => {
+    const sharedPositionOf = (covers: number): number => {
       const last = ranges.findLast((range) => range.own < covers);
       return last === undefined ? (ranges[0] as PositionRange).shared : last.shared + covers - last.own;
     };
-    return { append, sharedPositionOf: placeOf };
+    return { append, sharedPositionOf };
   }
 
   /** Writes a role's checkpoint, which replaces its records below `sharedPosition` in the log that all threads share. */
@@ -89,14 +89,11 @@ export class SharedJournal {
 
   /** Creates the journal for the actors of the main thread. */
   mainThreadJournal(): Journal {
-    const { append, sharedPositionOf: placeOf } = this.createWriter();
-    const { journal } = this;
     return {
-      append,
-      sharedPositionOf: placeOf,
+      ...this.createWriter(),
       keepUnsynced: (record) => this.keepUnsynced(record),
-      checkpoint: (role, sharedPosition, state) => journal.checkpoint(role, sharedPosition, state),
-      ...(journal.freeBytes !== undefined && { freeBytes: () => journal.freeBytes!() }),
+      checkpoint: (role, sharedPosition, state) => this.checkpoint(role, sharedPosition, state),
+      freeBytes: () => this.freeBytes,
     };
   }
 

@@ -94,12 +94,12 @@ export class ThreadActors {
   }
 
   /** Decodes and delivers a frame from another node, or from one of this node's roles in the main thread. */
-  deliverFrame(frame: Uint8Array, onDropped: (detail: string) => void): void {
+  deliverFrame(frame: Uint8Array, onDropped: () => void): void {
     const deliver = (envelope: Envelope): void => {
       if (envelope.from.node === this.#self) this.system.deliverLocal(envelope);
-      else if (!this.system.deliver(envelope)) onDropped('the queue is full');
+      else if (!this.system.deliver(envelope)) onDropped();
     };
-    this.#codec.decode(frame, deliver, (why, detail) => why !== 'plugin' && onDropped(detail));
+    this.#codec.decode(frame, deliver, (why) => why !== 'plugin' && onDropped());
   }
 
   /** Returns the frames for the next batch, if any, including the queued messages for this node's roles in the main thread. */

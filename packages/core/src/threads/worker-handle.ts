@@ -19,7 +19,7 @@ import type { Transport } from '../transport/transport.js';
 import { closingWith$ } from '../wiring/close-all.js';
 import type { SuspendedTime, WallClock } from '../wiring/injection-tokens.js';
 import { ForwardedReadTracker } from './forwarded-read-tracker.js';
-import type { AdminRequest, FromThread, LivenessView, MetricSamples, RelayedEvent, ThreadLoad, ToThread, WorkerInit } from './messages.js';
+import type { AdminRequest, FromThread, MetricSamples, RelayedEvent, ThreadLoad, ToThread, WorkerInit } from './messages.js';
 import { pack, unpack } from './packed-buffers.js';
 import { PendingAdminCalls } from './pending-admin-calls.js';
 import { PortBatcher } from './port-batcher.js';
@@ -67,7 +67,7 @@ export const sendFrame = (
   { to, frame }: OutboundFrame,
 ): void => {
   const withHeader = codec.withClusterIdHeader(to, frame);
-  if (!(to === EVERY_NODE ? transport.broadcast?.(withHeader) : transport.send(to, withHeader))) counters.count('frames.dropped');
+  if (!(to === EVERY_NODE ? transport.broadcast?.(withHeader) : transport.send(to, withHeader))) counters.node.count('frames.dropped');
 };
 
 /** A delay in ms that makes the node's scheduler defer work to the next event-loop iteration, after all readable sockets have been read. */
@@ -166,7 +166,7 @@ export class WorkerHandle {
     // While the worker is unresponsive, queue a copy of the message: the original is a view that would keep its whole network frame in
     // memory.
     if (this.#inbox.addRemote(from, this.isStalled ? new Uint8Array(message) : message)) void this.#portBatcher.next;
-    else this.#node?.counters.count('messages.dropped');
+    else this.#node?.counters.node.count('messages.dropped');
   }
 
   get isFull(): boolean {
@@ -185,19 +185,16 @@ export class WorkerHandle {
   /** Sends the worker the current liveness of other nodes, and this node's lag and free disk space. */
   sendLiveness(): void {
     if (this.#node === undefined) return;
-    const { pulses, journal, traffic } = this.#node;
-    const { lag, busySince } = pulses;
+    const { self, pulses, journal, traffic } = this.#node;
     const nodes = [...this.#watched];
-    const lostAt = new Map(nodes.map((node) => [node, traffic.connectionLostAt(node)]));
-    const livenessView: LivenessView = {
-      pulses: pulses.lastHeartbeats(nodes),
-      busySince,
-      lostAt,
-      lag,
-      slowSyncMs: pulses.slowSyncs(nodes),
+    this.#portBatcher.next.surroundings = {
+      lag: pulses.lag,
+      busySince: pulses.busySince,
+      lostAt: new Map(nodes.map((node) => [node, traffic.connectionLostAt(node)])),
+      pulses: new Map(nodes.map((node) => [node, pulses.rawHeartbeatOf(node)])),
+      slowSyncMs: new Map([self, ...nodes].map((node) => [node, pulses.slowSyncMsOf(node)])),
       freeBytes: journal.freeBytes,
     };
-    this.#portBatcher.next.surroundings = livenessView;
   }
 
   /** Sends the worker the memory of the node's other threads, which counts against the same budget. */
@@ -284,7 +281,7 @@ export class WorkerHandle {
         inner.decode(
           frame,
           (envelope) => system.deliverLocal(envelope),
-          () => counters.count('messages.dropped'),
+          () => counters.node.count('messages.dropped'),
         );
       else {
         const sent = { to, frame };

@@ -36,7 +36,7 @@ import { transferableCopies } from './packed-buffers.js';
 import { planPlacement, type Selection } from './placement.js';
 import { plainIdentity } from './serialize.js';
 import { signatureOf } from './worker-deployment.js';
-import { sendFrame, type ThreadHost, WorkerHandle } from './worker-handle.js';
+import { type ThreadHost, WorkerHandle } from './worker-handle.js';
 
 /**
  * Max time in ms to wait for the main thread to import the `threads(…)` module after the workers have. The import would deadlock if that
@@ -181,11 +181,6 @@ export class WorkerPool implements WorkerActors {
     node.pulses.onChange = sendLiveness;
   }
 
-  /** Resends the frames that workers sent before this node learned its cluster id, since peers may have rejected them. */
-  sendAgain(node: ThreadHost): void {
-    for (const sent of node.first.drain()) sendFrame(node, sent);
-  }
-
   run(): void {
     for (const thread of this.#threads) thread.run();
   }
@@ -255,7 +250,7 @@ export class WorkerPool implements WorkerActors {
   }
 
   /** Terminates all workers, and only then closes the storage, because its lock protects the files of their state machines. */
-  end$(closeStorage: () => ObservableInput<unknown> = () => EMPTY): Observable<never> {
+  end$(closeStorage: () => ObservableInput<unknown>): Observable<never> {
     this.#resumes?.unsubscribe();
     return closingWith$(closeAll$(...this.#threads.map((thread) => () => thread.end())), closeAll$(closeStorage));
   }

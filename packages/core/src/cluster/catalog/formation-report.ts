@@ -7,8 +7,8 @@ import type { GroupMembers } from '../messages/directory.js';
 /** The local state from which a `FormationReport` is built. */
 export interface FormationSource {
   gaugesOf(group: ResolvedGroup): ObservedRoles;
-  /** Returns the groups of which this node has data, although its program lacks them. */
-  retiredGroups(): readonly string[];
+  /** The groups of which this node has data, although its program lacks them. */
+  readonly retiredGroups: readonly string[];
 }
 
 /** Returns this node's evidence about the formation of its `groups`. `changed` are the memberships of those that were reconfigured. */
@@ -38,7 +38,7 @@ export const formationReportOf = (
       if (!cluster.nodes.includes(node) && !roles.includes(ALL_ROLES) && protocol.roles.some(({ name }) => !roles.includes(name)))
         restricted.add(node);
   }
-  return { unformedGroups, retiredGroups: source.retiredGroups(), formerMembers: [...former], restrictedMembers: [...restricted] };
+  return { unformedGroups, retiredGroups: source.retiredGroups, formerMembers: [...former], restrictedMembers: [...restricted] };
 };
 
 /** An acceptor that does not report whether its group has formed, as in a custom protocol, counts as formed. */

@@ -42,8 +42,7 @@ export class DirectoryTransportBridge {
     system.addCaller(addresses.of(self, NODES, 'node'), (message) => this.#handleOutput(message as DirectoryOutput));
   }
 
-  addDirectoryActor(given: DirectoryContext, { before, identity, isFetched }: InitialTopology, recovered: Recovered): void {
-    const directoryContext = isFetched ? { ...given, joined: true } : given;
+  addDirectoryActor(directoryContext: DirectoryContext, { before, identity }: InitialTopology, recovered: Recovered): void {
     const { group, role } = this.#directory;
     const actor = react<DirectoryMessage>(
       (context, effects) => new Directory(context, effects, directoryContext, this.peers, before, identity.join),

@@ -40,7 +40,8 @@ export class FrameRouter {
   readonly whyDisconnected: Record<string, string> = {};
   readonly disconnectDiagnoses: Record<string, ConnectionDiagnosis> = {};
   readonly #lostAt = new Map<string, number>();
-  #onLost: (node: string) => void = () => {};
+  /** Called when the connection to a node is lost. */
+  onConnectionLost: (node: string) => void = () => {};
   /** The nodes that have received a reply in the current interval. A busy sender must not use up the replies of the others. */
   readonly #repliedTo = new Set<string>();
   #replyIntervalEnd = Number.NEGATIVE_INFINITY;
@@ -100,11 +101,6 @@ export class FrameRouter {
     return this.#lostAt.get(node);
   }
 
-  /** Registers `listener` to be called when the connection to a node is lost. */
-  onConnectionLost(listener: (node: string) => void): void {
-    this.#onLost = listener;
-  }
-
   /** Drops the connection state of a node that the transport has forgotten. */
   forget(node: string): void {
     this.#lostAt.delete(node);
@@ -154,7 +150,7 @@ export class FrameRouter {
       if (status.status === 'disconnected' && status.reason !== undefined) this.whyDisconnected[status.node] = status.reason;
       if (status.status === 'disconnected' && wasConnected) {
         this.#lostAt.set(status.node, this.scheduler.now());
-        this.#onLost(status.node);
+        this.onConnectionLost(status.node);
       }
     }
     // Do not report a frame to an unknown node if addresses are discovered dynamically. The condition is then transient: the node is no
@@ -229,11 +225,7 @@ export const codecOf = (
 
 type RoleMessages = Pick<RoleDefinition, 'name' | 'messages'> & { readonly [Key in 'later' | 'senders' | 'plugins']: RoleDefinition[Key] };
 
+const ROLE_FIELDS = ['name', 'messages', 'later', 'senders', 'plugins'] as const;
+
 const acceptSameMessages = (some: readonly RoleMessages[], others: readonly RoleMessages[]): boolean =>
-  some.length === others.length &&
-  some.every(({ name, messages, later, senders, plugins }, i) => {
-    const other = others[i];
-    return (
-      name === other?.name && messages === other.messages && later === other.later && senders === other.senders && plugins === other.plugins
-    );
-  });
+  some.length === others.length && some.every((role, i) => ROLE_FIELDS.every((field) => role[field] === others[i]?.[field]));

@@ -72,7 +72,7 @@ export const createDirectoryBinding = (
 
 export const directoryContextOf = (
   { configuredIdentity, identity, groups }: StartupContext,
-  { joinedThrough }: InitialTopology,
+  { joinedThrough, isFetched = false }: InitialTopology,
   clusterIdentity: ClusterIdentity,
   readReplicas: ReadReplicas,
 ): DirectoryContext => ({
@@ -82,7 +82,7 @@ export const directoryContextOf = (
   groups: new Map(groups.map(({ group, topology }) => [group.name, topology.nodes])),
   readReplicas,
   participates: isMemberOrJoining(identity),
-  joined: configuredIdentity.join !== undefined,
+  joined: isFetched || configuredIdentity.join !== undefined,
   dataReport: (requester, isAdvertised) => clusterIdentity.dataReportFor(requester, isAdvertised),
 });
 

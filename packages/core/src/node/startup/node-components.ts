@@ -1,4 +1,5 @@
-import type { SchedulerLike } from 'rxjs';
+import type { Container } from 'inversify';
+import type { NodeScheduler } from '../../actor/actor-scheduler.js';
 import { AddressBook } from '../../actor/address.js';
 import type { Logger } from '../../actor/logger.js';
 import { monotonicScheduler } from '../../actor/monotonic-scheduler.js';
@@ -8,7 +9,7 @@ import { THREADS, type Threads } from '../../api/thread-port.js';
 import { FrameRouter } from '../../cluster/network/frame-router.js';
 import { MemoryReports } from '../../cluster/peers/memory-reports.js';
 import { PeerTable } from '../../cluster/peers/peer-table.js';
-import { type Deployment, tracingOf } from '../../deployment/load-deployment.js';
+import { tracingOf } from '../../deployment/load-deployment.js';
 import { ConfigurationError } from '../../errors.js';
 import { NodeMemory } from '../../memory/node-memory.js';
 import { CertificateMonitor } from '../../operations/monitoring/certificate-monitor.js';
@@ -43,7 +44,7 @@ import { SuspendDetector } from './suspend-detector.js';
 export class NodeComponents {
   readonly transport: Transport;
   readonly storage: Storage;
-  readonly scheduler: SchedulerLike;
+  readonly scheduler: NodeScheduler;
   readonly wallClock: WallClock;
   readonly suspendedTime: SuspendedTime | undefined;
   readonly logger: Logger;
@@ -63,7 +64,7 @@ export class NodeComponents {
   /** The worker threads for groups; undefined if all groups run in this thread. */
   readonly threads: Threads | undefined;
 
-  constructor({ self, topology }: NodeIdentity, { container }: Pick<Deployment, 'container'>) {
+  constructor({ self, topology }: NodeIdentity, container: Container) {
     const scheduler = get(container, SCHEDULER);
     this.transport = get(container, TRANSPORT);
     this.storage = get(container, STORAGE);
@@ -78,7 +79,7 @@ export class NodeComponents {
     this.tracer = new Tracer(self, tracingOf(container), () => scheduler.now());
     this.counters = new MetricsRegistry(optional(container, METRICS));
     this.addresses = new AddressBook([...topology.nodes, self]);
-    this.traffic = new FrameRouter(this.transport, scheduler, this.counters, this.eventReporter, this.tracer);
+    this.traffic = new FrameRouter(this.transport, scheduler, this.counters.node, this.eventReporter, this.tracer);
     this.services = new BackgroundServices(container.isBound(SERVICE) ? container.getAll(SERVICE) : []);
     this.memory = new NodeMemory(get(container, MEMORY), scheduler);
     this.memoryReports = new MemoryReports(self, this.memory, this.peers);

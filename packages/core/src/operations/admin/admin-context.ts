@@ -28,7 +28,10 @@ export const checkOptions = (options: object, allowed: readonly string[]): void 
 };
 
 /** Returns the groups with these names, or all groups if `names` is undefined. Throws `ConfigurationError` (`UNKNOWN_GROUP`). */
-export const groupsNamed = ({ identity, groups }: AdminContext, names: readonly string[] | undefined): readonly ResolvedGroup[] => {
+export const groupsNamed = (
+  { identity, groups }: Pick<AdminContext, 'identity' | 'groups'>,
+  names?: readonly string[],
+): readonly ResolvedGroup[] => {
   for (const name of names ?? [])
     if (!groups.some(({ group }) => group.name === name))
       throw new ConfigurationError('UNKNOWN_GROUP', `node ${nameOf(identity)} has no group ${JSON.stringify(name)}`);

@@ -24,9 +24,8 @@ import { ALL_ROLES } from '../../wiring/topology.js';
 /** The view of the local node that `node.members` needs to answer membership queries. */
 export interface MembersContext extends FormationSource {
   status(): Pick<ClosedNodeStatus, 'node' | 'groups' | 'peers' | 'transport'>;
-  /** Returns this node's name, its cluster's name, and the cluster's initial nodes and roles (topology). */
-  identity(): NodeIdentity;
-  readonly peers: PeerTable;
+  readonly identity: NodeIdentity;
+  readonly components: { readonly peers: PeerTable };
 }
 
 const EMPTY_DIRECTORY_VIEW: Omit<DirectoryView, 'members' | 'hasLeft'> = { places: [], groups: [], silent: [] };
@@ -51,12 +50,12 @@ export class MembersAdmin implements Members {
     const changeLocally = (group: string, changes: SerializedMemberChanges, timeoutMs: number) =>
       this.#changeLocally$(group, changes, timeoutMs);
     const view = {
-      identity: () => node.identity(),
+      identity: () => node.identity,
       catalog: () => this.#localCatalog(),
       placedGroups: () =>
-        groups.filter(({ topology }) => topology.nodes.length !== node.identity().topology.nodes.length).map(({ group }) => group.name),
+        groups.filter(({ topology }) => topology.nodes.length !== node.identity.topology.nodes.length).map(({ group }) => group.name),
       members: () => this.list(),
-      hasDiscovery: () => node.peers.directory !== undefined,
+      hasDiscovery: () => node.components.peers.directory !== undefined,
     };
     this.#context = { channel, scheduler, view, changeLocally, remote: new DelegatedMembershipChanges(channel, scheduler, changeLocally) };
     this.#strandedMonitor = new StrandedGroupMonitor(channel, scheduler, view);
@@ -80,15 +79,15 @@ export class MembersAdmin implements Members {
 
   /** Updates `strandedGroups`. Must be called periodically. */
   checkStrandedGroups(): void {
-    const changed = this.node.peers.directory?.groups.length ?? 0;
-    if (changed === 0 || !isMemberOrJoining(this.node.identity())) return;
+    const changed = this.node.components.peers.directory?.groups.length ?? 0;
+    if (changed === 0 || !isMemberOrJoining(this.node.identity)) return;
     if (changed < this.groups.length || this.strandedGroups.size > 0) this.#strandedMonitor.check();
   }
 
   list(): readonly Member[] {
     const { node: self, groups, peers, transport } = this.node.status();
-    const { topology } = this.node.identity();
-    const { places, groups: changed, silent } = this.node.peers.directory ?? EMPTY_DIRECTORY_VIEW;
+    const { topology } = this.node.identity;
+    const { places, groups: changed, silent } = this.node.components.peers.directory ?? EMPTY_DIRECTORY_VIEW;
     const members = new Map<string, Set<string>>();
     for (const { group, protocol, topology: first } of this.groups) {
       const newest = changed.find((each) => each.group === group.name)?.membership.newest.members;
@@ -109,7 +108,7 @@ export class MembersAdmin implements Members {
   }
 
   leaving(): readonly string[] {
-    const { groups } = this.node.peers.directory ?? EMPTY_DIRECTORY_VIEW;
+    const { groups } = this.node.components.peers.directory ?? EMPTY_DIRECTORY_VIEW;
     const leaving = groups.flatMap(({ membership: { newest, before, settled } }) => {
       const remaining = newest.members.map(({ node }) => node);
       return settled.era < newest.era ? (before?.members ?? []).filter(({ node }) => !remaining.includes(node)) : [];
@@ -118,8 +117,8 @@ export class MembersAdmin implements Members {
   }
 
   knows(node: string): boolean {
-    if (this.#pastMembers.has(node) || this.node.identity().topology.nodes.includes(node)) return true;
-    const { places, groups } = this.node.peers.directory ?? EMPTY_DIRECTORY_VIEW;
+    if (this.#pastMembers.has(node) || this.node.identity.topology.nodes.includes(node)) return true;
+    const { places, groups } = this.node.components.peers.directory ?? EMPTY_DIRECTORY_VIEW;
     const before = groups.flatMap(({ membership }) => membership.before?.members ?? []);
     return [...this.list(), ...places, ...before].some((known) => known.node === node);
   }
@@ -133,13 +132,13 @@ export class MembersAdmin implements Members {
       const members = this.list().map(({ node }) => node);
       // A group that cannot be reconfigured and runs on all members blocks any change, so refuse without asking the other nodes.
       // A stranded one may be exempt.
-      const mayBeStranded = (this.node.peers.directory?.groups.length ?? 0) > 0;
+      const mayBeStranded = (this.node.components.peers.directory?.groups.length ?? 0) > 0;
       for (const group of this.groups)
         if (!mayBeStranded && typeOf(group) === 'fixed' && members.every((node) => group.topology.nodes.includes(node)))
           throw fixedMembers(group.group.name, FIXED_PROTOCOL);
       for (const node of members) this.#pastMembers.add(node);
       const checked = this.#validate(changes);
-      const identity = this.node.identity();
+      const identity = this.node.identity;
       if (!isMemberOrJoining(identity) && [...checked.add, ...checked.replace].includes(nameOf(identity)))
         throw clientCannotJoinError(identity);
       return new ClusterMembershipChange(
@@ -171,10 +170,10 @@ export class MembersAdmin implements Members {
   }
 
   #localCatalog(): Catalog {
-    const identity = this.node.identity();
-    const directory = this.node.peers.directory;
+    const identity = this.node.identity;
+    const directory = this.node.components.peers.directory;
     const { groups: changed } = directory ?? EMPTY_DIRECTORY_VIEW;
-    const advertised = this.node.peers.all('foreignGroups').flatMap(([, groups]) => groups);
+    const advertised = this.node.components.peers.all('foreignGroups').flatMap(([, groups]) => groups);
     const foreignGroups = [...new Map(advertised.map((group) => [JSON.stringify(group), group])).values()];
     // Building the node's status is expensive, so use it as the source of memberships only if there is no peer discovery (`Directory`).
     const status = directory === undefined ? this.node.status().groups : {};

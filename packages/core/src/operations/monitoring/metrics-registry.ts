@@ -65,17 +65,13 @@ const histogramOf = (histograms: Map<string, DurationHistogram>, name: string): 
  * membership gauges taken from the status.
  */
 export class MetricsRegistry {
-  readonly #node: MetricSet;
+  /** The meter for node-wide metrics. */
+  readonly node: MetricSet;
   readonly #groups = new Map<string, MetricSet>();
   readonly #gauges = new Map<string, number>();
 
   constructor(private readonly downstream: Metrics | undefined) {
-    this.#node = new MetricSet(undefined, downstream);
-  }
-
-  /** The meter for node-wide metrics. */
-  get node(): Meter {
-    return this.#node;
+    this.node = new MetricSet(undefined, downstream);
   }
 
   /** Returns the meter for a group's components. */
@@ -85,12 +81,8 @@ export class MetricsRegistry {
     return metricSet;
   }
 
-  count(name: string, by = 1): void {
-    this.#node.count(name, by);
-  }
-
   duration(name: keyof NodeDurations, ms: number): void {
-    this.#node.duration(name, ms);
+    this.node.duration(name, ms);
   }
 
   /** Forwards a group's membership gauges if they have changed. Called periodically for each group. */
@@ -109,17 +101,17 @@ export class MetricsRegistry {
 
   /** The node-wide counters, by name. */
   get all(): Readonly<Record<string, number>> {
-    return Object.fromEntries(this.#node.counts);
+    return Object.fromEntries(this.node.counts);
   }
 
   get durations(): NodeDurations {
-    const of = (name: keyof NodeDurations): Durations => (this.#node.durations.get(name) ?? new DurationHistogram()).copy();
+    const of = (name: keyof NodeDurations): Durations => (this.node.durations.get(name) ?? new DurationHistogram()).copy();
     return { turn: of('turn'), sync: of('sync'), lag: of('lag') };
   }
 
   get measures(): Measures {
     const groups = [...this.#groups.values()];
-    const metricSets = [this.#node, ...groups, ...groups.flatMap(({ plugins }) => plugins)];
+    const metricSets = [this.node, ...groups, ...groups.flatMap(({ plugins }) => plugins)];
     const labelled = <Value extends object>({ group, plugin }: MetricSet, name: string, value: Value) => ({
       name,
       ...(group !== undefined && { group }),

@@ -1,46 +1,60 @@
+import type { InitialTopology } from '../../cluster/directory/initial-topology.js';
 import { restoreManifestIn } from '../../cluster/identity/restore-mark.js';
 import { dataAtFirstStart, storedBootstrapSet } from '../../cluster/identity/stored-identity.js';
 import type { GroupMembers } from '../../cluster/messages/directory.js';
+import { ignoredPartWarnings } from '../../deployment/check-group-parts.js';
 import { ConfigurationError } from '../../errors.js';
+import { processEnvironment } from '../../node-process.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { Environment } from '../../text/secret-variable.js';
+import { ENVIRONMENT } from '../../transport/environment-token.js';
 import { isPlainName } from '../../wiring/name-validation.js';
-import type { ResolvedGroup } from '../../wiring/resolved-group.js';
+import { PARTITIONED } from '../../wiring/partitioned.js';
+import type { ResolvedGroup, WiredGroup } from '../../wiring/resolved-group.js';
+import type { StartupContext } from './startup-context.js';
 
-/**
- * Returns startup warnings for a node that has data and starts with groups that it did not have before. `storedGroups` are the groups for
- * which it has data. `changed` are the memberships of the groups that have been reconfigured. Throws `ConfigurationError` (`CANNOT_FOLLOW`)
- * if a group with data inherits its members from a log that the program has dropped or no longer assigns to it.
- */
-export const newGroupWarnings = (
-  groups: readonly ResolvedGroup[],
-  storedGroups: ReadonlySet<string>,
-  changed: readonly GroupMembers[],
+/** The program's groups, and what the node has stored about groups. */
+interface GroupRecords {
+  readonly groups: readonly ResolvedGroup[];
+  /** The groups for which the node has data. */
+  readonly storedGroups: ReadonlySet<string>;
+  /** The memberships of the groups that have been reconfigured. */
+  readonly changed: readonly GroupMembers[];
+}
+
+/** Checks the program's groups against the stored data. Returns the groups of which only data remains. */
+export const checkStoredGroups = (
+  { components: { logger }, scope: { container }, identity: { self }, groups }: StartupContext,
+  wired: readonly WiredGroup[],
+  initialTopology: InitialTopology,
+  recovered: Recovered,
 ): readonly string[] => {
-  const added = addedGroupsOf(groups, storedGroups, changed);
+  const storedGroups = new Set([...recovered.roles.keys()].flatMap((key) => (key.includes('/') ? key.split('/', 1) : [])));
+  for (const each of container.isBound(PARTITIONED) ? container.getAll(PARTITIONED) : []) each.check(storedGroups);
+  refuseUnusedRestoredData(self, groups, recovered);
+  const changed = initialTopology.before?.groups ?? [];
+  const added = groups.filter(({ group: { name } }) => !storedGroups.has(name) && !changed.some(({ group }) => group === name));
+  const retired = [...storedGroups].filter((name) => isPlainName(name) && !groups.some(({ group }) => group.name === name));
+  refuseRenamedGroups(self, added, retired, container.get(ENVIRONMENT, { optional: true }) ?? processEnvironment());
   const followers = groups.filter(({ protocol }) => protocol.follows !== undefined);
-  return [
+  const warnings = [
     ...added.flatMap((group) => removedAcceptorWarnings(group, changed)),
-    ...followers.flatMap((follower) => checkFollower(follower, groups, storedGroups, changed)),
+    ...followers.flatMap((follower) => checkFollower(follower, { groups, storedGroups, changed })),
+    ...unrestoredGroupWarnings(groups, recovered),
+    ...ignoredPartWarnings(container, wired),
   ];
+  for (const warning of warnings) logger.warn(warning);
+  return retired;
 };
-
-/** Returns the stored groups that the program lacks. */
-export const retiredGroupsOf = (groups: readonly ResolvedGroup[], storedGroups: ReadonlySet<string>): readonly string[] =>
-  [...storedGroups].filter((name) => isPlainName(name) && !groups.some(({ group }) => group.name === name));
 
 /**
  * For a group that inherits its members from another group's log, checks that the program names the same log that has recorded this
  * inheritance. On a mismatch, returns a warning, or throws `CANNOT_FOLLOW` if the group already has data.
  */
-const checkFollower = (
-  { group: { name }, membersOf: assigned }: ResolvedGroup,
-  groups: readonly ResolvedGroup[],
-  storedGroups: ReadonlySet<string>,
-  changed: readonly GroupMembers[],
-): readonly string[] => {
+const checkFollower = ({ group: { name }, membersOf: assigned }: ResolvedGroup, records: GroupRecords): readonly string[] => {
+  const { groups, storedGroups, changed } = records;
   const log = changed.find(({ membership }) => membership.newest.followers?.includes(name))?.group;
-  if (log === undefined) return unlistedWarnings(name, assigned, groups, storedGroups, changed);
+  if (log === undefined) return unlistedWarnings(name, assigned, records);
   const hasLog = groups.some(({ group }) => group.name === log);
   if (hasLog && (assigned ?? log) === log) return [];
   const problem = hasLog
@@ -54,13 +68,7 @@ const checkFollower = (
  * Returns a warning if a group should inherit its members from another group's log, but no log has recorded that inheritance. It is given
  * only at the start that causes this: the group was added after a membership change, or the program gained a second log.
  */
-const unlistedWarnings = (
-  name: string,
-  assigned: string | undefined,
-  groups: readonly ResolvedGroup[],
-  storedGroups: ReadonlySet<string>,
-  changed: readonly GroupMembers[],
-): readonly string[] => {
+const unlistedWarnings = (name: string, assigned: string | undefined, { groups, storedGroups, changed }: GroupRecords): string[] => {
   if (!storedGroups.has(name))
     return changed.some(({ group }) => group === assigned)
       ? [
@@ -79,29 +87,16 @@ const unlistedWarnings = (
  * Throws `ConfigurationError` (`RENAMED_GROUP`) if this node would found an empty group while it has data of one that the program lacks,
  * which is what a changed name looks like. `SYNOD_RETIRED_GROUPS` lists the groups that were removed on purpose.
  */
-export const refuseRenamedGroups = (
-  self: string,
-  groups: readonly ResolvedGroup[],
-  storedGroups: ReadonlySet<string>,
-  changed: readonly GroupMembers[],
-  env: Environment,
-): void => {
+const refuseRenamedGroups = (self: string, added: readonly ResolvedGroup[], unused: readonly string[], env: Environment): void => {
   const retired = (env.SYNOD_RETIRED_GROUPS ?? '').split(',').map((name) => name.trim());
-  const orphaned = retiredGroupsOf(groups, storedGroups).filter((name) => !retired.includes(name));
-  const empty = addedGroupsOf(groups, storedGroups, changed).filter(({ topology }) => topology.playing('acceptor').includes(self));
+  const orphaned = unused.filter((name) => !retired.includes(name));
+  const empty = added.filter(({ topology }) => topology.playing('acceptor').includes(self));
   if (orphaned.length === 0 || empty.length === 0) return;
   throw new ConfigurationError(
     'RENAMED_GROUP',
     `this node has data of ${formatGroups(orphaned)}, which its program does not have, and none of ${formatGroups(empty.map(({ group }) => group.name))}, which would start empty. If a group was renamed, restore its old name: the data is still there. If you no longer need that data, set SYNOD_RETIRED_GROUPS=${[...retired.filter(Boolean), ...orphaned].join()}`,
   );
 };
-
-const addedGroupsOf = (
-  groups: readonly ResolvedGroup[],
-  storedGroups: ReadonlySet<string>,
-  changed: readonly GroupMembers[],
-): readonly ResolvedGroup[] =>
-  groups.filter(({ group: { name } }) => !storedGroups.has(name) && !changed.some(({ group }) => group === name));
 
 /**
  * Returns a warning if a newly added group lists initial acceptors that have since left the cluster. The group would wait for them forever.
@@ -117,7 +112,7 @@ const removedAcceptorWarnings = ({ group: { name }, topology }: ResolvedGroup, c
 };
 
 /** Returns a warning, at the first start of a restored node, if the program has groups that the restore did not include. */
-export const unrestoredGroupWarnings = (groups: readonly ResolvedGroup[], recovered: Recovered): readonly string[] => {
+const unrestoredGroupWarnings = (groups: readonly ResolvedGroup[], recovered: Recovered): readonly string[] => {
   const restored = storedBootstrapSet(recovered) === undefined ? restoreManifestIn(recovered) : undefined;
   const empty = groups.map(({ group }) => group.name).filter((name) => restored?.groups.includes(name) === false);
   if (empty.length === 0) return [];
@@ -127,7 +122,7 @@ export const unrestoredGroupWarnings = (groups: readonly ResolvedGroup[], recove
 };
 
 /** Throws `ConfigurationError` (`MISSING_ROLE`) at the first start of a restored node that lacks a role for which it holds the data. */
-export const refuseUnusedRestoredData = (self: string, groups: readonly ResolvedGroup[], recovered: Recovered): void => {
+const refuseUnusedRestoredData = (self: string, groups: readonly ResolvedGroup[], recovered: Recovered): void => {
   if (dataAtFirstStart(recovered) !== 'restored') return;
   for (const { group, protocol, topology } of groups)
     for (const { name: role } of protocol.roles)
