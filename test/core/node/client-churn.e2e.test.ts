@@ -6,7 +6,7 @@ import { TRANSPORT } from '@synod/core/transport';
 import { DurableActor, durableActors } from '@synod/durable-actors';
 import { expect, test } from 'vitest';
 import { ClusterIdentity } from '../../../packages/core/src/cluster/identity/cluster-identity.js';
-import { KnownVoters } from '../../../packages/core/src/cluster/identity/known-voters.js';
+import { knownVoters } from '../../../packages/core/src/cluster/identity/known-voters.js';
 import { PeerTable } from '../../../packages/core/src/cluster/peers/peer-table.js';
 import { MemoryTransport } from '../../../packages/core/src/transport/memory-transport.js';
 import { counters } from '../../support/counters.js';
@@ -81,7 +81,7 @@ test('no table of a server keeps the name of every client that has crashed', asy
 });
 
 test('clients do not displace what a server knows about a quiet member', () => {
-  const members = new KnownVoters(topology({ a: ['leader', 'acceptor'], replica: ['learner'] }), () => undefined);
+  const members = knownVoters(topology({ a: ['leader', 'acceptor'], replica: ['learner'] }), () => undefined);
   const peers = new PeerTable(() => members.members());
   const identity = new ClusterIdentity({ node: 'a', generation: 'data', cluster: 'synod' }, members, new Map([['a', 'data']]), peers);
   const header = identity.headerIn(identity.headerMessageFor('replica'));

@@ -21,8 +21,7 @@ import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { JoinReply } from '../directory/fetch-initial-topology.js';
 import { StartupChannel } from '../directory/startup-channel.js';
 import type { TopologyResponse } from '../messages/directory.js';
-import { type ClusterIdHeader, decodeClusterIdHeader } from './cluster-id-header.js';
-import { clusterIdHeaderIn } from './header-encodings.js';
+import { type ClusterIdHeader, clusterIdHeaderIn, decodeClusterIdHeader } from './cluster-id-header.js';
 import type { RollCall } from './roll-call.js';
 
 /** Time in ms for which an inquiry listens for calls. It is twice the max delay after which the transports reconnect to a lost peer. */

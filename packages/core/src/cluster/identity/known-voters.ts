@@ -22,17 +22,7 @@ export const votersOf = (topology: Topology, changed: readonly GroupMembers[]): 
 };
 
 /** The cluster's voting nodes as far as this node knows: the initial ones, or the ones that its logs have named since. */
-export class KnownVoters implements VoterSource {
-  constructor(
-    private readonly topology: Topology,
-    private readonly directoryView: () => DirectoryView | undefined,
-  ) {}
-
-  voters(): readonly string[] {
-    return votersOf(this.topology, this.directoryView()?.groups ?? []);
-  }
-
-  members(): readonly string[] {
-    return this.directoryView()?.members ?? this.topology.nodes;
-  }
-}
+export const knownVoters = (topology: Topology, directoryView: () => DirectoryView | undefined): Required<VoterSource> => ({
+  voters: () => votersOf(topology, directoryView()?.groups ?? []),
+  members: () => directoryView()?.members ?? topology.nodes,
+});

@@ -11,7 +11,7 @@ import type { DirectoryContext } from '../../cluster/directory/directory.js';
 import { DirectoryTransportBridge } from '../../cluster/directory/directory-transport-bridge.js';
 import type { InitialTopology } from '../../cluster/directory/initial-topology.js';
 import { ClusterIdentity } from '../../cluster/identity/cluster-identity.js';
-import { KnownVoters } from '../../cluster/identity/known-voters.js';
+import { knownVoters } from '../../cluster/identity/known-voters.js';
 import { restoredGenerations, storedBootstrapSet } from '../../cluster/identity/stored-identity.js';
 import { NODES, NODES_WIRE } from '../../cluster/messages/directory.js';
 import { HEARTBEAT_WIRE } from '../../cluster/messages/heartbeat.js';
@@ -41,7 +41,7 @@ export const createClusterIdentity = (
       isClient: !isMemberOrJoining(identity),
       isFounding,
     },
-    new KnownVoters(identity.topology, () => peers.directory),
+    knownVoters(identity.topology, () => peers.directory),
     storedBootstrapSet(recovered),
     peers,
   );
