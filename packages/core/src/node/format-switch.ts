@@ -1,5 +1,4 @@
 import { defer, first, map, type Observable, tap, timeout, timer } from 'rxjs';
-import type { Address } from '../actor/address.js';
 import type { SwitchFormatOptions } from '../api/admin-options.js';
 import type { FormatSwitchStatus } from '../api/node-status.js';
 import { NODE_METADATA, type RefreshMetadata } from '../cluster/messages/node-metadata.js';
@@ -17,7 +16,7 @@ import {
   notLeadingError,
 } from '../operations/admin/admin-context.js';
 import { CONFIRMED_FORMAT } from '../replication/log/entry.js';
-import type { ObservedGauges } from '../status/log-gauges.js';
+import type { ObservedRoles } from '../status/log-gauges.js';
 import type { ResolvedGroup } from '../wiring/resolved-group.js';
 import type { GroupClients } from './group-clients.js';
 import type { NodeComponents } from './startup/node-components.js';
@@ -39,6 +38,7 @@ interface SwitchingNode {
   readonly requiredClients: GroupClients;
   readonly contactedMembers: readonly string[];
   adminContext(): AdminContext;
+  gaugesOf(group: ResolvedGroup): ObservedRoles;
   sendToRole(role: string, message: RefreshMetadata): void;
 }
 
@@ -128,26 +128,20 @@ export class FormatSwitch {
     this.runtime.sendToRole(NODE_METADATA, { kind: 'refreshMetadata', nodes, wantsAdminAddress: true, wantsFormatReadiness: true });
   }
 
-  #formatOf({ group }: ResolvedGroup): number {
-    const { addresses, identity, system } = this.runtime.adminContext();
-    const { format }: ObservedGauges = system.gauges(addresses.of(identity.self, group.name, 'learner'));
+  #formatOf(group: ResolvedGroup): number {
+    const format = this.runtime.gaugesOf(group).learner?.format;
     return typeof format === 'number' ? format : 0;
   }
 
   #isPending(group: ResolvedGroup): boolean {
-    const gauges: ObservedGauges = this.runtime.adminContext().system.gauges(this.#leaderAddress(group));
-    return gauges['synod:formatSwitch'] === 'pending';
+    return this.runtime.gaugesOf(group).leader?.['synod:formatSwitch'] === 'pending';
   }
 
   /** The request stays on this node, because a leader of 0.13 would take it for `upgrade()`. */
   #request(groups: readonly ResolvedGroup[]): void {
-    const { identity, system } = this.runtime.adminContext();
+    const { addresses, identity, system } = this.runtime.adminContext();
     const message: SwitchFormat = { kind: Kind.switchFormat, origin: identity.self, hops: 0, isFormatOnly: true };
-    for (const address of groups.map((group) => this.#leaderAddress(group))) system.deliver({ from: address, to: address, message });
-  }
-
-  #leaderAddress({ group }: ResolvedGroup): Address {
-    const { addresses, identity } = this.runtime.adminContext();
-    return addresses.of(identity.self, group.name, 'leader');
+    const leaders = groups.map(({ group }) => addresses.of(identity.self, group.name, 'leader'));
+    for (const address of leaders) system.deliver({ from: address, to: address, message });
   }
 }

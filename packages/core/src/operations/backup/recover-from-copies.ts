@@ -206,9 +206,7 @@ const byGroup = ({ roles }: PersistedData): ReadonlyMap<string, ReadonlyMap<stri
   for (const [key, recovered] of roles) {
     const [group = '', role] = key.split('/');
     if (role === undefined || group === NODES || group === ACTORS) continue;
-    const groupRoles = groups.get(group);
-    if (groupRoles === undefined) groups.set(group, new Map([[role, recovered]]));
-    else groupRoles.set(role, recovered);
+    groups.set(group, (groups.get(group) ?? new Map<string, RecoveredRole>()).set(role, recovered));
   }
   return groups;
 };
