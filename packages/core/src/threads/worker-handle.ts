@@ -67,7 +67,7 @@ export const sendFrame = (
   { to, frame }: OutboundFrame,
 ): void => {
   const withHeader = codec.withClusterIdHeader(to, frame);
-  if (!(to === EVERY_NODE ? transport.broadcast?.(withHeader) : transport.send(to, withHeader))) counters.node.count('frames.dropped');
+  if (!(to === EVERY_NODE ? transport.broadcast?.(withHeader) : transport.send(to, withHeader))) counters.count('frames.dropped');
 };
 
 /** A delay in ms that makes the node's scheduler defer work to the next event-loop iteration, after all readable sockets have been read. */
@@ -166,7 +166,7 @@ export class WorkerHandle {
     // While the worker is unresponsive, queue a copy of the message: the original is a view that would keep its whole network frame in
     // memory.
     if (this.#inbox.addRemote(from, this.isStalled ? new Uint8Array(message) : message)) void this.#portBatcher.next;
-    else this.#node?.counters.node.count('messages.dropped');
+    else this.#node?.counters.count('messages.dropped');
   }
 
   get isFull(): boolean {
@@ -281,7 +281,7 @@ export class WorkerHandle {
         inner.decode(
           frame,
           (envelope) => system.deliverLocal(envelope),
-          () => counters.node.count('messages.dropped'),
+          () => counters.count('messages.dropped'),
         );
       else {
         const sent = { to, frame };

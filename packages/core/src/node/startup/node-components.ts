@@ -79,7 +79,7 @@ export class NodeComponents {
     this.tracer = new Tracer(self, tracingOf(container), () => scheduler.now());
     this.counters = new MetricsRegistry(optional(container, METRICS));
     this.addresses = new AddressBook([...topology.nodes, self]);
-    this.traffic = new FrameRouter(this.transport, scheduler, this.counters.node, this.eventReporter, this.tracer);
+    this.traffic = new FrameRouter(this.transport, scheduler, this.counters, this.eventReporter, this.tracer);
     this.services = new BackgroundServices(container.isBound(SERVICE) ? container.getAll(SERVICE) : []);
     this.memory = new NodeMemory(get(container, MEMORY), scheduler);
     this.memoryReports = new MemoryReports(self, this.memory, this.peers);

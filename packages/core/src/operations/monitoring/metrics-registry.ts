@@ -81,6 +81,10 @@ export class MetricsRegistry {
     return metricSet;
   }
 
+  count(name: string): void {
+    this.node.count(name);
+  }
+
   duration(name: keyof NodeDurations, ms: number): void {
     this.node.duration(name, ms);
   }
