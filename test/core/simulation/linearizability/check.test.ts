@@ -93,7 +93,7 @@ describe('a store', () => {
     expect(kv({ ...incr, result: 1, call: 0, ret: 10 }, { ...incr, result: 3, call: 20, ret: 30 })).toMatchObject({
       outcome: 'not linearizable',
       key: 'x',
-      blocked: [{ expected: 2 }],
+      explanation: expect.stringMatching(/one of\n.*, but the model expects 2$/),
     });
   });
 
@@ -155,11 +155,7 @@ describe('a verdict', () => {
       outcome: 'not linearizable',
       steps: expect.any(Number),
       key: 'x',
-      prefix: [wrote],
-      blocked: [
-        { operation: stale, expected: 1 },
-        { operation: wrong, expected: false },
-      ],
+
       explanation: [
         'not linearizable (key "x"): 1 of 3 operations can be ordered, and no operation can follow them',
         'the order is',

@@ -39,7 +39,7 @@ export const checkLinearizability = <State, I extends Invocation, Result>(
     if (outcome === 'linearizable') linearizations.set(key, { key, order: found.order });
     else if (outcome === 'undecided')
       return { outcome, steps: budget.used, key, explanation: explainUndecided(key, operations, budget.used) };
-    else return { outcome, steps: budget.used, key, ...explainBlocked(key, operations, found, model) };
+    else return { outcome, steps: budget.used, key, explanation: explainBlocked(key, operations, found, model) };
   }
   return { outcome: 'linearizable', steps: budget.used, linearizations: partitions.map(({ key }) => linearizations.get(key)!) };
 };

@@ -2,17 +2,10 @@ import { canonicalText } from './canonical-text.js';
 import type { HistoryOperation, Invocation } from './history-format.js';
 import type { Model } from './model.js';
 import { invocationOf } from './unknown-operations.js';
-import type { Blocked } from './verdict.js';
 
 /** Max number of operations shown from the end of the history's longest linearizable prefix. */
 const MAX_SHOWN_OPERATIONS = 5;
 const MAX_VALUE_CHARACTERS = 120;
-
-interface ViolationExplanation<O extends HistoryOperation> {
-  readonly prefix: readonly O[];
-  readonly blocked: readonly Blocked<O>[];
-  readonly explanation: string;
-}
 
 /** Explains a violation: where the longest valid order ends, and why no operation can follow it. */
 export const explainBlocked = <State, I extends Invocation, Result>(
@@ -20,14 +13,14 @@ export const explainBlocked = <State, I extends Invocation, Result>(
   operations: readonly HistoryOperation<I, Result>[],
   { prefix, candidates }: { prefix: readonly HistoryOperation<I, Result>[]; candidates: readonly HistoryOperation<I, Result>[] },
   model: Model<State, I, Result>,
-): ViolationExplanation<HistoryOperation<I, Result>> => {
+): string => {
   const state = prefix.reduce((before, operation) => model.step(before, invocationOf(operation)).state, model.initial);
   const blocked = candidates.map((operation) => ({ operation, expected: model.step(state, invocationOf(operation)).result }));
   const known = operations.filter(({ ret }) => ret !== null).length;
   const done = prefix.filter(({ ret }) => ret !== null).length;
   const unknown = operations.length - known;
   const shown = prefix.slice(-MAX_SHOWN_OPERATIONS).map((operation) => `  ${describe(operation)}`);
-  const explanation = [
+  return [
     `not linearizable${ofKey(key)}: ${done} of ${known} operations can be ordered, and no operation can follow them`,
     prefix.length > MAX_SHOWN_OPERATIONS ? `the order ends with` : prefix.length > 0 ? `the order is` : `at the beginning`,
     ...shown,
@@ -35,7 +28,6 @@ export const explainBlocked = <State, I extends Invocation, Result>(
     ...blocked.map(({ operation, expected }) => `  ${describe(operation)}, but the model expects ${shortText(expected)}`),
     ...(unknown > 0 ? [`none of the ${unknown} operations with unknown outcome helps`] : []),
   ].join('\n');
-  return { prefix, blocked, explanation };
 };
 
 export const explainUndecided = (key: string | undefined, operations: readonly HistoryOperation[], steps: number): string => {

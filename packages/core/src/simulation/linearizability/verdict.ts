@@ -10,13 +10,6 @@ export interface Linearization<O extends HistoryOperation> {
   readonly order: readonly O[];
 }
 
-/** An operation whose call time allows it to be linearized next, but whose observed result differs from the result that the model gives. */
-export interface Blocked<O extends HistoryOperation> {
-  readonly operation: O;
-  /** The model's result at this point, which differs from the observed result. */
-  readonly expected: unknown;
-}
-
 /** The verdict on a history. Only `linearizable` is a pass; `undecided` means that the check exhausted its budget. */
 export type LinearizabilityVerdict<I extends Invocation = Invocation, Result = unknown> =
   | {
@@ -31,11 +24,7 @@ export type LinearizabilityVerdict<I extends Invocation = Invocation, Result = u
       readonly steps: number;
       /** The key whose operations cannot be ordered. Undefined if the history was checked as a whole. */
       readonly key: string | undefined;
-      /** The longest sequence of operations that the search could order validly before it got stuck. Others may be equally long. */
-      readonly prefix: readonly HistoryOperation<I, Result>[];
-      /** The operations whose times allow them to follow `prefix`, each with the model's result that rules it out. */
-      readonly blocked: readonly Blocked<HistoryOperation<I, Result>>[];
-      /** A human-readable description of the violation. */
+      /** Describes the longest valid order that the search found, and why no operation can follow it. */
       readonly explanation: string;
     }
   | {
