@@ -1,4 +1,5 @@
 import type { Applied, Invariant, Observer, Operation, Report, Restored } from '../../consensus/simulation-observer-types.js';
+import { getOrCreate } from '../get-or-create.js';
 
 /**
  * ExactlyOnce (Ongaro, Consensus: Bridging Theory and Practice, §6.3): a client's command changes the state at most once, however often it
@@ -26,8 +27,7 @@ class ExactlyOnce implements Observer {
   }
 
   applied({ node, op, position }: Applied): void {
-    let state = this.#states.get(node);
-    if (state === undefined) this.#states.set(node, (state = new Map()));
+    const state = getOrCreate(this.#states, node, () => new Map());
     this.#add(node, state, op, position);
   }
 

@@ -1,4 +1,3 @@
-import type { TraceEvent } from '../../../actor/effect.js';
 import type { Ballot } from '../../../consensus/ballot.js';
 import { configPhaseOf, eraOfPhase, jointPhaseOf, stablePhaseOf } from '../../../consensus/membership/reconfiguration-phase-numbering.js';
 import type { Quorums } from '../../../consensus/quorum.js';
@@ -30,8 +29,6 @@ export interface TermObserver extends Observer {
   onTermStart(term: number): void;
 }
 
-const groupOf = (event: TraceEvent): unknown => event.group;
-
 /** Wraps an observer so that it sees only the events of one group. */
 const inGroup = (group: string, observer: Observer): Observer =>
   overrideObserver(observer, {
@@ -42,7 +39,7 @@ const inGroup = (group: string, observer: Observer): Observer =>
       if (actor.group === group) observer.recovered?.(actor, recovered, generation);
     },
     traced: (node, event) => {
-      if (groupOf(event) === group) observer.traced?.(node, event);
+      if (event.group === group) observer.traced?.(node, event);
     },
   });
 
@@ -76,7 +73,7 @@ export const dependentGroupObserver = (
     },
     traced: (node, event) => {
       if (traces.includes(event.event)) own.traced?.(node, event);
-      if (groupOf(event) !== log) return;
+      if (event.group !== log) return;
       if (event.event === 'apply') {
         members.applied(event as ApplyEvent);
         if (members.newest > 0) begin(jointPhaseOf(members.newest));

@@ -2,7 +2,7 @@ import { type Ballot, eraOf } from '../../../consensus/ballot.js';
 import { genesis, membersWithRole } from '../../../consensus/membership/configuration-helpers.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
 import type { GroupQuorums } from '../../../consensus/quorums/rule-serialization.js';
-import { type Observer, overrideObserver } from '../../../consensus/simulation-observer-types.js';
+import { type Invariant, type Observer, overrideObserver, type Report } from '../../../consensus/simulation-observer-types.js';
 import type { ApplyEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { membershipAfter } from '../../../replication/log/member-entries.js';
@@ -10,7 +10,7 @@ import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../.
 import type { Topology } from '../../../wiring/topology.js';
 import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorReply } from './acceptor-evidence.js';
-import { BY_NAME, type Owners } from './acceptor-identity.js';
+import type { Owners } from './acceptor-identity.js';
 import { AcceptorSets } from './acceptor-sets.js';
 
 /** Describes a group with reconfiguration: its initial members, and the rule that builds the quorums of later configurations. */
@@ -202,15 +202,16 @@ export const voteCountingObserver = (
   return following(members, make(new AcceptorSetsByEra(members)));
 };
 
-/**
- * Builds an observer with `make`, passing it the `Owners` that identify which acceptor made a promise: by node name or, with `changes`, by
- * data directory ID.
- */
-export const promiseOwnerObserver = (changes: ChangingMembers | undefined, make: (owners: Owners) => Observer): Observer => {
-  if (changes === undefined) return make(BY_NAME);
-  const members = new MembershipTracker(changes);
-  return following(members, make(members));
-};
+/** Defines an invariant of a group with reconfiguration. Each checker gets its own `MembershipTracker`, which is kept up to date here. */
+export const membershipInvariant =
+  (about: Omit<Invariant, 'watch'>, createChecker: (members: MembershipTracker, report: Report) => Observer) =>
+  (changes: ChangingMembers): Invariant => ({
+    ...about,
+    watch: (report) => {
+      const members = new MembershipTracker(changes);
+      return following(members, createChecker(members, report));
+    },
+  });
 
 /** Wraps an observer so that it also keeps `members` up to date. */
 export const following = (members: MembershipTracker, observer: Observer): Observer => {

@@ -2,10 +2,11 @@ import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, compareBallots, formatBallot, higherBallot, NO_BALLOT } from '../../../consensus/ballot.js';
-import type { Observer } from '../../../consensus/simulation-observer-types.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorEvidence, Memory } from './acceptor-evidence.js';
 import { BY_NAME, type Owners } from './acceptor-identity.js';
+import { type ChangingMembers, following, MembershipTracker } from './membership-tracker.js';
 
 /** The checkers' record of one acceptor's promises and disk losses, which determine the ballots at which it may still promise or vote. */
 export interface BindingPromises {
@@ -30,23 +31,8 @@ export class PromiseTracker {
 
   constructor(
     private readonly evidence: AcceptorEvidence,
-    private readonly owners: Owners = BY_NAME,
+    private readonly owners: Owners,
   ) {}
-
-  /**
-   * An observer that feeds this tracker with received replies, restarts and disk losses, so that a checker only has to handle the
-   * acceptors' trace events.
-   */
-  get observer(): Observer {
-    return {
-      messageKinds: this.evidence.kinds,
-      received: (envelope) => this.onReceived(envelope),
-      wiped: (node) => this.wipe(node),
-      recovered: (actor, recovered) => {
-        this.onRecovered(actor, recovered);
-      },
-    };
-  }
 
   /** Returns the promises of the acceptor that runs on the node now, with its current data directory. */
   currentPromisesOf(node: string): BindingPromises {
@@ -104,3 +90,28 @@ export class PromiseTracker {
     return memory;
   }
 }
+
+/**
+ * Defines an invariant over the acceptors' promises and votes. Each checker gets its own `PromiseTracker`, which is fed here with received
+ * replies, disk losses and, unless the checker has `recovered`, restarts.
+ */
+export const promiseInvariant =
+  (name: string, createChecker: (promiseTracker: PromiseTracker, report: Report) => Observer) =>
+  (evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
+    name,
+    overhears: evidence.receiverRoles,
+    recalls: [evidence.acceptor],
+    watch: (report) => {
+      const members = changes && new MembershipTracker(changes);
+      const promiseTracker = new PromiseTracker(evidence, members ?? BY_NAME);
+      const observer: Observer = {
+        traces: ['promise', 'vote'],
+        messageKinds: evidence.kinds,
+        received: (envelope) => promiseTracker.onReceived(envelope),
+        wiped: (node) => promiseTracker.wipe(node),
+        recovered: (actor, recovered) => void promiseTracker.onRecovered(actor, recovered),
+        ...createChecker(promiseTracker, report),
+      };
+      return members === undefined ? observer : following(members, observer);
+    },
+  });

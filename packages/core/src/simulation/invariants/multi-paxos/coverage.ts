@@ -7,11 +7,12 @@ import { eventCoverage } from '../ballots/event-coverage.js';
 const leaderChange: Coverage = {
   name: 'leader change',
   watch: (seen) => {
-    const leaders = new LeaderChangeDetector();
+    let last: string | undefined;
     return {
       traces: ['lead'],
       traced: (node) => {
-        if (leaders.recordLeader(node)) seen();
+        if (last !== undefined && last !== node) seen();
+        last = node;
       },
     };
   },
@@ -21,38 +22,22 @@ const leaderChange: Coverage = {
 const readDuringLeaderChange = (isRead: (operation: Operation) => boolean): Coverage => ({
   name: 'read during leader change',
   watch: (seen): Observer => {
-    const leaders = new LeaderChangeDetector();
+    let leaderChanges = 0;
     /** By operation, the number of leader changes before it started. */
     const changesAtStart = new Map<string, number>();
     return {
-      traces: ['lead'],
-      traced: (node) => {
-        leaders.recordLeader(node);
-      },
+      ...leaderChange.watch(() => leaderChanges++),
       invoked: (operation) => {
-        if (isRead(operation)) changesAtStart.set(operation.id, leaders.changes);
+        if (isRead(operation)) changesAtStart.set(operation.id, leaderChanges);
       },
       answered: ({ id, outcome }) => {
         const changes = changesAtStart.get(id);
         changesAtStart.delete(id);
-        if (outcome === 'done' && changes !== undefined && changes < leaders.changes) seen();
+        if (outcome === 'done' && changes !== undefined && changes < leaderChanges) seen();
       },
     };
   },
 });
-
-class LeaderChangeDetector {
-  changes = 0;
-  #last: string | undefined;
-
-  /** Records that `node` became leader. Returns true if that is a leader change, because the previous leader was another node. */
-  recordLeader(node: string): boolean {
-    const changes = this.#last !== undefined && this.#last !== node;
-    this.#last = node;
-    if (changes) this.changes++;
-    return changes;
-  }
-}
 
 export interface CoverageOptions {
   /** Identifies the workload's read-only operations. By default there are none. */

@@ -1,25 +1,21 @@
 import { ballotName, eraOf } from '../../../consensus/ballot.js';
 import { membersWithRole } from '../../../consensus/membership/configuration-helpers.js';
 import { snapshotsOf } from '../../../consensus/multi-paxos/shared/role-placement.js';
-import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
+import type { Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent, ProposeEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { settledIn } from '../../../replication/log/member-entries.js';
-import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
+import { type MembershipTracker, membershipInvariant } from '../ballots/membership-tracker.js';
 
 /**
  * ReconfigurationCompletesSafely (`RULES.md` §4.5, E1): a leader proposes to complete a membership change only when the previous members are no longer needed.
  * The slot that it names (the floor) holds its own first entry (its barrier), which is chosen, and the required number of the new members
  * hold everything below it in durable snapshots.
  */
-export const settledTrue = (changes: ChangingMembers): Invariant => ({
-  name: 'SettledTrue',
-  recalls: ['acceptor', 'learner'],
-  watch: (report) => {
-    const members = new MembershipTracker(changes);
-    return following(members, new ReconfigurationCompletesSafely(members, report));
-  },
-});
+export const settledTrue = membershipInvariant(
+  { name: 'SettledTrue', recalls: ['acceptor', 'learner'] },
+  (members, report) => new ReconfigurationCompletesSafely(members, report),
+);
 
 class ReconfigurationCompletesSafely implements Observer {
   readonly traces = ['propose', 'vote', 'snapshotted'];

@@ -2,11 +2,11 @@ import type { TraceEvent } from '../../../actor/effect.js';
 import { eraOf } from '../../../consensus/ballot.js';
 import { membersWithRole } from '../../../consensus/membership/configuration-helpers.js';
 import { placed } from '../../../consensus/multi-paxos/shared/role-placement.js';
-import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
+import type { Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ChooseEvent, ConsensusEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { settledIn } from '../../../replication/log/member-entries.js';
-import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
+import { type MembershipTracker, membershipInvariant } from '../ballots/membership-tracker.js';
 
 /**
  * ReconfigurationKeepsEntries (`RULES.md` §4.5, E2 to E4): once a membership change is complete, every phase-1 quorum of the new acceptors finds every
@@ -14,14 +14,10 @@ import { type ChangingMembers, following, MembershipTracker } from '../ballots/m
  * then, with all their data. Each quorum finds the entries chosen under the new membership itself, from the highest truncation point of its
  * acceptors on.
  */
-export const nothingLost = (changes: ChangingMembers): Invariant => ({
-  name: 'NothingLost',
-  recalls: ['acceptor', 'learner'],
-  watch: (report) => {
-    const members = new MembershipTracker(changes);
-    return following(members, new ReconfigurationKeepsEntries(members, report));
-  },
-});
+export const nothingLost = membershipInvariant(
+  { name: 'NothingLost', recalls: ['acceptor', 'learner'] },
+  (members, report) => new ReconfigurationKeepsEntries(members, report),
+);
 
 class ReconfigurationKeepsEntries implements Observer {
   readonly traces = ['choose', 'truncate', 'snapshotted', 'substitute'];

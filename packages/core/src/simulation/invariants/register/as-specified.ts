@@ -19,6 +19,7 @@ import {
   type Value,
 } from '../../../specification/register/specification.js';
 import { TraceValidator } from '../../../specification/trace-validator.js';
+import { getOrCreate } from '../../get-or-create.js';
 import { authors, BY_NAME, type Owners } from '../ballots/acceptor-identity.js';
 import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../ballots/inherited-membership-observer.js';
 
@@ -158,13 +159,11 @@ class AsSpecified implements TermObserver {
   }
 
   #stateOf(name: string): Key {
-    let key = this.#keys.get(name);
-    if (key === undefined) {
+    return getOrCreate(this.#keys, name, () => {
       const validator = new TraceValidator(registerSpecification(this.electorate));
       validator.state.term = this.#term;
       for (const [at, term] of this.#ended) validator.take('end', { at, term });
-      this.#keys.set(name, (key = { follower: validator, values: new Map(), reported: new Map(), forgotten: new Map() }));
-    }
-    return key;
+      return { follower: validator, values: new Map(), reported: new Map(), forgotten: new Map() };
+    });
   }
 }

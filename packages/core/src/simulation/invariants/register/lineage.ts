@@ -74,7 +74,7 @@ class Lineage implements Observer {
 }
 
 /** True if `version` equals `ancestor` or was derived from it by changes. */
-const descends = ({ made, erased }: Key, version: number, ancestor: number): boolean => {
+const descends = ({ made, erased }: Pick<Key, 'made' | 'erased'>, version: number, ancestor: number): boolean => {
   for (let at = version; ;) {
     if (at === ancestor || ancestor === 0) return true;
     if (at < ancestor && at !== 0) return false;
@@ -83,9 +83,7 @@ const descends = ({ made, erased }: Key, version: number, ancestor: number): boo
     // erased deletion marker (tombstone) equals `ancestor` or descends from it.
     else {
       const tombstone = [...erased].filter((other) => other >= ancestor && (version === 0 || other < version));
-      return tombstone.some(
-        (other) => other === ancestor || descends({ made, erased: new Set(), chosen: [], proposed: new Map() }, other, ancestor),
-      );
+      return tombstone.some((other) => other === ancestor || descends({ made, erased: new Set() }, other, ancestor));
     }
   }
 };
