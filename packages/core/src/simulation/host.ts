@@ -15,6 +15,7 @@ import type { Disk } from '../storage/disk.js';
 import type { Transport } from '../transport/transport.js';
 import type { WallClock } from '../wiring/injection-tokens.js';
 import { contentsOf } from './canonical-string.js';
+import { LayeredValue } from './layered-value.js';
 import { MachineClock, TRUE_RATE_PER_MILLE } from './machine-clock.js';
 import type { ObserverDispatcher } from './observer-dispatcher.js';
 import type { ReplicaRecorder } from './recording-machine.js';
@@ -95,8 +96,8 @@ export class Host {
   #handled = 0;
   readonly #ended = new Subject<void>();
   readonly #clock: MachineClock;
-  /** The clock rates that active calls to `drift` have set for this machine, oldest first. The clock runs at the last one. */
-  #rates: readonly { readonly rate: number }[] = [];
+  /** The clock rate that the latest active call to `drift` has set for this machine. */
+  readonly #rate = new LayeredValue(TRUE_RATE_PER_MILLE);
   #bootCount = 0;
   #incarnation: Incarnation | undefined;
 
@@ -241,11 +242,10 @@ export class Host {
    * called.
    */
   drift(rate: number): () => void {
-    const request = { rate };
-    this.#rates = [...this.#rates, request];
+    const remove = this.#rate.add(() => rate);
     this.#setRate();
     return () => {
-      this.#rates = this.#rates.filter((other) => other !== request);
+      remove();
       this.#setRate();
     };
   }
@@ -276,7 +276,7 @@ export class Host {
   }
 
   #setRate(): void {
-    const rate = this.#rates.at(-1)?.rate ?? TRUE_RATE_PER_MILLE;
+    const rate = this.#rate.value;
     if (rate === this.#clock.rate) return;
     this.trace.record('clock rate', this.id, undefined, rate, { rate });
     if (this.#incarnation !== undefined) this.#incarnation.scheduler.setRate(rate);

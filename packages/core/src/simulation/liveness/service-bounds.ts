@@ -136,12 +136,10 @@ const isHolderLost = ({ holder, startMs, endMs }: ObservedLease, period: Period)
 
 /** Returns one line for each caller, kind and bound that has breaches, with the worst of them. */
 export const describeBreaches = (breaches: readonly Breach[]): readonly string[] => {
-  const groups = new Map<string, Breach[]>();
-  for (const breach of breaches) {
-    const { call, period, isTransition } = breach;
-    const title = `${call.op} on ${call.node}, ${isTransition ? 'across' : 'steady after'} ${period.name}`;
-    getOrCreate(groups, title, () => []).push(breach);
-  }
+  const groups = Map.groupBy(
+    breaches,
+    ({ call, period, isTransition }) => `${call.op} on ${call.node}, ${isTransition ? 'across' : 'steady after'} ${period.name}`,
+  );
   return [...groups].map(([title, group]) => {
     const excessMs = ({ gapMs = 0, boundMs }: Breach): number => Math.max(0, gapMs - boundMs);
     const { call, gapMs, boundMs } = group.reduce((worst, breach) => (excessMs(breach) > excessMs(worst) ? breach : worst));
