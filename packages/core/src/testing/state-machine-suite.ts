@@ -24,7 +24,8 @@ const copyChunks = (chunks: Iterable<Uint8Array>): readonly Uint8Array[] => Arra
 
 /** A simulated node: a state machine and its last durable checkpoint. */
 class MachineHarness<Command, Result, Query, Answer> {
-  #machine: StateMachine<Command, Result, Query, Answer>;
+  readonly place: StateMachinePlace<Command, Result, Query, Answer>;
+  machine: StateMachine<Command, Result, Query, Answer>;
   unwrapped: StateMachine<Command, Result, Query, Answer> | undefined;
   next = 0;
   #checkpoint: { readonly next: number; readonly pieces: readonly Uint8Array[] } | undefined;
@@ -33,20 +34,14 @@ class MachineHarness<Command, Result, Query, Answer> {
   /** The state digest after each slot, by slot. */
   readonly digests: string[] = [];
 
-  constructor(
-    private readonly subject: StateMachineUnderTest<Command, Result, Query, Answer>,
-    readonly place: StateMachinePlace<Command, Result, Query, Answer> = subject.create(),
-  ) {
-    this.#machine = this.#open();
+  constructor(private readonly subject: StateMachineUnderTest<Command, Result, Query, Answer>) {
+    this.place = subject.create();
+    this.machine = this.#open();
   }
 
   #open(): StateMachine<Command, Result, Query, Answer> {
     this.unwrapped = this.place.open();
     return this.subject.wrap?.(this.unwrapped) ?? this.unwrapped;
-  }
-
-  get machine(): StateMachine<Command, Result, Query, Answer> {
-    return this.#machine;
   }
 
   /** Executes the given number of slots. Checks that a replayed slot produces the same results and digest as before. */
@@ -64,7 +59,7 @@ class MachineHarness<Command, Result, Query, Answer> {
         before === undefined || before === results,
         () => `a command that is replayed after a restart must return the same result: slot ${this.next} had ${before}, and has ${results}`,
       );
-      const digest = this.#machine.digest?.() ?? '';
+      const digest = this.machine.digest?.() ?? '';
       const expectedDigest = this.digests[this.next] || digest;
       this.digests[this.next] = expectedDigest;
       check(
@@ -76,20 +71,20 @@ class MachineHarness<Command, Result, Query, Answer> {
   }
 
   #result(command: Command): unknown {
-    const result = this.#machine.apply(command, atSlot(this.next));
-    const codec = this.#machine.codecs?.result;
+    const result = this.machine.apply(command, atSlot(this.next));
+    const codec = this.machine.codecs?.result;
     return codec === undefined ? result : codec.decode(codec.encode(result).slice());
   }
 
   get answers(): string {
-    return JSON.stringify(this.subject.queries.map((query) => this.#machine.query(query)));
+    return JSON.stringify(this.subject.queries.map((query) => this.machine.query(query)));
   }
 
   /** Takes a checkpoint. With `isLost`, the machine produces the checkpoint, but a crash prevents it from becoming durable. */
   async checkpoint(isLost = false): Promise<void> {
     const { next } = this;
-    const { onDisk } = this.#machine;
-    const chunks = copyChunks(onDisk === undefined ? this.#machine.snapshot() : onDisk.checkpoint());
+    const { onDisk } = this.machine;
+    const chunks = copyChunks(onDisk === undefined ? this.machine.snapshot() : onDisk.checkpoint());
     if (isLost) return;
     if (onDisk?.sync !== undefined) await lastValueFrom(from(onDisk.sync()), { defaultValue: undefined });
     this.#checkpoint = { next, pieces: chunks };
@@ -100,9 +95,9 @@ class MachineHarness<Command, Result, Query, Answer> {
   async crashAndReplay(how: Crash = 'kill', meanwhile?: () => unknown): Promise<void> {
     const end = this.next;
     this.place.crash(how);
-    this.#machine = this.#open();
+    this.machine = this.#open();
     this.next = this.#checkpoint?.next ?? 0;
-    if (this.#checkpoint !== undefined) this.#machine.restore(this.#checkpoint.pieces);
+    if (this.#checkpoint !== undefined) this.machine.restore(this.#checkpoint.pieces);
     if (meanwhile !== undefined) {
       this.execute(Math.floor((end - this.next) / 2));
       await meanwhile();
@@ -112,15 +107,15 @@ class MachineHarness<Command, Result, Query, Answer> {
 
   /** Installs the snapshot of another node: chunk by chunk if the machine supports that, otherwise all at once. */
   installSnapshot({ next, pieces: chunks }: { readonly next: number; readonly pieces: Iterable<Uint8Array> }): void {
-    const state = this.#machine.restoring?.();
-    if (state === undefined) this.#machine.restore(copyChunks(chunks));
+    const state = this.machine.restoring?.();
+    if (state === undefined) this.machine.restore(copyChunks(chunks));
     for (const chunk of state === undefined ? [] : chunks) state?.add(chunk.slice());
     state?.finish();
     this.next = next;
   }
 
   end(): void {
-    this.#machine.onDisk?.close();
+    this.machine.onDisk?.close();
     this.place.remove();
   }
 }

@@ -1,7 +1,7 @@
 const utf8 = new TextEncoder();
 const text = new TextDecoder();
 
-export const bytesOf = (content: string): Uint8Array => utf8.encode(content);
+export const bytesOf = (content: string | Uint8Array): Uint8Array => (typeof content === 'string' ? utf8.encode(content) : content);
 
 export const textOf = (bytes: Uint8Array): string => text.decode(bytes);
 
@@ -26,22 +26,6 @@ const xorshift = (state: number): number => {
   const once = state ^ (state << 13);
   const twice = once ^ (once >>> 17);
   return twice ^ (twice << 5);
-};
-
-/** For shorter arrays, creating the views costs more than it saves. */
-const MIN_BYTES_COMPARED_BY_WORD = 256;
-
-export const same = (a: Uint8Array, b: Uint8Array): boolean => {
-  const { length } = a;
-  if (length !== b.length) return false;
-  let i = 0;
-  if (length >= MIN_BYTES_COMPARED_BY_WORD) {
-    const one = new DataView(a.buffer, a.byteOffset, length);
-    const other = new DataView(b.buffer, b.byteOffset, length);
-    for (; i + 4 <= length; i += 4) if (one.getInt32(i, true) !== other.getInt32(i, true)) return false;
-  }
-  for (; i < length; i++) if (a[i] !== b[i]) return false;
-  return true;
 };
 
 /** Formats bytes for a message: their length and the first few bytes. */

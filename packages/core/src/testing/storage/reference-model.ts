@@ -1,6 +1,7 @@
+import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import type { LogRecord, Recovered } from '../../storage/storage.js';
 import { check } from '../assertions.js';
-import { formatBytes, same } from '../test-bytes.js';
+import { formatBytes } from '../test-bytes.js';
 
 /** A checkpoint that was requested from the storage. */
 interface RequestedCheckpoint {
@@ -100,7 +101,7 @@ export class ReferenceModel {
       return undefined;
     }
     const at = requested.findLastIndex(
-      (one) => one.pieces.length === chunks.length && one.pieces.every((chunk, i) => same(chunk, chunks[i]!)),
+      (one) => one.pieces.length === chunks.length && one.pieces.every((chunk, i) => sameBytes(chunk, chunks[i]!)),
     );
     const what = (): string => chunks.slice(0, 3).map(formatBytes).join(', ');
     check(
@@ -116,7 +117,7 @@ export class ReferenceModel {
 
   #checkRecords(role: string, covers: number, position: number, records: readonly Uint8Array[]): void {
     const expected = this.#appended.flatMap((record, at) => (record.role === role && at >= covers && at < position ? [record.bytes] : []));
-    const mismatch = expected.findIndex((bytes, i) => records[i] === undefined || !same(bytes, records[i]));
+    const mismatch = expected.findIndex((bytes, i) => records[i] === undefined || !sameBytes(bytes, records[i]));
     const where = `the records of ${role} from position ${covers} to ${position} must be recovered in append order`;
     check(
       mismatch < 0,

@@ -3,10 +3,7 @@ import { bytesOf } from '../test-bytes.js';
 import type { Waiter } from '../waiter.js';
 import type { ReferenceModel } from './reference-model.js';
 
-export const record = (role: string, content: string | Uint8Array): LogRecord => ({
-  role,
-  bytes: typeof content === 'string' ? bytesOf(content) : content,
-});
+export const record = (role: string, content: string | Uint8Array): LogRecord => ({ role, bytes: bytesOf(content) });
 
 /** Yields the chunks of a checkpoint one at a time. */
 function* oneByOne(chunks: readonly Uint8Array[]): Generator<Uint8Array> {
@@ -29,7 +26,7 @@ export class StorageIncarnation {
   }
 
   async checkpoint(role: string, covers: number, ...chunks: readonly (string | Uint8Array)[]): Promise<void> {
-    const state = chunks.map((chunk) => (typeof chunk === 'string' ? bytesOf(chunk) : chunk));
+    const state = chunks.map(bytesOf);
     const acknowledged = this.model.checkpoint(role, covers, state);
     await this.waiter.result('checkpoint completes', () => this.storage.checkpoint(role, covers, oneByOne(state)));
     acknowledged();

@@ -1,6 +1,7 @@
 import { config } from 'rxjs';
+import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { check } from '../assertions.js';
-import { bytesOf, formatBytes, pseudoRandomBytes, same, textOf } from '../test-bytes.js';
+import { bytesOf, formatBytes, pseudoRandomBytes, textOf } from '../test-bytes.js';
 import { yieldToEventLoop } from '../waiter.js';
 import type { TransportEventRecorder } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
@@ -13,17 +14,16 @@ const checkDelivery = async (
   frames: readonly Uint8Array[],
   rule: string,
 ): Promise<void> => {
-  const hasArrived = (frame: Uint8Array) => to.received.some((one) => same(one, frame));
   for (const frame of frames)
     await fixture.waiter.until(
       `${rule}: ${formatBytes(frame)} arrive`,
-      () => hasArrived(frame),
+      () => to.hasReceived(frame),
       () => from.transport.send(to.node, frame.slice()),
       () => `the last that arrived: ${to.received.slice(-3).map(formatBytes).join(', ') || 'nothing'}`,
     );
   for (const one of to.received)
     check(
-      frames.some((frame) => same(one, frame)),
+      frames.some((frame) => sameBytes(one, frame)),
       `${rule}: ${to.node} received ${formatBytes(one)}, which was never sent`,
     );
 };
@@ -117,7 +117,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     for (const part of [whole.subarray(7, 19), whole.subarray(1_000, 4_000)])
       await fixture.waiter.until(
         `only the frame is sent, not the rest of its buffer: ${formatBytes(part)} arrive`,
-        () => b.received.some((one) => same(one, part)),
+        () => b.hasReceived(part),
         // The transport takes ownership of the whole buffer, so each attempt needs a new one.
         () => a.transport.send('b', whole.slice().subarray(part.byteOffset, part.byteOffset + part.length)),
       );
@@ -147,7 +147,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
       if (i % 20 === 0) await fixture.checkReaches(a, b, 'frames arrive');
     }
     await fixture.checkReaches(a, b, 'frames arrive');
-    const changed = delivered.findIndex(({ frame, copy }) => !same(frame, copy));
+    const changed = delivered.findIndex(({ frame, copy }) => !sameBytes(frame, copy));
     check(
       changed < 0,
       `a frame from inbound$ belongs to the subscriber: frame ${changed} of ${delivered.length} changed after it was delivered`,

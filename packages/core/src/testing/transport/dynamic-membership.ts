@@ -4,7 +4,7 @@ import { SynodError } from '../../errors.js';
 import { headerSize, writeHeader } from '../../transport/frame-codec.js';
 import type { Transport } from '../../transport/transport.js';
 import { check } from '../assertions.js';
-import { bytesOf, same } from '../test-bytes.js';
+import { bytesOf } from '../test-bytes.js';
 import type { TransportEventRecorder } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
@@ -48,16 +48,12 @@ const checkRequestReply = async (
 ): Promise<void> => {
   const question = frameOf(newcomer, node, fixture.uniqueText(newcomer, node.node));
   const answer = frameOf(node, newcomer, fixture.uniqueText(node, newcomer.node));
-  const hasReceived = (probe: TransportEventRecorder, frame: Uint8Array) => probe.received.some((one) => same(one, frame));
+
   const sendRequest = () => void newcomer.transport.send(node.node, question.slice());
-  await fixture.waiter.until(
-    `${rule}: ${node.node} receives a frame from ${newcomer.node}`,
-    () => hasReceived(node, question),
-    sendRequest,
-  );
+  await fixture.waiter.until(`${rule}: ${node.node} receives a frame from ${newcomer.node}`, () => node.hasReceived(question), sendRequest);
   await fixture.waiter.until(
     `${rule}: ${newcomer.node} receives the answer of ${node.node}`,
-    () => hasReceived(newcomer, answer),
+    () => newcomer.hasReceived(answer),
     () => {
       sendRequest();
       node.transport.send(newcomer.node, answer.slice());

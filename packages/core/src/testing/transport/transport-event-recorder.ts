@@ -1,5 +1,6 @@
+import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import type { Transport, TransportStatus } from '../../transport/transport.js';
-import { bytesOf, same } from '../test-bytes.js';
+import { bytesOf } from '../test-bytes.js';
 
 /** Records the frames and status events of one incarnation of a node's transport, from the start. Frames are copied on arrival. */
 export class TransportEventRecorder {
@@ -23,9 +24,9 @@ export class TransportEventRecorder {
     });
   }
 
-  hasReceived(text: string): boolean {
-    const wanted = bytesOf(text);
-    return this.received.some((frame) => same(frame, wanted));
+  hasReceived(content: string | Uint8Array): boolean {
+    const wanted = bytesOf(content);
+    return this.received.some((frame) => sameBytes(frame, wanted));
   }
 
   /** Returns how many frames for `node` were reported as dropped. */
