@@ -7,10 +7,9 @@ const noise = (length: number): Buffer => Buffer.from(Uint8Array.from({ length }
 const word = (text: string): Buffer => Buffer.from(text);
 
 /** Returns a queue with a manual clock, and the frames that a reader decodes from its output. */
-const queued = (acceptsFragments: boolean) => {
+const queued = () => {
   const clock = { now: 0 };
   const queue = new SendQueue(() => clock.now);
-  queue.acceptsFragments = acceptsFragments;
   const reader = new FrameReader();
   reader.setLimit(100 * FRAGMENT_BYTES);
   const decoded: Buffer[] = [];
@@ -28,8 +27,8 @@ const queued = (acceptsFragments: boolean) => {
   return { clock, queue, decoded, step, all };
 };
 
-test.each([false, true])('contiguous and segmented frames arrive unchanged (fragmentation: %s)', (acceptsFragments) => {
-  const { queue, decoded, all } = queued(acceptsFragments);
+test('contiguous and segmented frames arrive unchanged', () => {
+  const { queue, decoded, all } = queued();
   const large = noise(5 * FRAGMENT_BYTES + 3);
   const inPieces = new SegmentedFrame([word('head'), large, word('tail')]);
   const sent = [word('small'), large, word('between'), noise(FRAGMENT_BYTES)];
@@ -42,7 +41,7 @@ test.each([false, true])('contiguous and segmented frames arrive unchanged (frag
 });
 
 test('small frames overtake a large frame only after its transfer has been slow', () => {
-  const { clock, queue, decoded, step, all } = queued(true);
+  const { clock, queue, decoded, step, all } = queued();
   queue.push(noise(4 * FRAGMENT_BYTES));
   step();
   queue.push(word('heartbeat'));
@@ -59,7 +58,7 @@ test('small frames overtake a large frame only after its transfer has been slow'
 });
 
 test('takeAll() returns a partly sent frame whole', () => {
-  const { queue, step } = queued(true);
+  const { queue, step } = queued();
   const large = noise(3 * FRAGMENT_BYTES);
   queue.push(large);
   queue.push(word('next'));

@@ -6,7 +6,7 @@ test('a hello is accepted only with the same cluster name, the same protocol ver
   for (const hello of [
     { node: 'a', kind: 'node' } as const,
     { node: 'shop', kind: 'client' } as const,
-    { node: 'a', kind: 'node', acceptsFragments: true } as const,
+    { node: 'a', kind: 'node', supportsInstances: true } as const,
   ])
     expect(readHello(writeHello(hello, cluster), cluster)).toEqual(hello);
   for (const other of ['another', 'our shop', `${cluster} more`, cluster.toUpperCase()])
@@ -14,6 +14,13 @@ test('a hello is accepted only with the same cluster name, the same protocol ver
   expect(() => readHello(writeHello({ node: 'a b', kind: 'node' }, cluster), cluster)).toThrow('no valid node id');
   expect(() => readHello(Buffer.from('synod-tcp/1\na\nour shop'), cluster)).toThrow('does not speak synod-tcp/2');
   expect(() => writeHello({ node: 'a', kind: 'node' }, 'x'.repeat(1_024))).toThrow('use a shorter one');
+});
+
+test.each([
+  ['node', 'node parts'],
+  ['client', 'client parts refusals'],
+] as const)('the hello of a %s announces the capabilities that 0.13 looks for', (kind, words) => {
+  expect(String(writeHello({ node: 'a', kind }, 'shop'))).toBe(`synod-tcp/2\na\n${words}\nshop`);
 });
 
 test('unknown words after the kind in a hello are ignored, for compatibility with later versions', () => {

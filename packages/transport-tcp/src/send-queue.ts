@@ -5,7 +5,7 @@ import { type Frame, fragmentHeader, prefix, prefixed } from './wire.js';
  * Max size in bytes of a frame that is copied into one buffer with its length prefix. Up to this size, the copy is cheaper than two writes.
  */
 const MAX_COPIED_FRAME_BYTES = 4 * 1024;
-/** Fragment size in bytes. Longer frames are sent in fragments, if the remote end supports that. */
+/** Fragment size in bytes. Longer frames are sent in fragments. */
 export const FRAGMENT_BYTES = 256 * 1024;
 /** Max time in ms that small frames wait for a large one before overtaking it, so that a large value cannot delay a heartbeat. */
 const OVERTAKE_AFTER_MS = 20;
@@ -17,8 +17,6 @@ const piecesOf = (frame: Frame): readonly Uint8Array[] => (frame instanceof Segm
 
 /** Queue of outgoing frames that do not fit in the socket's buffer yet. */
 export class SendQueue {
-  /** True if the remote end accepts fragmented frames. */
-  acceptsFragments = false;
   #frames: Frame[] = [];
   /** Number of frames at the front of `#frames` that have already been sent. */
   #sentCount = 0;
@@ -47,7 +45,7 @@ export class SendQueue {
     const frame = this.#frames[this.#sentCount];
     if (frame === undefined) return undefined;
     this.#sentCount++;
-    if (this.acceptsFragments && frame.length > FRAGMENT_BYTES) {
+    if (frame.length > FRAGMENT_BYTES) {
       this.#fragmented = { frame: frame instanceof SegmentedFrame ? frame : new SegmentedFrame([frame]), sent: 0, since: this.now() };
       return this.#nextFragment();
     }

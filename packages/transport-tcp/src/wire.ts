@@ -11,8 +11,7 @@ import type { SegmentedFrame } from './segmented-frame.js';
  * text, it sends a heartbeat, by which a node with a secret recognizes the protocol.
  *
  * A large frame may be sent as in-order fragments, interleaved with other frames. A fragment is preceded by 0xfffffffe and three u32
- * values, which are the frame's length, the fragment's offset, and the fragment's length. Fragments are sent only to peers that announce
- * support in their hello.
+ * values, which are the frame's length, the fragment's offset, and the fragment's length.
  */
 export const HEARTBEAT_MARKER = 0xffffffff;
 /** Length prefix that marks a fragment of a large frame. */
@@ -98,14 +97,13 @@ export interface Hello {
   readonly node: string;
   /** The sender's kind. A node listens for connections; a client does not. */
   readonly kind: 'node' | 'client';
-  /** True if the sender accepts fragmented frames. */
-  readonly acceptsFragments?: boolean;
   /** True if the sender accepts a client's `instance`. */
   readonly supportsInstances?: boolean;
   /** The name of this process among the clients that share the certificate of `node`. */
   readonly instance?: string | undefined;
 }
 
+/** Every node and client accepts fragments. Unless it says so, a node of 0.13 sends none. */
 const FRAGMENTS_CAPABILITY = 'parts';
 const INSTANCES_CAPABILITY = 'instances';
 /** Every client understands a refusal in place of the hello. Unless it says so, a node of 0.13 sends none. */
@@ -115,12 +113,8 @@ const REFUSALS_CAPABILITY = 'refusals';
  * Encodes the handshake message: one line each for the protocol version, the node name and its kind (node or client), then the cluster
  * name. Later versions may append words to the kind line.
  */
-export const writeHello = ({ node, kind, acceptsFragments, supportsInstances, instance }: Hello, cluster: string): Uint8Array => {
-  const capabilities = [
-    acceptsFragments && FRAGMENTS_CAPABILITY,
-    supportsInstances && INSTANCES_CAPABILITY,
-    kind === 'client' && REFUSALS_CAPABILITY,
-  ];
+export const writeHello = ({ node, kind, supportsInstances, instance }: Hello, cluster: string): Uint8Array => {
+  const capabilities = [FRAGMENTS_CAPABILITY, supportsInstances && INSTANCES_CAPABILITY, kind === 'client' && REFUSALS_CAPABILITY];
   const words = [kind, ...capabilities, instance].filter(Boolean);
   const hello = Buffer.from(`${VERSION}\n${node}\n${words.join(' ')}\n${cluster}`);
   if (hello.length > MAX_HELLO_BYTES)
@@ -147,7 +141,6 @@ export const readHello = (hello: Uint8Array, cluster: string): Hello => {
   return {
     node,
     kind: what === 'client' ? 'client' : 'node',
-    ...(more.includes(FRAGMENTS_CAPABILITY) && { acceptsFragments: true }),
     ...(more.includes(INSTANCES_CAPABILITY) && { supportsInstances: true }),
     ...(instance !== undefined && { instance }),
   };
