@@ -59,14 +59,14 @@ describe('the votes of one fast step', () => {
     const { counted, vote, state } = tally();
     for (const node of ['a1', 'a1', 'a1', 'a1']) expect(vote(node, 'x')).toBe(true);
     expect(vote('a1', 'y')).toBe(false);
-    expect(counted.votes).toEqual(new Map([['a1', { name: 'x' }]]));
+    expect(counted.byValue).toEqual([{ value: { name: 'x' }, voters: new Set(['a1']) }]);
     expect(state()).toEqual({ chosen: undefined, collided: false });
   });
 
   test('count only if they come from acceptors', () => {
     const { counted, vote } = tally();
     for (const node of ['a1', 'a2', 'a3', 'c1']) expect(vote(node, 'x')).toBe(true);
-    expect([counted.votes.size, counted.chosen]).toEqual([3, undefined]);
+    expect([counted.byValue.map(({ voters }) => voters.size), counted.chosen]).toEqual([[3], undefined]);
   });
 
   test('agree with brute force on whether a value is or can still be chosen, in any order', async () => {

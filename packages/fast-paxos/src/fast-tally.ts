@@ -13,6 +13,7 @@ const LAST_FAST_STEP = { step: -1 };
  * detects a chosen value or a collision. (Lamport, Fast Paxos §2.2; `RULES.md`, rule 4)
  */
 export class FastTally<Value> {
+  /** The value that each acceptor voted for. */
   readonly #votes = new Map<string, Value>();
   #chosen: { readonly value: Value } | undefined;
   #collided = false;
@@ -21,11 +22,6 @@ export class FastTally<Value> {
     private readonly quorum: FastQuorumSystem,
     private readonly valueEquality: ValueEquality<Value>,
   ) {}
-
-  /** The value that each acceptor voted for. */
-  get votes(): ReadonlyMap<string, Value> {
-    return this.#votes;
-  }
 
   /** The votes grouped by value: each value with the acceptors that voted for it, sorted as by `votesByValue`. */
   get byValue(): readonly VotesFor<Value>[] {

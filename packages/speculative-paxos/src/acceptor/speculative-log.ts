@@ -1,7 +1,7 @@
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
 import { type ActorContext, assertionFailed, type CallOutcome, type Effects, type FrozenLog, LogExecutor } from '@synod/core/consensus';
 import { ExecutionDigests, placeOfLog } from '@synod/core/internal';
-import { type Command, sizeOf, withCopiedPayloads } from '../command.js';
+import { type Command, withCopiedPayloads } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
 import type { AcceptorGauges } from '../gauges.js';
 import type { SpeculativeMessage, StartView } from '../messages.js';
@@ -283,7 +283,7 @@ export class SpeculativeLog {
     this.#savedLength = frozen.length;
     this.#pendingSnapshot = undefined;
     this.#saving = true;
-    this.#bytesSinceCheckpoint = this.history.from(frozen.length).reduce((bytes, command) => bytes + sizeOf(command), 0);
+    this.#bytesSinceCheckpoint = this.history.bytesFrom(frozen.length);
     this.effects.checkpoint(this.#trackSaveProgress(checkpointOf(this.#durableState, frozen)), { kind: 'checkpointed' });
   }
 

@@ -29,7 +29,6 @@ export interface FastPaxosInvariantsOptions {
  */
 const evidence: AcceptorEvidence = {
   ...multiPaxosEvidence,
-  receiverRoles: ['leader', 'learner'],
   kinds: [...multiPaxosEvidence.kinds, 'fastAccepted'],
   replyIn: (message) => {
     const said = message as FastMessage;
