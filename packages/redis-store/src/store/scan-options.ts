@@ -1,4 +1,5 @@
 import { hasLegacyRules } from './behaviour-version.js';
+import type { Collection, CollectionClass } from './collections/collection.js';
 import { filterByGlob } from './glob-matcher.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
@@ -37,11 +38,20 @@ export const parseScan = (cursor: string, words: readonly string[], allowed: Reg
   return { from: Number(from), count, pattern, type };
 };
 
-/** Parses the cursor and options of SSCAN and ZSCAN. Like Redis, ignores invalid options if the key does not exist. */
-export const parseMemberScan = (keys: Keyspace, key: string, cursor: string, words: readonly string[]): ScanOptions | Failure => {
-  const options = parseScan(cursor, words, /^(MATCH|COUNT)$/);
-  return options instanceof Failure && !hasLegacyRules() && keys.get(key) === undefined ? parseScan(cursor, [], /^/) : options;
-};
+/** Builds SSCAN or ZSCAN for a type of collection. Like Redis, they ignore invalid options if the key does not exist. */
+export const memberScanCommand =
+  <T extends { readonly key: string }>(
+    type: CollectionClass<Collection & { page(from: number, count: number): Page<T> }>,
+    wordsOf?: (entry: T) => Reply,
+  ) =>
+  (keys: Keyspace, [key, cursor, ...words]: readonly string[]): Reply => {
+    let options = parseScan(cursor!, words, /^(MATCH|COUNT)$/);
+    if (options instanceof Failure && !hasLegacyRules() && keys.get(key!) === undefined) options = parseScan(cursor!, [], /^/);
+    if (options instanceof Failure) return options;
+    const set = keys.collection(type, key!);
+    const { from, count, pattern } = options;
+    return set === undefined || from >= 2 ** 32 ? ['0', []] : scanReply(set.page(from, count), pattern, wordsOf);
+  };
 
 /** Builds the reply of a scan: the next cursor, and the words of the entries that match the pattern. */
 export const scanReply = <T extends { readonly key: string }>(

@@ -4,7 +4,7 @@ import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
 import { checkPickCount, randomSample } from '../random-sample.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, VALUE_TOO_LARGE, type Words } from '../reply.js';
-import { parseMemberScan, scanReply } from '../scan-options.js';
+import { memberScanCommand } from '../scan-options.js';
 import { SetMembers } from './set-members.js';
 
 export const sadd = (keys: Keyspace, [key, ...members]: Words): Reply => {
@@ -33,14 +33,7 @@ export const smembers = (keys: Keyspace, [key]: Words): Reply => {
 };
 
 /** `SSCAN key cursor [MATCH pattern] [COUNT n]`. A small set is returned in one page. */
-export const sscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
-  const options = parseMemberScan(keys, key!, cursor!, words);
-  if (options instanceof Failure) return options;
-  const set = keys.collection(SetMembers, key!);
-  const { from, count, pattern } = options;
-  if (set === undefined || from >= 2 ** 32) return ['0', []];
-  return scanReply(set.page(from, count), pattern);
-};
+export const sscan = memberScanCommand(SetMembers);
 
 /** Implements `SPOP key [count]`, which removes and returns random members of a set. */
 export const spop = (keys: Keyspace, [key, amount, ...rest]: Words, databases: Databases): Reply => {

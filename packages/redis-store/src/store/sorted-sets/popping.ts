@@ -1,7 +1,7 @@
-import { checkTimeout } from '../blocking-timeouts.js';
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
+import { multiPopCommand } from '../lists/moving.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, type Words } from '../reply.js';
 import { membersReply } from './scores.js';
 import { SortedSet } from './sorted-set.js';
@@ -37,8 +37,6 @@ const popCommand =
 export const zpopmin = popCommand('lowest');
 export const zpopmax = popCommand('highest');
 
-const firstOf = (keys: Keyspace, names: Words): string | undefined => names.find((each) => keys.collection(SortedSet, each) !== undefined);
-
 /**
  * Builds the non-blocking form of `BZPOPMIN key … timeout` and BZPOPMAX. The replicas execute only this form; any waiting happens in the
  * Redis server.
@@ -46,7 +44,7 @@ const firstOf = (keys: Keyspace, names: Words): string | undefined => names.find
 const popFirstCommand =
   (extreme: Extreme) =>
   (keys: Keyspace, args: Words): Reply => {
-    const key = firstOf(keys, args.slice(0, -1));
+    const key = args.slice(0, -1).find((each) => keys.collection(SortedSet, each) !== undefined);
     return key === undefined ? null : [key, ...(popMembers(keys, key, extreme, 1) as readonly Reply[])];
   };
 
@@ -54,21 +52,10 @@ export const bzpopmin = popFirstCommand('lowest');
 export const bzpopmax = popFirstCommand('highest');
 
 /** `ZMPOP numkeys key … MIN|MAX [COUNT n]`. Pops from the first sorted set that exists. */
-const popFirst = (keys: Keyspace, [amount, ...words]: Words, timeout: string): Reply => {
-  const number = parseInteger(amount!);
-  if (number === undefined || number < 1) return new Failure('ERR numkeys should be greater than 0');
-  const [where = '', option, countText, ...rest] = words.slice(Number(number));
-  if (!/^(MIN|MAX)$/i.test(where) || rest.length > 0 || (option !== undefined && (!/^COUNT$/i.test(option) || countText === undefined)))
-    return SYNTAX_ERROR;
-  const count = countText === undefined ? 1 : parseInteger(countText);
-  if (count === undefined || count < 1) return new Failure('ERR count should be greater than 0');
-  const badTimeout = checkTimeout(timeout);
-  if (badTimeout !== undefined) return badTimeout;
-  const key = firstOf(keys, words.slice(0, Number(number)));
-  if (key === undefined) return null;
-  const taken = popMembers(keys, key, /^MIN$/i.test(where) ? 'lowest' : 'highest', Number(count));
-  return taken instanceof Failure ? taken : [key, Array.from({ length: taken.length / 2 }, (_, i) => taken.slice(2 * i, 2 * i + 2))];
-};
+const popFirst = multiPopCommand(SortedSet, /^(MIN|MAX)$/i, (keys, key, end, count) => {
+  const taken = popMembers(keys, key, /^MIN$/i.test(end) ? 'lowest' : 'highest', count);
+  return taken instanceof Failure ? taken : Array.from({ length: taken.length / 2 }, (_, i) => taken.slice(2 * i, 2 * i + 2));
+});
 
 /**
  * Implements `BZMPOP timeout numkeys key …` without waiting: pops from the first sorted set that exists. Any blocking happens in the Redis

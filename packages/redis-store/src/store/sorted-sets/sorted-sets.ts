@@ -3,10 +3,10 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { checkPickCount, randomSample } from '../random-sample.js';
-import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, type Words } from '../reply.js';
-import { parseMemberScan, scanReply } from '../scan-options.js';
+import { NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, type Words } from '../reply.js';
+import { memberScanCommand } from '../scan-options.js';
 import { membersReply, scoreText } from './scores.js';
-import { SortedSet } from './sorted-set.js';
+import { type ScoredMember, SortedSet } from './sorted-set.js';
 
 export const zrem = (keys: Keyspace, [key, ...members]: Words): Reply => {
   if (keys.collection(SortedSet, key!) === undefined) return 0;
@@ -48,14 +48,7 @@ export const zrevrank = rankCommand('highest');
 /**
  * `ZSCAN key cursor [MATCH pattern] [COUNT n]`. The cursor is a position in the members' hash order, which changes of score do not affect.
  */
-export const zscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
-  const options = parseMemberScan(keys, key!, cursor!, words);
-  if (options instanceof Failure) return options;
-  const set = keys.collection(SortedSet, key!);
-  const { from, count, pattern } = options;
-  if (set === undefined || from >= 2 ** 32) return ['0', []];
-  return scanReply(set.page(from, count), pattern, (entry) => membersReply([entry], true));
-};
+export const zscan = memberScanCommand(SortedSet, (entry: ScoredMember) => membersReply([entry], true));
 
 /** `ZRANDMEMBER key [count [WITHSCORES]]`. With a negative count, members may repeat. */
 export const zrandmember = (keys: Keyspace, [key, amount, word, ...rest]: Words, databases: Databases): Reply => {
