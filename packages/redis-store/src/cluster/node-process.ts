@@ -88,10 +88,12 @@ export class NodeProcess {
       );
     });
     this.listening.catch(() => {});
-    this.#readLines(this.#child.stdout!, () => {});
-    this.#readLines(this.#child.stderr!, (line) => {
-      this.lastError = line;
-    });
+    for (const stream of [this.#child.stdout!, this.#child.stderr!])
+      createInterface(stream).on('line', (line) => {
+        this.lastLine = line;
+        if (stream === this.#child.stderr) this.lastError = line;
+        options.onLine(line);
+      });
   }
 
   get id(): string {
@@ -111,15 +113,6 @@ export class NodeProcess {
     return this.ended;
   }
 
-  /** Freezes the process until `resume`. Its peers get no notice, as in a network partition. Windows cannot do this. */
-  suspend(): void {
-    this.#child.kill('SIGSTOP');
-  }
-
-  resume(): void {
-    this.#child.kill('SIGCONT');
-  }
-
   /** Stops the node gracefully, or kills it if it prints nothing for `timeoutMs` ms. It reports progress while it writes its final snapshot. */
   async stop(timeoutMs = 15_000): Promise<void> {
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), timeoutMs);
@@ -127,13 +120,5 @@ export class NodeProcess {
     this.#requestStop();
     await this.ended;
     clearTimeout(timer);
-  }
-
-  #readLines(stream: NodeJS.ReadableStream, onLine: (line: string) => void): void {
-    createInterface(stream).on('line', (line) => {
-      this.lastLine = line;
-      onLine(line);
-      this.options.onLine(line);
-    });
   }
 }

@@ -61,12 +61,12 @@ export class ThrowawayStore {
     await Promise.all(ids.map((id) => this.#processes.get(id)!.kill('SIGKILL')));
   }
 
-  /** Suspends a node for `ms`. Its connections stay open. */
+  /** Freezes a node for `ms`. Its connections stay open and its peers get no notice, as in a network partition. Windows cannot do this. */
   async suspend(id: string, ms: number): Promise<void> {
     const node = this.#processes.get(id)!;
-    node.suspend();
+    void node.kill('SIGSTOP');
     await sleep(ms);
-    node.resume();
+    void node.kill('SIGCONT');
   }
 
   /** Kills a node and deletes its data. */

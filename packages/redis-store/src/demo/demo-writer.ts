@@ -70,10 +70,10 @@ export class DemoWriter {
       return true;
     } catch (error) {
       if (/^(UNAVAILABLE|MISCONF|EXECABORT)/.test((error as Error).message)) {
-        this.journal.refused();
+        this.journal.refusals++;
         return false;
       }
-      this.journal.unknown(key);
+      this.journal.unknownKeys.push(key);
       // The outcome is unknown. After a -TIMEOUT the connection still works, so stay at this node.
       return /^TIMEOUT/.test((error as Error).message);
     } finally {

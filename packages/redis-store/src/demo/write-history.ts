@@ -21,14 +21,6 @@ export class WriteHistory {
     }
   }
 
-  unknown(key: string): void {
-    this.unknownKeys.push(key);
-  }
-
-  refused(): void {
-    this.refusals++;
-  }
-
   /** Resolves with the time in ms from now until a write sent after this call is acknowledged. */
   awaitRecoveryMs(): Promise<number> {
     const since = performance.now();

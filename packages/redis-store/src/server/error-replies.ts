@@ -1,4 +1,4 @@
-import { MemoryFullError, QueryError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
+import { MemoryFullError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
 import { legacyText } from '@synod/core/internal/text';
 import { OUT_OF_MEMORY } from '../store/memory/noeviction.js';
 import { Failure } from '../store/reply.js';
@@ -19,7 +19,6 @@ export const failureFrom = (thrown: unknown): Failure => {
   // MISCONF is the error that Redis returns when it cannot write to its disk.
   if (thrown instanceof RefusedError && thrown.code === 'NO_ROOM') return new Failure(`MISCONF ${thrown.message}`);
   if (thrown instanceof RefusedError || thrown instanceof StoppedError) return unavailable(thrown.message.replace(ADVICE, ''));
-  if (thrown instanceof QueryError) return new Failure(`ERR ${thrown.message}`);
   return new Failure(`ERR ${thrown instanceof Error ? thrown.message : String(thrown)}`);
 };
 

@@ -1,4 +1,5 @@
-import { createServer, type Server, type ServerOpts, type Socket } from 'node:net';
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server, type ServerOpts, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import type { ListenAddress } from '@synod/run/internal/settings';
 import { CHECK_INTERVAL_MS } from './availability-check.js';
@@ -56,17 +57,11 @@ export class RedisServer {
    */
   async listen({ host, port }: ListenAddress): Promise<number> {
     await assertProtected({ host, port }, this.#serverState.settings);
-    return new Promise((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(port, host, () => {
-        this.#server.off('error', reject);
-        const address = this.#server.address();
-        this.#serverState.port = typeof address === 'object' && address !== null ? address.port : port;
-        this.#checkTimer = setInterval(() => this.#serverState.checkAvailability(), CHECK_INTERVAL_MS).unref();
-        this.#serverState.checkAvailability();
-        resolve(this.#serverState.port);
-      });
-    });
+    await once(this.#server.listen(port, host), 'listening');
+    this.#serverState.port = (this.#server.address() as AddressInfo).port;
+    this.#checkTimer = setInterval(() => this.#serverState.checkAvailability(), CHECK_INTERVAL_MS).unref();
+    this.#serverState.checkAvailability();
+    return this.#serverState.port;
   }
 
   /** Stops accepting clients, and closes each connection once its commands in flight are answered. */

@@ -12,10 +12,6 @@ export class ScriptCache {
   readonly #sources = new Map<string, string>();
   #bytes = 0;
 
-  get size(): number {
-    return this.#sources.size;
-  }
-
   has(hash: string): boolean {
     return this.#sources.has(hash);
   }
