@@ -30,12 +30,10 @@ export const anySignal = (...signals: readonly (AbortSignal | undefined)[]): { r
 
 /** Settles like `promise`, or rejects with the signal's reason if the signal aborts first. */
 export const unlessAborted = async <T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> => {
-  let free = (): void => {};
-  const aborted = new Promise<never>((_, reject) => {
-    free = whenAborted(signal, () => reject(signal?.reason));
-  });
+  const aborted = Promise.withResolvers<never>();
+  const free = whenAborted(signal, () => aborted.reject(signal?.reason));
   try {
-    return await Promise.race([promise, aborted]);
+    return await Promise.race([promise, aborted.promise]);
   } finally {
     free();
   }

@@ -42,8 +42,5 @@ export const convertRole = (
 });
 
 const mapLazily = (items: Iterable<Uint8Array>, convert: (bytes: Uint8Array, index: number) => Uint8Array): Iterable<Uint8Array> => ({
-  *[Symbol.iterator]() {
-    let index = 0;
-    for (const bytes of items) yield convert(bytes, index++);
-  },
+  [Symbol.iterator]: () => Iterator.from(items).map(convert),
 });

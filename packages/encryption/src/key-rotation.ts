@@ -11,10 +11,8 @@ import { isSeparator, keyNameOf, Origin, originOf } from './cipher.js';
  * separator, so this form is written only once a ciphertext's `Origin` shows that the node cannot go back.
  */
 
-const someCiphertext = ({ checkpoint = [], records }: RecoveredRole, matches: (bytes: Uint8Array) => boolean): boolean => {
-  for (const part of [checkpoint, records]) for (const bytes of part) if (matches(bytes)) return true;
-  return false;
-};
+const someCiphertext = ({ checkpoint = [], records }: RecoveredRole, matches: (bytes: Uint8Array) => boolean): boolean =>
+  Iterator.from(checkpoint).some(matches) || Iterator.from(records).some(matches);
 
 export const usesOtherKey = (role: RecoveredRole, current: string): boolean =>
   someCiphertext(role, (bytes) => keyNameOf(bytes) !== current);

@@ -290,8 +290,6 @@ export class RowFile {
   }
 
   #keysOf(start: string, end: string): string[] {
-    const keys: string[] = [];
-    for (const [key] of this.#ownReader.range(start, end)) if (keys.push(key) === STORE_LIMITS.rowsPerWrite) break;
-    return keys;
+    return Array.from(this.#ownReader.range(start, end).take(STORE_LIMITS.rowsPerWrite), ([key]) => key);
   }
 }
