@@ -2,6 +2,7 @@ import type { ClosedOperatorStatus } from '../status/status.js';
 import { bytesText } from '../text/format.js';
 import type { AdminAddress } from '../view/admin-address.js';
 import { CliError, EXIT, isTransient, usageError } from '../view/cli-error.js';
+import type { StatusSuccess } from '../view/single-cluster.js';
 import type { Command } from './command-interface.js';
 import { interruptible } from './interrupt.js';
 import { backupPath, download, fetchRunningNodes, noneRunning } from './requests.js';
@@ -34,7 +35,7 @@ Groups without a log (registers, a single decree) cannot be backed up this way: 
     if (keep !== undefined && !(Number.isInteger(keep) && keep > 0)) throw usageError('--keep needs a positive integer');
     // Import lazily: only this command needs the library itself, which is slow to load.
     const { deleteOld, fileFor, writeChecked } = await import('./backup-file.js');
-    const writeFrom = async ({ place: address, node, cluster }: BackupSource) => {
+    const writeFrom = async ({ place: address, status: { node, cluster = 'synod' } }: StatusSuccess) => {
       const file = await fileFor(path, cluster, keep !== undefined);
       const answer = await download(address, backupPath(values.group ?? []), { token, within: FIRST_BYTE_TIMEOUT_MS });
       answer.setTimeout(IDLE_TIMEOUT_MS, () =>
@@ -60,19 +61,13 @@ Groups without a log (registers, a single decree) cannot be backed up this way: 
   },
 };
 
-interface BackupSource {
-  readonly place: AdminAddress;
-  readonly node: string;
-  readonly cluster: string;
-}
-
 /**
  * Calls `write` to download and save a backup from one node. If that node goes away before it has sent the whole backup, calls `write`
  * again with another node.
  */
 const withFailover = async <Written>(
   addresses: readonly AdminAddress[],
-  write: (source: BackupSource) => Promise<Written>,
+  write: (source: StatusSuccess) => Promise<Written>,
 ): Promise<Written> => {
   const failedNodes: string[] = [];
   for (let lastError: CliError | undefined; ;) {
@@ -84,19 +79,18 @@ const withFailover = async <Written>(
     } catch (error) {
       if (!(error instanceof CliError) || !isTransient(error)) throw error;
       lastError = error;
-      failedNodes.push(source.node);
+      failedNodes.push(source.status.node);
     }
   }
 };
 
 /** Picks a running node to take the backup from, preferring one that leads no group and so has less load. */
-const pickBackupSource = async (addresses: readonly AdminAddress[], failedNodes: readonly string[]): Promise<BackupSource> => {
+const pickBackupSource = async (addresses: readonly AdminAddress[], failedNodes: readonly string[]): Promise<StatusSuccess> => {
   const running = (await fetchRunningNodes(addresses)).filter(({ status }) => !failedNodes.includes(status.node));
   const leads = ({ node, groups }: ClosedOperatorStatus): boolean => Object.values(groups).some(({ leader }) => leader === node);
   const found = running.find(({ status }) => !leads(status)) ?? running[0];
   if (found === undefined) throw noneRunning();
-  const { node, cluster = 'synod' } = found.status;
-  return { place: found.place, node, cluster };
+  return found;
 };
 
 /** Returns a callback that shows the number of bytes received, if stderr is a terminal. */

@@ -89,7 +89,7 @@ export class SqlProcessPool implements SqlProcesses {
     if (this.#isClosed) throw stoppedError();
     // A refusal by the replica is no failure of the child.
     this.database().commitWrites();
-    const child = this.#take(this.#idleReplica ?? this.#start('process'));
+    const child = this.#removeFromIdle(this.#idleReplica ?? this.#start('process'));
     const [isNew, takenAt] = [!this.#replicas.has(child), performance.now()];
     try {
       // An empty read completes once the database is open.
@@ -193,12 +193,7 @@ export class SqlProcessPool implements SqlProcesses {
 
   /** Prefers the process that was used last, so that the others expire. */
   #takeOrStart(): SqlProcess {
-    return this.#take([...this.#idle.keys()].at(-1) ?? this.#start(this.availability.mayStart('process') ? 'process' : 'thread'));
-  }
-
-  #take(child: SqlProcess): SqlProcess {
-    this.#removeFromIdle(child);
-    return child;
+    return this.#removeFromIdle([...this.#idle.keys()].at(-1) ?? this.#start(this.availability.mayStart('process') ? 'process' : 'thread'));
   }
 
   #start(kind: SqlProcess['kind']): SqlProcess {
@@ -213,8 +208,9 @@ export class SqlProcessPool implements SqlProcesses {
     return child;
   }
 
-  #removeFromIdle(child: SqlProcess): void {
+  #removeFromIdle(child: SqlProcess): SqlProcess {
     clearTimeout(this.#idle.get(child));
     this.#idle.delete(child);
+    return child;
   }
 }
