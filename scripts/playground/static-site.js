@@ -37,7 +37,6 @@ const UNUSED_IN_LESSONS = {
   'log-salvage': ['LogSalvage'],
   supervisor: ['supervised'],
   'plugin-stack': ['withPluginRoles', 'pluginTimerName'],
-  'rolling-plugin': ['withRollingPlugin', 'withPlugin', 'withOwnTimers'],
   'injected-actor': ['withInjectedActor'],
   'injected-handlers': ['withInjectedHandlers'],
   'auto-join': ['AutoJoin', 'autoJoin', 'refuseAutoJoin'],
@@ -67,7 +66,6 @@ const IDLE_IN_LESSONS = {
   'certificate-monitor': 'class CertificateMonitor { all = []; check() {} }',
   'change-feed-client': 'class ChangeFeedClient { stop() {} }',
   'frame-size-mismatch': 'const frameSizeMismatch = () => undefined, frameSizeText = String;',
-  'log-time-resync': 'class LogTimeResync { isBusy = false; start() {} tick() {} }',
   'manual-repair': 'class ManualRepair { isChosen = false; afterInstall() {} }',
 };
 
