@@ -1,5 +1,7 @@
 /** Max size in bytes of a message that is allocated from a slab. A larger one gets its own buffer, so that it keeps no other data alive. */
 export const MAX_SLAB_MESSAGE_BYTES = 1024;
+/** Max size in bytes of a buffer that the small records of one role share. A node may have thousands of acceptors. */
+export const MAX_RECORD_SLAB_BYTES = 2048;
 
 /**
  * Allocates small messages from one buffer after another, which is much cheaper than a buffer for each. A message keeps its whole buffer

@@ -1,4 +1,5 @@
 import { defer, EMPTY, type Observable, of, throwError } from 'rxjs';
+import { MAX_RECORD_SLAB_BYTES } from '../encoding/slab.js';
 import { unpinned } from '../encoding/unpinned.js';
 import { errorFrom, StorageError } from '../errors.js';
 import { IS_NEW } from './is-new-key.js';
@@ -56,7 +57,8 @@ export class MemoryStorage implements Storage {
   append(records: readonly LogRecord[]): Observable<never> {
     const writeError = this.#writeError();
     if (writeError) return throwError(() => writeError);
-    for (const { role, bytes } of records) this.#storedRole(role).records.push({ position: this.#position++, bytes: unpinned(bytes) });
+    for (const { role, bytes } of records)
+      this.#storedRole(role).records.push({ position: this.#position++, bytes: unpinned(bytes, MAX_RECORD_SLAB_BYTES) });
     return EMPTY;
   }
 
