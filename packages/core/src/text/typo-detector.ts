@@ -42,7 +42,7 @@ const isInstance = (given: object): boolean => Object.getPrototypeOf(Object.getP
  */
 export const checkCallOptions = (options: unknown, known: readonly string[], subject = 'a call'): void => {
   if (options === undefined) return;
-  if (!isOptionsObject(options) || (isInstance(options) && !known.some((name) => name in options))) {
+  if (!isOptionsObject(options) || (!known.some((name) => name in options) && isInstance(options))) {
     const found = options === null ? 'null' : typeof options === 'object' ? 'other data' : `a ${typeof options}`;
     throw new ConfigurationError(
       'BAD_OPTION',
