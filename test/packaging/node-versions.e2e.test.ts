@@ -21,3 +21,16 @@ test.each([OLDEST_NODE])(
     await run(node, ['--input-type=module', '--eval', "await import('@synod/storage-level')"], { cwd: TESTS });
   },
 );
+
+const START = `
+  import { colocated, memoryStorage, memoryTransport, MemoryNetwork, startNode } from '@synod/core';
+  await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage());`;
+
+/** The first is the oldest major version on which 0.13 runs. */
+test.each(['20', '26.0.0'])('on Node %s, a node refuses to start, and names the step', async (version) => {
+  // The hooks that the tests preload need a newer version.
+  const options = { cwd: TESTS, env: {} };
+  await expect(run(nodeExecutable(version), ['--input-type=module', '--eval', START], options)).rejects.toMatchObject({
+    stderr: expect.stringMatching(/Upgrade it to 26\.1 or newer.*code: 'OLD_RUNTIME'/s),
+  });
+});

@@ -1,6 +1,6 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { open, readFile } from 'node:fs/promises';
+import { open, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -9,7 +9,7 @@ import { packedTarballs } from '../packaging/artifacts.js';
 import { directory } from '../support/machine.js';
 import { withRegistryAccess } from '../support/registry-access.js';
 import { isDeep } from '../support/tier.js';
-import { startWine, windowsNode } from './wine.js';
+import { startWine, WINDOWS_NODE_VERSION, windowsNode } from './wine.js';
 
 const CREATE_PROJECT = fileURLToPath(new URL('create-project.mjs', import.meta.url));
 /** The last tsx whose esbuild starts under Wine 8. Later ones need `bcryptprimitives.dll`. */
@@ -19,6 +19,12 @@ const createProject = async (folder: string, ...npmArguments: readonly string[])
   const { synod } = await packedTarballs();
   await withRegistryAccess(() => promisify(execFile)(process.execPath, [CREATE_PROJECT, synod, folder, ...npmArguments]));
   return folder;
+};
+
+/** Lets the installed copy of Synod start on the newest Node.js that runs under Wine. */
+const admitWindowsNode = async (project: string): Promise<void> => {
+  const file = join(project, 'node_modules/synod/dist/core/node-process.js');
+  await writeFile(file, (await readFile(file, 'utf8')).replace(/major: \d+/, `major: ${WINDOWS_NODE_VERSION}`));
 };
 
 /** Runs the scenarios with the command `node`, and returns their report. It goes to a file, because Wine cannot use a socket for that. */
@@ -42,6 +48,7 @@ describe.runIf(isDeep)('the scenarios for other systems pass with the tarball', 
   test('on the Windows build of Node.js, under Wine', async () => {
     const folder = await directory();
     const project = await createProject(join(folder, 'project'), '--os=win32', '--cpu=x64', TSX_FOR_WINE);
+    await admitWindowsNode(project);
     const env = await startWine(join(folder, 'prefix'));
     expect(await reportOf(project, ['wine', windowsNode()], env)).toContain('win32 x64');
   });

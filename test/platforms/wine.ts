@@ -9,13 +9,13 @@ import { installServer } from '../support/apt-get.js';
 import { createCondaEnvironment } from '../support/checkers.js';
 
 /** Under Wine 8, Node.js 24 aborts in V8's startup. */
-const NODE_VERSION = 22;
+export const WINDOWS_NODE_VERSION = 22;
 
 /** Returns the path of conda-forge's build of Node.js for Windows. */
 export const windowsNode = (): string => {
-  const name = `windows-node-${NODE_VERSION}`;
+  const name = `windows-node-${WINDOWS_NODE_VERSION}`;
   const directory = cachedDirectory(name, (target) =>
-    createCondaEnvironment(name, join(target, 'env'), '--platform', 'win-64', `nodejs=${NODE_VERSION}`),
+    createCondaEnvironment(name, join(target, 'env'), '--platform', 'win-64', `nodejs=${WINDOWS_NODE_VERSION}`),
   );
   return join(directory, 'env/node.exe');
 };

@@ -1,7 +1,9 @@
+import { ConfigurationError } from './errors.js';
+
 /** The subset of Node's `process` that the core uses. It also runs in browsers, so it has no access to Node's types. */
 export interface NodeProcess {
   readonly platform?: string;
-  readonly versions: { readonly v8?: string };
+  readonly versions: { readonly node?: string; readonly bun?: string; readonly deno?: string };
   readonly execArgv?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
   emitWarning: unknown;
@@ -57,3 +59,16 @@ export interface Builtins {
 export const nodeProcess = (): Partial<NodeProcess> | undefined => (globalThis as { readonly process?: NodeProcess }).process;
 
 export const processEnvironment = (): NonNullable<NodeProcess['env']> => nodeProcess()?.env ?? {};
+
+const MIN_NODE_VERSION = { major: 26, minor: 1 };
+
+/** Throws `ConfigurationError` (`OLD_RUNTIME`) on a version of Node.js that is too old, about which npm only warns. */
+export const refuseOldRuntime = (): void => {
+  const { node, bun, deno } = nodeProcess()?.versions ?? {};
+  // Bun and Deno report a version of Node.js that they emulate.
+  if (node === undefined || bun !== undefined || deno !== undefined) return;
+  const [major = 0, minor = 0] = node.split('.').map(Number);
+  const min = MIN_NODE_VERSION;
+  if (major < min.major || (major === min.major && minor < min.minor))
+    throw new ConfigurationError('OLD_RUNTIME', `this is Node.js ${node}. Upgrade it to ${min.major}.${min.minor} or newer`);
+};

@@ -5,6 +5,7 @@ import { lastDirectoryRecord } from '../../cluster/directory/directory-record.js
 import { withStoredTopology } from '../../cluster/directory/initial-topology.js';
 import { DIRECTORY, NODES } from '../../cluster/messages/directory.js';
 import { ConfigurationError, StorageError } from '../../errors.js';
+import { refuseOldRuntime } from '../../node-process.js';
 import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
 import type { SalvageReport } from '../../storage/salvage-interfaces.js';
 import type { Storage } from '../../storage/storage.js';
@@ -94,6 +95,7 @@ export const restoreNode = async (
   storagePart: ContainerModule,
   ...parts: readonly Part[]
 ): Promise<RestoreResult> => {
+  refuseOldRuntime();
   const { onPeersNotAsked, onTargetRefused, checkMembers, namesByAddress, ...publicOptions } = options;
   refuseUnknownOptions('restoreNode', publicOptions, OPTION_NAMES);
   try {
