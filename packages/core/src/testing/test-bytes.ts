@@ -28,6 +28,23 @@ const xorshift = (state: number): number => {
   return twice ^ (twice << 5);
 };
 
+/** For shorter arrays, creating the views costs more than it saves. */
+const MIN_BYTES_COMPARED_BY_WORD = 256;
+
+/** Compares by the word, because comparing large records and frames takes much of the suites' CPU time. */
+export const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => {
+  const { length } = a;
+  if (length !== b.length) return false;
+  let i = 0;
+  if (length >= MIN_BYTES_COMPARED_BY_WORD) {
+    const one = new DataView(a.buffer, a.byteOffset, length);
+    const other = new DataView(b.buffer, b.byteOffset, length);
+    for (; i + 4 <= length; i += 4) if (one.getInt32(i, true) !== other.getInt32(i, true)) return false;
+  }
+  for (; i < length; i++) if (a[i] !== b[i]) return false;
+  return true;
+};
+
 /** Formats bytes for a message: their length and the first few bytes. */
 export const formatBytes = (bytes: Uint8Array): string => {
   const first = [...bytes.subarray(0, 8)].map((byte) => byte.toString(16).padStart(2, '0')).join(' ');

@@ -1,7 +1,6 @@
-import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import type { LogRecord, Recovered } from '../../storage/storage.js';
 import { check } from '../assertions.js';
-import { formatBytes } from '../test-bytes.js';
+import { formatBytes, sameBytes } from '../test-bytes.js';
 
 /** A checkpoint that was requested from the storage. */
 interface RequestedCheckpoint {

@@ -1,7 +1,6 @@
 import { config } from 'rxjs';
-import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { check } from '../assertions.js';
-import { bytesOf, formatBytes, pseudoRandomBytes, textOf } from '../test-bytes.js';
+import { bytesOf, formatBytes, pseudoRandomBytes, sameBytes, textOf } from '../test-bytes.js';
 import { yieldToEventLoop } from '../waiter.js';
 import type { TransportEventRecorder } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';

@@ -1,6 +1,5 @@
-import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import type { Transport, TransportStatus } from '../../transport/transport.js';
-import { bytesOf } from '../test-bytes.js';
+import { bytesOf, sameBytes } from '../test-bytes.js';
 
 /** Records the frames and status events of one incarnation of a node's transport, from the start. Frames are copied on arrival. */
 export class TransportEventRecorder {
