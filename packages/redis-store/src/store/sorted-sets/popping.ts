@@ -1,7 +1,7 @@
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
-import { multiPopCommand } from '../lists/moving.js';
+import { multiPopCommand } from '../multi-pop.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, type Words } from '../reply.js';
 import { membersReply } from './scores.js';
 import { SortedSet } from './sorted-set.js';
