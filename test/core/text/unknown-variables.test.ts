@@ -1,8 +1,8 @@
-import { unknownVariablesWarning } from '@synod/core/internal/text';
-import { NODE_VARIABLES } from '@synod/run/internal/settings';
+import { ACCESS_VARIABLES, unknownVariablesWarning } from '@synod/core/internal/text';
 import { expect, test } from 'vitest';
 import { DEPLOYMENT_VARIABLES } from '../../../packages/redis-store/src/environment-config.js';
 import { SECURITY_VARIABLES } from '../../../packages/redis-store/src/environment-security.js';
+import { PLACEMENT_VARIABLES, TLS_VARIABLES } from '../../../packages/run/src/settings/variables.js';
 
 test('one warning lists the unknown names without their values', () => {
   const env = { SYNOD_TLS_KEY_FILE: 'key.pem', SYNOD_FOUND_WHIT: 'none', SYNOD_OPERATOR_TOKEN: 'secret', SYNOD_PORT: '7101' };
@@ -14,7 +14,7 @@ test('one warning lists the unknown names without their values', () => {
 const LINKS = ['SERVICE_HOST', 'SERVICE_PORT', 'SERVICE_PORT_PEERS', 'PORT', 'PORT_7101_TCP', 'PORT_7101_TCP_ADDR', 'PORT_53_UDP_PROTO'];
 
 test.each([
-  ['runNode', NODE_VARIABLES],
+  ['runNode', [...ACCESS_VARIABLES, ...PLACEMENT_VARIABLES, ...TLS_VARIABLES]],
   ['the store', [...DEPLOYMENT_VARIABLES, ...SECURITY_VARIABLES]],
   ['the synod command', ['SYNOD_AT', 'SYNOD_KEY', 'SYNOD_KEY_FILE']],
   ['the test tools', ['SYNOD_TESTS', 'SYNOD_TESTS_SEED', 'SYNOD_BROWSER', 'SYNOD_MUTATION_PLAN']],
