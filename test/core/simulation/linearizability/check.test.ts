@@ -155,7 +155,6 @@ describe('a verdict', () => {
       outcome: 'not linearizable',
       steps: expect.any(Number),
       key: 'x',
-
       explanation: [
         'not linearizable (key "x"): 1 of 3 operations can be ordered, and no operation can follow them',
         'the order is',

@@ -41,8 +41,7 @@ const PART_TIMEOUT_FACTOR = 5;
 
 /**
  * Sends snapshots to lagging replicas and receives them from others, for a role that does both. The receiver pulls one part at a
- * time. `retry` is the reply timeout in ms. The
- * progress of an incoming snapshot appears in the node's status as `catchingUp`.
+ * time. `retry` is the reply timeout in ms. The progress of an incoming snapshot appears in the node's status as `catchingUp`.
  */
 export class StateTransfers {
   readonly #outgoing = new Map<string, OutgoingSnapshot>();
