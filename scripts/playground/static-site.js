@@ -30,7 +30,7 @@ export const texts = {
 /**
  * A lesson has no worker threads, user actors, plug-ins, injected roles, joining by address or sampled traces. Its state
  * is in memory, and has no maps, sets, codec or migration. It runs no backup, restore, repair, watch, change feed or comparison of states in an
- * old log format. Only a node with one of these calls the listed exports of each module.
+ * old log format. Only a node with one of these uses the listed exports of each module.
  */
 const UNUSED_IN_LESSONS = {
   'worker-pool': ['WorkerPool'],
@@ -43,7 +43,7 @@ const UNUSED_IN_LESSONS = {
   'fetch-initial-topology': ['fetchTopology$'],
   'collection-view': ['CollectionView'],
   'take-backup': ['takeBackup'],
-  'skip-batch': ['skipRequestOf', 'skipInThread$'],
+  'skip-batch': ['SKIP_DEADLINE_MS', 'skipRequestOf', 'skipInThread$'],
   'repair-others': ['repairRequestOf', 'repairInThread$'],
   'resync-log-time': ['resyncLogTime$'],
   'migration-reporter': ['MigrationReporter'],
