@@ -111,6 +111,18 @@ test('a node reports an obstacle while it cannot reach a majority', () => {
   expect(obstacle()).toBeUndefined();
 });
 
+test('a node that has lost its data does not count itself toward the majority', () => {
+  const cluster = new Cluster(THREE).startAll();
+  cluster.crash('c');
+  cluster.wipe('c');
+  cluster.restart('c');
+  cluster.run(15_000);
+  expect(cluster.status('c')?.obstacle).toBeUndefined();
+  cluster.crash('a');
+  cluster.run(15_000);
+  for (const node of ['b', 'c']) expect(cluster.status(node)?.obstacle).toMatch(/no vote can come from a, c/);
+});
+
 test('a node reports no obstacle once a majority has voted for its command', () => {
   const cluster = new Cluster(THREE).startAll();
   cluster.run(1000);

@@ -45,6 +45,16 @@ test('a leader or follower without a majority reports the silent nodes until eno
   }
 });
 
+test.each(nodes)('a node that has lost its data does not report a quorum: %s', (emptied) => {
+  const { cluster } = counting();
+  const [down, survivor] = nodes.filter((id) => id !== emptied) as [string, string];
+  const hasQuorum = (id: string) => cluster.node(id).status().groups.counters?.verdict?.checks.quorum;
+  cluster.crash(emptied).wipe(emptied).startAll([emptied]).run(10_000);
+  expect([survivor, emptied].map(hasQuorum)).toEqual([true, undefined]);
+  cluster.crash(down).run(10_000);
+  expect([survivor, emptied].map(hasQuorum)).toEqual([false, undefined]);
+});
+
 test.each(nodes)('a node that can send but not receive does not keep disrupting the views of the others: %s', (deaf) => {
   const { cluster, counters } = counting();
   const others = nodes.filter((id) => id !== deaf);

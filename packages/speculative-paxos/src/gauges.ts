@@ -14,6 +14,8 @@ interface GaugesByRole {
 export const statusOf = ({ proposer, acceptor = {} }: GaugesByRole): ProtocolStatus => {
   const status: ProtocolStatus = { ...proposer, ...reportedGauges(acceptor, { ...SAVING_GAUGES, silence: true }) };
   const obstacle = acceptor.obstacle ?? acceptor.silence;
-  // Every view names a leader, even one that cannot choose any command, and an acceptor without a vote never enters a newer view.
-  return obstacle === undefined && status.noVote === undefined ? status : { ...status, obstacle, leader: undefined };
+  // An acceptor without a vote never enters a newer view, and never campaigns, so it does not notice the loss of a quorum.
+  if (status.noVote !== undefined) return { ...status, obstacle, leader: undefined, mayLead: false };
+  // Every view names a leader, even one that cannot choose any command.
+  return obstacle === undefined ? status : { ...status, obstacle, leader: undefined };
 };

@@ -53,7 +53,7 @@ export class Gossip {
     private readonly table: InstanceTable,
     private readonly placement: Placement,
     private readonly options: EPaxosOptions,
-    private readonly admission: { readonly mayVote: boolean },
+    private readonly admission: { readonly mayVote: boolean; readonly noVote: string | undefined },
   ) {
     this.#peers = placement.members.filter((node) => node !== context.self.node).map((node) => context.address('acceptor', node));
     this.#snapshots.set(context.self.node, table.compacted.slice());
@@ -88,6 +88,7 @@ export class Gossip {
     // A peer that has lost its data still gossips, but does not vote.
     const withoutVote = Object.keys(this.#gauges.refuses ?? {});
     const silent = [...this.#lastSeenAt].filter((each) => isSilent(each) || withoutVote.includes(each[0])).map(([node]) => node);
+    if (this.admission.noVote !== undefined) silent.push(this.context.self.node);
     const { members } = this.placement;
     if (members.length - silent.length >= majorityOf(members.length)) return undefined;
     return `${majorityOf(members.length)} of ${members.length} members must answer, and no vote can come from ${silent.join(', ')}`;
