@@ -83,7 +83,26 @@ const cardOfA = (builder: LiveViewBuilder): readonly unknown[] => {
 test('a read replica that outlives all nodes that can lead does not hide the outage', () => {
   const builder = builderWith(statusOf('a', UNCHECKED, ['b', 'c'], REPLICA), failureOf('b'), failureOf('c'));
   expect(headlineOf(builder)).toMatch(/^✗ The cluster serves neither reads nor writes \(no quorum\)/);
-  expect(builder.build()?.findings[0]?.text).toBe('Nothing can be decided in group kv. No node that can lead responds (b, c).');
+  expect(builder.build()?.findings[0]?.text).toBe('Nothing can be decided in group kv. No node that can lead is available (b, c).');
+});
+
+test('a former leader that is starting again neither leads nor ends the outage', () => {
+  const starting = statusOf('b', {});
+  Object.assign(starting.status, { state: 'starting' });
+  for (const down of [['b', 'c'], ['b']]) {
+    const builder = builderWith(statusOf('a', UNCHECKED, down, { ...REPLICA, ballot: '1.b' }), starting, failureOf('c'));
+    expect(builder.build()?.view.groups[0]?.leader).toBeUndefined();
+    expect(headlineOf(builder)).toMatch(down.includes('c') ? /serves neither reads nor writes/ : /quorum unconfirmed/);
+  }
+});
+
+test.each([
+  ['a change is in progress', ''],
+  ['a change is in progress, during which b must keep running', ' b must keep running.'],
+  ['waiting until c hold the state on disk', ' Waiting until c hold the state on disk.'],
+])('the note on a membership change does not repeat itself: %s', (change, detail) => {
+  const builder = builderWith(...MEMBERS.map((node) => statusOf(node, undefined, [], { change })));
+  expect(builder.build()?.findings.map(({ text }) => text)).toEqual([`A membership change is in progress in group kv.${detail}`]);
 });
 
 test.each([

@@ -169,12 +169,18 @@ const changesAwaitingLeaders = (groups: readonly GroupView[]): readonly Finding[
     };
   });
 
+/** Returns what a node's description of a membership change says besides that one is in progress. */
+const detailOf = (change: string): string => {
+  const detail = change.replace(/^a change is in progress(, during which )?/, '');
+  return detail && ` ${sentence(withCommands(detail))}`;
+};
+
 const changesInProgress = (groups: readonly GroupView[]): readonly Finding[] =>
   groupByContent(groups.flatMap(({ name, told: reports }) => [...reports.values()].map(({ change }) => [name, change] as const))).map(
     ([change, names]) => ({
       code: 'MEMBERS_CHANGING',
       weight: 'note',
-      text: `A membership change is in progress in ${groupsText([...new Set(names)])}. ${sentence(withCommands(change))}`,
+      text: `A membership change is in progress in ${groupsText([...new Set(names)])}.${detailOf(change)}`,
       advice: 'Keep the nodes that are being removed running until it completes; "synod members" lists them.',
       short: '',
       nodes: [],

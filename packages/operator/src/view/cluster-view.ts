@@ -160,14 +160,19 @@ const reachabilityOf = (
   };
 };
 
+/** Returns true if the node's own status says that it is still starting, or has stopped. */
+const isNotRunning = (name: string | undefined, statuses: readonly ClosedOperatorStatus[]): boolean =>
+  statuses.some(({ node, state }) => node === name && state !== 'running');
+
 /** Returns why a group with a log has no leader, if all `members` that can lead are down. */
 const noCandidateReason = (members: readonly string[], statuses: readonly ClosedOperatorStatus[]): string | undefined => {
   const listed = statuses.flatMap((status) => status.members?.list ?? []);
   const candidates = listed.filter(({ node, roles }) => roles?.includes('leader') && hasMember({ members }, node));
   const names = [...new Set(candidates.map(({ node }) => node))];
   const mayBeUp = (name: string): boolean =>
-    statuses.some(({ node }) => node === name) || reachabilityOf(name, statuses, () => true).heardBy.length > 0;
-  return names.length === 0 || names.some(mayBeUp) ? undefined : `no node that can lead responds (${names.join(', ')})`;
+    !isNotRunning(name, statuses) &&
+    (statuses.some(({ node }) => node === name) || reachabilityOf(name, statuses, () => true).heardBy.length > 0);
+  return names.length === 0 || names.some(mayBeUp) ? undefined : `no node that can lead is available (${names.join(', ')})`;
 };
 
 const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): GroupView => {
@@ -186,9 +191,12 @@ const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): Group
     return noQuorum === undefined ? verdict : nodeVerdict({ state, noQuorum, watchesQuorum: true, hasReplica: false });
   };
   const reports: GroupView['told'] = new Map(
-    statuses.flatMap(({ node, state, groups: { [name]: report } }) =>
-      report === undefined ? [] : [[node, { ...report, verdict: verdictOf(report, state) }] as const],
-    ),
+    statuses.flatMap(({ node, state, groups: { [name]: report } }) => {
+      if (report === undefined) return [];
+      // A node that does not watch the quorum keeps naming a leader that has restarted since.
+      const { leader, ...withoutLeader } = report;
+      return [[node, { ...(isNotRunning(leader, statuses) ? withoutLeader : report), verdict: verdictOf(report, state) }] as const];
+    }),
   );
   // Prefer the report of a node that considers itself the leader. A deposed leader that is unaware of its successor has chosen fewer slots.
   const withLeader = [...reports]
