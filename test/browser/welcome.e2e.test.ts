@@ -13,6 +13,20 @@ const open = playground();
 
 const node = (page: Page, id: string) => page.getByRole('button', { name: new RegExp(`^node ${id}:`) });
 
+/** Holds back the page's requests to its worker. Returns a handle of the function that sends them. */
+const holdWorker = (page: Page) =>
+  page.evaluateHandle(() => {
+    const { postMessage } = Worker.prototype;
+    const held: (() => void)[] = [];
+    Worker.prototype.postMessage = function (request: unknown) {
+      held.push(() => this.postMessage(request));
+    };
+    return () => {
+      Worker.prototype.postMessage = postMessage;
+      for (const send of held) send();
+    };
+  });
+
 test('the start page plays at once; its nodes wait without a majority, and disagree without the quorum rule', async () => {
   const { page, problems } = await open('');
   await page.locator('.mark .shape').first().waitFor();
@@ -42,22 +56,28 @@ test('a node stays in the diagram, and keeps the focus, while the simulation is 
   expect(problems).toEqual([]);
 });
 
+test('the score keeps an agreement if a new round starts while the simulation is recomputed with a crash', async () => {
+  const { page, problems } = await open('');
+  await page.getByText('They agree on').waitFor();
+  const releaseWorker = await holdWorker(page);
+  const agreed = async () => Number(await page.locator('.score b').first().textContent());
+  await node(page, 'a').press('Enter');
+  await node(page, 'b').press('Enter');
+  const before = await agreed();
+  await page.getByRole('button', { name: 'propose two values at once' }).click();
+  await releaseWorker.evaluate((release) => release());
+  await page.getByText('They wait.').waitFor();
+  expect(before).toBeGreaterThan(0);
+  expect(await agreed()).toBe(before);
+  expect(problems).toEqual([]);
+});
+
 test('the caption announces a new round only when the picture shows it', async () => {
   const { page, problems } = await open('');
   await node(page, 'a').waitFor();
   await page.getByRole('button', { name: 'pause' }).click();
   await page.getByRole('button', { name: 'play', exact: true }).waitFor();
-  const releaseWorker = await page.evaluateHandle(() => {
-    const { postMessage } = Worker.prototype;
-    const held: (() => void)[] = [];
-    Worker.prototype.postMessage = function (request: unknown) {
-      held.push(() => this.postMessage(request));
-    };
-    return () => {
-      Worker.prototype.postMessage = postMessage;
-      for (const send of held) send();
-    };
-  });
+  const releaseWorker = await holdWorker(page);
   const caption = () => page.locator('.outcome').textContent();
   const before = await caption();
   await page.getByRole('button', { name: 'propose two values at once' }).click();

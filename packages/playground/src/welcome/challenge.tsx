@@ -62,8 +62,12 @@ export const Dare = () => {
   const [first] = choices;
   const isOver = first === undefined ? isRoundStuck(scene, time) : !isBroken && time >= first.at + NEXT_ROUND_DELAY_MS;
 
-  const agreed = before.agreed + Number(isAgreed(scene, choices, time));
-  const disagreed = before.disagreed + Number(isBroken);
+  // Until the worker has simulated a new run, the picture keeps showing the previous one, and so must the score and the caption.
+  const isSimulated = recording.end > 0;
+  const score = useRef(before);
+  if (isSimulated)
+    score.current = { agreed: before.agreed + Number(isAgreed(scene, choices, time)), disagreed: before.disagreed + Number(isBroken) };
+  const { agreed, disagreed } = score.current;
 
   /**
    * Returns the faults that the user has injected. It reads the player's current state, because the `scene` and `time` captured at render
@@ -108,9 +112,8 @@ export const Dare = () => {
   };
   const obstacle = obstacleTo(moment.nodes, acceptors, links, quorum);
   const proposals = scene.acts.flatMap((each) => (each.do === 'propose' ? [each.text] : []));
-  // Until the worker has simulated a new run, the picture keeps showing the previous one, and so must the caption.
   const caption = useRef<VNode>(undefined);
-  if (recording.end > 0 || caption.current === undefined)
+  if (isSimulated || caption.current === undefined)
     caption.current = (
       <>
         <p class={isBroken ? 'outcome broken' : 'outcome'} role="status">
