@@ -256,7 +256,7 @@ test('a register has no leader, and its second value is not marked as a disagree
     await page.getByLabel('value to propose').press('Enter');
     await node(page, id).getByText(`${text} is written`, { exact: true }).waitFor();
   }
-  expect(await page.locator('.picture').textContent()).not.toMatch(/≠|follows/);
+  expect(await page.locator('.picture').textContent()).not.toMatch(/≠|follow/);
 });
 
 test('the page fits a phone, and reports an invalid link', async () => {
@@ -334,7 +334,7 @@ test('an added node is shown as joining and then as a follower, and a removed no
   await page.getByRole('button', { name: 'node d: joining' }).waitFor();
   await page.getByText('d joins').waitFor();
   await page.getByLabel('speed').fill('5');
-  await page.getByRole('button', { name: 'node d: follows' }).waitFor();
+  await page.getByRole('button', { name: 'node d: follower' }).waitFor();
   await page.getByRole('button', { name: /^node c:/ }).click();
   await page.getByRole('button', { name: 'remove', exact: true }).click();
   await expect.poll(() => page.getByRole('button', { name: /^node / }).count()).toBe(3);

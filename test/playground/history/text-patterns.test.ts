@@ -148,6 +148,8 @@ test('slots, batches and housekeeping entries are recognized by their current na
   expect(slotsNamed(phrase(stageOf('epaxos').phrasebook.events, 'execute', { instance: 17 }))).toEqual(['17']);
   const batches = new BatchDescriptions();
   batches.onEvent(eventOf([batch]), () => [{ at: '3', text: 'tea' }]);
+  // An expired batch is resent without its commands.
+  batches.onEvent(eventOf([{ ...batch, payload: new Uint8Array() }]), () => [{ at: '4', text: 'nothing' }]);
   expect(batches.expandBatchNames(describeMessage('multi-paxos', 'decided', { first: 3, entries: [batch] }))).toBe('decided slot 3 = tea');
   const housekeeping = [EntryType.Open, EntryType.Barrier, EntryType.Tick].map(entryOf);
   expect(cellsIn(eventOf(housekeeping)).map(({ text }) => text)).toEqual(HOUSEKEEPING_ENTRIES);

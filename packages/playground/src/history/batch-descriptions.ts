@@ -21,9 +21,10 @@ export class BatchDescriptions {
     const entries = entriesIn(event);
     if (entries.length === 0) return;
     const cells = cellsIn({ ...event, first: 0, entries } as TracedEvent);
-    for (const [i, { seq, session }] of entries.entries()) {
+    for (const [i, { seq, session, payload }] of entries.entries()) {
       const text = cells[i]?.text;
-      if (text !== undefined && session > 0) this.#texts.set(`${seq} ${session}`, text);
+      // A proposer resends an expired batch without its commands, to learn its outcome.
+      if (text !== undefined && session > 0 && payload.length > 0) this.#texts.set(`${seq} ${session}`, text);
       if (this.#texts.size > MAX_BATCHES) this.#texts.delete(this.#texts.keys().next().value as string);
     }
   }

@@ -26,7 +26,7 @@ export interface NodeView {
    */
   readonly leading: 'follows' | 'stands' | 'leads';
   readonly ballot: string;
-  /** The label shown instead of "follows" for a node that does not lead, in protocols where that word does not fit. */
+  /** The label shown instead of "follower" for a node that does not lead, in protocols where that word does not fit. */
   readonly idle?: string;
   /** The word shown on a leader's card instead of "leads", if the protocol has its own word for that role. */
   readonly leads?: string;

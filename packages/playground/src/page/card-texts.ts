@@ -3,7 +3,7 @@ import { ballotLabel } from './cell-row.js';
 
 const MEMBERSHIP_LABELS = { joins: 'joining', leaves: 'leaving', gone: 'removed', asks: 'client only' } as const;
 
-const stateOf = ({ state, leading, ballot, isWiped, standing, idle = 'follows', leads = 'leads', down = 'down' }: NodeView): string => {
+const stateOf = ({ state, leading, ballot, isWiped, standing, idle = 'follower', leads = 'leads', down = 'down' }: NodeView): string => {
   if (state === 'down') return isWiped ? 'down, disk lost' : down;
   if (state === 'paused') return 'suspended';
   if (leading === 'leads') return `${leads}, ${ballot}`;
