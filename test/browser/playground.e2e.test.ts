@@ -315,6 +315,9 @@ test('free play explains why nothing can be decided', async () => {
     await page.getByRole('button', { name: 'wipe disk' }).click();
   }
   await page.getByText('No quorum: a and b have lost their data.').waitFor();
+  await node(page, 'c').click();
+  await page.getByText('This is the last acceptor with its disk').waitFor();
+  for (const name of ['wipe disk', 'replace']) expect(await page.getByRole('button', { name, exact: true }).isDisabled()).toBe(true);
   expect(problems).toEqual([]);
 });
 

@@ -153,6 +153,7 @@ export const App = ({ opener }: Props) => {
   player.startsAt = lesson?.from ?? (scene.byHand ? CHALLENGE_START_MS : 0);
   player.marks = moments;
   const view = moment.nodes.find(({ node }) => node === selected);
+  const withDisk = moment.nodes.filter(({ node, isWiped }) => acceptors.includes(node) && !isWiped);
   const link = selected?.split(',') ?? [];
   const deliver = ({ from, to, what }: HeldMessageView): void => act({ do: 'deliver', from, to, what });
   const seek = (at: number): void => {
@@ -261,6 +262,7 @@ export const App = ({ opener }: Props) => {
                 view={view}
                 isSimple={scene.byHand === true}
                 canChange={canChange === true}
+                hasLastDisk={withDisk.length === 1 && withDisk[0] === view}
                 proposed={scene.acts.filter((each) => each.do === 'propose').length}
                 act={act}
               />
@@ -301,7 +303,7 @@ export const App = ({ opener }: Props) => {
             {showsLog && (
               <>
                 {recording.lines.some(({ at, text }) => at <= time && text.includes('▣')) && (
-                  <p class="signs">▣ sent only after the promise or vote was written to disk</p>
+                  <p class="signs">▣ sent only after the sender’s records, such as a promise or vote, were written to disk</p>
                 )}
                 <Transcript
                   lines={recording.lines}

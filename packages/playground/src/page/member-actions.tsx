@@ -3,14 +3,16 @@ import type { UntimedAct } from '../history/scenario.js';
 interface Props {
   readonly node: string;
   readonly isWiped: boolean;
+  readonly hasLastDisk: boolean;
   readonly act: (untimedAct: UntimedAct) => void;
 }
 
 /** The membership actions for a node: replace and remove. */
-export const MemberActions = ({ node, isWiped, act }: Props) => (
+export const MemberActions = ({ node, isWiped, hasLastDisk, act }: Props) => (
   <>
     <button
       type="button"
+      disabled={hasLastDisk}
       title="replace this node with a new machine that has the same name and an empty disk"
       onClick={() => act({ do: 'replace', node })}
     >

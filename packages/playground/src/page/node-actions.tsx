@@ -10,6 +10,8 @@ interface Props {
   readonly isSimple: boolean;
   /** True if the protocol supports membership changes. */
   readonly canChange: boolean;
+  /** True if all other acceptors have lost their disks. Without this one's, the nodes would found a new cluster. */
+  readonly hasLastDisk: boolean;
   /** The number of values that the user has proposed so far. It selects the default word for the next proposal. */
   readonly proposed: number;
   readonly act: (untimedAct: UntimedAct) => void;
@@ -21,7 +23,7 @@ const MAX_VALUE_CHARACTERS = 20;
 const WORDS = ['tea', 'coffee', 'milk', 'sugar', 'lemon', 'honey', 'mint', 'ginger'];
 
 /** The action buttons for the selected node. */
-export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, proposed, act }: Props) => {
+export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, hasLastDisk, proposed, act }: Props) => {
   const [text, setText] = useState('');
   const wish = text.trim() || (WORDS[proposed % WORDS.length] as string);
   const propose = (event: Event): void => {
@@ -54,12 +56,13 @@ export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, p
             <button type="button" disabled={isDown} onClick={() => act({ do: 'pause', node, ms: PAUSE_MS })}>
               suspend
             </button>
-            <button type="button" onClick={() => act({ do: 'wipe', node })}>
+            <button type="button" disabled={hasLastDisk} onClick={() => act({ do: 'wipe', node })}>
               wipe disk
             </button>
           </>
         )}
-        {canChange && <MemberActions node={node} isWiped={isWiped} act={act} />}
+        {canChange && <MemberActions node={node} isWiped={isWiped} hasLastDisk={hasLastDisk} act={act} />}
+        {hasLastDisk && !isSimple && <span>This is the last acceptor with its disk, so it cannot be wiped here.</span>}
       </p>
     </section>
   );
