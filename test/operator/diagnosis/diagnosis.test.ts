@@ -253,7 +253,7 @@ test.each<[string, readonly StatusResult[], string]>([
   [
     'frequent elections',
     [answer('b', { lately: { seconds: 60, syncs: NO_TIMES, lag: NO_TIMES, leaderChanges: 9 } })],
-    'The leader has changed 9 times within 60 s',
+    'Node b has learned of a new leader 9 times within 60 s',
   ],
   [
     'a node that the leader reports as far behind',

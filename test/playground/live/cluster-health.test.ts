@@ -105,6 +105,28 @@ test.each([
   expect(builder.build()?.findings.map(({ text }) => text)).toEqual([`A membership change is in progress in group kv.${detail}`]);
 });
 
+test('a membership change has one note, which ends once the removed node reports its removal', () => {
+  const notesWith = (fields: object): readonly string[] => {
+    const [a, b] = ['a change is in progress', 'a change is in progress, during which c must keep running'].map((change, i) => {
+      const message = statusOf(MEMBERS[i] as string, undefined, [], { change });
+      Object.assign(message.status.members ?? {}, { leaving: ['c'] });
+      return message;
+    });
+    const { findings } = builderWith(a as StatusMessage, b as StatusMessage, statusOf('c', undefined, [], fields)).build() as LiveView;
+    return findings.flatMap(({ code, text }) => (code === 'MEMBERS_CHANGING' ? text : []));
+  };
+  expect(notesWith({})).toEqual(['A membership change is in progress in group kv. c must keep running.']);
+  expect(notesWith({ noVoteDiagnosis: { code: 'REMOVED' } })).toEqual([]);
+});
+
+test('the first line does not promise writes while full replicas refuse those of clients', () => {
+  const almostFull = statusOf('b');
+  Object.assign(almostFull.status, { memory: { isFull: false, usedBytes: 99, limitBytes: 100 } });
+  const builder = builderWith(statusOf('a', undefined, [], { clientsRefusedBy: ['b', 'c'] }), almostFull, statusOf('c'));
+  expect(headlineOf(builder)).toBe('✗ The cluster serves reads, but not all writes (memory full).');
+  expect(builder.build()?.findings.map(({ code }) => code)).toEqual(['CLIENTS_REFUSED']);
+});
+
 test.each([
   ['only a read replica reports', statusOf('a', UNCHECKED, ['c'], REPLICA)],
   ['a leaderless group has not noticed the loss of its majority', statusOf('a', { kv: SERVES }, ['b', 'c'], { leader: undefined })],

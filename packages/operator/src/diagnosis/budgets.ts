@@ -1,5 +1,6 @@
 import { bytesText, counted } from '../text/format.js';
 import { actorReportsOf, type NodeActors } from '../view/actor-status.js';
+import { clientsRefusedBy } from '../view/cluster-view.js';
 import type { Check, Finding } from './finding.js';
 
 const NEARLY_FULL_FRACTION = 0.8;
@@ -79,8 +80,10 @@ export const actorBudgets: Check = ({ groups }) =>
   });
 
 /** Reports nodes whose memory is nearly full. The verdict reports those whose memory is full, except witnesses. */
-export const nearlyFullMemory: Check = ({ nodes }) =>
-  nodes.flatMap(({ name, status }): Finding | [] => {
+export const nearlyFullMemory: Check = (view) =>
+  view.nodes.flatMap(({ name, status }): Finding | [] => {
+    // Another node's status may be the newer one.
+    if (view.groups.some((group) => clientsRefusedBy(group).includes(name))) return [];
     const { isFull, usedBytes = 0, limitBytes = Number.POSITIVE_INFINITY } = status?.memory ?? {};
     const groups = Object.values(status?.groups ?? {});
     const isWitness =

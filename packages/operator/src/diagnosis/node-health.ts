@@ -131,7 +131,8 @@ export const frequentElections: Check = ({ nodes }) => {
     {
       code: 'RESTLESS',
       weight: 'slow',
-      text: `The leader has changed ${worst.changes} times within ${worst.seconds} s; commands wait each time.`,
+      // A node that has just started also counts the first leader.
+      text: `Node ${worst.name} has learned of a new leader ${worst.changes} times within ${worst.seconds} s; commands wait each time.`,
       advice: 'Unless "synod transfer" caused this, look for overloaded nodes and packet loss.',
       short: '',
       nodes: [],

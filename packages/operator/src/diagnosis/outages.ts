@@ -3,7 +3,7 @@
 import type { OutageCause } from '@synod/core/text';
 import { isOnlyBehind } from '../reported-verdict.js';
 import { CAUSE_LABELS, formatList, groupsText, sentence, withCommands } from '../text/format.js';
-import { type ClusterView, type GroupView, isGroupWide, isHanging, isUp, isWarmingUp } from '../view/cluster-view.js';
+import { type ClusterView, clientsRefusedBy, type GroupView, isGroupWide, isHanging, isUp, isWarmingUp } from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
 import { findDuplicates } from './duplicate-nodes.js';
 import { emptiedNodesIn, refusalsWithoutId } from './emptied-nodes.js';
@@ -289,9 +289,6 @@ const stalledReplicas: Explainer = (outages) =>
 
 const BUDGET_SETTINGS = 'SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store';
 const FREE_MEMORY_ADVICE = `Reads and deletions still work. Delete data (a replicated value must declare that command in "removes"), or raise the budget: ${BUDGET_SETTINGS}.`;
-
-const clientsRefusedBy = ({ told }: GroupView): readonly string[] =>
-  [...new Set([...told.values()].flatMap((report) => report.clientsRefusedBy ?? []))].sort();
 
 /** Reports the groups that refuse the writes of clients, although some members still serve their own callers. */
 export const refusedClients: Check = (view) => {

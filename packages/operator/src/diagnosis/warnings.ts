@@ -2,7 +2,7 @@ import { eventPolicyOf } from '@synod/core/internal/text';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { WarningView } from '../status/active-warnings.js';
 import { bytesText, formatList, groupsText, sentence, withCommands } from '../text/format.js';
-import { type GroupView, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';
+import { type ClusterView, type GroupView, isUp, isWarmingUp, type NodeView } from '../view/cluster-view.js';
 import type { Check, Finding } from './finding.js';
 import { frameSizeFinding, peerFrameSizes } from './frame-sizes.js';
 import { groupByContent } from './group-by-content.js';
@@ -147,9 +147,12 @@ const certificateFindings = (nodes: readonly NodeView[], matches: (until: number
   );
 
 /** Reports membership changes that are still in progress. */
-export const pendingMemberChanges: Check = ({ groups }) => [
-  ...changesAwaitingLeaders(groups),
-  ...changesInProgress(groups.filter((group) => leadersAwaitedIn(group) === undefined)),
+export const pendingMemberChanges: Check = (view) => [
+  ...changesAwaitingLeaders(view.groups),
+  ...changesInProgress(
+    view.groups.filter((group) => leadersAwaitedIn(group) === undefined),
+    view,
+  ),
 ];
 
 const leadersAwaitedIn = ({ leader = '', told: reports }: GroupView): readonly string[] | undefined =>
@@ -175,18 +178,26 @@ const detailOf = (change: string): string => {
   return detail && ` ${sentence(withCommands(detail))}`;
 };
 
-const changesInProgress = (groups: readonly GroupView[]): readonly Finding[] =>
-  groupByContent(groups.flatMap(({ name, told: reports }) => [...reports.values()].map(({ change }) => [name, change] as const))).map(
-    ([change, names]) => ({
-      code: 'MEMBERS_CHANGING',
-      weight: 'note',
-      text: `A membership change is in progress in ${groupsText([...new Set(names)])}.${detailOf(change)}`,
-      advice: 'Keep the nodes that are being removed running until it completes; "synod members" lists them.',
-      short: '',
-      nodes: [],
-      groups: [...new Set(names)],
-    }),
-  );
+/** Returns the most detailed description of a group's membership change, unless a newer status shows that the change is complete. */
+const changeIn = ({ told: reports }: GroupView, { nodes }: ClusterView): string | undefined => {
+  const isRemoved = (node: string): boolean => reports.get(node)?.noVoteDiagnosis?.code === 'REMOVED';
+  const changes = nodes.flatMap(({ name, status }) => {
+    const leaving = status?.members?.leaving ?? [];
+    return leaving.length > 0 && leaving.every(isRemoved) ? [] : (reports.get(name)?.change ?? []);
+  });
+  return changes.toSorted((a, b) => detailOf(b).length - detailOf(a).length)[0];
+};
+
+const changesInProgress = (groups: readonly GroupView[], view: ClusterView): readonly Finding[] =>
+  groupByContent(groups.map((group) => [group.name, changeIn(group, view)])).map(([change, names]) => ({
+    code: 'MEMBERS_CHANGING',
+    weight: 'note',
+    text: `A membership change is in progress in ${groupsText(names)}.${detailOf(change)}`,
+    advice: 'Keep the nodes that are being removed running until it completes; "synod members" lists them.',
+    short: '',
+    nodes: [],
+    groups: names,
+  }));
 
 /** Reports logs that cannot be truncated, because too few replicas have a recent snapshot. */
 export const longLogs: Check = ({ groups }) =>

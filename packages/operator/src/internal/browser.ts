@@ -14,7 +14,17 @@ export { eventText } from '../text/event-text.js';
 export { bytesText, CAUSE_LABELS, countText, formatList, groupsText, msText, spanText } from '../text/format.js';
 export { READ_TOKEN_PREFIX } from '../text/read-token.js';
 export { CliError, EXIT } from '../view/cli-error.js';
-export { type ClusterView, type GroupView, hasMember, isHanging, isUp, lagText, type NodeView, viewOf } from '../view/cluster-view.js';
+export {
+  type ClusterView,
+  clientsRefusedBy,
+  type GroupView,
+  hasMember,
+  isHanging,
+  isUp,
+  lagText,
+  type NodeView,
+  viewOf,
+} from '../view/cluster-view.js';
 export { groupByValue } from '../view/group-by-value.js';
 export { readinessOf } from '../view/node-readiness.js';
 export type { StatusResult } from '../view/status-result.js';

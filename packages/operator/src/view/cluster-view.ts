@@ -222,6 +222,10 @@ const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): Group
 const highest = (a: number | undefined, b: number | undefined): number | undefined =>
   a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
 
+/** Returns the replicas whose full memory makes the group refuse the writes of clients, according to any node. */
+export const clientsRefusedBy = ({ told: reports }: GroupView): readonly string[] =>
+  [...new Set([...reports.values()].flatMap((report) => report.clientsRefusedBy ?? []))].sort();
+
 /** Returns true if the group cannot decide anything, because it has no quorum. */
 export const isBlocked = ({ verdict }: GroupView): boolean => verdict.cause === 'NO_QUORUM';
 

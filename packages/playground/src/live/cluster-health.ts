@@ -1,6 +1,7 @@
 import {
   CAUSE_LABELS,
   type ClusterView,
+  clientsRefusedBy,
   formatList,
   type GroupView,
   groupByValue,
@@ -29,9 +30,11 @@ const SERVES = 'serves reads and writes';
 
 const UNCONFIRMED = 'may not serve reads or writes (quorum unconfirmed)';
 
-const serviceOf = ({ verdict: { reads, cause }, quorumUnconfirmed }: GroupView): string => {
+const serviceOf = (group: GroupView): string => {
+  const { reads, cause } = group.verdict;
   if (cause !== undefined) return `serves ${reads ? 'reads, but no writes' : 'neither reads nor writes'} (${CAUSE_LABELS[cause] ?? cause})`;
-  return quorumUnconfirmed ? UNCONFIRMED : SERVES;
+  if (group.quorumUnconfirmed) return UNCONFIRMED;
+  return clientsRefusedBy(group).length > 0 ? `serves reads, but not all writes (${CAUSE_LABELS.MEMORY_FULL})` : SERVES;
 };
 
 const describeService = (view: ClusterView): string => {
