@@ -35,7 +35,12 @@ const setUp = async (lost: string) => {
   const copyVoter = async (name: string): Promise<void> => {
     await kill('a');
     cpSync(join(place, 'old/a'), join(place, 'old', name), { recursive: true });
-    await start('a');
+    // Without a checkpoint, a would take the snapshot of r if that arrived before its own log. No checksum reveals the edit of r's file.
+    await start(
+      'a',
+      'old',
+      losing(({ message }) => message.kind === Kind.snapshotOffer),
+    );
   };
 
   await Promise.all([start('a'), start('r'), start('s')]);
