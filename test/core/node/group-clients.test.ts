@@ -146,7 +146,7 @@ describe('a call fails', () => {
     const cluster = new VirtualCluster({ topology: topology({ a: ['acceptor'], b: ['*'], c: ['*'] }), parts: [counters] });
     const decree = group('decree', synod<string>());
     const node = cluster.start('a', { parts: [counters, decree] });
-    const refused = { name: 'RefusedError', code: 'NO_ENTRY_ROLE', message: expect.stringContaining('Send the request through b, c') };
+    const refused = { name: 'RefusedError', code: 'NO_ENTRY_ROLE', message: expect.stringContaining('Send the request through b or c') };
     const submitted = follow(cluster.node('a').of(counters).submit$({ add: 1 }));
     cluster.run(1);
     expect(submitted.error).toMatchObject(refused);
