@@ -184,7 +184,9 @@ test('a budget of durable actors is reported from 80% of the smallest limit amon
 
 test('memory is reported from 80% of its budget', () => {
   const using = (node: string, usedBytes: number) => answer(node, { memory: { isFull: false, usedBytes, limitBytes: 1e9 } });
-  expect(foundIn(using('a', 7.9e8), using('b', 8e8), answer('c'))).toMatchObject([{ code: 'MEMORY_NEARLY_FULL', nodes: ['b'] }]);
+  expect(foundIn(using('a', 7.9e8), using('b', 8e8), answer('c'))).toMatchObject([
+    { code: 'MEMORY_NEARLY_FULL', nodes: ['b'], text: expect.stringContaining('at its last full garbage collection') },
+  ]);
 });
 
 test.each([8e8, 2e9])('a witness that uses %d of 1e9 bytes is reported, and not advised to delete data', (usedBytes) => {
@@ -249,6 +251,11 @@ test.each<[string, readonly StatusResult[], string]>([
     'event-loop lag',
     [answer('b', { lately: { seconds: 60, syncs: NO_TIMES, lag: { count: 200, mean: 450 }, leaderChanges: 0 } })],
     'Node b has an average event-loop lag of 450 ms',
+  ],
+  [
+    'a drop that may be over',
+    [answer('a', { time: 1000, warnings: [{ event: 'transport', status: 'dropped', reason: 'cannot send to c: queue full', at: 1 }] })],
+    'a, in the last minute: Cannot send to c: queue full.',
   ],
   [
     'frequent elections',
@@ -409,7 +416,7 @@ test('a node that has resumed after a suspension is reported as neither overload
   const syncs = { count: 30, mean: 2 + 2_500 / 30, atMost: 2_500 };
   const warnings = [1, 2].map((at) => ({ event: 'transport', status: 'dropped', reason: 'connection lost', at: 999_000 + at }));
   const found = foundIn(answer('c', { lately: { seconds: 60, syncs, lag, leaderChanges: 0 }, warnings }));
-  expect(found.map(({ text }) => text)).toEqual(['c: Connection lost.']);
+  expect(found.map(({ text }) => text)).toEqual(['c, in the last minute: Connection lost.']);
 });
 
 test('different states at the same log position are reported, but not nodes that lag or run another version', () => {
@@ -864,7 +871,7 @@ test('a leadership transfer is advised only to a much faster disk, and ports are
   const ofA = (...others: readonly StatusResult[]) => foundIn(disk('a', 63), ...others).find(({ nodes }) => nodes.includes('a'));
   expect(ofA(disk('b', 83), disk('c', 90))?.advice).not.toContain('synod transfer');
   expect(ofA(disk('b', 2), disk('c', 90))?.advice).toContain('"synod transfer --to b"');
-  expect(ofA(disk('b', 2, 3), disk('c', 2, 3))?.text).toContain('(the other nodes have too few recent writes to compare)');
+  expect(ofA(disk('b', 2, 3), disk('c', 2, 3))?.text).toContain('(no other node has reported enough recent writes to compare)');
   expect(ofA()?.text).toContain('--at');
 });
 

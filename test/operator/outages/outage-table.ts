@@ -133,7 +133,7 @@ export const SCENARIOS: readonly Scenario[] = [
         cause: 'MEMORY_FULL',
         reads: true,
         state: 'reads only (memory full)',
-        finding: /^Nodes a and b cannot serve writes in group counter, and no other node can\. The memory is full.* raise the budget/,
+        finding: /^Nodes a and b cannot add data in group counter, and no other node can\. The memory is full.* raise the budget/,
         alert: 'SynodGroupReadOnly',
       },
       {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { healthOf } from '../../../packages/playground/src/live/cluster-health.js';
 import { tenureText } from '../../../packages/playground/src/live/elections.js';
-import type { StatusMessage } from '../../../packages/playground/src/live/feed-messages.js';
+import type { HistoryMessage, StatusMessage } from '../../../packages/playground/src/live/feed-messages.js';
 import { type LiveView, LiveViewBuilder } from '../../../packages/playground/src/live/live-view-builder.js';
 import { viewsOf } from '../../../packages/playground/src/live/node-views.js';
 import { linksIn } from '../../../packages/playground/src/live/unreachable-links.js';
@@ -40,6 +40,7 @@ const headlineOf = (builder: LiveViewBuilder): string => healthOf(builder.build(
 
 test.each([
   [{ kv: SERVES }, '✓ The cluster is healthy: it serves reads and writes.'],
+  [{ kv: { ...DISKS_FULL, cause: 'MEMORY_FULL' } }, '✗ The cluster serves reads, but not all writes (memory full).'],
   [{ kv: DISKS_FULL }, '✗ The cluster serves reads, but no writes (disk full).'],
   [
     { kv: SERVES, jobs: NO_QUORUM },
@@ -55,6 +56,44 @@ test("after a pause of the page's own node, the old statuses of its peers show n
   expect(headlineOf(builderWith(...MEMBERS.map((node) => statusOf(node)), resumed))).toBe(
     '? It is unknown whether the cluster serves reads and writes: one status is 34 s old.',
   );
+});
+
+test('the cluster is not called healthy while the statuses name different leaders', () => {
+  const older = ['b', 'c'].map((node) => statusOf(node, undefined, [], { leader: 'c', ballot: '1.c' }));
+  expect(headlineOf(builderWith(statusOf('a', undefined, [], { leader: 'b', ballot: '2.b' }), ...older))).toBe(
+    '! The cluster serves reads and writes. The statuses name different leaders.',
+  );
+});
+
+test('the cluster is not called healthy while a node is not ready', () => {
+  const c = statusOf('c');
+  Object.assign(c.status, { notReady: 'it has no password' });
+  expect(headlineOf(builderWith(statusOf('a'), statusOf('b'), c))).toBe('! The cluster serves reads and writes. Not ready: c.');
+});
+
+test('a node that has just failed is not taken for one whose port is blocked, and its figures end', () => {
+  const builder = builderWith(...MEMBERS.map((node) => statusOf(node)));
+  builder.onHistory({ node: 'c', hour: { every: 30_000, age: 0, curves: {} } } as HistoryMessage);
+  builder.onNodeMessage(failureOf('c'));
+  expect(builder.build()?.findings.map(({ code }) => code)).not.toContain('NOT_CHECKED');
+  expect(builder.build()?.hours.get('c')?.hasFailedSince).toBe(true);
+});
+
+test('a leader that is being removed confirms the quorum', () => {
+  const messages = MEMBERS.map((node) => statusOf(node, undefined, [], { leader: 'd' }));
+  for (const { status } of messages) Object.assign(status.peers, { d: 'connected' });
+  expect(headlineOf(builderWith(...messages))).toContain('healthy');
+});
+
+test("a starting node has no lag from the leader's record of its previous process", () => {
+  const starting = statusOf('c', {});
+  Object.assign(starting.status, { state: 'starting' });
+  const others = ['a', 'b'].map((node) => statusOf(node, undefined, [], { chosen: 9, applied: 9, executed: { c: 2 } }));
+  expect([
+    ...(builderWith(...others, starting)
+      .build()
+      ?.view.groups[0]?.behind.keys() ?? []),
+  ]).toEqual(['a', 'b']);
 });
 
 test('without a majority, the first line says so, and names its source', () => {

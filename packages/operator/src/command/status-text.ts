@@ -5,7 +5,15 @@ import { writeTurnOf } from '../diagnosis/long-write-locks.js';
 import { switchLines } from '../diagnosis/protocol-switch.js';
 import { bytesText, CAUSE_LABELS, counted, countText, formatList, groupsText, msText, table } from '../text/format.js';
 import { actorReportsOf } from '../view/actor-status.js';
-import { type ClusterView, type GroupView, isGroupWide, isUp, type NodeView, unqueriedNodes } from '../view/cluster-view.js';
+import {
+  type ClusterView,
+  clientsRefusedBy,
+  type GroupView,
+  isGroupWide,
+  isUp,
+  type NodeView,
+  unqueriedNodes,
+} from '../view/cluster-view.js';
 import { groupByValue } from '../view/group-by-value.js';
 import { readinessOf } from '../view/node-readiness.js';
 import { unresponsiveText } from '../view/unresponsive-text.js';
@@ -84,7 +92,8 @@ const groupCells = (group: GroupView, view: ClusterView): readonly string[] => [
 /** Returns a group's verdict in a few words, or undefined if it serves. */
 const outageText = (group: GroupView, view: ClusterView): string | undefined => {
   const { reads, cause } = group.verdict;
-  if (cause === undefined) return group.quorumUnconfirmed && 'quorum unconfirmed';
+  if (cause === undefined && group.quorumUnconfirmed) return 'quorum unconfirmed';
+  if (cause === undefined) return clientsRefusedBy(group).length > 0 ? `not all writes (${CAUSE_LABELS.MEMORY_FULL})` : undefined;
   const where = isGroupWide(group, view) ? '' : ` at ${formatList([...group.told.keys()])}`;
   return `${reads ? 'reads only' : 'unavailable'}${where} (${CAUSE_LABELS[cause] ?? cause})`;
 };

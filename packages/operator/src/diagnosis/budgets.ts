@@ -95,7 +95,7 @@ export const nearlyFullMemory: Check = (view) =>
     return {
       code: 'MEMORY_NEARLY_FULL',
       weight: 'may soon',
-      text: `Node ${name} uses ${percentText(usedBytes / limitBytes)} of its memory budget (${bytesText(limitBytes)}). ${effect}.`,
+      text: `Node ${name} used ${percentText(usedBytes / limitBytes)} of its memory budget (${bytesText(limitBytes)}) at its last full garbage collection. ${effect}.`,
       advice: `${remedy}, or raise the budget: SYNOD_MAXMEMORY, memoryBudget(), or maxmemory in the store.`,
       short: 'memory nearly full',
       nodes: [name],

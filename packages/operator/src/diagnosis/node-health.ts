@@ -1,7 +1,7 @@
 import type { DurationStats } from '../status/stats-window.js';
 import { formatList, msText } from '../text/format.js';
 import { actorStatusOf } from '../view/actor-status.js';
-import type { GroupView, NodeView } from '../view/cluster-view.js';
+import { type GroupView, type NodeView, unqueriedNodes } from '../view/cluster-view.js';
 import type { Check, Finding } from './finding.js';
 import { THREAD_POOL_ADVICE } from './stalled-disks.js';
 
@@ -34,7 +34,8 @@ interface NodeSyncTime {
 }
 
 /** Reports slow disks. Every command waits for the disks of a majority, and a leader's disk delays the commands that it leads. */
-export const slowDisks: Check = ({ nodes, groups }) => {
+export const slowDisks: Check = (view) => {
+  const { nodes, groups } = view;
   const syncs = nodes.flatMap(({ name, status }): NodeSyncTime[] => {
     const mean = trimmedMean(status?.lately?.syncs);
     return mean === undefined ? [] : [{ name, mean }];
@@ -48,14 +49,14 @@ export const slowDisks: Check = ({ nodes, groups }) => {
     const faster = fastestOf(others.filter((other) => 2 * other.mean <= mean && led.every((group) => maySucceed(other.name, group))));
     const compared =
       median === undefined
-        ? nodes.some((node) => node.name !== name && node.status === undefined)
+        ? unqueriedNodes(view).length > 0
           ? 'pass the ports of the other nodes with --at to compare their disks'
-          : 'the other nodes have too few recent writes to compare'
+          : 'no other node has reported enough recent writes to compare'
         : `${formatList(others.map((other) => `${other.name} ${msText(other.mean)}`))}`;
     return {
       code: 'SLOW_DISK',
       weight: 'slow',
-      text: `The disk of ${name} takes ${msText(mean)} to make a record durable (${compared}). Commands wait for it whenever its vote is needed${leads ? ', and it leads' : ''}.`,
+      text: `In the last minute, the disk of ${name} took ${msText(mean)} to make a record durable (${compared}). Commands wait for it whenever its vote is needed${leads ? ', and it leads' : ''}.`,
       advice: `Check for other writers on that disk, and whether it is failing. ${THREAD_POOL_ADVICE}${leads && faster !== undefined ? ` Until then, move leadership with "synod transfer --to ${faster}".` : ''}`,
       short: 'slow disk',
       nodes: [name],

@@ -80,7 +80,7 @@ const findingOf = ({ cause, reason, reads, nodes, groups, isTotal }: Outage, adv
   return {
     code: cause,
     weight: isTotal ? 'nothing commits' : 'may soon',
-    text: `${subject} cannot serve ${reads ? 'writes' : 'requests'} in ${groupsText(names)}${others}. ${sentence(withCommands(reason))}`,
+    text: `${subject} cannot ${!reads ? 'serve requests' : cause === 'MEMORY_FULL' ? 'add data' : 'serve writes'} in ${groupsText(names)}${others}. ${sentence(withCommands(reason))}`,
     advice,
     short: CAUSE_LABELS[cause] ?? cause,
     nodes,

@@ -71,7 +71,8 @@ export const warnings: Check = (view) => {
     return {
       code: kind.toUpperCase().replaceAll(' ', '_'),
       weight: isBroker ? 'nothing commits' : 'note',
-      text: `${names.join(', ')}: ${sentence(withCommands(reason))}`,
+      // Nothing reports the end of a drop, so it may be over.
+      text: `${names.join(', ')}${kind === 'dropped' ? ', in the last minute' : ''}: ${sentence(withCommands(reason))}`,
       advice: isBroker
         ? 'All messages go through that broker: restart it, or repair the network to it.'
         : kind === 'refused' && (code === 'TLS_UNTRUSTED' || nodes.some(hasExpiredCertificate))

@@ -73,6 +73,8 @@ export const viewOf = (answers: readonly StatusResult[], justFailed: readonly st
   const voters = nodes.filter(({ name }) => listed.find(({ node }) => node === name)?.roles?.includes('acceptor') !== false);
   const areInContact: ContactTest = (node, other) =>
     node === other ||
+    // A leader that is being removed is no longer listed, but leads until that change is complete.
+    (!names.has(other) && statuses.some((status) => status.node === node && status.peers[other] === 'connected')) ||
     (nodes.some(({ name, heardBy, hangs }) => name === other && heardBy.includes(node) && !hangs && !justFailed.includes(other)) &&
       // The other node's status may be the newer one.
       !statuses.some((status) => status.node === other && status.peers[node] === 'disconnected'));
@@ -204,7 +206,8 @@ const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): Group
     .sort(([, a], [, b]) => (b.chosen ?? 0) - (a.chosen ?? 0));
   const [, best] = withLeader.find(([node, { leader }]) => node === leader) ?? withLeader[0] ?? [];
   const chosen = [...reports.values()].reduce<number | undefined>((max, each) => highest(max, each.chosen), undefined);
-  const executed = new Map(Object.entries(best?.executed ?? {}));
+  // The leader's record of a node that is starting describes its previous process.
+  const executed = new Map(Object.entries(best?.executed ?? {}).filter(([node]) => !isNotRunning(node, statuses)));
   for (const [node, { applied }] of reports) if (applied !== undefined) executed.set(node, applied);
   const verdict = groupVerdict([...reports.values()].map((report) => report.verdict));
   return {

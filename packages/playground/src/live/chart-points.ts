@@ -3,6 +3,8 @@ import { countText, type HistoryResponse, type HistorySample, type NodeView } fr
 /** A node's metrics history, and when the page received it, in ms since the epoch. */
 export interface ReceivedHistory extends HistoryResponse {
   readonly receivedAt: number;
+  /** True if a later request to the node has failed, so the history may belong to a previous process. */
+  readonly hasFailedSince?: boolean;
 }
 
 /** A point of a chart: its time, from 0 for an hour ago to 1 for now, and its value. */
@@ -32,10 +34,11 @@ export const segmentsOf = (
   return segments.filter(({ length }) => length > 0);
 };
 
-/** Returns the newest value of a node's series, or undefined if the node has no status or the value is older than three intervals. */
+/** Returns the newest value of a node's series, or undefined if the node has no status, has failed since, or the value is older than three intervals. */
 export const newestOf = (
   { status }: Pick<NodeView, 'status'>,
-  { every, age, receivedAt, curves }: ReceivedHistory,
+  { every, age, receivedAt, curves, hasFailedSince }: ReceivedHistory,
   name: keyof HistorySample,
   now: number,
-): number | undefined => (status === undefined || now - receivedAt + age > 3 * every ? undefined : (curves[name]?.at(-1) ?? undefined));
+): number | undefined =>
+  status === undefined || hasFailedSince || now - receivedAt + age > 3 * every ? undefined : (curves[name]?.at(-1) ?? undefined);

@@ -30,11 +30,15 @@ const SERVES = 'serves reads and writes';
 
 const UNCONFIRMED = 'may not serve reads or writes (quorum unconfirmed)';
 
+const someWritesText = (cause: keyof typeof CAUSE_LABELS): string => `serves reads, but not all writes (${CAUSE_LABELS[cause]})`;
+
 const serviceOf = (group: GroupView): string => {
   const { reads, cause } = group.verdict;
+  // Deletions still work.
+  if (cause === 'MEMORY_FULL' || cause === 'WITNESS_FULL') return someWritesText(cause);
   if (cause !== undefined) return `serves ${reads ? 'reads, but no writes' : 'neither reads nor writes'} (${CAUSE_LABELS[cause] ?? cause})`;
   if (group.quorumUnconfirmed) return UNCONFIRMED;
-  return clientsRefusedBy(group).length > 0 ? `serves reads, but not all writes (${CAUSE_LABELS.MEMORY_FULL})` : SERVES;
+  return clientsRefusedBy(group).length > 0 ? someWritesText('MEMORY_FULL') : SERVES;
 };
 
 const describeService = (view: ClusterView): string => {
@@ -43,6 +47,19 @@ const describeService = (view: ClusterView): string => {
   const outages = services.filter(([service]) => service !== SERVES);
   const parts = outages.map(([service, names]) => `${service} in ${groupsText(names)}`);
   return [...parts, ...(outages.length < services.length ? [`${SERVES} in the rest`] : [])].join(', and ');
+};
+
+/** False while a status predates the last election. A node that does not watch the quorum may name an old leader for long. */
+const hasOneLeader = ({ leader, told: reports }: GroupView): boolean =>
+  leader === undefined ||
+  [...reports.values()].every((report) => report.verdict.checks.quorum === undefined || (report.leader ?? leader) === leader);
+
+/** Returns a sentence on why a cluster is not called healthy even without a finding, as when a node has just started. */
+const doubtAbout = ({ nodes, groups }: ClusterView): string => {
+  if (nodes.some(({ status, missedBy }) => status?.state !== 'running' || missedBy.length > 0)) return ' Not all nodes are connected.';
+  if (!groups.every(hasOneLeader)) return ' The statuses name different leaders.';
+  const unready = nodes.filter(({ status }) => status?.notReady !== undefined).map(({ name }) => name);
+  return unready.length === 0 ? '' : ` Not ready: ${formatList(unready)}.`;
 };
 
 export const healthOf = ({ view, findings, now, oldestStatusAt }: LiveView): ClusterHealth => {
@@ -57,13 +74,12 @@ export const healthOf = ({ view, findings, now, oldestStatusAt }: LiveView): Clu
       headline: `? It is unknown whether the cluster ${SERVES}: one status is ${spanText(now - oldestStatusAt)} old.`,
       title: '? no new status ·',
     };
-  // A node that has just started causes no finding while its connections are missing.
-  const areConnected = nodes.every(({ status, missedBy }) => status?.state === 'running' && missedBy.length === 0);
-  if (serves && areConnected && !hasProblems(findings))
+  const doubt = doubtAbout(view);
+  if (serves && doubt === '' && !hasProblems(findings))
     return { isHealthy: true, headline: `✓ The cluster is healthy: it ${SERVES}.`, title: '✓' };
   const source = unseen.length === 0 ? '' : `, according to ${seen.length === 1 ? 'node' : 'nodes'} ${formatList(seen)}`;
   const missing = unseen.length === 0 ? undefined : `no status from ${formatList(unseen)}`;
-  const rest = missing === undefined ? (areConnected ? '' : ' Not all nodes are connected.') : ` There is ${missing}.`;
+  const rest = missing === undefined ? doubt : ` There is ${missing}.`;
   return {
     isHealthy: false,
     headline: `${serves ? '!' : '✗'} The cluster ${describeService(view)}${source}.${rest}`,

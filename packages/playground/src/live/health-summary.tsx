@@ -75,7 +75,7 @@ export const PastNotice = ({ seen, now, leave }: PastProps) => (
   <ul class="caption verdict past-notice">
     <li>
       <b>
-        Past view: the diagram and the figures show the state around {timeText(seen.now)}, about {spanText(now - seen.now)} before the
+        Past view: the diagram and the key figures show the state around {timeText(seen.now)}, about {spanText(now - seen.now)} before the
         newest status.
       </b>{' '}
       <button type="button" onClick={leave}>

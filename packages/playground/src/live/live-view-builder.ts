@@ -53,9 +53,16 @@ const NOT_CHECKED_ADVICE =
   'Give every node an operator port that the others can reach, and the same SYNOD_SECRET. If the ports have other addresses, list them in the option "nodes" of operator().';
 
 /** Returns the findings of `synod why`, without its advice on the command's arguments. */
-const findingsIn = (view: ClusterView): readonly Finding[] => {
-  const found = findingsOf(view).map((finding) => (finding.code === 'NOBODY_ANSWERS' ? { ...finding, advice: '' } : finding));
-  const unchecked = uncheckedNodes(view).map((finding) => ({ ...finding, advice: NOT_CHECKED_ADVICE }));
+const findingsIn = (view: ClusterView, justFailed: readonly string[]): readonly Finding[] => {
+  // These findings take a node for running, because older statuses still list it as connected.
+  const isCurrent = ({ code, nodes }: Finding): boolean =>
+    !['NOT_CHECKED', 'CUT_OFF'].includes(code) || !nodes.some((node) => justFailed.includes(node));
+  const found = findingsOf(view)
+    .filter(isCurrent)
+    .map((finding) => (finding.code === 'NOBODY_ANSWERS' ? { ...finding, advice: '' } : finding));
+  const unchecked = uncheckedNodes(view)
+    .filter(isCurrent)
+    .map((finding) => ({ ...finding, advice: NOT_CHECKED_ADVICE }));
   return [...found.filter(({ weight }) => weight !== 'note'), ...unchecked, ...found.filter(({ weight }) => weight === 'note')];
 };
 
@@ -116,6 +123,8 @@ export class LiveViewBuilder {
       });
       this.#rateTracker.remove(node);
       this.#progress.markUnresponsive(node);
+      const history = this.#histories.get(node);
+      if (history !== undefined) this.#histories.set(node, { ...history, hasFailedSince: true });
       const sighting = this.#sightings.get(node);
       if (sighting !== undefined) this.#sightings.set(node, { ...sighting, hasFailedSince: true });
       return;
@@ -175,7 +184,7 @@ export class LiveViewBuilder {
       now: own.time,
       oldestStatusAt: Math.min(...answers.flatMap((answer) => ('status' in answer ? answer.status.time - answer.clock.least : []))),
       view,
-      findings: findingsIn(view),
+      findings: findingsIn(view, justFailed),
       problems: new Map(problems),
       paces: this.#rateTracker.all,
       events: new Map(this.#events),

@@ -11,7 +11,9 @@ export const largestLagText = (group: GroupView, view: ClusterView): string | un
   const [node, entries] = furthest;
   const members = membersOf(group, view);
   if (entries === 0) return members.every((each) => group.told.get(each)?.verdict.reads) ? 'none' : 'unknown';
-  return members.every((each) => group.behind.has(each) || group.told.has(each)) ? `${lagText(group, node)} (node ${node})` : 'unknown';
+  return members.every((each) => group.behind.has(each) || group.told.get(each)?.verdict.reads)
+    ? `${lagText(group, node)} (node ${node})`
+    : 'unknown';
 };
 
 /**
