@@ -35,6 +35,16 @@ test('a lesson can be stepped to its end, and shows the chosen value', async () 
   expect(problems).toEqual([]);
 });
 
+test('a caption says so once the picture is past the moment that it describes', async () => {
+  const { page, problems } = await open();
+  const note = page.getByText('The picture now shows a later moment.');
+  await stepUntil(page, '4/5');
+  expect(await note.count()).toBe(0);
+  await step(page);
+  await note.waitFor();
+  expect(problems).toEqual([]);
+});
+
 test('a link copied in a lesson opens its step, and the notice hides no caption and disappears', async () => {
   const { page, problems } = await open('#highest');
   await stepUntil(page, '3/6');

@@ -44,3 +44,10 @@ test('`nextChangeAfter` returns the time of the next node change or non-routine 
   const changes = [...important, ...update.nodes.map(({ at }) => at)].sort((a, b) => a - b);
   for (const time of MOMENTS) expect(recording.nextChangeAfter(time)).toBe(changes.find((at) => at > time) ?? Number.POSITIVE_INFINITY);
 });
+
+test('a node that is suspended again stays suspended until the second pause ends', () => {
+  const acts = [500, 700].map((at) => ({ at, do: 'pause', node: 'a', ms: 600 }) as const);
+  const recording = new Recording(nodesOf(3));
+  recording.add(new ScenarioRunner(scenarioOf({ protocol: 'synod', nodes: 3, seed: 1, acts }, STAGES), stageOf('synod')).run(2000));
+  expect([1200, 1400].map((time) => recording.at(time).nodes[0]?.state)).toEqual(['paused', 'up']);
+});

@@ -162,3 +162,8 @@ test('node a is recognized before every word that follows a node in the violatio
   expect(words.length).toBeGreaterThan(10);
   expect(words.filter((word) => !namedIn(`a ${word} something`, ['a']).nodes.has('a'))).toEqual([]);
 });
+
+test('the simple transcript leaves each of several votes with its ballot', () => {
+  const votes = 'voted at 1.e for slot 6 = sugar, at 1.e-1 for slot 7 = milk';
+  expect([votes, 'voted at 1.e for slot 6 = tea, milk'].map(simplify)).toEqual([votes, 'voted slot 6 = tea, milk at 1.e']);
+});

@@ -9,3 +9,8 @@ test('each value has its own colour, also inside messages, whichever characters 
   expect(values.colorOfMentionedValue('accept 1.b: a+b (c)')).toBe(sum);
   expect([values.colorOfMentionedValue('steak'), values.colorOfMentionedValue('client-0:5')]).toEqual([undefined, undefined]);
 });
+
+test('a batch has the color of its first value', () => {
+  const colors = new ValueColors(['tea', 'coffee']);
+  expect(['coffee, tea', 'no-op'].map((text) => colors.colorOf(text))).toEqual(['var(--value-1)', undefined]);
+});

@@ -86,7 +86,7 @@ export class NodeViewBuilder {
   }
 
   #apply(event: TracedEvent): void {
-    const { ballot } = event as TracedEvent & { readonly ballot?: Step };
+    const { ballot, next } = event as TracedEvent & { readonly ballot?: Step; readonly next?: Step };
     const formatted = ballot === undefined ? '' : formatBallot(ballot);
     switch (event.event) {
       case 'boot':
@@ -113,9 +113,8 @@ export class NodeViewBuilder {
       case 'promise':
         return this.#promise(formatted, ballot?.step);
       case 'vote':
-        // A vote implies a promise for its ballot. Never lower the shown promise: with a Paxos rule removed, a node may vote below its
-        // promise.
-        if (!isHigher(this.#view.promised?.ballot ?? '', formatted)) this.#promise(formatted, ballot?.step);
+        // A vote implies a promise for its ballot, or in a register for the proposer's next one.
+        if (ballot !== undefined) this.#raisePromise(next?.round ? next : ballot);
         return this.#vote(formatted, this.cellsIn(event), ballot?.step || undefined);
       case 'vote alone':
         this.#set({ isWiped: false });
@@ -144,6 +143,12 @@ export class NodeViewBuilder {
 
   #setStanding(standing: MembershipStatus): void {
     if (standing !== this.#view.standing) this.#set({ standing });
+  }
+
+  /** A promise covers all steps of its ballot. With a Paxos rule removed, a node may vote below its promise, which then stays. */
+  #raisePromise({ round, node }: Step): void {
+    const ballot = formatBallot({ round, node });
+    if (!isHigher(this.#view.promised?.ballot ?? '', ballot)) this.#promise(ballot);
   }
 
   #promise(ballot: string, step?: number): void {

@@ -22,7 +22,7 @@ export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: 
   [/the change is not done: .*/, 'the change is pending'],
   [/ \((?:chosen below|commit) \d+\)/, ''],
   [/members are settled/, 'settled'],
-  [/voted at (\S+) for ([^(]+?)(?= \(|$)/, 'voted $2 at $1'],
+  [/voted at (\S+) for ((?:(?!, at )[^(])+?)(?= \(|$)/, 'voted $2 at $1'],
   // Shorten the descriptions of Fast Paxos messages.
   [/propose at \S+ (from slot .+ = )/, 'propose $1'],
   [/voted at \S+ (from slot .+ = )/, 'voted $1'],

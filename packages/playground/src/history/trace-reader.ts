@@ -69,7 +69,7 @@ export class TraceReader {
    */
   readonly #texts = new Map<string, string>();
   /** The times at which paused nodes will resume. They are tracked here because the trace has no event for the end of a pause. */
-  #resumes: { readonly at: number; readonly node: string }[] = [];
+  readonly #resumes = new Map<string, number>();
   #nextFlightId = 0;
   #updates = emptyUpdates();
 
@@ -128,7 +128,7 @@ export class TraceReader {
     this.#endDuePauses(event.at);
     // Record the batch contents before the transcript writes the line for the message just sent.
     this.#batches.onEvent(event, this.#reading.cellsIn);
-    if (event.event === 'pause') this.#resumes.push({ at: event.at + Number((event as { readonly ms?: number }).ms), node: event.node });
+    if (event.event === 'pause') this.#resumes.set(event.node, event.at + Number((event as { readonly ms?: number }).ms));
     this.#transcript.tell(event);
     this.updateView(event);
     if (this.#members.onEvent(event)) this.#onMembersChanged(event.at);
@@ -198,10 +198,10 @@ export class TraceReader {
   }
 
   #endDuePauses(now: number): void {
-    const due = this.#resumes.filter(({ at }) => at <= now).sort((a, b) => a.at - b.at);
-    if (due.length === 0) return;
-    this.#resumes = this.#resumes.filter(({ at }) => at > now);
-    for (const { at, node } of due) this.updateView({ at, node, event: 'resume' });
+    for (const [node, at] of [...this.#resumes].filter(([, at]) => at <= now).sort(([, a], [, b]) => a - b)) {
+      this.#resumes.delete(node);
+      this.updateView({ at, node, event: 'resume' });
+    }
   }
 
   /** Records a transcript line. Its time is parsed from its start, because the line may be written later than its event. */

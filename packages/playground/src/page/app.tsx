@@ -237,6 +237,7 @@ export const App = ({ opener }: Props) => {
             <Caption
               lesson={lesson}
               count={count}
+              isPast={time > (moments[count - 1] ?? time)}
               notice={problem}
               silence={player.skippedMs}
               guess={guess}

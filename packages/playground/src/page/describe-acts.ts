@@ -17,7 +17,7 @@ export const describeAct = (act: Act): string => {
     case 'wipe':
       return `node ${act.node} loses its disk`;
     case 'pause':
-      return `node ${act.node} is suspended`;
+      return `node ${act.node} is suspended for ${act.ms} ms`;
     case 'cut':
       return `the link from ${act.from} to ${act.to} is cut`;
     case 'mend':
@@ -27,9 +27,9 @@ export const describeAct = (act: Act): string => {
     case 'lose':
       return `the link from ${act.from} to ${act.to} ${act.perMille > 0 ? 'loses' : 'no longer loses'} messages`;
     case 'add':
-      return 'a node is being added';
+      return 'an operator asks to add a node';
     case 'remove':
-      return `node ${act.node} is being removed`;
+      return `an operator asks to remove node ${act.node}`;
     case 'replace':
       return `a new machine replaces node ${act.node}`;
   }

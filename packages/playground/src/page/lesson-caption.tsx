@@ -5,6 +5,8 @@ interface Props {
   readonly lesson: Lesson;
   /** The number of the lesson's captions that have been reached. */
   readonly count: number;
+  /** True if the picture shows a later time than the one that the caption describes. */
+  readonly isPast: boolean;
   /** A temporary message shown with the caption, such as "Link copied". */
   readonly notice: string | undefined;
   /** The length in ms of the idle period that playback has just skipped. */
@@ -19,7 +21,7 @@ interface Props {
 const MIN_REPORTED_SKIP_MS = 500;
 
 /** The current caption of a lesson with its question and, at the end of the lesson, the next steps. */
-export const Caption = ({ lesson, count, notice, silence, guess, answer, leave }: Props) => {
+export const Caption = ({ lesson, count, isPast, notice, silence, guess, answer, leave }: Props) => {
   const isOver = count === lesson.captions.length;
   const caption = lesson.captions[count - 1];
   const isAnswered = guess?.of === count;
@@ -34,6 +36,7 @@ export const Caption = ({ lesson, count, notice, silence, guess, answer, leave }
         {guess !== undefined && guess.of === count - 1 && <Verdict guess={guess} isOpen={false} />}
         {caption?.text ?? lesson.title}
         {caption?.asks !== undefined && <em> {caption.asks}</em>}
+        {isPast && <small> (The picture now shows a later moment.)</small>}
         {silence > MIN_REPORTED_SKIP_MS && <small> (Skipped {(silence / 1000).toFixed(1)} s of idle time.)</small>}
       </p>
       {isAnswered ? (

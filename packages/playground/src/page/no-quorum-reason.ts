@@ -28,17 +28,22 @@ export const obstacleTo = (
   if (quorum === undefined) return undefined;
   const acceptorViews = nodes.filter(({ node }) => acceptors.includes(node));
   const available = acceptorViews.filter((view) => !REASONS.some(({ is }) => is(view))).map(({ node }) => node);
-  const areConnected = (one: string, other: string): boolean =>
-    links.get(linkKey(one, other))?.isCut !== true && links.get(linkKey(other, one))?.isCut !== true;
+  const delivers = (from: string, to: string): boolean => links.get(linkKey(from, to))?.isCut !== true;
   // A proposer need not be an acceptor.
-  const reachable = nodes
-    .filter(({ state }) => state === 'up')
-    .map(({ node }) => new Set(available.filter((other) => other === node || areConnected(node, other))));
+  const reachedBy = (reaches: typeof delivers): readonly ReadonlySet<string>[] =>
+    nodes.filter(({ state }) => state === 'up').map(({ node }) => new Set(available.filter((to) => to === node || reaches(node, to))));
+  const connected = reachedBy((one, other) => delivers(one, other) && delivers(other, one));
   const isQuorum = (names: ReadonlySet<string>): boolean => quorum.isPhase1(names) && quorum.isPhase2(names);
-  if (reachable.some(isQuorum)) return undefined;
-  const reason = isQuorum(new Set(available)) ? 'too many links are cut for any node to reach a quorum' : describeAbsences(acceptorViews);
+  if (connected.some(isQuorum)) return undefined;
+  const reason = isQuorum(new Set(available))
+    ? 'too many links are cut for any node to exchange messages with a quorum'
+    : describeAbsences(acceptorViews);
   if (reason === '') return undefined;
-  return reachable.some((names) => quorum.isPhase2(names))
-    ? `No quorum of promises: ${reason}. Only a proposer that already has its promises can get a value chosen.`
-    : `No quorum: ${reason}. No new proposal can succeed until a quorum is restored.`;
+  // A fast round, whose step is negative, may need fewer votes than a classic one.
+  const mayChoose = (names: ReadonlySet<string>): boolean => quorum.isPhase2(names) || quorum.isPhase2(names, -1);
+  if (connected.some(mayChoose))
+    return `No quorum of promises: ${reason}. Only a proposer that already has its promises can get a value chosen.`;
+  return reachedBy(delivers).some(mayChoose)
+    ? `No quorum: ${reason}. Links that work in one direction may still let a value be chosen.`
+    : `No quorum: ${reason}. Nothing new can be chosen without one.`;
 };

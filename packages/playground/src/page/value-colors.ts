@@ -19,9 +19,10 @@ export class ValueColors {
     this.#texts = [...new Set(texts)];
   }
 
-  /** Returns a value's CSS color, or undefined if no client proposed it, as with a no-op. */
-  colorOf(text: string | undefined): string | undefined {
-    const i = this.#texts.indexOf(text ?? '');
+  /** Returns a value's CSS color, or undefined if no client proposed it, as with a no-op. A batch has the color of its first value. */
+  colorOf(text = ''): string | undefined {
+    const exact = this.#texts.indexOf(text);
+    const i = exact === -1 ? this.#texts.findIndex((first) => text.startsWith(`${first}, `)) : exact;
     return i === -1 ? undefined : `var(--value-${i % COLOURS})`;
   }
 

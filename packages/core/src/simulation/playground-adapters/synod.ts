@@ -18,11 +18,11 @@ export const synodStage: ProtocolAdapter = {
   phrasebook: synodPhrases,
   called: (text) => describeTraceValue(texts.encode(text)),
   cell: 'decision',
-  // Override the playground's node labels "follows" and "leads": single-decree Paxos has no leader to follow, and a proposer is done once
+  // Override the playground's node labels "follower" and "leads": single-decree Paxos has no leader to follow, and a proposer is done once
   // the value is learned.
   idle: '',
   leads: 'proposes',
-  stepsIn: (event) => (event.event === 'apply' ? [event, { ...event, event: 'steps down' }] : [event]),
+  stepsIn: (event) => (event.event === 'apply' || event.event === 'choose' ? [event, { ...event, event: 'steps down' }] : [event]),
   cellsIn: (event) => slotsIn(event, ({ payload }) => texts.decode(payload)).map(({ text }) => ({ at: 'value', text })),
   invariants: (topology, rule) => synodInvariants({ topology, ...(rule && { quorums: rule }) }),
   stage: (rule) => {
