@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { watch } from 'node:fs';
 import { expect } from 'vitest';
 import { natsServer } from '../../../support/nats-server.js';
 import { chatList, executeSql, sqlList, webList } from '../list-clients.js';
@@ -33,11 +33,15 @@ scenario('sqlite', 'SQLite has a volume for its temporary files, and is restored
   const numbers = `WITH n(i) AS (VALUES ${Array.from({ length: 1000 }, (_, i) => `(${i})`).join()})`;
   await executeSql(k, 'CREATE TABLE orders (note TEXT)');
   for (let mb = 0; mb < 30; mb++) await executeSql(k, `${numbers} INSERT INTO orders SELECT printf('%01000d', i) FROM n`);
-  // SQLite unlinks a temporary file at once, so only the folder's time shows it.
-  const changedAt = () => statSync(k.folderOfEmptyDir('synod-0', 'synod-tmp')).mtimeMs;
-  const before = changedAt();
-  await executeSql(k, 'CREATE INDEX by_note ON orders (note)');
-  await until(() => changedAt() > before);
+  // SQLite's temporary files have no name, so only a watcher of the folder sees them.
+  let isWritten = false;
+  const watcher = watch(k.folderOfEmptyDir('synod-0', 'synod-tmp'), () => (isWritten = true));
+  try {
+    await executeSql(k, 'CREATE INDEX by_note ON orders (note)');
+    await until(() => isWritten);
+  } finally {
+    watcher.close();
+  }
   await load.check('index', FULL_STOP);
   await backUpAndRestore(k, load);
 });
