@@ -48,6 +48,13 @@ test('a node’s lag is relative to the progress that others reported before it 
   );
 });
 
+test('a status that a suspended node sends late is compared with the progress in the meantime', () => {
+  const progress = new ReplicationLag();
+  const all = [statusOf('a', 2_000, { chosen: 900, applied: 900 }), { ...statusOf('b', 0, { chosen: 90, applied: 70 }), answered: 3_000 }];
+  for (const message of all) progress.onStatus(message);
+  expect(progress.withCorrectedLag(seenIn(...all)).groups[0]?.behind.get('b')).toBe(830);
+});
+
 test('the lag of an unresponsive node grows as the other nodes advance', () => {
   const progress = new ReplicationLag();
   progress.onStatus(statusOf('a', 0, { chosen: 100, applied: 100 }));

@@ -1,6 +1,9 @@
 import { type ClusterView, type GroupView, hasMember, lagText } from '@synod/operator/internal/browser';
 import type { StatusMessage } from './feed-messages.js';
 
+/** Max time in ms that a status is assumed to take from its node to the one that serves the page. */
+const MAX_RESPONSE_TRANSIT_MS = 250;
+
 const membersOf = (group: GroupView, { nodes }: ClusterView): readonly string[] =>
   nodes.map(({ name }) => name).filter((name) => hasMember(group, name));
 
@@ -18,7 +21,7 @@ export const largestLagText = (group: GroupView, view: ClusterView): string | un
 
 /**
  * Computes each node's replication lag. Nodes report at different times, and many entries are chosen in between, so each node is compared
- * only with reports that arrived before it was asked.
+ * only with reports that arrived before its status was taken.
  */
 export class ReplicationLag {
   /** The last two reports of each node. */
@@ -63,7 +66,9 @@ export class ReplicationLag {
     // For an unresponsive node, take the smaller of the lag that the leader reports and the lag by the node's last status, since the leader
     // may have more recent information than this page.
     if (this.#unresponsive.has(node)) return Math.min(behind.get(node) ?? Number.POSITIVE_INFINITY, Math.max(0, now - applied));
-    const before = [...this.#reports.values()].flat().filter(({ answered }) => answered <= last.asked);
+    // A node that was suspended takes its status long after it was asked.
+    const takenAfter = Math.max(last.asked, last.answered - MAX_RESPONSE_TRANSIT_MS);
+    const before = [...this.#reports.values()].flat().filter(({ answered }) => answered <= takenAfter);
     return Math.max(0, chosen - applied, ...before.map(({ status }) => (status.groups[group]?.chosen ?? 0) - applied));
   }
 }
