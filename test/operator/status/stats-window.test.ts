@@ -49,7 +49,8 @@ test('a process stall is reported for a few seconds, and not attributed to the d
   // Writes that were in flight during the stall report long sync times.
   pass(2, 1_200, 1);
   expect(recent.stats).toMatchObject({ stoodStill: 11_000, syncs: { mean: 3 } });
-  pass(10, 3, 1);
+  // The node then writes its backlog.
+  pass(10, 25, 1);
   expect(recent.stats.stoodStill).toBeUndefined();
   expect(recent.stats.syncs.mean).toBe(3);
   now.mockRestore();

@@ -188,7 +188,7 @@ const restartAdvice = ({ nodes, silent }: ClusterView, unreachable: readonly str
     .map(({ name }) => name);
   if (accepting.length > 0) return `See below why ${formatList(accepting)} cannot be reached, although the address accepts connections`;
   if (hung.length > 0) return `Resume ${formatList(hung)}, which ${hung.length === 1 ? 'is' : 'are'} hung`;
-  return `Start ${silent.some(isHanging) ? `those of ${formatList(unreachable)} that are not running` : formatList(unreachable)}, or repair the network between the nodes`;
+  return `Start ${unreachable.length > 1 && silent.some(isHanging) ? `those of ${formatList(unreachable)} that are not running` : formatList(unreachable)}, or repair the network between the nodes`;
 };
 
 /** Skips the nodes that other checks report: those that are starting, were started twice, lack the quorum rule, or are unreachable by all peers. */

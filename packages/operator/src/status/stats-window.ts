@@ -10,6 +10,8 @@ const STALL_CHECK_INTERVAL_MS = 1_000;
 const STALL_THRESHOLD_MS = 2_000;
 /** Time in ms that a node and its peers may need to connect after it has started. */
 const CONNECT_GRACE_MS = 3_000;
+/** Time in ms after a stall in which a node writes its backlog, so that its syncs are slower than those of its peers. */
+const CATCH_UP_GRACE_MS = 15_000;
 /** Min number of recent event-loop lag measurements needed to conclude that a process has recovered from overload. */
 const MIN_LAG_SAMPLES = 5;
 /** The prefix of the counts of work that a node has dropped under overload. */
@@ -177,9 +179,8 @@ const syncStats = (samples: readonly Sample[]): DurationStats => {
   const all = samples.slice(1).flatMap((now, i) => {
     const before = samples[i] as Sample;
     const syncs = statsBetween(before.sync, now.sync);
-    return syncs.count === 0 || now.isWaking || before.isWaking || isSyncInflatedByLag(syncs.mean, statsBetween(before.lag, now.lag).mean)
-      ? []
-      : [syncs];
+    const followsStall = samples.slice(0, i + 2).some(({ isWaking, at }) => isWaking && before.at - at < CATCH_UP_GRACE_MS);
+    return syncs.count === 0 || followsStall || isSyncInflatedByLag(syncs.mean, statsBetween(before.lag, now.lag).mean) ? [] : [syncs];
   });
   const count = all.reduce((sum, each) => sum + each.count, 0);
   if (count === 0) return { count, mean: 0 };
