@@ -1,6 +1,6 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { open, readFile, writeFile } from 'node:fs/promises';
+import { glob, open, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -23,8 +23,11 @@ const createProject = async (folder: string, ...npmArguments: readonly string[])
 
 /** Lets the installed copy of Synod start on the newest Node.js that runs under Wine. */
 const admitWindowsNode = async (project: string): Promise<void> => {
-  const file = join(project, 'node_modules/synod/dist/core/node-process.js');
-  await writeFile(file, (await readFile(file, 'utf8')).replace(/major: \d+/, `major: ${WINDOWS_NODE_VERSION}`));
+  const minVersion = /(?<=MIN_NODE_VERSION = \{\s*major: )\d+/;
+  for await (const file of glob(join(project, 'node_modules/synod/dist/**/*.js'))) {
+    const source = await readFile(file, 'utf8');
+    if (minVersion.test(source)) await writeFile(file, source.replace(minVersion, String(WINDOWS_NODE_VERSION)));
+  }
 };
 
 /** Runs the scenarios with the command `node`, and returns their report. It goes to a file, because Wine cannot use a socket for that. */
