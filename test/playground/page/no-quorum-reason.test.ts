@@ -41,5 +41,5 @@ test('if a quorum of votes remains, the current leader is not said to be blocked
 test('no value is ruled out while one node can still send to a quorum', () => {
   const oneWay = ['b→a', 'c→a', 'c→b'];
   expect(obstacleTo(nodes(), names, cut(...oneWay), quorum)).toContain('may still let a value be chosen');
-  expect(obstacleTo(nodes(), names, cut(...oneWay, 'a→b', 'a→c', 'b→c'), quorum)).toContain('Nothing new can be chosen');
+  expect(obstacleTo(nodes(), names, cut(...oneWay, 'a→b', 'a→c', 'b→c'), quorum)).toContain('Votes that were cast before still count');
 });

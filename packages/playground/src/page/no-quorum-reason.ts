@@ -45,5 +45,5 @@ export const obstacleTo = (
     return `No quorum of promises: ${reason}. Only a proposer that already has its promises can get a value chosen.`;
   return reachedBy(delivers).some(mayChoose)
     ? `No quorum: ${reason}. Links that work in one direction may still let a value be chosen.`
-    : `No quorum: ${reason}. Nothing new can be chosen without one.`;
+    : `No quorum: ${reason}. Votes that were cast before still count, but a new value cannot get enough.`;
 };
