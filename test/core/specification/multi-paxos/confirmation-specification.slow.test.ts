@@ -18,7 +18,7 @@ const TIE = confirmationModel({ slots: 1, rounds: 1, replays: 1 });
 const TWO_SLOTS = confirmationModel({ slots: 2, rounds: 0, replays: 1 });
 
 test('three replicas keep every shown state through a tie and a restart with another program', () => {
-  const { dangers } = expectSafe(THREE, TIE, 13_893);
+  const { dangers } = expectSafe(THREE, TIE, 15_861);
   expect(dangers.map(({ what }) => what).sort()).toEqual(Object.keys(THREE.dangers ?? {}).sort());
 });
 
@@ -28,7 +28,7 @@ test('three replicas keep every shown state while they copy states that are only
 
 test('two replicas and a witness keep every shown state', () => {
   expectSafe(BESIDE_WITNESS, TWO_SLOTS, 7590);
-  expectSafe(BESIDE_WITNESS, confirmationModel({ slots: 1, rounds: 1, replays: 2 }), 6899);
+  expectSafe(BESIDE_WITNESS, confirmationModel({ slots: 1, rounds: 1, replays: 2 }), 7243);
 });
 
 test('three replicas and two witnesses keep every shown state', () => {
@@ -40,11 +40,11 @@ test('a change of members keeps every shown state', () => {
 });
 
 test('a change of members keeps every shown state through a tie', () => {
-  expectSafe(MOVING, TIE_WITHOUT_REPLAY, 21_952);
+  expectSafe(MOVING, TIE_WITHOUT_REPLAY, 24_352);
 });
 
 test('a new voter keeps every shown state after a tie of the old one', () => {
-  expectSafe(SWAPPING, TWO_SLOTS_AND_TIE, 47_936);
+  expectSafe(SWAPPING, TWO_SLOTS_AND_TIE, 50_768);
 });
 
 test('a replica that adds another and a witness keeps every shown state before and after the change', () => {
@@ -52,7 +52,7 @@ test('a replica that adds another and a witness keeps every shown state before a
 });
 
 test.runIf(isDeep)('three replicas keep every shown state through two ties', () => {
-  expectSafe(THREE, confirmationModel({ slots: 1, rounds: 2, replays: 0 }), 119_110);
+  expectSafe(THREE, confirmationModel({ slots: 1, rounds: 2, replays: 0 }), 139_966);
 });
 
 test.each(rulesOf(THREE))('removing the rule "%s: %s" violates an invariant', (action, rule) => {

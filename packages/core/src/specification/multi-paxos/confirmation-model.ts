@@ -56,6 +56,7 @@ export const confirmationModel = ({ slots, rounds, replays }: ConfirmationBounds
         ),
       ),
       transfer: each(isReplica, (voter, state) => sources(state, (donor) => donor !== voter && hasState(donor))),
+      join: each(hasState, (voter, state) => sources(state, (other) => other !== voter && isReplica(other))),
       yield: each(isReplica, ({ promised }) => (promised < rounds ? [{ round: promised + 1 }] : [])),
       settle: ({ isSettled }) => (isSettled ? [] : [{}]),
       win: each(hasState, ({ promised, round }) => (promised > round ? [{}] : [])),

@@ -72,6 +72,8 @@ export interface Steps {
   readonly yield: At & { readonly round: number };
   /** A replica's state becomes the first of the round that it has promised. */
   readonly win: At;
+  /** A replica enters another's round with its own state, instead of copying an equal one. */
+  readonly join: From;
   /** The leader ends the change of members. */
   readonly settle: object;
   /** A replica sends a reply, or answers a linearizable read, a watch or a feed. */
@@ -237,6 +239,19 @@ export const confirmationSpecification = (replicas: number, witnesses = 0, chang
         const voter = of(state, at);
         voter.round = voter.promised;
         castVote(voter, voter.state as Writes);
+      },
+    },
+    join: {
+      when: {
+        'the round is later than its own, and it has promised no higher one': (state, { at, from }) =>
+          of(state, from).round > of(state, at).round && of(state, from).round >= of(state, at).promised,
+        // Every vote of a round includes the state that has won it.
+        'its state includes a vote of that round': (state, { at, from }) =>
+          of(state, from).sent[of(state, from).round]?.some((vote) => of(state, at).state?.startsWith(vote)) === true,
+      },
+      does: (state, { at, from }) => {
+        const { round } = of(state, from);
+        Object.assign(of(state, at), { round, promised: round, vote: '' });
       },
     },
     settle: {
