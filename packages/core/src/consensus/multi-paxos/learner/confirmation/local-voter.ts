@@ -20,7 +20,7 @@ export class LocalVoter {
   readonly peers: PeerReports;
   readonly electorates: Electorates;
   readonly copied: CopiedWrites;
-  /** True while the state has been copied or has won a tie, and is in no durable snapshot yet. A replay could not rebuild it. */
+  /** True while the state has been copied or has entered a round, and is in no durable snapshot yet. A replay could not rebuild it. */
   isUnsaved = false;
   /** True after a restart that may have lost the last records, until the replica has checked what the other voters remember. */
   mayHaveForgotten: boolean;

@@ -56,7 +56,7 @@ export class OutvotedReplica {
     return this.#repair(isReplay ? 'replay differs' : 'outvoted', this.disputes.difference);
   }
 
-  /** `node` has a state that was chosen to end a tie. */
+  /** `node` has another state, which was chosen to end a tie. */
   byRound(node: string): false {
     return this.#repair('outvoted', `the replicas had made different writes, none with a majority, and the state of ${node} was chosen`);
   }

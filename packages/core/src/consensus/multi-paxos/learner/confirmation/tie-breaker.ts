@@ -25,7 +25,7 @@ export class TieBreaker {
     private readonly voter: LocalVoter,
     private readonly sender: ReportSender,
     private readonly witnesses: WitnessClient,
-    private readonly host: { readonly startedAt: number; onTie(): void; onWon(): void },
+    private readonly host: { readonly startedAt: number; onTie(): void; onRoundEntered(): void },
   ) {}
 
   get standing(): ConfirmationStanding {
@@ -114,7 +114,7 @@ export class TieBreaker {
       this.sender.request('report');
     }
     // Spec rule "win: every voting replica has promised the round"
-    if (rivals.every(({ report }) => report.promised === record.promised)) this.#win();
+    if (rivals.every(({ report }) => report.promised === record.promised)) this.enterRound();
   }
 
   /**
@@ -137,17 +137,19 @@ export class TieBreaker {
     record.promise(round);
   }
 
-  #win(): void {
-    this.voter.chain.round = this.voter.record.promised;
+  /** Makes this replica's state one of `round`. It votes again once that state is in a snapshot. */
+  enterRound(round = this.voter.record.promised): void {
+    this.voter.record.promise(round);
+    this.voter.chain.round = round;
     this.voter.isUnsaved = true;
     this.voter.peers.restart();
-    this.host.onWon();
+    this.host.onRoundEntered();
   }
 
   /** Wins a round without any promise, and counts the whole state as confirmed. Only the operator may decide that. */
   force(): void {
     this.#startRound();
     this.voter.chain.confirm(this.voter.chain.head.next);
-    this.#win();
+    this.enterRound();
   }
 }

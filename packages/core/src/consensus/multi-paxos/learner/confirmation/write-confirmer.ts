@@ -75,7 +75,7 @@ export class WriteConfirmer {
     this.#ties = new TieBreaker(voter, this.#sender, this.#witnesses, {
       startedAt: this.disputes.startedAt,
       onTie: () => this.disputes.onTie(),
-      onWon: () => host.saveState(),
+      onRoundEntered: () => host.saveState(),
     });
     const probes = context.shared?.(ReplicaProbes);
     probes?.gates.set(context.self, this.gate);
@@ -197,16 +197,22 @@ export class WriteConfirmer {
     for (const peer of peers.all) {
       if (peer.pendingClaim === undefined) continue;
       const { round, standing } = peer.report;
-      if (
-        round > chain.round &&
-        round >= record.promised &&
-        standing !== 'stateless' &&
-        standing !== 'witness' &&
-        this.#isTrusted(peer.node)
-      )
-        return this.outvoted.byRound(peer.node);
-      if (!this.#adoptClaimOf(peer)) return false;
+      // Spec rule "join: the round is later than its own, and it has promised no higher one"
+      const isLater = round > chain.round && round >= record.promised;
+      const hasWinningState = isLater && standing !== 'stateless' && standing !== 'witness' && this.#isTrusted(peer.node);
+      if (!(hasWinningState ? this.#joinRound(peer.node, peer.pendingClaim) : this.#adoptClaimOf(peer))) return false;
     }
+    return true;
+  }
+
+  /** Enters the round of `report` once this replica has reached its vote with the same checksum. Returns false if it is outvoted. */
+  #joinRound(node: string, { round, votes, confirmed }: ConfirmationReport): boolean {
+    const vote = votes.at(-1) ?? NO_CHECKSUM;
+    // Spec rule "join: its state includes a vote of that round"
+    const outcomes = [confirmed, vote].map((each) => this.#adopt(each, false));
+    if (vote.next === 0 || outcomes.includes('differs')) return this.outvoted.byRound(node);
+    const isReady = !outcomes.includes('ahead') && this.voter.hasReachedClaim && this.healthContext.replica.health.isServing;
+    if (isReady) this.#ties.enterRound(round);
     return true;
   }
 
@@ -307,7 +313,7 @@ export class WriteConfirmer {
     this.#stalledSince = undefined;
   }
 
-  /** Call when the last state that was installed, or has won a tie, is in a durable snapshot. */
+  /** Call when the last state that was installed, or has entered a round, is in a durable snapshot. */
   onStateSaved(): void {
     if (!this.voter.isUnsaved) return;
     this.voter.onSaved();
