@@ -62,7 +62,8 @@ export interface HistoryOptions {
  *
  * - `CorrectCopySurvives`: a correct state that a snapshot has replaced with a wrong one is in a file, and stays there.
  * - `MinorityReplacesNothing`: no repair of a correct state starts by itself unless a majority of the replicas has run the bad build.
- *   With confirmation, a tie replaces it too, unless its process is older than those of the bad build.
+ *   With confirmation, a tie replaces it too, unless its process is older than those of the bad build. So does a wrong state that the
+ *   bad build and a witness have confirmed, because callers have seen it.
  * - `NoPlaintext`: the files of an encrypted storage do not show the state.
  */
 export class BadBuildHistory {
@@ -81,6 +82,8 @@ export class BadBuildHistory {
   /** The number of deposits in the newest correct state that must be in a file. */
   #owed = 0;
   #isOperatorRepairing = false;
+  /** True once a deposit was confirmed while no replica ran the good build. */
+  #hasConfirmedBadWrite = false;
 
   private constructor(
     private readonly root: string,
@@ -114,6 +117,8 @@ export class BadBuildHistory {
       if (id === undefined) break;
       const call = this.#clientOf(id).deposit(undefined, { deadline: 2000 });
       if (await this.cluster.settle(call).catch(() => 'failed')) break;
+      const hasGoodReplica = this.cluster.running.some((each) => each !== 'w' && this.#builds.get(each) === 'good');
+      this.#hasConfirmedBadWrite ||= this.options.confirm === true && !hasGoodReplica;
     }
     await this.wait(20);
   }
@@ -220,7 +225,7 @@ export class BadBuildHistory {
   #checkRepair(id: string): void {
     const seen = this.#seen.get(id);
     const isResumed = this.statusOf(id)?.health?.reason?.includes('stopped before');
-    if (seen === undefined || !isCorrect(seen) || this.#isOperatorRepairing || isResumed) return;
+    if (seen === undefined || !isCorrect(seen) || this.#isOperatorRepairing || this.#hasConfirmedBadWrite || isResumed) return;
     if (this.statusOf(id)?.health?.reason?.includes('none with a majority') && !this.#veterans.has(id)) return;
     if (this.replicas.filter((each) => this.#haveRunBadBuild.has(each)).length <= this.replicas.length / 2)
       this.#violations.push(`MinorityReplacesNothing does not hold: ${id} repairs a correct state`);

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { sep } from 'node:path';
 import { backupCopy, MemoryStorage, restoreNode } from '@synod/core';
 import { SeededRandom } from '@synod/core/simulation';
 import { STORAGE } from '@synod/core/storage';
@@ -237,3 +238,38 @@ test.each(['good', 'bad'] as const)(
     expect([await history.repairFrom('b'), await history.correctness()]).toEqual([['a'], [true, true]]);
   },
 );
+
+test('with confirmation, replicas that have the chosen state keep serving although they cannot save it', async () => {
+  const history = await BadBuildHistory.start({ confirm: true });
+  for (const id of ['b', 'c']) history.blockSaving(id);
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
+  await history.deposit();
+  expect([await history.correctness(), await history.linearizableState('b')]).toEqual([[true, true, true], { deposits: 3, balance: 15 }]);
+});
+
+test.each([
+  ['good', 'joins the new round with its own state', []],
+  ['bad', 'saves its state and copies the chosen one', [{ deposits: 3, balance: 13 }]],
+] as const)('with confirmation, a replica of a %s build that has missed a repair %s', async (build, _, saved) => {
+  const history = await BadBuildHistory.start({ confirm: true });
+  history.cluster.run(200).stopGracefully('c');
+  await history.deposit();
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
+  await history.deploy('c', build);
+  await history.rollBack();
+  history.cluster.stopGracefully('b');
+  await history.deposit();
+  expect(await history.linearizableState('c')).toEqual({ deposits: 4, balance: 20 });
+  const savedByC = [...(await history.saved())].filter(([path]) => path.includes(`${sep}c${sep}`));
+  expect(savedByC.map(([, state]) => state)).toEqual(saved);
+});
+
+test('with confirmation, a repeated command succeeds although two replicas cannot save their states', async () => {
+  const history = await BadBuildHistory.start({ confirm: true });
+  for (const id of ['b', 'c']) history.blockSaving(id);
+  await history.deploy('c', 'bad');
+  await history.deposit();
+  await history.wait(4000);
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ message: expect.stringContaining('b cannot save') });
+  expect(await history.repairFrom('a')).toEqual(['b', 'c']);
+});

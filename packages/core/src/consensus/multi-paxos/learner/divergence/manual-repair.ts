@@ -137,11 +137,12 @@ export class ManualRepair {
     const respond = (stage: CopyResponse['stage']): void =>
       healthContext.sendToLearners({ kind: Kind.copyResponse, id, stage, progress: saver.progress + catchUp.fetchedFragments }, [donor]);
     if (this.isChosen) return respond('busy');
-    const isNew = this.#request?.id !== id;
-    if (isNew) this.#request = { id, donor, isCopied: false };
-    // The operator was warned only of a failure that preceded the command.
-    if (isNew) saver.allowDiscard();
-    if (this.#request?.isCopied) return respond(record.isWriting ? 'copying' : 'copied');
+    if (this.#request?.id !== id) {
+      // The operator was warned only of a failure that preceded the command.
+      if (saver.hasFailed || this.#holdsCopyOf(donor)) saver.allowDiscard();
+      this.#request = { id, donor, isCopied: false };
+    }
+    if (this.#request.isCopied) return respond(record.isWriting ? 'copying' : 'copied');
     if (!this.#isCopyingFrom(donor)) {
       health.report({ kind: 'overruled', donor });
       if (!this.#isCopyingFrom(donor)) return respond('busy');
@@ -157,6 +158,15 @@ export class ManualRepair {
     if (this.#request !== undefined && this.#isCopyingFrom(this.#request.donor)) this.#request.isCopied = true;
     if (this.isChosen)
       this.#end('incomplete', `${this.learner.healthContext.self} has replaced its own state to catch up. ${RESTORE_ADVICE}`);
+  }
+
+  /**
+   * Returns true if the last command has copied the state of `donor`, and nothing shows that they have diverged since. That state need not
+   * be saved. Otherwise, two replicas that cannot save theirs would fail every repeated command in turn.
+   */
+  #holdsCopyOf(donor: string): boolean {
+    const { status, isCopy, split } = this.learner.healthContext.replica.health.current;
+    return this.#request?.donor === donor && this.#request.isCopied && status.state === 'serving' && (isCopy || !split.isOpen);
   }
 
   #isCopyingFrom(donor: string): boolean {

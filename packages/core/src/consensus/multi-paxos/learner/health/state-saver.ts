@@ -50,6 +50,11 @@ export class StateSaver {
     return this.#failure !== undefined && this.isPending ? this.#failure : undefined;
   }
 
+  /** True if the last attempt to save a disputed state has failed. */
+  get hasFailed(): boolean {
+    return this.#failure !== undefined;
+  }
+
   /** True if an outvoted state cannot be saved. It then goes into a checkpoint, so that it survives a restart with another program. */
   get isBlocked(): boolean {
     return this.failure !== undefined && this.#isOutvoted;
@@ -76,9 +81,9 @@ export class StateSaver {
     return this.#isSettled;
   }
 
-  /** Lets the repair continue if the last attempt has failed, and one more fails too. Only the operator may decide that. */
+  /** Lets the repair continue although the next attempt fails. Only the operator may decide that. */
   allowDiscard(): void {
-    this.#mayDiscard = this.#failure !== undefined;
+    this.#mayDiscard = true;
     this.isWaitingToRetry = false;
   }
 
