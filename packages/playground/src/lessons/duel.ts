@@ -22,7 +22,7 @@ export const duel: Lesson = {
   captions: [
     {
       text: 'Two clients propose different values at the same time. Node a starts ballot 1.a, and node c starts the higher ballot 1.c.',
-      asks: 'Whose ballot will be rejected? Select that node.',
+      asks: 'Whose ballot will be rejected first? Select that node.',
       answers: { node: 'a' },
       when: { a: { leading: 'stands', ballot: '1.a' }, c: { leading: 'stands', ballot: '1.c' } },
     },
