@@ -1,4 +1,11 @@
-import type { Lesson } from './lesson.js';
+import type { Lesson, NodePattern } from './lesson.js';
+
+const KNOWS_BOTH: NodePattern = {
+  cells: [
+    { at: '1', chosen: 'milk' },
+    { at: '2', chosen: 'sugar' },
+  ],
+};
 
 /** Lesson: speculative execution and rollback in Speculative Paxos. */
 export const speculative: Lesson = {
@@ -46,8 +53,8 @@ export const speculative: Lesson = {
       },
     },
     {
-      text: 'Once its command is chosen. Node a has just found out that a majority executed both commands in the leader’s order, so its client has received the results.',
-      when: {},
+      text: 'Once its command is chosen. A majority executed both commands in the leader’s order, so node a gave its client the results. All nodes now know that both are chosen.',
+      when: { a: KNOWS_BOTH, b: KNOWS_BOTH, c: KNOWS_BOTH },
       replied: 'a',
     },
   ],
