@@ -19,7 +19,7 @@ export const fast: Lesson = {
   from: 1200.1,
   captions: [
     {
-      text: 'In Fast Paxos, the leader lets any node propose. Node a sends tea directly to all nodes, bypassing the leader, e. They will vote at ballot “1.e fast”, just below the leader’s own ballot, 1.e.',
+      text: 'In Fast Paxos, node a sends tea directly to all nodes, bypassing the leader, e. Their promise for ballot 1.e covers both of its steps: first “1.e fast”, open to any node, then the leader’s own “1.e”.',
       asks: 'How many votes does tea need?',
       answers: ['4', '3', '5'],
       when: { a: { cells: [{ at: '5', vote: { text: 'tea' } }] }, e: { leading: 'leads' } },
