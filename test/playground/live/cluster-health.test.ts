@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { healthOf } from '../../../packages/playground/src/live/cluster-health.js';
-import { tenureText } from '../../../packages/playground/src/live/elections.js';
+import { ballotAgeText } from '../../../packages/playground/src/live/elections.js';
 import type { HistoryMessage, StatusMessage } from '../../../packages/playground/src/live/feed-messages.js';
 import { type LiveView, LiveViewBuilder } from '../../../packages/playground/src/live/live-view-builder.js';
 import { viewsOf } from '../../../packages/playground/src/live/node-views.js';
@@ -103,13 +103,13 @@ test('without a majority, the first line says so, and names its source', () => {
 });
 
 test.each([
-  ['c', 'for 1 min'],
+  ['c', 'won its current ballot 1 min ago'],
   [undefined, 'as the others report'],
-])("a leader's tenure counts only while its own status names it (own leader: %s)", (leader, text) => {
+])("the age of a leader's ballot is shown only while its own status names it (own leader: %s)", (leader, text) => {
   const c = statusOf('c', undefined, ['b'], { leader, ballot: '3.c' });
   Object.assign(c.status, { events: [{ event: 'leading', group: 'kv', ballot: '3.c', time: -60_000 }] });
   const builder = builderWith(statusOf('a', undefined, ['b'], { leader: 'c', ballot: '3.c' }), failureOf('b'), c);
-  expect(tenureText(builder.build() as LiveView, 'kv')).toBe(text);
+  expect(ballotAgeText(builder.build() as LiveView, 'kv')).toBe(text);
 });
 
 const UNCHECKED = { kv: { writes: true, reads: true, checks: { running: true, replica: true } } };

@@ -35,12 +35,15 @@ export const electionsOf = ({ events, view }: Pick<LiveView, 'events' | 'view'>,
   return [...byBallot.values()].sort((a, b) => b.at - a.at);
 };
 
-/** Says for how long a group's leader has led, if its own status confirms that it leads. */
-export const tenureText = (seen: Pick<LiveView, 'events' | 'view' | 'now'>, group: string): string | undefined => {
+/**
+ * Says when a group's leader won its ballot, if its own status confirms that it leads. That is not how long it has led: it may have been
+ * suspended since, and it takes a new ballot at each membership change.
+ */
+export const ballotAgeText = (seen: Pick<LiveView, 'events' | 'view' | 'now'>, group: string): string | undefined => {
   const { leader, told: reports } = seen.view.groups.find(({ name }) => name === group) ?? {};
   if (leader === undefined) return undefined;
   const own = reports?.get(leader);
   if (own?.leader !== leader) return 'as the others report';
   const election = electionsOf(seen, group).find(({ reporter, ballot }) => reporter === leader && ballot === own.ballot);
-  return election && `for ${spanText(seen.now - election.at)}`;
+  return election && `won its current ballot ${spanText(seen.now - election.at)} ago`;
 };

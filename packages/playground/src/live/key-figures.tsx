@@ -1,5 +1,5 @@
 import { countText, formatList } from '@synod/operator/internal/browser';
-import { tenureText } from './elections.js';
+import { ballotAgeText } from './elections.js';
 import type { LiveView } from './live-view-builder.js';
 import { largestLagText } from './replication-lag.js';
 
@@ -15,7 +15,7 @@ export const Numbers = ({ seen, group }: Props) => {
   const { leader, chosen, told: reports } = groupView ?? {};
   // Leaderless protocols report no leader ballot.
   const hasLeaders = leader !== undefined || [...(reports?.values() ?? [])].some(({ ballot }) => ballot !== undefined);
-  const tenure = tenureText(seen, group);
+  const ballotAge = ballotAgeText(seen, group);
   const commands = [...rates.values()].reduce((sum, nodeRates) => sum + (nodeRates.commands[group] ?? 0), 0);
   const lag = groupView && largestLagText(groupView, view);
   return (
@@ -24,7 +24,7 @@ export const Numbers = ({ seen, group }: Props) => {
         <div>
           <dt>leader</dt>
           <dd>
-            {leader ?? 'none known'} {tenure !== undefined && <small>{tenure}</small>}
+            {leader ?? 'none known'} {ballotAge !== undefined && <small>{ballotAge}</small>}
           </dd>
         </div>
       )}
