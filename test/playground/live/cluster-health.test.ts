@@ -199,7 +199,7 @@ test('without a quorum, there is no leader, although a read replica still names 
 });
 
 test.each([
-  ['a read replica', REPLICA, ['follows b', 'chosen 3', 'executed 3', 'up to date', 'no vote']],
+  ['a read replica', REPLICA, ['follows b', 'chosen 3', 'executed 3', 'no lag when polled', 'no vote']],
   ['a node that catches up', { ...REPLICA, catchingUp: 'it has started' }, ['follows b', 'chosen 3', 'executed 3', '! catching up']],
   [
     'a removed node',

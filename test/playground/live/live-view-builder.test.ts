@@ -84,12 +84,12 @@ const factsOf = (node: string, seen: LiveView): readonly string[] =>
     .find((view) => view.node === node)
     ?.facts?.map(({ text }) => text) ?? [];
 
-test('only a responding node is shown as up to date', () => {
+test('only a responding node is shown as having no lag', () => {
   const status = statusOf('a', 0, { chosen: 9, applied: 9, executed: { a: 9, b: 9 } }, { peers: { b: 'connected' } });
   const linesWith = (problems: ReadonlyMap<string, string>): readonly string[] =>
     factsOf('b', { view: seenIn(status), findings: [], paces: new Map(), problems } as unknown as LiveView);
   expect(factsOf('a', { view: seenIn(status), findings: [], paces: new Map(), problems: new Map() } as unknown as LiveView)).toContain(
-    'up to date',
+    'no lag when polled',
   );
   expect(linesWith(new Map())).toEqual([]);
   expect(linesWith(new Map([['b', 'it is suspended']]))).toEqual(['it is suspended']);

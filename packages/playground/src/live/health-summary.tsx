@@ -60,7 +60,10 @@ export const Verdict = ({ seen, staleSince }: VerdictProps) => {
 
 /** Dates the verdict. A suspended node keeps its last status until the next request to it has timed out. */
 export const StatusAge = ({ seen }: { readonly seen: LiveView }) => (
-  <p class="signs">Based on statuses from {timeText(seen.oldestStatusAt)} or later.</p>
+  <p class="signs">
+    Based on statuses from {timeText(seen.oldestStatusAt)} or later. The nodes are polled at different times, so their counts can differ
+    without any lag.
+  </p>
 );
 
 interface PastProps {

@@ -44,7 +44,9 @@ export const Numbers = ({ seen, group }: Props) => {
       {lag !== undefined && (
         <div>
           <dt>largest lag, in entries</dt>
-          <dd>{lag}</dd>
+          <dd>
+            {lag} {lag === 'none' && <small>when each node was polled</small>}
+          </dd>
         </div>
       )}
     </dl>

@@ -67,7 +67,9 @@ const factsOf = (
     problem !== undefined && { text: truncate(problem.replace(/^.*: /, ''), MAX_LINE_CHARACTERS) },
     chosen !== undefined && { text: `chosen ${countText(chosen)}` },
     applied !== undefined && { text: `executed ${countText(applied)}` },
-    behind === 0 ? isLagKnown && { text: 'up to date' } : groupView?.behind.has(name) && { text: `${lagText(groupView, name)} behind` },
+    behind === 0
+      ? isLagKnown && { text: 'no lag when polled' }
+      : groupView?.behind.has(name) && { text: `${lagText(groupView, name)} behind` },
     nodeRates && group !== undefined && { text: `${countText(Math.round(nodeRates.commands[group] ?? 0))} commands/s` },
     nodeRates && { text: diskText(nodeRates) },
     finding &&
