@@ -68,7 +68,16 @@ test('the cluster is not called healthy while the statuses name different leader
 test('the cluster is not called healthy while a node is not ready', () => {
   const c = statusOf('c');
   Object.assign(c.status, { notReady: 'it has no password' });
-  expect(headlineOf(builderWith(statusOf('a'), statusOf('b'), c))).toBe('! The cluster serves reads and writes. Not ready: c.');
+  expect(headlineOf(builderWith(statusOf('a'), statusOf('b'), c))).toBe(
+    '! The cluster serves reads and writes. Not ready: c (it has no password).',
+  );
+});
+
+test('nodes that are not ready are listed by their first reason', () => {
+  const reasons = ['group kv: no vote', 'group kv: behind\ngroup jobs: behind', 'group kv: behind'];
+  const messages = MEMBERS.map((node) => statusOf(node));
+  for (const [i, { status }] of messages.entries()) Object.assign(status, { notReady: reasons[i] });
+  expect(headlineOf(builderWith(...messages))).toContain('Not ready: a (group kv: no vote); b and c (group kv: behind).');
 });
 
 test('a node that has just failed is not taken for one whose port is blocked, and its figures end', () => {

@@ -58,8 +58,10 @@ const hasOneLeader = ({ leader, told: reports }: GroupView): boolean =>
 const doubtAbout = ({ nodes, groups }: ClusterView): string => {
   if (nodes.some(({ status, missedBy }) => status?.state !== 'running' || missedBy.length > 0)) return ' Not all nodes are connected.';
   if (!groups.every(hasOneLeader)) return ' The statuses name different leaders.';
-  const unready = nodes.filter(({ status }) => status?.notReady !== undefined).map(({ name }) => name);
-  return unready.length === 0 ? '' : ` Not ready: ${formatList(unready)}.`;
+  // A reason has one line per group. The node's details show all of them.
+  const unready = groupByValue(nodes.map(({ name, status }) => [name, status?.notReady?.split('\n')[0]] as const));
+  const reasons = [...unready].flatMap(([reason, names]) => (reason === undefined ? [] : `${formatList(names)} (${reason})`));
+  return reasons.length === 0 ? '' : ` Not ready: ${reasons.join('; ')}.`;
 };
 
 export const healthOf = ({ view, findings, now, oldestStatusAt }: LiveView): ClusterHealth => {
