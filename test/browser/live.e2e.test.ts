@@ -110,6 +110,24 @@ test('the page of a suspended node fails over to another node, and shows the tim
   expect(problems).toEqual([]);
 });
 
+test('a rewind into a total outage shows that the page has no data from that time', async () => {
+  const { at, suspend, wake } = await startStore();
+  const { page, problems } = await open(at('a'));
+  await page.getByText('The cluster is healthy').waitFor();
+  const slider = page.locator('.time input');
+  for (const id of ['a', 'b', 'c']) suspend(id);
+  await page.getByText(/No data since \d/).waitFor();
+  const lastDataAt = Number(await slider.getAttribute('max'));
+  // Only the page's own node resumes, so that the page cannot move to another.
+  wake('a');
+  await page.getByText('● live').waitFor();
+  await slider.fill(String(lastDataAt + 2_000));
+  await page.getByText('the page received no data at that time').waitFor();
+  for (const id of ['a', 'b', 'c']) await node(page, id, /no data/).waitFor();
+  expect(await page.locator('.numbers').count()).toBe(0);
+  expect(problems).toEqual([]);
+});
+
 test('the page counts pipelined commands, leaves the browser its keys, and reports an outage while it is hidden', async () => {
   const { at, kill, redisPort } = await startStore();
   const { page, problems } = await open(at('a'));

@@ -57,6 +57,21 @@ test('a removed node is shown only at the times when it was a member', () => {
   expect([0, 1000].map((time) => recorder.recording.at(time).nodes.length)).toEqual([3, 2]);
 });
 
+test('the time during which the feed was lost has no view and no leader, in any group', () => {
+  const recorder = new LiveRecorder();
+  const leaders = { kv: 'a', locks: 'c' };
+  recorder.add(seenAfter(0, leaders));
+  recorder.onLost();
+  recorder.add(seenAfter(20_000, leaders));
+  // A large cluster is polled rarely, which is no gap.
+  recorder.add(seenAfter(30_000, leaders));
+  const times = [999, 1000, 19_999, 20_000, 29_999];
+  expect(times.map((time) => recorder.at(time) !== undefined)).toEqual([true, false, false, true, true]);
+  expect(times.map((time) => leadersAt(recorder, time))).toEqual([['a'], [], [], ['a'], ['a']]);
+  recorder.selectGroup('locks');
+  expect(times.map((time) => leadersAt(recorder, time))).toEqual([['c'], [], [], ['c'], ['c']]);
+});
+
 test('a long recording keeps its most recent part', () => {
   const recorder = new LiveRecorder();
   const others = Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`locks ${i}`, 'c']));

@@ -67,7 +67,8 @@ export const StatusAge = ({ seen }: { readonly seen: LiveView }) => (
 );
 
 interface PastProps {
-  readonly seen: LiveView;
+  /** Undefined if the page received no data at that time. */
+  readonly seen: LiveView | undefined;
   /** The time of the newest status, in ms since the epoch. */
   readonly now: number;
   readonly leave: () => void;
@@ -78,15 +79,16 @@ export const PastNotice = ({ seen, now, leave }: PastProps) => (
   <ul class="caption verdict past-notice">
     <li>
       <b>
-        Past view: the diagram and the key figures show the state around {timeText(seen.now)}, about {spanText(now - seen.now)} before the
-        newest status.
+        {seen === undefined
+          ? 'Past view: the page received no data at that time, so it is unknown whether the cluster served reads and writes.'
+          : `Past view: the diagram and the key figures show the state around ${timeText(seen.now)}, about ${spanText(now - seen.now)} before the newest status.`}
       </b>{' '}
       <button type="button" onClick={leave}>
         back to the present
       </button>{' '}
-      {seen.findings.length === 0 ? 'There were no findings then.' : 'The findings then were:'}
+      {seen && (seen.findings.length === 0 ? 'There were no findings then.' : 'The findings then were:')}
     </li>
-    {seen.findings.map(({ text }) => (
+    {seen?.findings.map(({ text }) => (
       <li key={text} class="note">
         {text}
       </li>

@@ -17,7 +17,7 @@ import { type LiveView, LiveViewBuilder } from './live-view-builder.js';
 import { NodeRows } from './node-details.js';
 import { pageUrlAt } from './read-token.js';
 import { TokenPrompt } from './token-prompt.js';
-import { linksIn } from './unreachable-links.js';
+import { linksIn, unknownLinks } from './unreachable-links.js';
 
 /** A placeholder role assignment for the live dashboard's diagram, which draws every node as having all Paxos roles. */
 const EQUAL: Roles = { nodes: [], roles: () => [], playing: () => [], plays: () => true };
@@ -62,6 +62,7 @@ export const LiveApp = () => {
       },
       onLost: (why = 'it does not respond') => {
         cluster.onLost();
+        watched.onLost();
         setLost(why);
       },
       fallbacks: () => cluster.sightings.map(({ at }) => at),
@@ -74,7 +75,10 @@ export const LiveApp = () => {
     () => ({
       ...{ recording: watched.recording, from: watched.from, begun, cluster: EQUAL },
       lines: newest === undefined ? [] : linesIn(newest, group, begun),
-      linksAt: (time: number) => linksIn(watched.at(time) ?? (newest as NonNullable<typeof newest>)),
+      linksAt: (time: number) => {
+        const then = watched.at(time);
+        return then === undefined ? unknownLinks(watched.recording.at(time).nodes) : linksIn(then);
+      },
     }),
     [newest, group],
   );
@@ -91,7 +95,7 @@ export const LiveApp = () => {
   }, [isLost, isStale, newest]);
   if (needsToken) return <TokenPrompt />;
   const seen = watched.at(replay.time);
-  if (newest === undefined || seen === undefined)
+  if (newest === undefined)
     return <p class="caption">{isLost ? `No data from the node: ${lost}. Retrying.` : 'Waiting for data from the node.'}</p>;
   const isNow = replay.isAtEnd;
   const showPresent = (): void => {
@@ -132,11 +136,11 @@ export const LiveApp = () => {
             </div>
             {!isLost && <StatusAge seen={newest} />}
             {!isNow && <PastNotice seen={seen} now={newest.now} leave={showPresent} />}
-            {group !== undefined && <Numbers seen={seen} group={group} />}
-            {group !== undefined && <ActorsPanel seen={seen} group={group} />}
+            {seen && group !== undefined && <Numbers seen={seen} group={group} />}
+            {seen && group !== undefined && <ActorsPanel seen={seen} group={group} />}
           </>
         }
-        detailsOf={(node) => <NodeRows of={node} seen={seen} />}
+        detailsOf={(node) => (seen ? <NodeRows of={node} seen={seen} /> : <p>The page has no status from that time.</p>)}
       >
         <Curves seen={newest} />
       </Viewer>

@@ -1,3 +1,4 @@
+import { UNSEEN } from '../history/initial-node-view.js';
 import type { NodeView } from '../history/node-view-builder.js';
 import { Recording } from '../history/recording.js';
 import type { LiveView } from './live-view-builder.js';
@@ -10,6 +11,8 @@ import { viewsOf } from './node-views.js';
 const MAX_TOTAL_SIZE = 30_000;
 /** The fixed weight of one node in the size estimate of a recorded view. Each group adds 1 to it. */
 const NODE_SIZE = 10;
+/** Time in ms for which the last view before a loss of the feed remains valid. It is the feed's usual interval. */
+const LAST_VIEW_VALIDITY_MS = 1_000;
 
 const sizeOf = ({ view: { nodes, groups } }: LiveView): number => nodes.length * (NODE_SIZE + groups.length);
 
@@ -17,7 +20,11 @@ interface Sample {
   /** Time in ms since the recording started. */
   readonly at: number;
   readonly seen: LiveView;
+  /** True if nothing is known from `at` until the next sample. `seen` is then the view before the gap. */
+  readonly isGap?: true;
 }
+
+const withoutData = ({ name }: { readonly name: string }): NodeView => ({ ...UNSEEN, node: name, state: 'up', idle: 'no data', facts: [] });
 
 /**
  * Records the live view of a cluster so that any moment can be displayed again. The oldest samples are evicted when the limit is reached.
@@ -25,6 +32,7 @@ interface Sample {
 export class LiveRecorder {
   #samples: readonly Sample[] = [];
   #size = 0;
+  #isFeedLost = false;
   #selectedGroup: string | undefined;
   /** The consensus group whose leader and progress `#recording` shows. The recording is rebuilt when another group is to be shown. */
   #recordedGroup: string | undefined;
@@ -43,9 +51,10 @@ export class LiveRecorder {
     return this.#samples[0]?.at ?? 0;
   }
 
-  /** Returns the view at `time`, or undefined if there are no samples yet. */
+  /** Returns the view at `time`, or undefined if there are no samples yet, or the feed was lost at that time. */
   at(time: number): LiveView | undefined {
-    return (this.#samples.findLast(({ at }) => at <= time) ?? this.#samples[0])?.seen;
+    const sample = this.#samples.findLast(({ at }) => at <= time) ?? this.#samples[0];
+    return sample?.isGap ? undefined : sample?.seen;
   }
 
   /** The most recently recorded state of the cluster; undefined if none has been recorded yet. */
@@ -65,14 +74,27 @@ export class LiveRecorder {
     if (this.group !== this.#recordedGroup) this.#rebuild();
   }
 
+  /** Notes a loss of the feed, so that the time until the next view is recorded as a gap. */
+  onLost(): void {
+    this.#isFeedLost = true;
+  }
+
   add(seen: LiveView): void {
     const last = this.#samples.at(-1);
     if (last === undefined) this.begun = seen.now;
     // Never let a sample's time precede the previous one's, even if the clock is set back. A sample with the same time as the previous one
     // replaces it.
-    const sample = { at: Math.max(seen.now - this.begun, last?.at ?? 0), seen };
+    const at = Math.max(seen.now - this.begun, last?.at ?? 0);
+    if (this.#isFeedLost && last !== undefined && at > last.at + LAST_VIEW_VALIDITY_MS)
+      this.#append({ at: last.at + LAST_VIEW_VALIDITY_MS, seen: last.seen, isGap: true });
+    this.#isFeedLost = false;
+    this.#append({ at, seen });
+  }
+
+  #append(sample: Sample): void {
+    const last = this.#samples.at(-1);
     const isSame = last?.at === sample.at;
-    this.#size += sizeOf(seen) - (isSame ? sizeOf(last.seen) : 0);
+    this.#size += sizeOf(sample.seen) - (isSame ? sizeOf(last.seen) : 0);
     this.#samples = [...(isSame ? this.#samples.slice(0, -1) : this.#samples), sample];
     if (this.#size > MAX_TOTAL_SIZE && this.#samples.length > 2) this.#evictOlderHalf();
     if (this.group === this.#recordedGroup) this.#record(sample);
@@ -93,8 +115,8 @@ export class LiveRecorder {
     for (const sample of this.#samples) this.#record(sample);
   }
 
-  #record({ at, seen }: Sample): void {
-    const views = viewsOf(seen, this.#recordedGroup);
+  #record({ at, seen, isGap }: Sample): void {
+    const views = isGap ? seen.view.nodes.map(withoutData) : viewsOf(seen, this.#recordedGroup);
     const present = new Set(views.map(({ node }) => node));
     const gone = [...this.#views.values()].filter(({ node }) => !present.has(node)).map((view) => ({ ...view, standing: 'gone' as const }));
     const changed = [...views, ...gone].filter((view) => JSON.stringify(view) !== JSON.stringify(this.#views.get(view.node)));

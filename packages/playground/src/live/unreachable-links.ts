@@ -18,3 +18,7 @@ export const linksIn = ({ view: { nodes } }: LiveView): ReadonlyMap<string, Link
     }
   return links;
 };
+
+/** Returns all directed links between the nodes as unknown, keyed by `linkKey`. */
+export const unknownLinks = (nodes: readonly { readonly node: string }[]): ReadonlyMap<string, LinkState> =>
+  new Map(nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => [linkKey(from.node, to.node), UNKNOWN])));
