@@ -216,5 +216,14 @@ test('on every screen, the user rewinds to a healthy state and returns to the pr
     await page.getByRole('button', { name: 'close' }).click();
     await details.waitFor({ state: 'detached' });
   }
+  // The first button disappears when it is pressed, and the second is disabled.
+  for (const [name, container] of [
+    ['back to the present', '.guide'],
+    ['to the end', '.controls'],
+  ] as const) {
+    await page.locator('.time input').press('Home');
+    await page.getByRole('button', { name }).press('Enter');
+    await page.locator(`${container}:focus`).waitFor();
+  }
   expect(problems).toEqual([]);
 });

@@ -150,6 +150,19 @@ test('the user can select quorums, and unsafe ones are refused with an explanati
   expect(problems).toEqual([]);
 });
 
+test('the focus stays in the caption when an answer button disappears, and the keys still work', async () => {
+  const { page, problems } = await open();
+  await page.getByRole('button', { name: 'no', exact: true }).press('Enter');
+  await page.getByText('2/5').waitFor();
+  await page.getByRole('button', { name: 'continue' }).waitFor();
+  expect(await page.locator('.caption:focus-within').count()).toBe(1);
+  await page.keyboard.press('Space');
+  await page.getByText('3/5').waitFor();
+  await page.keyboard.press('Tab');
+  expect(await page.locator('.answers button:focus').count()).toBe(1);
+  expect(problems).toEqual([]);
+});
+
 test('Space plays to the next caption, and the left arrow key steps back', async () => {
   const { page } = await open();
   const time = async (): Promise<number> => Number(await page.locator('.time input').inputValue());

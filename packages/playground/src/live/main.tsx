@@ -1,4 +1,5 @@
 import { render } from 'preact';
+import { keepFocusWithin } from '../page/keep-focus.js';
 import '../page/style.css';
 import '../page/scene.css';
 import './live.css';
@@ -6,4 +7,6 @@ import { LiveApp } from './live-app.js';
 import { takeTokenFromUrl } from './read-token.js';
 
 takeTokenFromUrl();
-render(<LiveApp />, document.getElementById('page') as HTMLElement);
+const page = document.getElementById('page') as HTMLElement;
+keepFocusWithin(page);
+render(<LiveApp />, page);

@@ -1,5 +1,6 @@
 import { render } from 'preact';
 import { Root } from '../saved/root-component.js';
+import { keepFocusWithin } from './keep-focus.js';
 import './style.css';
 import './scene.css';
 import './messages.css';
@@ -7,4 +8,6 @@ import './shapes.css';
 import './log-table.css';
 import '../welcome/welcome.css';
 
-render(<Root />, document.getElementById('page') as HTMLElement);
+const page = document.getElementById('page') as HTMLElement;
+keepFocusWithin(page);
+render(<Root />, page);

@@ -16,6 +16,9 @@ export interface PlaybackSource {
 /** Max real time in ms that one animation frame advances playback, so that it resumes where it was after the browser has paused. */
 const MAX_FRAME_MS = 100;
 
+/** The elements that can have the focus without being controls. See `keepFocusWithin`. */
+const CONTAINERS = 'body, [tabindex="-1"]';
+
 /** True if the key press is meant for the browser, as Alt+Left is, or for the focused element. */
 const isMeantElsewhere = ({ key, altKey, ctrlKey, metaKey, shiftKey, target }: KeyboardEvent): boolean =>
   altKey ||
@@ -23,7 +26,7 @@ const isMeantElsewhere = ({ key, altKey, ctrlKey, metaKey, shiftKey, target }: K
   metaKey ||
   shiftKey ||
   // Buttons and links have no use for the arrow keys.
-  !(target as Element).matches(key === ' ' ? 'body' : 'body, button, summary, a, [role=button]');
+  !(target as Element).matches(key === ' ' ? CONTAINERS : `${CONTAINERS}, button, summary, a, [role=button]`);
 
 /**
  * A hook that advances playback in each animation frame and handles the keyboard: space calls `toggle`, if given, and the arrow keys
