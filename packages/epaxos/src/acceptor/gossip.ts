@@ -91,7 +91,8 @@ export class Gossip {
     if (this.admission.noVote !== undefined) silent.push(this.context.self.node);
     const { members } = this.placement;
     if (members.length - silent.length >= majorityOf(members.length)) return undefined;
-    return `${majorityOf(members.length)} of ${members.length} members must answer, and no vote can come from ${silent.join(', ')}`;
+    // A node without a vote leads no command, so it learns of a peer's return only from that peer's next gossip.
+    return `${majorityOf(members.length)} of ${members.length} members must answer, and no vote can come from ${silent.join(', ')}, as far as this node knows (it can take several seconds to notice a member's return)`;
   }
 
   #sendProgress(peer: Address): void {
