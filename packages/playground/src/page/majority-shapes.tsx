@@ -33,7 +33,7 @@ export const MajorityWords = ({ majorities, shared, values }: Omit<Props, 'place
     {majorities.map(({ does, ballot, nodes, text }) => (
       <span key={`${does} ${ballot} ${text}`} class={`shape ${does}`} style={painted(values?.colorOf(text))}>
         {text === undefined
-          ? `${formatList(nodes)} have promised ${ballot}`
+          ? `${formatList(nodes)} ${nodes.length === 1 ? 'has' : 'have'} promised ${ballot}`
           : `the ${nodes.length === 1 ? 'vote' : 'votes'} of ${formatList(nodes)} chose ${text}`}
       </span>
     ))}
