@@ -14,10 +14,22 @@ export const digestBytes = (bytes: Uint8Array): number => {
   return (digest ^ (digest >>> 15)) >>> 0;
 };
 
+/** Min length of an ASCII text that is read faster from a copy in `asciiChunk` than through `charCodeAt`. */
+const MIN_COPIED_CHARACTERS = 256;
+const asciiChunk = new Uint8Array(8192);
+const encoder = new TextEncoder();
+
 /** Returns a 32-bit digest of a string. */
 export const digestText = (text: string): number => {
   let digest = text.length | 0;
-  for (let i = 0; i < text.length; i++) digest = Math.imul(digest ^ text.charCodeAt(i), 0x01000193);
+  let i = 0;
+  while (text.length - i >= MIN_COPIED_CHARACTERS) {
+    const { read, written } = encoder.encodeInto(text.slice(i, i + asciiChunk.length), asciiChunk);
+    if (read !== written) break;
+    for (let j = 0; j < read; j++) digest = Math.imul(digest ^ (asciiChunk[j] as number), 0x01000193);
+    i += read;
+  }
+  for (; i < text.length; i++) digest = Math.imul(digest ^ text.charCodeAt(i), 0x01000193);
   return (digest ^ (digest >>> 15)) >>> 0;
 };
 
