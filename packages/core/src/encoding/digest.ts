@@ -38,3 +38,10 @@ export const extendDigest = (digest: number, element: number): number => {
   const mixed = Math.imul(digest ^ element, 0x9e3779b1);
   return (mixed ^ (mixed >>> 15)) >>> 0;
 };
+
+/** Returns the digest of a sequence of 32-bit integers. `reduce` would allocate a number for each. */
+export const digestNumbers = (numbers: readonly number[]): number => {
+  let digest = 1;
+  for (const number of numbers) digest = extendDigest(digest, number) | 0;
+  return digest >>> 0;
+};

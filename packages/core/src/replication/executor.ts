@@ -27,7 +27,7 @@ export interface BatchOutcome {
   readonly results: Uint8Array;
   /** The encoded results that the slot's digest covers. They omit thrown errors, whose messages differ between JavaScript engines. */
   readonly digested: Uint8Array;
-  /** For a tracked value: the running digest after each command, of what the commands wrote and of which ones threw. */
+  /** For a tracked value: the running digest after each command, of what the commands wrote and of which ones threw. Signed, for speed. */
   readonly writes?: readonly number[] | undefined;
   /** The commands whose result is the error that they threw. */
   readonly threw?: readonly CommandFailure[];

@@ -69,7 +69,12 @@ export class DisputeReporter {
   }
 
   get evidence(): DisputeEvidence {
-    return { ...(this.#runtime ??= localRuntime()), startedAt: this.startedAt, commands: this.voter.chain.unconfirmed[0]?.commands ?? [] };
+    return { ...(this.#runtime ??= localRuntime()), startedAt: this.startedAt, commands: this.#commandDigests };
+  }
+
+  /** The unsigned digests after each command of the first unconfirmed slot. */
+  get #commandDigests(): readonly number[] {
+    return this.voter.chain.unconfirmed[0]?.commands?.map((digest) => digest >>> 0) ?? [];
   }
 
   /** Records that `rivals` have another checksum at position `end`. */
@@ -105,7 +110,7 @@ export class DisputeReporter {
       const { evidence, votes = [] } = peers.get(node)?.report ?? {};
       return evidence?.commands.length === names.length && votes[0]?.next === first.next ? [evidence.commands] : [];
     });
-    return names[first.commands?.findIndex((digest, i) => theirs.some((digests) => digests[i] !== digest)) ?? -1];
+    return names[this.#commandDigests.findIndex((digest, i) => theirs.some((digests) => digests[i] !== digest))];
   }
 
   /** A sentence about the last difference, without its full stop. */
