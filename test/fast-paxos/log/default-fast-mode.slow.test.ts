@@ -45,7 +45,7 @@ describe('sustained contention', () => {
     const before = roundOf(cluster);
     const load = (target: WideAreaCluster): number => target.measure([...'abcabc'], { durationMs: 8000, pauseMs: 2 });
     expect(load(cluster) / load(classic)).toBeLessThanOrEqual(1.1);
-    expect([roundOf(cluster) - before, pathOf(cluster)]).toEqual([1, 'too many commands collide']);
+    expect([roundOf(cluster) - before, pathOf(cluster)]).toEqual([1, 'too many commands collided']);
     cluster.measure([...'bbbbbb'], { durationMs: 3000, pauseMs: 2 });
     expect([pathOf(cluster), delaysAt(cluster, 'c')]).toEqual(['open', 2]);
   });

@@ -257,7 +257,7 @@ describe('a coordinator', () => {
       t.submit('C', `y${i}`);
       t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose').deliverAll().runFor(30);
     }
-    expect(t.traced.find(({ event }) => event === 'fallBack')?.reason).toBe('too many commands collide');
+    expect(t.traced.find(({ event }) => event === 'fallBack')?.reason).toBe('too many commands collided');
     t.runFor(1000);
     expect(t.applied('A')).toEqual(t.applied('D'));
   });
