@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { backupCopy, colocated, MemoryStorage, multiPaxos, readData, replicated, type Topology, topology } from '@synod/core';
 import { STORAGE } from '@synod/core/storage';
@@ -62,8 +62,8 @@ export interface HistoryOptions {
  *
  * - `CorrectCopySurvives`: a correct state that a snapshot has replaced with a wrong one is in a file, and stays there.
  * - `MinorityReplacesNothing`: no repair of a correct state starts by itself unless a majority of the replicas has run the bad build.
- *   With confirmation, a tie replaces it too, unless its process is older than those of the bad build. So does a wrong state that the
- *   bad build and a witness have confirmed, because callers have seen it.
+ *   With confirmation, a tie replaces it too, unless its process is older than those of the bad build. A correct replay also loses against
+ *   a wrong state that the bad build and a witness have confirmed, because callers have seen that state.
  * - `NoPlaintext`: the files of an encrypted storage do not show the state.
  */
 export class BadBuildHistory {
@@ -129,6 +129,15 @@ export class BadBuildHistory {
     if (!isBlocked) return rmSync(path);
     mkdirSync(join(this.root, id), { recursive: true });
     if (!existsSync(path)) writeFileSync(path, '');
+  }
+
+  /** Like `blockSaving`, but also for outdated states, and after a node has saved one. The existing files stay. */
+  blockAllSaving(id: string): void {
+    mkdirSync(join(this.root, id), { recursive: true });
+    for (const path of ['ledger@replaced', 'ledger@outdated'].map((name) => join(this.root, id, name))) {
+      if (existsSync(path)) renameSync(path, `${path}-earlier`);
+      writeFileSync(path, '');
+    }
   }
 
   async repairFrom(id: string): Promise<readonly string[]> {
@@ -225,7 +234,8 @@ export class BadBuildHistory {
   #checkRepair(id: string): void {
     const seen = this.#seen.get(id);
     const isResumed = this.statusOf(id)?.health?.reason?.includes('stopped before');
-    if (seen === undefined || !isCorrect(seen) || this.#isOperatorRepairing || this.#hasConfirmedBadWrite || isResumed) return;
+    if (seen === undefined || !isCorrect(seen) || this.#isOperatorRepairing || isResumed) return;
+    if (this.#hasConfirmedBadWrite && this.statusOf(id)?.health?.cause === 'replay differs') return;
     if (this.statusOf(id)?.health?.reason?.includes('none with a majority') && !this.#veterans.has(id)) return;
     if (this.replicas.filter((each) => this.#haveRunBadBuild.has(each)).length <= this.replicas.length / 2)
       this.#violations.push(`MinorityReplacesNothing does not hold: ${id} repairs a correct state`);

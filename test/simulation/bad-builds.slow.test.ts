@@ -271,5 +271,46 @@ test('with confirmation, a repeated command succeeds although two replicas canno
   await history.deposit();
   await history.wait(4000);
   await expect(history.repairFrom('a')).rejects.toMatchObject({ message: expect.stringContaining('b cannot save') });
+  expect([await history.repairFrom('a'), await history.correctness()]).toEqual([['b'], [true, true, true]]);
+});
+
+test.each([false, true])('a later command keeps a diverged state that an earlier one had copied (confirm: %s)', async (confirm) => {
+  const history = await BadBuildHistory.start({ confirm });
+  history.cluster.run(200).stopGracefully('c');
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
+  history.blockAllSaving('b');
+  await history.deploy('a', 'bad');
+  await history.deposit();
+  await history.wait(60_000);
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ message: expect.stringContaining('b cannot save') });
+  expect((await history.correctness())[1]).not.toBe(false);
+});
+
+test('ten minutes after an incomplete command, the next one asks all replicas again', async () => {
+  const history = await BadBuildHistory.start({ confirm: true });
+  history.cluster.run(200).stopGracefully('c');
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
+  await history.deploy('c');
+  await history.wait(600_000);
   expect(await history.repairFrom('a')).toEqual(['b', 'c']);
+});
+
+test('with confirmation, a replica that needs a snapshot after a repair first saves its state as a disputed one', async () => {
+  const history = await BadBuildHistory.start({ confirm: true, topology: 'witness' });
+  history.cluster.run(200).stopGracefully('a').run(3000);
+  await history.deposit();
+  history.cluster.run(1000).stopGracefully('b');
+  await history.deploy('a', 'bad');
+  await history.wait(5000);
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
+  await history.deposit(28);
+  await advanceLog(history);
+  history.blockAllSaving('b');
+  await history.deploy('b');
+  await history.wait(10_000);
+  expect(history.statusOf('b')?.saveFailure).toContain('EEXIST');
+  history.blockSaving('b', false);
+  await history.wait(10_000);
+  expect([...(await history.saved()).values()]).toContainEqual({ deposits: 43, balance: 215 });
+  expect(await history.linearizableState('b')).toEqual({ deposits: 43, balance: 133 });
 });

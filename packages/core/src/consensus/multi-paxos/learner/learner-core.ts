@@ -81,7 +81,7 @@ export abstract class LearnerCore {
   abstract readonly batcher: ExecutionBatcher;
   abstract readonly checkpoints: { writeIfDue(): void };
   abstract readonly commitProbe: { start(): void };
-  abstract readonly manualRepair: { readonly isChosen: boolean };
+  abstract readonly manualRepair: { readonly isChosen: boolean; onSnapshotRefused(): void };
   abstract readonly replicaRecovery: { onSaveEnded(): void; resumeServing(): void };
 
   constructor(
@@ -156,7 +156,10 @@ export abstract class LearnerCore {
     };
     this.applyLoop = new ApplyLoop(healthContext, options, this.snapshots, this.replay, this.guard, loopHost, throwRules);
     this.catchUpServer = new CatchUpServer(context, effects, replica, this.applyLoop.tail, this.snapshots);
-    this.saver = new StateSaver(healthContext, this.snapshots, () => this.replicaRecovery.onSaveEnded());
+    this.saver = new StateSaver(healthContext, this.snapshots, {
+      onAttemptEnded: () => this.replicaRecovery.onSaveEnded(),
+      awaitsRound: () => this.confirmer.voter.hasYielded,
+    });
     this.repair = new ReplicaRepair(healthContext, this.catchUp, this.saver, {
       abandoned: () => this.replicaRecovery.resumeServing(),
       donors: () => this.confirmer.outvoted.donors,

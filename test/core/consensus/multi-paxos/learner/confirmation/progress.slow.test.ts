@@ -1,4 +1,5 @@
 import { topology } from '@synod/core';
+import { Kind } from '@synod/core/multi-paxos';
 import { expect, test } from 'vitest';
 import { LedgerCluster, losing, WITH_WITNESS } from './ledger-cluster.js';
 
@@ -67,3 +68,45 @@ test('snapshots of unconfirmed states do not truncate the entries that a lagging
   isLosing = false;
   expect((await cluster.run(10_000).answer(cluster.on('b').entries(undefined, SOON))).slice(0, 3)).toEqual([7, 1, 8]);
 });
+
+test("the operator's repair reaches a replica that has quarantined a slot which the others have executed", async () => {
+  const cluster = await new LedgerCluster().boot();
+  await cluster.answer(cluster.on('a').note(7));
+  const crashing = (): number => {
+    cluster.kill('c');
+    return 1;
+  };
+  cluster.stopGracefully('c').deploy('c', crashing).run(3000);
+  await cluster.answer(cluster.on('a').charge());
+  for (let i = 0; i < 12; i++) if (!cluster.run(3000).running.includes('c')) cluster.deploy('c', crashing);
+  expect(cluster.status('c')?.health?.state).toBe('quarantined');
+  expect(await cluster.settle(cluster.node('a').repairOthers({ group: 'replicated' }))).toEqual(['b', 'c']);
+  expect(cluster.run(3000).status('c')?.health?.state).toBe('serving');
+});
+
+test.each([
+  ['at once', 0, 'the state of a. Node b has not responded. Start it. Then'],
+  ['only after it has voted against the chosen replica again', 2000, 'Node c cannot copy a state now'],
+])(
+  "under load, the operator's repair ends although the programs still differ, if a replica gets the request %s",
+  async (_, lostMs, text) => {
+    let losesRequests = lostMs > 0;
+    const parts = [losing(({ message }) => losesRequests && message.kind === Kind.copyRequest)];
+    const cluster = await new LedgerCluster().boot({ c: 2 }, { c: { parts } });
+    const load = async (ms: number): Promise<void> => {
+      for (let i = 0; i < ms / 20; i++) {
+        void Promise.allSettled([cluster.on('a').charge()]);
+        await Promise.resolve(cluster.run(20));
+      }
+    };
+    cluster.kill('b');
+    await load(3000);
+    const repair = cluster.node('a').repairOthers({ group: 'replicated' });
+    const outcome = repair.then(String, (error: Error) => error.message);
+    await load(lostMs);
+    losesRequests = false;
+    await load(3000);
+    expect(await cluster.settle(outcome)).toContain(text);
+    expect(cluster.status('c')?.health).toEqual({ state: 'serving' });
+  },
+);

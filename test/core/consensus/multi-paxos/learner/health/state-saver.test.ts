@@ -24,7 +24,11 @@ const saverWith = (freeBytes: number) => {
   return {
     disk,
     health: replica.health,
-    saver: new StateSaver(healthContext, { estimate: STATE_BYTES, next: 0, isDiskSpaceLow: false }, ignore),
+    saver: new StateSaver(
+      healthContext,
+      { estimate: STATE_BYTES, next: 0, isDiskSpaceLow: false },
+      { onAttemptEnded: ignore, awaitsRound: () => false },
+    ),
   };
 };
 

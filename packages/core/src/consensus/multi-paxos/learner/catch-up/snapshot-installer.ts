@@ -43,6 +43,7 @@ export class SnapshotInstaller {
     const { voter } = this.learner.confirmer;
     if (!voter.accepts(state.chain, fragment.next)) {
       voter.copied.onRefused();
+      this.learner.manualRepair.onSnapshotRefused();
       return catchUp.abandonSnapshot();
     }
     // The state may have advanced, or have come into dispute, during the transfer.

@@ -207,12 +207,13 @@ export class WriteConfirmer {
 
   /** Enters the round of `report` once this replica has reached its vote with the same checksum. Returns false if it is outvoted. */
   #joinRound(node: string, { round, votes, confirmed }: ConfirmationReport): boolean {
+    const { health } = this.healthContext.replica;
     const vote = votes.at(-1) ?? NO_CHECKSUM;
+    const canCompare = vote.next > 0 && health.current.status.state !== 'quarantined';
     // Spec rule "join: its state includes a vote of that round"
     const outcomes = [confirmed, vote].map((each) => this.#adopt(each, false));
-    if (vote.next === 0 || outcomes.includes('differs')) return this.outvoted.byRound(node);
-    const isReady = !outcomes.includes('ahead') && this.voter.hasReachedClaim && this.healthContext.replica.health.isServing;
-    if (isReady) this.#ties.enterRound(round);
+    if (!canCompare || outcomes.includes('differs')) return this.outvoted.byRound(node);
+    if (!outcomes.includes('ahead') && this.voter.hasReachedClaim && health.isServing) this.#ties.enterRound(round);
     return true;
   }
 

@@ -9,6 +9,10 @@ import type { StateAuditor } from './state-auditor.js';
 const TIMEOUT_MS = 10_000;
 /** Log time in ms after which a request is obsolete. A delayed message must not replace a state. */
 const REQUEST_TTL_MS = 60_000;
+/** Time in ms after an incomplete command within which the next one continues it. */
+const CONTINUATION_MS = 600_000;
+/** Max number of snapshots that a replica fetches and refuses for one command, because it has voted for other writes in their round. */
+const MAX_REFUSED_SNAPSHOTS = 3;
 
 /** Why a replica has not copied the state, by its last response. */
 const OBSTACLES: Readonly<Record<Exclude<CopyResponse['stage'], 'copied'> | 'silent', string>> = {
@@ -23,6 +27,8 @@ interface Command {
   readonly id: number;
   /** The last response of each replica that must copy the state. */
   readonly responses: Map<string, CopyResponse | undefined>;
+  /** The replicas that have the state already. */
+  readonly skipped: readonly string[];
   /** The replica sends no request until it has executed the slots below this one, because a snapshot must not be older than its receiver. */
   readonly commit: number;
   next: number;
@@ -33,8 +39,10 @@ interface Command {
 /** The operator's command that makes the other replicas copy one replica's state, on that replica and on the others. (`RULES.md` §13) */
 export class ManualRepair {
   #command: Command | undefined;
+  /** The replicas that had the state after the last command, if that was incomplete. */
+  #incomplete: { readonly holders: readonly string[]; readonly at: number } | undefined;
   /** The last command of another replica. */
-  #request: { readonly id: number; readonly donor: string; isCopied: boolean } | undefined;
+  #request: { readonly id: number; readonly donor: string; isCopied: boolean; refusals: number } | undefined;
 
   constructor(
     private readonly learner: LearnerCore,
@@ -48,15 +56,16 @@ export class ManualRepair {
 
   onRepairOthers(): void {
     if (this.isChosen) return;
-    const { healthContext, catchUp, saver, divergence, replicaRecovery } = this.learner;
+    const { healthContext, catchUp, saver, replicaRecovery } = this.learner;
     const { context, replica } = healthContext;
     const refusal = this.#refusal;
     if (refusal !== undefined) return this.#end('refused', refusal);
-    const { allies } = divergence;
-    const responses = new Map(healthContext.peers.filter((node) => !allies.includes(node)).map((node) => [node, undefined]));
+    const skipped = this.#holders;
+    const responses = new Map(healthContext.peers.filter((node) => !skipped.includes(node)).map((node) => [node, undefined]));
     this.#command = {
       id: context.random.uint32(),
       responses,
+      skipped,
       commit: catchUp.commit,
       next: replica.next,
       hasBegun: false,
@@ -73,6 +82,17 @@ export class ManualRepair {
       replicaRecovery.resumeServing();
     }
     this.onCopyRequestTimer();
+  }
+
+  /**
+   * The replicas that need no copy, by the last comparison or else by the command that this one continues. If those copied again, two
+   * replicas that cannot save their states would fail every repeated command in turn.
+   */
+  get #holders(): readonly string[] {
+    const { confirmer, divergence, healthContext } = this.learner;
+    const { holders = [], at = 0 } = this.#incomplete ?? {};
+    if (divergence.allies.length > 0 || healthContext.context.now() - at > CONTINUATION_MS) return divergence.allies;
+    return holders.filter((node) => !confirmer.voter.peers.differs(node));
   }
 
   get #refusal(): string | undefined {
@@ -125,6 +145,8 @@ export class ManualRepair {
     const { healthContext } = this.learner;
     const copied = [...(this.#command?.responses ?? [])].flatMap(([node, response]) => (response?.stage === 'copied' ? [node] : []));
     const hasRun = this.isChosen;
+    const holders = [...(this.#command?.skipped ?? []), ...copied];
+    this.#incomplete = outcome === 'incomplete' ? { holders, at: healthContext.context.now() } : undefined;
     this.#command = undefined;
     emitEvent(healthContext.effects, { event: 'repair ended', outcome, copied, ...(reason && { reason }) });
     if (hasRun) this.auditor.compareAgain();
@@ -137,12 +159,12 @@ export class ManualRepair {
     const respond = (stage: CopyResponse['stage']): void =>
       healthContext.sendToLearners({ kind: Kind.copyResponse, id, stage, progress: saver.progress + catchUp.fetchedFragments }, [donor]);
     if (this.isChosen) return respond('busy');
-    if (this.#request?.id !== id) {
-      // The operator was warned only of a failure that preceded the command.
-      if (saver.hasFailed || this.#holdsCopyOf(donor)) saver.allowDiscard();
-      this.#request = { id, donor, isCopied: false };
-    }
-    if (this.#request.isCopied) return respond(record.isWriting ? 'copying' : 'copied');
+    const isNew = this.#request?.id !== id;
+    if (isNew) this.#request = { id, donor, isCopied: false, refusals: 0 };
+    // The operator was warned only of a failure that preceded the command.
+    if (isNew) saver.allowDiscard();
+    if (this.#request?.isCopied) return respond(record.isWriting ? 'copying' : 'copied');
+    if (this.#request?.refusals === MAX_REFUSED_SNAPSHOTS) return respond('busy');
     if (!this.#isCopyingFrom(donor)) {
       health.report({ kind: 'overruled', donor });
       if (!this.#isCopyingFrom(donor)) return respond('busy');
@@ -155,18 +177,19 @@ export class ManualRepair {
 
   /** Call when a snapshot has replaced the state, before the replica serves again. */
   afterInstall(): void {
-    if (this.#request !== undefined && this.#isCopyingFrom(this.#request.donor)) this.#request.isCopied = true;
+    const request = this.#request;
+    // The command's round may have outvoted this replica meanwhile, which adds the other learners to the donors.
+    if (request !== undefined && this.learner.replica.health.current.source?.donors.includes(request.donor)) request.isCopied = true;
     if (this.isChosen)
       this.#end('incomplete', `${this.learner.healthContext.self} has replaced its own state to catch up. ${RESTORE_ADVICE}`);
+    this.#incomplete = undefined;
   }
 
-  /**
-   * Returns true if the last command has copied the state of `donor`, and nothing shows that they have diverged since. That state need not
-   * be saved. Otherwise, two replicas that cannot save theirs would fail every repeated command in turn.
-   */
-  #holdsCopyOf(donor: string): boolean {
-    const { status, isCopy, split } = this.learner.healthContext.replica.health.current;
-    return this.#request?.donor === donor && this.#request.isCopied && status.state === 'serving' && (isCopy || !split.isOpen);
+  /** Call when a fetched snapshot may not replace the state. Each transfer counts as progress, so no timeout would end their repetition. */
+  onSnapshotRefused(): void {
+    const { replica, repair } = this.learner;
+    if (this.#request === undefined || replica.health.current.status.cause !== 'tied') return;
+    if (++this.#request.refusals === MAX_REFUSED_SNAPSHOTS) repair.abandon();
   }
 
   #isCopyingFrom(donor: string): boolean {

@@ -96,7 +96,7 @@ export class ReplicaRepair {
     const { context, effects, replica } = this.healthContext;
     if (!replica.health.needsSnapshot) return;
     if (this.catchUp.fetchedFragments !== this.#progress.fragments) this.noteProgress();
-    if (replica.health.current.status.cause === 'tied' && context.now() - this.#progress.at >= DONOR_TIMEOUT_MS) return this.#abandon();
+    if (replica.health.current.status.cause === 'tied' && context.now() - this.#progress.at >= DONOR_TIMEOUT_MS) return this.abandon();
     const damage = this.#damage;
     if (damage !== undefined && damage.poll.ageMs >= CONFIRMATION_TIMEOUT_MS)
       return this.#failUnconfirmed(damage.poll.peersWith('intact'), damage.reason, damage.error);
@@ -120,7 +120,8 @@ export class ReplicaRepair {
     this.#progress = { fragments: this.catchUp.fetchedFragments, at: this.healthContext.context.now() };
   }
 
-  #abandon(): void {
+  /** Ends the operator's repair without a copy. */
+  abandon(): void {
     this.healthContext.context.logger.warn(
       `this node has not copied the state of ${this.#donors.join(' or ')}, and serves from its own again`,
     );

@@ -18,6 +18,13 @@ interface Attempt extends StateId {
   readonly steps: Generator<void, string>;
 }
 
+interface StateSaverHost {
+  /** Called in a turn of its own. */
+  onAttemptEnded(): void;
+  /** Returns true if another state may have won a round. A replica that then catches up from a snapshot never learns whether it differed. */
+  awaitsRound(): boolean;
+}
+
 /**
  * Saves a replica's state before a snapshot replaces it. A disputed state is replaced only once it is saved. An outdated replicated value
  * is saved if possible, because it may be the last one that a correct program has computed. (`RULES.md` §13)
@@ -33,11 +40,10 @@ export class StateSaver {
   #mayDiscard = false;
   #failure: string | undefined;
 
-  /** `onAttemptEnded` is called in a turn of its own. */
   constructor(
     private readonly healthContext: HealthContext,
     private readonly snapshots: Pick<SnapshotWriter, 'estimate' | 'next' | 'isDiskSpaceLow'>,
-    private readonly onAttemptEnded: () => void,
+    private readonly host: StateSaverHost,
   ) {}
 
   /** True if the state must be saved before it is replaced, and is not saved yet. */
@@ -48,11 +54,6 @@ export class StateSaver {
   /** The reason why a disputed state could not be saved so far. */
   get failure(): string | undefined {
     return this.#failure !== undefined && this.isPending ? this.#failure : undefined;
-  }
-
-  /** True if the last attempt to save a disputed state has failed. */
-  get hasFailed(): boolean {
-    return this.#failure !== undefined;
   }
 
   /** True if an outvoted state cannot be saved. It then goes into a checkpoint, so that it survives a restart with another program. */
@@ -81,9 +82,9 @@ export class StateSaver {
     return this.#isSettled;
   }
 
-  /** Lets the repair continue although the next attempt fails. Only the operator may decide that. */
+  /** Lets the repair continue if the last attempt has failed, and one more fails too. Only the operator may decide that. */
   allowDiscard(): void {
-    this.#mayDiscard = true;
+    this.#mayDiscard = this.#failure !== undefined;
     this.isWaitingToRetry = false;
   }
 
@@ -111,7 +112,7 @@ export class StateSaver {
     if (this.isWaitingToRetry) this.healthContext.effects.startTimer('saveRetry', RETRY_MS, { kind: Kind.saveRetryTimer });
     // The state may have been outvoted while it was saved as an outdated one.
     else if (this.#isOutvoted) this.prepare();
-    this.onAttemptEnded();
+    this.host.onAttemptEnded();
   }
 
   onSaveRetryTimer(): void {
@@ -126,7 +127,7 @@ export class StateSaver {
 
   get #isDisputed(): boolean {
     const { status, split } = this.healthContext.replica.health.current;
-    return this.#isOutvoted || status.cause === 'tied' || (split.isOpen && status.cause !== 'damaged');
+    return this.#isOutvoted || status.cause === 'tied' || this.host.awaitsRound() || (split.isOpen && status.cause !== 'damaged');
   }
 
   get #isSettled(): boolean {
