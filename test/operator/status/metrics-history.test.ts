@@ -1,5 +1,5 @@
 import type { Measures, NodeStatus } from '@synod/core';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { MetricsHistory } from '../../../packages/operator/src/status/metrics-history.js';
 import { quantile } from '../../../packages/operator/src/status/quantiles.js';
 
@@ -32,4 +32,25 @@ test('a node keeps one hour of history, summed over its groups', () => {
   expect(curves.median.at(-1)).toBeGreaterThan(0.5);
   expect(curves.median.at(-1)).toBeLessThanOrEqual(1);
   expect(JSON.stringify(hour.all).length).toBeLessThan(10_000);
+});
+
+test('a stall leaves a gap in the history, and no rate that covers more than one interval', () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  let count = 0;
+  const durations = () => [{ name: 'command', group: 'x', count, sum: 0, longest: 0, ranges: ranges(0, 0, 0, count) }];
+  const node = {
+    measures: () => ({ counts: [], sizes: [], durations: durations() }) as Measures,
+    status: () => ({ stateBytes: 7 }) as NodeStatus,
+  };
+  const hour = new MetricsHistory(node, () => ({ x: count }));
+  for (const ms of [30_000, 93_000, 30_000, 40_000]) {
+    count += 30_000;
+    vi.advanceTimersByTime(ms);
+    hour.sample();
+  }
+  const { commands, median, state } = hour.all.curves;
+  expect(commands).toEqual([1000, null, null, null, 1000, null]);
+  expect(median.map((ms) => ms !== null)).toEqual([true, false, false, false, true, true]);
+  expect(state).toEqual([7, null, null, 7, 7, 7]);
 });

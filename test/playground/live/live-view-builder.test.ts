@@ -103,6 +103,8 @@ test('a curve has gaps where nothing was measured, and ends where the node stopp
   expect(segmentsOf(hour, 'median', 3_601_000)).toEqual([]);
   const responding = { status: {} } as Parameters<typeof newestOf>[0];
   expect([newestOf(responding, hour, 'median', 0), newestOf(responding, hour, 'median', 300_000)]).toEqual([7, undefined]);
+  // A node that resumes from a stall may respond before it takes its next sample.
+  expect(newestOf(responding, { ...hour, age: 75_000 }, 'median', 0)).toBeUndefined();
   // A node that has just stopped responding has no current value either.
   expect(newestOf({} as typeof responding, hour, 'median', 0)).toBeUndefined();
 });

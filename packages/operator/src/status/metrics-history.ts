@@ -5,11 +5,13 @@ import { countCompletedCommands } from './stats-window.js';
 /** Sampling interval in ms. `MAX_SAMPLES` samples cover one hour. */
 const SAMPLE_INTERVAL_MS = 30_000;
 const MAX_SAMPLES = 120;
+/** Max delay in ms of a sample that still counts as covering one interval. */
+const MAX_SAMPLE_DELAY_MS = 3_000;
 
 /** One sample of a node's metrics, taken every 30 s. A field is `null` if there was no meaningful measurement. */
 export interface HistorySample {
-  /** Commands of this node's callers that completed, per second. */
-  readonly commands: number;
+  /** Commands of this node's callers that completed, per second. `null` if the sample was late, as after a process stall. */
+  readonly commands: number | null;
   /** Median command latency in ms. */
   readonly median: number | null;
   /** 99th percentile of command latency, in ms. */
@@ -19,7 +21,7 @@ export interface HistorySample {
   /** 99th percentile of the time until log records were durable, in ms. */
   readonly slowSync: number | null;
   /** Resident set size of the process, in bytes. */
-  readonly memory: number;
+  readonly memory: number | null;
   /** Size in bytes of the node's newest snapshots, if its storage reports it. */
   readonly state: number | null;
 }
@@ -38,6 +40,9 @@ export interface HistoryResponse {
 }
 
 const SERIES_NAMES: readonly (keyof HistorySample)[] = ['commands', 'median', 'slow', 'sync', 'slowSync', 'memory', 'state'];
+
+/** Stands for a sample that a stalled process did not take, so that older samples keep their place on the time axis. */
+const MISSED_SAMPLE: HistorySample = { commands: null, median: null, slow: null, sync: null, slowSync: null, memory: null, state: null };
 
 type Sums = Record<'command' | 'sync', Pick<Durations, 'count' | 'ranges'>> & { readonly at: number; readonly completed: number };
 
@@ -68,12 +73,16 @@ export class MetricsHistory {
   sample(): void {
     const [before, now] = [this.#lastTotals, this.#readTotals()];
     this.#lastTotals = now;
+    const elapsedMs = Math.max(1, now.at - before.at);
+    const isLate = elapsedMs > SAMPLE_INTERVAL_MS + MAX_SAMPLE_DELAY_MS;
+    const missed = Math.max(0, Math.round(elapsedMs / SAMPLE_INTERVAL_MS) - 1);
     const at = (name: 'command' | 'sync', fraction: number): number | null => {
       const ms = quantile(before[name], now[name], fraction);
-      return ms === undefined ? null : rounded(ms);
+      // The measurements may belong to any of the missed intervals.
+      return ms === undefined || missed > 0 ? null : rounded(ms);
     };
     const point: HistorySample = {
-      commands: rounded((1000 * (now.completed - before.completed)) / Math.max(1, now.at - before.at)),
+      commands: isLate ? null : rounded((1000 * (now.completed - before.completed)) / elapsedMs),
       median: at('command', 0.5),
       slow: at('command', 0.99),
       sync: at('sync', 0.5),
@@ -81,7 +90,7 @@ export class MetricsHistory {
       memory: process.memoryUsage.rss(),
       state: this.node.status().stateBytes ?? null,
     };
-    this.#samples = [...this.#samples.slice(1 - MAX_SAMPLES), point];
+    this.#samples = [...this.#samples, ...Array.from({ length: missed }, () => MISSED_SAMPLE), point].slice(-MAX_SAMPLES);
   }
 
   get all(): HistoryResponse {

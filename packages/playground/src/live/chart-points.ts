@@ -11,6 +11,8 @@ export interface ReceivedHistory extends HistoryResponse {
 export type Dot = readonly [when: number, value: number];
 
 const HOUR_MS = 3_600_000;
+/** Time in ms after which a sample that is due counts as overdue. */
+const MAX_SAMPLE_DELAY_MS = 3_000;
 
 /** Formats a rate per second. A low rate keeps two digits, so that it does not read as 0. */
 export const rateText = (rate: number): string => (rate < 10 ? String(Number(rate.toPrecision(2))) : countText(Math.round(rate)));
@@ -34,11 +36,16 @@ export const segmentsOf = (
   return segments.filter(({ length }) => length > 0);
 };
 
-/** Returns the newest value of a node's series, or undefined if the node has no status, has failed since, or the value is older than three intervals. */
+/**
+ * Returns the newest value of a node's series. Returns undefined if the node has no status or has failed since, if its next sample was
+ * overdue when it responded, or if the value is older than three intervals.
+ */
 export const newestOf = (
   { status }: Pick<NodeView, 'status'>,
   { every, age, receivedAt, curves, hasFailedSince }: ReceivedHistory,
   name: keyof HistorySample,
   now: number,
 ): number | undefined =>
-  status === undefined || hasFailedSince || now - receivedAt + age > 3 * every ? undefined : (curves[name]?.at(-1) ?? undefined);
+  status === undefined || hasFailedSince || age > every + MAX_SAMPLE_DELAY_MS || now - receivedAt + age > 3 * every
+    ? undefined
+    : (curves[name]?.at(-1) ?? undefined);
