@@ -104,7 +104,7 @@ export const epaxosStage: ProtocolAdapter = {
     return {
       votes,
       fast,
-      told: `${fast} of ${nodes} choose a command at once if they report the same dependencies; otherwise ${votes} votes in a second round do`,
+      told: `${fast} of ${nodes}, including its proposer, can choose a command at once if none adds a dependency; otherwise ${votes} votes in a second round do`,
     };
   },
   invariants: () => epaxosInvariants,
