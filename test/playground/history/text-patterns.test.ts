@@ -18,6 +18,7 @@ import {
   SIMPLIFICATIONS,
   simplify,
 } from '../../../packages/playground/src/history/text-patterns.js';
+import { TraceReader } from '../../../packages/playground/src/history/trace-reader.js';
 import { namedIn, slotsNamed } from '../../../packages/playground/src/saved/relevant-lines.js';
 
 // Every input here is produced by the real phrasebooks, so these tests fail if a phrase that the playground matches is reworded.
@@ -166,4 +167,13 @@ test('node a is recognized before every word that follows a node in the violatio
 test('the simple transcript leaves each of several votes with its ballot', () => {
   const votes = 'voted at 1.e for slot 6 = sugar, at 1.e-1 for slot 7 = milk';
   expect([votes, 'voted at 1.e for slot 6 = tea, milk'].map(simplify)).toEqual([votes, 'voted slot 6 = tea, milk at 1.e']);
+});
+
+test('the transcript and the card say that a repeated command has no effect', () => {
+  const reader = new TraceReader(['a'], stageOf('multi-paxos'));
+  for (const slot of [4, 5])
+    reader.tell({ at: slot, node: 'a', role: 'learner', event: 'apply', slot, entry: batch, repeated: slot === 5 } as TracedEvent);
+  const { lines, nodes } = reader.takeUpdates(5);
+  expect(lines.map(({ text }) => text.endsWith(', a repeat that has no effect'))).toEqual([false, true]);
+  expect(nodes.at(-1)?.view.cells.map(({ note }) => note)).toEqual([undefined, 'no effect']);
 });

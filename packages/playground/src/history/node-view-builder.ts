@@ -126,8 +126,11 @@ export class NodeViewBuilder {
       case 'choose':
       case 'fastChoose':
         return this.#updateCells(this.cellsIn(event), (cell, text) => ({ ...cell, chosen: text }));
-      case 'apply':
-        return this.#updateCells(this.cellsIn(event), (cell, text) => ({ ...cell, chosen: text, isExecuted: true }));
+      case 'apply': {
+        const { repeated, late, refused } = event as TracedEvent & Partial<Record<'repeated' | 'late' | 'refused', boolean>>;
+        const effect = (repeated || late || refused) && { note: 'no effect' };
+        return this.#updateCells(this.cellsIn(event), (cell, text) => ({ ...cell, chosen: text, isExecuted: true, ...effect }));
+      }
       case 'membership':
         return this.#setStanding((event as { readonly standing?: MembershipStatus }).standing as MembershipStatus);
       case 'persist':

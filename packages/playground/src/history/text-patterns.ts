@@ -101,6 +101,9 @@ export const ENDS_WITH_SLOTS = / slots? [\d-]+$/;
 /** Matches `slot 17`, `slots 17-18`, or `instance 17` in Egalitarian Paxos, and captures the first and last number. */
 export const SLOT_RANGES = /\b(?:slots?|instance) (\d+)(?:-(\d+))?/g;
 
+/** Matches the transcript line of a slot whose batch an earlier slot has executed, and captures all but its last word. */
+export const REPEATED_EXECUTION = /(executes slot \d+ = .+, )again$/;
+
 /** Matches the name of a batch, and captures its sequence number and session. */
 export const BATCH_NAMES = /batch (\d+) of session (\d+)/g;
 

@@ -54,7 +54,7 @@ const Entry = ({ cell, isChosen, values }: Omit<Props, 'nodes'> & { readonly cel
     <td class={isChosen(cell) ? 'log-chosen' : 'log-voted'} style={painted(values.colorOf(text))} title={text}>
       {text}{' '}
       <small>
-        {signOf(cell)} {cell.vote && !dissentOf(cell) && ballotLabel(cell.vote)}
+        {signOf(cell)} {cell.note ?? (cell.vote && !dissentOf(cell) && ballotLabel(cell.vote))}
       </small>
     </td>
   );
