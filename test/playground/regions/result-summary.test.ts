@@ -18,11 +18,11 @@ const served = (times: readonly number[]): readonly Finding[] =>
 const lost = (contender: number, longest: readonly number[]): readonly Finding[] =>
   longest.map((ms, place) => ({ contender, lost: place, longest: longest.map((_, other) => (other === place ? undefined : ms)) }));
 
-test('the summary names the fastest protocol, and the latency of the runner-up', () => {
+test('the summary names the fastest protocol, and the latency of the fastest other protocol', () => {
   const findings = served([20, 30, 40, 26, 25]);
   expect(resultOf(findings.slice(0, 4), contenders, situation)).toBeUndefined();
   expect(resultOf(findings, contenders, situation)).toBe(
-    'Multi-Paxos (leader in Paris) is fastest: a write takes 20 ms on average, compared with 25 ms for Egalitarian Paxos.',
+    'Multi-Paxos (leader in Paris) is fastest: a write takes 20 ms on average, compared with 25 ms for the fastest other protocol, Egalitarian Paxos.',
   );
   expect(ranked(findings, situation).map(({ contender }) => contender)).toEqual([0, 4, 3, 1, 2]);
 });

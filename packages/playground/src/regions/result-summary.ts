@@ -33,7 +33,7 @@ export const resultOf = (findings: readonly Finding[], contenders: readonly Cont
   const [average, nextAverage] = [best, next].map((result) => result && msText(averageOf(result, situation)));
   const nextTitle = next && contenders[next.contender]?.title;
   const isTie = average === nextAverage;
-  const comparison = next === undefined || isTie ? '' : `, compared with ${nextAverage} for ${nextTitle}`;
+  const comparison = next === undefined || isTie ? '' : `, compared with ${nextAverage} for the fastest other protocol, ${nextTitle}`;
   const losses = findings.filter((finding): finding is OutageResult => 'lost' in finding && finding.contender === best.contender);
   const worst = losses.length === situation.places.length ? worstLoss(losses) : undefined;
   const region = worst && situation.places[worst.lost]?.name;
