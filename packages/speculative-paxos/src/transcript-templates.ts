@@ -42,7 +42,10 @@ export const phrasesWith = (describe: (command: Command) => string): Phrasebook 
       begin: ({ view, by }) => `begins view ${view} from ${count(by)} reports`,
       execute: 'executes slot {slot} in view {view}: log {hash}',
       'take back': 'rolls back its log from slot {from} on',
-      choose: ({ from, hashes }) => `knows that ${count(hashes)} from slot ${from} on are chosen`,
+      choose: ({ from, hashes }) =>
+        count(hashes) === 1
+          ? `knows that slot ${from} is chosen`
+          : `knows that slots ${from}-${Number(from) + count(hashes) - 1} are chosen`,
       count: ({ same }) => `counts on ${(same as readonly AcceptorMatch[]).map(({ node }) => node).join(', ')}`,
       told: 'has the result of slot {slot}, by {needs}',
       install: 'installs a snapshot after {length}',
