@@ -12,10 +12,12 @@ export const NodeRows = ({ of: name, seen }: Props) => {
   if (node === undefined) return <p>This node was unknown at that time.</p>;
   const { status, place: address, heardBy, missedBy } = node;
   const readiness = status && readinessOf(status, seen.view.groups);
+  // A reason at the end of the list would seem to apply to all nodes.
+  const missed = missedBy.toSorted((a, b) => Number(a.why === undefined) - Number(b.why === undefined));
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['admin address', seen.problems.get(name) ?? (status === undefined ? 'unknown to the node that serves this page' : `${address?.text}`)],
     ['reachable from', formatList(heardBy) || 'no other responding node'],
-    ['unreachable from', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
+    ['unreachable from', formatList(missed.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
     ['ready', readiness?.reason === undefined ? readiness?.label : `${readiness.label}: ${readiness.reason}`],
     ['disk', status && diskText(status)],
     ['event loop lag', status && `${msText(status.lately.lag.mean)} on average`],

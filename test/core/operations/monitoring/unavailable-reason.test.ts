@@ -14,6 +14,11 @@ describe('the reason why a group is unavailable', () => {
     );
   });
 
+  test('lists the peers with a reason first, so that it does not seem to apply to the others', () => {
+    const connections = { peers: { b: 'disconnected', c: 'disconnected' }, whyDisconnected: { c: 'ECONNREFUSED' } } as const;
+    expect(unavailableReason(identity('a'), { obstacle: 'x' }, connections, undefined)).toBe('x; not connected to c (ECONNREFUSED), b');
+  });
+
   test('names the current members, and not the initial ones', () => {
     const peers = { b: 'disconnected', d: 'disconnected' } as const;
     const status = { obstacle: 'no node leads', members: ['a', 'c', 'd'] };

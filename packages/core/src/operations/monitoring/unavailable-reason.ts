@@ -44,7 +44,9 @@ export const notConnectedReason = (
 ): string => {
   const isRenamed = isCutOff && nodes.some((node) => disconnectDiagnoses[node]?.code === 'OTHER_CLUSTER');
   const advice = isRenamed ? '; after a restore, restart this process with the new cluster name (SYNOD_CLUSTER)' : '';
-  return `not connected to ${nodes.map((node) => node + reasonSuffix(whyDisconnected[node])).join(', ')}${advice}`;
+  // A reason at the end of the list would seem to apply to all nodes.
+  const ordered = nodes.toSorted((a, b) => Number(whyDisconnected[a] === undefined) - Number(whyDisconnected[b] === undefined));
+  return `not connected to ${ordered.map((node) => node + reasonSuffix(whyDisconnected[node])).join(', ')}${advice}`;
 };
 
 const reasonSuffix = (reason: string | undefined): string => (reason === undefined ? '' : ` (${reason})`);
