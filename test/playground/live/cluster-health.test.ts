@@ -113,12 +113,25 @@ test('without a majority, the first line says so, and names its source', () => {
 
 test.each([
   ['c', 'won its current ballot 1 min ago'],
-  [undefined, 'as the others report'],
+  [undefined, 'according to a'],
 ])("the age of a leader's ballot is shown only while its own status names it (own leader: %s)", (leader, text) => {
   const c = statusOf('c', undefined, ['b'], { leader, ballot: '3.c' });
   Object.assign(c.status, { events: [{ event: 'leading', group: 'kv', ballot: '3.c', time: -60_000 }] });
   const builder = builderWith(statusOf('a', undefined, ['b'], { leader: 'c', ballot: '3.c' }), failureOf('b'), c);
   expect(ballotAgeText(builder.build() as LiveView, 'kv')).toBe(text);
+});
+
+test('a leader that does not confirm its role is attributed only to the nodes that name it', () => {
+  const [older, newer] = [
+    { leader: 'a', ballot: '1.a' },
+    { leader: 'b', ballot: '2.b' },
+  ];
+  const builder = builderWith(
+    statusOf('a', undefined, [], older),
+    statusOf('b', undefined, [], older),
+    statusOf('c', undefined, [], newer),
+  );
+  expect(ballotAgeText(builder.build() as LiveView, 'kv')).toBe('according to c');
 });
 
 const UNCHECKED = { kv: { writes: true, reads: true, checks: { running: true, replica: true } } };

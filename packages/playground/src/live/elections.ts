@@ -1,5 +1,5 @@
 import type { EventView } from '@synod/core/internal/text';
-import { type PastEvent, spanText } from '@synod/operator/internal/browser';
+import { formatList, type PastEvent, spanText } from '@synod/operator/internal/browser';
 import type { LiveView } from './live-view-builder.js';
 
 /** An election that a node won. */
@@ -43,7 +43,10 @@ export const ballotAgeText = (seen: Pick<LiveView, 'events' | 'view' | 'now'>, g
   const { leader, told: reports } = seen.view.groups.find(({ name }) => name === group) ?? {};
   if (leader === undefined) return undefined;
   const own = reports?.get(leader);
-  if (own?.leader !== leader) return 'as the others report';
+  if (own?.leader !== leader) {
+    const reporters = [...(reports ?? [])].filter(([, report]) => report.leader === leader).map(([node]) => node);
+    return reporters.length === 0 ? undefined : `according to ${formatList(reporters.sort())}`;
+  }
   const election = electionsOf(seen, group).find(({ reporter, ballot }) => reporter === leader && ballot === own.ballot);
   return election && `won its current ballot ${spanText(seen.now - election.at)} ago`;
 };
