@@ -12,8 +12,10 @@
 export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/(?:enrol me|record my data directory)(?: in epoch \d+)?/, 'check my disk'],
   [/(?:enrolled|data directory recorded)(?: in epoch \d+)?/, 'your disk on record'],
-  [/(?:probe|pre-vote): no leader for \d+ ms\?/, 'is the leader alive?'],
-  [/(?:probed|pre-vote response): no leader/, 'no leader'],
+  // A leader checks its voters with a pre-vote that requires no silence, so the response does not imply that there is no leader.
+  [/(?:probe|pre-vote): no leader for 0 ms\?/, 'are you there?'],
+  [/(?:probe|pre-vote): no leader for \d+ ms\?/, 'may I lead?'],
+  [/(?:probed|pre-vote response): no leader/, 'no objection'],
   [/(?:probed|pre-vote response): (?:a leader lives|leader is alive)/, 'leader is alive'],
   // The playground's clients only write, so every read is a proposer's search for the leader.
   [/read \d+: from which index\?/, 'who leads?'],
