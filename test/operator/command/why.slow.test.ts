@@ -119,7 +119,7 @@ test('one slow disk is found by comparing the nodes', async () => {
   };
   const { nodes, text } = await whyUntil(addresses.join(), 'SLOW_DISK', write);
   expect(nodes).toEqual(['b']);
-  expect(text).toMatch(/^In the last minute, the disk of b took 40 ms to make a record durable \(a 0\.0 ms and c 0\.0 ms\)/);
+  expect(text).toMatch(/^Recently, the disk of b took 40 ms to make a record durable \(a 0\.0 ms and c 0\.0 ms\)/);
 });
 
 test('a node that lost its data is reported as having no vote, with the command that replaces it', async () => {

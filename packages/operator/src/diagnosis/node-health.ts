@@ -56,7 +56,7 @@ export const slowDisks: Check = (view) => {
     return {
       code: 'SLOW_DISK',
       weight: 'slow',
-      text: `In the last minute, the disk of ${name} took ${msText(mean)} to make a record durable (${compared}). Commands wait for it whenever its vote is needed${leads ? ', and it leads' : ''}.`,
+      text: `Recently, the disk of ${name} took ${msText(mean)} to make a record durable (${compared}). Commands wait for it whenever its vote is needed${leads ? ', and it leads' : ''}.`,
       advice: `Check for other writers on that disk, and whether it is failing. ${THREAD_POOL_ADVICE}${leads && faster !== undefined ? ` Until then, move leadership with "synod transfer --to ${faster}".` : ''}`,
       short: 'slow disk',
       nodes: [name],
