@@ -12,10 +12,9 @@
 export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/(?:enrol me|record my data directory)(?: in epoch \d+)?/, 'check my disk'],
   [/(?:enrolled|data directory recorded)(?: in epoch \d+)?/, 'your disk on record'],
-  // A leader checks its voters with a pre-vote that requires no silence, so the response does not imply that there is no leader.
-  [/(?:probe|pre-vote): no leader for 0 ms\?/, 'are you there?'],
+  [/(?:probe|pre-vote): (?:no leader for 0 ms|are you there)\?/, 'are you there?'],
   [/(?:probe|pre-vote): no leader for \d+ ms\?/, 'may I lead?'],
-  [/(?:probed|pre-vote response): no leader/, 'no objection'],
+  [/(?:probed|pre-vote response): no (?:leader|objection)/, 'no objection'],
   [/(?:probed|pre-vote response): (?:a leader lives|leader is alive)/, 'leader is alive'],
   // The playground's clients only write, so every read is a proposer's search for the leader.
   [/read \d+: from which index\?/, 'who leads?'],
@@ -102,9 +101,6 @@ export const ENDS_WITH_SLOTS = / slots? [\d-]+$/;
 
 /** Matches `slot 17`, `slots 17-18`, or `instance 17` in Egalitarian Paxos, and captures the first and last number. */
 export const SLOT_RANGES = /\b(?:slots?|instance) (\d+)(?:-(\d+))?/g;
-
-/** Matches the transcript line of a slot whose batch an earlier slot has executed, and captures all but its last word. */
-export const REPEATED_EXECUTION = /(executes slot \d+ = .+, )again$/;
 
 /** Matches the name of a batch, and captures its sequence number and session. */
 export const BATCH_NAMES = /batch (\d+) of session (\d+)/g;

@@ -8,7 +8,7 @@ import { withContents } from './describe-slot-contents.js';
 import { withEras } from './formatted-ballots.js';
 import { type ChangeView, MembershipViewBuilder, type MembersView } from './membership-view-builder.js';
 import { type MembershipStatus, type NodeView, NodeViewBuilder } from './node-view-builder.js';
-import { FRAME_LIMIT_REASON, REPEATED_EXECUTION } from './text-patterns.js';
+import { FRAME_LIMIT_REASON } from './text-patterns.js';
 
 /** A frame in flight, as displayed. */
 export interface FlightView {
@@ -206,8 +206,7 @@ export class TraceReader {
 
   /** Records a transcript line. Its time is parsed from its start, because the line may be written later than its event. */
   #recordLine(text: string): void {
-    const line = text.trim().replace(REPEATED_EXECUTION, '$1a repeat that has no effect');
-    this.#updates.lines.push({ at: Number.parseFloat(text), text: this.toReadableText(line) });
+    this.#updates.lines.push({ at: Number.parseFloat(text), text: this.toReadableText(text.trim()) });
   }
 
   /** Replaces batch numbers and internal names in a description with the values that users proposed, as far as they are known yet. */
