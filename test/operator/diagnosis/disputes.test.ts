@@ -8,6 +8,13 @@ const replica = (node: string, agrees: boolean, nodeVersion = 'v24.1.0', timeZon
 
 const OPEN: DisputeStatus = { state: 'open', slot: 7, command: 'book', missing: [], replicas: [replica('a', true), replica('b', false)] };
 
+/** The report of a node that has found only `rivals` to differ from it. */
+const against = (rivals: readonly string[], changed: Partial<DisputeStatus> = {}): DisputeStatus => ({
+  ...OPEN,
+  replicas: ['a', 'b', 'c'].map((node) => replica(node, !rivals.includes(node))),
+  ...changed,
+});
+
 /** Each argument is the report of one node. Their states have different digests. */
 const findingsFor = (...reports: readonly DisputeStatus[]) =>
   divergedReplicas(
@@ -25,8 +32,18 @@ const findingsFor = (...reports: readonly DisputeStatus[]) =>
 
 test('a dispute is one finding, which names the command and the nodes', () => {
   const text =
-    'The command "book" wrote different data on b than on a, in slot 7 of group shop. A result is sent only once a majority agrees on it.';
-  expect(findingsFor(OPEN, OPEN)).toMatchObject([{ code: 'WRITES_DISPUTED', weight: 'slow', text, nodes: ['a', 'b'], groups: ['shop'] }]);
+    'The command "book" wrote data that differs between a and b, in slot 7 of group shop. A result is sent only once a majority agrees on it.';
+  const fromB = { ...OPEN, replicas: [replica('a', false), replica('b', true)] };
+  expect(findingsFor(OPEN, fromB)).toMatchObject([{ code: 'WRITES_DISPUTED', weight: 'slow', text, nodes: ['a', 'b'], groups: ['shop'] }]);
+});
+
+test('a dispute names only the pairs of nodes that are reported to differ in its slot', () => {
+  const earlier = against(['c'], { state: 'resolved', slot: 3 });
+  const pairsIn = (...reports: readonly DisputeStatus[]) => /differs (.*), in slot 7/.exec(findingsFor(...reports)[0]?.text ?? '')?.[1];
+  expect(pairsIn(earlier, earlier, against(['a']))).toBe('between a and c');
+  expect(pairsIn(against(['c']), against(['c']), against(['a']))).toBe('between a and c, and between b and c');
+  expect(pairsIn(against(['b', 'c']))).toBe('between a and b, and between a and c');
+  expect(pairsIn(against([]))).toBe('between replicas');
 });
 
 test('a dispute names the versions of Node.js and the time zones that differ', () => {

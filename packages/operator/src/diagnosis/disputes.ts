@@ -40,6 +40,17 @@ const disputesOf = ({ told }: GroupView): readonly DisputeStatus[] =>
 /** Returns true if the replicas of a group confirm their writes, and have recently computed different ones. */
 export const isDisputed = (group: GroupView): boolean => disputesOf(group).length > 0;
 
+/**
+ * Returns the pairs of nodes that are reported to differ from `slot` on, such as "a and c". A report proves only that its node differs from
+ * its rivals. It may not have compared the other replicas, and its rivals may differ from each other.
+ */
+const differingPairs = ({ told }: GroupView, slot: number): readonly string[] => {
+  const pairs = [...told].flatMap(([reporter, { 'synod:dispute': dispute }]) =>
+    dispute?.slot === slot ? dispute.replicas.filter(({ agrees }) => !agrees).map(({ node }) => formatList([reporter, node].sort())) : [],
+  );
+  return [...new Set(pairs)].sort();
+};
+
 /** Returns a sentence that lists the values of a property by node, or nothing if all are equal. */
 const differenceIn = (label: string, values: readonly (readonly [node: string, value: string])[]): readonly string[] => {
   const nodesByValue = [...groupByValue(new Map(values))];
@@ -56,15 +67,14 @@ export const disputes: Check = ({ groups }) =>
     const { effect, ...kind } = STATES[dispute.state];
     const { slot, missing, replicas } = dispute;
     const command = dispute.command ?? reports.find((other) => other.slot === slot && other.command !== undefined)?.command;
-    const nodesThat = (agree: boolean): string[] => replicas.flatMap(({ node, agrees }) => (agrees === agree ? node : [])).sort();
-    const [agreeing, differing] = [nodesThat(true), nodesThat(false)];
     const valuesOf = (key: 'nodeVersion' | 'timeZone') => replicas.map((replica) => [replica.node, replica[key]] as const);
     const differences = [
       ...differenceIn('version of Node.js', valuesOf('nodeVersion')),
       ...differenceIn('time zone', valuesOf('timeZone')),
     ];
     const subject = command === undefined ? 'A command' : `The command ${JSON.stringify(command)}`;
-    const sides = differing.length === 0 ? 'some replicas' : `${formatList(differing)} than on ${formatList(agreeing)}`;
+    const pairs = differingPairs(group, slot).join(', and between ') || 'replicas';
+    const difference = `${subject} wrote data that differs between ${pairs}, in slot ${slot} of group ${group.name}.`;
     const advice = [
       dispute.state === 'blocked' &&
         `Start ${formatList(missing)}. If that is not possible, run "synod repair --group ${group.name} --from NODE".`,
@@ -73,11 +83,9 @@ export const disputes: Check = ({ groups }) =>
     ];
     return {
       ...kind,
-      text: [`${subject} wrote different data on ${sides}, in slot ${slot} of group ${group.name}.`, effect(dispute), ...differences].join(
-        ' ',
-      ),
+      text: [difference, effect(dispute), ...differences].join(' '),
       advice: advice.filter(Boolean).join(' '),
-      nodes: [...agreeing, ...differing].sort(),
+      nodes: replicas.map(({ node }) => node).sort(),
       groups: [group.name],
     };
   });
