@@ -11,18 +11,19 @@ showDataInMessages();
 
 const TOKEN = 'a-token-for-the-repair-test';
 
-const fees = (fee: number) =>
+const fees = (fee: number, protocol = multiPaxos()) =>
   replicated({
     name: 'fees',
-    // Confirmation would end the tie by itself.
-    protocol: multiPaxos({ confirm: false }),
+    protocol,
     initial: { total: 0 },
     commands: { charge: (value) => void (value.total += fee) },
     reads: { total: (value) => value.total },
   });
 
 test('"synod why" shows a tie, and "synod repair" ends it once the operator confirms', async () => {
-  const [ids, programs, ports] = [['a', 'b'], [fees(3), fees(7)] as const, await freePorts(2)];
+  // Confirmation would end the tie by itself.
+  const programs = [fees(3, multiPaxos({ confirm: false })), fees(7, multiPaxos({ confirm: false }))] as const;
+  const [ids, ports] = [['a', 'b'], await freePorts(2)];
   const nodes = new RealTimeNodes({
     ids,
     parts: (id, network) => [
@@ -55,4 +56,33 @@ test('"synod why" shows a tie, and "synod repair" ends it once the operator conf
   });
   expect(await client.total(undefined, { consistency: 'local' })).toBe(7);
   await expect.poll(why).not.toContain('different states');
+});
+
+/** Starts three nodes that confirm their writes. Only c charges another fee. */
+const startWithEditedCommand = async () => {
+  const [ids, usual, edited, ports] = [['a', 'b', 'c'], fees(3), fees(7), await freePorts(3)];
+  const nodes = new RealTimeNodes({
+    ids,
+    parts: (id, network) => [
+      memoryTransport(network),
+      memoryStorage(),
+      operator({ listen: `127.0.0.1:${ports[ids.indexOf(id)]}`, token: TOKEN }),
+      id === 'c' ? edited : usual,
+    ],
+  });
+  await nodes.startAll();
+  const [client, at] = [nodes.node('a').of(usual), ['--at', ports.map((port) => `127.0.0.1:${port}`).join()]];
+  await client.total(undefined, LONG_DEADLINE);
+  return { nodes, client, at };
+};
+
+test('by default, "synod repair" covers a group that refuses writes because a replica that is down is needed to decide', async () => {
+  const { nodes, client, at } = await startWithEditedCommand();
+  await nodes.node('b').stop();
+  const charged = client.charge(undefined, LONG_DEADLINE).catch(() => {});
+  await expect.poll(async () => (await called('why', '--json', ...at)).out).toContain('REPLICAS_DISAGREE');
+  const { errors } = await called('repair', ...at, '--token', TOKEN, '--from', 'a', '--yes');
+  expect(errors).toContain('repairing group fees');
+  await charged;
+  expect(await client.total(undefined, LONG_DEADLINE)).toBe(3);
 });

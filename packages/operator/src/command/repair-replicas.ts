@@ -2,7 +2,7 @@ import { formatList } from '../text/format.js';
 import { CliError, EXIT, usageError } from '../view/cli-error.js';
 import { type GroupView, viewOf } from '../view/cluster-view.js';
 import { fetchMemberStatuses } from '../view/fetch-member-statuses.js';
-import { formatSplit, isSplit, saveFailuresOf, splitOf } from '../view/splits.js';
+import { formatSplit, isBlockedByDispute, isSplit, saveFailuresOf, splitOf } from '../view/splits.js';
 import type { Command } from './command-interface.js';
 import { post } from './requests.js';
 import { groupsIn, nodeIn } from './select-groups.js';
@@ -19,7 +19,7 @@ all nodes. Then name a node that has the correct state. The replicas that differ
 
 A node that cannot save its state keeps it, and the command fails. A second repair discards that state for good, if it still
 cannot be saved. So does the first, if an automatic repair has already failed to save it.
-Without --group, it repairs every group whose replicas are known to differ.
+Without --group, it repairs every group whose replicas are known to differ without a majority.
 
   synod repair --from b --group orders`,
   options: ['at', 'token', 'from', 'group', 'yes', 'json', 'help'],
@@ -32,11 +32,13 @@ Without --group, it repairs every group whose replicas are known to differ.
     const address = donor.status && donor.place;
     if (address === undefined)
       throw new CliError(EXIT.failure, `${from} has not responded: start it, or add its port to --at`, 'REPAIR_REFUSED');
-    const groups = groupsIn(view, values.group).filter((group) => values.group !== undefined || isSplit(group));
+    const groups = groupsIn(view, values.group).filter(
+      (group) => values.group !== undefined || isSplit(group) || isBlockedByDispute(group),
+    );
     if (groups.length === 0)
       throw new CliError(
         EXIT.failure,
-        'no queried node reports replicas that differ. To repair a group anyway, name it with --group',
+        'no queried node reports replicas that differ without a majority. To repair a group anyway, name it with --group',
         'REPAIR_REFUSED',
       );
     if (!values.yes) await confirm(groups.map((group) => consequences(group, from)).join('\n'));

@@ -5,6 +5,10 @@ import type { GroupView } from './cluster-view.js';
 /** Returns true if the replicas of a group differ, and no automatic repair ends that. */
 export const isSplit = ({ verdict }: GroupView): boolean => verdict.checks.agreement === false;
 
+/** Returns true if a group refuses writes, because its replicas differ and one that is down is needed to decide. */
+export const isBlockedByDispute = ({ told }: GroupView): boolean =>
+  [...told.values()].some((report) => report['synod:dispute']?.state === 'blocked');
+
 /** Returns the nodes that cannot save their state of a group, each with the reason. */
 export const saveFailuresOf = ({ told }: GroupView): ReadonlyMap<string, string> =>
   new Map([...told].flatMap(([node, { saveFailure }]) => (typeof saveFailure === 'string' ? [[node, saveFailure] as const] : [])));
