@@ -5,7 +5,7 @@ import { freePorts } from '../../support/machine.js';
 import { RealTimeNodes } from '../../support/real-time-nodes.js';
 import { showDataInMessages } from '../../support/show-data.js';
 import { LONG_DEADLINE } from '../../support/single-node.js';
-import { called } from '../command.js';
+import { called, runInteractively } from '../command.js';
 
 showDataInMessages();
 
@@ -85,4 +85,14 @@ test('by default, "synod repair" covers a group that refuses writes because a re
   expect(errors).toContain('repairing group fees');
   await charged;
   expect(await client.total(undefined, LONG_DEADLINE)).toBe(3);
+});
+
+test('"synod repair" warns that overruling a majority changes acknowledged writes, also with --yes', async () => {
+  const { at } = await startWithEditedCommand();
+  const args = ['repair', ...at, '--token', TOKEN, '--from', 'c', '--group', 'fees'];
+  const warning = 'If a majority contradicts c, this repair overrules it, and changes writes that were already acknowledged.';
+  const questions: string[] = [];
+  await runInteractively(args, async (question) => void questions.push(question));
+  expect(questions).toEqual([expect.stringContaining(warning)]);
+  expect((await called(...args, '--yes')).errors.replace(/\s+/g, ' ')).toContain(`${warning} repairing group fees`);
 });

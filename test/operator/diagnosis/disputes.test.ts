@@ -56,11 +56,17 @@ test('a dispute names the versions of Node.js and the time zones that differ', (
 
 test('the most severe report decides, and names the replica that is needed', () => {
   expect(findingsFor(OPEN, { ...OPEN, state: 'blocked', missing: ['c'] })).toMatchObject([
-    { code: 'REPLICAS_DISAGREE', weight: 'nothing commits', advice: expect.stringMatching(/^Start c\./) },
+    {
+      code: 'REPLICAS_DISAGREE',
+      weight: 'nothing commits',
+      advice: expect.stringMatching(/^Start c\..* one correct program .*"synod repair/),
+    },
   ]);
   expect(findingsFor({ ...OPEN, state: 'refusing' }, OPEN)).toMatchObject([{ code: 'NONDETERMINISTIC_COMMAND', weight: 'work fails' }]);
 });
 
-test('a resolved dispute is only a note', () => {
-  expect(findingsFor({ ...OPEN, state: 'resolved' })).toMatchObject([{ code: 'WRITES_DISPUTED', weight: 'note' }]);
+test('a resolved dispute is only a note, which promises nothing about acknowledged writes', () => {
+  expect(findingsFor({ ...OPEN, state: 'resolved' })).toMatchObject([
+    { code: 'WRITES_DISPUTED', weight: 'note', text: expect.not.stringContaining('acknowledged') },
+  ]);
 });

@@ -16,6 +16,7 @@ export const repair: Command = {
   summary: "makes the other replicas copy one node's state, when no majority agrees",
   help: `If the replicas differ and no majority agrees, Synod replaces nothing, and "synod why" shows the difference. First run one correct program on
 all nodes. Then name a node that has the correct state. The replicas that differ save their states, and copy that one.
+A repair from a node that a majority contradicts changes writes that were already acknowledged.
 
 A node that cannot save its state keeps it, and the command fails. A second repair discards that state for good, if it still
 cannot be saved. So does the first, if an automatic repair has already failed to save it.
@@ -41,7 +42,10 @@ Without --group, it repairs every group whose replicas are known to differ witho
         'no queried node reports replicas that differ without a majority. To repair a group anyway, name it with --group',
         'REPAIR_REFUSED',
       );
-    if (!values.yes) await confirm(groups.map((group) => consequences(group, from)).join('\n'));
+    // A node can be outvoted at any moment, so no status rules this out.
+    const warning = `If a majority contradicts ${from}, this repair overrules it, and changes writes that were already acknowledged.`;
+    if (values.yes) printError(warning);
+    else await confirm([...groups.map((group) => consequences(group, from)), warning].join('\n'));
     const copied: Record<string, readonly string[]> = {};
     for (const { name: group } of groups) {
       if (!values.json) printError(`repairing group ${group}; "synod status" shows the progress`);

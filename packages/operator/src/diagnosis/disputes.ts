@@ -25,7 +25,7 @@ const STATES: Readonly<
   },
   resolved: {
     ...{ code: 'WRITES_DISPUTED', weight: 'note', short: 'disagreed' },
-    effect: () => 'They agree again, and no acknowledged write was lost. Each such difference costs a copy of the state.',
+    effect: () => 'They agree again. Each such difference costs a copy of the state.',
   },
 };
 
@@ -77,7 +77,7 @@ export const disputes: Check = ({ groups }) =>
     const difference = `${subject} wrote data that differs between ${pairs}, in slot ${slot} of group ${group.name}.`;
     const advice = [
       dispute.state === 'blocked' &&
-        `Start ${formatList(missing)}. If that is not possible, run "synod repair --group ${group.name} --from NODE".`,
+        `Start ${formatList(missing)}. If that is not possible, first run one correct program on the other nodes, and then "synod repair --group ${group.name} --from NODE".`,
       differences.length > 0 && 'Run all nodes with the same version of Node.js and the same TZ.',
       FIX_THE_COMMAND,
     ];
