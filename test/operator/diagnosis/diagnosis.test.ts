@@ -51,6 +51,13 @@ const silence = (node: string, why: string): StatusResult => ({
 
 const foundIn = (...answers: readonly StatusResult[]) => findingsOf(viewOf(answers));
 
+test.each(['replicas differ', 'repair ended'])('the warning "%s" is shown as a past event', (event) => {
+  const warnings = [{ event, reason: 'new commands are refused. Start b', at: 990_000 }];
+  expect(foundIn(answer('a', { warnings }), answer('b'), answer('c'))).toMatchObject([
+    { weight: 'note', text: 'Past event, reported by a in the last minute: New commands are refused. Start b.' },
+  ]);
+});
+
 test('a healthy cluster has no findings', () => {
   expect(foundIn(answer('a'), answer('b'), answer('c'))).toEqual([]);
 });

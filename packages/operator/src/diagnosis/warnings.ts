@@ -71,8 +71,7 @@ export const warnings: Check = (view) => {
     return {
       code: kind.toUpperCase().replaceAll(' ', '_'),
       weight: isBroker ? 'nothing commits' : 'note',
-      // Nothing reports the end of a drop, so it may be over.
-      text: `${names.join(', ')}${kind === 'dropped' ? ', in the last minute' : ''}: ${sentence(withCommands(reason))}`,
+      text: `${originOf(kind, names.join(', '))}: ${sentence(withCommands(reason))}`,
       advice: isBroker
         ? 'All messages go through that broker: restart it, or repair the network to it.'
         : kind === 'refused' && (code === 'TLS_UNTRUSTED' || nodes.some(hasExpiredCertificate))
@@ -82,6 +81,12 @@ export const warnings: Check = (view) => {
       nodes: names,
     };
   });
+};
+
+/** Introduces a warning. No event clears those about a drop, a difference between replicas or a repair, so they may be outdated. */
+const originOf = (kind: WarningKind, nodes: string): string => {
+  if (kind === 'replicas differ' || kind === 'repair ended') return `Past event, reported by ${nodes} in the last minute`;
+  return kind === 'dropped' ? `${nodes}, in the last minute` : nodes;
 };
 
 /** Advice for when one end of a TLS connection does not trust the other. */
