@@ -314,3 +314,19 @@ test('with confirmation, a replica that needs a snapshot after a repair first sa
   expect([...(await history.saved()).values()]).toContainEqual({ deposits: 43, balance: 215 });
   expect(await history.linearizableState('b')).toEqual({ deposits: 43, balance: 133 });
 });
+
+test('a repeated command does not skip a replica that has been outvoted since its copy', async () => {
+  const history = await BadBuildHistory.start({ confirm: true });
+  await history.deploy('b', 'bad');
+  history.cluster.run(200).stopGracefully('c');
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
+  history.blockAllSaving('b');
+  await history.deploy('c');
+  await history.deposit();
+  await history.wait(5000);
+  expect(history.statusOf('b')?.saveFailure).toContain('EEXIST');
+  expect([await history.repairFrom('a'), await history.correctness()]).toEqual([
+    ['b', 'c'],
+    [true, true, true],
+  ]);
+});

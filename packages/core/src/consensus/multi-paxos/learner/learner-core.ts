@@ -81,7 +81,7 @@ export abstract class LearnerCore {
   abstract readonly batcher: ExecutionBatcher;
   abstract readonly checkpoints: { writeIfDue(): void };
   abstract readonly commitProbe: { start(): void };
-  abstract readonly manualRepair: { readonly isChosen: boolean; onSnapshotRefused(): void };
+  abstract readonly manualRepair: { readonly isChosen: boolean; onSnapshotRefused(): void; afterInstall(donor: string): void };
   abstract readonly replicaRecovery: { onSaveEnded(): void; resumeServing(): void };
 
   constructor(

@@ -110,3 +110,12 @@ test.each([
     expect(cluster.status('c')?.health).toEqual({ state: 'serving' });
   },
 );
+
+test('two repairs from different nodes at once both end', async () => {
+  const cluster = await new LedgerCluster().boot();
+  await cluster.answer(cluster.on('a').note(1));
+  const repairs = ['c', 'a'].map((id) => cluster.node(id).repairOthers({ group: 'replicated' }));
+  const outcomes = await cluster.settle(Promise.allSettled(repairs));
+  expect(outcomes).toMatchObject(repairs.map(() => ({ reason: { code: 'REPAIR_INCOMPLETE' } })));
+  expect(await cluster.answer(cluster.on('b').note(2))).toBe(2);
+});

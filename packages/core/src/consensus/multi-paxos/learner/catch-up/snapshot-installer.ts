@@ -68,6 +68,7 @@ export class SnapshotInstaller {
     // The stored digests of the slots after the snapshot may stem from a different history, which a replay would not match.
     replay.discardFrom(next);
     catchUp.learnCommit(next);
+    this.learner.manualRepair.afterInstall(donor.node);
     this.learner.hooks.afterInstall();
     if (health.needsSnapshot) {
       repair.installed(donor.node);

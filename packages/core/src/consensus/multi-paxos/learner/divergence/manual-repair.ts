@@ -13,6 +13,8 @@ const REQUEST_TTL_MS = 60_000;
 const CONTINUATION_MS = 600_000;
 /** Max number of snapshots that a replica fetches and refuses for one command, because it has voted for other writes in their round. */
 const MAX_REFUSED_SNAPSHOTS = 3;
+/** Time in ms after a request of an unfinished command in which a replica refuses those of another replica. */
+const RIVAL_WAIT_MS = 2000;
 
 /** Why a replica has not copied the state, by its last response. */
 const OBSTACLES: Readonly<Record<Exclude<CopyResponse['stage'], 'copied'> | 'silent', string>> = {
@@ -43,6 +45,8 @@ export class ManualRepair {
   #incomplete: { readonly holders: readonly string[]; readonly at: number } | undefined;
   /** The last command of another replica. */
   #request: { readonly id: number; readonly donor: string; isCopied: boolean; refusals: number } | undefined;
+  /** When the last request of that command arrived. */
+  #requestedAt = 0;
 
   constructor(
     private readonly learner: LearnerCore,
@@ -91,8 +95,12 @@ export class ManualRepair {
   get #holders(): readonly string[] {
     const { confirmer, divergence, healthContext } = this.learner;
     const { holders = [], at = 0 } = this.#incomplete ?? {};
-    if (divergence.allies.length > 0 || healthContext.context.now() - at > CONTINUATION_MS) return divergence.allies;
-    return holders.filter((node) => !confirmer.voter.peers.differs(node));
+    const { peers } = confirmer.voter;
+    const isContinued = divergence.allies.length === 0 && healthContext.context.now() - at <= CONTINUATION_MS;
+    // A vote stops counting as a difference once a majority has outvoted it.
+    return (isContinued ? holders : divergence.allies).filter(
+      (node) => !peers.differs(node) && peers.get(node)?.report.standing !== 'stateless',
+    );
   }
 
   get #refusal(): string | undefined {
@@ -160,6 +168,11 @@ export class ManualRepair {
       healthContext.sendToLearners({ kind: Kind.copyResponse, id, stage, progress: saver.progress + catchUp.fetchedFragments }, [donor]);
     if (this.isChosen) return respond('busy');
     const isNew = this.#request?.id !== id;
+    const now = healthContext.context.now();
+    // Two commands at once would otherwise cancel each other's transfers, which count as progress.
+    if (this.#request?.isCopied === false && this.#request.donor !== donor && now < this.#requestedAt + RIVAL_WAIT_MS)
+      return respond('busy');
+    this.#requestedAt = now;
     if (isNew) this.#request = { id, donor, isCopied: false, refusals: 0 };
     // The operator was warned only of a failure that preceded the command.
     if (isNew) saver.allowDiscard();
@@ -175,11 +188,10 @@ export class ManualRepair {
     respond(saver.prepare() || !saver.isWaitingToRetry ? 'copying' : 'unsaved');
   }
 
-  /** Call when a snapshot has replaced the state, before the replica serves again. */
-  afterInstall(): void {
-    const request = this.#request;
-    // The command's round may have outvoted this replica meanwhile, which adds the other learners to the donors.
-    if (request !== undefined && this.learner.replica.health.current.source?.donors.includes(request.donor)) request.isCopied = true;
+  /** Call when the snapshot of `donor` has replaced the state, before the replica serves again. */
+  afterInstall(donor: string): void {
+    // Another replica than the chosen one may have joined the command's round with a state that differs.
+    if (this.#request?.donor === donor && this.learner.replica.health.needsSnapshot) this.#request.isCopied = true;
     if (this.isChosen)
       this.#end('incomplete', `${this.learner.healthContext.self} has replaced its own state to catch up. ${RESTORE_ADVICE}`);
     this.#incomplete = undefined;
