@@ -51,7 +51,11 @@ export class LocalVoter {
   /** Call when the state is in a durable snapshot. */
   onSaved(): void {
     this.isUnsaved = false;
-    if (this.chain.round > this.record.round) this.record.enter(this.chain.round, this.chain.confirmed);
+    const { chain, record } = this;
+    if (chain.round <= record.round) return;
+    // The state may have been outvoted while it was saved. Only the recorded claim shows that to a restore.
+    const keepsClaim = record.isOutvoted && !this.hasState && record.confirmed.next > chain.confirmed.next;
+    record.enter(chain.round, keepsClaim ? record.confirmed : chain.confirmed);
   }
 
   /** True unless the state is being replaced. */
