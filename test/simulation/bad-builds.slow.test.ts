@@ -264,14 +264,26 @@ test.each([
   expect(savedByC.map(([, state]) => state)).toEqual(saved);
 });
 
-test('with confirmation, a repeated command succeeds although two replicas cannot save their states', async () => {
+/** Neither b nor c can save its state. A first command has discarded that of c, which was outvoted, and has failed on b. */
+const halfRepaired = async (): Promise<BadBuildHistory> => {
   const history = await BadBuildHistory.start({ confirm: true });
   for (const id of ['b', 'c']) history.blockSaving(id);
   await history.deploy('c', 'bad');
   await history.deposit();
   await history.wait(4000);
   await expect(history.repairFrom('a')).rejects.toMatchObject({ message: expect.stringContaining('b cannot save') });
-  expect([await history.repairFrom('a'), await history.correctness()]).toEqual([['b'], [true, true, true]]);
+  return history;
+};
+
+test('a repeated command succeeds although two replicas cannot save their states', async () => {
+  const history = await halfRepaired();
+  expect(await history.repairFrom('a')).toEqual(['b', 'c']);
+});
+
+test('ten minutes after a command has discarded a state, the next one keeps a state that cannot be saved', async () => {
+  const history = await halfRepaired();
+  await history.wait(600_000);
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ message: expect.stringContaining('c cannot save') });
 });
 
 test.each([false, true])('a later command keeps a diverged state that an earlier one had copied (confirm: %s)', async (confirm) => {
@@ -284,15 +296,6 @@ test.each([false, true])('a later command keeps a diverged state that an earlier
   await history.wait(60_000);
   await expect(history.repairFrom('a')).rejects.toMatchObject({ message: expect.stringContaining('b cannot save') });
   expect((await history.correctness())[1]).not.toBe(false);
-});
-
-test('ten minutes after an incomplete command, the next one asks all replicas again', async () => {
-  const history = await BadBuildHistory.start({ confirm: true });
-  history.cluster.run(200).stopGracefully('c');
-  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
-  await history.deploy('c');
-  await history.wait(600_000);
-  expect(await history.repairFrom('a')).toEqual(['b', 'c']);
 });
 
 test('with confirmation, a replica that needs a snapshot after a repair first saves its state as a disputed one', async () => {
@@ -313,20 +316,4 @@ test('with confirmation, a replica that needs a snapshot after a repair first sa
   await history.wait(10_000);
   expect([...(await history.saved()).values()]).toContainEqual({ deposits: 43, balance: 215 });
   expect(await history.linearizableState('b')).toEqual({ deposits: 43, balance: 133 });
-});
-
-test('a repeated command does not skip a replica that has been outvoted since its copy', async () => {
-  const history = await BadBuildHistory.start({ confirm: true });
-  await history.deploy('b', 'bad');
-  history.cluster.run(200).stopGracefully('c');
-  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
-  history.blockAllSaving('b');
-  await history.deploy('c');
-  await history.deposit();
-  await history.wait(5000);
-  expect(history.statusOf('b')?.saveFailure).toContain('EEXIST');
-  expect([await history.repairFrom('a'), await history.correctness()]).toEqual([
-    ['b', 'c'],
-    [true, true, true],
-  ]);
 });

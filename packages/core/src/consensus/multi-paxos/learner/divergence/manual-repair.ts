@@ -9,8 +9,6 @@ import type { StateAuditor } from './state-auditor.js';
 const TIMEOUT_MS = 10_000;
 /** Log time in ms after which a request is obsolete. A delayed message must not replace a state. */
 const REQUEST_TTL_MS = 60_000;
-/** Time in ms after an incomplete command within which the next one continues it. */
-const CONTINUATION_MS = 600_000;
 /** Max number of snapshots that a replica fetches and refuses for one command, because it has voted for other writes in their round. */
 const MAX_REFUSED_SNAPSHOTS = 3;
 /** Time in ms after a request of an unfinished command in which a replica refuses those of another replica. */
@@ -29,8 +27,6 @@ interface Command {
   readonly id: number;
   /** The last response of each replica that must copy the state. */
   readonly responses: Map<string, CopyResponse | undefined>;
-  /** The replicas that have the state already. */
-  readonly skipped: readonly string[];
   /** The replica sends no request until it has executed the slots below this one, because a snapshot must not be older than its receiver. */
   readonly commit: number;
   next: number;
@@ -41,8 +37,6 @@ interface Command {
 /** The operator's command that makes the other replicas copy one replica's state, on that replica and on the others. (`RULES.md` §13) */
 export class ManualRepair {
   #command: Command | undefined;
-  /** The replicas that had the state after the last command, if that was incomplete. */
-  #incomplete: { readonly holders: readonly string[]; readonly at: number } | undefined;
   /** The last command of another replica. */
   #request: { readonly id: number; readonly donor: string; isCopied: boolean; refusals: number } | undefined;
   /** When the last request of that command arrived. */
@@ -60,16 +54,15 @@ export class ManualRepair {
 
   onRepairOthers(): void {
     if (this.isChosen) return;
-    const { healthContext, catchUp, saver, replicaRecovery } = this.learner;
+    const { healthContext, catchUp, saver, divergence, replicaRecovery } = this.learner;
     const { context, replica } = healthContext;
     const refusal = this.#refusal;
     if (refusal !== undefined) return this.#end('refused', refusal);
-    const skipped = this.#holders;
-    const responses = new Map(healthContext.peers.filter((node) => !skipped.includes(node)).map((node) => [node, undefined]));
+    const { allies } = divergence;
+    const responses = new Map(healthContext.peers.filter((node) => !allies.includes(node)).map((node) => [node, undefined]));
     this.#command = {
       id: context.random.uint32(),
       responses,
-      skipped,
       commit: catchUp.commit,
       next: replica.next,
       hasBegun: false,
@@ -86,21 +79,6 @@ export class ManualRepair {
       replicaRecovery.resumeServing();
     }
     this.onCopyRequestTimer();
-  }
-
-  /**
-   * The replicas that need no copy, by the last comparison or else by the command that this one continues. If those copied again, two
-   * replicas that cannot save their states would fail every repeated command in turn.
-   */
-  get #holders(): readonly string[] {
-    const { confirmer, divergence, healthContext } = this.learner;
-    const { holders = [], at = 0 } = this.#incomplete ?? {};
-    const { peers } = confirmer.voter;
-    const isContinued = divergence.allies.length === 0 && healthContext.context.now() - at <= CONTINUATION_MS;
-    // A vote stops counting as a difference once a majority has outvoted it.
-    return (isContinued ? holders : divergence.allies).filter(
-      (node) => !peers.differs(node) && peers.get(node)?.report.standing !== 'stateless',
-    );
   }
 
   get #refusal(): string | undefined {
@@ -153,8 +131,6 @@ export class ManualRepair {
     const { healthContext } = this.learner;
     const copied = [...(this.#command?.responses ?? [])].flatMap(([node, response]) => (response?.stage === 'copied' ? [node] : []));
     const hasRun = this.isChosen;
-    const holders = [...(this.#command?.skipped ?? []), ...copied];
-    this.#incomplete = outcome === 'incomplete' ? { holders, at: healthContext.context.now() } : undefined;
     this.#command = undefined;
     emitEvent(healthContext.effects, { event: 'repair ended', outcome, copied, ...(reason && { reason }) });
     if (hasRun) this.auditor.compareAgain();
@@ -194,7 +170,6 @@ export class ManualRepair {
     if (this.#request?.donor === donor && this.learner.replica.health.needsSnapshot) this.#request.isCopied = true;
     if (this.isChosen)
       this.#end('incomplete', `${this.learner.healthContext.self} has replaced its own state to catch up. ${RESTORE_ADVICE}`);
-    this.#incomplete = undefined;
   }
 
   /** Call when a fetched snapshot may not replace the state. Each transfer counts as progress, so no timeout would end their repetition. */

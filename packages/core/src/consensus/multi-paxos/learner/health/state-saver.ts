@@ -8,6 +8,8 @@ import type { HealthContext } from './health-context.js';
 const STEP_PAUSE_MS = 1;
 /** Time in ms after which a failed attempt is repeated. */
 const RETRY_MS = 5000;
+/** Time in ms for which a failed attempt still counts after the operator's repair has discarded its state. */
+const DISCARD_MEMORY_MS = 600_000;
 
 /** Number of consecutive unconfirmed states that are saved before they are replaced. */
 const MAX_SAVED_UNSEEN_STATES = 2;
@@ -38,6 +40,7 @@ export class StateSaver {
   /** True between a failed attempt and the next one. */
   isWaitingToRetry = false;
   #mayDiscard = false;
+  #discardedAt = Number.NEGATIVE_INFINITY;
   #failure: string | undefined;
 
   constructor(
@@ -84,7 +87,8 @@ export class StateSaver {
 
   /** Lets the repair continue if the last attempt has failed, and one more fails too. Only the operator may decide that. */
   allowDiscard(): void {
-    this.#mayDiscard = this.#failure !== undefined;
+    // Without the second case, two replicas that cannot save their states would fail every repeated command in turn.
+    this.#mayDiscard = this.#failure !== undefined || this.healthContext.context.now() < this.#discardedAt + DISCARD_MEMORY_MS;
     this.isWaitingToRetry = false;
   }
 
@@ -162,7 +166,7 @@ export class StateSaver {
       }
       if (state.isDisputed) context.logger.warn(`this node has saved its state in ${path}`);
       else context.logger.info(`this node catches up from a snapshot, and keeps its outdated state in ${path}`);
-      [this.#settled, this.#failure] = [state, undefined];
+      [this.#settled, this.#failure, this.#discardedAt] = [state, undefined, Number.NEGATIVE_INFINITY];
     } catch (error) {
       this.#onFailure(state, errorFrom(error).message);
     }
@@ -175,6 +179,7 @@ export class StateSaver {
     const { context, replica } = this.healthContext;
     // Spec rule "overwrite: the state is saved, or the operator allows its loss"
     if (!state.isDisputed || this.#mayDiscard || !replica.archive?.isAvailable) {
+      if (this.#mayDiscard) this.#discardedAt = context.now();
       [this.#settled, this.#failure] = [state, undefined];
       return context.logger.warn(`this node cannot save its state first: ${reason}`);
     }
