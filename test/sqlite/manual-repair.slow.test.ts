@@ -27,7 +27,7 @@ test('a repair does not count a copy from a replica whose checksum matches altho
   await at('a').execute('UPDATE u SET n = n + 1');
   await cluster.sleep(100);
 
-  // Node b joins the round with its own database, and is the only donor that c hears from.
+  // Node b joins the round with its own database, and is the only donor whose offers reach c.
   isLost = (to, { message, from }) =>
     to === 'b' ? message.kind === Kind.copyRequest : from?.node === 'a' && message.kind === Kind.snapshotOffer;
   const repair = cluster.node('a').repairOthers({ group: 'sqlite' });
