@@ -66,13 +66,31 @@ test('the page of a running store shows the leader, even after the leader that s
   expect(problems).toEqual([]);
 });
 
-test('statuses that were queued while the page was paused are not shown as the present', async () => {
+/** Pauses the page right after it has parsed a message and read the clock. */
+const PAUSE_IN_HANDLER = `{
+  const [{ parse }, { now }] = [JSON, Date];
+  JSON.parse = (text) => {
+    JSON.parse = parse;
+    Date.now = () => {
+      Date.now = now;
+      const time = now();
+      debugger;
+      return time;
+    };
+    return parse(text);
+  };
+}`;
+
+test.each([
+  ['between two statuses', 'setTimeout(() => { debugger; })'],
+  ['while it handled a status', PAUSE_IN_HANDLER],
+])('queued statuses are not shown as the present after the page was paused %s', async (_, expression) => {
   const { at, suspend } = await startStore();
   const { page } = await open(at('a'));
   await page.getByText('The cluster is healthy').waitFor();
   const debug = await page.context().newCDPSession(page);
   await debug.send('Debugger.enable');
-  await Promise.all([new Promise((resolve) => debug.once('Debugger.paused', resolve)), debug.send('Debugger.pause')]);
+  await Promise.all([new Promise((resolve) => debug.once('Debugger.paused', resolve)), debug.send('Runtime.evaluate', { expression })]);
   // The pause is the fault: statuses queue up in its first part, and become old in the second.
   await sleep(2_500);
   for (const id of ['a', 'b', 'c']) suspend(id);

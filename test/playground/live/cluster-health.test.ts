@@ -27,6 +27,7 @@ const statusOf = (node: string, verdicts: object = { kv: SERVES }, down: readonl
 };
 const failureOf = (node: string) => ({
   node,
+  answered: 0,
   problem: { code: 'NO_RESPONSE', message: 'nothing listens there', portState: 'CLOSED' as const },
 });
 
@@ -255,7 +256,7 @@ test('members whose status is missing are named, and their links are not shown a
 });
 
 test('a hung node does not count for the quorum while another is down', () => {
-  const hung = { node: 'b', problem: { code: 'NO_RESPONSE', message: 'it does not respond', portState: 'HUNG' as const } };
+  const hung = { node: 'b', answered: 0, problem: { code: 'NO_RESPONSE', message: 'it does not respond', portState: 'HUNG' as const } };
   const seen = builderWith(failureOf('c'), hung, statusOf('a', { kv: SERVES }, ['c'])).build() as LiveView;
   expect(healthOf(seen).headline).toContain('quorum unconfirmed');
   expect(seen.findings.map(({ code }) => code)).not.toContain('NOT_CHECKED');
@@ -304,7 +305,7 @@ test('there is no view until every node has responded or failed, also after the 
 
 test('only members that were seen to respond are fallbacks', () => {
   const builder = builderWith(statusOf('a'), statusOf('b'), failureOf('c'));
-  expect(builder.sightings).toEqual([{ node: 'b', at: 'b:7300', time: expect.any(Number), hasFailedSince: false }]);
+  expect(builder.sightings).toEqual([{ node: 'b', at: 'b:7300', time: 0, hasFailedSince: false }]);
   builder.onNodeMessage(failureOf('b'));
   expect(builder.sightings).toMatchObject([{ hasFailedSince: true }]);
   builder.onNodes({ self: 'a', others: { c: 'c:7300' } });

@@ -13,3 +13,10 @@ test.each([-60_000, 0, 60_000])('a queued status is detected if the clocks diffe
   expect(isDelayed('b', 11_000, 12_500)).toBe(false);
   expect(isDelayed('b', 12_000, 22_000)).toBe(true);
 });
+
+test('a queued report that a node does not respond is detected too', () => {
+  const detector = new DelayDetector();
+  const problem = { code: 'NO_RESPONSE', message: 'nothing listens there' };
+  expect(detector.isDelayed({ node: 'b', answered: 10_000, problem }, 10_010)).toBe(false);
+  expect(detector.isDelayed({ node: 'b', answered: 11_000, problem }, 16_000)).toBe(true);
+});

@@ -133,7 +133,7 @@ export class StatusFeed {
   #publishOwnStatus(): void {
     const startedAt = performance.now();
     const now = Date.now();
-    this.#publishStatus(this.options.self, `"asked":${now},"answered":${now},"status":${line(this.options.status())}`);
+    this.#publishStatus(this.options.self, now, now, `"status":${line(this.options.status())}`);
     const durationMs = performance.now() - startedAt;
     // A single slow sample, as while the node starts, says nothing about the size of its status.
     const costMs = Math.min(durationMs, this.#lastDurationMs);
@@ -145,10 +145,10 @@ export class StatusFeed {
     const requestedAt = Date.now();
     const json = await answer.then(
       // The status is forwarded without parsing. Line breaks are removed because they would end the event.
-      (status) => `"asked":${requestedAt},"answered":${Date.now()},"status":${status.replace(/[\r\n]+/g, ' ')}`,
+      (status) => `"status":${status.replace(/[\r\n]+/g, ' ')}`,
       (error) => `"problem":${line({ ...errorBodyOf(error), ...(error instanceof CliError && { portState: error.portState }) })}`,
     );
-    if (!signal.aborted) this.#publishStatus(name, json);
+    if (!signal.aborted) this.#publishStatus(name, requestedAt, Date.now(), json);
   }
 
   /** Fetches and forwards a peer's one-hour history. Failures are ignored: the peer may be unreachable. */
@@ -163,8 +163,8 @@ export class StatusFeed {
     this.#send(message);
   }
 
-  #publishStatus(node: string, fields: string): void {
-    const message = eventOf('node', `{"node":${JSON.stringify(node)},${fields}}`);
+  #publishStatus(node: string, asked: number, answered: number, result: string): void {
+    const message = eventOf('node', `{"node":${JSON.stringify(node)},"asked":${asked},"answered":${answered},${result}}`);
     this.#latest.set(node, message);
     this.#send(message);
   }

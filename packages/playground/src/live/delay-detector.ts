@@ -9,7 +9,6 @@ export class DelayDetector {
   readonly #nodes = new Set<string>();
 
   isDelayed(message: NodeMessage, now: number): boolean {
-    if (!('answered' in message)) return false;
     const transitMs = now - message.answered;
     this.#minTransitMs = Math.min(this.#minTransitMs, transitMs);
     // A connection starts with each node's last status, however old that is.

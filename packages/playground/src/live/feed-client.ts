@@ -26,7 +26,8 @@ const TAB_DISCOVERY_MS = 100;
 /** The callbacks through which `follow` delivers a node's live status feed to the dashboard, and reports the loss of that feed. */
 export interface Listener {
   readonly onNodes: (nodes: NodesMessage) => void;
-  readonly onNodeMessage: (message: NodeMessage) => void;
+  /** `receivedAt` is when the message was found to be current, in ms since the epoch. The page may have been paused since. */
+  readonly onNodeMessage: (message: NodeMessage, receivedAt: number) => void;
   /** Receives a node's metrics history. Nodes of older versions never send one. */
   readonly onHistory: (message: HistoryMessage) => void;
   /** Called when the node that serves the page stops responding or refuses this page, with the reason if it is known. */
@@ -88,9 +89,9 @@ export const follow = ({ onNodes, onNodeMessage, onHistory, onLost, onTokenNeede
     });
     source.addEventListener('node', ({ data }) => {
       resetSilenceTimer();
-      const message = parseNodeMessage(data);
-      if (delays.isDelayed(message, Date.now())) reconnect(DELAYED_REASON);
-      else onNodeMessage(message);
+      const [message, now] = [parseNodeMessage(data), Date.now()];
+      if (delays.isDelayed(message, now)) reconnect(DELAYED_REASON);
+      else onNodeMessage(message, now);
     });
     source.addEventListener('hour', ({ data }) => {
       resetSilenceTimer();
@@ -169,6 +170,10 @@ const parseNodeMessage = (data: string): NodeMessage => {
   } catch {
     // Ignore the parse error: invalid JSON falls through to the `NOT_A_NODE` problem that is returned below.
   }
-  const node = /^\{"node":"([^"]*)"/.exec(data)?.[1] ?? '';
-  return { node, problem: { code: 'NOT_A_NODE', message: 'the response is not from a Synod node, or is from an older version' } };
+  const [, node = '', answered] = /^\{"node":"(.*?)","asked":\d+,"answered":(\d+)/.exec(data) ?? [];
+  return {
+    node,
+    answered: Number(answered),
+    problem: { code: 'NOT_A_NODE', message: 'the response is not from a Synod node, or is from an older version' },
+  };
 };

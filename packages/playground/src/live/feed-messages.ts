@@ -27,4 +27,4 @@ export interface NodeProblem {
   readonly portState?: CliError['portState'];
 }
 
-export type NodeMessage = StatusMessage | { readonly node: string; readonly problem: NodeProblem };
+export type NodeMessage = StatusMessage | { readonly node: string; readonly answered: number; readonly problem: NodeProblem };

@@ -23,19 +23,19 @@ const FindingItems = ({ findings }: { readonly findings: readonly Finding[] }) =
 
 interface VerdictProps {
   readonly seen: LiveView;
-  /** When `seen` arrived, in ms since the epoch, if it is too old to stand for the present. */
-  readonly staleSince: number | undefined;
+  /** True if `seen` is too old to stand for the present. */
+  readonly isStale: boolean;
 }
 
 /** The health summary at the top of the page: whether the cluster serves now and, if it has problems, what to do. */
-export const Verdict = ({ seen, staleSince }: VerdictProps) => {
+export const Verdict = ({ seen, isStale }: VerdictProps) => {
   const { view, findings } = seen;
   const { isHealthy, headline } = healthOf(seen);
-  if (staleSince !== undefined)
+  if (isStale)
     return (
       <ul class="caption verdict">
         <li>
-          <b>? No new status since {timeText(staleSince)}.</b> The last one showed{isHealthy ? ' no problem.' : `: ${headline}`}
+          <b>? No new status since {timeText(seen.now)}.</b> The last one showed{isHealthy ? ' no problem.' : `: ${headline}`}
         </li>
         <FindingItems findings={findings} />
       </ul>
@@ -97,7 +97,7 @@ export const PastNotice = ({ seen, now, leave }: PastProps) => (
 );
 
 interface LostProps {
-  /** When the last status arrived, in ms since the epoch. */
+  /** The time of the last status, in ms since the epoch. */
   readonly since: number;
   /** The name of the node that was sending this page its live status feed until contact was lost. */
   readonly node: string;

@@ -13,7 +13,7 @@ import { GroupChoice } from './group-selector.js';
 import { PastNotice, StatusAge, Unknown, Verdict } from './health-summary.js';
 import { Numbers } from './key-figures.js';
 import { LiveRecorder } from './live-recorder.js';
-import { type LiveView, LiveViewBuilder } from './live-view-builder.js';
+import { LiveViewBuilder } from './live-view-builder.js';
 import { NodeRows } from './node-details.js';
 import { pageUrlAt } from './read-token.js';
 import { TokenPrompt } from './token-prompt.js';
@@ -47,11 +47,11 @@ export const LiveApp = () => {
   useEffect(() => {
     follow({
       onNodes: (nodes) => cluster.onNodes(nodes),
-      onNodeMessage: (message) => {
+      onNodeMessage: (message, receivedAt) => {
         cluster.onNodeMessage(message);
         const liveView = cluster.build();
         if (liveView === undefined) return;
-        lastMessageAt.current = Date.now();
+        lastMessageAt.current = receivedAt;
         watched.add(liveView);
         setLost(undefined);
         changed();
@@ -82,13 +82,13 @@ export const LiveApp = () => {
     }),
     [newest, group],
   );
-  const [expired, setExpired] = useState<LiveView>();
-  const isStale = newest !== undefined && newest === expired;
+  const staleAt = lastMessageAt.current + MAX_STATUS_AGE_MS;
+  const isStale = newest !== undefined && Date.now() >= staleAt;
   // A hidden tab runs no animation frames, which delays other effects.
   useLayoutEffect(() => {
-    const timer = setTimeout(() => setExpired(newest), MAX_STATUS_AGE_MS);
+    const timer = newest === undefined || isStale ? undefined : setTimeout(changed, staleAt - Date.now());
     return () => clearTimeout(timer);
-  }, [newest]);
+  });
   useLayoutEffect(() => {
     const state = isLost ? '✗ connection lost ·' : isStale ? '? no new status ·' : newest && healthOf(newest).title;
     if (state !== undefined) document.title = `${state} Synod${newest === undefined ? '' : `: ${newest.name}`}`;
@@ -129,9 +129,9 @@ export const LiveApp = () => {
           <>
             <div aria-live="polite">
               {isLost ? (
-                <Unknown since={lastMessageAt.current} node={newest.self} why={lost} sightings={cluster.sightings} />
+                <Unknown since={newest.now} node={newest.self} why={lost} sightings={cluster.sightings} />
               ) : (
-                <Verdict seen={newest} staleSince={isStale ? lastMessageAt.current : undefined} />
+                <Verdict seen={newest} isStale={isStale} />
               )}
             </div>
             {!isLost && <StatusAge seen={newest} />}

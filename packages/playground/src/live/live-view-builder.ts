@@ -43,7 +43,7 @@ export interface Sighting {
   readonly node: string;
   /** The node's admin address. */
   readonly at: string;
-  /** When the page received the node's last status, in ms since the epoch. */
+  /** When the node's last status arrived at the node that serves the feed, in ms since the epoch. */
   readonly time: number;
   /** True if a later request to the node has failed. */
   readonly hasFailedSince: boolean;
@@ -136,7 +136,7 @@ export class LiveViewBuilder {
     this.#rateTracker.onStatus(node, status);
     this.#progress.onStatus(message);
     this.#events.set(node, status.events ?? []);
-    if (at !== undefined) this.#sightings.set(node, { node, at, time: Date.now(), hasFailedSince: false });
+    if (at !== undefined) this.#sightings.set(node, { node, at, time: answered, hasFailedSince: false });
   }
 
   #hasStatus(node: string): boolean {
