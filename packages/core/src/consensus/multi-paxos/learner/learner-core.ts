@@ -81,7 +81,12 @@ export abstract class LearnerCore {
   abstract readonly batcher: ExecutionBatcher;
   abstract readonly checkpoints: { writeIfDue(): void };
   abstract readonly commitProbe: { start(): void };
-  abstract readonly manualRepair: { readonly isChosen: boolean; onSnapshotRefused(): void; afterInstall(donor: string): void };
+  abstract readonly manualRepair: {
+    readonly isChosen: boolean;
+    readonly isCopyRequested: boolean;
+    onSnapshotRefused(): void;
+    afterInstall(donor: string): void;
+  };
   abstract readonly replicaRecovery: { onSaveEnded(): void; resumeServing(): void };
 
   constructor(
@@ -159,6 +164,7 @@ export abstract class LearnerCore {
     this.saver = new StateSaver(healthContext, this.snapshots, {
       onAttemptEnded: () => this.replicaRecovery.onSaveEnded(),
       awaitsRound: () => this.confirmer.voter.hasYielded,
+      isCopyRequested: () => this.manualRepair.isCopyRequested,
     });
     this.repair = new ReplicaRepair(healthContext, this.catchUp, this.saver, {
       abandoned: () => this.replicaRecovery.resumeServing(),

@@ -19,15 +19,22 @@ const saverWith = (freeBytes: number) => {
   };
   const replica = { archive, next: 7, isValue: true, health: new ReplicaHealth({ next: 7, time: 1 }) };
   const ignore = (): void => {};
-  const context = { freeBytes: () => disk.freeBytes, wallClock: () => 1, logger: { info: ignore, warn: ignore, error: ignore } };
+  const context = {
+    freeBytes: () => disk.freeBytes,
+    now: () => 1,
+    wallClock: () => 1,
+    logger: { info: ignore, warn: ignore, error: ignore },
+  };
   const healthContext = { replica, context, effects: { startTimer: ignore } } as unknown as HealthContext;
+  const repair = { isRunning: false };
   return {
     disk,
+    repair,
     health: replica.health,
     saver: new StateSaver(
       healthContext,
       { estimate: STATE_BYTES, next: 0, isDiskSpaceLow: false },
-      { onAttemptEnded: ignore, awaitsRound: () => false },
+      { onAttemptEnded: ignore, awaitsRound: () => false, isCopyRequested: () => repair.isRunning },
     ),
   };
 };
@@ -44,4 +51,16 @@ test.each([
   expect(disk.files).toBe(saved);
   health.report({ kind: 'split' });
   expect([saver.prepare(), disk.files]).toEqual([true, saved + 1]);
+});
+
+test.each([
+  ['discards', 'while it runs', true],
+  ['keeps', 'after it has ended', false],
+])("a replica that the operator's repair has reached %s a state that it fails to save again %s", (_, __, isRunning) => {
+  const { health, repair, saver } = saverWith(0);
+  health.report({ kind: 'split' });
+  expect(saver.prepare()).toBe(false);
+  saver.allowDiscard();
+  repair.isRunning = isRunning;
+  expect(saver.prepare()).toBe(isRunning);
 });

@@ -11,8 +11,8 @@ const TIMEOUT_MS = 10_000;
 const REQUEST_TTL_MS = 60_000;
 /** Max number of snapshots that a replica fetches and refuses for one command, because it has voted for other writes in their round. */
 const MAX_REFUSED_SNAPSHOTS = 3;
-/** Time in ms after a request of an unfinished command in which a replica refuses those of another replica. */
-const RIVAL_WAIT_MS = 2000;
+/** Time in ms without a request after which a replica takes an unfinished command as ended. */
+const REQUEST_TIMEOUT_MS = 2000;
 
 /** Why a replica has not copied the state, by its last response. */
 const OBSTACLES: Readonly<Record<Exclude<CopyResponse['stage'], 'copied'> | 'silent', string>> = {
@@ -50,6 +50,11 @@ export class ManualRepair {
   /** True while the others are asked to copy this replica's state, which therefore cannot be outvoted. */
   get isChosen(): boolean {
     return this.#command !== undefined;
+  }
+
+  /** True while another replica's command asks this one to copy its state. */
+  get isCopyRequested(): boolean {
+    return this.#request?.isCopied === false && this.learner.healthContext.context.now() < this.#requestedAt + REQUEST_TIMEOUT_MS;
   }
 
   onRepairOthers(): void {
@@ -144,11 +149,9 @@ export class ManualRepair {
       healthContext.sendToLearners({ kind: Kind.copyResponse, id, stage, progress: saver.progress + catchUp.fetchedFragments }, [donor]);
     if (this.isChosen) return respond('busy');
     const isNew = this.#request?.id !== id;
-    const now = healthContext.context.now();
     // Two commands at once would otherwise cancel each other's transfers, which count as progress.
-    if (this.#request?.isCopied === false && this.#request.donor !== donor && now < this.#requestedAt + RIVAL_WAIT_MS)
-      return respond('busy');
-    this.#requestedAt = now;
+    if (this.isCopyRequested && this.#request?.donor !== donor) return respond('busy');
+    this.#requestedAt = healthContext.context.now();
     if (isNew) this.#request = { id, donor, isCopied: false, refusals: 0 };
     // The operator was warned only of a failure that preceded the command.
     if (isNew) saver.allowDiscard();

@@ -25,6 +25,8 @@ interface StateSaverHost {
   onAttemptEnded(): void;
   /** Returns true if another state may have won a round. A replica that then catches up from a snapshot never learns whether it differed. */
   awaitsRound(): boolean;
+  /** Returns true while an operator's repair asks this replica to copy a state. */
+  isCopyRequested(): boolean;
 }
 
 /**
@@ -85,7 +87,7 @@ export class StateSaver {
     return this.#isSettled;
   }
 
-  /** Lets the repair continue if the last attempt has failed, and one more fails too. Only the operator may decide that. */
+  /** Lets the operator's repair continue if the last attempt has failed, and one more fails while that repair runs. */
   allowDiscard(): void {
     // Without the second case, two replicas that cannot save their states would fail every repeated command in turn.
     this.#mayDiscard = this.#failure !== undefined || this.healthContext.context.now() < this.#discardedAt + DISCARD_MEMORY_MS;
@@ -177,9 +179,10 @@ export class StateSaver {
 
   #onFailure(state: StateId, reason: string): void {
     const { context, replica } = this.healthContext;
+    const mayDiscard = this.#mayDiscard && this.host.isCopyRequested();
     // Spec rule "overwrite: the state is saved, or the operator allows its loss"
-    if (!state.isDisputed || this.#mayDiscard || !replica.archive?.isAvailable) {
-      if (this.#mayDiscard) this.#discardedAt = context.now();
+    if (!state.isDisputed || mayDiscard || !replica.archive?.isAvailable) {
+      if (mayDiscard) this.#discardedAt = context.now();
       [this.#settled, this.#failure] = [state, undefined];
       return context.logger.warn(`this node cannot save its state first: ${reason}`);
     }
