@@ -236,7 +236,7 @@ export class BadBuildHistory {
     const isResumed = this.statusOf(id)?.health?.reason?.includes('stopped before');
     if (seen === undefined || !isCorrect(seen) || this.#isOperatorRepairing || isResumed) return;
     if (this.#hasConfirmedBadWrite && this.statusOf(id)?.health?.cause === 'replay differs') return;
-    if (this.statusOf(id)?.health?.reason?.includes('none with a majority') && !this.#veterans.has(id)) return;
+    if (this.statusOf(id)?.health?.reason?.includes('a tie-break or a repair') && !this.#veterans.has(id)) return;
     if (this.replicas.filter((each) => this.#haveRunBadBuild.has(each)).length <= this.replicas.length / 2)
       this.#violations.push(`MinorityReplacesNothing does not hold: ${id} repairs a correct state`);
   }

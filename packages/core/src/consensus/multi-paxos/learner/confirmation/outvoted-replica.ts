@@ -56,9 +56,9 @@ export class OutvotedReplica {
     return this.#repair(isReplay ? 'replay differs' : 'outvoted', this.disputes.difference);
   }
 
-  /** `node` has another state, which was chosen to end a tie. */
+  /** `node` has another state, which a tie-break or the operator has chosen. */
   byRound(node: string): false {
-    return this.#repair('outvoted', `the replicas had made different writes, none with a majority, and the state of ${node} was chosen`);
+    return this.#repair('outvoted', `a tie-break or a repair has chosen the state of ${node}`);
   }
 
   /** The replay has not arrived at the state that this replica had confirmed. `mismatch` describes the first difference, if it is known. */
