@@ -11,9 +11,9 @@ export interface SnapshotFacts {
   readonly hasFiles: boolean;
 }
 
-/** Returns true if the node was outvoted, and has saved no repaired state since. */
+/** Returns true if the node was outvoted, and has saved no repaired state since. Its record enters a round later than its snapshot. */
 const hasOutvotedFiles = ({ hasFiles, record, chain }: SnapshotFacts): boolean =>
-  hasFiles && record?.isOutvoted === true && record.round === chain.round && chain.confirmed.next < record.confirmed.next;
+  hasFiles && record?.isOutvoted === true && chain.confirmed.next < record.confirmed.next;
 
 /**
  * The checksums that copies of nodes' data claim to be confirmed. A snapshot may end with writes that were outvoted later, so a restore
