@@ -51,13 +51,11 @@ export const sameBallot = (a: Ballot, b: Ballot): boolean => a.round === b.round
 /** Returns the higher of two ballots, or the first if they are equal. */
 export const higherBallot = (a: Ballot, b: Ballot): Ballot => (compareBallots(a, b) >= 0 ? a : b);
 
-/** Returns the ballot that a step belongs to. */
 export const ballotOf = (at: Step): Ballot => (at.step === undefined ? at : { round: at.round, node: at.node });
 
 /** Like `compareBallots`, but also compares the steps within a ballot. */
 export const compareSteps = (a: Step, b: Step): number => compareBallots(a, b) || (a.step ?? 0) - (b.step ?? 0);
 
-/** Returns true if both are the same step of the same ballot. */
 export const sameStep = (a: Step, b: Step): boolean => sameBallot(a, b) && (a.step ?? 0) === (b.step ?? 0);
 
 /** Formats a ballot for display: `3.a`; `3.a-1` with a step; `2:3.a` in era 2; `⊥` for no ballot. */
@@ -77,7 +75,6 @@ export const ballotName = ({ round, node }: Ballot): string => {
   return lastNamed.name;
 };
 
-/** Parses a string from `ballotName`. */
 export const ballotNamed = (name: string): Ballot => ({ round: Number.parseInt(name, 10), node: name.slice(name.indexOf('.') + 1) });
 
 /** Max number of rounds that a correct node skips at once. Without this bound, one bad message could exhaust all rounds. */
@@ -92,16 +89,13 @@ export const isPlausible = (ballot: Ballot, highestSeen: Ballot, newestEra = era
 
 // Binary encoding of ballots and steps. The `read…` functions throw `MalformedError`.
 
-/** Returns the number of bytes that `writeBallot` writes. */
 export const sizeOfBallot = ({ node }: Ballot): number => 8 + sizeOfAscii(node);
 
-/** Encodes a ballot for `readBallot`. */
 export const writeBallot = (ballot: Ballot, writer: ByteWriter): void => {
   writer.f64(ballot.round);
   writer.ascii(ballot.node);
 };
 
-/** Decodes a ballot written by `writeBallot`. */
 export const readBallot = (reader: ByteReader): Ballot => {
   const round = reader.index();
   const node = reader.ascii();
@@ -112,16 +106,13 @@ export const readBallot = (reader: ByteReader): Ballot => {
 /** Codec for a ballot in a message or record: the round in 8 bytes, then the node. */
 export const ballotField: Field<Ballot> = { size: sizeOfBallot, write: writeBallot, read: readBallot };
 
-/** Returns the number of bytes that `writeStep` writes. */
 export const sizeOfStep = (step: Step): number => sizeOfBallot(step) + 1;
 
-/** Encodes a step of a ballot for `readStep`. */
 export const writeStep = (at: Step, writer: ByteWriter): void => {
   writeBallot(at, writer);
   writer.u8(-(at.step ?? 0));
 };
 
-/** Decodes a step written by `writeStep`. */
 export const readStep = (reader: ByteReader): Step => {
   const ballot = readBallot(reader);
   const before = reader.u8();

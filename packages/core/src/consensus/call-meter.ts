@@ -3,7 +3,6 @@ import { RefusedError } from '../errors.js';
 import { UnknownOutcomeError } from '../replication/client-types-and-errors.js';
 import type { Settle } from './calls/call-completion.js';
 
-/** The kind of a call, for metrics. */
 export type CallKind = 'command' | 'read';
 
 /**
@@ -21,7 +20,6 @@ const COUNTER_NAMES: Readonly<Record<CallKind, Readonly<Record<CallEnd, string>>
   read: { done: 'reads.done', refused: 'reads.refused', unknown: 'reads.unknown', failed: 'reads.failed' },
 };
 
-/** Adds `calls` to the counter for this kind of call and outcome. */
 export const countCalls = (meter: Meter | undefined, callKind: CallKind, end: CallEnd, calls = 1): void =>
   meter?.count(COUNTER_NAMES[callKind][end], calls);
 

@@ -343,9 +343,6 @@ export class CommandExecutor {
   }
 }
 
-/**
- * Returns the hash of a call's outcome, for comparing executions. Error messages are excluded, because they may differ between versions of
- * Synod and of JavaScript.
- */
+/** Error messages are excluded, because they may differ between versions of Synod and of JavaScript. */
 const digestOfOutcome = ({ outcome, value }: CallOutcome): number =>
   outcome === 'done' || outcome === 'exact' ? digestBytes(value) : digestText(outcome);

@@ -15,10 +15,7 @@ import { NODES } from '../messages/directory.js';
 /** The role name in the local address at which `CatalogChannel` receives other nodes' requests and responses. */
 const CHANNEL = 'catalog-channel';
 
-/**
- * A node-local message that asks the relay actor to send a catalog request to another node. The relay adds `incarnation`, a random number
- * that identifies this run of the node.
- */
+/** A node-local request to the relay. It adds `incarnation`, a random number that identifies this run of the node. */
 interface OutboundRequest {
   readonly kind: 'request';
   readonly node: string;

@@ -15,10 +15,7 @@ export class GroupRefusedError extends RefusedError {
   }
 }
 
-/**
- * Returns the `FIXED_MEMBERS` error for a group that cannot be reconfigured. `changed` lists the groups that had applied the change before
- * this group was deployed.
- */
+/** `changed` lists the groups that had applied the change before this group was deployed. */
 export const fixedMembers = (group: string, reason: string, changed: readonly string[] = []): GroupRefusedError => {
   const outcome =
     changed.length === 0 ? 'nothing was changed in any group' : `only ${changed.join(', ')} changed. Keep its members running`;

@@ -17,19 +17,14 @@ export interface LocalView {
   /** Returns the local groups that began with more or fewer nodes than the cluster did. */
   placedGroups(): readonly string[];
   members(): readonly { readonly node: string; readonly roles: readonly string[] }[];
-  /** Returns true if this node has peer discovery (`Directory`). */
   hasDiscovery(): boolean;
 }
 
 export interface Survey {
-  /**
-   * The list of groups (catalog) received from each node. A client's own list is excluded, because its program is no evidence of the
-   * cluster's groups.
-   */
+  /** By node. A client's own catalog is excluded, because its program is no evidence of the cluster's groups. */
   readonly catalogs: ReadonlyMap<string, Catalog>;
   /** True if a quorum of the nodes has reported which groups they run, which is enough to plan a membership change. */
   readonly hasQuorum: boolean;
-  /** The members that have not responded. */
   readonly silent: readonly string[];
   readonly stranded: StrandedGroups;
 }

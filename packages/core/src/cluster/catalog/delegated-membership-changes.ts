@@ -65,10 +65,7 @@ export class DelegatedMembershipChanges {
     });
   }
 
-  /**
-   * Runs a change on `delegate`, and emits the reason whenever it has to wait. Fails with the delegate's `RefusedError`, or with
-   * `DelegateFailedError`.
-   */
+  /** Emits the reason whenever the change has to wait. Fails with the delegate's `RefusedError`, or with `DelegateFailedError`. */
   change$(delegate: string, group: string, changes: SerializedMemberChanges, timeoutMs: number): Observable<string> {
     const { channel, scheduler } = this;
     return defer(() => {

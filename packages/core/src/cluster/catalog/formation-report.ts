@@ -4,7 +4,6 @@ import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import type { FormationReport, UnformedGroup } from '../messages/catalog.js';
 import type { GroupMembers } from '../messages/directory.js';
 
-/** The local state from which a `FormationReport` is built. */
 export interface FormationSource {
   gaugesOf(group: ResolvedGroup): ObservedRoles;
   /** The groups of which this node has data, although its program lacks them. */

@@ -9,7 +9,6 @@ export const toPlainChanges = (changes: MemberChanges): SerializedMemberChanges 
   return { ...rest, roles };
 };
 
-/** Converts a serialized change back to `MemberChanges`. */
 export const fromPlainChanges = ({
   add,
   remove,
@@ -30,7 +29,6 @@ export const fromPlainChanges = ({
   ...(quorums !== undefined && { quorums: ruleReference(quorums) }),
 });
 
-/** Returns every node that a membership change adds, removes, replaces or assigns roles to. */
 export const namedIn = ({ add, remove, replace, roles }: SerializedMemberChanges): readonly string[] => [
   ...new Set([...add, ...remove, ...replace, ...roles.map(({ node }) => node)]),
 ];

@@ -9,10 +9,7 @@ interface Host {
 
 type Hosts = ReadonlyMap<string, Host>;
 
-/**
- * Finds the stranded groups in the nodes' `catalogs`. The nodes in `leaving` do not count as removed while they respond, since they can
- * still receive a new group.
- */
+/** The nodes in `leaving` do not count as removed while they respond, since they can still receive a new group. */
 export const findStrandedGroups = (catalogs: ReadonlyMap<string, Catalog>, leaving: readonly string[] = []): StrandedGroups => {
   const stranded = new Map<string, StrandedGroup>();
   const reports = [...catalogs.values()].flatMap(({ formation }) => formation ?? []);

@@ -32,9 +32,7 @@ export const encodeDirectoryRecord = (state: DirectoryRecord): Uint8Array => {
   return concatBytes([Uint8Array.of(FORMAT), encodeField(recordField, { ...state, advertised })]);
 };
 
-/**
- * Returns the last persisted directory state, or undefined if there is none. Throws `MalformedError` or `StorageError` (`UNKNOWN_FORMAT`).
- */
+/** Throws `MalformedError` or `StorageError` (`UNKNOWN_FORMAT`). */
 export const lastDirectoryRecord = (recovered: RecoveredRole | undefined): DirectoryRecord | undefined => {
   const last = lastRecordOf(recovered);
   if (last === undefined) return undefined;

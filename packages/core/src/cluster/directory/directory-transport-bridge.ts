@@ -50,12 +50,10 @@ export class DirectoryTransportBridge {
     this.system.add(this.#directory, actor as Parameters<ActorSystem['add']>[1], recovered.roles.get(`${group}/${role}`));
   }
 
-  /** Notifies the directory that the transport has started. */
   onTransportStarted(): void {
     this.#sendToDirectory({ kind: 'transportStarted', at: this.transport.reachedAt });
   }
 
-  /** Forwards the transport's connection status for a peer to the directory. */
   onTransportStatus(status: TransportStatus): void {
     const reaches = status.status === 'connected';
     if (reaches || (status.status === 'disconnected' && status.reason !== undefined))
@@ -102,10 +100,7 @@ export class DirectoryTransportBridge {
     }
   }
 
-  /**
-   * Asks the transport which node answers at the address `at`, and sends the result to the directory. Stopping the transport ends a probe
-   * that is still in flight.
-   */
+  /** Stopping the transport ends a probe that is still in flight. */
   #probe(at: string): void {
     if (this.#probing.has(at)) return;
     this.#probing.add(at);

@@ -37,12 +37,10 @@ const NEXT_ADDRESS_DELAY_MS = 250;
 /** Delay in ms between join requests. */
 const RETRY_DELAY_MS = 1_000;
 
-/** A cluster's reply to a join request, with the node that sent it. */
 export interface JoinReply extends TopologyResponse {
   readonly by: string;
 }
 
-/** The components that a node needs to send join requests. */
 export interface JoinComponents {
   readonly identity: NodeIdentity;
   readonly transport: Transport;

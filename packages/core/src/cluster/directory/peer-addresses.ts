@@ -98,7 +98,6 @@ export class PeerAddresses {
     return true;
   }
 
-  /** Records whether the transport can reach `node` at its current address. */
   setReachable(node: string, reaches: boolean): void {
     if (reaches) this.#unreachable.delete(node);
     else if (!this.#unreachable.has(node)) {
@@ -143,7 +142,6 @@ export class PeerAddresses {
     return true;
   }
 
-  /** Warns once if the member `node` has no known address. */
   warnIfUnknown(node: string): void {
     if (this.#warned || this.has(node) || this.#configured.has(node) || !this.groups.has(node) || this.groups.wasRemoved(node)) return;
     this.#warned = true;

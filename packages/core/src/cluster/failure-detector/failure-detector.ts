@@ -28,7 +28,6 @@ const EVICT_AFTER_MS = 600_000;
 const MAX_IDLE_REPLICA_INTERVAL_MS = EVICT_AFTER_MS / 2;
 
 interface PeerState {
-  /** The last heartbeat received from the peer. */
   heartbeat: NodeHeartbeat | undefined;
   /** Extra time (ms) for which the last heartbeat stays valid, because the peer announced a longer interval. */
   extensionMs: number;
@@ -37,7 +36,6 @@ interface PeerState {
   silent: boolean;
   /** Time when a local role last asked for the peer's liveness, or the peer last sent a heartbeat. A peer unused for long is forgotten. */
   lastUsedAt: number;
-  /** Time at which the next heartbeat to the peer is due. */
   due: number;
   pause: number;
 }
@@ -112,7 +110,6 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     return peer?.heartbeat && [peer.heartbeat.incarnation, peer.heartbeat.at, peer.extensionMs];
   }
 
-  /** Returns the `slowSyncMs` of a peer's last heartbeat, or 0. */
   slowSyncMsOf(node: string): number {
     return this.#peers.get(node)?.slowSyncMs ?? 0;
   }
@@ -134,9 +131,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     return isNew ? 'at once' : undefined;
   }
 
-  /**
-   * Handles a lost connection to `node`. The peer may have died, so it loses the extra time that an idle peer gets for its next heartbeat.
-   */
+  /** The peer may have died, so it loses the extra time that an idle peer gets for its next heartbeat. */
   onConnectionLost(node: string): void {
     const peer = this.#peers.get(node);
     if (peer !== undefined) peer.extensionMs = 0;

@@ -10,10 +10,7 @@ import type { ClusterIdentity } from './cluster-identity.js';
 import type { BootstrapSet } from './founding-nodes.js';
 import { encodeIdentityRecord } from './stored-identity.js';
 
-/**
- * Initial time in ms that a node without a cluster id waits for other nodes to report theirs. Each later wait doubles, up to
- * `MAX_REPLY_TIMEOUT_MS`.
- */
+/** Initial time in ms that a node without a cluster id waits for other nodes to report theirs. */
 const INITIAL_REPLY_TIMEOUT_MS = 500;
 const MAX_REPLY_TIMEOUT_MS = 30_000;
 
@@ -40,10 +37,7 @@ export class ClusterIdAnnouncer implements Role<AnnouncerMessage> {
     this.#startReplyTimer();
   }
 
-  /**
-   * Handles another node's announcement by doing nothing: the information was in the frame's cluster-id header, which has already been
-   * processed.
-   */
+  /** The information was in the frame's cluster-id header, which has already been processed. */
   clusterIdAnnouncement(): void {}
 
   clusterIdUpdate(): void {
@@ -95,7 +89,6 @@ export class ClusterIdAnnouncer implements Role<AnnouncerMessage> {
   }
 }
 
-/** Adds the cluster-id announcer to a node. */
 export const addClusterIdAnnouncer = (system: ActorSystem, address: Address, identity: ClusterIdentity): void => {
   identity.onChange = () => void system.deliver({ from: address, to: address, message: { kind: 'clusterIdUpdate' } });
   const actor = react<AnnouncerMessage>((context, effects) => new ClusterIdAnnouncer(context, effects, identity));

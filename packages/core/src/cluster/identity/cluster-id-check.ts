@@ -8,13 +8,9 @@ export class ClusterIdCheck {
   readonly #mismatches = new Map<string, string>();
   readonly #waiting: (() => void)[] = [];
 
-  /** `isMember` returns true if another node is a member, as far as this node knows. */
   constructor(private readonly isMember: (node: string) => boolean) {}
 
-  /**
-   * A description of the first member found to have a different cluster id. Undefined if there is none, or once any member has confirmed
-   * this node's id.
-   */
+  /** Describes the first member found to have a different cluster id, unless any member has confirmed this one. */
   get mismatch(): string | undefined {
     const [first] = this.#mismatches.values();
     return this.#isConfirmed ? undefined : first;

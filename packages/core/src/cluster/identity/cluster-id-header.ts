@@ -17,7 +17,6 @@ export interface ClusterIdHeader {
 interface HeaderDetails {
   /** The random id of the sender's data directory, which changes if the node loses its data. */
   readonly generation: string;
-  /** True if the sender knows the cluster id. */
   readonly isKnown: boolean;
   /** The nodes that had met when the cluster got its id or, while the sender has no id, the voting nodes that it has met so far. */
   readonly founding: BootstrapSet;

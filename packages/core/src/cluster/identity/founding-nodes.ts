@@ -13,7 +13,6 @@ export type BootstrapSet = ReadonlyMap<string, string>;
 export const formatClusterIds = (bootstrapSet: BootstrapSet): readonly string[] =>
   [...bootstrapSet.values()].sort().map((data) => data.slice(0, 16));
 
-/** Returns the human-readable cluster id. */
 export const formatClusterId = (bootstrapSet: BootstrapSet): string => formatClusterIds(bootstrapSet)[0] as string;
 
 export const isSameBootstrapSet = (a: BootstrapSet, b: BootstrapSet): boolean =>

@@ -1,9 +1,7 @@
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import type { DirectoryView, GroupMembers } from '../messages/directory.js';
 
-/** The membership information that `ClusterIdentity` needs. */
 export interface VoterSource {
-  /** Returns the current voting nodes. */
   voters(): readonly string[];
   /** Returns all current members. Default: the voters. */
   members?(): readonly string[];

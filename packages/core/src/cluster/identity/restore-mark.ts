@@ -16,17 +16,14 @@ const DONE = 1;
 
 /** The extent of a restore. Every node that it writes has the same manifest. */
 export interface RestoreManifest {
-  /** The groups whose data was restored, to any node. */
   readonly groups: readonly string[];
   /** The nodes that were written, each with the id of its data directory. */
   readonly generations: readonly (readonly [node: string, generation: string])[];
 }
 
-/** Returns the record that completes a restore. */
 export const doneMark = (manifest: RestoreManifest): Uint8Array =>
   concatBytes([Uint8Array.of(DONE), new TextEncoder().encode(JSON.stringify(manifest))]);
 
-/** Returns the manifest of the restore that wrote this data, if there was one and it recorded a manifest. */
 export const restoreManifestIn = (recovered: Pick<Recovered, 'roles'>): RestoreManifest | undefined => {
   const mark = lastRecordOf(recovered.roles.get(RESTORE_ROLE));
   return mark === undefined || mark.length === 1 ? undefined : JSON.parse(new TextDecoder().decode(mark.subarray(1)));

@@ -13,7 +13,6 @@ export class RollCall {
     public round: number,
   ) {}
 
-  /** The nodes that have not answered in this round. */
   get missing(): readonly string[] {
     return this.nodes.filter((node) => !this.#current.has(node));
   }

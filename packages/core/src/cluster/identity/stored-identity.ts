@@ -23,10 +23,7 @@ export const encodeIdentityRecord = (bootstrapSet: BootstrapSet, rivalAddresses?
   return rivalAddresses === undefined ? founding : concatBytes([founding, encodeField(addressesField, rivalAddresses)]);
 };
 
-/**
- * Returns the persisted set of nodes that had met when the cluster got its id, or undefined if the data predates cluster ids. Throws
- * `MalformedError`.
- */
+/** Undefined if the data predates cluster ids. Throws `MalformedError`. */
 export const storedBootstrapSet = (recovered: Pick<Recovered, 'roles'>): BootstrapSet | undefined => {
   const last = lastRecordOf(recovered.roles.get(IDENTITY_KEY));
   return last && decodeField(bootstrapSetField, last);

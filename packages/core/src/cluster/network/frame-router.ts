@@ -40,7 +40,6 @@ export class FrameRouter {
   readonly whyDisconnected: Record<string, string> = {};
   readonly disconnectDiagnoses: Record<string, ConnectionDiagnosis> = {};
   readonly #lostAt = new Map<string, number>();
-  /** Called when the connection to a node is lost. */
   onConnectionLost: (node: string) => void = () => {};
   /** The nodes that have received a reply in the current interval. A busy sender must not use up the replies of the others. */
   readonly #repliedTo = new Set<string>();
@@ -57,7 +56,6 @@ export class FrameRouter {
     private readonly tracer: Tracer,
   ) {}
 
-  /** Creates the outbox for messages to other nodes. */
   createOutbox(codec: FrameCodec): Outbox {
     return new FrameOutbox(
       this.transport,
@@ -74,10 +72,7 @@ export class FrameRouter {
     return this.#ifRecent(this.#lastRefusal);
   }
 
-  /**
-   * The reason why this node recently rejected a frame. Unlike `refusal`, it falls back to a failed cluster-id handshake, which is briefly
-   * normal for new nodes and clients.
-   */
+  /** Falls back to a failed cluster-id handshake, which is briefly normal for new nodes and clients. */
   get refusalOrHandshakeFailure(): string | undefined {
     return this.refusal ?? this.#ifRecent(this.#lastHandshakeRefusal);
   }
@@ -91,7 +86,6 @@ export class FrameRouter {
     return this.scheduler.now() - at < ttlMs ? detail : undefined;
   }
 
-  /** Starts tracking the transport's connection status. */
   watchTransportStatus(): Subscription {
     return this.transport.status$.subscribe((status) => this.#onStatus(status));
   }
@@ -109,7 +103,6 @@ export class FrameRouter {
     delete this.disconnectDiagnoses[node];
   }
 
-  /** Starts delivering messages from other nodes to `system`. */
   deliverTo(system: ActorSystem, codec: FrameCodec): Subscription {
     const deliver = (envelope: Envelope): void => {
       if (system.deliver(envelope)) return;

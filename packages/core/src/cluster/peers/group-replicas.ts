@@ -24,7 +24,6 @@ export class GroupReplicas implements RemoteReplicas {
     this.#replicaRole = group.protocol.roles.find(({ savesState }) => savesState)?.name;
   }
 
-  /** True while this node's replica copies the state of another node. */
   get isCopyingState(): boolean {
     return this.#replicaRole !== undefined && this.gaugesOf(this.#replicaRole).isCopyingState === true;
   }

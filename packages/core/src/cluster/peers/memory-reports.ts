@@ -20,7 +20,6 @@ interface Replicas {
 export class MemoryReports {
   /** The replicas of each of the node's groups, by its name. */
   readonly groups = new Map<string, Replicas>();
-  /** Called when this node's own report changes. */
   onChange: (isFull: boolean) => void = () => {};
   #isSelfFull = false;
   #copyingAt = Number.NEGATIVE_INFINITY;

@@ -32,7 +32,6 @@ export const checkGossipedGroups = (peers: PeerTable, node: string, list: string
   else if (mayBeOldClient) peers.edit(node).releaseProbesLeft ??= MAX_RELEASE_PROBES;
 };
 
-/** Returns the peers to ask in this health check. */
 export const takeDueReleaseProbes = (peers: PeerTable): readonly string[] =>
   peers.all('releaseProbesLeft').flatMap(([node, left]) => {
     if (left === 0) return [];
@@ -40,7 +39,6 @@ export const takeDueReleaseProbes = (peers: PeerTable): readonly string[] =>
     return node;
   });
 
-/** Logs an error, unless the peer has been reported already. */
 export const reportOutdatedPeer = (peers: PeerTable, node: string, logger: Logger): void => {
   const facts = peers.edit(node);
   facts.releaseProbesLeft = 0;

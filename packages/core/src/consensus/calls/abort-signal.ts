@@ -1,10 +1,8 @@
 import { ConfigurationError, RefusedError } from '../../errors.js';
 import type { CallSignal } from '../../replication/client-types-and-errors.js';
 
-/** The reason in the error of a call whose signal was aborted. */
 export const ABORTED = 'the call was aborted';
 
-/** Returns the error for an aborted call that has had no effect. */
 export const abortedError = ({ reason }: CallSignal): RefusedError =>
   new RefusedError('UNAVAILABLE', `${ABORTED}; nothing happened`, { cause: reason });
 

@@ -56,7 +56,6 @@ export interface CallTaker<Details, Type extends string> {
  */
 const MAX_REMOTE_BYTES_IN_FLIGHT = 2 * 1024 * 1024;
 
-/** A call that is in flight. */
 interface InFlightCall<Details> {
   readonly batch: CallBatch;
   /** The waiting call. Undefined once its caller has been given an unknown outcome. */
@@ -77,7 +76,6 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
   /** Outcomes that arrived after their caller had timed out, by call number, oldest first. Kept so that a retry can collect them. */
   readonly #unclaimed = new Map<number, CallOutcome>();
   #queued: Call<Details>[] = [];
-  /** True while a `flush` message is pending. */
   #isFlushPending = false;
   #lastNumber = 0;
   /** The sum of `countedBytes` over the calls in flight. */

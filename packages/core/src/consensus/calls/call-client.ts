@@ -180,10 +180,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     return outcome === (type === 'query' ? 'failed' : 'invalid') && this.codecs[type].olderLogs?.cannotHold(payload) === true;
   }
 
-  /**
-   * Resends a call with its argument in the encoding used before data format 8, for replicas that are not upgraded yet. Rejects the call if
-   * that encoding cannot hold the argument.
-   */
+  /** Rejects the call if the encoding used before data format 8 cannot hold its argument. */
   #resendInLegacyEncoding(callContent: CallContent<Details>, settle: Settle, deadline: number): void {
     const codec = this.codecs[callContent.type];
     try {

@@ -39,7 +39,6 @@ export const encodeWithinLimit = (codec: Pick<Codec<unknown>, 'encode'>, value: 
   throw new RefusedError('TOO_LARGE', `a ${what} of ${bytes.length} bytes exceeds the limit of ${maxBytes}. Nothing was sent`);
 };
 
-/** Settles a call with the result decoded from `bytes`. */
 export const resolveWith = <Value>(settle: Settle<Value>, codec: Codec<Value>, bytes: Uint8Array): void =>
   resolveAs(settle, () => codec.decode(bytes));
 
@@ -64,7 +63,6 @@ export const resolveAs = <Value>(settle: Settle<Value>, read: () => Value): void
  */
 export type NoResult = 'failed' | 'withheld' | 'unkept' | 'invalid' | 'refused' | 'overloaded';
 
-/** Returns the error for the caller of a call without a result. */
 export const errorOf = (why: NoResult, storedReason: string, port: Pick<ClientPort, 'obstacle'>): Error => {
   const reason = rewordOutcome(storedReason);
   switch (why) {

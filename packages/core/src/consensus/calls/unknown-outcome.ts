@@ -7,7 +7,6 @@ import { CALL_OPTION_NAMES } from '../call-options.js';
 import { StopErrors, withUnavailableReason } from '../stop-errors.js';
 import { outcome$, type Settle } from './call-completion.js';
 
-/** An in-doubt operation: one that may have taken effect. */
 export interface InDoubtOperation<Result> {
   /** Human-readable description of the possible outcomes. */
   readonly mayBe: string;
@@ -28,7 +27,6 @@ type ResolverPort = Pick<ClientPort, 'soon' | 'obstacle' | 'failure'>;
  */
 const operationsByError = new WeakMap<Error, InDoubtOperation<never>>();
 
-/** Builds the retryable error for the caller of an operation whose outcome is unknown. */
 export const unknownOutcome = <Result>(
   reason: string,
   operation: InDoubtOperation<Result>,

@@ -48,21 +48,14 @@ interface NamedNode extends NodeRecord {
 const namedNode = structure<NamedNode>({ node: ascii, generation: ascii, epoch: epochField });
 const nodeOf = ({ node, generation, epoch }: NamedNode): [string, NodeRecord] => [node, { generation, epoch }];
 
-/**
- * Encodes the record of which data another node, or this one, runs on: the id of its data directory (generation) and its latest
- * `DataEpoch`.
- */
+/** Encodes the record of which data another node, or this one, runs on. */
 export const enrolledRecord = (node: string, record: NodeRecord): Uint8Array =>
   recordOf(Kind.DataDirectoryRecorded, namedNode, { node, ...record });
 
-/**
- * Encodes the record that this acceptor has started a new epoch, a period of its data's history that is used to detect a rolled-back disk.
- */
+/** Encodes the record that this acceptor has started a new `DataEpoch`. */
 export const epochRecord = (nonce: number): Uint8Array => recordOf(Kind.Epoch, u32, nonce);
 
-/**
- * Encodes the record that all acceptors know this acceptor's latest epoch (a period of its data's history), so earlier epochs are dropped.
- */
+/** Encodes the record that all acceptors know this acceptor's latest epoch, so earlier epochs are dropped. */
 export const trimEpochsRecord = (): Uint8Array => Uint8Array.of(Kind.OnlyLast);
 
 /** Encodes the record that this acceptor has gained the right to vote for the first time, under the quorums with this fingerprint. */

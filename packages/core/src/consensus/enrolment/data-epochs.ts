@@ -27,9 +27,6 @@ const NO_EPOCH: DataEpoch = { epoch: 0, nonce: 0 };
  */
 const MAX_EPOCHS = 1024;
 
-/**
- * Returns true if an acceptor's stored history of its data (epochs) is at its max length, so that adding an epoch would drop the oldest.
- */
 export const isFull = ({ nonces }: DataEpochs): boolean => nonces.length >= MAX_EPOCHS;
 
 /** Returns the current epoch, or epoch 0 if there is none. */
@@ -44,10 +41,7 @@ export const appendEpoch = ({ first, nonces }: DataEpochs, nonce: number): DataE
   return { first: first + dropped, nonces: nonces.slice(dropped).concat(nonce) };
 };
 
-/**
- * Trims an acceptor's data history to its latest epoch. Safe once every acceptor has recorded that epoch, since none will check an earlier
- * one.
- */
+/** Keeps only the latest epoch. Safe once every acceptor has recorded it, since none will check an earlier one. */
 export const trimEpochs = ({ first, nonces }: DataEpochs): DataEpochs => ({
   first: first + Math.max(0, nonces.length - 1),
   nonces: nonces.slice(-1),

@@ -197,10 +197,7 @@ export class Enrolment {
     return this.needs !== 'a majority' && this.#agreed.size < this.acceptors.length;
   }
 
-  /**
-   * Updates the node's status with the acceptors whose confirmation it still waits for, and with whether the group may never have been
-   * bootstrapped (`GroupStatus.isNew`).
-   */
+  /** `unformed` is the source of `GroupStatus.isNew`: the group may never have been bootstrapped. */
   #updateGauges(): void {
     const gauges: EnrolmentGauges = this.context.gauges;
     gauges.unformed = !this.#granted && !this.#refused && this.#mayBeNew && this.#formed.size === 0;
@@ -218,9 +215,6 @@ export class Enrolment {
     return { text: `waiting for ${formatNames(nodes)} to answer`, diagnosis: { code: 'AWAITING_VOTERS', nodes } };
   }
 
-  /**
-   * True if this registration is for an acceptor rather than a leader or proposer. Only acceptors keep a history of their data (epochs).
-   */
   get #isAcceptor(): boolean {
     return lastEpochOf(this.epochs).epoch > 0;
   }

@@ -82,10 +82,7 @@ export class UpgradingAdmission extends VoterAdmission {
     this.upgrader?.proposeUpgrade();
   }
 
-  /**
-   * Starts a new epoch (a period of the data's history), and forgets which members support data format 8, because a member may have been
-   * downgraded to an earlier release since it last replied.
-   */
+  /** A member may have been downgraded to an earlier release since it last replied. */
   override epochTimer(): void {
     this.#supporters.clear();
     super.epochTimer();

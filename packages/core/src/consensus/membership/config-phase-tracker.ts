@@ -3,10 +3,8 @@ import type { ConfigPhase, InheritedMembership } from './inherited-membership.js
 import { voterKey } from './joint-quorum.js';
 import { baseRoundOfPhase } from './reconfiguration-phase-numbering.js';
 
-/** An acceptor's reply about the rounds that it has promised. */
 export interface PromisedRoundsReply {
   readonly nonce: number;
-  /** The highest round that the acceptor has promised. */
   readonly round: number;
   /**
    * The lowest fencing counter (age) that the acceptor accepts in this proposer's messages. Only for registers, where the counter rises
@@ -16,7 +14,6 @@ export interface PromisedRoundsReply {
   readonly by?: string | undefined;
 }
 
-/** The rounds that a proposer has used or seen. */
 export interface KnownRounds {
   used(): number;
   observeRound(round: number): void;
@@ -52,9 +49,7 @@ export class ConfigPhaseTracker {
     private readonly members: InheritedMembership,
     private readonly log: KnownRounds,
     private readonly retryMs: number,
-    /**
-     * Asks an acceptor for the highest round that it has promised. `term` is the reconfiguration phase, or undefined for the initial one.
-     */
+    /** `term` is undefined for the initial reconfiguration phase. */
     private readonly sendRequest: (node: string, nonce: number, term: number | undefined) => void,
     private readonly onEntered: (age: number) => void,
   ) {}
@@ -71,10 +66,7 @@ export class ConfigPhaseTracker {
     return this.#survey !== undefined;
   }
 
-  /**
-   * If a new term (reconfiguration phase) has started, asks its acceptors which rounds they have promised. Call it whenever a round or a
-   * new membership is seen.
-   */
+  /** Surveys the acceptors of a new term. Call it whenever a round or a new membership is seen. */
   checkForNewPhase(): void {
     const number = this.#latestPhase;
     if (this.#entered?.number === number || this.#survey?.term.number === number) return;
@@ -85,9 +77,6 @@ export class ConfigPhaseTracker {
     this.#sendRequests();
   }
 
-  /**
-   * Timer handler: if the acceptors were last asked for their highest promised rounds at least `retryMs` ago, asks the silent ones again.
-   */
   retryIfDue(now: number): void {
     if (this.#askedAt + this.retryMs <= now) this.#sendRequests();
   }
@@ -115,10 +104,7 @@ export class ConfigPhaseTracker {
     else this.onEntered(survey.age);
   }
 
-  /**
-   * The number of the latest reconfiguration phase (term) known to have started: either from the membership, or because a ballot round of
-   * that phase has been seen.
-   */
+  /** A term is known to have started from the membership, or because one of its rounds has been seen. */
   get #latestPhase(): number {
     return Math.max(this.members.settled, this.members.termOf({ round: this.log.used() }));
   }

@@ -1,7 +1,6 @@
 import { type Configuration, FOUNDER_GENERATION, type Member, type Membership } from '../../replication/log/membership.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 
-/** Returns the initial membership of a cluster. */
 export const genesis = (topology: Pick<Topology, 'nodes' | 'roles'>): Membership => ({
   newest: {
     version: 0,
@@ -18,6 +17,5 @@ export const configurationOf = ({ newest, before }: Membership, era: number): Co
 /** Returns true if the cluster member runs this role, such as `acceptor`, either by name or because it runs all roles. */
 export const hasRole = ({ roles }: Pick<Member, 'roles'>, role: string): boolean => roles.includes(role) || roles.includes(ALL_ROLES);
 
-/** Returns the members that have the role. */
 export const membersWithRole = ({ members }: Pick<Configuration, 'members'>, role: string): readonly Member[] =>
   members.filter((member) => hasRole(member, role));

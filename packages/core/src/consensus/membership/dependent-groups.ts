@@ -7,9 +7,7 @@ import type { Quorums } from '../quorum.js';
 import { membersWithRole } from './configuration-helpers.js';
 import { voterKey } from './joint-quorum.js';
 
-/**
- * Implements `AcceptorChangeCheck` for a group with the quorum rule `quorumsOf`: returns why it cannot move to these acceptors, or undefined if it can.
- */
+/** Implements `AcceptorChangeCheck` for a group with the quorum rule `quorumsOf`. */
 export const acceptorChangeRefusal = (quorumsOf: Quorums, acceptors: readonly string[], stay: readonly string[]): string | undefined => {
   try {
     const quorum = quorumsOf(acceptors);

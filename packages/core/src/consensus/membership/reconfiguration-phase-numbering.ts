@@ -26,16 +26,10 @@ export const baseRoundOfPhase = (term: number): number => term * ROUNDS_PER_PHAS
  */
 export const eraOfPhase = (term: number): number => Math.ceil(term / 2);
 
-/**
- * Returns the first of the two terms (reconfiguration phases) of configuration number `era`: the joint one, in which state is migrated from
- * the previous acceptors.
- */
+/** Returns the first of the two terms of an era, in which state is migrated from the previous acceptors. */
 export const jointPhaseOf = (era: number): number => 2 * era - 1;
 
-/**
- * Returns the second of the two terms (reconfiguration phases) of configuration number `era`: the stable one, in which only its own members
- * count.
- */
+/** Returns the second of the two terms of an era, in which only its own members count. */
 export const stablePhaseOf = (era: number): number => 2 * era;
 
 /** Returns true if the term (reconfiguration phase) is a joint one, in which state is still being migrated from the previous acceptors. */

@@ -10,7 +10,6 @@ import { configurationOf, membersWithRole } from './configuration-helpers.js';
 export type EraEligibility =
   'may vote' | 'may promise' | 'not admitted' | 'not a member' | 'past' | 'a ballot of an era that is not known here';
 
-/** The configurations that a role knows. */
 export interface KnownEras {
   readonly membership: Membership;
   /** True if this node joins an existing cluster. It is then not a founding member, though it may have the name of one. */

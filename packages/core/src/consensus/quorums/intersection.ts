@@ -1,6 +1,5 @@
 import type { QuorumSystem } from '../quorum.js';
 
-/** Max number of acceptors for which all subsets are checked. */
 export const MAX_ENUMERATED_ACCEPTORS = 16;
 
 /** A minimal phase-1 quorum and a minimal phase-2 quorum that do not intersect. */

@@ -23,10 +23,7 @@ export const ruleReference = ({ name, given }: QuorumRule): Quorums =>
 /** Quorum rule factories by name. Each builds a rule from its arguments. */
 export type Rules = Readonly<Record<string, (given: never) => Quorums>>;
 
-/**
- * Rebuilds a rule from its serialized form. Throws `ConfigurationError` (`BAD_QUORUMS`) if the name is unknown or the arguments are
- * invalid.
- */
+/** Throws `ConfigurationError` (`BAD_QUORUMS`) if the name is unknown or the arguments are invalid. */
 export const ruleOf = ({ name, given }: QuorumRule, rules: Rules): Quorums => {
   const make = Object.hasOwn(rules, name) ? rules[name] : undefined;
   if (make === undefined) {
@@ -42,10 +39,6 @@ export const ruleOf = ({ name, given }: QuorumRule, rules: Rules): Quorums => {
  */
 export type GroupQuorums = (acceptors: readonly string[], rule?: QuorumRule) => QuorumSystem;
 
-/**
- * Returns a function that builds a group's quorum system for a set of acceptors. It looks up a rule that the log names in `rules`, and uses
- * the configured rule `given` if the log names none.
- */
 export const groupQuorums =
   (quorumsOf: (acceptors: readonly string[], rule?: Quorums) => QuorumSystem, rules: Rules, given?: Quorums): GroupQuorums =>
   (acceptors, rule) =>

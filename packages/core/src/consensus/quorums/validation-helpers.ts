@@ -9,7 +9,6 @@ export const refuse = (message: string, diagnosis?: ErrorDiagnosis): never => {
   throw new ConfigurationError('BAD_QUORUMS', message, { diagnosis });
 };
 
-/** Returns a human-readable description of two disjoint quorums. */
 export const describeGap = ({ phase1, phase2 }: DisjointQuorums): string =>
   `the phase-1 quorum ${formatNodes(phase1)} does not intersect the phase-2 quorum ${formatNodes(phase2)}`;
 

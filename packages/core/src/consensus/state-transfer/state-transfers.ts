@@ -6,10 +6,8 @@ import type { StateTransferGauges } from '../../status/built-in-gauges.js';
 import { ChunkAssembler, fragmentsOf } from './chunk-assembler.js';
 import type { NextStatePart, StatePart } from './messages.js';
 
-/** Max bytes of snapshot data in one part. */
 const MAX_PART_BYTES = 48 * 1024;
 
-/** Max number of snapshots being sent concurrently. */
 const MAX_OUTGOING_SNAPSHOTS = 2;
 
 interface OutgoingSnapshot {

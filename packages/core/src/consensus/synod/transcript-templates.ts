@@ -55,5 +55,4 @@ export const synodPhrasesWith = (describeTraceValue: (value: unknown) => string)
   };
 };
 
-/** The templates with which simulation transcripts describe the messages of the single-decree Synod. */
 export const synodPhrases: Phrasebook = synodPhrasesWith(describeTraceValue);

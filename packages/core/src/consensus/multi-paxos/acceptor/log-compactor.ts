@@ -33,7 +33,6 @@ export class LogCompactor {
   /** The value of `lastFastVote` when the pending checkpoint dropped the fast votes. */
   #droppedFastVote: Step | undefined;
   #checkpointing = false;
-  /** The pending checkpoint, if it was deferred. */
   #deferred: DeferredCheckpoint | undefined;
   /** The last truncation point that a leader allowed, and that leader's ballot. */
   #allowedTruncation = { below: 0, ballot: NO_BALLOT };

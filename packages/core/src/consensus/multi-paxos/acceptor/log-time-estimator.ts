@@ -107,10 +107,7 @@ export class LogTimeEstimator {
 
 const NO_SOURCE: LogTimeSourceVote = { ballot: NO_BALLOT, end: 0 };
 
-/**
- * Returns the vote on which the log time estimate is based after a restart: the newest vote on disk, if it carried a log time. Earlier
- * votes are not used, because they may have been replaced or truncated.
- */
+/** Only the newest vote on disk counts, if it carried a log time. Earlier ones may have been replaced or truncated. */
 const recoveredSource = ({ log, promised }: AcceptorState): LogTimeSourceVote | undefined => {
   if (log.size === 0 && log.truncatedBelow === 0) return NO_SOURCE;
   const end = log.endAt(promised);

@@ -39,7 +39,6 @@ export class PromiseSnapshot {
     this.#sizes = isWindowed ? [0, ...sizes] : undefined;
   }
 
-  /** True if the candidate fetches this promise in windows. */
   get isWindowed(): boolean {
     return this.#sizes !== undefined;
   }

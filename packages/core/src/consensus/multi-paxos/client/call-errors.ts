@@ -12,9 +12,7 @@ export type FailedSettlement = Extract<Settlement, { readonly status: string }>;
 
 const utf8 = new TextDecoder();
 
-/**
- * Returns the error for a call that reached a replica but produced no result: it threw, was invalid, or its result was too large to send.
- */
+/** Returns the error for a call that reached a replica but produced no result. */
 export const failureError = (outcome: Outcome, isQuery: boolean, port: Pick<ClientPort, 'obstacle'>): Error => {
   const { bytes, withheld, threw, unkept, error = bytes } = outcome;
   if (threw && !isQuery) return commandThrewError(error);

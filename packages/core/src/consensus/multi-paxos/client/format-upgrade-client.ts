@@ -53,7 +53,6 @@ export class FormatUpgradeClient {
     );
   }
 
-  /** Settles all pending calls with the proposer's response. */
   onResponse({ isDone, known }: Upgraded): void {
     for (const { resolve, reject } of this.#waiting.splice(0))
       if (known === undefined)

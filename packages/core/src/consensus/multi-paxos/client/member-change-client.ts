@@ -52,9 +52,6 @@ export class MemberChangeClient {
     });
   }
 
-  /**
-   * Passes the status of the pending membership change, as reported by the proposer, to the caller: as progress, completion or an error.
-   */
   onResponse({ call, status, reason }: MemberChangeUpdate): void {
     const caller = call === this.#call ? this.#caller : undefined;
     if (caller !== undefined && status !== 'waiting') this.#caller = undefined;

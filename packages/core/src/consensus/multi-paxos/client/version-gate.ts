@@ -29,9 +29,6 @@ export class VersionGate {
   /** The highest version known to be active. Versions never decrease. */
   #activeVersion = 1;
 
-  /**
-   * `requiredVersion` returns the state machine version that a command needs. `readVersion` reads the version that is active in the group.
-   */
   constructor(
     private readonly requiredVersion: (command: unknown) => number,
     private readonly readVersion: (options?: SubmitOptions) => Observable<number>,

@@ -60,7 +60,6 @@ export const checkedActor =
       refuse(`does not subscribe to builtIn, which ${purpose}. Merge builtIn(otherMessages$, context) into its effects`);
     });
 
-/** Returns true for a message of an acceptor's admission. */
 export const isAdmission = ({ to, message }: Envelope): boolean => to.role === 'acceptor' && message.kind in VoterAdmission.prototype;
 
 /**

@@ -33,7 +33,6 @@ export class DivergenceDetector {
   readonly #slots: Readonly<Record<Part, DigestTable<number>>>;
   readonly #states: DigestTable<string>;
   readonly #reportDifference: ReportDifference;
-  /** The log format in the last report of a learner. */
   #reportedFormat = 1;
   /** The slot after each learner's last report. */
   readonly #reportedEnd = new Map<string, number>();

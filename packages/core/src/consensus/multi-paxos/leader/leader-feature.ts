@@ -32,9 +32,7 @@ export interface LeaderContext {
  * resetting. All hooks are optional, because some features only handle messages.
  */
 export type LeaderFeature = object & {
-  /**
-   * Returns true if this feature lets the leader accept the request now. Otherwise the proposer gets a `busy` reply, and retries shortly.
-   */
+  /** If it returns false, the proposer gets a `busy` reply, and retries shortly. */
   acceptsRequest?(request: Request): boolean;
   /** Called before each heartbeat is sent. `alive` holds the acceptors that responded recently. */
   onHeartbeat?(alive: ReadonlySet<string>): void;
@@ -44,5 +42,4 @@ export type LeaderFeature = object & {
   readonly isBusy?: boolean;
 };
 
-/** The constructor of a `LeaderFeature`. */
 export type LeaderFeatureClass<Feature extends LeaderFeature = LeaderFeature> = new (leader: LeaderContext) => Feature;

@@ -131,7 +131,6 @@ export class Leadership {
     return this.#state;
   }
 
-  /** The active leader. Undefined while this node does not lead. */
   get activeLeader(): ActiveLeader | undefined {
     return this.#state instanceof ActiveLeader ? this.#state : undefined;
   }
@@ -171,7 +170,6 @@ export class Leadership {
     return this.activeLeader?.commit ?? this.#commit;
   }
 
-  /** Records that all slots below `commit` are chosen. */
   recordCommit(commit: number): void {
     this.#commit = Math.max(this.#commit, commit);
   }
@@ -187,7 +185,6 @@ export class Leadership {
     return true;
   }
 
-  /** Handles a heartbeat from the leader of `ballot`, with its commit index. */
   onLeaderHeartbeat({ ballot, commit, rests: quiesces }: LeaderHeartbeat): void {
     if (!this.observeBallot(ballot)) return;
     const { follower } = this;
@@ -321,7 +318,6 @@ export class Leadership {
     return this.ballots.rounds.canAllocate && this.peers.changes.mayLead && this.#isPreferred;
   }
 
-  /** False if the order of preferred leaders excludes this node. */
   get #isPreferred(): boolean {
     const preferred = this.preference.order();
     return preferred.length === 0 || preferred.includes(this.context.self.node);
@@ -338,12 +334,10 @@ export class Leadership {
     return this.peers.learners.executed;
   }
 
-  /** The phase 1 of this candidate's ballot, while it is in progress. */
   get phase1(): Phase1 | undefined {
     return this.#candidate?.phase1;
   }
 
-  /** Returns true if the pre-vote with this nonce belongs to the current election. */
   isPreVoting(nonce: number): boolean {
     return this.#candidate?.preVote?.hasNonce(nonce) ?? false;
   }
@@ -390,7 +384,6 @@ export class Leadership {
 
   // ── ActiveLeader ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Takes office after a successful phase 1. */
   #becomeLeader(ballot: Ballot, phase1: Phase1Result): void {
     const { context, effects, options } = this;
     const { membershipView, truncation, changes } = this.peers;
@@ -442,10 +435,7 @@ export class Leadership {
     return follower;
   }
 
-  /**
-   * Handles a membership update. Steps down if this node's ballot belongs to a configuration that has been fully replaced, in which no
-   * acceptor votes any more.
-   */
+  /** Steps down if this node's ballot belongs to a configuration that has been fully replaced, in which no acceptor votes any more. */
   onMembershipUpdate(): void {
     if (this.#isDormant && this.#isNeeded) {
       this.#isDormant = false;
@@ -482,10 +472,7 @@ export class Leadership {
     }
   }
 
-  /**
-   * Handles a learner's progress report, which may allow more truncation or a leadership transfer. It may arrive while this leader is idle
-   * and sends no heartbeats.
-   */
+  /** A report may allow more truncation or a leadership transfer, even while this leader is idle and sends no heartbeats. */
   onLearnerProgress(): void {
     const { activeLeader } = this;
     activeLeader?.heartbeats.endQuiescenceIfTruncatable();

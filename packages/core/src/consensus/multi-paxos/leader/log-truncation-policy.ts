@@ -99,18 +99,12 @@ export class LogTruncationPolicy {
       this.#marks.push({ slot, bytes: this.#proposedBytes });
   }
 
-  /**
-   * Drops the samples of the log's size from `slot` on. Called when a re-elected leader proposes those slots again, so that none counts
-   * twice.
-   */
+  /** Drops the samples from `slot` on, which a re-elected leader proposes again, so that none counts twice. */
   #rewindTo(slot: number): void {
     while ((this.#marks.at(-1)?.slot ?? -1) >= slot) this.#marks.pop();
     this.#proposedBytes = this.#marks.at(-1)?.bytes ?? this.#truncatedBytes;
   }
 
-  /**
-   * Records that the learner on `node` has a durable snapshot of all slots below `next`, which may allow more of the log to be truncated.
-   */
   snapshotted(node: string, next: number): void {
     if (next <= (this.#snapshots.get(node) ?? 0)) return;
     this.#snapshots.set(node, next);

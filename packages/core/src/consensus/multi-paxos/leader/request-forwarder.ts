@@ -10,7 +10,6 @@ import { ReadQueue, RequestQueue } from './phase-2/backlog.js';
 
 /** Max number of times that a message is forwarded, so that two nodes which each consider the other the leader cannot bounce it forever. */
 const MAX_HOPS = 2;
-/** Max number of reads that wait for the next leader. */
 const MAX_HELD_READS = 4096;
 
 /** Receives proposers' command batches and reads: either the active leader, or the forwarder that passes them on to it. */
@@ -39,7 +38,6 @@ export class RequestForwarder implements RequestHandler {
     private readonly membershipView: MembershipView,
   ) {}
 
-  /** Number of requests waiting for a leader. */
   get waiting(): number {
     return this.#requests.size;
   }

@@ -43,7 +43,6 @@ export class WitnessBackpressure {
     this.#isFull.set(acceptor, isFull);
   }
 
-  /** Returns true if one of these acceptors has reported full memory. */
   isAnyFull(acceptors: Iterable<string>): boolean {
     for (const node of acceptors) if (this.#isFull.get(node)) return true;
     return false;
@@ -92,7 +91,6 @@ export class WitnessBackpressure {
     return true;
   }
 
-  /** Ends the shortage, if there is one. */
   end(): void {
     this.#pauseLimitBytes = undefined;
     if (this.shortage === undefined) return;

@@ -13,10 +13,7 @@ import type { MembershipView } from '../shared/membership-view.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../shared/report-intervals.js';
 import type { CatchUpClient } from './catch-up/catch-up-client.js';
 
-/**
- * Factor by which the interval between a learner's progress reports grows while nothing changes. It is applied at most `MAX_BACKOFF_STEPS`
- * times.
- */
+/** Factor by which the interval between a learner's progress reports grows while nothing changes. */
 const REPORT_BACKOFF_FACTOR = 4;
 const MAX_BACKOFF_STEPS = 3;
 /** Once the interval between progress reports is at its max, only one in this many unchanged reports is sent: one every 8.5 minutes. */
@@ -49,7 +46,6 @@ export class ProgressReporter {
     private readonly reportableEnd: (snapshotEnd: number) => number = (end) => end,
   ) {}
 
-  /** Sends the initial reports to the other roles of this node. */
   start(): void {
     this.#broadcastMembership();
     this.resumeAcceptor();
@@ -98,10 +94,7 @@ export class ProgressReporter {
     this.reportState();
   }
 
-  /**
-   * Reports to the leaders that this learner's state was replaced by a correct copy. The report is forced, because the state's digest has
-   * changed even if its position has not.
-   */
+  /** The progress report is forced, because the state's digest has changed even if its position has not. */
   repaired(snapshotEnd: number): void {
     this.#isRepairing = false;
     this.reportState();
@@ -192,10 +185,7 @@ export class ProgressReporter {
       : PROGRESS_REPORT_INTERVAL_MS;
   }
 
-  /**
-   * True if progress reports may become less frequent while nothing changes. They may not if some leader has no local learner, because such
-   * a leader depends on regular reports.
-   */
+  /** A leader without a local learner depends on regular reports. */
   get #mayBackOff(): boolean {
     return (
       this.catchUpClient.behind === 0 && !this.membershipView.namesLearner && this.membershipView.acceptors.includes(this.context.self.node)

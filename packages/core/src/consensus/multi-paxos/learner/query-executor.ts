@@ -146,10 +146,7 @@ export class QueryExecutor {
     return quorumRead !== undefined && quorumRead.era < (this.replica.membership?.newest.era ?? 0);
   }
 
-  /**
-   * True if the replica has executed the first own entry (barrier) of the leader of `ballot` or of a higher ballot. A quorum read waits for
-   * this.
-   */
+  /** A quorum read waits for the first own entry (barrier) of the leader of `ballot`, or of a higher ballot. */
   #hasExecutedBarrier(ballot: Ballot): boolean {
     const { barrier } = this.replica;
     // The newest leader whose first entry (barrier) this replica has executed must have a ballot at least as high as `ballot`.

@@ -5,7 +5,6 @@ import type { MultiPaxosMessage, Query, QueryResults } from '../messages.js';
 import { MARGIN_FACTOR } from '../shared/execution-cost.js';
 import { RoundRobin } from '../shared/round-robin.js';
 
-/** Max number of queued reads. */
 export const MAX_QUEUED_READS = 16_384;
 /** Max total size of the queued queries. Excess reads are dropped, and proposers resend them. */
 export const MAX_QUEUED_QUERY_BYTES = 64 * 1024 * 1024;

@@ -39,7 +39,6 @@ export class ReorderBuffer {
     return this.#entries.get(slot);
   }
 
-  /** Removes and returns the entry of the slot, if it is buffered. */
   take(slot: number): Entry | undefined {
     if (this.#entries.size === 0) return undefined;
     const entry = this.#entries.get(slot);

@@ -22,10 +22,7 @@ export class StatusReportHandler {
     retention.start();
   }
 
-  /**
-   * Handles the local acceptor's notification that it may vote. That proves that this node's data is a member's, so its snapshots are
-   * included in progress reports from now on.
-   */
+  /** The acceptor's right to vote proves that this node's data is a member's, so progress reports now include its snapshots. */
   onAcceptorAdmitted(): void {
     const { reports, snapshots } = this.learner;
     reports.admitted();

@@ -53,7 +53,6 @@ export class BatchDeadlines {
     return this.#proposalDeadlines.timeInOfficeAt(now)?.ballot;
   }
 
-  /** Records the log time from a reply received at `at`. */
   recordLogTime(time: number, at: number): void {
     if (time >= (this.#lastReply?.time ?? 0)) this.#lastReply = { time, at };
   }

@@ -52,7 +52,6 @@ export class CommandDispatcher {
     this.#linger = new BatchLinger(context, effects);
   }
 
-  /** True if a command waits to be sent. */
   get hasQueued(): boolean {
     return this.#queue.length > 0;
   }
@@ -62,7 +61,6 @@ export class CommandDispatcher {
     return this.#queue.length > 0 || this.#skipped.length > 0;
   }
 
-  /** Queues the calls. Those that exceed the queue limits are rejected as overloaded. */
   add(calls: readonly CommandCall[]): void {
     const count = this.#queue.add(calls);
     if (count < calls.length)
@@ -116,7 +114,6 @@ export class CommandDispatcher {
     );
   }
 
-  /** Fails the queued calls that match. */
   refuse(matches: (call: CommandCall) => boolean, settlement: Parameters<SettleCalls>[1]): void {
     const refused = this.#queue.remove(matches);
     if (refused.length > 0) this.settle(refused, settlement);

@@ -43,7 +43,6 @@ export class CommandQueue {
     return this.#calls.some(matches);
   }
 
-  /** Removes and returns the matching calls. */
   remove(matches: (call: CommandCall) => boolean): readonly CommandCall[] {
     const [removed, kept]: [CommandCall[], CommandCall[]] = [[], []];
     for (const call of this.#calls) (matches(call) ? removed : kept).push(call);

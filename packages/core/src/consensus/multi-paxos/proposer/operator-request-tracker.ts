@@ -40,7 +40,6 @@ export class OperatorRequestTracker<Message extends OperatorMessage> implements 
     if (this.#unanswered === 0) this.#send();
   }
 
-  /** Records a response from the leader on `node`. */
   onLeaderResponse(node: string): void {
     if (this.#unanswered > 0) this.leaderHint.recordResponse(node, { firstSentAt: this.#firstSentAt, sentAt: this.#sentAt });
     this.#unanswered = 0;

@@ -118,7 +118,6 @@ export class RequestRetrier {
     this.startTimer();
   }
 
-  /** Starts the retry timer if a request is pending. */
   startTimer(): void {
     if (this.#isTimerRunning || !this.#isBusy) return;
     this.#isTimerRunning = true;

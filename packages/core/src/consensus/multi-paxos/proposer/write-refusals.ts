@@ -12,7 +12,6 @@ export class WriteRefusals implements Role<WriteRefusal> {
   /** By the name of the refused command, or undefined for all commands. */
   readonly #refusals = new Map<string | undefined, { readonly reason: string; readonly until: number }>();
 
-  /** `nameOf` returns the name of an encoded command. */
   constructor(
     private readonly context: ActorContext,
     private readonly nameOf: (command: Uint8Array) => string | undefined,

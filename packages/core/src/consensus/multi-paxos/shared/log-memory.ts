@@ -31,7 +31,6 @@ export const withinRetentionBudget = ({ memory }: Context, bytes: number): numbe
 class ThreadLogTotal {
   bytes = 0;
   groups = 0;
-  /** The number of groups that are writing a snapshot. */
   savingGroups = 0;
   readonly votesByGroup = new Map<string | undefined, Votes>();
 }

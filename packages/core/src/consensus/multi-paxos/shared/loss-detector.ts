@@ -27,7 +27,6 @@ export class LossDetector {
   /** Recent responses, in ascending order of both fields. */
   readonly #responses: { readonly sentAt: number; readonly receivedAt: number }[] = [];
 
-  /** Records a response to a request that was last sent at `sentAt`. */
   onResponse(sentAt: number, now: number): void {
     const responses = this.#responses;
     let last = responses.at(-1);

@@ -6,12 +6,10 @@ const NODE_HEARTBEAT_TTL_MS = 350;
 export type HeartbeatContext = Pick<ActorContext, 'now' | 'lastHeartbeat'>;
 type LivenessContext = HeartbeatContext & Pick<ActorContext, 'self'>;
 
-/** Returns the last node heartbeat from `node`. */
 export const lastHeartbeatOf = (context: HeartbeatContext, node: string): NodeHeartbeat | undefined => context.lastHeartbeat?.(node);
 
 export const hasNodeHeartbeats = (context: HeartbeatContext): boolean => context.lastHeartbeat !== undefined;
 
-/** Returns true if the node is alive according to its node heartbeats. */
 export const isNodeAlive = (context: LivenessContext, node: string): boolean =>
   node === context.self.node || context.now() - (lastHeartbeatOf(context, node)?.at ?? Number.NEGATIVE_INFINITY) < NODE_HEARTBEAT_TTL_MS;
 

@@ -126,10 +126,7 @@ const leadershipStatus = ({ leader = {}, acceptor = {}, proposer = {} }: LogGaug
  */
 const canDetectLeader = (leader: LeaderGauges): boolean => ('phase' satisfies keyof LeaderGauges) in leader && leader.mayLead !== false;
 
-/**
- * Returns the highest of the given numbers. Each role learns the commit index separately and all values are valid, so the highest is the
- * most recent.
- */
+/** Each role learns the commit index separately and all values are valid, so the highest is the most recent. */
 const highest = (...values: readonly unknown[]): number | undefined => {
   const numbers = values.filter((value) => typeof value === 'number');
   return numbers.length > 0 ? Math.max(...numbers) : undefined;

@@ -18,10 +18,8 @@ export interface Register {
   readonly state: Uint8Array;
 }
 
-/** The initial state of a key, with no promise and no vote. */
 export const NO_REGISTER: Register = Object.freeze({ promised: NO_BALLOT, accepted: NO_BALLOT, state: new Uint8Array() });
 
-/** The durable state of a register acceptor. */
 export interface AcceptorState {
   readonly registers: Map<string, Register>;
   /**
@@ -41,7 +39,6 @@ export interface AcceptorState {
   members?: KnownMembers;
 }
 
-/** An acceptor's persisted view of the membership. */
 export interface KnownMembers {
   readonly membership: Membership;
   /** The acceptor refuses, for all keys, the ballots of reconfiguration phases (terms) numbered below this one. */

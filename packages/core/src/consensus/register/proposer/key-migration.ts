@@ -11,7 +11,6 @@ import type { HighestRoundResponse, ListKeysResponse, RegisterMessage } from '..
 import { Operation, reject } from '../operation.js';
 import type { Task } from './task.js';
 
-/** Max number of keys that are rewritten concurrently. */
 const MAX_CONCURRENT_REWRITES = 32;
 
 /**
@@ -22,14 +21,12 @@ const REWRITE_TIMEOUT_MS = 2000;
 /** The operation that rewrites the current state unchanged. */
 const REWRITE_UNCHANGED: Closures = { change: () => reject('kept'), query: () => undefined };
 
-/** The proposer functions that the key migration needs. */
 interface MigrationContext {
   /** Passes a round that an acceptor reported to the proposer, so that the proposer's next ballots are higher. */
   observeRound(round: number): void;
   add(key: string, task: Task): void;
 }
 
-/** The progress of one old acceptor's key listing. */
 interface ListingProgress {
   readonly voter: string;
   readonly list: number;
@@ -49,9 +46,7 @@ class MigrationState {
   hasStarted = false;
   /** The listing progress of each old acceptor, by node. */
   readonly sources = new Map<string, ListingProgress>();
-  /** All keys that the old acceptors have listed. */
   readonly found = new Set<string>();
-  /** The keys that still have to be rewritten. */
   readonly remaining = new Set<string>();
   /** The keys whose rewrite has just failed. They are retried when the migration next advances. */
   readonly failed = new Set<string>();
@@ -67,7 +62,6 @@ class MigrationState {
     return this.term.electorate.nodes.filter((node) => !this.term.electorate.hasAnswered(node, this.ready));
   }
 
-  /** The old acceptors that have listed all their keys. */
   get fullyListed(): ReadonlySet<string> {
     return new Set([...this.sources.values()].filter(({ received, all }) => received === all).map(({ voter }) => voter));
   }

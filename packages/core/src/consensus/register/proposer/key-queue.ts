@@ -15,7 +15,6 @@ import type { PreparedBallot, PreparedBallotCache } from './prepared-ballot-cach
 import type { ProposerLog } from './proposer-log.js';
 import type { Task } from './task.js';
 
-/** The proposer context shared by the work on all keys. */
 export interface ProposerContext {
   readonly context: ActorContext;
   readonly effects: Effects<RegisterMessage>;
@@ -51,7 +50,6 @@ interface AcceptRound {
   sentAt: number;
 }
 
-/** Max number of times that the backoff is doubled. */
 const MAX_BACKOFF_DOUBLINGS = 10;
 
 /**

@@ -65,7 +65,6 @@ export class Phase2Tally {
     if (next.round !== 0 && compareBallots(next, this.next) === 0) this.promisedNext.add(node);
   }
 
-  /** True if the proposal is chosen. */
   get chosen(): boolean {
     return this.quorum.isPhase2(this.#accepted);
   }

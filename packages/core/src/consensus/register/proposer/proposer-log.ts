@@ -38,7 +38,6 @@ export class ProposerLog {
     return this.#highestRound;
   }
 
-  /** The keys whose tombstones the proposer still has to remove. */
   get keysToDelete(): ReadonlySet<string> {
     return this.#deleting;
   }

@@ -10,7 +10,6 @@ import type { RegisterMessage, RemoteCallRequest, Reply, Settlement } from '../m
 import { READ } from '../named-changes.js';
 import { type CachedResponse, RequestDeduplicator } from './request-deduplicator.js';
 
-/** The fields of a call that a proposer needs to run it. */
 export type RequestedCall = Pick<RegisterCall, 'key' | 'work' | 'deadline' | 'operation'>;
 
 /**

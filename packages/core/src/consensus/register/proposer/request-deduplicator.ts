@@ -9,7 +9,6 @@ interface CallerSession {
   readonly answers: Map<number, CachedResponse | undefined>;
 }
 
-/** Max number of callers whose requests are tracked. */
 const MAX_CALLER_SESSIONS = 4096;
 
 /**

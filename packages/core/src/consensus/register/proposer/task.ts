@@ -2,7 +2,6 @@ import type { Ballot } from '../../ballot.js';
 import type { Settlement } from '../messages.js';
 import type { Operation } from '../operation.js';
 
-/** An operation that a proposer is working on, with its deadline and completion callback. */
 export interface Task {
   readonly operation: Operation;
   /** The task's deadline, on this node's clock. */

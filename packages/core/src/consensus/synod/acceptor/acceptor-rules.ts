@@ -108,12 +108,10 @@ export class AcceptorRules {
       this.effects.trace({ event: 'vote', ballot: at, first: SLOT, entries: [entryOf(this.state.value)] } satisfies ConsensusEvent);
   }
 
-  /** Traces that a message is ignored, and why. */
   ignore(message: string, reason: string): void {
     if (this.context.tracing) this.effects.trace({ event: 'ignore', message, reason } satisfies ConsensusEvent);
   }
 
-  /** Publishes the acceptor's promised ballot and the ballot of its last vote in the node's status. */
   updateGauges(): void {
     const gauges: SynodAcceptorGauges = this.context.gauges;
     gauges.promised = formatBallot(this.state.promised);

@@ -44,7 +44,6 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#voter.prepare(message, proposer);
   }
 
-  /** Handles a phase-2 request. */
   accept(message: Accept, proposer: Address): void {
     if (!this.#voter.accept(message, proposer)) return;
     sendVote(this.effects, { ballot: message.ballot, value: this.#voter.state.value }, proposer, this.#learners);

@@ -140,7 +140,6 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     return () => this.#watchers.delete(watcher);
   }).pipe(inSubscriberContext);
 
-  /** Handles a message from the local learner. */
   onMessage(message: ClientMessage): void {
     if (message.kind === 'expired') {
       for (const call of message.calls) if (this.#waiting.delete(call)) call.settle.reject(this.#timeoutError(call));

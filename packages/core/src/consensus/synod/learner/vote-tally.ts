@@ -31,12 +31,10 @@ export class VoteTally {
   /** `quorumAt` returns the quorum system that applies to votes at a given ballot and step, or undefined if it is unknown. */
   constructor(private readonly quorumAt: (at: Step) => QuorumSystem | undefined) {}
 
-  /** True if no vote has been received. */
   get isEmpty(): boolean {
     return this.#steps.length === 0;
   }
 
-  /** True if the acceptor `node` is known to have voted at the ballot and step `at`. */
   has(node: string, at: Step): boolean {
     return this.#votesAt(at)?.byValue.some(({ voters }) => voters.has(node)) === true;
   }

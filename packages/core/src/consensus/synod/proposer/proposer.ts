@@ -55,7 +55,6 @@ export class Proposer<Own extends BallotSource = BallotAllocator> implements Rol
     this.#updateGauges();
   }
 
-  /** Handles a request for a decision, and starts a ballot if none is in progress. */
   request(request: Request): void {
     if (this.#requests.add(request) && this.#attempt === undefined) this.#startAttempt();
   }

@@ -28,7 +28,6 @@ import type { ChangePage, ChangePageRead, ReadChanges } from '../../messages.js'
 import { MigrationReporter } from './migration-reporter.js';
 import { type ReadCursorPort, ReadCursors } from './read-cursors.js';
 
-/** The node interface that `ChangeFeedClient` needs. */
 type ChangeFeedPort = ReadCursorPort<ReadChanges> & Pick<ClientPort, 'logs' | 'now'>;
 
 /**

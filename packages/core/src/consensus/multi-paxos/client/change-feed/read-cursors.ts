@@ -7,7 +7,6 @@ export interface ReadCursorPort<Asks> extends Pick<ClientPort, 'soon'> {
   send(message: Asks): void;
 }
 
-/** Sends the message that closes a reader. */
 export const sendClose = <Asks>(port: Pick<ReadCursorPort<Asks>, 'send'>, message: Asks): void => {
   try {
     port.send(message);
@@ -53,10 +52,7 @@ export class ReadCursors<Asks, Found> {
     });
   }
 
-  /**
-   * Closes a reader and sends `message` to the proposer, so that a learner can release any snapshot that it keeps in memory for this
-   * reader.
-   */
+  /** `message` goes to the proposer, so that a learner can release any snapshot that it keeps for this reader. */
   closeCursor(readCursor: ReadCursor<Found>, message: Asks): void {
     readCursor.isOver = true;
     readCursor.settle?.resolve(undefined);

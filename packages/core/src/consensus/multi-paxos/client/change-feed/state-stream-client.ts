@@ -7,7 +7,6 @@ import { Kind } from '../../messages/kinds.js';
 import type { ReadStateFragment, SnapshotFragment, StateFragmentRead } from '../../messages.js';
 import type { ReadCursors } from './read-cursors.js';
 
-/** Max number of fragments read per event-loop iteration. */
 const MAX_FRAGMENTS_PER_ITERATION = 4;
 
 /**

@@ -1,9 +1,6 @@
 import { Observable } from 'rxjs';
 
-/**
- * Converts an async iterator to an observable. Starts on subscription, and pulls the next value once the subscriber has handled the
- * previous one.
- */
+/** Starts on subscription, and pulls the next value once the subscriber has handled the previous one. */
 export const toObservable = <T>(createIterator: () => AsyncIterator<T, void, undefined>): Observable<T> =>
   new Observable((subscriber) => {
     const values = createIterator();

@@ -77,7 +77,6 @@ export class QueryWatcher {
     );
   }
 
-  /** The number of the dispatcher's pending calls that belong to watches. */
   get pendingCalls(): number {
     return this.#calls.pending;
   }

@@ -16,7 +16,6 @@ const MAX_BACKOFF_MS = 2000;
  */
 const RETRIED_CODES = ['UNAVAILABLE', 'OVERLOADED', 'NOT_RUNNING', 'BEYOND_THE_LOG', 'NEWER_VERSION'];
 
-/** The clock, timers and randomness of a client's watches. */
 export interface WatchEnvironment {
   readonly scheduler: SchedulerLike;
   readonly random: Random;

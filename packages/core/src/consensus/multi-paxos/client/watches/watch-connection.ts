@@ -70,7 +70,6 @@ export class WatchConnection {
     this.#backOff = new BackOff(BACKOFF_MS.least, BACKOFF_MS.most, environment.random);
   }
 
-  /** True while a replica serves the session. */
   get isServed(): boolean {
     return this.#session !== undefined && this.#session.received > 0;
   }

@@ -31,7 +31,6 @@ export class DiskBackpressure implements LeaderFeature {
     return this.nodes.length > 0;
   }
 
-  /** Records that the acceptor's disk is nearly full. */
   onDiskFull(_: DiskFull, { node }: Address): void {
     this.#reportedFullAt.set(node, this.leader.context.now());
   }
@@ -53,10 +52,7 @@ export class DiskBackpressure implements LeaderFeature {
     this.#reportChange();
   }
 
-  /**
-   * Returns true if the leader may accept this request. While the disks are full, it notifies the proposer, and accepts only a small
-   * allowance of commands that were already on their way.
-   */
+  /** While the disks are full, notifies the proposer, and accepts only a small allowance of commands that were already on their way. */
   acceptsRequest({ origin, seq, payload }: Request): boolean {
     if (!this.notifyIfFull(origin)) return true;
     // While the disks are full, refuse requests to open a session (`seq` 0). A proposer that was notified of full disks reopens its session

@@ -1,6 +1,5 @@
 import type { Request } from '../../messages.js';
 
-/** Max number of batches to remember in all. */
 const MAX_BATCHES = 65_536;
 
 interface SessionDrops {

@@ -31,7 +31,6 @@ export class CheckQuorum {
     this.#electedAllowanceMs = this.#diskAllowanceMs(context.self.node);
   }
 
-  /** Records a reply from an acceptor. */
   markSeen(node: string, now: number): void {
     this.#lastSeen.markSeen(node, now);
   }

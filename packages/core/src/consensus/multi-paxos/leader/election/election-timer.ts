@@ -30,7 +30,6 @@ const MAX_CAMPAIGN_LAG_MS = 50;
  * on ballots; timing only determines how soon there is a leader.
  */
 export class ElectionTimer {
-  /** The node that led last. */
   #lastLeader: string | undefined;
   /** The commit index when the election timer last fired, used to detect progress since then. */
   #commit = 0;
@@ -53,10 +52,7 @@ export class ElectionTimer {
     return this.timeout.time + this.#lag;
   }
 
-  /**
-   * Starts the election timer at node startup, with a short delay of about two heartbeats. An existing leader makes contact within that
-   * time, so this node need not campaign.
-   */
+  /** The first delay is about two heartbeats. An existing leader makes contact within that time, so this node need not campaign. */
   startAtBoot(): void {
     // Delay the campaign by this node's rank among the preferred leaders. Otherwise the node that starts last would win, because it is the
     // first to learn that all nodes are up.
@@ -74,10 +70,7 @@ export class ElectionTimer {
     this.expireIn(this.timeout.jittered() + this.#lag - silence);
   }
 
-  /**
-   * Sets the election timer to a short delay, to repeat the pre-vote, which disrupts no other node. The delay is long enough for this node
-   * to read the replies.
-   */
+  /** A pre-vote disrupts no other node, so the delay is short, but long enough for this node to read the replies. */
   schedulePreVoteRetry(): void {
     const { heartbeat } = this.options;
     this.expireIn(2 * (heartbeat + lagAllowanceMs(this.context)) + randomBelow(this.context.random, heartbeat));
@@ -92,7 +85,6 @@ export class ElectionTimer {
     this.effects.stopTimer('election');
   }
 
-  /** Records that another node leads. */
   onLeaderKnown(leader: string): void {
     this.#lastLeader = leader;
   }

@@ -68,7 +68,6 @@ export class LeaderPreference {
     return this.#explicitOrder() !== undefined || this.membershipView.witnesses.length > 0;
   }
 
-  /** Called when this node takes office. */
   warnIfUnlisted(): void {
     const listed = this.listed();
     if (listed === undefined || this.#isUsable(listed) || listed.includes(this.context.self.node)) return;

@@ -36,7 +36,6 @@ export class LeadershipRequester {
     this.#groupsWithLeader = context.shared?.(GroupsWithLeader);
   }
 
-  /** Records the node that leads, or undefined if none is known. */
   setLeader(node: string | undefined): void {
     const { group } = this.context.self;
     if (node === undefined) this.#groupsWithLeader?.delete(group);

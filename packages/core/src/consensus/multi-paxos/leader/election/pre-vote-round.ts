@@ -52,7 +52,6 @@ export class PreVoteRound {
     }
   }
 
-  /** Returns true if a reply with `nonce` belongs to this pre-vote. */
   hasNonce(nonce: number): boolean {
     return this.#nonce === nonce;
   }

@@ -144,7 +144,6 @@ export class Quiescence {
     return isNodeAlive(this.context, node) || undefined;
   }
 
-  /** Records an acceptor's reply to a heartbeat. */
   onHeartbeatAck(node: string, round: number): void {
     if (this.#round !== undefined && round >= this.#round) this.#agreed.add(node);
   }

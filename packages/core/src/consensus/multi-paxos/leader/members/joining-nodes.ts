@@ -15,10 +15,7 @@ export class JoiningNodes {
     private readonly peers: PeerTable,
   ) {}
 
-  /**
-   * Records that a node has announced that it could join. Returns true if this is its first announcement, or names another data directory
-   * (`generation`) than the previous one.
-   */
+  /** Returns true if this is the node's first announcement, or names another `generation` than the previous one. */
   onAnnouncement(node: string, generation: string): boolean {
     const peer = this.peers.of(node);
     const hasChanged = peer.newcomer?.generation !== generation;

@@ -18,7 +18,6 @@ export class ReconfigurationFinalizer {
 
   constructor(private readonly leader: Phase2Context) {}
 
-  /** The learners whose snapshots the reconfiguration is still waiting for. */
   get awaitedLearners(): readonly string[] {
     return this.#missing;
   }

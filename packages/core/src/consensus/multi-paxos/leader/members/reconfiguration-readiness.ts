@@ -54,10 +54,7 @@ export class ReconfigurationReadiness {
     return nonce === this.#nonce;
   }
 
-  /**
-   * Records that the acceptor `voter` knows the new configuration. Returns true once enough old and new acceptors do for the leader to
-   * switch.
-   */
+  /** Returns true once enough old and new acceptors know the new configuration for the leader to switch. */
   onReply(voter: string): boolean {
     this.#ready.add(voter);
     return this.#isNextReady && this.#isPreviousReady;

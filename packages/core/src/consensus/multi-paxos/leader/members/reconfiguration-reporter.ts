@@ -14,10 +14,7 @@ export class ReconfigurationReporter {
     private readonly effects: Effects,
   ) {}
 
-  /**
-   * Emits an event if a membership change has been waiting for the same condition, `waitsFor`, for too long. Called with each heartbeat;
-   * `waitsFor` is undefined if no change is in progress.
-   */
+  /** Called with each heartbeat. `waitsFor` is undefined if no change is in progress. */
   reportIfStalled(waitsFor: string | undefined): void {
     // Strip the numbers from the reason for waiting, so that a changing count of missing slots does not look like a new reason.
     const what = waitsFor?.replace(/\d+/g, '');

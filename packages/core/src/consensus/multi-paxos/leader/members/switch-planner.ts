@@ -10,7 +10,6 @@ import type { NodeInfoPoller } from '../peers/node-info-poller.js';
 
 /** The leader's next step towards the quorums that the members' programs ask for. It is empty if they are active. */
 export interface SwitchPlan {
-  /** The rule to write to the log. */
   readonly rule?: QuorumRule;
   /** The warning to log when that rule is written. */
   readonly warning?: string;
@@ -67,7 +66,6 @@ export class SwitchPlanner {
     return { problem };
   }
 
-  /** Describes the rollback of a switch. */
   rollback(preference: LeaderPreference): Rollback | undefined {
     const { membership, members } = this.membershipView;
     if (!isSwitched(membership.newest)) return undefined;

@@ -73,13 +73,11 @@ export class LearnerTracker {
     this.#isCutOff = true;
   }
 
-  /** Records the state reported by the local learner. */
   onLocalState(state: LearnerState): void {
     this.#own = state;
     this.#format = Math.max(this.#format, state.format);
   }
 
-  /** Records a learner's progress report. `commit` is the current commit index. */
   onProgressReport(node: string, progress: ProgressReport, commit: number, isBelowTail: boolean): void {
     const { applied, snapshot, untrustedSnapshot, by, format = 1 } = progress;
     this.#format = Math.max(this.#format, format);
@@ -104,7 +102,6 @@ export class LearnerTracker {
     return this.reportOf(node)?.applied ?? 0;
   }
 
-  /** Returns the last report of the node's learner, with its time. */
   reportOf(node: string): Peer['learner'] {
     return this.peers.of(node).learner;
   }
@@ -115,10 +112,7 @@ export class LearnerTracker {
     return report !== undefined && (data === FOUNDER_GENERATION || data === (report.by ?? data)) ? report.behind : Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Called when a node turns out to run on a new data directory (generation). Discards its learner's last report, unless that report named
-   * the generation it applies to.
-   */
+  /** Discards the learner's last report, unless that report named the generation it applies to. */
   onGenerationChange(node: string): void {
     const peer = this.peers.of(node);
     if (peer.learner?.by === undefined) peer.learner = undefined;
@@ -205,7 +199,6 @@ export class LearnerTracker {
     return this.#stalled !== undefined && now - Math.max(since, this.#stalled.since) > LEARNER_STALL_TIMEOUT_MS;
   }
 
-  /** Returns the reports of the learners that have reported recently. */
   #recentReports(now: number): readonly LastReport[] {
     return this.#sources.flatMap((node) => this.reportOf(node) ?? []).filter(({ at }) => now - at < LEARNER_SILENCE_TIMEOUT_MS);
   }

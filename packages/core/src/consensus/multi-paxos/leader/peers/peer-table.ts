@@ -41,7 +41,6 @@ export interface Peer {
   askedAt?: number;
   /** The uptime at which the oldest poll that the node has not answered was sent. */
   unansweredSince?: number | undefined;
-  /** True if the node's clock is known to be skewed. */
   isClockSkewed?: boolean;
 }
 
@@ -55,7 +54,6 @@ export class PeerTable {
     return peer;
   }
 
-  /** The records of all known nodes. */
   get all(): Iterable<readonly [node: string, peer: Peer]> {
     return this.#peers;
   }

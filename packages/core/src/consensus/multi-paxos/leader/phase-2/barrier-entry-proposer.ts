@@ -32,7 +32,6 @@ import type { Phase2 } from './proposals.js';
 export class BarrierEntryProposer {
   /** The slot of this leader's first own entry (the barrier); `Infinity` until one is assigned. */
   #slot = Number.POSITIVE_INFINITY;
-  /** The format of the entries that this leader proposes. */
   #format: number;
   /** The version of the application's state machine that this leader has activated through the log; 1 if it has activated none. */
   #version = 1;
@@ -43,7 +42,6 @@ export class BarrierEntryProposer {
   #firstFormat: InitialFormatNegotiation | undefined;
   /** The slot after this leader's last part of the initial state; 0 if it has proposed none. */
   #initialStateEnd = 0;
-  /** True if phase 1 found nothing but parts of an initial state. */
   readonly #foundOnlyInitialState: boolean;
   /** True while this leader's first entry waits until the recovered parts of the initial state are chosen. */
   #isDeferred = false;
@@ -52,10 +50,7 @@ export class BarrierEntryProposer {
   /** The slot after the last barrier with a learner's fields; 0 if there is none. */
   #fieldsEnd = 0;
 
-  /**
-   * `learner` is the local learner's state, and `found` holds the entries that phase 1 recovered. They determine the log format to start
-   * with.
-   */
+  /** The local learner's state, and the entries that phase 1 has `found`, determine the log format to start with. */
   constructor(
     private readonly leader: Phase2Context,
     private readonly phase2: Phase2,
@@ -124,10 +119,7 @@ export class BarrierEntryProposer {
     return this.#format === 1 ? undefined : ballotName(this.leader.ballot);
   }
 
-  /**
-   * Raises the log format (the version of the entries' encoding) by proposing an entry that names it. The log must already have that
-   * format, or all nodes must support it.
-   */
+  /** Proposes an entry that names `format`. The log must already have that format, or all nodes must support it. */
   switchFormatTo(format: number): void {
     if (format <= this.#format) return;
     this.#format = format;

@@ -39,7 +39,6 @@ export class LeaderLease {
     return this.#isEnabled ? this.isHeld : undefined;
   }
 
-  /** Requests or renews the lease. */
   renew(): void {
     if (!this.#isEnabled) return;
     const { context, effects, placement, ballot, options } = this.leader;

@@ -49,10 +49,7 @@ export class ReadIndexRounds {
     return this.#waiting.splice(0).flatMap(({ reads }) => reads);
   }
 
-  /**
-   * Records an acceptor's reply to heartbeat number `round`. Returns the reads that a quorum has now confirmed, or undefined if the reply
-   * is stale or a duplicate.
-   */
+  /** Returns the reads that a quorum has now confirmed, or undefined if the reply is stale or a duplicate. */
   onHeartbeatAck(node: string, round: number, end: number): readonly ConfirmedReads[] | undefined {
     if (round > this.#round || round <= (this.#answered.get(node)?.round ?? 0)) return undefined;
     this.#answered.set(node, { round, end });

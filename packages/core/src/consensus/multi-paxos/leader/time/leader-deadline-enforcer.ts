@@ -83,7 +83,6 @@ export class LeaderDeadlineEnforcer {
     return ballot === undefined || until === undefined ? Number.POSITIVE_INFINITY : until - Math.floor(now - this.#electedAt) - 1;
   }
 
-  /** Sends the clock to a proposer, unless it was sent recently. */
   refreshClock(proposer: string, now: number): void {
     if (now >= (this.#sentAt.get(proposer) ?? 0) + CLOCK_REPORT_INTERVAL_MS) this.sendClockTo(proposer);
   }
@@ -95,10 +94,6 @@ export class LeaderDeadlineEnforcer {
     effects.send(context.address('proposer', proposer), this.#message);
   }
 
-  /**
-   * Returns this leader's clock report (its ballot and the time since its election) for the other nodes that may lead; undefined if one was
-   * sent recently.
-   */
   clockReportForLeaders(): LeaderTimeInOffice | undefined {
     const now = this.leader.context.now();
     if (now < this.#sentToLeadersAt + CLOCK_REPORT_INTERVAL_MS) return undefined;

@@ -138,7 +138,6 @@ export class LogTimeKeeper {
     this.#pendingStep = { by, end: by > 0 ? this.phase2.next : 0 };
   }
 
-  /** Called when the leader steps down. */
   end(): void {
     this.#resumes?.unsubscribe();
   }

@@ -29,10 +29,7 @@ export class TickScheduler {
     else this.#startTimerFor(deadline, this.time());
   }
 
-  /**
-   * Timer handler: if the state machine's deadline has been reached, returns the timestamp for a tick (an entry that only advances log
-   * time) to propose now.
-   */
+  /** Returns the timestamp for a tick to propose now, if the state machine's deadline has been reached. */
   onTimer(): number | undefined {
     if (this.#deadline === undefined || this.#proposed) return undefined;
     const time = this.time();

@@ -17,7 +17,6 @@ export interface ThrowingBatch extends Finding {
   readonly threw: readonly [CommandFailure, ...CommandFailure[]];
   /** Describes the first command that threw, and its position. */
   readonly where: string;
-  /** Number of commands in the batch. */
   readonly size: number;
 }
 

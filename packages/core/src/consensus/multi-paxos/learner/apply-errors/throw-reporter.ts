@@ -41,7 +41,6 @@ export class ThrowReporter {
 
   constructor(private readonly healthContext: Pick<HealthContext, 'context' | 'effects' | 'replica'>) {}
 
-  /** Reports the commands that threw in the batch `payload`. */
   report(slot: number, payload: Uint8Array, failures: readonly CommandFailure[]): void {
     const { context, effects, replica } = this.healthContext;
     const now = context.now();

@@ -144,7 +144,6 @@ export class CatchUpClient {
     return this.fetchedFragments + this.#countedResponses;
   }
 
-  /** True if the last response of this catch-up was large. */
   get hasLargeResponses(): boolean {
     return this.#transferMs(1) > 0;
   }
@@ -234,7 +233,6 @@ export class CatchUpClient {
     return transferMs > 0 && this.context.now() - at < this.retryMs + transferMs && this.missing() >= commit;
   }
 
-  /** Requests more entries from `source`, which answered the previous request. */
   continueFrom(source: Address): void {
     this.#source = source;
     if (!this.isInTransit) this.requestEntries(source);

@@ -24,7 +24,6 @@ export class CatchUpRequestHandler {
     if (!isSuspect) this.learner.catchUpServer.send(request, sender);
   }
 
-  /** Handles the flow-control window of a learner that is fetching this one's snapshot. */
   onSnapshotWindow(window: SnapshotWindow, sender: Address): void {
     this.learner.catchUpServer.updateSendWindow(window, sender);
   }

@@ -5,18 +5,13 @@ const MIN_OBSERVATION_MS = 1000;
 export class EtaEstimator {
   #firstSample: { readonly left: number; readonly at: number } | undefined;
 
-  /**
-   * Records how much work, such as slots or bytes to fetch, is `left` at time `now`. The first sample is the baseline for the rate of
-   * progress.
-   */
+  /** `left` is the remaining work, such as slots or bytes. The first sample is the baseline for the rate of progress. */
   sample(left: number, now: number): void {
     // If more work remains than at the baseline sample, no rate can be derived from that sample, so start a new baseline.
     if (this.#firstSample === undefined || left > this.#firstSample.left) this.#firstSample = { left, at: now };
   }
 
-  /**
-   * Returns the estimated time until no work is `left`, as text such as `about 40 s`; undefined if it is too early or there is no progress.
-   */
+  /** Returns text such as `about 40 s`; undefined if it is too early or there is no progress. */
   estimate(left: number, now: number): string | undefined {
     this.sample(left, now);
     const { left: first, at } = this.#firstSample as { left: number; at: number };

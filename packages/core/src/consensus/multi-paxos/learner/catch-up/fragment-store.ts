@@ -7,7 +7,6 @@ import { snapshotFragment } from '../../messages/any-role.js';
 import { Kind } from '../../messages/kinds.js';
 import type { MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
 
-/** A stored snapshot fragment, and the node that sent it (`donor`). */
 interface StoredFragment {
   readonly donor: string;
   readonly fragment: SnapshotFragment;
@@ -36,7 +35,6 @@ export class FragmentStore {
   #buffered: SnapshotFragment[] | undefined = [];
   #bufferedBytes = 0;
   #isPersisting = false;
-  /** True if no fragments are on disk. */
   isEmpty = true;
 
   /**

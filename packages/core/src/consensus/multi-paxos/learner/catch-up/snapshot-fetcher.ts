@@ -36,7 +36,6 @@ interface FetchedState {
   readonly next: number;
 }
 
-/** An incoming snapshot transfer. */
 interface Transfer {
   readonly receiver: SnapshotReceiver<ReplicaRestoring>;
   /** The snapshot fragments below this number are acknowledged: the sender need not resend them, even if this node restarts. */
@@ -195,10 +194,7 @@ export class SnapshotFetcher {
     this.#advanceWindow(transfer);
   }
 
-  /**
-   * Records the snapshot size that the donor reported. Returns true if the donor no longer has the snapshot, so that another must be
-   * fetched.
-   */
+  /** Records the reported size. Returns true if the donor no longer has the snapshot, so that another must be fetched. */
   isGone({ transfer: number, bytes }: SnapshotSizeOrGone, donor: string): boolean {
     const transfer = this.#transfer;
     if (transfer?.receiver.transfer !== number || transfer.receiver.donor !== donor) return false;
@@ -252,10 +248,7 @@ export class SnapshotFetcher {
     }
   }
 
-  /**
-   * Starts tracking an incoming transfer. `minTimeoutMs` is the min time in ms for which the sender may be silent before the transfer is
-   * abandoned.
-   */
+  /** `minTimeoutMs` is the min time for which the sender may be silent before the transfer is abandoned. */
   #start(receiver: SnapshotReceiver<ReplicaRestoring>, minTimeoutMs = DONOR_TIMEOUT.retries * this.retryMs): void {
     const now = this.context.now();
     this.#etaEstimator.reset();

@@ -10,7 +10,6 @@ import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
 export const LINK_WINDOW_BYTES = 2 * 1024 * 1024;
 /** Max factor by which other traffic is assumed to slow a transfer. It covers a link with 0.5 Mbit/s to spare. */
 export const MAX_SHARED_LINK_FACTOR = 8;
-/** Max number of concurrent outgoing transfers. */
 const MAX_TRANSFERS = 2;
 /** Default time in ms without a request from the receiver, after which an outgoing transfer and its view of the state are dropped. */
 const VIEW_IDLE_TIMEOUT_MS = 120_000;
@@ -58,7 +57,6 @@ class FragmentCursor {
     this.#readAhead();
   }
 
-  /** True if the last fragment was sent. */
   get isSent(): boolean {
     return this.#upcoming === undefined;
   }
@@ -68,10 +66,7 @@ class FragmentCursor {
     this.#fragments.return?.();
   }
 
-  /**
-   * Returns the fragment with the given number, which is the next one or one that the receiver may have missed. Releases all earlier
-   * fragments.
-   */
+  /** The fragment must be the next one, or one that the receiver may have missed. Releases all earlier fragments. */
   fragment(fragment: number): SnapshotFragment | undefined {
     this.#releaseBelow(fragment);
     const found = this.#fragmentAt(fragment);
@@ -100,10 +95,6 @@ class FragmentCursor {
     return this.#end > 0;
   }
 
-  /**
-   * Returns the next snapshot fragment to send unrequested; undefined if the receiver's flow-control window allows no more, or none is
-   * left.
-   */
   nextUnrequested(): SnapshotFragment | undefined {
     const found = this.#nextToPush < this.#end && this.#bytesInFlight < LINK_WINDOW_BYTES ? this.#fragmentAt(this.#nextToPush) : undefined;
     if (found !== undefined) this.#nextToPush++;
@@ -165,12 +156,10 @@ export class SnapshotSender {
     return this.#cursors.size;
   }
 
-  /** Returns the transfer to `node`, if there is one. */
   transferTo(node: string): Readonly<Pick<FragmentCursor, 'next' | 'requestedAt' | 'isAllowed'>> | undefined {
     return this.#cursors.get(node);
   }
 
-  /** Ends the transfer to `node` and closes its view. */
   end(node: string): void {
     this.#cursors.get(node)?.end();
     this.#cursors.delete(node);
@@ -217,10 +206,7 @@ export class SnapshotSender {
     return true;
   }
 
-  /**
-   * Returns the next snapshot fragment that some receiver's flow-control window allows sending unrequested, serving the receivers
-   * round-robin.
-   */
+  /** Serves the receivers round-robin. */
   nextUnrequested(): { readonly node: string; readonly fragment: SnapshotFragment } | undefined {
     for (const [node, cursor] of this.#cursors) {
       const fragment = cursor.nextUnrequested();
@@ -263,7 +249,6 @@ export class SnapshotReceiver<Into extends IncrementalRestore = IncrementalResto
   #expected = 0;
   /** The random id of the state view that the first fragment came from. Fragments of any other view are rejected. */
   #cut: number | undefined;
-  /** Number of bytes received so far. */
   bytes = 0;
 
   /**

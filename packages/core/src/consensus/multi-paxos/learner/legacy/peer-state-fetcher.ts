@@ -16,7 +16,6 @@ const MAX_FRAGMENTS = 16;
 export class PeerStateFetcher {
   readonly #receiver: SnapshotReceiver;
   #requestedAt = Number.NEGATIVE_INFINITY;
-  /** True once the state has been received completely and can be compared. */
   isComplete = false;
 
   constructor(

@@ -100,7 +100,6 @@ interface StateDifference extends Difference {
   readonly node: string;
 }
 
-/** A group of learners with the same state. */
 interface SameStateGroup {
   readonly replica: Replica;
   readonly nodes: string[];
@@ -134,7 +133,6 @@ class FetchedStates {
     this.#readable = others;
   }
 
-  /** Requests the missing fragments. */
   requestFragments(): void {
     for (const other of this.#readable) other.requestNext();
   }
@@ -144,10 +142,7 @@ class FetchedStates {
     if (sender !== undefined) this.#excludeOnError(sender, () => sender.onFragment(fragment));
   }
 
-  /**
-   * Compares the states fetched so far with this node's. Returns whether the majority shares this node's state, or undefined if not known
-   * yet.
-   */
+  /** Returns whether the majority shares this node's state, or undefined if the states fetched so far do not show that. */
   poll(): StateVerdict | undefined {
     if (this.#readable.length === 0) return 'unknown';
     const complete = this.#readable.filter(({ isComplete }) => isComplete);

@@ -41,7 +41,6 @@ export class QuarantineCoordinator {
     this.#lastActivity = healthContext.context.now();
   }
 
-  /** The quarantined batch as shown in the node's status, if there is one. */
   get status(): QuarantinedBatch | undefined {
     const [retryInMs, executedBy] = [this.#retryInMs, this.#poll.peersWith('executed')];
     return this.#quarantine && definedFields<QuarantinedBatch>({ ...this.#quarantine.batch, retryInMs, executedBy });

@@ -59,7 +59,6 @@ export class CheckpointScheduler {
     this.writeIfDue();
   }
 
-  /** Handles the node's notice that it is stopping. */
   onNodeStopping(): void {
     this.learner.batcher.markAwaited();
     this.stop();
@@ -85,7 +84,6 @@ export class CheckpointScheduler {
     this.writeIfDue();
   }
 
-  /** Handles the confirmation that a snapshot is durable. */
   onCheckpointDurable(): void {
     const { effects, replica, replay, snapshots, catchUp, reports, retained, supervisor } = this.learner;
     snapshots.onDurable();

@@ -134,7 +134,6 @@ export class SnapshotWriter {
     return this.#headroom.isLow;
   }
 
-  /** Records that a slot of `bytes` bytes was executed. */
   executed(bytes: number): void {
     this.#slots++;
     this.#bytes += bytes;
@@ -249,7 +248,6 @@ export class SnapshotWriter {
     return this.#bytes >= Math.max(this.#headroom.minLoggedBytes, this.size) && this.#headroom.isLow;
   }
 
-  /** Records that the snapshot being written is durable. */
   onDurable(): void {
     this.replica.onCheckpointDurable();
     this.#next = this.#writingBelow ?? this.#next;

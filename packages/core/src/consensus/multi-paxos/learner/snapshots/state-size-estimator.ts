@@ -13,7 +13,6 @@ export class StateSizeEstimator {
     return this.lastSize;
   }
 
-  /** Estimated current size in bytes. */
   get estimated(): number {
     return Math.round(this.lastSize + this.#growthRate * this.#logBytesSinceSnapshot);
   }

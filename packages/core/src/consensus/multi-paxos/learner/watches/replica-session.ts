@@ -13,7 +13,6 @@ export type Unsent = Pick<WatchResponse, 'results' | 'evicted'>;
 
 /** A replica's side of one client's watch session: its subscriptions, and the results that it has not been sent yet. */
 export class ReplicaSession implements Subscriber {
-  /** The number of requests received. */
   received = 0;
   /** The highest position that the client has reported. */
   atLeast = 0;

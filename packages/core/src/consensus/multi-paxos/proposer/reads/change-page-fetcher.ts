@@ -19,7 +19,6 @@ const PROBE_AFTER_MS = READ_TIMEOUT_MS / 2;
 /** Time in ms after which a read fails although learners answer its probes. */
 const MAX_READ_MS = 300_000;
 
-/** A page request in flight. */
 interface PageRequest {
   readonly id: number;
   readonly reading: ChangeFeedCursor;
@@ -30,7 +29,6 @@ interface PageRequest {
   at: number;
   /** The node whose learner is being asked for the page. */
   donor: string;
-  /** When the request was last sent. */
   askedAt: number;
   /** When the request began, or a learner that may have the changes last answered a probe. */
   silentSince: number;
@@ -115,9 +113,6 @@ export class ChangePageFetcher implements Role<ReadChanges | ChangePageChunk | C
     this.#armTimer();
   }
 
-  /**
-   * Sends the page request to a learner that has neither discarded the changes nor timed out, preferring `first` (by default this node).
-   */
   #requestFromAny(request: PageRequest, first = this.context.self.node): void {
     const { evicted, silent } = request;
     const { learners } = this.placement;

@@ -14,7 +14,6 @@ const FRAGMENT_TIMEOUT_MS = 10_000;
 /** Number of requests for the first fragment that a learner gets before the next learner is tried. */
 const MAX_ATTEMPTS_PER_LEARNER = 3;
 
-/** A transfer of the state from one node's learner. */
 interface Transfer {
   readonly id: number;
   readonly reading: StateCursor;
