@@ -2,7 +2,7 @@ import { digestBytes } from '../../encoding/digest.js';
 import type { Entry } from '../../replication/log/entry.js';
 import { type Fields, formatValue, type Phrasebook } from '../../tracing/message-templates.js';
 import { type Ballot, NO_BALLOT, sameBallot } from '../ballot.js';
-import { type DataEpoch, type DataEpochs, lastEpochOf } from '../enrolment/data-epochs.js';
+import { enrolmentPhrases } from '../enrolment/transcript-templates.js';
 
 /** Formats a value for transcripts. Values are opaque, so a digest identifies them. */
 export const describeTraceValue = (value: unknown): string => `value #${(digestBytes(value as Uint8Array) >>> 0).toString(16)}`;
@@ -29,14 +29,7 @@ export const synodPhrasesWith = (describeTraceValue: (value: unknown) => string)
         proposes === true ? `request: propose ${describeTraceValue(value)}` : 'request: finish what was voted for',
       chosen: ({ value }) => `${describeTraceValue(value)} is chosen`,
       leaderIs: '{node} has a higher ballot',
-      enrol: ({ epochs }) => {
-        const { epoch } = lastEpochOf(epochs as DataEpochs);
-        return epoch === 0 ? 'record my data directory' : `record my data directory in epoch ${epoch}`;
-      },
-      enrolled: ({ recorded }) => {
-        const { epoch } = recorded as DataEpoch;
-        return epoch === 0 ? 'data directory recorded' : `data directory recorded in epoch ${epoch}`;
-      },
+      ...enrolmentPhrases,
     },
     events: {
       request: ({ payload }) => `wants ${describeTraceValue(payload)}`,
