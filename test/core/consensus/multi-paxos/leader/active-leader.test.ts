@@ -52,9 +52,10 @@ describe('a new leader', () => {
       expect(t.proposed().map(formatOf)).toEqual([NEWEST_FORMAT]);
     });
 
-    test('uses format 1, whose entries have no ballot or deadline, if acceptors reply only to heartbeats', () => {
+    test('uses format 1, whose entries have no ballot or deadline, if the nodes support no later one', () => {
       const t = waiting()
         .receive(requestOf(2, { until: 5 }))
+        .supportFormat(1)
         .beat(14);
       expect(t.proposed().map(({ type, firstBallot, until }) => [type, firstBallot, until])).toEqual(
         [EntryType.Noop, EntryType.Batch, EntryType.Batch].map((type) => [type, undefined, undefined]),

@@ -28,12 +28,12 @@ test('a node is polled every 2.5 s, and every 500 ms while it does not reply', (
 test('a reported format is valid for 5 s, and nodes without a valid report are polled', () => {
   const { t, at } = pollerOf();
   at(0).onNodeInfo('b', { format: 7, clock: 0 });
-  expect([at(5000).nodesWithoutFormat(['b', 'c'], 7), t.receiversOf('synod:nodeInfoRequest'), at(5000).commonFormat(['b'])]).toEqual([
+  expect([at(5000).nodesWithoutFormat(['b', 'c'], 7), t.receiversOf('synod:nodeInfoRequest'), at(5000).confirmedFormat('b')]).toEqual([
     ['c'],
     ['learner@c'],
     7,
   ]);
-  expect([at(5001).isResponsive('b'), at(5001).commonFormat(['b'])]).toEqual([false, 1]);
+  expect([at(5001).isResponsive('b'), at(5001).confirmedFormat('b')]).toEqual([false, 0]);
 });
 
 test.each([

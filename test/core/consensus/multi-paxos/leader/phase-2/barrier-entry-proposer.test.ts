@@ -38,8 +38,7 @@ describe('the barrier of a leader', () => {
     const phase2 = { propose: (entries: readonly Entry[]) => void proposed.push(...entries) } as unknown as Phase2;
     const nodeInfo = {
       nodesWithoutFormat: () => [...missing],
-      commonFormat: () => common,
-      isResponsive: () => true,
+      confirmedFormat: () => common,
     } as unknown as NodeInfoPoller;
     const barrier = new BarrierEntryProposer(
       leader.context,

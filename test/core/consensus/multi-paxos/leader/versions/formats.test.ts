@@ -24,12 +24,12 @@ describe('the format of a log', () => {
     expect(t.slot(0)).toBe('barrier');
   });
 
-  test('is 1 if a voter replies to heartbeats but not to format requests, as the first release does', () => {
-    const t = new ScriptedCluster().form().mute('*→C', 'synod:nodeInfoRequest').elect('A', 'B');
+  test('is the newest if a voter replies to heartbeats, but its format requests are lost', () => {
+    const t = new ScriptedCluster().form().mute('*→C', 'synod:nodeInfoRequest').elect('A', 'B').runFor(10_000);
     const x = t.submit('A', 'x');
     t.runFor(1000);
     expect(t.outcome(x)).toBe(1);
-    expect(formatAt(t, 'A')).toBe(1);
+    expect(formatAt(t, 'A')).toBe(NEWEST_FORMAT);
   });
 
   test.each([
@@ -153,7 +153,7 @@ test('the formats that a node reported are discarded when it restarts: it may ha
   const given = [context, { send: () => {} }, roles];
   const facts = new NodeInfoPoller(...(given as unknown as ConstructorParameters<typeof NodeInfoPoller>));
   for (const node of ['B', 'C']) facts.onNodeInfo(node, { format: 7, clock: 0 });
-  expect([facts.nodesWithoutFormat(['B', 'C'], 7), facts.commonFormat(['B', 'C'])]).toEqual([[], 7]);
+  expect([facts.nodesWithoutFormat(['B', 'C'], 7), facts.confirmedFormat('C')]).toEqual([[], 7]);
   lives.C = 2;
-  expect([facts.nodesWithoutFormat(['B', 'C'], 7), facts.commonFormat(['B', 'C'])]).toEqual([['C'], 1]);
+  expect([facts.nodesWithoutFormat(['B', 'C'], 7), facts.confirmedFormat('C')]).toEqual([['C'], 0]);
 });

@@ -173,10 +173,6 @@ export class BarrierEntryProposer {
     this.#propose([this.#entry(fields)]);
   }
 
-  onHeartbeatAck(node: string): void {
-    this.#firstFormat?.heartbeatAnswered(node);
-  }
-
   #propose(entries: readonly Entry[] = [this.#entry()]): void {
     this.#firstFormat = undefined;
     this.#isDeferred = false;
