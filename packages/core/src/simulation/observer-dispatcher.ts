@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../actor/effect.js';
 import type { Envelope } from '../actor/envelope.js';
-import type { Applied, Observer, Sample } from '../consensus/simulation-observer-types.js';
+import type { Applied, Observer } from '../consensus/simulation-observer-types.js';
 import { getOrCreate } from './get-or-create.js';
 
 type Callbacks = Required<Omit<Observer, 'traces' | 'messageKinds'>>;
@@ -16,9 +16,9 @@ export class ObserverDispatcher implements Callbacks {
   readonly logged = this.#toAll('logged');
   readonly invoked = this.#toAll('invoked');
   readonly answered = this.#toAll('answered');
+  readonly sampled = this.#toAll('sampled');
   readonly converged = this.#toAll('converged');
   readonly #applied: ObserversWith<'applied'>;
-  readonly #sampled: ObserversWith<'sampled'>;
   /** The subscribed observers, by trace event name. */
   readonly #traced = new Map<string, ObserversWith<'traced'>>();
   /** The subscribed observers, by message kind. */
@@ -26,12 +26,11 @@ export class ObserverDispatcher implements Callbacks {
 
   constructor(private readonly observers: readonly Observer[]) {
     this.#applied = withMethod(observers, 'applied');
-    this.#sampled = withMethod(observers, 'sampled');
   }
 
   /** True if any observer subscribes to the periodic samples of the nodes' status. */
   get samples(): boolean {
-    return this.#sampled.length > 0;
+    return withMethod(this.observers, 'sampled').length > 0;
   }
 
   applied(event: Applied): void {
@@ -48,10 +47,6 @@ export class ObserverDispatcher implements Callbacks {
     const { kind } = envelope.message;
     const interested = getOrCreate(this.#received, kind, () => withMethod(subscribedTo(this.observers, 'messageKinds', kind), 'received'));
     for (const observer of interested) observer.received(envelope);
-  }
-
-  sampled(node: string, sample: Sample): void {
-    for (const observer of this.#sampled) observer.sampled(node, sample);
   }
 
   dangers(): readonly string[] {

@@ -6,11 +6,11 @@ import { linksToCut } from './link-selection.js';
 
 type LinkPredicate = (i: number, j: number) => boolean;
 
+export const considersItselfLeader = (world: World, id: string): boolean =>
+  Object.values<ClosedGroupStatus>(world.host(id).node?.status().groups ?? {}).some(({ phase }) => phase === 'active');
+
 /** Returns a member that considers itself the leader, if any. */
-export const leaderOf = (world: World): string | undefined =>
-  world.members.find((id) =>
-    Object.values<ClosedGroupStatus>(world.host(id).node?.status().groups ?? {}).some(({ phase }) => phase === 'active'),
-  );
+export const leaderOf = (world: World): string | undefined => world.members.find((id) => considersItselfLeader(world, id));
 
 /** Builds a fault that cuts all links between members except the ones that `draw` selects. Non-members can still reach every node. */
 const topologyFault = (

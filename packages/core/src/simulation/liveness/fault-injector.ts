@@ -1,7 +1,7 @@
 import type { Observable } from 'rxjs';
-import type { ClosedGroupStatus } from '../../status/closed-status.js';
 import { always, type Delay } from '../delay-distributions.js';
 import { combineCleanups, repeatedly } from '../faults/fault.js';
+import { considersItselfLeader } from '../faults/partial-partitions.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { Direction } from '../simulated-network.js';
 import type { World } from '../world.js';
@@ -46,9 +46,7 @@ export class FaultInjector {
 
   /** The member that took office last, of those that consider themselves the leader. */
   get leader(): string | undefined {
-    const isActive = (id: string): boolean =>
-      Object.values<ClosedGroupStatus>(this.world.host(id).node?.status().groups ?? {}).some(({ phase }) => phase === 'active');
-    return this.elections.findLast(({ node }) => isActive(node))?.node;
+    return this.elections.findLast(({ node }) => considersItselfLeader(this.world, node))?.node;
   }
 
   /** Registers a function that `end` calls. */

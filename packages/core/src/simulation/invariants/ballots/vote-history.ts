@@ -47,13 +47,7 @@ export class VoteHistory {
 
   /** Returns the recorded proposal of `entry` for `slot` at `ballot`, or undefined if there is none. `digest` is the entry's digest. */
   find(ballot: Step, slot: number, entry: Entry, digest: number): Proposal | undefined {
-    const proposals = this.#slots.get(slot);
-    if (proposals === undefined) return undefined;
-    for (let i = proposals.length - 1; i >= 0; i--) {
-      const one = proposals[i] as Proposal;
-      if (sameStep(one.ballot, ballot) && (one.entry === entry || one.digest === digest)) return one;
-    }
-    return undefined;
+    return this.proposalsIn(slot).findLast((one) => sameStep(one.ballot, ballot) && (one.entry === entry || one.digest === digest));
   }
 
   /** Records that `node` proposed `entry` for `slot` at `ballot`, and returns the new proposal, which has no votes yet. */
@@ -117,13 +111,9 @@ export class VoteHistory {
     const proposals = this.#slots.get(slot);
     if (proposals === undefined) return undefined;
     const voter = this.acceptors.bitOf(node);
-    for (let i = proposals.length - 1; i >= 0; i--) {
-      const one = proposals[i] as Proposal;
-      if ((one.votes & voter) === 0 || !sameStep(one.ballot, ballot)) continue;
-      one.reported |= voter;
-      return one;
-    }
-    return undefined;
+    const proposal = proposals.findLast((one) => (one.votes & voter) !== 0 && sameStep(one.ballot, ballot));
+    if (proposal !== undefined) proposal.reported |= voter;
+    return proposal;
   }
 
   /** Handles an acceptor's start. Votes that it did not recover and that were never received count as never cast. */

@@ -5,19 +5,15 @@ import { EntryType } from '../../../replication/log/entry.js';
 import { settledIn } from '../../../replication/log/member-entries.js';
 import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorEvidence } from '../ballots/acceptor-evidence.js';
-import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
+import { type ChangingMembers, membershipInvariant } from '../ballots/membership-tracker.js';
 
 /**
  * ErasCovered (`RULES.md` §4.5): a leader's ballot was promised by a phase-1 quorum of its era (membership configuration) and, until the
  * change to that era is complete, by a phase-1 quorum of the previous era. Each acceptor counts only with the data directory (generation)
  * with which it is listed as a member.
  */
-export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence): Invariant => ({
-  name: 'ErasCovered',
-  overhears: evidence.receiverRoles,
-  recalls: [evidence.acceptor],
-  watch: (report) => {
-    const members = new MembershipTracker(changes);
+export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence): Invariant =>
+  membershipInvariant({ name: 'ErasCovered', overhears: evidence.receiverRoles, recalls: [evidence.acceptor] }, (members, report) => {
     /** By ballot, the acceptors that promised it, each as its node name and the ID of its data directory. */
     const promised = new Map<string, Set<string>>();
     let settled = 0;
@@ -27,7 +23,7 @@ export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence
       const counted = quorum?.members.filter((node) => by.has(`${node} ${members.listed(node, { ...ballot, round: beginOf(era) })}`));
       return quorum?.isPhase1(new Set(counted)) ?? true;
     };
-    return following(members, {
+    return {
       traces: ['propose', 'vote', 'lead'],
       messageKinds: ['promise'],
       received: ({ from: { node }, message }) => {
@@ -47,6 +43,5 @@ export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence
               report(`${node} leads with ${formatBallot(event.ballot)}, which no phase-1 quorum of era ${each} has promised`);
         }
       },
-    });
-  },
-});
+    };
+  })(changes);

@@ -4,17 +4,14 @@ import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { membershipAfter } from '../../../replication/log/member-entries.js';
 import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
-import { type ChangingMembers, following, MembershipTracker } from '../ballots/membership-tracker.js';
+import { type ChangingMembers, membershipInvariant } from '../ballots/membership-tracker.js';
 
 /**
  * NewcomersReady (`RULES.md` §4.5): a machine is proposed as a member only after it has caught up to within `tail` slots of the log's end.
  * Otherwise an empty node that may never catch up would count as a member.
  */
-export const newcomersReady = (tail: number, changes: ChangingMembers): Invariant => ({
-  name: 'NewcomersReady',
-  recalls: ['acceptor', 'learner'],
-  watch: (report) => {
-    const members = new MembershipTracker(changes);
+export const newcomersReady = (tail: number, changes: ChangingMembers): Invariant =>
+  membershipInvariant({ name: 'NewcomersReady', recalls: ['acceptor', 'learner'] }, (members, report) => {
     /** All slots below this one are chosen. */
     let chosen = 0;
     /** The data directory IDs of all nodes that have ever been at most `tail` slots behind, and so may become members. */
@@ -22,7 +19,7 @@ export const newcomersReady = (tail: number, changes: ChangingMembers): Invarian
     const executed = (node: string, next: number): void => {
       if (next + tail >= chosen) ready.add(members.present(node));
     };
-    return following(members, {
+    return {
       traces: ['choose', 'apply', 'install', 'snapshotted', 'propose'],
       // A node that starts while the log is at most `tail` slots long counts as caught up, even though it has executed nothing.
       recovered: ({ node }) => executed(node, 0),
@@ -39,6 +36,5 @@ export const newcomersReady = (tail: number, changes: ChangingMembers): Invarian
                 report(`${node} proposes ${name} as a member, which was never less than ${tail} slots behind`);
           }
       },
-    });
-  },
-});
+    };
+  })(changes);

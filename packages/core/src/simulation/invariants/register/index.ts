@@ -19,11 +19,10 @@ export interface RegisterInvariantsOptions {
 }
 
 /**
- * Returns the invariants that every history of a register group must satisfy, whether or not the group follows a log. Without options,
- * steps are not checked against the specification, since that requires the membership. Throws `ConfigurationError` (`BAD_QUORUMS`).
+ * Returns the invariants that every history of a register group must satisfy, whether or not the group follows a log. Throws
+ * `ConfigurationError` (`BAD_QUORUMS`).
  */
-export const registerInvariants = (options?: RegisterInvariantsOptions | DependentGroupOptions): readonly Invariant[] => {
-  if (options === undefined) return [lineage, oneProposal, inTerm];
+export const registerInvariants = (options: RegisterInvariantsOptions | DependentGroupOptions): readonly Invariant[] => {
   if ('log' in options) return [...[lineage, oneProposal, inTerm].map((one) => restrictToGroup(options.group, one)), asSpecified(options)];
   const { topology, quorums } = options;
   const quorum = quorumsOf(topology.playing('acceptor'), quorums);
