@@ -10,7 +10,6 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 /** Max number of encryptions with one derived key, before a new salt yields another. It is far below the AES-GCM limit for one key. */
 const MAX_ENCRYPTIONS_PER_SALT = 2 ** 32;
-/** Max number of derived keys to cache. */
 const MAX_CACHED_KEYS = 1000;
 
 /** The origin of a ciphertext. The numbers are stored. Release 0.13 takes the byte for a part of the counter. */

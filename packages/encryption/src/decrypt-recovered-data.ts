@@ -2,7 +2,6 @@ import type { Recovered, RecoveredRole } from '@synod/core/storage';
 import type { Cipher } from './cipher.js';
 import { splitRecords } from './key-rotation.js';
 
-/** The node that owns the encrypted data. */
 export interface Owner {
   readonly cluster: string;
   readonly node: string;

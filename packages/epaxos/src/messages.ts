@@ -16,7 +16,6 @@ import type { DigestMessage, SupportedFormat } from '@synod/core/internal';
 import type { Command } from './command.js';
 import type { Prefixes } from './instance-numbering.js';
 
-/** The possible statuses of an instance at an acceptor. */
 export const STATUSES = ['unknown', 'pre-accepted', 'accepted', 'committed'] as const;
 export type Status = (typeof STATUSES)[number];
 
@@ -175,7 +174,6 @@ export interface Executed {
   readonly command: Command;
   readonly outcomes: readonly CallOutcome[];
 }
-/** The outcomes of a batch of reads. */
 export interface ReadResults {
   readonly kind: 'answered';
   readonly command: Command;

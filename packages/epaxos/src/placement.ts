@@ -38,7 +38,6 @@ export const checkRoles = (topology: Pick<Topology, 'playing'>): void => {
   }
 };
 
-/** Returns the size of a majority in a group of the given size. */
 export const majorityOf = (members: number): number => Math.floor(members / 2) + 1;
 
 /** Returns the fast quorum size: how many members, including the owner, must pre-accept a command unchanged for a fast-path commit. */

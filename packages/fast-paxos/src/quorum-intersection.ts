@@ -1,4 +1,3 @@
-/** Max number of acceptors for which all subsets are enumerated. */
 const MAX_ENUMERATED_ACCEPTORS = 16;
 
 /** A violation of the quorum requirement: a phase-1 quorum and two fast quorums with no acceptor common to all three. */

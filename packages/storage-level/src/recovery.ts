@@ -15,7 +15,6 @@ import {
   unsealRecord,
 } from './key-layout.js';
 
-/** The state recovered from the database. */
 export interface RecoveredState {
   readonly roles: ReadonlyMap<string, RecoveredRole>;
   /** Size in bytes of each role's checkpoint. */

@@ -11,7 +11,6 @@ const LABEL = new RegExp(`^${LABEL_PREFIX}\\.(\\w+)\\.(\\d+)\\.(\\d+)\\.(\\d+)$`
 /** Max number of senders with an incomplete frame. A sender's fragments are consecutive, so few frames are incomplete at once. */
 const MAX_INCOMPLETE_FRAMES = 32;
 
-/** Splits the frames of one connection. */
 export class FrameSplitter {
   readonly #sender = randomHex(systemRandom(), 16);
   #frames = 0;

@@ -5,7 +5,6 @@ import { type Endpoint, formatEndpoint } from './endpoint.js';
 import { describeTlsError, isPlaintextPeerError, isTlsAlert, SECRET_MISMATCH_ADVICE, TLS_MISMATCH_ADVICE } from './tls-errors.js';
 import { WireError } from './wire.js';
 
-/** The reason why a connection attempt failed. */
 export interface ConnectFailure {
   /** Why the connection attempt failed, as a human-readable sentence. */
   readonly reason: string;

@@ -1,6 +1,5 @@
 import { badAddress } from '@synod/core/transport';
 
-/** The host and port at which a node listens. */
 export interface Endpoint {
   /** A host name or IP address. IPv6 addresses have no brackets. */
   readonly host: string;

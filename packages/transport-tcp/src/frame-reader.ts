@@ -10,7 +10,6 @@ import {
 
 const NO_BYTES = Buffer.alloc(0);
 
-/** A partially received frame. */
 interface PartialFrame {
   readonly bytes: Buffer;
   filled: number;

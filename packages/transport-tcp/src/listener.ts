@@ -15,7 +15,6 @@ const REMEDIES: Readonly<Record<string, string>> = {
   EACCES: 'permission denied; choose a port above 1023',
 };
 
-/** A node's listening socket. */
 export class Listener {
   /** All inbound sockets, including any that are still in the TLS handshake. */
   readonly #sockets = new Set<Socket>();

@@ -1,4 +1,3 @@
-/** A large frame that consists of several buffers. */
 export class SegmentedFrame {
   readonly length: number;
 

@@ -165,7 +165,6 @@ export class Connection {
     this.#reportUnreachable(reason, { code: 'OTHER_CLUSTER' });
   }
 
-  /** Handles the socket's monitor events. */
   #onEvent(event: Event): void {
     if (this.#closed) return;
     switch (event.type) {

@@ -2,7 +2,6 @@
 
 /** Ping: asks whether the receiver is still reading. */
 export const PING = '?';
-/** Pong: the reply to `PING`. */
 export const PONG = '!';
 /** Announces the sender's endpoint, which follows as the payload. */
 export const ANNOUNCE_ENDPOINT = '@';

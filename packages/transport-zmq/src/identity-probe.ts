@@ -4,7 +4,6 @@ import { noResponseError, type TransportStatus } from '@synod/core/transport';
 /** Timeout in ms for the node at a probed address to reply with its name. */
 export const PROBE_TIMEOUT_MS = 5_000;
 
-/** Callbacks through which an identity probe observes its connection. */
 export interface ProbeEvents {
   readonly report: (status: TransportStatus) => void;
   readonly refused: (reason: string | undefined, guess: string) => void;

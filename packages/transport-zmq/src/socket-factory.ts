@@ -48,7 +48,6 @@ export const returnContext = (context: Context): void => {
   idleContexts.push(context);
 };
 
-/** Settings shared by all sockets of a transport. */
 export interface SocketSettings {
   readonly context: Context;
   readonly limits: Required<ZmqLimits>;

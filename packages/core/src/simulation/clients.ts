@@ -118,7 +118,6 @@ export class Clients<Client = unknown> {
     this.#running = false;
   }
 
-  /** Returns the number of operations with the given outcome. */
   count(outcome: Operation['outcome']): number {
     return this.operations.reduce((sum, operation) => sum + Number(operation.outcome === outcome), 0);
   }

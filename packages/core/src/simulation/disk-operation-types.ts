@@ -12,7 +12,6 @@ export interface DiskLatency {
   readonly name: Delay;
 }
 
-/** The operations of a simulated disk. */
 export type DiskOperation =
   | 'lock'
   | 'unlock'

@@ -34,7 +34,6 @@ export class LayeredValue<T> {
     };
   }
 
-  /** Removes all modifications. */
   clear(): void {
     this.#layers = [];
     this.#refresh();

@@ -88,7 +88,6 @@ export interface Subject<Client> {
   operate?(world: World, of: (host: Host) => Client): (() => void) | undefined;
 }
 
-/** Default options of a history. */
 export const HISTORY_DEFAULTS = { duration: 10_000, clients: 4, recovery: 20_000 } satisfies Partial<History>;
 
 /** The options of one simulation run: a seed, with the load and the faults. */

@@ -17,7 +17,6 @@ export const runAndCleanUp = async <Fixture extends { end(): Promise<void> }>(
   await fixture.end();
 };
 
-/** Formats an error for a message. */
 export const formatError = (thrown: unknown): string => (thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown));
 
 /**

@@ -13,7 +13,6 @@ const [START_TIME_MS, SLOT_INTERVAL_MS] = [1_800_000_000_000, 137];
 /** Max number of commands per slot, so that some commands share a slot. */
 const MAX_COMMANDS_PER_SLOT = 3;
 
-/** Number of steps in the randomized test. */
 const RANDOM_TEST_STEPS = 60;
 /** The kinds of step that the randomized test draws from. */
 const STEP_KINDS = ['execute', 'execute', 'checkpoint', 'lost checkpoint', 'kill', 'power cut', 'install'] as const;

@@ -22,7 +22,7 @@ const MAX_RETRY_DELAY_MS = 1_000;
 
 /** Event-driven waits for conformance tests. Each wait times out after `timeoutMs` ms. */
 export class Waiter {
-  /** `news$` emits whenever an awaited condition may have changed. */
+  /** `changes$` emits whenever an awaited condition may have changed. */
   constructor(
     readonly timeoutMs: number,
     private readonly changes$: Observable<unknown> = NEVER,
@@ -62,7 +62,7 @@ export class Waiter {
   }
 
   /**
-   * Waits until `done` returns true, checking it whenever `news$` emits. Calls `retry`, if given, immediately and then with exponential
+   * Waits until `done` returns true, checking it whenever `changes$` emits. Calls `retry`, if given, immediately and then with exponential
    * backoff, because the network may lose frames. `describeState` describes the current state for the error message.
    */
   async until(what: string, done: () => boolean, retry?: () => void, describeState: () => string = () => ''): Promise<void> {
@@ -81,5 +81,4 @@ export class Waiter {
   }
 }
 
-/** Yields to the event loop once. */
 export const yieldToEventLoop = (): Promise<unknown> => lastValueFrom(timer(0));

@@ -18,7 +18,6 @@ import { prefixesField } from '../wire.js';
 import type { KeyClassAccesses } from './conflict-index.js';
 import { type InstanceState, InstanceTable } from './instance-table.js';
 
-/** The durable state of an acceptor. */
 export interface DurableState {
   readonly table: InstanceTable;
   readonly admission: AdmissionState;

@@ -8,6 +8,5 @@ export const interferes = (a: Command, b: Command): boolean =>
   (accessOf(a.type) === 'command' || accessOf(b.type) === 'command') &&
   interfere(a.classes, b.classes);
 
-/** Returns a human-readable description of a command. */
 export const describeCommand = ({ type, incarnation, call }: Command): string =>
   type === 'no-op' ? 'a no-op' : `${type} ${call} of incarnation ${incarnation}`;

@@ -277,7 +277,6 @@ export class CommandGraph {
     }
   }
 
-  /** Number of executed instances. */
   get count(): number {
     return this.executed.reduce((all, count) => all + count, this.#outOfOrder.size);
   }

@@ -89,7 +89,6 @@ const among = (nodes: readonly string[]): Reading => {
   };
 };
 
-/** The playground adapter for Egalitarian Paxos. */
 export const epaxosStage: ProtocolAdapter = {
   name: 'epaxos',
   title: 'Egalitarian Paxos',

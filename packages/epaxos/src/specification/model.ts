@@ -7,7 +7,6 @@ import { covers, emptyPrefixes, extendTo, ownerOf, type Prefixes, union } from '
 import { fastQuorumOf, majorityOf } from '../placement.js';
 import { instanceOf, type Proposal, type Round, roundOf, type State, type Steps, sameProposal } from './specification.js';
 
-/** The parameters of a bounded model of Egalitarian Paxos. */
 export interface EgalitarianPaxosWorld {
   readonly members: number;
   /**

@@ -4,7 +4,6 @@ import { fastPaxos } from '../log/protocol.js';
 import { fastPaxosPhrases } from '../log/transcript-templates.js';
 import type { FastQuorums } from '../quorums.js';
 
-/** The playground adapter for Fast Paxos. */
 export const fastPaxosStage: ProtocolAdapter = logStage(
   { name: 'fast-paxos', title: 'Fast Paxos', place: 3, phrasebook: fastPaxosPhrases, changesMembers: true },
   // The playground shows how entries are chosen, and leaves out the confirmation of their writes.

@@ -12,7 +12,6 @@ import {
 import type { BoundedModel } from '@synod/core/specification';
 import type { Steps } from './specification.js';
 
-/** The parameters of a bounded single-decree model. */
 export interface FastDecreeWorld {
   readonly acceptors: readonly string[];
   /** The ballots in ascending order. The model runs them one after another, which leaves far fewer states (`ballotsInTurn`). */

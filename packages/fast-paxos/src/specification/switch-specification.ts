@@ -196,7 +196,6 @@ export const switchSpecification = (eras: readonly QuorumSystem[], strayQuorums?
   };
 };
 
-/** The bounds of a model of a switch. */
 export interface SwitchWorld {
   readonly acceptors: readonly string[];
   readonly eras: number;

@@ -2,7 +2,6 @@ import { ConfigurationError, type Quorums, type Topology } from '@synod/core';
 import { needRoles } from '@synod/core/internal';
 import { type FastQuorumSystem, fastQuorumsOf, withProtocolName } from '../quorums.js';
 
-/** The protocol's name and version. */
 export const NAME = 'fast-synod/1';
 
 /** The nodes that have each role in this group. Identical on every node. */

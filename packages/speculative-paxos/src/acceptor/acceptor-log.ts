@@ -34,7 +34,6 @@ export interface ViewState {
  */
 const INITIAL_VIEW: ViewState = { promised: 0, view: 0, order: 'network', began: 0 };
 
-/** The durable state of an acceptor. */
 export interface DurableState {
   place: ViewState;
   readonly history: HashChainedLog;

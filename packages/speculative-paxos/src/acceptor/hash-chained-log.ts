@@ -3,7 +3,6 @@ import { type Command, nameOf, sizeOf } from '../command.js';
 /** A 53-bit hash chain over all commands of a log, in order. Two logs with the same hash are considered equal. */
 export type Hash = number;
 
-/** The hash of the empty log. */
 export const EMPTY_LOG_HASH: Hash = 0;
 
 const mix = (a: number, b: number): number => {

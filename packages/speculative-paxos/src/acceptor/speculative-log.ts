@@ -33,7 +33,6 @@ export class SpeculativeLog {
   /** Number of commands at the start of the log that this acceptor knows to be chosen, and so will never roll back. */
   #chosen: number;
   #rolledBack = 0;
-  /** Bytes persisted since the last checkpoint. */
   #bytesSinceCheckpoint = 0;
   /** A snapshot of the state that is waiting to be written as a checkpoint, until all commands in it are chosen. */
   #pendingSnapshot: FrozenLog | undefined;

@@ -6,7 +6,6 @@ import type { Placement } from '../view-quorums.js';
 export class PendingCommand {
   /** The acceptors that have replied, grouped by the view, slot and log hash that they reported. */
   readonly #replies = new Map<string, Set<string>>();
-  /** Number of times that the command has been sent. */
   sendCount = 0;
   /** When the proposer last sent this command to the acceptors, in ms. */
   sentAt = 0;

@@ -67,7 +67,6 @@ const among = (nodes: readonly string[]): Reading => {
   };
 };
 
-/** The playground adapter for Speculative Paxos. */
 export const speculativePaxosStage: ProtocolAdapter = {
   name: 'speculative-paxos',
   title: 'Speculative Paxos',

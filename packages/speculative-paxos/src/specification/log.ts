@@ -31,7 +31,6 @@ export const prefixOf = (log: Log, length: number): Log => {
   return at;
 };
 
-/** Returns true if `prefix` is a prefix of `log`. */
 export const hasPrefix = (log: Log, prefix: Log): boolean => prefixOf(log, prefix.length) === prefix;
 
 export const commandsOf = (log: Log): readonly string[] => {

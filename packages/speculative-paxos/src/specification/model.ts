@@ -5,7 +5,6 @@ import { quorumSizes } from '../view-quorums.js';
 import { append, hasPrefix, type Log, prefixOf } from './log.js';
 import type { Replica, ReplicaReport, State, Steps, View } from './specification.js';
 
-/** The parameters of a bounded model of Speculative Paxos. */
 export interface SpeculativePaxosWorld {
   readonly members: readonly string[];
   readonly commands: readonly string[];
@@ -26,7 +25,6 @@ const REPLY_MATCHERS: readonly ((reply: ReplicaReport, wanted: ReplicaReport) =>
   (reply, { view, log }) => reply.log.length === log.length && reply.log.last === log.last && reply.view === view,
 ];
 
-/** Creates a bounded model of Speculative Paxos. */
 export const speculativePaxosWorld = ({
   members,
   commands,

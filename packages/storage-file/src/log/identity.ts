@@ -56,7 +56,6 @@ export function* readIdentity(file: DiskFile, expected: StorageIdentity, label: 
 export const missingIdentityError = (label: string, what: string): StorageError =>
   corruptIdentityError(label, `there is ${what}, but no ${pathOf(label, IDENTITY_FILE)}`);
 
-/** Locks the directory for this process. */
 export function* lockDirectory(disk: Disk, label: string, identity: StorageIdentity): Steps<void> {
   if (yield* wait(disk.lock((error) => identity.fail?.(error)))) return;
   throw new StorageError(

@@ -36,7 +36,6 @@ export const repeatedly = (world: World, random: SeededRandom, pause: Delay, act
   };
 };
 
-/** Combines several cleanup functions into one. */
 export const combineCleanups =
   (cleanups: readonly (() => void)[]): (() => void) =>
   () => {

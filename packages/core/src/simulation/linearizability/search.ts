@@ -14,7 +14,6 @@ export interface Budget {
   used: number;
 }
 
-/** The result of a linearizability search. */
 export type SearchResult<O extends HistoryOperation> =
   | { readonly outcome: 'linearizable'; readonly order: readonly O[] }
   | ({ readonly outcome: 'not linearizable' } & LongestPrefix<O>)

@@ -28,7 +28,6 @@ export const stagedLog = (
       .pipe(map((position) => format(text, position))),
 });
 
-/** Builds the playground adapter for a protocol that replicates a log. */
 export const logStage = (
   about: Pick<ProtocolAdapter, 'name' | 'title' | 'place' | 'phrasebook' | 'changesMembers'>,
   protocol: () => ProtocolPart<ReplicatesStateMachine>,

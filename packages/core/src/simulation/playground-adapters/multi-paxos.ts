@@ -5,7 +5,6 @@ import { multiPaxosInvariants } from '../invariants/multi-paxos/index.js';
 import { logStage } from './log-protocol-adapter.js';
 import type { ProtocolAdapter } from './protocol-adapter.js';
 
-/** The playground adapter for Multi-Paxos. */
 export const multiPaxosStage: ProtocolAdapter = logStage(
   { name: 'multi-paxos', title: 'Multi-Paxos', place: 2, phrasebook: multiPaxosPhrases, changesMembers: true },
   // The playground shows how entries are chosen, and leaves out the confirmation of their writes.

@@ -17,7 +17,6 @@ const textIn = (state: Uint8Array): string => {
   return value === undefined ? 'nothing' : texts.decode(value);
 };
 
-/** The playground adapter for the register protocol: one mutable value. */
 export const registerStage: ProtocolAdapter = {
   name: 'register',
   title: 'A register',

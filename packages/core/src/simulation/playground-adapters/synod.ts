@@ -10,7 +10,6 @@ import type { ProtocolAdapter } from './protocol-adapter.js';
 
 const texts = msgpack<string>();
 
-/** The playground adapter for single-decree Paxos: one value, decided once. */
 export const synodStage: ProtocolAdapter = {
   name: 'synod',
   title: 'The Synod: one decision',

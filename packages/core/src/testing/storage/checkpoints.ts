@@ -9,7 +9,6 @@ const fill = async (incarnation: StorageIncarnation, name: string): Promise<void
   for (let i = 0; i < 5; i++) await incarnation.append(record('g/acceptor', `${name} ${i}`), record('g/learner', `${name} ${i}`));
 };
 
-/** Registers the storage conformance tests for checkpoints. */
 export const checkpointCases = (storageCases: StorageCases): void => {
   storageCases.addTest('replaces the records that a checkpoint covers, and no others', async (fixture) => {
     let incarnation = await fixture.open();

@@ -2,7 +2,6 @@ import { pseudoRandomBytes } from '../test-bytes.js';
 import type { StorageCases } from './storage-fixture.js';
 import { record } from './storage-incarnation.js';
 
-/** Registers the conformance tests for crash recovery of a durable storage. */
 export const crashCases = (storageCases: StorageCases): void => {
   if (!storageCases.subject.capabilities.durable) return;
 

@@ -118,7 +118,6 @@ const checkCrashImage = async (storageFixture: StorageFixture, required: Acknowl
 
 type TestBody = (storageFixture: StorageFixture) => Promise<void>;
 
-/** Registers storage conformance tests with the test runner. */
 export class StorageCases {
   constructor(
     private readonly runner: TestRunner,

@@ -37,7 +37,6 @@ const startSubscribers = async (fixture: TransportFixture, ...nodes: readonly st
   return probes;
 };
 
-/** Registers the transport conformance tests for broadcasts. */
 export const broadcastCases = (transportCases: TransportCases): void => {
   if (transportCases.subject.broadcasts !== true) return;
 

@@ -23,7 +23,6 @@ const awaitUnreachable = (fixture: TransportFixture, node: TransportEventRecorde
     () => node.transport.send(to, bytesOf('is anybody there?')),
   );
 
-/** Registers the transport conformance tests for broker failures. */
 export const brokerCases = (transportCases: TransportCases): void => {
   if (transportCases.subject.broker !== true) return;
   const nodes = ['a', 'b'];

@@ -32,7 +32,6 @@ const load = (...pairs: [from: TransportEventRecorder, to: TransportEventRecorde
   };
 };
 
-/** Registers the transport conformance tests for `start` and `stop`. */
 export const lifecycleCases = (transportCases: TransportCases): void => {
   const nodes = ['a', 'b'];
 

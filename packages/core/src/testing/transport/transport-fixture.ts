@@ -117,7 +117,6 @@ export class TransportFixture {
 
 const previewOf = (frame: Uint8Array): string => textOf(frame.subarray(0, 40));
 
-/** Registers transport conformance tests with the test runner. */
 export class TransportCases {
   constructor(
     private readonly runner: TestRunner,

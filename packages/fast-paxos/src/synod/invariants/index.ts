@@ -6,7 +6,6 @@ import { fastQuorumValid } from '../../invariants/fast-quorum-valid.js';
 import { fastQuorumsOf } from '../../quorums.js';
 import { evidence } from './acceptor-evidence.js';
 
-/** The group configuration that the invariants of `fastSynod()` need. */
 export interface FastSynodInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'>;
   /** The group's quorum rule. Default: `fastMajority`. */

@@ -57,7 +57,6 @@ export class VoteHistory {
     return proposal;
   }
 
-  /** Records an acceptor's votes. */
   vote(node: string, { ballot, first, entries }: VoteEvent, each?: VoteVisitor): void {
     const voter = this.acceptors.bitOf(node);
     const digests = digestsOf(entries);
@@ -129,7 +128,6 @@ export class VoteHistory {
     }
   }
 
-  /** Records that an acceptor has truncated the slots below `below`. */
   truncated(node: string, below: number): void {
     // Drop no slots from the vote history if the membership can change. Slots are dropped once all acceptors have truncated them, which a
     // removed acceptor may never do.

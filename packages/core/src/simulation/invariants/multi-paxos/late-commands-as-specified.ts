@@ -212,7 +212,6 @@ const FLOAT_TOLERANCE_MS = 1e-6;
 const ageOf = (ms: number, is: 'most' | 'least'): number =>
   Math.floor(is === 'most' ? ms + FLOAT_TOLERANCE_MS : ms - FLOAT_TOLERANCE_MS) + 1;
 
-/** Clamps `value` to the range from `min` to `max`. */
 const clamp = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, value));
 
 /**

@@ -376,5 +376,4 @@ const stateOf = (acceptors: Record<string, Acceptor>, last: number, time: number
 
 const enablesOffsetRecords = (entry: Entry): boolean => entry.type === EntryType.Barrier && (formatOf(entry) ?? 1) >= EXACT_FORMAT;
 
-/** Clamps `value` to the range from `min` to `max`. */
 const clamp = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, value));

@@ -11,7 +11,6 @@ import { lineage } from './lineage.js';
 import { oneProposal } from './one-proposal.js';
 import { inTerm } from './proposes-in-current-membership.js';
 
-/** The group configuration that the register invariants need. */
 export interface RegisterInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'>;
   /** The quorum rule that the group was given; `majority` by default. */

@@ -9,7 +9,6 @@ import { asSpecified } from './as-specified.js';
 import { oneDecision } from './one-decision.js';
 import { validity } from './validity.js';
 
-/** Options of `synodInvariants`. */
 export interface SynodInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'>;
   /** The quorum rule that the group was configured with. Defaults to `majority`. */
