@@ -6,7 +6,7 @@ import type { Promised } from '../messages.js';
 type Vote = TraceEvent & Extract<EPaxosEvent, { readonly event: 'vote' }>;
 
 /**
- * ReportedVoteHonesty (Sutra, On the correctness of Egalitarian Paxos): the vote that an acceptor reports in a promise is one that it really cast,
+ * VbalHonest (Sutra, On the correctness of Egalitarian Paxos): the vote that an acceptor reports in a promise is one that it really cast,
  * at the reported ballot.
  */
 export const vbalHonest: Invariant = { name: 'VbalHonest', overhears: ['leader'], watch: (report) => new ReportedVoteHonesty(report) };

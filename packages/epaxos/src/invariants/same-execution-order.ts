@@ -5,7 +5,7 @@ import type { EPaxosEvent } from '../events.js';
 type Execute = Extract<EPaxosEvent, { readonly event: 'execute' }>;
 
 /**
- * SameExecutionOrder: interfering commands are executed in the same order on every node. The first node to execute them defines that order. A node
+ * ExecSame: interfering commands are executed in the same order on every node. The first node to execute them defines that order. A node
  * that restarts or installs a snapshot may resume anywhere in it, but skips nothing from there on.
  */
 export const execSame: Invariant = { name: 'ExecSame', watch: (report) => new SameExecutionOrder(report) };

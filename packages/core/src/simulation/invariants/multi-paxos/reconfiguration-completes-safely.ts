@@ -8,7 +8,7 @@ import { settledIn } from '../../../replication/log/member-entries.js';
 import { type MembershipTracker, membershipInvariant } from '../ballots/membership-tracker.js';
 
 /**
- * ReconfigurationCompletesSafely (`RULES.md` §4.5, E1): a leader proposes to complete a membership change only when the previous members are no longer needed.
+ * SettledTrue (`RULES.md` §4.5, E1): a leader proposes to complete a membership change only when the previous members are no longer needed.
  * The slot that it names (the floor) holds its own first entry (its barrier), which is chosen, and the required number of the new members
  * hold everything below it in durable snapshots.
  */

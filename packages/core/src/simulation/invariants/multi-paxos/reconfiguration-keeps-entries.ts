@@ -9,7 +9,7 @@ import { settledIn } from '../../../replication/log/member-entries.js';
 import { type MembershipTracker, membershipInvariant } from '../ballots/membership-tracker.js';
 
 /**
- * ReconfigurationKeepsEntries (`RULES.md` §4.5, E2 to E4): once a membership change is complete, every phase-1 quorum of the new acceptors finds every
+ * NothingLost (`RULES.md` §4.5, E2 to E4): once a membership change is complete, every phase-1 quorum of the new acceptors finds every
  * chosen entry, except entries that the required number of the new members hold in durable snapshots. The previous members may be gone by
  * then, with all their data. Each quorum finds the entries chosen under the new membership itself, from the highest truncation point of its
  * acceptors on.

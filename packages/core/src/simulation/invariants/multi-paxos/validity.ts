@@ -51,7 +51,7 @@ class Validity implements Observer {
     // holds a part of the initial state.
     if (type === EntryType.Barrier)
       return payload.length === 1 || (versionOf(entry) ?? 0) > 1 || (initialPartOf(entry) ?? declarationOf(entry)) !== undefined;
-    // Accept any non-empty membership entry here, because the ConfigByLog and ReconfigurationCompletesSafely invariants check its content.
+    // Accept any non-empty membership entry here, because the ConfigByLog and SettledTrue invariants check its content.
     if (type === EntryType.Members || type === EntryType.Settled) return payload.length > 0;
     if (type === EntryType.Tick && payload.length > 0) return skippedCommandsIn(entry) !== undefined;
     if (type !== EntryType.Batch) return payload.length === 0;
