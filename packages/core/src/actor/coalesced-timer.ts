@@ -3,7 +3,7 @@ import { Subscription, type Unsubscribable } from 'rxjs';
 /** The due time of a coalesced timer is rounded up to a multiple of this many ms, so that many timers share one wake-up. */
 const GRANULARITY_MS = 1000;
 /** Max delay in ms that `setTimeout` and `setInterval` support. With a longer delay, they would fire immediately. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
+export const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /**
  * Calls `run` once after `delay` ms, even if the delay exceeds the range of a platform timer. Like RxJS, it uses `setInterval`, so a test

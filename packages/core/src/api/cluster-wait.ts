@@ -1,4 +1,5 @@
 import { concatMap, defer, EMPTY, finalize, type Observable, type SchedulerLike, Subscription } from 'rxjs';
+import { MAX_TIMER_MS } from '../actor/coalesced-timer.js';
 import { callDeadline } from '../consensus/call-options.js';
 import { abortedError, checkSignal, onAbort } from '../consensus/calls/abort-signal.js';
 import { OverloadedError, RefusedError } from '../errors.js';
@@ -23,7 +24,6 @@ const MAX_WAITING_CALLS = 10_000;
 /** Max total size of the arguments of the waiting calls. It equals the default of `queue.bytes`, which applies to them next. */
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 const VALUE_OVERHEAD_BYTES = 16;
-const MAX_TIMER_MS = 2 ** 31 - 1;
 const DONE = { done: true, value: undefined } as const;
 
 /** Holds the calls that a client makes before it has found its cluster, and therefore before it has any actors. */

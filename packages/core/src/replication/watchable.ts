@@ -1,4 +1,5 @@
 import { type Observable, throwError } from 'rxjs';
+import { MAX_TIMER_MS } from '../actor/coalesced-timer.js';
 import { ConfigurationError } from '../errors.js';
 import { checkCallOptions } from '../text/typo-detector.js';
 
@@ -21,19 +22,16 @@ export interface WatchConditions extends WatchOptions {
   readonly [READ_VERSION]?: number | undefined;
 }
 
-/** The longest delay of a platform timer. */
-const MAX_TIMEOUT_MS = 2 ** 31 - 1;
-
 /** Validates the options of a watch. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const checkedConditions = (given: unknown): WatchConditions => {
   checkCallOptions(given, ['timeout'], 'watch$');
   const conditions = (given ?? {}) as WatchConditions;
   const { timeout } = conditions;
-  if (timeout === undefined || (Number.isInteger(timeout) && timeout >= 1 && timeout <= MAX_TIMEOUT_MS)) return conditions;
+  if (timeout === undefined || (Number.isInteger(timeout) && timeout >= 1 && timeout <= MAX_TIMER_MS)) return conditions;
   const shown = typeof timeout === 'string' ? JSON.stringify(timeout) : String(timeout);
   throw new ConfigurationError(
     'BAD_OPTION',
-    `watch$: timeout is ${shown}. Pass a whole number of ms from 1 to ${MAX_TIMEOUT_MS}, or omit it`,
+    `watch$: timeout is ${shown}. Pass a whole number of ms from 1 to ${MAX_TIMER_MS}, or omit it`,
   );
 };
 

@@ -1,4 +1,5 @@
 import { Observable, type SchedulerLike, type Subscriber, throwError, timeout } from 'rxjs';
+import { MAX_TIMER_MS } from '../actor/coalesced-timer.js';
 import { callDeadline } from '../consensus/call-options.js';
 import { ConfigurationError, errorFrom, RefusedError, StoppedError, SynodError } from '../errors.js';
 import { SKIP_DEADLINE_MS } from '../operations/admin/skip-batch.js';
@@ -10,8 +11,6 @@ import { errorOf } from './serialize.js';
  * deadline itself, with a more specific error.
  */
 const ANSWER_GRACE_MS = 500;
-/** Max timer delay in ms; longer delays overflow the platform's timers. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Operator calls that a worker has not answered yet. Their deadlines are enforced here, so they hold even if the worker is blocked. */
 export class PendingAdminCalls {
