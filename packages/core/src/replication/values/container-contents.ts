@@ -3,7 +3,7 @@ import { CollectionView } from './collection-view.js';
 import { type Leaf, LeafView } from './leaf-view.js';
 import { MAP, RECORD, SET } from './native-container-operations.js';
 import { isObject, OwnedObject, type TrackerFactory } from './owned-object.js';
-import { kindOf } from './plain-data.js';
+import { isDense, kindOf } from './plain-data.js';
 import { GUARD } from './record-guard.js';
 import { RecordView, recordKeys } from './record-view.js';
 
@@ -51,11 +51,6 @@ export const classify = (value: object): Shape | 'leaf' | 'instance' | 'opaque' 
     default:
       return 'opaque';
   }
-};
-
-const isDense = (items: readonly unknown[]): boolean => {
-  for (let i = 0; i < items.length; i++) if (items[i] === undefined && !(i in items)) return false;
-  return !Object.hasOwn(items, 'index');
 };
 
 /**

@@ -1,5 +1,5 @@
 import { areNative, native } from '../../encoding/native-bytes.js';
-import { kindOf } from './plain-data.js';
+import { isDense, kindOf } from './plain-data.js';
 import { VisitedSet } from './visited-set.js';
 
 /**
@@ -79,7 +79,7 @@ const isOrdinaryPrimitive = (data: unknown): boolean => {
 const isOrdinaryObject = (data: object, visited: VisitedSet, depth: number): boolean => {
   if (!visited.add(data) || depth > MAX_FAST_CHECK_DEPTH) return false;
   if (Array.isArray(data)) {
-    if (data[0] === SPECIAL || Object.hasOwn(data, 'index') || hasHole(data)) return false;
+    if (data[0] === SPECIAL || !isDense(data)) return false;
     for (const item of data)
       if (!(typeof item === 'object' && item !== null ? isOrdinaryObject(item, visited, depth + 1) : isOrdinaryPrimitive(item)))
         return false;
@@ -199,7 +199,7 @@ class TreeBuilder {
 
   #array(items: readonly unknown[]): unknown {
     // A plain MessagePack array would lose holes, and named properties such as the `index` of a `String.prototype.match` result.
-    if (Object.hasOwn(items, 'index') || hasHole(items)) return this.#special(Kind.Sparse, [items.length, ...this.#entries(items)]);
+    if (!isDense(items)) return this.#special(Kind.Sparse, [items.length, ...this.#entries(items)]);
     const trees = this.#trees(items);
     return items[0] === SPECIAL ? this.#special(Kind.Array, trees) : trees;
   }
@@ -321,11 +321,6 @@ const define = (object: object, key: string, value: unknown): void => {
 };
 
 const isUnsafeKey = (key: string): boolean => key === '__proto__' || !key.isWellFormed();
-
-const hasHole = (items: readonly unknown[]): boolean => {
-  for (let i = 0; i < items.length; i++) if (items[i] === undefined && !(i in items)) return true;
-  return false;
-};
 
 /** Encodes a string as its UTF-16 code units, which preserves lone surrogates. */
 export const encodeUtf16 = (text: string): Uint8Array => {

@@ -39,3 +39,10 @@ export const simpleCopy = <Value>(value: Value): Value | undefined => {
 
 /** Returns the type tag that `Object.prototype.toString` reports, which also works for objects from another realm. */
 export const kindOf = (value: object): string => Object.prototype.toString.call(value).slice('[object '.length, -1);
+
+/** Returns true if the array has no holes, and is not the result of a regular expression's match, which has further properties. */
+export const isDense = (items: readonly unknown[]): boolean => {
+  if (Object.hasOwn(items, 'index')) return false;
+  for (let i = 0; i < items.length; i++) if (items[i] === undefined && !(i in items)) return false;
+  return true;
+};
