@@ -10,3 +10,10 @@ export const concatBytes = (parts: readonly Uint8Array[]): Uint8Array => {
   }
   return result;
 };
+
+export const withFirstByte = (first: number, rest: Uint8Array): Uint8Array => {
+  const bytes = new Uint8Array(1 + rest.length);
+  bytes[0] = first;
+  bytes.set(rest, 1);
+  return bytes;
+};

@@ -1,3 +1,4 @@
+import { withFirstByte } from '../../encoding/concat-bytes.js';
 import { type BatchCodec, type Codec, joinTrimmed, msgpack, TRIMMING_JOINS } from '../codec.js';
 import { type IdempotencyOptions, isKeyed, type KeyedCodec, keyedEncoder, readKeyed } from '../idempotency/keyed-commands.js';
 import { decodeCommands, encodeCommands } from '../log/batch-encoding.js';
@@ -21,12 +22,7 @@ const plainBatch = plain.batch as BatchCodec<unknown>;
 
 const isMarked = (bytes: Uint8Array): boolean => bytes[0] === TREE_MARK;
 
-const withTreeMark = (bytes: Uint8Array): Uint8Array => {
-  const result = new Uint8Array(1 + bytes.length);
-  result[0] = TREE_MARK;
-  result.set(bytes, 1);
-  return result;
-};
+const withTreeMark = (bytes: Uint8Array): Uint8Array => withFirstByte(TREE_MARK, bytes);
 
 /** Encodes data that plain MessagePack would alter, such as a `Map`: the byte `TREE_MARK`, followed by the data's lossless tree. */
 const encodeTree = (data: unknown): Uint8Array => withTreeMark(plain.encode(treeOf(plainCopy(data, { omitsMethods: true }).copy).root));
