@@ -2,6 +2,7 @@ import { ByteReader } from '../../encoding/byte-reader-writer.js';
 import { extendDigest } from '../../encoding/digest.js';
 import { encodeField } from '../../encoding/field-bytes.js';
 import { index, list, structure, u32 } from '../../encoding/field-codecs.js';
+import { partitionPoint } from '../partition-point.js';
 
 /** A replica's write checksum after it has executed all slots below `next`. */
 export interface ChecksumAt {
@@ -50,15 +51,7 @@ export const decodeChain = (bytes: Uint8Array | undefined): ChainState =>
 export const checksumIn = ({ confirmed, unconfirmed }: ChainState, position: number): number | undefined =>
   position < confirmed.next ? undefined : (unconfirmed[countUpTo(unconfirmed, position) - 1] ?? confirmed).checksum;
 
-const countUpTo = (links: readonly ChecksumAt[], position: number): number => {
-  let [low, high] = [0, links.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((links[middle] as ChecksumAt).next <= position) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-};
+const countUpTo = (links: readonly ChecksumAt[], position: number): number => partitionPoint(links, ({ next }) => next <= position);
 
 /**
  * A running checksum of all writes of a replica, and its history since the last confirmed position. Two replicas with the same checksum at

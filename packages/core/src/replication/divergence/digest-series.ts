@@ -1,3 +1,5 @@
+import { partitionPoint } from '../partition-point.js';
+
 /** Digests by log position, in ascending order. Every history of digests or checksums is one of these. */
 export class DigestSeries<Digest> {
   /** The position after the last digest; 0 if there is none. It is a field, because every slot reads it. */
@@ -70,12 +72,6 @@ export class DigestSeries<Digest> {
   }
 
   #countBelow(position: number): number {
-    let [low, high] = [0, this.#positions.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#positions[middle] as number) < position) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#positions, (each) => each < position);
   }
 }
