@@ -124,14 +124,8 @@ export const reportCommandFailures = (
   failures: readonly CommandFailure[],
   advice: string,
 ): void => {
-  const byReason = new Map<string, { readonly first: CommandFailure; times: number }>();
-  for (const one of failures) {
-    const why = formatThrown(one.cause);
-    const entry = byReason.get(why);
-    if (entry === undefined) byReason.set(why, { first: one, times: 1 });
-    else entry.times++;
-  }
-  for (const [why, { first, times }] of byReason) {
+  for (const [why, alike] of Map.groupBy(failures, ({ cause }) => formatThrown(cause))) {
+    const [first, times] = [alike[0] as CommandFailure, alike.length];
     const where = `${describeCommandPosition(slot, first.command, first.what)}${times === 1 ? '' : `, and at ${times - 1} more of that batch`}`;
     const threw = `the state machine threw at ${where}:`;
     emitEvent(effects, { event: 'command threw', reason: `${threw} ${nameOfThrown(first.cause)}` });
