@@ -28,3 +28,7 @@ export const closingWith$ = <T>(source$: Observable<T>, close$: Observable<T>): 
     );
   return concat(source$.pipe(catchError(fail$)), close$);
 };
+
+/** Runs `close$`, and then fails with `error()`. Ignores an error of `close$`, so that it does not hide the original one. */
+export const failAfter$ = (close$: Observable<never>, error: () => unknown): Observable<never> =>
+  concat(close$.pipe(catchError(() => EMPTY)), throwError(error));

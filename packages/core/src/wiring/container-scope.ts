@@ -6,7 +6,8 @@ import {
   type ContainerModuleLoadOptions,
   type ServiceIdentifier,
 } from 'inversify';
-import { catchError, concat, defer, EMPTY, from, ignoreElements, type Observable, throwError } from 'rxjs';
+import { catchError, concat, defer, EMPTY, from, ignoreElements, type Observable } from 'rxjs';
+import { failAfter$ } from './close-all.js';
 
 /** Releases a resource. */
 export type Cleanup = () => unknown;
@@ -114,11 +115,7 @@ export class ContainerScope {
    */
   closeAfter$(source$: Observable<never>): Observable<never> {
     const close$ = defer(() => (this.needsClose ? from(this.close()) : EMPTY)).pipe(ignoreElements());
-    const fail$ = (error: unknown) =>
-      concat(
-        close$.pipe(catchError(() => EMPTY)),
-        throwError(() => error),
-      );
+    const fail$ = (error: unknown) => failAfter$(close$, () => error);
     return concat(source$.pipe(catchError(fail$)), close$);
   }
 
