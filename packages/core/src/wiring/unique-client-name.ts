@@ -1,5 +1,6 @@
 import { type Random, randomHex, systemRandom } from '../actor/random.js';
 import type { NodeIdentity } from './injection-tokens.js';
+import { isMemberOrJoining } from './resolved-group.js';
 
 /** Max length of a node name. */
 const MAX_NODE_NAME_LENGTH = 64;
@@ -10,8 +11,8 @@ const MAX_NODE_NAME_LENGTH = 64;
  * their names.
  */
 export const onNetwork = (identity: NodeIdentity, random: Random = systemRandom()): NodeIdentity => {
-  const { self, topology, joins = false } = identity;
-  if (joins || topology.nodes.includes(self)) return identity;
+  const { self } = identity;
+  if (isMemberOrJoining(identity)) return identity;
   const digits = randomHex(random, 4);
   return { ...identity, self: `${self.slice(0, MAX_NODE_NAME_LENGTH - digits.length - 1)}-${digits}` };
 };
@@ -21,7 +22,7 @@ export const onNetwork = (identity: NodeIdentity, random: Random = systemRandom(
  * recover that name (`ClientInstance`). A name that leaves no room for the suffix is kept.
  */
 export const withInstanceName = (identity: NodeIdentity): NodeIdentity => {
-  const { self, topology, joins = false } = identity;
+  const { self } = identity;
   const name = `${self}.${randomHex(systemRandom(), 4)}`;
-  return joins || topology.nodes.includes(self) || name.length > MAX_NODE_NAME_LENGTH ? identity : { ...identity, self: name };
+  return isMemberOrJoining(identity) || name.length > MAX_NODE_NAME_LENGTH ? identity : { ...identity, self: name };
 };
