@@ -32,6 +32,5 @@ export const piecesOf = (holder: object): readonly Uint8Array[] | undefined => c
 /** Bytes as a single array, or as consecutive chunks. */
 export type BytesOrChunks = Uint8Array | readonly Uint8Array[];
 
-/** Returns the length of a byte array, or the total length of a list of chunks. */
 export const lengthOf = (bytes: BytesOrChunks): number =>
   bytes instanceof Uint8Array ? bytes.length : bytes.reduce((sum, { length }) => sum + length, 0);

@@ -3,7 +3,6 @@ import type { Address } from './address.js';
 /** The actor whose code is executing, if any. The simulator uses it to attribute a platform timer to an actor. */
 export const current: { actor: Address | undefined } = { actor: undefined };
 
-/** Runs `work` with `actor` as the current actor. */
 export const runAs = (actor: Address, work: () => void): void => {
   const outer = current.actor;
   current.actor = actor;

@@ -26,7 +26,6 @@ let microtasksInARow = 0;
 let timedSince = 0;
 let isInTimer = false;
 let isIterationRequested = false;
-/** The callbacks queued for the next iteration of the event loop. */
 let nextWork: Work[] = [];
 /** Callbacks that were meant to run as microtasks but must wait for the next event-loop iteration, in call order. */
 let postponed: Work[] = [];

@@ -30,7 +30,6 @@ export class SlowHandlers {
     return this.#scores.size > 0 && (this.#scores.get(kind)?.get(actor) ?? 0) >= MIN_SLOW_SCORE;
   }
 
-  /** Records that the recipient took `ms` to handle the message. */
   record({ to, message }: Envelope, ms: number): void {
     if (ms <= SLOW_HANDLER_MS && this.#scores.size === 0) return;
     let actors = this.#scores.get(message.kind);

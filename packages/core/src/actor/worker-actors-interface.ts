@@ -2,7 +2,6 @@ import type { RoleGauges } from '../status/role-gauges.js';
 import type { Address } from './address.js';
 import type { Envelope } from './envelope.js';
 
-/** The actors of this node that run in worker threads. */
 export interface WorkerActors {
   /** Number of messages that the actors in worker threads have handled, as last reported. */
   readonly handled: number;

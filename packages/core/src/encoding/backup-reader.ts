@@ -16,7 +16,6 @@ import { concatBytes } from './concat-bytes.js';
 import { crc32 } from './crc32.js';
 import { decodeExactly } from './field-bytes.js';
 
-/** The decoded contents of a backup. */
 export interface Backup extends BackupMetadata {
   /** Each group's metadata and state machine snapshot. `pieces` are the snapshot's chunks, split as the replica produced them. */
   readonly states: readonly (GroupState & { readonly pieces: readonly Uint8Array[] })[];
@@ -164,7 +163,6 @@ export class BackupReader {
 class ByteQueue {
   readonly #chunks: Uint8Array[] = [];
   length = 0;
-  /** Number of bytes consumed so far. */
   consumed = 0;
 
   add({ buffer, byteOffset, length }: Uint8Array): void {

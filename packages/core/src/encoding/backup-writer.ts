@@ -59,7 +59,6 @@ export const groupField: Field<GroupState> = structure<GroupState>({ name: text,
 
 const EMPTY_BYTES = new Uint8Array(0);
 
-/** Encodes a backup, part by part. */
 export class BackupWriter {
   #checksum = 0;
 

@@ -202,7 +202,6 @@ export class ByteReader {
   }
 }
 
-/** True if the two arrays have the same contents. */
 export const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => {
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;

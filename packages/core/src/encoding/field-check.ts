@@ -10,7 +10,6 @@ const CHECK = Symbol.for('@synod/core/check-field');
 /** Returns the property to spread into a codec that has this check. */
 const checkedBy = (check: Check): object => ({ [CHECK]: check });
 
-/** Runs the check of `codec`, if it has one. */
 export const checkValue = (codec: object, value: unknown, path: string, onMismatch: MismatchListener): void =>
   (codec as { readonly [CHECK]?: Check })[CHECK]?.(value, path, onMismatch);
 

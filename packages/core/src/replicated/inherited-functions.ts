@@ -3,7 +3,6 @@ import { unknownOptions } from '../text/option-names.js';
 
 type Functions = Readonly<Record<string, unknown>>;
 
-/** The commands and reads of one version of a replicated value. */
 export interface VersionFunctions {
   readonly commands: Functions;
   readonly reads?: Functions | undefined;

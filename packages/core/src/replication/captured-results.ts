@@ -46,7 +46,6 @@ export class CapturedResults {
     else this.#copies[command] = copy;
   }
 
-  /** Gives a command an outcome that is already encoded. */
   setOutcome(command: number, outcome: Outcome): void {
     (this.#exact ??= new Map()).set(command, outcome);
   }

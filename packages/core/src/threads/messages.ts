@@ -19,7 +19,6 @@ export interface CrossThreadMessage {
   readonly message: unknown;
 }
 
-/** `NodeIdentity` in cloneable form. */
 export interface CloneableNodeIdentity {
   readonly self: string;
   readonly cluster: string;
@@ -185,7 +184,6 @@ export interface MetricSamples {
   readonly values: readonly number[];
 }
 
-/** The gauges of one actor. */
 export interface ActorGauges {
   readonly actor: PlainAddress;
   readonly gauges: RoleGauges;
@@ -202,7 +200,6 @@ export interface ComputedGauges {
   readonly results: Readonly<Record<string, unknown>>;
 }
 
-/** A worker's load statistics. */
 export interface ThreadLoad {
   /** Number of messages that the worker has handled; see `ActorSystem.handled`. */
   readonly handled: number;

@@ -87,7 +87,6 @@ export class SharedJournal {
     return this.journal.freeBytes?.() ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Creates the journal for the actors of the main thread. */
   mainThreadJournal(): Journal {
     return {
       ...this.createWriter(),

@@ -55,7 +55,6 @@ export interface ThreadHost {
   readonly suspendedTime?: SuspendedTime | undefined;
 }
 
-/** A frame and its destination node. */
 export interface OutboundFrame {
   readonly to: string;
   readonly frame: Uint8Array;
@@ -202,7 +201,6 @@ export class WorkerHandle {
     if (this.#node !== undefined && !this.#hasEnded) this.#portBatcher.next.otherThreads = otherThreads;
   }
 
-  /** Sends an admin call to the worker, and emits its answer. */
   adminCall$(what: AdminRequest['what'], options: object): Observable<unknown> {
     return defer(() => this.#requests.ask$(what, options));
   }

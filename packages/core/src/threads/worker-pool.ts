@@ -102,7 +102,6 @@ export class WorkerPool implements WorkerActors {
     );
   }
 
-  /** Assigns groups to worker threads. */
   assignGroups(identity: NodeIdentity, groups: readonly WiredGroup[], addresses: AddressBook, scope: ContainerScope): void {
     const { self } = identity;
     this.#self = self;
@@ -235,7 +234,6 @@ export class WorkerPool implements WorkerActors {
     return workers;
   }
 
-  /** True if a worker runs this group. */
   runsGroup({ group }: ResolvedGroup): boolean {
     return [...this.#groups.values()].some((names) => names.has(group.name));
   }

@@ -18,7 +18,6 @@ interface TracedAddress {
   readonly role?: string;
 }
 
-/** Converts a trace event into a human-readable transcript line. */
 export const formatEvent = (event: TracedEvent, phrasebook: Phrasebook): TranscriptLine => {
   const { at, node } = event;
   const { from, to } = event as { readonly from?: TracedAddress; readonly to?: TracedAddress };

@@ -90,7 +90,6 @@ const NODE_COLUMN_WIDTH = 10;
 const canMerge = (a: TranscriptLine, b: TranscriptLine): boolean =>
   a.at === b.at && a.left === b.left && a.arrow === b.arrow && a.what === b.what;
 
-/** Returns the transcript lines for the given events. */
 export const transcriptOf = (events: Iterable<TracedEvent>, options?: TranscriptOptions): readonly string[] => {
   const lines: string[] = [];
   const transcript = new Transcript((line) => lines.push(line), options);

@@ -124,7 +124,6 @@ export class ContainerScope {
     await this.close().catch(() => {});
   }
 
-  /** Aborts the scope, and rejects with the error that has caused that. */
   readonly abortWith = async (error: unknown): Promise<never> => {
     await this.abort();
     throw error;

@@ -51,7 +51,6 @@ export class StateMachinePart<Command, Result, Query, Answer> extends ContainerM
   declare readonly [MACHINE]: StateMachine<Command, Result, Query, Answer>;
 }
 
-/** Logs a warning for the operator. */
 type LogWarning = (message: string) => void;
 
 /** Maps each module created by `state` or `stateMachine` to all versions of its state machine, oldest first. */

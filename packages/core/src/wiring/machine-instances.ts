@@ -12,7 +12,6 @@ export interface MachineOwner {
   warn(message: string): void;
 }
 
-/** The intended use of a set of state machine instances. */
 export interface MachineUse {
   /**
    * Describes what the state machine instances are for, so that `claimMachine` can reject one that is used twice. Absent for an ordinary

@@ -8,7 +8,6 @@ import type { Topology } from './topology.js';
 
 /** The groups of a node after their parts are resolved, and the roles that the node has in them. */
 
-/** A group, and its protocol. */
 export interface ResolvedGroup {
   readonly group: Group<unknown>;
   readonly protocol: Protocol;
@@ -50,7 +49,6 @@ export const nameOf = ({ self, called = self }: NodeIdentity): string => called;
 /** True if the node is a member or may become one. All other nodes are clients. */
 export const isMemberOrJoining = ({ self, topology, joins = false }: NodeIdentity): boolean => joins || topology.nodes.includes(self);
 
-/** Returns the roles of a group that this node has. */
 export const rolesOn = ({ self, topology, joins = false }: NodeIdentity, group: ResolvedGroup): readonly RoleDefinition[] => {
   const { roles } = group.protocol;
   const isClientOnly = group.isClientOnly || group.protocol.isClientOnly;

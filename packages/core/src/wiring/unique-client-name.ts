@@ -2,7 +2,6 @@ import { type Random, randomHex, systemRandom } from '../actor/random.js';
 import type { NodeIdentity } from './injection-tokens.js';
 import { isMemberOrJoining } from './resolved-group.js';
 
-/** Max length of a node name. */
 const MAX_NODE_NAME_LENGTH = 64;
 
 /**

@@ -67,7 +67,6 @@ export class RegisteredClass {
     this.methods.set(EXPIRE_HISTORY_METHOD, { name: EXPIRE_HISTORY_METHOD, run: expireHistory, isDeclaredAsync: false });
   }
 
-  /** Returns true if the class declares this method. */
   declares(method: unknown): method is string {
     return typeof method === 'string' && method in this.#stubPrototype;
   }

@@ -1,7 +1,6 @@
 import type { ServiceIdentifier } from 'inversify';
 import type { TraceHeaders } from '../wire/packets.js';
 
-/** The span of one turn. */
 export interface TurnSpan {
   /** Returns a function that runs `work` with this span active. */
   bind<Result>(work: () => Result): () => Result;

@@ -2,7 +2,6 @@ import type { RegisteredClass } from '../api/registered-class.js';
 import type { ActorId } from '../encoding/actor-id.js';
 import type { TaskFence } from '../store/commands.js';
 
-/** Receives the end of a call. */
 export interface CallResolver {
   resolve(value: unknown): void;
   reject(error: Error): void;

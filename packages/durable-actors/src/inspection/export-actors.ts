@@ -6,7 +6,6 @@ import { decodeChunk, type SnapshotChunk } from '../store/snapshot.js';
 import { addressOf, describeMessage, describeState, statusOf, timeText } from './describe-stored.js';
 import { toJsonValue } from './json-value.js';
 
-/** The version of the export's records. */
 const EXPORT_FORMAT = 1;
 /** Matches the start of the first chunk of an `ActorStore`'s snapshot, which follows the snapshot header of its group. */
 const STORE_HEADER = /^\d\["header",\[/;

@@ -12,7 +12,6 @@ import { freezeShared } from './read-only-objects.js';
 
 export type StateRecord = Pick<ActorRecord, 'actor' | 'state'>;
 
-/** Reads an actor's committed record. */
 export const readRecord = (context: RuntimeContext, actor: ActorId, options?: QueryOptions): Promise<ActorRecord> =>
   TurnScope.runOutside(() => firstValueFrom(context.store.query$(['actor', actor, null], options))) as Promise<ActorRecord>;
 

@@ -85,7 +85,6 @@ export class InitialStateSnapshot {
   }
 }
 
-/** Returns the parts that are not within `state`. */
 export const withoutPartsOf = (state: Fields, parts: readonly StatePart[]): StatePart[] => {
   const objects = new Set(collectParts(state, undefined, []).map(({ object }) => object));
   return parts.filter(({ object }) => !objects.has(object));

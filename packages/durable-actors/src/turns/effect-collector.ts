@@ -11,7 +11,6 @@ import { markPermanent } from '../encoding/permanent-error.js';
 import { encodeValue } from '../encoding/values.js';
 import type { DeliverySettings, OutgoingMessage, TurnEffects } from '../store/commands.js';
 
-/** The turn whose effects are collected. */
 interface EffectSource {
   readonly actor: ActorId;
   readonly turnId: string;

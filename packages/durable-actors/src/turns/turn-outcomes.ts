@@ -46,7 +46,6 @@ export const isRefusal = ({ error }: TurnResult): boolean => {
   return TRANSIENT_CODES.includes(error.code) && isOneOf(error.cause, [RefusedError]) && !isOneOf(error.cause, [MethodError]);
 };
 
-/** Returns the result of a turn that has failed. */
 export const failedTurn = (error: RefusedError, isFinal?: true): TurnResult => ({
   outcome: encodeFailure(error),
   error,

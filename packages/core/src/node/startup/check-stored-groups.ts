@@ -16,7 +16,6 @@ import type { StartupContext } from './startup-context.js';
 /** The program's groups, and what the node has stored about groups. */
 interface GroupRecords {
   readonly groups: readonly ResolvedGroup[];
-  /** The groups for which the node has data. */
   readonly storedGroups: ReadonlySet<string>;
   /** The memberships of the groups that have been reconfigured. */
   readonly changed: readonly GroupMembers[];

@@ -20,7 +20,6 @@ import type { Side, SwapPlan } from './swap-plan.js';
 /** Delay before an address is also probed on the second transport, whose handshake the first one's port would report as an error. */
 const SECOND_PROBE_DELAY_MS = 250;
 
-/** Assigns addresses to the transports of a swap. */
 export class SwapAddresses {
   /** The transport on which a node last answered at each address. */
   readonly #probed = new Map<string, Side>();

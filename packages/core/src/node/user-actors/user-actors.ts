@@ -16,7 +16,6 @@ import { ASKER, type Delivery, type ForwardToActor, ROUTER, type RouterMessage }
 import { router } from './router.js';
 import { supervised } from './supervisor.js';
 
-/** The user actors of a node, and their clients. */
 export class UserActors {
   readonly #clients = new Map<ActorDefinition, ActorClient<Message, Message>>();
   readonly #maxFrameBytes: number;

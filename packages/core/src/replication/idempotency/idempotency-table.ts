@@ -1,6 +1,5 @@
 import TinyQueue from 'tinyqueue';
 
-/** The record of an idempotency key. */
 export interface ExpiringRecord {
   readonly id: string;
   /** The log time from which the key is unknown again. */
@@ -60,7 +59,6 @@ export class IdempotencyTable<KeyRecord extends ExpiringRecord> {
     }
   }
 
-  /** Removes the expired records in one scan of the table. */
   #sweep(time: number): void {
     const [kept, expired]: [KeyRecord[], KeyRecord[]] = [[], []];
     for (const record of this.#records.values()) (record.expiresAt > time ? kept : expired).push(record);

@@ -45,7 +45,6 @@ export const outcomeOfKeyed = (outcome: Outcome): Outcome | RefusedError => {
   );
 };
 
-/** Returns the error for a key that is given to a group without keys. */
 export const keysUnsupportedError = (): RefusedError =>
   new RefusedError(
     'BAD_IDEMPOTENCY_KEY',

@@ -278,7 +278,6 @@ export const readEntry = (reader: ByteReader): Entry => {
   };
 };
 
-/** Returns the number of bytes that `writeEntries` writes. */
 export const sizeOfEntries = (entries: readonly Entry[]): number => {
   let size = 4;
   for (const entry of entries) size += sizeOfEntry(entry);
@@ -291,7 +290,6 @@ export const writeEntries = (entries: readonly Entry[], writer: ByteWriter): voi
   for (const entry of entries) writeEntry(entry, writer);
 };
 
-/** Reads entries written by `writeEntries`. */
 export const readEntries = (reader: ByteReader): readonly Entry[] => {
   const entries = new Array<Entry>(reader.count(MIN_ENTRY));
   for (let i = 0; i < entries.length; i++) entries[i] = readEntry(reader);

@@ -7,7 +7,6 @@ import { encodeSeparateResults } from './batch-encoding.js';
 const time: Field<number> = { size: () => 8, write: (value, writer) => writer.f64(value), read: (reader) => reader.f64() };
 const batches = list(structure<ExecutedBatch>({ slot: index, time, commands: blob, results: blob }), 24);
 
-/** Serializes a list of executed batches. */
 export const encodeBatches = (executed: readonly ExecutedBatch[]): Uint8Array => encodeField(batches, executed);
 
 /** Decodes the output of `encodeBatches`. The result holds views of `bytes`. Throws `MalformedError`. */

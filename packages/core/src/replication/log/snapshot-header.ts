@@ -39,7 +39,6 @@ const noChanges = (next: number): Uint8Array => {
   return writer.bytes;
 };
 
-/** Encodes a snapshot header. */
 export const encodeSnapshotHeader = (header: SnapshotHeader): Uint8Array => {
   const { format, next, time, ballot = '', membership, sessions, passed, initial } = header;
   const chain = format < CONFIRMED_FORMAT ? undefined : (header.chain ?? EMPTY_BYTES);

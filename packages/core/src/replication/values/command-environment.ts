@@ -4,7 +4,6 @@ import type { CommandContext } from '../command-context.js';
 import type { LogPosition } from '../state-machine.js';
 import { type CommandSources, replaceGlobals, restoreGlobals, running } from './command-globals.js';
 
-/** Size in bytes of a group's secret. */
 export const SECRET_BYTES = 32;
 
 const keyedHash = (secret: Uint8Array, numbers: readonly number[]): ReturnType<typeof blake3.create> => {

@@ -19,7 +19,6 @@ export interface InitialFields {
   readonly fields: readonly (readonly [name: string] | readonly [name: string, value: unknown])[];
 }
 
-/** Encoded `InitialFields`. */
 export interface EncodedFields {
   readonly bytes: Uint8Array;
   /** The first field whose value did not fit, if any. */

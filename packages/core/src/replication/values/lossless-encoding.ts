@@ -329,7 +329,6 @@ export const encodeUtf16 = (text: string): Uint8Array => {
   return native(new Uint8Array(units.buffer));
 };
 
-/** Decodes a string encoded by `encodeUtf16`. */
 export const decodeUtf16 = ({ buffer, byteOffset, byteLength }: Uint8Array): string => {
   const units = new DataView(buffer, byteOffset, byteLength);
   let text = '';

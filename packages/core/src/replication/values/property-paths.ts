@@ -1,7 +1,6 @@
 /** One step of a property path, in JavaScript notation: `.name`, `["odd name"]`, `[3]`, or `.get("key")`. */
 export type PathStep = string;
 
-/** Returns the path step to an object's property. */
 export const stepTo = (key: string): PathStep => (/^[\p{L}_$][\p{L}\d_$]*$/u.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`);
 
 /** Returns the path step to the value under `key` in a `Map` or `entries()`. */

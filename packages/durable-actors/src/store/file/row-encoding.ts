@@ -35,7 +35,6 @@ export const textKey = (text: string): string => {
 /** Matches the actor's id in the keys of its state, its histories and its timers. */
 const ACTOR_IN_KEY = /^(?:[ah]\d{4}|t)([!-~]+)/;
 
-/** Describes a row for an operator. */
 export const describeKey = (key: string): string => {
   const unescapeCharacter = (_: string, code: string): string => String.fromCharCode(Number.parseInt(code, 16));
   const actor = ACTOR_IN_KEY.exec(key)?.[1]?.replace(/[!~]([\da-f]{4})/g, unescapeCharacter);

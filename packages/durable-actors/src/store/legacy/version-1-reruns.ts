@@ -5,7 +5,7 @@ import type { StoreTables } from '../store-tables.js';
 
 /*
  * Version 1 of the store has no sessions. A node of release 0.6 instead records each turn that another process may have started. These rules
- * remain to replay its log, and to serve such nodes until the last one is upgraded. They must not change.
+ * remain to replay its log. They must not change.
  */
 
 const MAX_RERUNS = 3;
