@@ -49,11 +49,11 @@ export interface Held {
   /** The fencing token: greater than that of every earlier grant of any lock. */
   readonly token: number;
   /**
-   * When the lease is expected to expire, in log time (the timestamps of the log's entries). Only an estimate, except in `LockTable`, which
-   * expires leases by that time.
+   * When the lease is expected to expire, in log time (the timestamps of the log's entries). Only an estimate, except in versions 1 and 2,
+   * which expire leases by that time.
    */
   readonly until: number;
-  /** Number of waiters in the lock's queue. Absent if there are no wait queues, as in `LockTable`. */
+  /** Number of waiters in the lock's queue. Absent if there are no wait queues, as in version 1 of the state machine. */
   readonly waiting?: number;
   /** The ticket with which the holder waited in the queue, if any. */
   readonly place?: number;
@@ -80,7 +80,7 @@ export type Acquire = Extract<LockCommand, { do: 'acquire' }>;
 export type QueueCommand =
   | LockCommand
   /**
-   * If the lock is taken, joins its wait queue with a ticket that lasts `place` ms unless `stay` renews it. `LockTable` issues no tickets.
+   * If the lock is taken, joins its wait queue with a ticket that lasts `place` ms unless `stay` renews it. Version 1 issues no tickets.
    */
   | (Acquire & { readonly place: number })
   /** Keeps waiters in their locks' queues: renews each listed ticket (a place in a queue) for its original duration. */

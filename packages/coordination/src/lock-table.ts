@@ -21,6 +21,7 @@ import {
   type QueueResult,
   type WithOutcome,
 } from './lock-commands.js';
+import { LockMachine } from './lock-machine.js';
 
 /** A client's hold on a lock, or its place in the lock's wait queue (a ticket). Both last as long as their lease. */
 interface Claim extends Lease {
@@ -54,8 +55,7 @@ const snapshotCodecV3 =
   >();
 
 /**
- * Version 3, the current version, of the lock state machine: the holder and the FIFO wait queue of each lock. (The package exports version
- * 1 under this name, for programs that replicate it directly.)
+ * Version 3, the current version, of the lock state machine: the holder and the FIFO wait queue of each lock.
  *
  * Log time expires no lease here. A lease ends only by an `expire` command, with which a node states that it has measured the full length
  * (`LeaseExpirer`).
@@ -64,6 +64,7 @@ const snapshotCodecV3 =
  * others by one lease at most. A free lock has no queue. One counter numbers both grants and tickets.
  */
 export class LockTable
+  extends LockMachine<QueueCommand | ExpireCommand>
   implements
     StateMachine<QueueCommand | ExpireCommand, QueueResult | ExpireResult, string | typeof LEASE_SUMMARY_QUERY, Held | null | LeaseSummary>
 {
@@ -137,18 +138,6 @@ export class LockTable
 
   validate(command: QueueCommand | ExpireCommand): void {
     if (command.do !== 'expire') checkCommand(command);
-  }
-
-  /**
-   * Returns true for the commands that are still accepted while memory is low: all except `acquire`, so that locks can be renewed, released
-   * and expired.
-   */
-  removes(command: QueueCommand | ExpireCommand): boolean {
-    return command.do !== 'acquire';
-  }
-
-  commandName(command: QueueCommand | ExpireCommand): string {
-    return command.do;
   }
 
   snapshot(): Iterable<Uint8Array> {

@@ -2,12 +2,13 @@ import { type LogPosition, msgpack, type StateMachine } from '@synod/core';
 import { ExpiryQueue } from '../expiry-queue.js';
 import { tokenFloorAfterRestore } from '../fencing-tokens.js';
 import { checkLease, checkLock, type Held, type LockCommand, type LockResult } from '../lock-commands.js';
+import { LockMachine } from '../lock-machine.js';
 
 /**
- * Version 1 of the lock state machine, exported as `LockTable`. Leases expire by log time, and job names are never evicted. Existing logs
- * replay under these rules, so they must not change. New programs use `lockTable()`.
+ * Version 1 of the lock state machine. Leases expire by log time, and job names are never evicted. Existing logs replay under these rules,
+ * so they must not change.
  */
-export class LockTableV1 implements StateMachine<LockCommand, LockResult, string, Held | null> {
+export class LockTableV1 extends LockMachine<LockCommand> implements StateMachine<LockCommand, LockResult, string, Held | null> {
   #held = new Map<string, Held>();
   /** The due time of the newest completed run of each job. */
   #completedRuns = new Map<string, number>();
@@ -47,18 +48,6 @@ export class LockTableV1 implements StateMachine<LockCommand, LockResult, string
   validate(command: LockCommand): void {
     checkLock(command.lock);
     if (command.do !== 'release') checkLease(command.lease);
-  }
-
-  /**
-   * Returns true for the commands that are still accepted while memory is low: all except `acquire`, so that holders can renew and release
-   * their locks.
-   */
-  removes(command: LockCommand): boolean {
-    return command.do !== 'acquire';
-  }
-
-  commandName(command: LockCommand): string {
-    return command.do;
   }
 
   snapshot(): Iterable<Uint8Array> {

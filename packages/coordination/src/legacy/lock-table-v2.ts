@@ -2,6 +2,7 @@ import { type LogPosition, msgpack, type StateMachine } from '@synod/core';
 import { ExpiryQueue } from '../expiry-queue.js';
 import { tokenFloorAfterRestore } from '../fencing-tokens.js';
 import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from '../lock-commands.js';
+import { LockMachine } from '../lock-machine.js';
 import { type LockTableV1, snapshotCodecV1 } from './lock-table-v1.js';
 
 /** A waiter's ticket in the queue of a lock. */
@@ -32,7 +33,7 @@ const MAX_CHUNK_ENTRIES = 500;
  *
  * A free lock has no queue. One counter numbers both grants and tickets.
  */
-export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, string, Held | null> {
+export class LockTableV2 extends LockMachine<QueueCommand> implements StateMachine<QueueCommand, QueueResult, string, Held | null> {
   #held = new Map<string, HeldLock>();
   /** The wait queue of each lock: its tickets by number, in order. */
   #waitQueues = new Map<string, Map<number, TicketV2>>();
@@ -82,18 +83,6 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
 
   validate(command: QueueCommand): void {
     checkCommand(command);
-  }
-
-  /**
-   * Returns true for the commands that are still accepted while memory is low: all except `acquire`, so that holders can renew and release
-   * their locks, as in version 1.
-   */
-  removes(command: QueueCommand): boolean {
-    return command.do !== 'acquire';
-  }
-
-  commandName(command: QueueCommand): string {
-    return command.do;
   }
 
   snapshot(): Iterable<Uint8Array> {
