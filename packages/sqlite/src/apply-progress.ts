@@ -1,5 +1,5 @@
 import { msgpack } from '@synod/core';
-import type { Connection, Statement } from './driver-types.js';
+import type { Connection } from './driver-types.js';
 
 /**
  * Max number of obsolete rows of stored call results that one commit deletes; each commit adds only one such row. Deleting them may need
@@ -12,22 +12,19 @@ type SlotResults = [slot: number, results: Uint8Array[]];
 const slotResultsCodec = msgpack<SlotResults[]>();
 
 /** The stored columns `come` and `knows` hold `replayPosition` and `firstStoredSlot`. */
-const statementsOf = (db: Connection) => {
-  const prepare = (sql: string): Statement => db.prepare(sql);
-  return {
-    readPosition: prepare('SELECT next, come, knows FROM _synod'),
-    writePosition: prepare('UPDATE _synod SET next = ?, digest = ?, come = ?'),
-    insertResults: prepare('INSERT INTO _synod_results VALUES (?, ?)'),
-    readResults: prepare('SELECT results FROM _synod_results WHERE first <= ? ORDER BY first DESC LIMIT 1').pluck(),
-    // Deletes stored call results below a slot. A row holds the results of all slots of one transaction, so the row that may contain the
-    // given slot is kept.
-    pruneResults: prepare(`
+const statementsOf = (db: Connection) => ({
+  readPosition: db.prepare('SELECT next, come, knows FROM _synod'),
+  writePosition: db.prepare('UPDATE _synod SET next = ?, digest = ?, come = ?'),
+  insertResults: db.prepare('INSERT INTO _synod_results VALUES (?, ?)'),
+  readResults: db.prepare('SELECT results FROM _synod_results WHERE first <= ? ORDER BY first DESC LIMIT 1').pluck(),
+  // Deletes stored call results below a slot. A row holds the results of all slots of one transaction, so the row that may contain the
+  // given slot is kept.
+  pruneResults: db.prepare(`
       DELETE FROM _synod_results WHERE first IN (
         SELECT first FROM _synod_results WHERE first < (SELECT max(first) FROM _synod_results WHERE first <= ?) ORDER BY first LIMIT ${MAX_PRUNED_ROWS_PER_COMMIT})`),
-    writeFirstStoredSlot: prepare('UPDATE _synod SET knows = ?'),
-    writeReplayPosition: prepare('UPDATE _synod SET come = ?'),
-  };
-};
+  writeFirstStoredSlot: db.prepare('UPDATE _synod SET knows = ?'),
+  writeReplayPosition: db.prepare('UPDATE _synod SET come = ?'),
+});
 
 /**
  * Tracks how much of the log a database has applied. Commits are not synced, because the log can restore anything lost in a power failure.

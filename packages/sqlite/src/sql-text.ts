@@ -14,16 +14,14 @@ export const stripCommentsAndQuoted = (sql: string, keepPattern?: RegExp): strin
 /** Replaces comments and quoted text with spaces, so that everything else keeps its offset. */
 export const blankCommentsAndQuoted = (sql: string): string => sql.replace(QUOTED, (found) => ' '.repeat(found.length));
 
-/** Returns SQL without comments, in lower case and without whitespace, followed by its quoted text unchanged. */
-export const normalized = (sql: string): string => {
-  const quoted = stripComments(sql).match(QUOTED) ?? [];
-  return [
-    stripCommentsAndQuoted(sql)
-      .replace(/[\s;]+/g, '')
-      .toLowerCase(),
-    ...quoted,
-  ].join();
-};
+/** Returns SQL in lower case, without comments, whitespace and semicolons, and with all quoted text emptied. */
+export const normalizedOutsideQuotes = (sql: string): string =>
+  stripCommentsAndQuoted(sql)
+    .replace(/[\s;]+/g, '')
+    .toLowerCase();
+
+/** Returns `normalizedOutsideQuotes`, followed by the quoted text unchanged. */
+export const normalized = (sql: string): string => [normalizedOutsideQuotes(sql), ...(stripComments(sql).match(QUOTED) ?? [])].join();
 
 /** Returns text in lower case and without quotation marks, in which a name can be found however it was written. */
 export const withoutQuotes = (text: string): string => text.replace(/["'`[\]]/g, '').toLowerCase();

@@ -5,6 +5,7 @@ import type { RowChecksum } from '../row-checksum.js';
 import {
   isSchemaChange,
   normalized,
+  normalizedOutsideQuotes,
   quoteIdentifier,
   stripComments,
   stripCommentsAndQuoted,
@@ -19,12 +20,7 @@ import {
  */
 
 /** Returns a digest of SQL text, ignoring comments, whitespace and semicolons. */
-export const sqlTextDigest = (sql: string): number =>
-  digestText(
-    stripCommentsAndQuoted(sql)
-      .replace(/[\s;]+/g, '')
-      .toLowerCase(),
-  );
+export const sqlTextDigest = (sql: string): number => digestText(normalizedOutsideQuotes(sql));
 
 /** Returns a digest of SQL that ignores case, whitespace and comments. */
 export const normalizedSqlDigest = (sql: string): number => digestText(normalized(sql));
@@ -88,15 +84,11 @@ export class CallChecksum {
   ofSuccess(values: readonly unknown[], rows: Pick<RowChecksum, 'value' | 'count'>): number {
     // An insert may write one key twice, and the row checksum does not show which write came last.
     const needsInput = this.#hasUnwatchedWrites || (this.#isInsert && rows.count > 1);
-    return needsInput ? extendDigest(this.#ofInput(values), rows.value) : rows.value;
+    return needsInput ? extendDigest(this.ofInput(values), rows.value) : rows.value;
   }
 
-  /** Returns the digest of a failed execution. It may keep some rows, as under `OR FAIL`, and triggers cannot see which. */
-  ofFailure(values: readonly unknown[]): number {
-    return this.#ofInput(values);
-  }
-
-  #ofInput(values: readonly unknown[]): number {
+  /** Returns the digest of the SQL and its values. A failed execution needs it: triggers cannot see which rows it keeps under `OR FAIL`. */
+  ofInput(values: readonly unknown[]): number {
     return extendDigest(this.#sqlDigest, typedDigestOf(values));
   }
 }

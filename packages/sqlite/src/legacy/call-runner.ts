@@ -66,7 +66,7 @@ export class CallRunner implements DatabaseAccess {
   threw(error: unknown, failed?: { readonly prepared: CachedStatement; readonly values: readonly unknown[] }): void {
     const { runner } = this.db;
     // A failed `OR FAIL` statement keeps the rows that it has already changed.
-    if (failed?.prepared.readonly === false) runner.addToDigest(failed.prepared.checksum?.ofFailure(failed.values) ?? 0);
+    if (failed?.prepared.readonly === false) runner.addToDigest(failed.prepared.checksum?.ofInput(failed.values) ?? 0);
     if (!runner.connection.inTransaction || isLocalFailure(error)) this.db.fail(error);
   }
 }

@@ -79,7 +79,7 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
   }
 
   #migrate(newest: number, at: LogPosition): void {
-    for (const { migrate, version } of this.#pendingMigrations(newest)) {
+    for (const { migrate, version } of this.rules.filter(({ version }) => version > this.inForce && version <= newest)) {
       this.#sqlEnvironment = contextOf(at, version);
       try {
         this.database.migrate(migrate, version, at.index);
@@ -100,10 +100,6 @@ export class NamedWriteMachine extends SqliteMachine<NamedWriteDatabase, Command
     if (!isNamed(command)) return 1;
     const [name] = command;
     return this.rules.find(({ write }) => Object.hasOwn(write, name))?.version ?? 1;
-  }
-
-  #pendingMigrations(to: number): readonly DatabaseDefinition[] {
-    return this.rules.filter(({ version }) => version > this.inForce && version <= to);
   }
 
   override validate(command: Command): void {

@@ -15,8 +15,6 @@ interface DatabaseState {
   readonly base: number;
 }
 
-const stateOf = (db: Database): DatabaseState => ({ db, base: db.base });
-
 const replacedError = (): Error =>
   new RefusedError('UNAVAILABLE', 'this node replaced its database with a copy from another node during the read. Read again');
 
@@ -102,7 +100,7 @@ export class ReadBarrier {
   }
 
   async #confirm(db: Database, deadline: number): Promise<boolean> {
-    const state = stateOf(db);
+    const state = { db, base: db.base };
     await Promise.resolve();
     this.#unsent = undefined;
     await this.log.query(BARRIER, { consistency: CONFIRMED, deadline });

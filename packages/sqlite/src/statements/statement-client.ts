@@ -285,16 +285,13 @@ export class StatementClient implements SqlClient {
     const bytes = this.#pendingWrites.reserve(requests);
     try {
       const writer = this.#writer ?? (await this.#createScheduler(limits.deadlineMs));
-      let job!: TransactionJob;
       let db!: Database;
       const start: TransactionJob['start'] = (session) => {
         db = writer.replica.database();
         runAll(requests, session);
       };
-      const answer = new Promise<RawResult[]>((resolve, reject) => {
-        job = jobOf(limits, true, start, resolve as TransactionJob['resolve'], reject);
-      });
-      const results = await this.#enqueue(writer, job, answer);
+      const { promise: answer, resolve, reject } = Promise.withResolvers<RawResult[]>();
+      const results = await this.#enqueue(writer, jobOf(limits, true, start, resolve as TransactionJob['resolve'], reject), answer);
       // The digest of the writes covers row IDs and counts, but not the other columns that a statement returns.
       const isConfirmed = writer.matchesLastReply(db) && results.every(({ columns }) => columns.length === 0);
       return isConfirmed ? results : await this.#confirmRows(results, db, limits.deadlineMs);
@@ -351,26 +348,23 @@ export class StatementClient implements SqlClient {
     // The memory that a waiting transaction keeps alive is unknown. A single one passes, because it may delete rows.
     if (!readOnly && writer.unsubmitted > 0 && writer.replica.isMemoryFull)
       throw new OverloadedError("this node's memory is full, and other transactions are already waiting");
-    let job!: TransactionJob;
-    const started = new Promise<TransactionHandle>((onStarted, onFailed) => {
-      const outcome: Promise<unknown> = new Promise((resolve, reject) => {
-        let db!: Database;
-        const confirm = (value: unknown): void =>
-          resolve(writer.matchesLastReply(db) ? value : this.#confirmRows(value, db, limits.deadlineMs));
-        const start: TransactionJob['start'] = (session) => {
-          db = writer.replica.database();
-          const execute: TransactionHandle['execute'] = async (sql, args, statementOptions) => {
-            if (readOnly) requireRead(sql);
-            const result = session.execute(requestOf(sql, args, statementOptions));
-            return withRows(result instanceof Promise ? await result : result);
-          };
-          onStarted({ execute, commit: (value) => session.commit(value), rollback: (error) => session.rollback(error), outcome });
-        };
-        job = jobOf(limits, false, start, confirm, reject);
-      });
-      outcome.catch(onFailed);
-    });
-    return this.#whenConfirmed(await this.#enqueue(writer, job, started), writer.replica, limits.deadlineMs);
+    const started = Promise.withResolvers<TransactionHandle>();
+    const { promise: outcome, resolve, reject } = Promise.withResolvers<unknown>();
+    let db!: Database;
+    const confirm = (value: unknown): void =>
+      resolve(writer.matchesLastReply(db) ? value : this.#confirmRows(value, db, limits.deadlineMs));
+    const start: TransactionJob['start'] = (session) => {
+      db = writer.replica.database();
+      const execute: TransactionHandle['execute'] = async (sql, args, statementOptions) => {
+        if (readOnly) requireRead(sql);
+        const result = session.execute(requestOf(sql, args, statementOptions));
+        return withRows(result instanceof Promise ? await result : result);
+      };
+      started.resolve({ execute, commit: (value) => session.commit(value), rollback: (error) => session.rollback(error), outcome });
+    };
+    outcome.catch(started.reject);
+    const job = jobOf(limits, false, start, confirm, reject);
+    return this.#whenConfirmed(await this.#enqueue(writer, job, started.promise), writer.replica, limits.deadlineMs);
   }
 }
 
