@@ -30,7 +30,7 @@ describe('a large value that a replica keeps as bytes', () => {
     const databases = new Databases();
     const value = Buffer.alloc(MAX_VALUE_BYTES, 'v');
     const set = (key: string, database: number) => runRequests([new LargeValueWrite(SET.command, database, key, value)], databases);
-    const undecodedValues = (): number => (databases.at(0).undecodedBytes + databases.at(1).undecodedBytes) / value.length;
+    const undecodedValues = (): number => (databases.at(0).totals.undecodedBytes + databases.at(1).totals.undecodedBytes) / value.length;
     const fitting = Math.floor(MAX_UNDECODED_BYTES / value.length);
     for (let i = 0; i < fitting; i++) set(`k${i}`, i % 2);
     set('over', 0);

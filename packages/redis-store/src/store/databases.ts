@@ -64,9 +64,9 @@ export class Databases {
   get dataSize(): DataSize {
     let totalBytes = 0;
     let heapBytes = 0;
-    for (const { dataSize } of this.#allocated) {
-      totalBytes += dataSize.totalBytes;
-      heapBytes += dataSize.heapBytes;
+    for (const { totals } of this.#allocated) {
+      totalBytes += totals.totalBytes;
+      heapBytes += totals.heapBytes;
     }
     return { totalBytes, heapBytes };
   }
@@ -74,7 +74,7 @@ export class Databases {
   get nextDeadline(): number | undefined {
     let next: number | undefined;
     for (const keys of this.#allocated) {
-      const at = keys.nextDeadline;
+      const at = keys.totals.nextDeadline;
       if (at !== undefined && (next === undefined || at < next)) next = at;
     }
     return next;

@@ -13,7 +13,7 @@ import { Failure, NOT_AN_INTEGER, type Reply, Status, SYNTAX_ERROR, wrongArity }
  */
 export const debug = (keys: Keyspace, [subcommand]: readonly string[], databases: Databases): Reply => {
   if (/^DIGEST$/i.test(subcommand!)) return new Status(databases.digest);
-  if (/^KEYSPACE$/i.test(subcommand!)) return [keys.size, keys.expiring, keys.time];
+  if (/^KEYSPACE$/i.test(subcommand!)) return [keys.size, keys.totals.expiring, keys.time];
   if (/^TALLY$/i.test(subcommand!)) {
     const { hits, misses, expired } = databases.tally;
     return [hits, misses, expired];

@@ -2,7 +2,7 @@ import type { LogPosition } from '@synod/core';
 import { isDigestNeeded } from './deferred-hashing.js';
 import type { Reply } from './reply.js';
 import type { Requests } from './request-types.js';
-import { checkQuery, runRequests } from './run-requests.js';
+import { runRequests } from './run-requests.js';
 import { StoreMachine } from './store-machine.js';
 
 /**
@@ -16,12 +16,6 @@ export class KeyValueMachine extends StoreMachine {
     const replies = runRequests(requests, this.databases);
     this.databases.deliverPublished();
     return replies;
-  }
-
-  query(requests: Requests): readonly Reply[] {
-    checkQuery(requests);
-    this.databases.seed(Math.random() * 2 ** 32);
-    return this.databases.tally.asQuery(() => runRequests(requests, this.databases));
   }
 
   digest(): string {

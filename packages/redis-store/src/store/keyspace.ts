@@ -80,18 +80,9 @@ export class Keyspace {
     return this.#entries.size;
   }
 
-  get dataSize(): DataSize {
+  /** The sizes and counters of the entries. */
+  get totals(): DataSize & Pick<EntryTable, 'collections' | 'undecodedBytes' | 'expiring' | 'nextDeadline'> {
     return this.#entries;
-  }
-
-  /** Number of keys that hold a collection. */
-  get collections(): number {
-    return this.#entries.collections;
-  }
-
-  /** Total bytes of the large string values that `setBytes` has stored as raw buffers, outside V8's heap. */
-  get undecodedBytes(): number {
-    return this.#entries.undecodedBytes;
   }
 
   /** Total bytes of the values that the next read of `digestHalves` has to hash. */
@@ -99,15 +90,6 @@ export class Keyspace {
     let bytes = 0;
     for (const { length } of this.#unhashed) bytes += length;
     return bytes;
-  }
-
-  /** Number of keys that have a deadline. */
-  get expiring(): number {
-    return this.#entries.expiring;
-  }
-
-  get nextDeadline(): number | undefined {
-    return this.#entries.nextDeadline;
   }
 
   /**
@@ -271,22 +253,16 @@ export class Keyspace {
     return this.#entries.due(time, limit).map(({ key }) => key);
   }
 
-  /** Adds a key that was read from a snapshot, with its value and expiry time. The keyspace must have been empty when the restore began. */
-  restore(key: string, value: string | Collection, at: number | undefined): void {
-    const hash = this.#hashKey(key);
-    const { a, b } = this.#hashValue(value);
-    this.#replace({ key, hash, value, a, b, deadline: at });
-  }
-
-  /** Adds a key with a string value that was read from a snapshot, where both are given as bytes. Otherwise it works like `restore`. */
+  /** Adds a key with a string value that was read from a snapshot, where both are given as bytes. The key must be new. */
   restoreText(text: PackedText): void {
     const { bytes, from, keyLength, valueLength } = text;
     const deadline = text.deadline < 0 ? undefined : text.deadline;
     const valueFrom = from + keyLength;
     const hash = avalanche(this.#fingerprint.startBytes(bytes, from, valueFrom).a);
     const { a, b } = this.#fingerprint.feedBytes(bytes, valueFrom, valueFrom + valueLength);
-    if (this.#entries.addText(text, hash, a, b)) this.#addToDigest({ a, b, deadline }, 1);
-    else this.restore(bytes.toString('latin1', from, valueFrom), bytes.toString('latin1', valueFrom, valueFrom + valueLength), deadline);
+    if (this.#entries.addText(text, hash, a, b)) return this.#addToDigest({ a, b, deadline }, 1);
+    const key = bytes.toString('latin1', from, valueFrom);
+    this.update({ key, deadline }, bytes.toString('latin1', valueFrom, valueFrom + valueLength));
   }
 
   /** Sets the clock by which this database's keys expire to `time`, even backwards. Unlike `advance`, it removes no expired keys. */

@@ -27,7 +27,7 @@ export const MAX_UNDECODED_BYTES = getHeapStatistics().heap_size_limit / 32;
 
 const undecodedBytesIn = (databases: Databases): number => {
   let bytes = 0;
-  for (const [, keys] of databases.used()) bytes += keys.undecodedBytes;
+  for (const [, keys] of databases.used()) bytes += keys.totals.undecodedBytes;
   return bytes;
 };
 

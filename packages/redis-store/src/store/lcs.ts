@@ -1,6 +1,6 @@
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
-import { textOf } from './paged-string.js';
+import { viewOf } from './paged-string.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR } from './reply.js';
 import { chargeBytes } from './work-counter.js';
 
@@ -51,7 +51,7 @@ const longestCommonSubsequence = (one: string, other: string): { readonly text: 
 
 /** `LCS key key [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]`: the longest common subsequence of two values. */
 export const lcs = (keys: Keyspace, [first, second, ...words]: readonly string[]): Reply => {
-  const [one, other] = [first, second].map((key) => textOf(keys.get(key!)?.value ?? ''));
+  const [one, other] = [first, second].map((key) => viewOf(keys.get(key!)?.value ?? '')?.slice());
   if (one === undefined || other === undefined) return new Failure('ERR The specified keys must contain string values');
   const options = new Set<string>();
   let minMatchLength = 0;

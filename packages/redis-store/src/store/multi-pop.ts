@@ -1,13 +1,20 @@
 import { checkTimeout } from './blocking-timeouts.js';
 import type { Collection, CollectionClass } from './collections/collection.js';
+import type { StoreCommand } from './command-definition.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { Failure, type Reply, SYNTAX_ERROR, type Words } from './reply.js';
 
-/** Builds `LMPOP numkeys key … end [COUNT n]` or ZMPOP, which pop from the first key that exists. `ends` matches the valid ends. */
-export const multiPopCommand =
-  (type: CollectionClass<Collection>, ends: RegExp, pop: (keys: Keyspace, key: string, end: string, count: number) => Reply) =>
-  (keys: Keyspace, [amount, ...words]: Words, timeout: string): Reply => {
+/**
+ * Builds `LMPOP numkeys key … end [COUNT n]` and `BLMPOP timeout numkeys …`, or ZMPOP and BZMPOP, which pop from the first key that exists.
+ * `ends` matches the valid ends. Any blocking happens in the Redis server.
+ */
+export const multiPopCommands = (
+  type: CollectionClass<Collection>,
+  ends: RegExp,
+  pop: (keys: Keyspace, key: string, end: string, count: number) => Reply,
+): readonly [plain: StoreCommand['run'], blocking: StoreCommand['run']] => {
+  const run = (keys: Keyspace, [amount, ...words]: Words, timeout: string): Reply => {
     const number = parseInteger(amount!);
     if (number === undefined || number < 1) return new Failure('ERR numkeys should be greater than 0');
     const [end = '', option, countText, ...rest] = words.slice(Number(number));
@@ -22,3 +29,5 @@ export const multiPopCommand =
     const popped = pop(keys, key, end, Number(count));
     return popped instanceof Failure ? popped : [key, popped];
   };
+  return [(keys, args) => run(keys, args, '0'), (keys, args) => run(keys, args.slice(1), args[0]!)];
+};

@@ -109,6 +109,3 @@ export class PagedString implements Collection, StringView {
 /** Returns the value as a `StringView`, or undefined if it is not a string. */
 export const viewOf = (value: string | Collection | undefined): StringView | undefined =>
   typeof value === 'string' || value instanceof PagedString ? value : undefined;
-
-/** Returns the value as one plain string, or undefined if it is not a string. */
-export const textOf = (value: string | Collection | undefined): string | undefined => viewOf(value)?.slice();

@@ -38,3 +38,7 @@ export const replyWeight = (reply: Reply): number => {
 
 /** Returns Redis's error for a wrong number of arguments, which names the command in lower case. */
 export const wrongArity = (command: string): Failure => new Failure(`ERR wrong number of arguments for '${command.toLowerCase()}' command`);
+
+/** Groups a flat list of alternating names and values into pairs. */
+export const pairsOf = <T>(words: readonly T[]): [T, T][] =>
+  Array.from({ length: words.length >> 1 }, (_, i) => [words[2 * i]!, words[2 * i + 1]!]);

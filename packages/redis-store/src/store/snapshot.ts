@@ -42,11 +42,11 @@ export const writeSnapshot = (databases: Databases): Iterable<Uint8Array> => {
   const frozen = Array.from(databases.used(), ([number, keys]) => ({
     number,
     size: keys.size,
-    collections: keys.collections,
+    collections: keys.totals.collections,
     entries: keys.freeze(),
   }));
   const auxiliary = {
-    scripts: databases.scripts.sources(),
+    scripts: databases.scripts.values(),
     watched: databases.watched(),
     subscribers: databases.subscribers.save(),
     limits: databases.memoryLimits.byNode,
@@ -187,7 +187,7 @@ function* readEntries(reader: ChunkReader, keys: Keyspace): ChunkDecoder<void> {
     const key = yield* readText(reader, keyLength);
     const readCollection = collectionReader(valueLength);
     const value = readCollection === undefined ? yield* readText(reader, valueLength) : yield* readCollection(reader);
-    keys.restore(key, value, at < 0 ? undefined : at);
+    keys.update({ key, deadline: at < 0 ? undefined : at }, value);
   }
 }
 

@@ -6,6 +6,7 @@ import { repliesCodec } from './replies-codec.js';
 import type { Reply } from './reply.js';
 import type { Requests } from './request-types.js';
 import { requestsCodec } from './requests-codec.js';
+import { checkQuery, runRequests } from './run-requests.js';
 import { readSnapshot, SnapshotReader, writeSnapshot } from './snapshot.js';
 
 type StoreCodecs = StateMachineCodecs<Requests, readonly Reply[], Requests, readonly Reply[]>;
@@ -25,7 +26,12 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
   }
 
   abstract apply(requests: Requests, at: LogPosition): readonly Reply[];
-  abstract query(requests: Requests): readonly Reply[];
+
+  query(requests: Requests): readonly Reply[] {
+    checkQuery(requests);
+    this.databases.seed(Math.random() * 2 ** 32);
+    return this.databases.tally.asQuery(() => runRequests(requests, this.databases));
+  }
 
   removes(requests: Requests): boolean {
     return areAllowedWhileFull(requests);
@@ -40,14 +46,14 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
   }
 
   restore(chunks: Iterable<Uint8Array>): void {
-    this.#switchTo(readSnapshot(chunks));
+    this.replaceState(readSnapshot(chunks));
   }
 
   restoring(): IncrementalRestore {
     const reader = new SnapshotReader();
     return {
       add: (chunk) => reader.add(chunk),
-      finish: () => this.#switchTo(reader.end()),
+      finish: () => this.replaceState(reader.end()),
     };
   }
 
@@ -55,7 +61,7 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
    * Replaces the state with databases restored from a snapshot. Carries over what is not replicated: hit and miss statistics, blocked
    * clients and pub/sub listeners.
    */
-  #switchTo(databases: Databases): void {
+  protected replaceState(databases: Databases): void {
     const { hits, misses, expired } = this.databases.tally;
     Object.assign(databases.tally, { hits, misses, expired });
     databases.audience = this.databases.audience;

@@ -1,7 +1,7 @@
 import type { LogPosition } from '@synod/core';
 import type { Reply } from './reply.js';
 import type { Requests } from './request-types.js';
-import { checkQuery, runRequests } from './run-requests.js';
+import { runRequests } from './run-requests.js';
 import { StoreMachine } from './store-machine.js';
 
 /** A database's number, and keys in it that have expired but have not been removed yet. */
@@ -31,12 +31,10 @@ export class TimestampedMachine extends StoreMachine {
     return runRequests(requests, this.databases);
   }
 
-  query(requests: Requests): readonly Reply[] {
-    checkQuery(requests);
+  override query(requests: Requests): readonly Reply[] {
     this.databases.overdue.action = 'stop';
     this.databases.setTime(this.now());
-    this.databases.seed(Math.random() * 2 ** 32);
-    return this.databases.tally.asQuery(() => runRequests(requests, this.databases));
+    return super.query(requests);
   }
 
   /**

@@ -1,4 +1,4 @@
-import type { IncrementalRestore, LogPosition } from '@synod/core';
+import type { LogPosition } from '@synod/core';
 import { Subject } from 'rxjs';
 import { z } from 'zod';
 import { STORE_COMMANDS } from '../../store/commands.js';
@@ -108,19 +108,8 @@ export class ObservedMachine extends KeyValueMachine {
     return replies;
   }
 
-  override restore(chunks: Iterable<Uint8Array>): void {
-    super.restore(chunks);
+  protected override replaceState(databases: Databases): void {
+    super.replaceState(databases);
     this.channel.gaps$.next();
-  }
-
-  override restoring(): IncrementalRestore {
-    const restoring = super.restoring();
-    return {
-      add: (chunk) => restoring.add(chunk),
-      finish: () => {
-        restoring.finish();
-        this.channel.gaps$.next();
-      },
-    };
   }
 }

@@ -26,7 +26,7 @@ export const LIST_COMMANDS: readonly StoreCommand[] = [
   list(116, 'LMPOP', -4, 'write', NO_KEYS, moving.lmpop, 'pops from the first non-empty list', ['write', 'movablekeys']),
   list(117, 'BLPOP', -3, 'write', ALL_BUT_LAST, withTimeout(moving.blpop), 'blocking LPOP', BLOCKING),
   list(118, 'BRPOP', -3, 'write', ALL_BUT_LAST, withTimeout(moving.brpop), 'blocking RPOP', BLOCKING),
-  list(119, 'BRPOPLPUSH', 4, 'write', TWO_KEYS, withTimeout(moving.brpoplpush), 'blocking RPOPLPUSH', BLOCKING),
-  list(120, 'BLMOVE', 6, 'write', TWO_KEYS, withTimeout(moving.blmove), 'blocking LMOVE', BLOCKING),
+  list(119, 'BRPOPLPUSH', 4, 'write', TWO_KEYS, withTimeout(moving.rpoplpush), 'blocking RPOPLPUSH', BLOCKING),
+  list(120, 'BLMOVE', 6, 'write', TWO_KEYS, withTimeout(moving.lmove), 'blocking LMOVE', BLOCKING),
   list(121, 'BLMPOP', -5, 'write', NO_KEYS, moving.blmpop, 'blocking LMPOP', [...BLOCKING, 'movablekeys']),
 ];

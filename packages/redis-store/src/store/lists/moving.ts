@@ -1,5 +1,5 @@
 import type { Keyspace } from '../keyspace.js';
-import { multiPopCommand } from '../multi-pop.js';
+import { multiPopCommands } from '../multi-pop.js';
 import { type Reply, SYNTAX_ERROR, type Words } from '../reply.js';
 import { List } from './list.js';
 import { addTo, type End, popMany, takeFrom } from './lists.js';
@@ -30,7 +30,7 @@ export const lmove = (keys: Keyspace, [from, to, one, other]: Words): Reply => {
   return fromEnd === undefined || toEnd === undefined ? SYNTAX_ERROR : move(keys, from!, to!, fromEnd, toEnd);
 };
 
-const popFirst = multiPopCommand(List, /^(LEFT|RIGHT)$/i, (keys, key, end, count) => popMany(keys, key, endIn(end)!, count));
+export const [lmpop, blmpop] = multiPopCommands(List, /^(LEFT|RIGHT)$/i, (keys, key, end, count) => popMany(keys, key, endIn(end)!, count));
 
 /** Builds the non-blocking form of `BLPOP key … timeout` and BRPOP, which runs in the log and wherever a client cannot block. */
 const popFirstCommand =
@@ -42,11 +42,3 @@ const popFirstCommand =
 
 export const blpop = popFirstCommand('left');
 export const brpop = popFirstCommand('right');
-export const brpoplpush = rpoplpush;
-export const blmove = lmove;
-/**
- * Implements `BLMPOP timeout numkeys key …` without waiting: pops from the first list that exists. Any blocking happens in the Redis
- * server.
- */
-export const blmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args.slice(1), args[0]!);
-export const lmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args, '0');

@@ -4,15 +4,15 @@ import type { Databases } from '../databases.js';
 import { parseDatabase } from '../key-commands.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
+import { LruCache } from '../lru-cache.js';
 import { AllocationLimitExceeded } from '../memory/allocation-limit.js';
 import { growthPolicyOf, isGrowing, OUT_OF_MEMORY } from '../memory/noeviction.js';
 import { Failure, OK, REPLY_TOO_LARGE, type Reply, replyWeight, ScriptLimitFailure, VALUE_TOO_LARGE } from '../reply.js';
 import { SHA1_STEPS, sha1 } from '../script-cache.js';
 import { GLOBALS_INDEX, NUMBER, STRING } from './c-api.js';
 import { chargedCommand } from './command-cost.js';
-import { CompiledScripts } from './compiled-scripts.js';
 import type { Edition } from './environment-versions.js';
-import { type HostFunction, Interpreter, LuaError, OutOfSteps } from './interpreter.js';
+import { type HostFunction, Interpreter, LuaError, type MemoryImage, OutOfSteps } from './interpreter.js';
 import { decode, encode } from './json.js';
 import { STRING_FUNCTIONS } from './string-functions.js';
 import { Bailout } from './transpiler/bailout.js';
@@ -29,6 +29,8 @@ export interface Script {
 
 /** Max size of the cache that maps command names, in whatever letter case scripts use, to their commands. */
 const MAX_CACHED_COMMAND_NAMES = 1_000;
+/** Max total bytes of cached memory images. The image of a small script has about 300 KB. */
+const MAX_CACHED_IMAGE_BYTES = 48 << 20;
 
 /** A command that a script can call, with the properties that are checked on each call. */
 interface CallableCommand {
@@ -66,7 +68,11 @@ export class ScriptRunner {
   #readonly = false;
   /** True while memory is full and the current script has not written yet, so that it may not call growing commands. */
   #refusesGrowth = false;
-  readonly #compiled = new CompiledScripts();
+  /**
+   * Lua memory images taken right after a script was compiled, keyed by source. Restoring an image is byte-for-byte identical to compiling
+   * again, and takes a twentieth of the time. So the cache is not part of the replicated state, and may differ between replicas.
+   */
+  readonly #compiled = new LruCache<MemoryImage>(MAX_CACHED_IMAGE_BYTES, ({ data, heap }) => data.length + heap.length);
   /** Cache of commands, by name as scripts spell it. */
   readonly #callable = new Map<string, CallableCommand>();
   readonly #transpiled = new TranspiledScripts((name, args) => this.#performCommand(name, args));
@@ -140,7 +146,7 @@ export class ScriptRunner {
     return databases.runWithUndo((undo) => {
       let reply: Reply;
       try {
-        const compiled = this.#compiled.get(script.source);
+        const compiled = this.#compiled.use(script.source);
         reply = lua.run(steps, (state) => this.#execute(state, script, compiled !== undefined), compiled);
         if (reply instanceof Failure && this.#isOutOfMemory) throw new RangeError('not enough memory');
       } catch (error) {
@@ -200,7 +206,7 @@ export class ScriptRunner {
     if (!isCompiled) {
       const failure = this.#load(state, source);
       if (failure !== undefined) return failure;
-      this.#compiled.add(source, lua.snapshotMemory());
+      this.#compiled.insert(source, lua.snapshotMemory());
     }
     for (const [name, words] of [['KEYS', keys] as const, ['ARGV', args] as const]) {
       lua.pushText(state, name);

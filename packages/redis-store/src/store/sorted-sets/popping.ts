@@ -1,8 +1,8 @@
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
-import { multiPopCommand } from '../multi-pop.js';
-import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, type Words } from '../reply.js';
+import { multiPopCommands } from '../multi-pop.js';
+import { Failure, pairsOf, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, type Words } from '../reply.js';
 import { membersReply } from './scores.js';
 import { SortedSet } from './sorted-set.js';
 
@@ -52,14 +52,7 @@ export const bzpopmin = popFirstCommand('lowest');
 export const bzpopmax = popFirstCommand('highest');
 
 /** `ZMPOP numkeys key … MIN|MAX [COUNT n]`. Pops from the first sorted set that exists. */
-const popFirst = multiPopCommand(SortedSet, /^(MIN|MAX)$/i, (keys, key, end, count) => {
+export const [zmpop, bzmpop] = multiPopCommands(SortedSet, /^(MIN|MAX)$/i, (keys, key, end, count) => {
   const taken = popMembers(keys, key, /^MIN$/i.test(end) ? 'lowest' : 'highest', count);
-  return taken instanceof Failure ? taken : Array.from({ length: taken.length / 2 }, (_, i) => taken.slice(2 * i, 2 * i + 2));
+  return taken instanceof Failure ? taken : pairsOf(taken);
 });
-
-/**
- * Implements `BZMPOP timeout numkeys key …` without waiting: pops from the first sorted set that exists. Any blocking happens in the Redis
- * server.
- */
-export const bzmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args.slice(1), args[0]!);
-export const zmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args, '0');

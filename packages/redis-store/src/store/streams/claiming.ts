@@ -1,11 +1,11 @@
 import { type Integer, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { Failure, type Reply, SYNTAX_ERROR, type Words } from '../reply.js';
-import type { ConsumerGroup, PendingEntry } from './consumer-group.js';
+import type { PendingEntry } from './consumer-group.js';
 import { asCounter, plus } from './counter-arithmetic.js';
 import { changeGroup, noKeyOrGroup } from './group-commands.js';
 import { BAD_ID, FIRST_ID, idText, isBefore, parseBound, parseId, type StreamId } from './ids.js';
-import { entryReply } from './replies.js';
+import { entryReply, firstOf } from './replies.js';
 import { Stream } from './stream.js';
 
 interface Claim {
@@ -84,17 +84,6 @@ export const xclaim = (keys: Keyspace, [key, name, consumer, minIdleText, ...wor
 /** Max pending entries that XAUTOCLAIM examines per entry of its COUNT. */
 const AUTOCLAIM_ATTEMPTS_PER_ENTRY = 10;
 
-/** Returns the pending entries that one call of XAUTOCLAIM may examine, in id order. */
-const autoclaimCandidates = (group: ConsumerGroup, from: StreamId, limit: number): readonly PendingEntry[] => {
-  const found: PendingEntry[] = [];
-  for (const pending of group.pending(from)) {
-    found.push(pending);
-    // Collect one extra entry, as the cursor for the next call.
-    if (found.length > limit * AUTOCLAIM_ATTEMPTS_PER_ENTRY) break;
-  }
-  return found;
-};
-
 /**
  * `XAUTOCLAIM key group consumer ms start [COUNT n] [JUSTID]`. Returns the next cursor, the claimed entries, and the ids of pending entries
  * that were deleted from the stream.
@@ -119,7 +108,8 @@ export const xautoclaim = (keys: Keyspace, [key, name, consumer, minIdleText, st
     group.touchConsumer(consumer!, keys.time);
     const [claimed, deletedIds]: [Reply[], Reply[]] = [[], []];
     let examined = 0;
-    const found = autoclaimCandidates(group, from, limit);
+    // Collect one extra entry, as the cursor for the next call.
+    const found = firstOf(group.pending(from), limit * AUTOCLAIM_ATTEMPTS_PER_ENTRY + 1);
     for (const pending of found) {
       if (claimed.length + deletedIds.length >= limit || examined >= limit * AUTOCLAIM_ATTEMPTS_PER_ENTRY) break;
       examined++;

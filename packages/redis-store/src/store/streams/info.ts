@@ -5,7 +5,7 @@ import type { ConsumerGroup } from './consumer-group.js';
 import { noGroup, noKeyOrGroup } from './group-commands.js';
 import { lagOf } from './group-lag.js';
 import { FIRST_ID, idText, isBefore, parseBound } from './ids.js';
-import { entriesReply, entryReply } from './replies.js';
+import { entriesReply, entryReply, firstOf } from './replies.js';
 import { Stream } from './stream.js';
 
 /** Flattens an object into alternating names and values. */
@@ -75,13 +75,6 @@ const fullStreamInfo = (stream: Stream, maxCount: number): Reply => {
     entries,
     groups: stream.groups().map(([name, group]) => fullGroupInfo(name, group, stream, maxCount)),
   });
-};
-
-/** Returns the first `max` items. `max` must be at least 1. */
-const firstOf = <T>(items: Iterable<T>, max: number): readonly T[] => {
-  const found: T[] = [];
-  for (const item of items) if (found.push(item) >= max) break;
-  return found;
 };
 
 const fullGroupInfo = (name: string, group: ConsumerGroup, stream: Stream, maxCount: number): Reply => {

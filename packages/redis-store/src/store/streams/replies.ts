@@ -39,3 +39,10 @@ export const entriesReply = (entries: Iterable<StreamEntry>, maxCount: number): 
   }
   return replies;
 };
+
+/** Returns the first `max` items. `max` must be at least 1. */
+export const firstOf = <T>(items: Iterable<T>, max: number): readonly T[] => {
+  const found: T[] = [];
+  for (const item of items) if (found.push(item) >= max) break;
+  return found;
+};

@@ -1,4 +1,5 @@
 import { MAX_VALUE_BYTES } from '../../limits.js';
+import { LruCache } from '../../lru-cache.js';
 import { Failure, OK, type Reply, replyWeight, Status } from '../../reply.js';
 import { chargedCommand } from '../command-cost.js';
 import { argumentText, toInteger } from '../value-conversion.js';
@@ -27,9 +28,8 @@ export class TranspiledScripts {
   readonly #budget = new Budget();
   readonly #operations: Readonly<Record<string, unknown>>;
   readonly #library: Library;
-  /** LRU cache of translations by source, with the most recently used last; undefined for scripts that only the interpreter can run. */
-  readonly #translated = new Map<string, TranspiledScript | undefined>();
-  #size = 0;
+  /** Translations by source; null for scripts that only the interpreter can run. */
+  readonly #translated = new LruCache<TranspiledScript | null>(MAX_CACHED_SOURCE_CHARS, (_, source) => source.length);
   readonly #spend = (steps: number): void => this.#budget.spendSteps(steps);
 
   /** `perform` executes a Redis command that a script calls, and itself charges the command's cost to the script's work budget. */
@@ -49,22 +49,12 @@ export class TranspiledScripts {
   }
 
   get(source: string): TranspiledScript | undefined {
-    if (this.#translated.has(source)) {
-      const cached = this.#translated.get(source);
-      this.#translated.delete(source);
-      this.#translated.set(source, cached);
-      return cached;
-    }
+    const cached = this.#translated.use(source);
+    if (cached !== undefined) return cached ?? undefined;
     const body = Translator.translate(source, this.#library, Object.keys(this.#operations));
     const translated =
       body === undefined ? undefined : (new Function('lua', 'library', body)(this.#operations, this.#library) as TranspiledScript);
-    this.#translated.set(source, translated);
-    this.#size += source.length;
-    for (const [oldest] of this.#translated) {
-      if (this.#size <= MAX_CACHED_SOURCE_CHARS) break;
-      this.#translated.delete(oldest);
-      this.#size -= oldest.length;
-    }
+    this.#translated.insert(source, translated ?? null);
     return translated;
   }
 
