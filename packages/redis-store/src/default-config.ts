@@ -2,9 +2,9 @@ import { fileURLToPath } from 'node:url';
 import { defaultDataParent, type Launch } from '@synod/run/internal/settings';
 import { DEFAULT_FIRST_PORT, type PortRange, portsFrom } from './cluster/port-range.js';
 import { threeNodes } from './cluster/three-node-config.js';
-import { type KvConfig, parseConfig, type StorageName, type TransportName } from './config.js';
+import { type KvConfig, parseConfig } from './config.js';
 import { transportOfData } from './default-transport.js';
-import { PROTOCOLS, type ProtocolName } from './protocol-name.js';
+import { PROTOCOLS } from './protocol-name.js';
 
 /** The nodes that `npm start` starts. */
 export const LOCAL_NODES = ['a', 'b', 'c'] as const;
@@ -22,13 +22,7 @@ export const defaultConfig = (cwd = process.cwd()): KvConfig => {
   return parseConfig(localDeployment({ protocol: 'multi-paxos', transport, storage: 'file', data }), 'the built-in configuration', cwd);
 };
 
-export interface LocalDeploymentOptions {
-  readonly protocol: ProtocolName;
-  readonly transport: TransportName;
-  readonly storage: StorageName;
-  /** The addresses of the NATS servers through which the nodes communicate, if the transport is NATS. */
-  readonly servers?: readonly string[];
-  readonly data: string;
+export interface LocalDeploymentOptions extends Pick<KvConfig, 'protocol' | 'transport' | 'storage' | 'servers' | 'data'> {
   /** The range of ports that the three local nodes listen on. Default: the range that starts at `DEFAULT_FIRST_PORT`. */
   readonly ports?: PortRange;
 }

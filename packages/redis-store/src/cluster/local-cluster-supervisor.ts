@@ -21,8 +21,8 @@ export class LocalClusterSupervisor {
   readonly #mayNotVote = new Set<string>();
   /** The nodes that have existing data to recover. */
   readonly #nodesWithData: ReadonlySet<string>;
-  readonly #firstLeader: Promise<unknown>;
-  #onLeader!: (leader: string) => void;
+  readonly #firstLeader = Promise.withResolvers<string>();
+  #onLeader: (leader: string) => void = this.#firstLeader.resolve;
   #stopping = false;
   /** Why the cluster cannot reach consensus: the latest reason that a node has reported, or a generic one if none has. */
   #obstacle = 'a quorum of the voting nodes must be up and connected';
@@ -32,9 +32,6 @@ export class LocalClusterSupervisor {
     private readonly configFile: string | undefined,
     verbose: boolean,
   ) {
-    this.#firstLeader = new Promise((resolve) => {
-      this.#onLeader = resolve;
-    });
     this.#nodesWithData = new Set(config.nodes.filter((node) => hasPersistedData(config, node)).map(({ id }) => id));
     const logIfVerbose = (line: string): void => (verbose ? log(line) : undefined);
     this.#processes = config.nodes.map(
@@ -74,7 +71,9 @@ export class LocalClusterSupervisor {
     const { data, storage, nodes, protocol } = this.config;
     const isLeaderBased = hasLeader(protocol);
     if (isLeaderBased)
-      await withProgress(this.#firstLeader, PROGRESS_INTERVAL_MS, (seconds) => log(`no node leads yet (${seconds} s): ${this.#obstacle}`));
+      await withProgress(this.#firstLeader.promise, PROGRESS_INTERVAL_MS, (seconds) =>
+        log(`no node leads yet (${seconds} s): ${this.#obstacle}`),
+      );
     const listening = nodes.filter((_, i) => this.#processes[i]!.hasListened);
     const leaderText = isLeaderBased ? `node ${this.#leaderTracker.leader} leads` : 'each node leads what its own clients send';
     log(`${leaderText}; data in ${storage === 'memory' ? 'memory' : data}\n${advice(listening)}`);

@@ -11,13 +11,6 @@ import { killOnExit } from './kill-on-exit.js';
 /** Max time in ms for the server to start listening. */
 const START_TIMEOUT_MS = 10_000;
 
-const requireNatsServer = (): string => {
-  const path = findNatsServer();
-  if (path === undefined)
-    throw new Error(`there is no nats-server on this machine: ${HOW_TO_GET_NATS_SERVER}. Or list running servers with --servers`);
-  return path;
-};
-
 /** A NATS server on a free port of 127.0.0.1, running as a child process. */
 export class NatsServer {
   private constructor(
@@ -27,7 +20,9 @@ export class NatsServer {
 
   /** Starts the server. Rejects with installation instructions if `nats-server` is not installed. */
   static async start(): Promise<NatsServer> {
-    const path = requireNatsServer();
+    const path = findNatsServer();
+    if (path === undefined)
+      throw new Error(`there is no nats-server on this machine: ${HOW_TO_GET_NATS_SERVER}. Or list running servers with --servers`);
     const directory = mkdtempSync(join(tmpdir(), 'synod-nats-'));
     const configuration = join(directory, 'nats.conf');
     writeFileSync(configuration, `max_payload: ${NATS_FRAME_BYTES}\n`);

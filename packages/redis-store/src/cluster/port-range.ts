@@ -4,7 +4,9 @@
  */
 export interface PortRange {
   readonly redis: readonly number[];
+  /** Unused with NATS. */
   readonly peers: readonly number[];
+  /** The ZeroMQ ports for client nodes (Synod nodes that only submit commands). Over TCP, client nodes use the peer ports. */
   readonly clients: readonly number[];
   readonly operators: readonly number[];
 }

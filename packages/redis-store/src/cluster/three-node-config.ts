@@ -1,16 +1,8 @@
 import type { TransportName } from '../config.js';
+import type { PortRange } from './port-range.js';
 
-/** The ports on 127.0.0.1 of a local three-node cluster. Each list has one port for each of the nodes a, b and c. */
-export interface Ports {
-  /** Each node's port for Redis clients. If absent, the nodes serve no Redis clients. */
-  readonly redis?: readonly number[];
-  /** The ports for peers. Unused with NATS. */
-  readonly peers: readonly number[];
-  /** Each node's ZeroMQ port for client nodes (Synod nodes that only submit commands). Over TCP, client nodes use the peer ports. */
-  readonly clients?: readonly number[];
-  /** The admin ports. */
-  readonly operators?: readonly number[];
-}
+/** The ports on 127.0.0.1 of the nodes a, b and c. Without `redis`, the nodes serve no Redis clients. */
+type Ports = Pick<PortRange, 'peers'> & Partial<PortRange>;
 
 /** Returns the `nodes` section of a configuration for three nodes on this machine. */
 export const threeNodes = (transport: TransportName, { redis, peers, clients, operators }: Ports): readonly object[] =>

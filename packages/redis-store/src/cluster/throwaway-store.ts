@@ -8,7 +8,7 @@ import { NO_SECURITY_ENV } from '../environment-security.js';
 import { changeMembers } from '../operator/change-members.js';
 import { NatsServer } from './nats-server.js';
 import { NodeProcess } from './node-process.js';
-import { fetchInfo, oneShotClient } from './redis-info-client.js';
+import { fetchInfo, withClient } from './redis-info-client.js';
 import { freePorts } from './reserve-ports.js';
 import { threeNodes } from './three-node-config.js';
 
@@ -77,9 +77,7 @@ export class ThrowawayStore {
 
   /** Readmits a node that has lost its data, as an operator would. The request goes to another node, `through`. */
   async replace(id: string, through: string): Promise<void> {
-    const redis = oneShotClient(this.redisAddresses.get(through)!);
-    await redis.connect();
-    await changeMembers(redis, 'replace', [id]).finally(() => redis.disconnect());
+    await withClient(this.redisAddresses.get(through)!, (redis) => changeMembers(redis, 'replace', [id]));
   }
 
   /** Polls the running nodes until one reports a running leader, and returns that leader. */

@@ -1,5 +1,5 @@
 import type { CollectionType } from '../store/collections/collection.js';
-import type { Words } from '../store/reply.js';
+import { pairsOf, type Words } from '../store/reply.js';
 import type { DatabaseQuery } from './database-query.js';
 import { dumpStream } from './dump-stream.js';
 
@@ -8,20 +8,23 @@ const SCAN_COUNT = '1000';
 /** Size in bytes at which a command is split, if possible. The Redis port accepts 4 MiB at once. */
 const COMMAND_SPLIT_BYTES = 256 << 10;
 
+const singlesOf = (page: Words): Words[] => page.map((word) => [word]);
+const reversedPairsOf = (page: Words): Words[] => pairsOf(page).map(([member, score]) => [score, member]);
+
 /** For each reply of TYPE, a function that yields the commands that recreate a key of that type. */
 export const DUMPERS_BY_TYPE: Readonly<Record<'string' | CollectionType, (key: string, query: DatabaseQuery) => Iterable<Words>>> = {
   string: function* (key, query) {
     yield ['SET', key, query('GET', key) as string];
   },
-  hash: (key, query) => batchCommands(['HSET', key], pairs(pages(query, 'HSCAN', key))),
+  hash: (key, query) => batchCommands(['HSET', key], pages(query, 'HSCAN', key).flatMap(pairsOf)),
   list: (key, query) => batchCommands(['RPUSH', key], items(key, query)),
-  set: (key, query) => batchCommands(['SADD', key], singles(pages(query, 'SSCAN', key))),
-  zset: (key, query) => batchCommands(['ZADD', key], pairs(pages(query, 'ZSCAN', key), 'reversed')),
+  set: (key, query) => batchCommands(['SADD', key], pages(query, 'SSCAN', key).flatMap(singlesOf)),
+  zset: (key, query) => batchCommands(['ZADD', key], pages(query, 'ZSCAN', key).flatMap(reversedPairsOf)),
   stream: dumpStream,
 };
 
 /** Runs SCAN, HSCAN, SSCAN or ZSCAN until its cursor is exhausted, and yields the elements of each non-empty reply. */
-export function* pages(query: DatabaseQuery, scan: 'SCAN' | 'HSCAN' | 'SSCAN' | 'ZSCAN', ...key: Words): Iterable<Words> {
+export function* pages(query: DatabaseQuery, scan: 'SCAN' | 'HSCAN' | 'SSCAN' | 'ZSCAN', ...key: Words): Generator<Words> {
   let cursor = '0';
   do {
     const [next, found] = query(scan, ...key, cursor, 'COUNT', SCAN_COUNT) as [string, Words];
@@ -34,15 +37,6 @@ function* items(key: string, query: DatabaseQuery): Iterable<Words> {
   const length = query('LLEN', key) as number;
   // Read the elements one at a time, because each may be as large as the reply limit.
   for (let at = 0; at < length; at++) yield [query('LINDEX', key, String(at)) as string];
-}
-
-function* singles(found: Iterable<Words>): Iterable<Words> {
-  for (const page of found) for (const word of page) yield [word];
-}
-
-function* pairs(found: Iterable<Words>, order: 'as they are' | 'reversed' = 'as they are'): Iterable<Words> {
-  for (const page of found)
-    for (let i = 0; i < page.length; i += 2) yield order === 'reversed' ? [page[i + 1]!, page[i]!] : page.slice(i, i + 2);
 }
 
 /** Batches `parts` into commands that start with `head`, each of about `COMMAND_SPLIT_BYTES` bytes. */

@@ -1,14 +1,11 @@
 import type { Reply } from '../index.js';
-import type { Words } from '../store/reply.js';
+import { pairsOf, type Words } from '../store/reply.js';
 import type { DatabaseQuery } from './database-query.js';
 
 type Pending = readonly [id: string, consumer: string, idleMs: number, deliveries: number];
 
 /** Converts an XINFO reply, a flat list of names and values, to an object. */
-const fieldsOf = (reply: Reply): Readonly<Record<string, Reply>> => {
-  const words = reply as readonly Reply[];
-  return Object.fromEntries(Array.from({ length: words.length / 2 }, (_, i) => [words[2 * i], words[2 * i + 1]]));
-};
+const fieldsOf = (reply: Reply): Readonly<Record<string, Reply>> => Object.fromEntries(pairsOf(reply as readonly Reply[]));
 
 /** Yields the commands that recreate a stream, including its consumer groups and their pending entries. */
 export function* dumpStream(key: string, databaseQuery: DatabaseQuery): Iterable<Words> {

@@ -88,7 +88,7 @@ export class AvailabilityCheck {
     const group = this.#group;
     this.#silentChecks = isCutOff(group) || (this.#probe !== 'answered' && !isOverloaded(group)) ? this.#silentChecks + 1 : 0;
     if (!this.#hasLog) return;
-    if (isCatchingUp(group) || this.isStalled) this.#requireAnotherProbe();
+    if (isCatchingUp(group) || this.isStalled) this.#probesNeeded = Math.min(this.#probesNeeded + 1, MAX_PROBES_NEEDED);
     const isDue = this.#probesNeeded > 0 || this.#probe === 'failed' || (isWatched && ++this.#checks % CHECKS_PER_PROBE === 0);
     if (isDue && this.#probe !== 'in flight' && !isCutOff(group)) void this.#sendProbe();
   }
@@ -107,10 +107,6 @@ export class AvailabilityCheck {
     if (this.#probesNeeded === 0) return;
     if (performance.now() - start > FAST_PROBE_MS) this.#probesNeeded = MAX_PROBES_NEEDED;
     else if (this.#group.catchingUp === undefined) this.#probesNeeded--;
-  }
-
-  #requireAnotherProbe(): void {
-    this.#probesNeeded = Math.min(this.#probesNeeded + 1, MAX_PROBES_NEEDED);
   }
 
   get #group(): ClosedGroupStatus {

@@ -1,4 +1,4 @@
-import type { CommandMetadata, StoreCommand } from '../store/command-definition.js';
+import type { StoreCommand } from '../store/command-definition.js';
 import { STORE_COMMANDS } from '../store/commands.js';
 import { CLIENT } from './client-commands.js';
 import { commandSubcommands, infoOfAll } from './command-introspection.js';
@@ -39,15 +39,12 @@ const REPLICATED_COMMANDS = [...STORE_COMMANDS.values()];
  * Command lookup outside MULTI. If both the server and the store implement a command, the server's version is used here. Within MULTI the
  * store's is used, because a transaction must be atomic.
  */
-const COMMANDS_OUTSIDE_MULTI = byName([...REPLICATED_COMMANDS, ...LOCAL_COMMANDS]);
+export const COMMANDS: ReadonlyMap<string, Command> = byName([...REPLICATED_COMMANDS, ...LOCAL_COMMANDS]);
 const COMMANDS_WITHIN_MULTI = byName([...LOCAL_COMMANDS, ...REPLICATED_COMMANDS]);
-
-/** All commands that a client can send, by name. */
-export const COMMANDS: ReadonlyMap<string, CommandMetadata> = COMMANDS_OUTSIDE_MULTI;
 
 /**
  * Looks up a Redis command by name. Returns a command of the replicated store, one that this server answers itself, or undefined if the
  * name is unknown.
  */
 export const findCommand = (name: string, inTransaction: boolean): Command | undefined =>
-  (inTransaction ? COMMANDS_WITHIN_MULTI : COMMANDS_OUTSIDE_MULTI).get(name);
+  (inTransaction ? COMMANDS_WITHIN_MULTI : COMMANDS).get(name);

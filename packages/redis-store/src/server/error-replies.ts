@@ -3,11 +3,8 @@ import { legacyText } from '@synod/core/internal/text';
 import { OUT_OF_MEMORY } from '../store/memory/noeviction.js';
 import { Failure } from '../store/reply.js';
 
-/**
- * The hint about deadlines that Synod adds to some error messages. It is removed from Redis error replies, because a Redis client cannot
- * set a deadline.
- */
-const ADVICE = legacyText.DEADLINE_ADVICE;
+/** Removes the hint about deadlines that Synod adds to some error messages, because a Redis client cannot set a deadline. */
+const withoutAdvice = (message: string): string => message.replace(legacyText.DEADLINE_ADVICE, '');
 
 /**
  * Converts an error from the consensus layer into a Redis error reply that shows whether the command may have been executed. The first word
@@ -18,7 +15,7 @@ export const failureFrom = (thrown: unknown): Failure => {
   if (thrown instanceof MemoryFullError) return OUT_OF_MEMORY;
   // MISCONF is the error that Redis returns when it cannot write to its disk.
   if (thrown instanceof RefusedError && thrown.code === 'NO_ROOM') return new Failure(`MISCONF ${thrown.message}`);
-  if (thrown instanceof RefusedError || thrown instanceof StoppedError) return unavailable(thrown.message.replace(ADVICE, ''));
+  if (thrown instanceof RefusedError || thrown instanceof StoppedError) return unavailable(withoutAdvice(thrown.message));
   return new Failure(`ERR ${thrown instanceof Error ? thrown.message : String(thrown)}`);
 };
 
@@ -31,7 +28,7 @@ export const failureOfChange = (thrown: unknown): Failure =>
 
 const IN_DOUBT_CODES: ReadonlySet<string | undefined> = new Set(['UNAVAILABLE', 'STOPPED']);
 
-const unknownOutcome = ({ message }: Error): Failure => new Failure(`TIMEOUT ${message.replace(ADVICE, '')}`);
+const unknownOutcome = ({ message }: Error): Failure => new Failure(`TIMEOUT ${withoutAdvice(message)}`);
 
 /**
  * Builds the Redis error reply `UNAVAILABLE reason`, for a command that was not executed. `reason` must state that the command had no

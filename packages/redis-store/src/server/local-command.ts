@@ -10,7 +10,6 @@ export type LocalHandler = (args: readonly string[], session: Session, serverSta
 /** A Redis command such as PING or CLIENT that this node's server answers by itself, without writing it to the replicated log. */
 export interface LocalCommand extends CommandMetadata {
   readonly run: LocalHandler;
-  readonly subcommands?: readonly Subcommand[];
   /** Validates the arguments, independently of any state. MULTI does not queue a command that fails this check. */
   readonly refusal?: (args: readonly string[]) => Failure | undefined;
 }
@@ -48,7 +47,7 @@ export const containerOf =
         : wrongArity(`${name}|${found.name}`);
     };
     return {
-      ...{ name, arity: -2, group, summary, subcommands, keys: NO_KEYS, flags: [], refusal },
+      ...{ name, arity: -2, group, summary, keys: NO_KEYS, flags: [], refusal },
       run: (words, session, serverState) => {
         if (isHelp(words)) return subcommands.map((each) => new Status(`${name} ${each.name}`));
         const [word, ...args] = words;

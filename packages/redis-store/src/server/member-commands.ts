@@ -1,4 +1,4 @@
-import { type Member, type MemberChanges, type MemberRole, type Members, RefusedError } from '@synod/core';
+import { type Member, type MemberChanges, type MemberRole, RefusedError } from '@synod/core';
 import { lastValueFrom, tap } from 'rxjs';
 import { leavingLine, memberLine } from '../operator/members-reply-format.js';
 import { Failure, type Reply, Status } from '../store/reply.js';
@@ -27,19 +27,19 @@ const changeHandler =
     }
   };
 
-const remove = changeHandler((remove) => ({ remove }));
-const replace = changeHandler((replace) => ({ replace }));
-
 /**
- * Returns an error if the cluster does not know one of the named nodes. A change with a misspelled name must not be answered with `done`,
- * or the operator would shut down a node that is still a member.
+ * Makes `run` return an error if the cluster does not know one of the named nodes. A change with a misspelled name must not be answered
+ * with `done`, or the operator would shut down a node that is still a member.
  */
-const unknownAmong = (nodes: readonly string[], members: Members): Failure | undefined => {
-  const unknown = nodes.filter((node) => !members.knows(node));
-  if (unknown.length === 0) return undefined;
-  const names = members.list().map(({ node }) => node);
-  return new Failure(`ERR no node ${unknown.join(', ')} is known; the members are ${names.join(', ')}`);
-};
+const ifKnown =
+  (run: Subcommand['run']): Subcommand['run'] =>
+  (nodes, session, serverState) => {
+    const { members } = serverState.backend;
+    const unknown = nodes.filter((node) => !members.knows(node));
+    if (unknown.length === 0) return run(nodes, session, serverState);
+    const names = members.list().map(({ node }) => node);
+    return new Failure(`ERR no node ${unknown.join(', ')} is known; the members are ${names.join(', ')}`);
+  };
 
 /**
  * The SYNOD subcommands that list and change the cluster's members. A change replies `done`, or `waiting` with the reason, in which case
@@ -62,16 +62,8 @@ export const MEMBER_COMMANDS: readonly Subcommand[] = [
       roles: rolesIn(nodes),
     })),
   },
-  {
-    name: 'REMOVE',
-    arity: -3,
-    run: (nodes, session, serverState) => unknownAmong(nodes, serverState.backend.members) ?? remove(nodes, session, serverState),
-  },
-  {
-    name: 'REPLACE',
-    arity: -3,
-    run: (nodes, session, serverState) => unknownAmong(nodes, serverState.backend.members) ?? replace(nodes, session, serverState),
-  },
+  { name: 'REMOVE', arity: -3, run: ifKnown(changeHandler((remove) => ({ remove }))) },
+  { name: 'REPLACE', arity: -3, run: ifKnown(changeHandler((replace) => ({ replace }))) },
   { name: 'CHANGE', arity: -3, run: changeHandler((nodes) => ({ roles: rolesIn(nodes) })) },
 ];
 

@@ -1,20 +1,14 @@
 import { MAX_REPLY_BYTES } from '../store/limits.js';
-import { Failure, REPLY_TOO_LARGE, type Reply, type Words } from '../store/reply.js';
+import { Failure, pairsOf, REPLY_TOO_LARGE, type Reply, type Words } from '../store/reply.js';
 import type { Call } from '../store/request-types.js';
 import { DoubleReply, MapReply, NULL_ARRAY, PairsReply, type ServerReply, SetReply } from './resp-encoder.js';
 
 type Shape = (replies: readonly Reply[], args: Words) => ServerReply;
 
-/** Groups a flat array of alternating names and values into pairs. */
-const paired = (
-  words: readonly Reply[],
-  value: (word: Reply) => ServerReply = (word) => word,
-): readonly (readonly [Reply, ServerReply])[] =>
-  Array.from({ length: words.length >> 1 }, (_, i) => [words[2 * i]!, value(words[2 * i + 1]!)] as const);
-
 const double = (score: Reply): ServerReply => (typeof score === 'string' ? new DoubleReply(score) : score);
 
-const withScores = (words: readonly Reply[]): ServerReply => new PairsReply(paired(words, double));
+const withScores = (words: readonly Reply[]): ServerReply =>
+  new PairsReply(pairsOf(words).map(([member, score]) => [member, double(score)]));
 const scoresIfAsked: Shape = (words, args) => (args.slice(2).some((word) => /^WITHSCORES$/i.test(word)) ? withScores(words) : words);
 /** Shapes the reply of ZPOPMIN and ZPOPMAX. Without a count, the member and its score are returned flat, not as a nested pair. */
 const popped: Shape = (words, args) => (args.length > 1 ? withScores(words) : words.map((word, i) => (i === 1 ? double(word) : word)));
@@ -28,7 +22,7 @@ const set: Shape = (members) => new SetReply(members);
 /** Converts a reply of XINFO into a map, including the nested groups and consumers. */
 const xinfoMap = (words: readonly Reply[]): MapReply =>
   new MapReply(
-    paired(words).map(([name, value]) =>
+    pairsOf(words).map(([name, value]) =>
       (name === 'groups' || name === 'consumers') && Array.isArray(value)
         ? ([name, (value as Reply[][]).map(xinfoMap)] as const)
         : [name, value],
@@ -37,9 +31,9 @@ const xinfoMap = (words: readonly Reply[]): MapReply =>
 
 /** By command name, the function that converts the store's plain array reply into a RESP3 type such as a map or a set. */
 const SHAPES: ReadonlyMap<string, Shape> = new Map<string, Shape>([
-  ['HGETALL', (words) => new MapReply(paired(words))],
-  ['LCS', (reply) => new MapReply(paired(reply))],
-  ['HRANDFIELD', (words, args) => (args.length > 2 ? new PairsReply(paired(words)) : words)],
+  ['HGETALL', (words) => new MapReply(pairsOf(words))],
+  ['LCS', (reply) => new MapReply(pairsOf(reply))],
+  ['HRANDFIELD', (words, args) => (args.length > 2 ? new PairsReply(pairsOf(words)) : words)],
   ...['SMEMBERS', 'SUNION', 'SINTER', 'SDIFF', 'SPOP'].map((name) => [name, set] as const),
   ...['ZRANGE', 'ZREVRANGE', 'ZRANGEBYSCORE', 'ZREVRANGEBYSCORE'].map((name) => [name, scoresIfAsked] as const),
   ['ZRANDMEMBER', (words, args) => (args.length > 2 ? withScores(words) : words)],

@@ -41,10 +41,6 @@ const describeKey = (database: number, key: string): string =>
 
 const pluralize = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-function* withSizes<T>(items: Iterable<T>, sizeOf: (item: T) => number): Iterable<readonly [T, number]> {
-  for (const item of items) yield [item, sizeOf(item)];
-}
-
 /** Copies keys between two servers in three passes: it checks everything without writing, copies, and compares. */
 export class KeyCopier {
   /** The source server's keys that are to be copied, by database number, each with its approximate size in bytes. */
@@ -142,7 +138,7 @@ export class KeyCopier {
     const sizes = new Map<string, number>();
     let isSupported = true;
     await forEachInWindow(
-      withSizes(keys, (key) => key.length),
+      keys.values().map((key) => [key, key.length] as const),
       WINDOW,
       async (key) => {
         const usage = isSupported ? await this.source.tryCall<string | null>('MEMORY', 'USAGE', key) : undefined;
@@ -156,7 +152,7 @@ export class KeyCopier {
   async #copyKey(key: string): Promise<void> {
     const data = await readKey(this.source, key);
     if (data === undefined) return;
-    const commands = withSizes(commandsFor(key, data), (words) => words.reduce((sum, { length }) => sum + length, 0));
+    const commands = commandsFor(key, data).map((words) => [words, words.reduce((sum, { length }) => sum + length, 0)] as const);
     await forEachInWindow(commands, WINDOW, async (command) => void (await this.target.send(command)));
   }
 

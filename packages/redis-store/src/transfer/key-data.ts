@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { pairsOf } from '../store/reply.js';
 import { type Command, type Endpoint, isReplyError, isTooLarge } from './endpoint.js';
 import { comparableStream, readStream, type StreamValue, streamCommands } from './streams.js';
 
@@ -103,9 +104,6 @@ const readFieldByField = async (from: Endpoint, key: string): Promise<readonly s
   return words;
 };
 
-const pairsOf = (words: readonly string[]): readonly (readonly [string, string])[] =>
-  Array.from({ length: words.length / 2 }, (_, i) => [words[2 * i]!, words[2 * i + 1]!]);
-
 /** Normalizes a score, because Redis versions print the same double differently. */
 const canonicalScore = (score: string): string => (score.endsWith('inf') ? score : String(Number(score)));
 
@@ -118,7 +116,7 @@ const readExpiry = async (from: Endpoint, key: string): Promise<string> => {
 };
 
 /** Yields the commands that create or replace the key. */
-export function* commandsFor(key: string, data: KeyData): Iterable<Command> {
+export function* commandsFor(key: string, data: KeyData): Generator<Command> {
   if (data.type !== 'string') yield ['DEL', key];
   if (data.type === 'string') yield ['SET', key, data.value];
   else if (data.type === 'list') yield* batched('RPUSH', key, data.value, (item) => [item]);

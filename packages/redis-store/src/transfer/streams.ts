@@ -1,3 +1,4 @@
+import { pairsOf } from '../store/reply.js';
 import type { Command, Endpoint, Value } from './endpoint.js';
 
 type Entry = readonly [id: string, fields: readonly string[]];
@@ -41,8 +42,7 @@ const idAfter = (id: string): string | undefined => {
 };
 
 /** Converts the alternating names and values of an XINFO reply to an object. */
-const fieldsOf = (reply: readonly Value[]): Readonly<Record<string, Value>> =>
-  Object.fromEntries(Array.from({ length: reply.length / 2 }, (_, i) => [reply[2 * i], reply[2 * i + 1]]));
+const fieldsOf = (reply: readonly Value[]): Readonly<Record<string, Value>> => Object.fromEntries(pairsOf(reply));
 
 const readRange = async <Item extends Entry | Pending>(from: Endpoint, command: (start: string, count: string) => Command) => {
   const items: Item[] = [];
