@@ -7,7 +7,6 @@ import type { LockGroupClient } from './wait-ticket-manager.js';
 /** Delay in ms between two attempts while the cluster is unavailable. */
 const RETRY_DELAY_MS = 100;
 
-/** Limits how long a command is retried. */
 export interface RetryLimit {
   /** When to stop retrying, on the `performance.now()` clock. */
   end: number;
@@ -15,7 +14,6 @@ export interface RetryLimit {
   isAbandoned?: boolean;
 }
 
-/** The result of a command, with the time of its submission. */
 export interface SubmitResult {
   readonly result: QueueResult;
   /** When the successful command was first submitted. It was not executed before this moment. */

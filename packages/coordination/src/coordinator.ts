@@ -80,7 +80,6 @@ interface Reports {
   readonly end?: (hasFailed: boolean) => Outcome;
 }
 
-/** Prefix of the lock names used by each method. */
 const LOCK_PREFIXES = { lock: 'lock', singleton: 'singleton', every: 'job' } as const;
 
 const DEFAULT_LEASE_MS = 10_000;

@@ -78,12 +78,10 @@ export class JobTimer {
     );
   }
 
-  /** Records that this instance or another one has taken the job's run that was due at time `due`. */
   onAccepted(due: number): void {
     this.#lastRun = due;
   }
 
-  /** Schedules the job's next run, once this instance is finished with the run that was due at time `due`. */
   onFinished(due: number): void {
     // Stop delaying runs to compensate for this machine's fast clock, because the timestamps of the replicated log may have caught up.
     this.#clockLeadMs = 0;

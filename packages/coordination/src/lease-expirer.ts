@@ -12,7 +12,6 @@ export type MonitorClient = Pick<
   'query$' | 'submit$'
 >;
 
-/** A monotonic clock with timers. */
 export interface MonotonicClock {
   now(): number;
   schedule(work: () => void, delay: number): { unsubscribe(): void };
@@ -58,9 +57,7 @@ export class LeaseExpirer {
     if (!this.#isStopped) this.#timer = this.clock.schedule(() => this.#poll(), delay);
   }
 
-  /**
-   * Queries the local replica for its leases. Errors are ignored: the node is starting, overloaded or cut off, and the next poll retries.
-   */
+  /** Errors are ignored: the node is starting, overloaded or cut off, and the next poll retries. */
   #poll(): void {
     this.client.query$(LEASE_SUMMARY_QUERY, { consistency: 'sequential', deadline: CALL_DEADLINE_MS }).subscribe({
       next: (summary) => {

@@ -36,10 +36,8 @@ export interface JobContext extends LockContext {
   readonly due: Date;
 }
 
-/** Number of times that a lease is renewed within its duration. */
 const RENEWALS_PER_LEASE = 3;
 
-/** Returns the time in ms by which the wall clock is ahead of the monotonic one. */
 const readWallClockLeadMs = (): number => Date.now() - performance.now();
 
 /** Lease keep-alive: renews a lock's lease while its work runs, and aborts the work's signal if the lease is lost. */

@@ -172,7 +172,6 @@ export class LockTable
     this.#counter = tokenFloorAfterRestore(this.#counter);
   }
 
-  /** Migrates from the state of version 2. */
   migrate(before: LockTableV2): void {
     const decoded = Array.from(before.snapshot(), (chunk) => snapshotCodecV2.decode(chunk));
     for (const [count, held, places] of decoded) {

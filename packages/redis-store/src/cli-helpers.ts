@@ -8,7 +8,6 @@ export class UsageError extends ConfigError {}
 
 type Options = NonNullable<ParseArgsConfig['options']>;
 
-/** A parsed command line. */
 export interface ParsedArgs<O extends Options> {
   readonly values: ReturnType<typeof parseArgs<{ options: O }>>['values'];
   /** The arguments from the first positional one on, including any later ones that look like options. */
@@ -99,10 +98,6 @@ export const choiceFrom = <T extends string>(option: string, text: string, choic
   return found;
 };
 
-/**
- * True once `ignoreOutputErrors` has been called: the program has work to do besides printing, so it keeps running if its output cannot be
- * written.
- */
 let survivesOutputErrors = false;
 
 /** Makes the program keep running if its output cannot be written, for example to a full disk or a closed pipe. */

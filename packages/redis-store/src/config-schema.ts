@@ -126,7 +126,6 @@ export const schemaFor = (input: unknown): z.ZodType<Raw> => {
   return transport === 'nats' ? nats : transport === 'zmq' ? zmq : tcp;
 };
 
-/** Returns a human-readable message for each problem of a configuration. */
 export const configProblems = (parsed: z.ZodSafeParseResult<Raw>, input: unknown): readonly string[] =>
   parsed.success ? conflicts(parsed.data) : parsed.error.issues.map((issue) => explain(issue, input));
 

@@ -10,7 +10,6 @@ import type { RedisSettings } from './redis-settings-schema.js';
 
 export { ConfigError, type NodeConfig };
 
-/** The consensus protocols that keep a totally ordered log and elect a leader: all except EPaxos. */
 export type LogProtocolName = Exclude<ProtocolName, 'epaxos'>;
 /** True if the consensus protocol elects a single leader. EPaxos does not: there each node coordinates the commands of its own clients. */
 export const hasLeader = (protocol: ProtocolName): protocol is LogProtocolName => protocol !== 'epaxos';
@@ -38,7 +37,6 @@ export interface KvConfig {
    */
   readonly changedReplay?: 'refuse' | 'accept' | undefined;
   readonly transport: TransportName;
-  /** The NATS servers. */
   readonly servers?: readonly string[] | undefined;
   readonly storage: StorageName;
   /** The absolute path of the data directory. Each node keeps its files in a subdirectory named after its id. */
@@ -54,13 +52,8 @@ export interface KvConfig {
   readonly alternatePassword?: string | undefined;
 }
 
-/**
- * The part of a store's configuration that selects the consensus protocol, how it serves reads, and how it treats a log replay with changed
- * results.
- */
 export type ConsensusSettings = Pick<KvConfig, 'protocol' | 'startedAs' | 'reads' | 'changedReplay'>;
 
-/** Returns a node's data directory. */
 export const dataDirectoryOf = ({ data }: KvConfig, { id }: NodeConfig): string => join(data, id);
 
 /** Returns the location of a node's data for messages: its directory, or "memory". */
@@ -74,7 +67,6 @@ export const acceptorsOf = ({ nodes }: KvConfig): readonly NodeConfig[] =>
 export const restorableNodesOf = (config: KvConfig): readonly string[] =>
   acceptorsOf(config).flatMap(({ id, roles }) => (roles === undefined || roles.includes('learner') ? id : []));
 
-/** Returns the size of a majority of the acceptors (the voting nodes), which is how many must be running for the store to work. */
 export const majorityOf = (acceptors: readonly NodeConfig[]): number => Math.floor(acceptors.length / 2) + 1;
 
 /**
@@ -95,7 +87,6 @@ export const parseConfig = (input: unknown, file: string, directory: string): Kv
   };
 };
 
-/** Resolves relative certificate paths against the directory of the configuration file. */
 const resolveTlsPaths = <Tls extends NonNullable<RedisSettings['tls']>>(tls: Tls, directory: string): Tls => ({
   ...tls,
   cert: resolve(directory, tls.cert),

@@ -23,11 +23,9 @@ export const defaultConfig = (cwd = process.cwd()): KvConfig => {
 };
 
 export interface LocalDeploymentOptions extends Pick<KvConfig, 'protocol' | 'transport' | 'storage' | 'servers' | 'data'> {
-  /** The range of ports that the three local nodes listen on. Default: the range that starts at `DEFAULT_FIRST_PORT`. */
   readonly ports?: PortRange;
 }
 
-/** Returns the contents of a configuration file for three nodes on this machine, with the given protocol, transport and storage. */
 export const localDeployment = ({ ports = portsFrom(DEFAULT_FIRST_PORT), ...settings }: LocalDeploymentOptions): object => ({
   cluster: 'demo',
   ...settings,

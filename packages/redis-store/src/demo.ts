@@ -39,7 +39,6 @@ const print = (line: string): void => console.log(`${((performance.now() - start
 
 let stepTimer: NodeJS.Timeout | undefined;
 
-/** Prints an event, and restarts the step timeout. */
 const logStep = (line: string): void => {
   stepTimer?.refresh();
   print(line);
@@ -50,7 +49,6 @@ const printTable = (rows: readonly (readonly [string, string])[]): void => {
   for (const [name, value] of rows) console.log(`  ${name.padEnd(width)}  ${value}`);
 };
 
-/** Destroys a node's disk, restarts the node with an empty one, and readmits it as a member. */
 const loseDisk = async (store: ThrowawayStore, id: string): Promise<void> => {
   await store.wipe(id);
   await store.start(id);
@@ -83,7 +81,6 @@ const runDemo = async (store: ThrowawayStore, { seconds, writers: count, protoco
   const addresses = [...store.redisAddresses.values()];
   await store.start(...ids);
   const isLeaderBased = hasLeader(protocol);
-  /** Returns the leader, or any node if the protocol has none. */
   const leaderOrAny = async (): Promise<string> => (isLeaderBased ? store.leader() : ids[0]!);
   logStep(`nodes ${ids.join(', ')} run, ${isLeaderBased ? `${await leaderOrAny()} leads` : 'and are equal'}; ${count} writers begin`);
   const journal = new WriteHistory();
@@ -166,7 +163,6 @@ const OPTIONS = {
   help: { type: 'boolean', short: 'h', default: false },
 } as const;
 
-/** Parses the demo's `--transport` option. Refuses `memory`, which runs all nodes in one process, because the demo kills processes. */
 const parseTransport = (text: string): TransportName => {
   if (text === 'memory')
     throw new UsageError(
@@ -175,7 +171,6 @@ const parseTransport = (text: string): TransportName => {
   return choiceFrom('transport', text, TRANSPORTS);
 };
 
-/** Parses the demo's `--storage` option. Refuses `memory`, which would lose its data when the demo kills a node's process. */
 const parseStorage = (text: string): StorageName => {
   const storage = choiceFrom('storage', text, STORAGES);
   if (storage === 'memory')

@@ -43,7 +43,6 @@ export const ENVIRONMENT = 'the environment';
 /** The variables that describe a deployment. They apply only without `--config` and `--join`. */
 export const DEPLOYMENT_VARIABLES = [...PLACEMENT_VARIABLES, 'SYNOD_REDIS', 'SYNOD_ANNOUNCE'];
 
-/** True if the store is configured through environment variables, which is the case when SYNOD_PEERS is set and not empty. */
 export const isInEnvironment = ({ SYNOD_PEERS }: Environment): boolean => nonEmpty(SYNOD_PEERS) !== undefined;
 
 /**

@@ -25,10 +25,7 @@ export const NO_SECURITY_ENV: Environment = Object.fromEntries(
   [...SECURITY_VARIABLES, ...TRANSPORT_VARIABLES].map((name) => [name, undefined]),
 );
 
-/**
- * Returns the password that the environment sets for a node's Redis port. Throws `ConfigError` if the variable is set but empty, so that a
- * mistake does not leave the port unprotected.
- */
+/** Throws `ConfigError` if the variable is set but empty, so that a mistake does not leave the port unprotected. */
 const redisPasswordIn = (env: Environment, { redis }: Pick<NodeConfig, 'redis'>): string | undefined => {
   const password = readSecret(env, PASSWORD);
   const isSet = env[PASSWORD] !== undefined || env[`${PASSWORD}_FILE`] !== undefined;

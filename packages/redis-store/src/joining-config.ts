@@ -4,7 +4,6 @@ import { ConfigError, type KvConfig, parseConfig, readConfig } from './config.js
 import { storeLaunch } from './default-config.js';
 import { BROKERLESS_TRANSPORTS, transportOfMembers } from './default-transport.js';
 
-/** The options of a node that joins a running store. */
 export interface JoinOptions {
   readonly node: string;
   /** The addresses of existing members, separated by commas. */

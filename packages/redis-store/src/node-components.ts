@@ -37,10 +37,8 @@ export const NATS_FRAME_BYTES = 9 * 1024 * 1024;
  */
 const LOG_LIMITS = { commandBytes: LIMITS.commandBytes + 1024, resultBytes: MAX_REPLY_BYTES + MAX_VALUE_BYTES + 65_536 };
 
-/** The consensus settings of a store whose protocol keeps a log. */
 export type LogConsensusSettings = Omit<ConsensusSettings, 'protocol'> & { readonly protocol: LogProtocolName };
 
-/** Returns the node component for the configured log-based consensus protocol, which replicates the store. */
 export const protocolOf = ({
   protocol,
   startedAs,
@@ -71,7 +69,6 @@ export const egalitarian = (
 ): ProtocolPart<ReplicatedClient<Requests, readonly Reply[], Requests, readonly Reply[]>> =>
   epaxos(stateMachine(machine), { command: conflictKeys, query: conflictKeys }, { commandBytes: LOG_LIMITS.commandBytes });
 
-/** Maps each node's id to its address for peers (`address`) or for client nodes (`client`), omitting nodes that have no such address. */
 const addressesByNode = (nodes: readonly NodeConfig[], key: 'address' | 'client'): Readonly<Record<string, string>> =>
   Object.fromEntries(nodes.flatMap(({ id, [key]: address }) => (address === undefined ? [] : [[id, address]])));
 

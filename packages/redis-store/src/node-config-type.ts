@@ -1,7 +1,6 @@
 import type { ListenAddress } from '@synod/run/internal/settings';
 import type { AnnouncedAddress } from './server/settings.js';
 
-/** The configuration of one node of a deployment. */
 export interface NodeConfig {
   readonly id: string;
   /** The address at which peers reach the node, and over TCP client nodes too. Unused with NATS, whose servers do the routing. */

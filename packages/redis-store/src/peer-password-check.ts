@@ -21,10 +21,6 @@ const MAX_POLLS = 60;
 const requiresPassword = ({ redis }: Pick<KvConfig, 'redis'>): boolean =>
   redis?.requirepass !== undefined || Object.keys(redis?.users ?? {}).length > 0;
 
-/**
- * Returns the text that a node sends to its peers (`NodeOptions.remark`) to show that its Redis port requires a password, or an empty
- * string if it does not.
- */
 export const remarkOf = (config: KvConfig): string => (requiresPassword(config) ? PASSWORD_REQUIRED_REMARK : '');
 
 /**

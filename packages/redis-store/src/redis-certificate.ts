@@ -18,7 +18,6 @@ interface PemOptions extends TlsOptions {
 /** The TLS certificate of the Redis port. It is reloaded from its files, so that a renewal needs no restart. */
 export class RedisCertificate {
   #options: PemOptions;
-  /** The reason why the last reload failed, if it did. */
   #reloadError: string | undefined;
 
   /**

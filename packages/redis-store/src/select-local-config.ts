@@ -11,7 +11,6 @@ import { LOCAL_NODES, localDeployment } from './default-config.js';
 import { DEFAULT_TRANSPORT, transportOfData } from './default-transport.js';
 import { PROTOCOLS } from './protocol-name.js';
 
-/** The command-line options of `npm start`. */
 export type StartOptions = Readonly<Partial<Record<'config' | 'port' | 'protocol' | 'transport' | 'servers' | 'storage', string>>>;
 
 /**

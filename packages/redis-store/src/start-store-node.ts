@@ -43,7 +43,6 @@ import { TimestampedMachine } from './store/timestamped-machine.js';
 import { removeExpired } from './unordered/expired-keys.js';
 import { UnorderedClient } from './unordered/unordered-client.js';
 
-/** A started Synod node, together with the interface through which a Redis server uses the replicated store on it. */
 export interface StoreNode extends Backend {
   readonly node: RunningNode;
 }
@@ -62,10 +61,6 @@ export const storeGroup = (settings: LogConsensusSettings, listeners?: LocalList
     ...quorumPartsOf(settings),
   );
 
-/**
- * Defines the consensus group that replicates the store with Egalitarian Paxos, which orders only conflicting commands instead of keeping
- * one log.
- */
 export const unorderedGroup = (machine: () => TimestampedMachine) => group(STORE, egalitarian(machine));
 
 /**

@@ -128,7 +128,6 @@ export class ApplyProgress {
     this.replayPosition = replayPosition;
   }
 
-  /** Marks a log slot as applied to the database, so that the following slot is expected next. */
   markApplied(slot: number): void {
     this.#next = slot + 1;
     this.replayPosition = slot + 1;

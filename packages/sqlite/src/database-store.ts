@@ -42,10 +42,8 @@ export interface DatabaseStore {
     makeRoomForCopy?(bytes: number): boolean;
     /** Closes all snapshot streams returned by `pagesOf` that are still being read. */
     close(): void;
-    /** Called after the database is closed. */
     afterClose?(): void;
   };
-  /** Creates a new database. */
   create<Db extends Database>(opener: Opener<Db>): Db;
   /** Returns a snapshot of the whole database, in the form that `receiveSnapshot` accepts. */
   pagesOf(db: Database): Iterable<Uint8Array>;

@@ -35,7 +35,6 @@ export class DirectoryStore implements DatabaseStore {
    * closed and replaced by another node's snapshot.
    */
   #synced = Promise.resolve();
-  /** The snapshots of the database file that are currently being read. */
   readonly #pageStreams = new Set<PageStream>();
   readonly #quarantine: DatabaseQuarantine;
   readonly #warnings = new Set<string>();

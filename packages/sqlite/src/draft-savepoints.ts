@@ -7,7 +7,6 @@ interface Host {
   readonly isSchemaStateless: boolean;
   deferForeignKeys(isOn: boolean): void;
   prepareSchemaRollback(): void;
-  /** Notifies the connection's owner that schema changes were rolled back. */
   schemaRolledBack(): void;
 }
 

@@ -29,7 +29,6 @@ const ALLOWED_ACTIONS = ['DROP_TEMP_TRIGGER', 'ANALYZE'];
 const REFUSED_ACTIONS = /^(PRAGMA|TRANSACTION|SAVEPOINT|ATTACH|DETACH|(CREATE|DROP)_TEMP_.*)$/;
 const RESERVED_NAME = /^(_synod|pragma_)/i;
 
-/** What SQLite's authorizer callback has found out about the statement being prepared, such as whether it must be refused. */
 interface AuthorizerFindings {
   readonly isUsers: boolean;
   isRefused: boolean;

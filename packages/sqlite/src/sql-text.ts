@@ -40,7 +40,6 @@ const LITERAL = new RegExp(`${QUOTED.source}|'[\\s\\S]*|(?<![\\w$?:@])\\d[\\w.]*
 export const withoutLiterals = (sql: string): string =>
   sql.replace(LITERAL, (found) => (isComment(found) ? ' ' : /^['\d]/.test(found) ? '…' : found));
 
-/** Quotes a name as an SQL identifier. */
 export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /** True if the SQL contains only whitespace, comments and semicolons. */

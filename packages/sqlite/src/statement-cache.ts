@@ -9,7 +9,6 @@ export class StatementCache<T> {
   readonly #entries = new Map<string, T>();
   #bytes = 0;
 
-  /** Returns the cached value, or stores the result of `create`. */
   get(sql: string, create: (sql: string) => T): T {
     let value = this.#entries.get(sql);
     if (value !== undefined) return value;

@@ -90,5 +90,4 @@ export class LockTableV1 extends LockMachine<LockCommand> implements StateMachin
   }
 }
 
-/** Codec for a snapshot of version 1. */
 export const snapshotCodecV1 = msgpack<[tokens: number, held: [lock: string, held: Held][], done: [job: string, run: number][]]>();

@@ -5,7 +5,6 @@ import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, ty
 import { LockMachine } from '../lock-machine.js';
 import { type LockTableV1, snapshotCodecV1 } from './lock-table-v1.js';
 
-/** A waiter's ticket in the queue of a lock. */
 interface TicketV2 {
   readonly lock: string;
   readonly number: number;
@@ -119,7 +118,6 @@ export class LockTableV2 extends LockMachine<QueueCommand> implements StateMachi
     this.#counter = tokenFloorAfterRestore(this.#counter);
   }
 
-  /** Migrates from the state of version 1. */
   migrate(table: LockTableV1): void {
     for (const chunk of table.snapshot()) {
       const [tokens, held, done] = snapshotCodecV1.decode(chunk);
@@ -216,7 +214,6 @@ export class LockTableV2 extends LockMachine<QueueCommand> implements StateMachi
   }
 }
 
-/** Codec for a snapshot chunk of version 2. */
 export const snapshotCodecV2 =
   msgpack<
     [count: number, held: readonly HeldLock[], places: readonly TicketV2[], done: readonly (readonly [job: string, run: number])[]]

@@ -5,7 +5,6 @@ import { UsageError, wholeNumberFrom } from '../cli-helpers.js';
 import { askPassword } from '../operator/ask-password.js';
 import { type ClientAccess, oneShotClient } from './redis-info-client.js';
 
-/** The command-line options for the store's address and credentials. */
 export const ACCESS_OPTIONS = {
   host: { type: 'string', short: 'h', default: '127.0.0.1' },
   port: { type: 'string', short: 'p', default: '7001' },
@@ -15,7 +14,6 @@ export const ACCESS_OPTIONS = {
   cacert: { type: 'string' },
 } as const;
 
-/** The `--help` text for `ACCESS_OPTIONS`. */
 export const ACCESS_HELP = `  -h, --host HOST      127.0.0.1 by default
   -p, --port PORT      7001 by default
   -a, --pass PASSWORD  the password, if the store requires one; REDISCLI_AUTH by default

@@ -14,7 +14,6 @@ const MAIN = fileURLToPath(new URL('../main.js', import.meta.url));
 /** An IPC message from a node process to its parent: that it is serving, a node event, or the code of the error that ends its start. */
 export type NodeMessage = 'listening' | NodeEvent | { readonly event?: undefined; readonly errorCode: string };
 
-/** How a process ended. */
 export interface ExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
@@ -24,9 +23,7 @@ export interface NodeProcessOptions {
   readonly id: string;
   /** The configuration file. Default: the built-in configuration. */
   readonly configFile?: string | undefined;
-  /** Called with each line that the node prints. */
   readonly onLine: (line: string) => void;
-  /** Called with each event of the node. */
   readonly tells?: (event: BuiltInEvent) => void;
   /** Environment variables to override in the node's process. A value of undefined removes the variable. */
   readonly environment?: Environment;
@@ -52,9 +49,7 @@ export class NodeProcess {
   readonly ended: Promise<ExitStatus>;
   /** Resolves when the node is listening. Rejects with `NotStartedError` if the process ends first. */
   readonly listening: Promise<void>;
-  /** True once the node has started listening. */
   hasListened = false;
-  /** The last line that the process printed. */
   lastLine = '';
   /** The process's last line on stderr. If the process has ended, this is the reason. */
   lastError = '';

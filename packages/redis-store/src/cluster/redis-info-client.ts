@@ -11,7 +11,6 @@ export interface NodeInfo {
   readonly keys: number;
 }
 
-/** A client's credentials, TLS settings and database. */
 export interface ClientAccess {
   readonly db?: number;
   readonly username?: string;

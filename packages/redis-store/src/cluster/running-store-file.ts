@@ -14,7 +14,6 @@ interface RunFile {
 
 const runFilePath = ({ data }: KvConfig): string => join(data, 'running.json');
 
-/** Writes `running.json` for this process. */
 export const writeRunFile = (config: KvConfig): void => {
   if (config.storage === 'memory') return;
   const redis = config.nodes.flatMap(({ redis }) => (redis === undefined ? [] : [`${redis.host}:${redis.port}`]));

@@ -3,7 +3,6 @@ import type { ListenAddress } from '@synod/run/internal/settings';
 import { parseInfo, withClient } from '../cluster/redis-info-client.js';
 import type { WriteHistory } from './write-history.js';
 
-/** The result of checking one property of the store. */
 export interface CheckResult {
   readonly what: string;
   readonly ok: boolean;

@@ -110,7 +110,6 @@ const translateConfigurationError = (error: ConfigurationError, config: KvConfig
 const isOtherProtocol = ({ diagnosis }: SynodError): boolean =>
   diagnosis?.code === 'QUORUMS_CHANGED' && diagnosis.before.startsWith('fast-paxos/') !== diagnosis.now.startsWith('fast-paxos/');
 
-/** Returns an error's message, prefixed with its code if it is a `SynodError`. */
 export const textOf = (thrown: unknown): string => {
   const message = thrown instanceof Error ? thrown.message : String(thrown);
   return thrown instanceof SynodError ? `${thrown.code}: ${message}` : message;

@@ -1,6 +1,5 @@
 import type { BuiltInEvent } from '@synod/core';
 
-/** The addresses at which a node of the store listens. */
 export type ListeningAddresses = { redis?: string; peers: string | undefined; clients?: string; operators?: string };
 
 /** A line of the store's log: an event or log line of its node, or a report of the store itself, which is not on `node.events$`. */

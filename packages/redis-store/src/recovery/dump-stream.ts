@@ -4,7 +4,6 @@ import type { DatabaseQuery } from './database-query.js';
 
 type Pending = readonly [id: string, consumer: string, idleMs: number, deliveries: number];
 
-/** Converts an XINFO reply, a flat list of names and values, to an object. */
 const fieldsOf = (reply: Reply): Readonly<Record<string, Reply>> => Object.fromEntries(pairsOf(reply as readonly Reply[]));
 
 /** Yields the commands that recreate a stream, including its consumer groups and their pending entries. */

@@ -26,7 +26,6 @@ const isToken = (word: string): boolean => /^[A-Z=~][A-Z0-9-]*$/.test(word);
 
 const tokenNamed = (token: string): Argument => ({ name: token.toLowerCase(), type: 'pure-token', token });
 
-/** A parser for one line of `SYNTAX`. */
 class SyntaxParser {
   readonly #words: readonly string[];
   #position = 0;

@@ -14,7 +14,6 @@ import type { LocalTask } from './task-queue.js';
 /** Polling interval in ms for blocked commands on a node that has no replica to wake them. */
 const POLL_INTERVAL_MS = 100;
 
-/** What a blocking command such as BLPOP waits for: on which keys, and for how long. */
 interface WaitCondition {
   readonly keys: readonly string[];
   /** Timeout in ms; 0 waits indefinitely. */

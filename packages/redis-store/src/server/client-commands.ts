@@ -79,7 +79,6 @@ const reply: LocalHandler = ([word], session) => {
 /** Accepts CLIENT NO-EVICT and NO-TOUCH as no-ops: the store evicts no keys and records no access times. */
 const onOrOff: LocalHandler = ([word]) => (/^(on|off)$/i.test(word!) ? OK : SYNTAX_ERROR);
 
-/** The CLIENT command, which inspects, configures and closes connections. */
 export const CLIENT: LocalCommand = containerOf('connection')('CLIENT', 'inspects and closes connections', [
   { name: 'ID', arity: 2, run: (_args, { id }) => id },
   { name: 'INFO', arity: 2, run: (_args, session) => listOf([session]) },

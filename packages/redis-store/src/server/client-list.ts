@@ -3,8 +3,6 @@ import { Failure, SYNTAX_ERROR } from '../store/reply.js';
 import { TextReply } from './resp-encoder.js';
 import type { Session } from './session.js';
 
-/** True if `word` is a client type that the TYPE filter of CLIENT LIST and CLIENT KILL accepts. */
-
 export const isType = (word: string): boolean => /^(normal|master|slave|replica|pubsub)$/i.test(word);
 export const unknownType = (word: string): Failure => new Failure(`ERR Unknown client type '${word.slice(0, 128)}'`);
 
@@ -32,7 +30,6 @@ export const parseListFilter = (args: readonly string[]): Filter | Failure => {
   return ({ id }) => ids.includes(id);
 };
 
-/** Returns the lines of CLIENT LIST for the clients of this node. */
 export const listLocalClients = (args: readonly string[], { sessions }: { readonly sessions: Iterable<Session> }): string => {
   const filter = parseListFilter(args);
   return filter instanceof Failure ? '' : listOf([...sessions].filter(filter)).text;

@@ -9,7 +9,6 @@ export interface BufferedBytes {
   readonly unsent: number;
 }
 
-/** A connection whose memory `ClientMemoryLimit` limits. */
 export interface EvictableClient {
   bufferedBytes(): BufferedBytes;
   /** Evicts the client and frees its buffers. */
@@ -35,7 +34,6 @@ export class ClientMemoryLimit {
    * many replies unread.
    */
   unsentBytes: number = LIMITS.unsentBytes;
-  /** Number of clients evicted so far. */
   evictedCount = 0;
   #bytesSinceCheck = 0;
 

@@ -35,10 +35,7 @@ export class CommandBatch {
     return this.tasks.length >= LIMITS.batchCommands || this.tasks.at(-1)?.alone === true;
   }
 
-  /**
-   * Adds a pipelined command to the batch. Returns false if it would make the batch too large, or cannot be sent together with the earlier
-   * commands.
-   */
+  /** Returns false if it would make the batch too large, or cannot be sent together with the earlier commands. */
   add(task: StoreTask): boolean {
     const { access } = task;
     if (this.#access !== undefined && (this.#bytes + task.bytes > LIMITS.batchBytes || !this.#canFollow(task))) return false;

@@ -176,7 +176,6 @@ const localTask = (command: LocalCommand, args: readonly string[], session: Sess
   };
 };
 
-/** Returns a task that replies with a protocol error and closes the connection. */
 export const protocolError = (reason: string, session: Session): LocalTask => ({
   access: 'door',
   run: () => {

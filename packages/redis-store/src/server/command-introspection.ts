@@ -7,7 +7,6 @@ import { SYNTAX } from './command-syntax-table.js';
 import type { Subcommand } from './local-command.js';
 import { MapReply, type ServerReply, SetReply } from './resp-encoder.js';
 
-/** Returns the subcommands of COMMAND, which describe the supported commands. */
 export const commandSubcommands = (all: () => ReadonlyMap<string, CommandMetadata>): readonly Subcommand[] => {
   const find = (name: string): CommandMetadata | undefined => all().get(name.toUpperCase());
   return [
@@ -31,7 +30,6 @@ export const commandSubcommands = (all: () => ReadonlyMap<string, CommandMetadat
   ];
 };
 
-/** Returns the reply to COMMAND without arguments: the description of every command. */
 export const infoOfAll = (all: ReadonlyMap<string, CommandMetadata>): ServerReply => Array.from(all.values(), infoOf);
 
 const statuses = (words: readonly string[]): SetReply => new SetReply(words.map((word) => new Status(word)));

@@ -42,9 +42,5 @@ const REPLICATED_COMMANDS = [...STORE_COMMANDS.values()];
 export const COMMANDS: ReadonlyMap<string, Command> = byName([...REPLICATED_COMMANDS, ...LOCAL_COMMANDS]);
 const COMMANDS_WITHIN_MULTI = byName([...LOCAL_COMMANDS, ...REPLICATED_COMMANDS]);
 
-/**
- * Looks up a Redis command by name. Returns a command of the replicated store, one that this server answers itself, or undefined if the
- * name is unknown.
- */
 export const findCommand = (name: string, inTransaction: boolean): Command | undefined =>
   (inTransaction ? COMMANDS_WITHIN_MULTI : COMMANDS).get(name);

@@ -68,7 +68,6 @@ const greeting = (proto: Protocol, id: number): MapReply =>
     }),
   );
 
-/** Validates and sets the name of a client, for HELLO SETNAME and CLIENT SETNAME. */
 export const setClientName = (session: Session, name: string): Failure | typeof OK => {
   if (/[^!-~]/.test(name)) return new Failure('ERR Client names cannot contain spaces, newlines or special characters.');
   session.name = name;
@@ -88,7 +87,6 @@ const quit = (_args: readonly string[], session: Session): Reply => {
 
 const connection = localCommandsOf('connection');
 
-/** Redis's connection commands: PING, ECHO, SELECT, AUTH, HELLO, RESET and QUIT. */
 export const CONNECTION_COMMANDS: readonly LocalCommand[] = [
   connection('PING', -1, 'fast', ping, 'returns PONG, or its argument'),
   connection('ECHO', 2, 'fast', ([message]) => message!, 'returns its argument'),

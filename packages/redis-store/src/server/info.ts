@@ -121,16 +121,12 @@ export const infoText = (server: Server, { keyspaces, traffic }: Counters, secti
     .join('\r\n');
 };
 
-/**
- * Returns the node's role for the INFO field `synod_role`: `leader`, `follower` or `unknown`. In leaderless EPaxos every node is `equal`.
- */
 const roleOf = (node: string, leader: string | undefined, protocol: ProtocolName): string => {
   if (protocol === 'epaxos') return 'equal';
   if (leader === undefined) return 'unknown';
   return leader === node ? 'leader' : 'follower';
 };
 
-/** Returns the reason why the node cannot vote, or undefined if it can. */
 const obstacleToVoting = ({ roles, formed, admitted, noVote }: ClosedGroupStatus, refusal: string | undefined): string | undefined => {
   if (!roles.includes('acceptor')) return 'it has no acceptor';
   if (noVote !== undefined) return noVote;

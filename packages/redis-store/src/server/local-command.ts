@@ -4,7 +4,6 @@ import type { ServerReply } from './resp-encoder.js';
 import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
 
-/** Implements a Redis command that this node's server answers by itself, without replicating it, such as PING. */
 export type LocalHandler = (args: readonly string[], session: Session, serverState: ServerState) => ServerReply | Promise<ServerReply>;
 
 /** A Redis command such as PING or CLIENT that this node's server answers by itself, without writing it to the replicated log. */

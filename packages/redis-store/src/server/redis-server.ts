@@ -11,7 +11,6 @@ import { DEFAULT_SETTINGS, KEEP_ALIVE_SECONDS, type ServerSettings } from './set
 
 /** Grace period in ms for commands in flight when the server closes: about as long as a leader failover takes. */
 const SHUTDOWN_GRACE_MS = 2_500;
-/** TLS handshake timeout in ms. */
 const TLS_HANDSHAKE_TIMEOUT_MS = 10_000;
 
 /** The TCP or TLS server that accepts Redis clients and speaks RESP in front of the replicated store. */
@@ -46,7 +45,6 @@ export class RedisServer {
     return this.#serverState.availability.probeFailure;
   }
 
-  /** The number of clients' reads and writes that the store has executed. */
   get executedCommands(): number {
     return this.#serverState.executedCommands;
   }

@@ -19,7 +19,6 @@ export const MIN_CHUNKED_BYTES = 128 << 10;
 /** A command's name and arguments. `chunked` is the last argument that was collected in chunks, if any. */
 export type Words = readonly string[] & { readonly chunked?: ChunkedText };
 
-/** Size limits for one command. */
 export type CommandBounds = Readonly<Record<'words' | 'commandBytes' | 'inlineBytes', number>>;
 
 const wrongCount = ({ words }: CommandBounds): string => `invalid multibulk length (at most ${words} words)`;
@@ -57,7 +56,6 @@ export class RequestReader {
     public bounds: CommandBounds = LIMITS,
   ) {}
 
-  /** Bytes buffered for the incomplete command. */
   get bufferedBytes(): number {
     return this.#buffered.length + this.#bytes + (this.#long === undefined ? 0 : this.#long.headerBytes + this.#long.word.text.length);
   }

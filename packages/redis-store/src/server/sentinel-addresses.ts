@@ -4,7 +4,6 @@ import type { PeerServerExchange } from './peers/peer-server-exchange.js';
 import type { Session } from './session.js';
 import type { ClientAddress, ServerSettings } from './settings.js';
 
-/** The parts of the server's state from which the Redis addresses of all nodes are derived. */
 export interface AddressSources {
   readonly backend: Backend;
   readonly settings: ServerSettings;

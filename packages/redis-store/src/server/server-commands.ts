@@ -19,10 +19,7 @@ const configOf = (patterns: readonly string[], serverState: ServerState): MapRep
 
 const keys: LocalHandler = ([pattern], { database }, serverState) => serverState.keys(pattern!, database);
 
-/**
- * Implements ROLE. Every serving node reports itself as a master without replicas, and any other node as a replica that has lost its
- * master.
- */
+/** Every serving node reports itself as a master without replicas, and any other node as a replica that has lost its master. */
 const role: LocalHandler = (_args, _session, { availability }) =>
   availability.whyNotServing === undefined ? ['master', 0, []] : ['slave', '?', 0, 'connect', -1];
 
@@ -38,7 +35,6 @@ const upgrade: LocalHandler = async (_args, _session, { backend }) => {
 
 const server = localCommandsOf('server');
 
-/** Redis's server commands (INFO, ROLE, CONFIG), plus SYNOD and KEYS. */
 export const SERVER_COMMANDS: readonly LocalCommand[] = [
   server(
     'INFO',

@@ -89,7 +89,6 @@ export class ServerState {
     return this.logFormat.isAtLeast(NEW_FORMAT);
   }
 
-  /** True if a password is required. */
   get requiresPassword(): boolean {
     return this.#passwords.size > 0;
   }
@@ -173,7 +172,6 @@ export class ServerState {
     };
   }
 
-  /** Resets the statistics, for CONFIG RESETSTAT. */
   async resetStats(): Promise<void> {
     this.stats = new ClientStats(await this.#keyspaceCounters());
   }

@@ -6,7 +6,6 @@ import { TransactionState } from './transaction-state.js';
 /** The user name of a client that has not given one. */
 export const DEFAULT_USER = 'default';
 
-/** A handle through which other components control a client's connection. */
 export interface ConnectionHandle extends EvictableClient {
   /** Closes the connection once the reply to the command in flight is sent. */
   end(): void;
@@ -24,7 +23,6 @@ export class Session {
   name = '';
   /** The client library, as set by CLIENT SETINFO. */
   library = { name: '', version: '' };
-  /** The number of the Redis database that the client has chosen with SELECT. */
   database = 0;
   protocol: Protocol = 2;
   /** The authenticated user; undefined until the client has sent a required password. */
@@ -33,7 +31,6 @@ export class Session {
   suppressedReplies = 0;
   /** Ends the blocked command with the given reply; undefined if the client is not blocked. */
   unblock: ((reply: ServerReply) => void) | undefined;
-  /** The name of the client's last command. */
   command = 'NULL';
   /** The time of the client's last command. */
   activeAt = this.connectedAt;

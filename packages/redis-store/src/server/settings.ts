@@ -1,6 +1,5 @@
 import type { TlsOptions } from 'node:tls';
 
-/** The address at which Redis clients reach a node. */
 export interface ClientAddress {
   readonly id: string;
   readonly host: string;
@@ -13,7 +12,6 @@ export interface AnnouncedAddress {
   readonly port?: number | undefined;
 }
 
-/** The configuration of a node's Redis server. */
 export interface ServerSettings {
   /** Passwords by user name; `default` applies to clients that give no name. If empty, no authentication is required. */
   readonly users: Readonly<Record<string, string>>;

@@ -38,7 +38,6 @@ const withLinearizableRead =
 
 const command = localCommandsOf('pubsub');
 
-/** The pub/sub commands that the server handles: (P)SUBSCRIBE, (P)UNSUBSCRIBE and PUBSUB. */
 export const SUBSCRIPTION_COMMANDS: readonly LocalCommand[] = [
   command('SUBSCRIBE', -2, 'pubsub', subscribeHandler('channels'), 'subscribes to channels'),
   command('UNSUBSCRIBE', -1, 'pubsub', unsubscribeHandler('channels'), 'unsubscribes from channels'),

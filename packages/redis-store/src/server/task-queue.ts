@@ -28,7 +28,6 @@ export class FollowUpTask {
 
 const isForStore = (task: Task): boolean => task.access !== 'door' || task.forStore === true;
 
-/** Returns a task that only sends the given reply. */
 export const replyTask = (reply: ServerReply): LocalTask => ({ access: 'door', run: () => reply });
 
 /** An item in a connection's queue: the words of a command that has not been validated yet, or a ready-made task in its place. */

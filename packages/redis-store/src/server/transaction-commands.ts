@@ -21,7 +21,6 @@ const unwatch = (_args: readonly string[], { transaction }: Session): Reply => {
 
 const transactions = localCommandsOf('transactions');
 
-/** The transaction commands: MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
 export const TRANSACTION_COMMANDS: readonly LocalCommand[] = [
   transactions('MULTI', 1, 'fast', multi, 'starts a transaction'),
   // This handler runs only outside a transaction. Within one, `interpret` sends EXEC to the store.

@@ -92,7 +92,6 @@ export class TransactionState {
     return QUEUED;
   }
 
-  /** Queues a command that the server runs locally. */
   queueLocal(run: () => ServerReply | Promise<ServerReply>): Reply {
     return this.queue(() => {
       this.isExecuting = true;
@@ -123,7 +122,6 @@ export class TransactionState {
     return checks.length < watched.length ? { access: 'door', run: () => NULL_ARRAY } : execTask(queued, checks, subscribes);
   }
 
-  /** Closes the transaction and clears all watches. */
   close(): void {
     this.unwatch();
     this.#queued = undefined;

@@ -30,7 +30,6 @@ export class BlockedClients {
   /** True if this node has a replica that executes commands, and so wakes blocked clients. Without one they must poll. */
   isFed = false;
 
-  /** Number of keys that clients are blocked on. */
   get size(): number {
     return this.#waiters.size;
   }

@@ -59,10 +59,6 @@ export interface StoreCommand extends CommandMetadata {
   readonly run: (keys: Keyspace, args: readonly string[], databases: Databases) => Reply;
 }
 
-/**
- * Returns a helper that builds command definitions for one Redis command group, such as `list`, from an opcode, name, arity and
- * implementation.
- */
 export const storeCommandsOf =
   (group: string) =>
   (

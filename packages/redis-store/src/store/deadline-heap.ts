@@ -1,8 +1,6 @@
-/** The callbacks through which a `DeadlineHeap` compares its items and stores each item's position in the heap. */
 export interface HeapAccessors<T> {
   /** True if `x` expires before `y`. This must be a total order, so that all replicas expire keys in the same order. */
   before(x: T, y: T): boolean;
-  /** Returns the item's current position in the heap's array, which the heap has stored through `setIndex`. */
   indexOf(item: T): number;
   setIndex(item: T, index: number): void;
 }
@@ -20,7 +18,6 @@ export class DeadlineHeap<T> {
     return this.#heap.length;
   }
 
-  /** The item with the earliest deadline. */
   get first(): T | undefined {
     return this.#heap[0];
   }

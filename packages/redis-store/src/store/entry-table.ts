@@ -21,7 +21,6 @@ class TrieEntry implements Entry {
   readonly deadline: number | undefined;
   /** The size when the entry was stored. A collection may be modified in place before its entry is replaced. */
   readonly logicalBytes: number;
-  /** The entry's index in the deadline heap. */
   heapIndex = -1;
 
   constructor({ key, hash, value, a, b, deadline }: Entry) {
@@ -68,7 +67,6 @@ export class EntryTable {
     return this.#heapBytes;
   }
 
-  /** Number of entries that hold a collection. */
   get collections(): number {
     return this.#collections;
   }
@@ -81,12 +79,10 @@ export class EntryTable {
     return this.#undecodedBytes;
   }
 
-  /** Number of keys in this table that have an expiry time. */
   get expiring(): number {
     return this.#stringArena.expiring + this.#deadlineHeap.size;
   }
 
-  /** The earliest expiry time of any key; undefined if no key expires. */
   get nextDeadline(): number | undefined {
     const one = this.#stringArena.nextDeadline;
     const other = this.#deadlineHeap.first?.deadline;

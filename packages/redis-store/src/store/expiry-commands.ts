@@ -25,9 +25,8 @@ const expireCommand =
     return 1;
   };
 
-/** EXPIRE with the narrower time range of the store's first release. It is kept so that old log entries give the same results. */
+/** EXPIRE and PEXPIRE with the narrower time range of the store's first release, kept so that old log entries give the same results. */
 export const legacyExpire = expireCommand('expire', SECONDS, deadlineFrom);
-/** PEXPIRE with the narrower time range of the store's first release. It is kept so that old log entries give the same results. */
 export const legacyPexpire = expireCommand('pexpire', MILLISECONDS, deadlineFrom);
 export const expire = expireCommand('expire', SECONDS, wideDeadlineFrom);
 export const pexpire = expireCommand('pexpire', MILLISECONDS, wideDeadlineFrom);

@@ -1,7 +1,6 @@
 import { MAX_INT64, parseInteger } from './integers.js';
 import { type Failure, NOT_AN_INTEGER } from './reply.js';
 
-/** The unit and origin of a command's time argument. */
 export interface TimeUnit {
   /** Milliseconds per unit. */
   readonly scale: 1 | 1000;

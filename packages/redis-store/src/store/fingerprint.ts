@@ -25,7 +25,6 @@ export class Fingerprint {
     return this.#begin().feedBytes(bytes, from, to).feedSeparator();
   }
 
-  /** Continues an earlier hash from its two saved 32-bit halves, so that more bytes can be added to it. */
   resume(a: number, b: number): this {
     this.a = a;
     this.b = b;

@@ -24,7 +24,6 @@ const PATTERN_TOO_SLOW = new Failure(
  */
 export class GlobMatcher {
   #budget = hasLegacyRules() ? Number.POSITIVE_INFINITY : MAX_COMPARISONS;
-  /** Comparisons used by the current match. */
   #used = 0;
 
   /** Returns true if `text` matches the pattern, or undefined if the budget is exhausted first. */

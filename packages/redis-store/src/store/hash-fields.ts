@@ -40,7 +40,6 @@ export class HashFields implements Collection {
    */
   a = 0;
   b = 0;
-  /** Total bytes of all field names and values in this Redis hash. */
   bytes = 0;
 
   constructor(readonly owner: object) {}

@@ -8,7 +8,6 @@ const MAX_BUCKET_ENTRIES = 384;
  */
 const MAX_DIRECTORY_PER_BUCKET = 32;
 
-/** An index entry: a key's hash and the location of its record. */
 export interface IndexEntry {
   /** The hash, as an unsigned integer. */
   readonly hash: number;

@@ -5,11 +5,8 @@ export class KeyspaceStats {
    * counted at every replica.
    */
   reads = false;
-  /** Number of key lookups by queries that found the key. */
   hits = 0;
-  /** Number of times that a read-only query at this replica looked up a key that did not exist. */
   misses = 0;
-  /** Number of keys that were removed because they expired. */
   expired = 0;
 
   recordLookup(isHit: boolean): void {

@@ -363,7 +363,6 @@ export class Keyspace {
     if (previous !== undefined) this.#removeFromDigest(previous);
   }
 
-  /** Removes an entry from the digest. */
   #removeFromDigest(entry: Entry): void {
     if (!(entry instanceof UndecodedEntry && this.#unhashed.delete(entry))) this.#addToDigest(entry, -1);
   }

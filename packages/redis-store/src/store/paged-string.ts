@@ -106,6 +106,5 @@ export class PagedString implements Collection, StringView {
   }
 }
 
-/** Returns the value as a `StringView`, or undefined if it is not a string. */
 export const viewOf = (value: string | Collection | undefined): StringView | undefined =>
   typeof value === 'string' || value instanceof PagedString ? value : undefined;

@@ -126,7 +126,6 @@ export class RecordBlock {
     return 4 * (at + HEAD);
   }
 
-  /** Returns the total length of a record's key and value. */
   textLengthAt(at: number): number {
     return this.#words[at + KEY]! + this.#words[at + VALUE]!;
   }
@@ -147,7 +146,6 @@ export class RecordBlock {
     return true;
   }
 
-  /** Compares the keys of two records: true if the one at `at` in this block sorts before the one at `otherAt` in the block `others`. */
   hasKeyBefore(at: number, others: RecordBlock, otherAt: number): boolean {
     const length = this.#words[at + KEY]!;
     const otherLength = others.#words[otherAt + KEY]!;

@@ -25,7 +25,6 @@ const TRANSACTION_TOO_LONG = new Failure(
   `EXECABORT Transaction discarded because its commands took more than ${MAX_TRANSACTION_STEPS} steps, which would block all nodes: split it into smaller transactions; nothing happened`,
 );
 
-/** Returns all calls in the requests, including the calls within transactions. */
 export const callsIn = (requests: Requests): readonly Call[] =>
   requests.flatMap((request) => ('command' in request ? [request] : request.transaction));
 

@@ -142,7 +142,6 @@ export class SnapshotReader {
   }
 }
 
-/** Decodes a whole snapshot from its chunks. */
 export const readSnapshot = (chunks: Iterable<Uint8Array>): Databases => {
   const reader = new SnapshotReader();
   for (const chunk of chunks) reader.add(chunk);

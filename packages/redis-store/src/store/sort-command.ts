@@ -80,10 +80,7 @@ const lookUpAll = (keys: Keyspace, patterns: Words, items: Words): readonly (str
   return textsOf(values);
 };
 
-/**
- * Converts the string values that SORT has looked up to plain strings. A value that is stored in pages (`PagedString`) is assembled only
- * once, even if many items refer to it.
- */
+/** A value that is stored in pages (`PagedString`) is assembled only once, even if many items refer to it. */
 const textsOf = (views: readonly (StringView | null)[]): readonly (string | null)[] => {
   const assembled = new Map<StringView, string>();
   return views.map((view) => {
@@ -154,7 +151,5 @@ const sortCommand =
     return replies.length;
   };
 
-/** The SORT command. */
 export const sort = sortCommand(true);
-/** The SORT_RO command: SORT without STORE. */
 export const sortRo = sortCommand(false);

@@ -57,10 +57,7 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
     };
   }
 
-  /**
-   * Replaces the state with databases restored from a snapshot. Carries over what is not replicated: hit and miss statistics, blocked
-   * clients and pub/sub listeners.
-   */
+  /** Carries over what is not replicated: hit and miss statistics, blocked clients and pub/sub listeners. */
   protected replaceState(databases: Databases): void {
     const { hits, misses, expired } = this.databases.tally;
     Object.assign(databases.tally, { hits, misses, expired });

@@ -55,29 +55,24 @@ export class StringArena {
     return this.#size;
   }
 
-  /** Total bytes of the keys and values in the arena. */
   get textBytes(): number {
     return this.#textBytes;
   }
 
-  /** Number of keys in the arena that have an expiry time. */
   get expiring(): number {
     return this.#deadlineHeap.size;
   }
 
-  /** The earliest expiry time of any key in the arena; undefined if none expires. */
   get nextDeadline(): number | undefined {
     const { first } = this.#deadlineHeap;
     return first === undefined ? undefined : this.#deadlineOf(first);
   }
 
-  /** The entry of the key in the arena that expires first; undefined if no key has an expiry time. */
   get nextToExpire(): PackedEntry | undefined {
     const { first } = this.#deadlineHeap;
     return first === undefined ? undefined : this.#entryAt(first);
   }
 
-  /** Returns the entries of up to `maxCount` keys in the arena whose expiry time is at or before `time`. */
   due(time: number, maxCount: number): readonly PackedEntry[] {
     return this.#deadlineHeap
       .dueItems((location) => this.#deadlineOf(location) <= time, maxCount)

@@ -21,10 +21,7 @@ export class SubscriptionCounts {
     return this.channels.size + this.patterns.size === 0;
   }
 
-  /**
-   * Applies an update of subscriber counts. `payload` is a flat list of triples: the kind (`channels` or `patterns`), the name, and its new
-   * number of subscribers.
-   */
+  /** `payload` is a flat list of triples: the kind (`channels` or `patterns`), the name, and its new number of subscribers. */
   update(payload: readonly string[]): void {
     for (let i = 0; i + 2 < payload.length; i += 3) {
       const kind = KINDS.find((each) => each === payload[i]);

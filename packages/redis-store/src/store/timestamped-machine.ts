@@ -4,7 +4,6 @@ import type { Requests } from './request-types.js';
 import { runRequests } from './run-requests.js';
 import { StoreMachine } from './store-machine.js';
 
-/** A database's number, and keys in it that have expired but have not been removed yet. */
 export interface DueKeys {
   readonly database: number;
   readonly keys: readonly string[];

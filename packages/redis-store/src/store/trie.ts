@@ -9,7 +9,6 @@ export interface Item {
   readonly hash: number;
 }
 
-/** One page of a scan. */
 export interface Page<T> {
   readonly entries: T[];
   /** The cursor at which the next page starts; 0 after the last page. */
@@ -281,7 +280,6 @@ export class Trie<T extends Item> {
   }
 }
 
-/** Returns the index of a key in `entries`, or -1 if it is absent. */
 const indexOf = (entries: readonly Item[], key: string, hash: number): number => {
   for (let i = 0; i < entries.length; i++) {
     const entry = entries[i]!;

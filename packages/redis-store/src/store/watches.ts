@@ -65,7 +65,6 @@ export class Watches {
     return version;
   }
 
-  /** Records that a key was written or deleted. */
   markChanged(key: string, present: boolean): void {
     const existing = this.#keys.get(key);
     if (existing !== undefined) this.#keys.set(key, { version: this.versionGenerator.next(), present, until: existing.until });
@@ -83,7 +82,6 @@ export class Watches {
     for (const [key, { present }] of this.#keys) if (present) this.markChanged(key, false);
   }
 
-  /** Removes the watches that have expired by `time`. */
   removeExpired(time: number): void {
     for (const [key, { until }] of this.#keys) {
       if (until > time) return;

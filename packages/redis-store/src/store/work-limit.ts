@@ -2,7 +2,6 @@ import { hasLegacyRules } from './behaviour-version.js';
 import { MAX_COMMAND_BYTES, MAX_COMMAND_ELEMENTS } from './limits.js';
 import { Failure } from './reply.js';
 
-/** The amount of data that a command would visit: a number of elements, and their total bytes. */
 export interface Extent {
   readonly size: number;
   readonly bytes: number;

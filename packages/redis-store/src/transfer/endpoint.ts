@@ -14,7 +14,6 @@ const decode = (reply: unknown): Value => {
 export const isReplyError = (error: unknown, pattern = /^/): error is Error =>
   error instanceof ReplyError && pattern.test((error as Error).message);
 
-/** True if the error means that a reply exceeded the store's size limit. */
 export const isTooLarge = (error: unknown): boolean => isReplyError(error, /^ERR (reply too large|the answer is larger)/);
 
 /** Matches the errors for a command, option or database that the server lacks, or that this user may not use. */
@@ -34,10 +33,7 @@ export class Endpoint {
   /** The MGET that has not been sent yet, and that further keys can join. */
   #mget: { readonly keys: string[]; readonly values: Promise<readonly (string | null)[] | undefined> } | undefined;
 
-  /**
-   * Wraps a connection to the source or target of a copy. `redis` must have been created with `CLIENT_OPTIONS`. `name` identifies the
-   * server in messages, and contains no password.
-   */
+  /** `redis` must have been created with `CLIENT_OPTIONS`. `name` identifies the server in messages, and contains no password. */
   constructor(
     private readonly redis: Redis,
     readonly name: string,

@@ -1,4 +1,3 @@
-/** Bounds on the work that is in flight at a time. */
 export interface WindowLimits {
   readonly items: number;
   /** Max total size of the items. A larger item runs alone. */

@@ -41,7 +41,6 @@ const idAfter = (id: string): string | undefined => {
   return time < MAX_ID_PART ? `${time + 1n}-0` : undefined;
 };
 
-/** Converts the alternating names and values of an XINFO reply to an object. */
 const fieldsOf = (reply: readonly Value[]): Readonly<Record<string, Value>> => Object.fromEntries(pairsOf(reply));
 
 const readRange = async <Item extends Entry | Pending>(from: Endpoint, command: (start: string, count: string) => Command) => {

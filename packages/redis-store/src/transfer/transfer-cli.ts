@@ -37,7 +37,6 @@ const OPTIONS = {
   help: FLAG,
 } as const;
 
-/** Runs `redis-store import` or `redis-store export`. */
 export const runTransfer = async (direction: 'import' | 'export'): Promise<void> => {
   exitOnBrokenPipe();
   try {

@@ -10,7 +10,6 @@ const CHECK_INTERVAL_MS = 500;
  * nothing to remove.
  */
 const NODE_STAGGER_MS = 5_000;
-/** Max number of expired keys that are collected and submitted for removal at a time. */
 const MAX_KEYS_PER_COMMAND = 256;
 
 /**

@@ -25,10 +25,7 @@ export class UnorderedClient implements StoreClient {
     });
   }
 
-  /**
-   * Implements the log format upgrade as a no-op, and returns the current format version. A store without a totally ordered log, as with
-   * EPaxos, has only one format.
-   */
+  /** A store without a totally ordered log, as with EPaxos, has only one format. */
   async upgrade(): Promise<number> {
     return NEW_FORMAT;
   }

@@ -45,7 +45,6 @@ export class CachedStatement {
     this.readonly = statement.readonly && !this.changesSchema;
   }
 
-  /** Returns the driver's statement, configured for this row format and integer type. */
   withRowFormat(rows: Rows, hasBigInts: boolean): Statement {
     const { statement } = this;
     if (this.reader && rows !== this.#rowFormat) {
@@ -78,7 +77,6 @@ const requireActiveCall = (sql: string): DatabaseAccess => {
   throw new Error(`the database is used after its call has ended. A write or a read must do all its work before it returns: ${sql}`);
 };
 
-/** Runs a named write. */
 export const withAccess = <T>(access: DatabaseAccess, run: (db: Db) => T): T => {
   const outerCall = activeCall;
   activeCall = access;

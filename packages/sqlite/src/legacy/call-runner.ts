@@ -36,7 +36,6 @@ export class CallRunner implements DatabaseAccess {
     return new CachedStatement(statement, sql, new CallChecksum(sql, this.#mayWriteUnwatched(sql)));
   };
 
-  /** Returns the cached prepared statement for this SQL, preparing it on first use. */
   prepared(sql: string): CachedStatement {
     const { runner, failure } = this.db;
     if (failure !== undefined) throw failure;

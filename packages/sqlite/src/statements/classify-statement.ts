@@ -70,10 +70,7 @@ const plan = (sql: string): StatementKind => {
 
 const plans = new StatementCache<StatementKind>();
 
-/**
- * Classifies a statement and caches the result. Throws `TransactionError` (`SQLITE_MISUSE`, `SQLITE_ERROR`) for a statement that cannot be
- * replicated.
- */
+/** Throws `TransactionError` (`SQLITE_MISUSE`, `SQLITE_ERROR`) for a statement that cannot be replicated. */
 export const classifyStatement = (sql: string): StatementKind => {
   if (typeof sql !== 'string') throw sqliteError('MISUSE', `the SQL is ${typeof sql}; pass a string`);
   return plans.get(sql, plan);

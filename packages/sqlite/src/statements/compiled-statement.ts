@@ -10,7 +10,6 @@ import { decodeArguments, numberIfSafe, type RawResult } from './values.js';
 /** Size in bytes from which the garbage collector is made aware of a prepared statement. */
 const LARGE_STATEMENT_BYTES = 128 * 1024;
 
-/** A statement with its encoded arguments. */
 export interface StatementRequest {
   readonly sql: string;
   readonly values: Uint8Array;

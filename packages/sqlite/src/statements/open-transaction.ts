@@ -246,7 +246,6 @@ export class OpenTransaction {
     });
   }
 
-  /** Runs a pragma or a savepoint statement. */
   #runControlStatement(plan: StatementKind, sql: string): void {
     const { state } = this;
     const { runner } = this.db;

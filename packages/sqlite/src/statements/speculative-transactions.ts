@@ -5,7 +5,6 @@ import type { LoggedTransaction } from './entry.js';
 import { type BatchOptions, OpenTransaction, type TransactionState, toLoggedTransaction } from './open-transaction.js';
 import type { RawResult } from './values.js';
 
-/** Creates the error for a transaction that lost a conflict with another write. */
 export const writeConflictError = (): Error =>
   sqliteError(
     'BUSY',

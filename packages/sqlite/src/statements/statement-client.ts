@@ -43,7 +43,6 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 /** Max fraction of the node's memory budget for the pending writes of one database, and again for its pending reads. */
 const MAX_QUEUE_FRACTION = 1 / 8;
 
-/** Sentinel rejection value that marks an explicit `rollback()`. */
 const ROLLED_BACK = Symbol('rolled back');
 
 /** Programs share one object of options between statements and transactions. */

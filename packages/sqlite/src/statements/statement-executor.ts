@@ -127,7 +127,6 @@ export class StatementExecutor {
       throw sqliteError('CONSTRAINT_FOREIGNKEY', `FOREIGN KEY constraint failed: a row of ${child} refers to a missing row of ${parent}`);
   }
 
-  /** Returns the current `last_insert_rowid()` and `changes()`. */
   get counters(): readonly [rowid: bigint, changes: bigint] {
     return this.#compile('SELECT last_insert_rowid(), changes()').run([], true, 'read').values[0] as [bigint, bigint];
   }

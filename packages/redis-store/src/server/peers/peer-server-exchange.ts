@@ -11,11 +11,7 @@ import { type AnnouncingServer, SubscriberCountAnnouncer } from './subscriber-co
 /** Time in ms that CLIENT LIST waits for the other nodes to send their clients. A node that answers later is omitted. */
 const LIST_TIMEOUT_MS = 2_000;
 
-/**
- * What `PeerServerExchange` needs from this node's Redis server in order to share its subscriber counts and client list with other nodes.
- */
 export interface LocalServer extends AnnouncingServer {
-  /** Returns the CLIENT LIST output of this node. */
   listClients(args: readonly string[]): string;
   /**
    * Called when a snapshot has replaced the local replica's state, so that messages from other nodes in the skipped log entries were

@@ -57,7 +57,6 @@ export class PeerTable {
     for (const [node, peer] of this.#peers) this.#peers.set(node, { ...peer, counts: new SubscriptionCounts() });
   }
 
-  /** Yields each node that is up, with its counts. */
   *livePeers(): Iterable<readonly [node: string, counts: SubscriptionCounts]> {
     for (const [node, { state, counts }] of this.#peers) if (state === 'up') yield [node, counts];
   }

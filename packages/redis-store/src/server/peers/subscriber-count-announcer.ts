@@ -16,14 +16,12 @@ const DEADLINE_MS = 5_000;
  */
 export type ConfirmCallback = (isConfirmed: boolean) => void;
 
-/** What the announcer needs from this node's Redis server. */
 export interface AnnouncingServer {
   /**
    * Returns true if this node can write its pub/sub subscriber counts to the log now: the log's format version supports them, and the node
    * has a replica and can reach the cluster.
    */
   readonly isEnabled: () => boolean;
-  /** Returns the current format of the log. */
   readonly format: () => number;
   readonly address: () => Omit<ClientAddress, 'id'> | undefined;
 }

@@ -4,7 +4,6 @@ import * as bits from './bits.js';
 
 const bitmap = storeCommandsOf('bitmap');
 
-/** The definitions of Redis's bitmap commands, such as SETBIT: opcode, arity, key positions and implementation. */
 export const BIT_COMMANDS: readonly StoreCommand[] = [
   bitmap(230, 'SETBIT', 4, 'write', ONE_KEY, bits.setbit, 'sets a bit'),
   bitmap(231, 'GETBIT', 3, 'read', ONE_KEY, bits.getbit, 'one bit'),

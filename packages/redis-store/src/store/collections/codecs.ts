@@ -103,7 +103,6 @@ const CODECS_BY_TAG: ReadonlyMap<number, CollectionCodec<Collection>> = new Map(
   Object.values(COLLECTION_CODECS).map((codec) => [codec.tag, codec]),
 );
 
-/** Returns the type tag of a collection in a snapshot. */
 export const typeTagOf = ({ type }: Collection): number => COLLECTION_CODECS[type].tag;
 
 export const writeCollection = (writer: ChunkWriter, collection: Collection): Generator<Uint8Array> =>

@@ -8,7 +8,6 @@ export type CollectionType = 'string' | 'hash' | 'list' | 'set' | 'zset' | 'stre
 export interface Collection {
   readonly type: CollectionType;
   readonly owner: object;
-  /** Number of elements in the collection, such as the items of a list or the fields of a hash. */
   readonly size: number;
   /** Total bytes of all strings in the collection. */
   readonly bytes: number;

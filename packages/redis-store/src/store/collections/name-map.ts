@@ -33,7 +33,6 @@ export class NameMap<T> {
     return (value === undefined ? this.#trie.delete(name, hash) : this.#trie.set({ key: name, hash, value }))?.value;
   }
 
-  /** All entries, sorted by name. */
   sorted(): readonly (readonly [name: string, value: T])[] {
     chargeReads(this.size * (32 - Math.clz32(this.size)));
     return Array.from(this.#trie.sorted(), ({ key, value }) => [key, value] as const).sort(([one], [other]) => (one < other ? -1 : 1));

@@ -5,7 +5,6 @@ import * as moving from './moving.js';
 
 const list = storeCommandsOf('list');
 
-/** The definitions of Redis's list commands, such as LPUSH: opcode, arity, key positions and implementation. */
 export const LIST_COMMANDS: readonly StoreCommand[] = [
   list(100, 'LPUSH', -3, 'write', ONE_KEY, lists.lpush, 'adds to the left end'),
   list(101, 'RPUSH', -3, 'write', ONE_KEY, lists.rpush, 'adds to the right end'),

@@ -47,7 +47,6 @@ export class List implements Collection {
     return this.size <= LISTPACK_LIMITS.items && this.bytes <= LISTPACK_LIMITS.bytes ? 'listpack' : 'quicklist';
   }
 
-  /** Returns the element at `index`, or undefined if the index is out of range. */
   at(index: number): string | undefined {
     return this.#items.at(index);
   }

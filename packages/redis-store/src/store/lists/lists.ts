@@ -153,7 +153,6 @@ interface Search {
   /** The direction: 1 to search from the left, -1 from the right. */
   readonly step: 1 | -1;
   readonly most: number;
-  /** Number of matching list elements to skip before the search starts to collect results. */
   readonly skip?: number;
   /** Max number of list elements that the search examines, as set by the MAXLEN option of LPOS. */
   readonly within?: number;

@@ -132,7 +132,6 @@ const unpackFrom = (lua: Interpreter, state: number, limit: number, offset: numb
   return count + 1;
 };
 
-/** The JavaScript functions that implement the `cmsgpack` library for Lua scripts. */
 export const CMSGPACK_FUNCTIONS: Readonly<Record<string, HostFunction>> = {
   pack,
   unpack: (lua, state) => unpackFrom(lua, state, 0, 0),

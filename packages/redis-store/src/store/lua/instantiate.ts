@@ -18,9 +18,7 @@ const LONG_JUMP = Symbol('longjmp');
  * They must not throw.
  */
 export interface Meter {
-  /** Called when Lua's C code delegates a long `memcpy` to JavaScript, so that the script can be charged for the bytes. */
   onCopy(bytes: number): void;
-  /** Called when Lua's C code raises an error with `longjmp`, so that the script can be charged for it. */
   onJump(): void;
 }
 

@@ -42,7 +42,6 @@ export class LuaError extends Error {
   }
 }
 
-/** Settings for copying strings into and out of Lua's memory. */
 export interface StringSettings {
   /**
    * How strings are copied into Lua: each through its own allocated block, or through one scratch buffer. Blocks are slower, but they
@@ -63,7 +62,6 @@ export interface StringSettings {
   readonly requiresHexDigits?: boolean;
 }
 
-/** A snapshot of Lua's memory. */
 export interface MemoryImage {
   readonly data: Buffer;
   readonly heap: Buffer;
@@ -102,7 +100,6 @@ export class Interpreter {
   #isAllocating = false;
   /** The long string that was last copied out of Lua for searching or parsing, cached with its address in Lua's memory. */
   #subject: { readonly start: number; readonly stringAt: string } | undefined;
-  /** The step budget with which the current script started. */
   #initialSteps = 0;
   /**
    * Address in WebAssembly memory of the buffer through which strings are copied into Lua; 0 if a block is allocated for each string
@@ -114,10 +111,7 @@ export class Interpreter {
   /** True if Lua could not allocate memory during the last script. */
   ranOutOfMemory = false;
 
-  /**
-   * Creates a Lua sandbox. `prelude` is Lua source that receives the JavaScript `functions` as a table, and sets up the environment for
-   * scripts.
-   */
+  /** `prelude` is Lua source that receives the JavaScript `functions` as a table, and sets up the environment for scripts. */
   constructor(
     functions: Readonly<Record<string, HostFunction>>,
     prelude: string,
@@ -179,7 +173,6 @@ export class Interpreter {
     return work(this.state);
   }
 
-  /** Takes a snapshot of the current memory. */
   snapshotMemory(): MemoryImage {
     const { base: stackBase, end: stackEnd } = this.#stack;
     return {

@@ -7,7 +7,6 @@ const MAX_DEPTH = 1000;
 
 const [ESCAPE_STEPS, VALUE_STEPS] = [3, 10];
 
-/** The configurable settings of cjson. */
 interface JsonSettings {
   readonly depth: number;
   /** Number of significant digits for encoded numbers. */
@@ -122,7 +121,6 @@ export const write: HostFunction = (lua, state) => {
   return encodeBy(lua, state, { depth, digits, sparse: { convert, ratio, safe }, odd } as JsonSettings);
 };
 
-/** Encodes the value on top of the stack as JSON. */
 const encodeTop = (lua: Interpreter, state: number, depth: number, settings: JsonSettings): string => {
   const { api } = lua;
   lua.spendSteps(1);

@@ -62,7 +62,6 @@ class WasmReader {
     return byte < 0x80 ? byte : (byte & 0x7f) + 0x80 * this.leb128();
   }
 
-  /** Reads a length-prefixed run of bytes. */
   lengthPrefixed(): Uint8Array {
     const length = this.leb128();
     this.offset += length;

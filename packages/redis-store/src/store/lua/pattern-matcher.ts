@@ -65,10 +65,7 @@ export class PatternMatcher {
     return this.#captures.map((_, i) => this.#capture(i));
   }
 
-  /**
-   * Charges pattern-matching work to the script's budget. Log entries with legacy behaviour (`behaviour-version.ts`) are exempt, because
-   * earlier releases did not count this work.
-   */
+  /** Log entries with legacy behaviour (`behaviour-version.ts`) are exempt, because earlier releases did not count this work. */
   #charge(steps: number): void {
     if (steps > 0 && !hasLegacyRules()) this.spend(steps);
   }

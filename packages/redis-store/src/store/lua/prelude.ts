@@ -116,7 +116,6 @@ return function(problem)
 end
 `;
 
-/** Returns the Lua source that sets up the script sandbox, with `addition` inserted to extend or override parts of it. */
 export const preludeWith = (addition: string): string => `${PRELUDE_HEAD}${addition}${PRELUDE_TAIL}`;
 
 export const PRELUDE = preludeWith('');

@@ -62,7 +62,6 @@ const NOT_IN_SCRIPTS = new Failure('ERR This Redis command is not allowed from s
 /** Runs Lua scripts against the store: transpiled to JavaScript if possible, and otherwise in the interpreter. */
 export class ScriptRunner {
   #lua: Interpreter | undefined;
-  /** The keyspace that the current script operates on. */
   #keys!: Keyspace;
   #databases!: Databases;
   #readonly = false;
@@ -299,7 +298,6 @@ export class ScriptRunner {
     return new Failure(`ERR Unknown Redis command called from script${this.edition.unknownCommandHint(name)}`);
   }
 
-  /** Implements SELECT within a script: the script's later commands use the given database. */
   #selectDatabase(number: string): Reply {
     const database = parseDatabase(number);
     if (database instanceof Failure) return database;

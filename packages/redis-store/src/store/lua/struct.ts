@@ -142,5 +142,4 @@ const size: HostFunction = (lua, state) => {
   return 1;
 };
 
-/** The JavaScript functions that implement Redis's `struct` library for Lua scripts. */
 export const STRUCT_FUNCTIONS: Readonly<Record<string, HostFunction>> = { struct_pack: pack, struct_unpack: unpack, struct_size: size };

@@ -9,7 +9,6 @@ interface WebAssemblyApi {
 
 export type Module = object;
 
-/** The imports of a WebAssembly instance, by module and name. */
 export type Imports = Record<string, Record<string, unknown>>;
 
 export interface Memory {

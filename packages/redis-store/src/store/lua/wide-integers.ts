@@ -193,7 +193,6 @@ const adapt: HostFunction = (lua, state) => {
   return 1;
 };
 
-/** The JavaScript functions that the Lua source `WIDE_INTEGERS` calls to emulate 64-bit integers. */
 export const WIDE_INTEGER_FUNCTIONS: Readonly<Record<string, HostFunction>> = {
   ...{ adapt, format, tonumber, rep, insert, remove, random, randomseed },
   positions: convertingAdapter(toPosition, 2, 3),

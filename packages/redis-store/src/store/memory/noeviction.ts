@@ -28,7 +28,6 @@ export const grows = (request: Request): boolean =>
 /** True if the request runs a script that may write. Only its execution shows whether it grows the data. */
 export const hasWritingScript = (request: Request): boolean => hasCall(request, ({ command }) => /^EVAL(SHA)?$/.test(command.name));
 
-/** Returns the reply to a request that is refused for lack of memory. */
 export const refusalOf = (request: Request, reason = OUT_OF_MEMORY): Failure =>
   'command' in request ? reason : new Failure(`EXECABORT Transaction discarded because of: ${reason.error}`);
 

@@ -4,7 +4,6 @@ import * as sets from './sets.js';
 
 const set = storeCommandsOf('set');
 
-/** The command table rows for sets. */
 export const SET_COMMANDS: readonly StoreCommand[] = [
   set(130, 'SADD', -3, 'write', ONE_KEY, sets.sadd, 'adds members'),
   set(131, 'SREM', -3, 'write', ONE_KEY, sets.srem, 'deletes members'),

@@ -8,7 +8,6 @@ import * as sets from './sorted-sets.js';
 
 const sorted = storeCommandsOf('sorted-set');
 
-/** The definitions of Redis's sorted-set commands, such as ZADD: opcode, arity, key positions and implementation. */
 export const SORTED_SET_COMMANDS: readonly StoreCommand[] = [
   sorted(150, 'ZADD', -4, 'write', ONE_KEY, adding.zadd, 'sets scores of members'),
   sorted(151, 'ZINCRBY', 4, 'write', ONE_KEY, adding.zincrby, 'adds to a score'),

@@ -14,10 +14,7 @@ export const parseScore = (text: string): number | undefined => {
   return parsed?.isInRange ? parsed.value : undefined;
 };
 
-/**
- * Parses a bound of a score range. Redis is more lenient here than with scores: a bound may be empty, start with whitespace, or be out of
- * range.
- */
+/** Redis is more lenient here than with scores: a bound may be empty, start with whitespace, or be out of range. */
 const parseBound = (text: string): number | undefined => {
   if (hasLegacyRules()) return parseScore(text);
   return text === '' ? 0 : (parseDigits(text) ?? readDouble(text.replace(/^[ \t-\r]+/, ''))?.value);

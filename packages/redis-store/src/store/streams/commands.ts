@@ -11,7 +11,6 @@ const SECOND_KEY = [2, 2, 1] as const;
 /** The Redis flags of stream commands that change nothing, but go through the log because they need the replicated clock. */
 const READONLY = ['readonly'];
 
-/** The definitions of Redis's stream commands, such as XADD: opcode, arity, key positions and implementation. */
 export const STREAM_COMMANDS: readonly StoreCommand[] = [
   stream(180, 'XADD', -5, 'write', ONE_KEY, streams.xadd, 'adds an entry'),
   stream(181, 'XTRIM', -4, 'write', ONE_KEY, streams.xtrim, 'deletes the first entries'),

@@ -12,7 +12,6 @@ export interface PendingEntry {
   readonly consumer: string;
   /** When the entry was last delivered, in ms on the replicated clock (log time). */
   readonly at: number;
-  /** How many times this unacknowledged stream entry has been delivered to consumers. */
   readonly deliveries: Integer;
 }
 

@@ -6,7 +6,6 @@ import { after, BAD_ID, parseId } from './ids.js';
 import { entriesThatFit, entryBytes, entryReply } from './replies.js';
 import { Stream } from './stream.js';
 
-/** The parsed arguments of XREAD or XREADGROUP. */
 export interface ReadOptions {
   /** The COUNT option: the max number of entries to return from each stream; undefined for no limit. */
   readonly count: number | undefined;

@@ -3,7 +3,6 @@ import { type Failure, REPLY_TOO_LARGE, type Reply } from '../reply.js';
 import { idText } from './ids.js';
 import type { StreamEntry } from './stream.js';
 
-/** Formats a stream entry as a reply: its id and its fields. */
 export const entryReply = ({ id, fields }: StreamEntry): Reply => [idText(id), fields];
 
 /** Approximate bytes that a stream entry's id adds to a reply, for estimating whether the reply stays within the size limit. */

@@ -109,7 +109,6 @@ export class Stream implements Collection {
     return found !== undefined && !isBefore(id, found.id) ? found : undefined;
   }
 
-  /** Returns the number of entries before this id. */
   countBefore(id: StreamId): number {
     return this.#entries.countWhile((entry) => isBefore(entry.id, id));
   }

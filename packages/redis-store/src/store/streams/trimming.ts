@@ -9,7 +9,6 @@ export interface TrimStrategy {
   readonly most: number;
 }
 
-/** The parsed options of XADD or XTRIM: how to trim the stream, and whether it may be created. */
 export interface StreamOptions {
   readonly trimming: TrimStrategy | undefined;
   /** True if XADD may create the stream when the key does not exist; false with NOMKSTREAM. */

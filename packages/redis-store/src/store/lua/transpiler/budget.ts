@@ -48,15 +48,11 @@ export class Budget {
     if (this.#steps < 0) bailOut();
   }
 
-  /**
-   * Charges the work of a Lua library function to the script's budget. Log entries with legacy behaviour (`behaviour-version.ts`) are
-   * exempt, because earlier releases did not count this work.
-   */
+  /** Log entries with legacy behaviour (`behaviour-version.ts`) are exempt, because earlier releases did not count this work. */
   readonly charge = (steps: number): void => {
     if (!hasLegacyRules()) this.spendSteps(steps);
   };
 
-  /** Steps used by the script so far. */
   get spent(): number {
     return this.#initialSteps - Math.max(0, this.#steps);
   }
@@ -66,7 +62,6 @@ export class Budget {
     if (chars >= 64) this.spendSteps(chars >> 6);
   }
 
-  /** Deducts the cost of copying `values` from the script's budget, and returns them. */
   chargeCopy<T extends readonly unknown[]>(values: T): T {
     if (values.length >= 8) this.spendSteps(hasLegacyRules() ? values.length >> 3 : values.length);
     return values;

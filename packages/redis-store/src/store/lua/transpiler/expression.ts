@@ -1,7 +1,6 @@
 import type { SymbolTable } from './symbol-table.js';
 import { fail } from './token-reader.js';
 
-/** An assignment target: a local variable or a table field. */
 export type AssignmentTarget = { readonly local: string } | { readonly of: string; readonly key: string };
 
 /** A Lua expression translated to JavaScript. */
@@ -24,7 +23,6 @@ const BINARY_PRECEDENCE: Readonly<Record<string, readonly [number, number]>> = {
   ...{ or: [1, 1], and: [2, 2], '<': [3, 3], '>': [3, 3], '<=': [3, 3], '>=': [3, 3], '~=': [3, 3], '==': [3, 3] },
   ...{ '..': [5, 4], '+': [6, 6], '-': [6, 6], '*': [7, 7], '/': [7, 7], '%': [7, 7] },
 };
-/** The precedence of unary operators. */
 export const UNARY_PRECEDENCE = 8;
 
 const ARITHMETIC: Readonly<Record<string, string>> = {

@@ -160,7 +160,6 @@ const firstIn = (from: Table, budget: Budget): CallResult => {
   return key === undefined ? undefined : [key, from.get(key)];
 };
 
-/** Returns a Redis status or error reply as a Lua table. */
 export const replyOf = (name: 'ok' | 'err', text: string): Table => {
   const reply = new Table();
   reply.set(name, text);

@@ -7,7 +7,6 @@ import { Table, type Value } from './table.js';
 /** The result of a function: a single value as it is, or any other number of values as an array. */
 export type CallResult = Value | readonly Value[];
 
-/** The result of a function that returns no values. */
 export const NOTHING: readonly Value[] = [];
 
 /**
@@ -123,7 +122,6 @@ export const operationsWith = (budget: Budget, methods: Readonly<Record<string, 
       const [a, b] = ordered(one, other);
       return a >= b;
     },
-    /** Checks that a bound of a numeric `for` loop is a number. */
     count: (value: Value): number => (typeof value === 'number' ? value : bailOut()),
     /**
      * Checks the start value of a numeric `for` loop. Lua subtracts the step and adds it again before the first iteration; if rounding

@@ -26,7 +26,6 @@ export class SymbolTable {
   /** True if `arg` is used within a function that takes `...`. Lua 5.1 declares a hidden local of that name there. */
   usesImplicitArg = false;
 
-  /** Opens a variable scope for a Lua function, or for the script itself. `isVariadic` is true if the function accepts varargs (`...`). */
   enterFunction(isVariadic: boolean): void {
     this.#functions.push({ blocks: [new Map()], isVariadic, upvalues: new Set(), locals: 0, places: 0 });
   }

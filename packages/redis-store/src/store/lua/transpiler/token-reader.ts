@@ -19,7 +19,6 @@ export class TokenReader {
 
   constructor(private readonly tokens: readonly Token[]) {}
 
-  /** The reader's position in the script: the number of tokens consumed so far. */
   get at(): number {
     return this.#at;
   }
@@ -28,7 +27,6 @@ export class TokenReader {
     return this.tokens[this.#at]!;
   }
 
-  /** One token of lookahead: the token after the current one, without consuming either. */
   get next(): Token {
     return this.tokens[this.#at + 1]!;
   }

@@ -89,10 +89,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return `const stack = budget.enterFunction(${steps}, ${words});${declarations}\n${block}budget.stack = stack; return NOTHING;`;
   }
 
-  /**
-   * Translates the body of a function or loop. Returns the JavaScript, and how many steps of the script's work budget one execution of it
-   * costs.
-   */
+  /** Returns the JavaScript, and how many steps of the script's work budget one execution of it costs. */
   #withOwnSteps(read: () => string, { isInLoop }: { readonly isInLoop: boolean }): readonly [block: string, steps: number] {
     const before = [this.#steps, this.#isInLoop] as const;
     [this.#steps, this.#isInLoop] = [1, isInLoop];
@@ -104,7 +101,6 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return found;
   }
 
-  /** Runs `read` to translate a nested Lua construct, and abandons the translation if the source is nested more than `MAX_DEPTH` deep. */
   #nested<T>(read: () => T): T {
     if (++this.#depth > MAX_DEPTH) fail();
     const found = read();
@@ -157,7 +153,6 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return this.#callOrAssignment();
   }
 
-  /** Translates a block between the keyword `begin` and `end`. */
   #body(begin: string): string {
     this.tokenReader.expect(begin);
     const block = this.#block();
@@ -228,7 +223,6 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return `for (let ${at} = ${from}, ${last} = ${to}, ${step} = ${by}, ${checked} = checkStart(${at}, ${step}); ${condition}; ${at} += ${step}) {let ${local} = ${at}; ${block}}`;
   }
 
-  /** Translates a `for` loop over `pairs` or `ipairs`. */
   #pairsFor(iterator: 'pairs' | 'ipairs', names: readonly string[]): string {
     this.tokenReader.advance();
     this.tokenReader.expect('(');
@@ -246,7 +240,6 @@ ${used}return (${keys}, ${args}) => {${body}};`;
       : `{${begin} for (let ${at} = 1; ; ${at}++) {let ${key} = ${at}, ${item} = ${table}.get(${at}); if (${item} === undefined) break; ${block}}}`;
   }
 
-  /** Translates a generic `for` loop, which calls an iterator function. */
   #genericFor(names: readonly string[]): string {
     const by = list(this.#expressions());
     const [next, state, last, found] = ['next', 'state', 'last', 'found'].map((each) => this.#symbolTable.uniqueName(each));
@@ -277,7 +270,6 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return `const ${results} = [${list(values)}]; let ${locals.map((local, i) => `${local} = ${results}[${i}]`).join(', ')};`;
   }
 
-  /** Translates a function statement, such as `function a.b:c() … end`. */
   #functionStatement(): string {
     this.tokenReader.advance();
     const name = this.tokenReader.name();
@@ -374,7 +366,6 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return this.#suffixed();
   }
 
-  /** Translates a function's parameter list and body. */
   #functionBody(implicitParameters: readonly string[]): string {
     this.tokenReader.expect('(');
     const parameters = [...implicitParameters];
@@ -480,7 +471,6 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return given;
   }
 
-  /** Translates a reference to a local or to a member of the library. */
   #variable(): Expression {
     const name = this.tokenReader.name();
     const local = this.#symbolTable.find(name);

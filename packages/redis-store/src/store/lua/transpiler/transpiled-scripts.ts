@@ -43,7 +43,6 @@ export class TranspiledScripts {
     this.#operations = operationsWith(this.#budget, this.#library.string as Readonly<Record<string, Value>>);
   }
 
-  /** How much of its work budget the last script used, in steps (roughly Lua instructions). */
   get spent(): number {
     return this.#budget.spent;
   }
