@@ -47,7 +47,7 @@ export class Session {
     this.user = initialUser;
   }
 
-  /** Resets the session to the state of a new connection, except for its subscriptions (see `PubSub.drop`). */
+  /** Resets the session to the state of a new connection, except for its subscriptions (see `PubSub.unsubscribeAll`). */
   reset(): void {
     this.transaction.close();
     this.name = '';
