@@ -1,11 +1,10 @@
+import { MAX_TIMER_MS } from '../../../../actor/coalesced-timer.js';
 import { Kind } from '../../messages/kinds.js';
 import { DEFAULT_COMPARE_INTERVAL_MS } from '../../shared/options.js';
 import type { HealthContext } from '../health/health-context.js';
 
 /** Interval in ms between comparisons while no state has a majority, and the first interval for a copied state. */
 const SHORT_INTERVAL_MS = 30_000;
-/** Max delay in ms that `setTimeout` supports. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /**
  * Times the periodic comparisons of states. They run until a split ends, until all learners have compared a copied state, and with
