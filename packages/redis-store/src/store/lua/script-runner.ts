@@ -273,7 +273,10 @@ export class ScriptRunner {
     if (this.#readonly && writes) return new Failure('ERR Write commands are not allowed from read-only scripts.');
     if (this.#refusesGrowth && isGrowing(command, args)) return OUT_OF_MEMORY;
     if (writes) this.#refusesGrowth = false;
-    return perform(command, args, this.#keys, this.#databases);
+    const reply = perform(command, args, this.#keys, this.#databases);
+    // Released scripts are aborted and rolled back here, even under `pcall`, so a replay must do the same.
+    if (reply === REPLY_TOO_LARGE && command.name.startsWith('BZPOP')) throw new TypeError(REPLY_TOO_LARGE.error);
+    return reply;
   }
 
   /** Looks up a command by its name as a script spells it, and caches the result. */

@@ -45,7 +45,9 @@ const popFirstCommand =
   (extreme: Extreme) =>
   (keys: Keyspace, args: Words): Reply => {
     const key = args.slice(0, -1).find((each) => keys.collection(SortedSet, each) !== undefined);
-    return key === undefined ? null : [key, ...(popMembers(keys, key, extreme, 1) as readonly Reply[])];
+    if (key === undefined) return null;
+    const popped = popMembers(keys, key, extreme, 1);
+    return popped instanceof Failure ? popped : [key, ...popped];
   };
 
 export const bzpopmin = popFirstCommand('lowest');
