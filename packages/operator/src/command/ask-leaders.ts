@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { groupsText } from '../text/format.js';
 import type { AdminAddress } from '../view/admin-address.js';
-import { CliError, EXIT, isTransient } from '../view/cli-error.js';
+import { CliError, failure, isTransient } from '../view/cli-error.js';
 import { type ClusterView, viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 
@@ -42,10 +42,7 @@ export const askLeaders = async (
     });
     if (remaining.size === 0) return;
     if (performance.now() > deadline)
-      throw (
-        cliError ??
-        new CliError(EXIT.failure, `no node leads ${groupsText([...remaining])} now; run "synod why" for the cause`, 'NO_LEADER')
-      );
+      throw cliError ?? failure(`no node leads ${groupsText([...remaining])} now; run "synod why" for the cause`, 'NO_LEADER');
     await sleep(LEADER_POLL_INTERVAL_MS);
   }
 };

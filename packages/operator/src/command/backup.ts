@@ -1,7 +1,7 @@
 import type { ClosedOperatorStatus } from '../status/status.js';
 import { bytesText } from '../text/format.js';
 import type { AdminAddress } from '../view/admin-address.js';
-import { CliError, EXIT, isTransient, usageError } from '../view/cli-error.js';
+import { CliError, isTransient, usageError } from '../view/cli-error.js';
 import type { StatusSuccess } from '../view/single-cluster.js';
 import type { Command } from './command-interface.js';
 import { interruptible } from './interrupt.js';
@@ -57,7 +57,6 @@ Groups without a log (registers, a single decree) cannot be backed up this way: 
       );
       for (const { name, reason } of kept) print(`kept ${name}, because ${reason}. Delete it once you no longer need it`);
     }
-    return EXIT.well;
   },
 };
 

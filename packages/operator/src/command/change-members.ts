@@ -6,7 +6,7 @@ import { changeDone, type MemberChange, mayLose, noMembers } from '../membership
 import { formatList, withCommands } from '../text/format.js';
 import type { AdminAddress } from '../view/admin-address.js';
 import { linesOf, sendRequest, throwIfError } from '../view/admin-http-client.js';
-import { CliError, EXIT, type Exit, isTransient } from '../view/cli-error.js';
+import { CliError, failure, isTransient } from '../view/cli-error.js';
 import { type ClusterView, isBlocked, viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { votersOf } from '../voters-after-change.js';
@@ -41,7 +41,7 @@ interface Plan {
 }
 
 /** Runs a reconfiguration from the command line: asks for confirmation, submits the change, and reports progress until it completes. */
-export const changeMembers = async (invocation: Invocation, requestedChange: RequestedChange, signal?: AbortSignal): Promise<Exit> => {
+export const changeMembers = async (invocation: Invocation, requestedChange: RequestedChange, signal?: AbortSignal): Promise<void> => {
   const { change, nodes } = requestedChange;
   const { values, print } = invocation;
   const answers = await fetchStatuses(invocation.places);
@@ -50,8 +50,7 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
   const names = list.map(({ node }) => node);
   const nonMembersError = change === 'add' ? undefined : noMembers(nodes, [...names, ...leaving]);
   if (nonMembersError !== undefined)
-    throw new CliError(
-      EXIT.failure,
+    throw failure(
       `${nonMembersError}. Nothing was changed${change === 'replace' ? '; "synod members add" adds new nodes' : ''}`,
       'NO_MEMBER',
     );
@@ -60,7 +59,7 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
   const resumesSecondNode = names.length === 2 && nodes.length === 1 && nodes.every((node) => names.includes(node));
   const growsSingleNode = change === 'add' && (names.length === 1 || resumesSecondNode);
   if (requestedChange.isAutomatic && growsSingleNode && unproven !== undefined)
-    throw new CliError(EXIT.failure, `the only voter would depend on ${unproven.name}, so its program must first run for some seconds`);
+    throw failure(`the only voter would depend on ${unproven.name}, so its program must first run for some seconds`);
   const cluster = withoutStrandedGroups(viewOf(answers));
   for (const { name: group } of cluster.groups.filter(isBlocked))
     print(values.json ? JSON.stringify({ group, waitsFor: NO_MAJORITY }) : `group ${group}: ${NO_MAJORITY}`);
@@ -76,7 +75,7 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
     // Set `force` automatically when adding to a single-node cluster, because the node refuses to grow such a cluster without it.
     force: values.force === true || growsSingleNode,
   };
-  const exit = await interruptible((interrupted) =>
+  await interruptible((interrupted) =>
     runChange(invocation, requestedChange, plan, body, signal ? AbortSignal.any([interrupted, signal]) : interrupted),
   );
   if (change === 'replace' && !values.json)
@@ -84,7 +83,6 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
       print(
         `warning: ${node} had no vote when this command started, because its data was lost or replaced. If "synod why" still reports that, run "synod members replace ${node}"`,
       );
-  return exit;
 };
 
 /** Returns the responding nodes that have no vote because their data was lost. For an intended non-voter, the finding is only a note. */
@@ -151,7 +149,7 @@ const runChange = async (
   confirmedPlan: Plan,
   body: object,
   interrupted: AbortSignal,
-): Promise<Exit> => {
+): Promise<void> => {
   const { values, print } = invocation;
   const printed = new Set<string>();
   let plan = confirmedPlan;
@@ -167,11 +165,11 @@ const runChange = async (
     );
     if (isDone) {
       if (!values.json) print(changeDone(requestedChange.change, requestedChange.nodes));
-      return EXIT.well;
+      return;
     }
-    if (interrupted.aborted) throw new CliError(EXIT.failure, INTERRUPTED_MESSAGE, 'INTERRUPTED');
+    if (interrupted.aborted) throw failure(INTERRUPTED_MESSAGE, 'INTERRUPTED');
     const views = await awaitRunningNode(invocation, address, requestedChange, interrupted);
-    if (interrupted.aborted) throw new CliError(EXIT.failure, INTERRUPTED_MESSAGE, 'INTERRUPTED');
+    if (interrupted.aborted) throw failure(INTERRUPTED_MESSAGE, 'INTERRUPTED');
     const next = planOf(views, invocation, requestedChange);
     // Submitting the same membership change to another node only resumes its progress reports. But if the change would now lead to other
     // voters, the operator must confirm it again.
@@ -235,8 +233,7 @@ const awaitRunningNode = async (
     });
     if (views !== undefined && pickContact(views, nodes).runs) return views;
     if (signal.aborted || performance.now() > deadline)
-      throw new CliError(
-        EXIT.failure,
+      throw failure(
         `the node at ${text} stopped responding, and no other node responds${addresses.length === 1 ? ' (only one address was given; pass several with --at HOST:PORT,HOST:PORT)' : ''}. A change that has started continues: run the same command again once a node responds`,
         'NODE_GONE',
       );

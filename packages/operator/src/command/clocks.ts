@@ -1,5 +1,5 @@
 import { spanText, table } from '../text/format.js';
-import { EXIT, type Exit, usageError } from '../view/cli-error.js';
+import { usageError } from '../view/cli-error.js';
 import { viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { clockSkewsOf, type LogTimeView, logTimesOf } from '../view/log-time.js';
@@ -31,14 +31,11 @@ log time immediately. It first shows what will expire.
   },
 };
 
-const show = async ({ places: addresses, values, print }: Invocation): Promise<Exit> => {
+const show = async ({ places: addresses, values, print }: Invocation): Promise<void> => {
   const view = viewOf(await fetchStatuses(addresses));
   const times = logTimesOf(view, groupsIn(view, values.group));
   const skews = clockSkewsOf(view);
-  if (values.json) {
-    print(JSON.stringify({ groups: times, clocks: Object.fromEntries(skews) }, undefined, 2));
-    return EXIT.well;
-  }
+  if (values.json) return print(JSON.stringify({ groups: times, clocks: Object.fromEntries(skews) }, undefined, 2));
   if (times.length === 0) print('no group has a log time: their protocols do not use one');
   else for (const line of table([['GROUP', 'LEADER', 'LOG TIME'], ...times.map(logTimeCells)])) print(line);
   if ([...skews.values()].some((ahead) => ahead !== 0)) {
@@ -52,7 +49,6 @@ const show = async ({ places: addresses, values, print }: Invocation): Promise<E
       `\nIt catches up by itself, in about ${spanText(8 * behind)}. If the clocks are correct, "synod clocks resync" resynchronizes it immediately`,
     );
   if (ahead > 0) print(`\nWhere it is ahead, it runs more slowly until the clocks have caught up, in about ${spanText(8 * ahead)}`);
-  return EXIT.well;
 };
 
 const logTimeCells = ({ group, leader = '-', behind, unknown }: LogTimeView): readonly string[] => [

@@ -32,5 +32,6 @@ export interface Command {
   readonly words: number;
   /** Commands that are named by the next word, such as `import` in `synod sqlite import`. */
   readonly subcommands?: Readonly<Record<string, Command>>;
-  run(call: Invocation): Promise<Exit>;
+  /** Resolves with the exit code, or with nothing for success. Throws `CliError`. */
+  run(call: Invocation): Promise<Exit> | Promise<void>;
 }

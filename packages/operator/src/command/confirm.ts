@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline/promises';
-import { CliError, EXIT, usageError } from '../view/cli-error.js';
+import { failure, usageError } from '../view/cli-error.js';
 
 /** Prompts the user at the terminal for confirmation. Throws `CliError` unless the answer is yes, or if stdin is not a terminal. */
 export const confirm = async (question: string): Promise<void> => {
@@ -8,7 +8,7 @@ export const confirm = async (question: string): Promise<void> => {
   try {
     // Ctrl-C counts as no.
     const answer = await terminal.question(`${question} Continue? [y/N] `).catch(() => '\n');
-    if (!/^y(es)?$/i.test(answer.trim())) throw new CliError(EXIT.failure, 'nothing was changed', 'NOT_CONFIRMED');
+    if (!/^y(es)?$/i.test(answer.trim())) throw failure('nothing was changed', 'NOT_CONFIRMED');
   } finally {
     terminal.close();
   }

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { EXIT, usageError } from '../view/cli-error.js';
+import { usageError } from '../view/cli-error.js';
 import type { Command } from './command-interface.js';
 import { credentialsFrom } from './token.js';
 
@@ -17,7 +17,6 @@ export const secret: Command = {
   words: 0,
   run: async ({ print }) => {
     print(randomBytes(SECRET_BYTES).toString('hex'));
-    return EXIT.well;
   },
 };
 
@@ -36,6 +35,5 @@ SYNOD_SECRET, or else from SYNOD_TOKEN, and is valid for as long as the nodes ac
     if (first === undefined)
       throw usageError('token: set SYNOD_SECRET or SYNOD_TOKEN, or its _FILE form, to the value that the nodes have');
     print(first);
-    return EXIT.well;
   },
 };

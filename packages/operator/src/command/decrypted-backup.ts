@@ -1,5 +1,5 @@
 import { secretIn } from '@synod/core/internal/text';
-import { CliError, EXIT, usageError } from '../view/cli-error.js';
+import { failure, usageError } from '../view/cli-error.js';
 
 const KEY_VARIABLE = 'SYNOD_KEY';
 
@@ -24,7 +24,6 @@ export async function* decryptedBackup(
   const key = secretIn(env, KEY_VARIABLE, (message) => {
     throw usageError(message);
   });
-  if (key === undefined)
-    throw new CliError(EXIT.failure, `${label} is encrypted with key ${name}; set ${KEY_VARIABLE} to that key, in base64`, 'UNKNOWN_KEY');
+  if (key === undefined) throw failure(`${label} is encrypted with key ${name}; set ${KEY_VARIABLE} to that key, in base64`, 'UNKNOWN_KEY');
   yield* decryptedStream(bytes, { current: name, keys: { [name]: Buffer.from(key, 'base64') } });
 }

@@ -1,5 +1,5 @@
 import { bytesText, fileTimeText, formatList, table } from '../text/format.js';
-import { CliError, EXIT } from '../view/cli-error.js';
+import { CliError, failure } from '../view/cli-error.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { unresponsiveText } from '../view/unresponsive-text.js';
 import type { Command } from './command-interface.js';
@@ -41,7 +41,7 @@ The contents of commands are not included, unless the nodes are configured to re
       }
     }
     const files = await sink.end();
-    if (files.length === 0) throw missing[0]?.problem ?? new CliError(EXIT.failure, 'no node has recorded anything', 'NO_RECORDER');
+    if (files.length === 0) throw missing[0]?.problem ?? failure('no node has recorded anything', 'NO_RECORDER');
     const silent = answers.flatMap((answer) => ('problem' in answer ? [answer] : []));
     const notes = [...missing.map(({ node, problem }) => `node ${node} is not included: ${problem.message}`), ...unresponsiveText(silent)];
     if (values.json) print(JSON.stringify({ folder, files, missing: notes }));
@@ -50,6 +50,5 @@ The contents of commands are not included, unless the nodes are configured to re
       for (const note of notes) print(note);
       print('To see what happened, drop a file on the playground.');
     }
-    return EXIT.well;
   },
 };

@@ -1,4 +1,4 @@
-import { EXIT, usageError } from '../view/cli-error.js';
+import { usageError } from '../view/cli-error.js';
 import type { Command } from './command-interface.js';
 
 /** Default number of records to print. */
@@ -37,6 +37,5 @@ with file and offset. If the node is running, the command reports that: copy the
         ),
       );
     }
-    return EXIT.well;
   },
 };

@@ -1,7 +1,7 @@
 import type { MemberChange } from '../membership-change-text.js';
 import { parseQuorumRule, QUORUM_RULE_SYNTAX } from '../parse-quorum-rule.js';
 import { formatList, table } from '../text/format.js';
-import { EXIT, type Exit, usageError } from '../view/cli-error.js';
+import { usageError } from '../view/cli-error.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { changeMembers } from './change-members.js';
 import type { Command, Invocation } from './command-interface.js';
@@ -45,7 +45,7 @@ command can be interrupted and run again: the change continues.
 
 const isChange = (word: string): word is Change => (CHANGES as readonly string[]).includes(word);
 
-const list = async ({ places: addresses, values, print }: Invocation): Promise<Exit> => {
+const list = async ({ places: addresses, values, print }: Invocation): Promise<void> => {
   const [{ list, leaving }] = membershipViews(await fetchStatuses(addresses));
   if (values.json) print(JSON.stringify({ members: list, leaving }, undefined, 2));
   else {
@@ -53,5 +53,4 @@ const list = async ({ places: addresses, values, print }: Invocation): Promise<E
     for (const line of table([['NODE', 'ANSWERS', 'AT', 'ROLES'], ...rows])) print(line);
     if (leaving.length > 0) print(`\n${formatList(leaving)} must keep running until the removal completes`);
   }
-  return EXIT.well;
 };

@@ -1,7 +1,7 @@
 import type { Member } from '@synod/core';
 import type { ClosedOperatorStatus } from '../status/status.js';
 import type { AdminAddress } from '../view/admin-address.js';
-import { CliError, EXIT } from '../view/cli-error.js';
+import { failure } from '../view/cli-error.js';
 import type { StatusResult } from '../view/status-result.js';
 
 /** One node's view of the membership. */
@@ -19,7 +19,7 @@ export const membershipViews = (answers: readonly StatusResult[]): readonly [Mem
   const views = answers.flatMap((answer) => ('status' in answer ? membershipViewOf(answer.place, answer.status) : []));
   const [first, ...others] = views.sort((a, b) => Number(b.leads) - Number(a.leads) || Number(b.runs) - Number(a.runs));
   if (first === undefined)
-    throw new CliError(EXIT.failure, 'none of the responding nodes knows its cluster yet; run "synod why" for the cause', 'NOT_RUNNING');
+    throw failure('none of the responding nodes knows its cluster yet; run "synod why" for the cause', 'NOT_RUNNING');
   return [first, ...others];
 };
 

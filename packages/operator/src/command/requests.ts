@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { AdminAddress } from '../view/admin-address.js';
 import { type AdminRequestOptions, jsonFrom, sendRequest } from '../view/admin-http-client.js';
-import { CliError, ConnectionLostError, EXIT } from '../view/cli-error.js';
+import { type CliError, ConnectionLostError, EXIT, failure } from '../view/cli-error.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import type { StatusSuccess } from '../view/single-cluster.js';
 
@@ -25,5 +25,4 @@ export const transferInterrupted = ({ text }: AdminAddress): CliError =>
 export const fetchRunningNodes = async (addresses: readonly AdminAddress[]): Promise<StatusSuccess[]> =>
   (await fetchStatuses(addresses)).flatMap((answer) => ('status' in answer && answer.status.state === 'running' ? answer : []));
 
-export const noneRunning = (): CliError =>
-  new CliError(EXIT.failure, 'none of the responding nodes is running yet; see "synod status"', 'NOT_RUNNING');
+export const noneRunning = (): CliError => failure('none of the responding nodes is running yet; see "synod status"', 'NOT_RUNNING');

@@ -1,4 +1,4 @@
-import { EXIT, usageError } from '../view/cli-error.js';
+import { usageError } from '../view/cli-error.js';
 import type { Command } from './command-interface.js';
 
 const BACKUP_HELP = `A backup contains the state of the groups, which only the nodes' program can interpret, so that program must restore it.
@@ -70,6 +70,5 @@ export const recover: Command = {
   run: async ({ values, words, print }) => {
     if (words.length > 0 || values.to !== undefined) throw usageError(`nothing was restored.\n${LOST_MAJORITY_HELP}`);
     print(values.json ? JSON.stringify({ steps: LOST_MAJORITY_HELP }) : LOST_MAJORITY_HELP);
-    return EXIT.well;
   },
 };

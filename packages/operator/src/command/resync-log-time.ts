@@ -1,5 +1,5 @@
 import { formatList, groupsText, spanText } from '../text/format.js';
-import { CliError, EXIT, type Exit } from '../view/cli-error.js';
+import { failure } from '../view/cli-error.js';
 import { type ClusterView, viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { clockSkewsOf, type LogTimeView, logTimesOf } from '../view/log-time.js';
@@ -15,7 +15,7 @@ type LogTimeSteps = Readonly<Record<string, number>>;
  * Implements `synod clocks resync`: advances the replicated clock (log time) of groups where it lags the wall clocks, after warning the
  * operator of what will expire as a result.
  */
-export const resyncLogTime = async (invocation: Invocation): Promise<Exit> => {
+export const resyncLogTime = async (invocation: Invocation): Promise<void> => {
   const { places: addresses, values, print, confirm } = invocation;
   const view = viewOf(await fetchStatuses(addresses));
   const times = logTimesOf(view, groupsIn(view, values.group));
@@ -26,7 +26,6 @@ export const resyncLogTime = async (invocation: Invocation): Promise<Exit> => {
   if (values.json) print(JSON.stringify({ forward }));
   else if (behind.length === 0) print(nothingToDo(times));
   else for (const [group, by] of Object.entries(forward)) print(`group ${group}: log time advanced by ${spanText(by)}, and is now in sync`);
-  return EXIT.well;
 };
 
 const namesOf = (times: readonly LogTimeView[]): readonly string[] => times.map(({ group }) => group);
@@ -77,12 +76,10 @@ const requireKnownSkew = (times: readonly LogTimeView[]): void => {
   const withReason = (reason: LogTimeView['unknown']): readonly LogTimeView[] => times.filter(({ unknown }) => unknown === reason);
   const leaders = (groups: readonly LogTimeView[]): readonly string[] => [...new Set(groups.flatMap(({ leader }) => leader ?? []))];
   const [leaderless, notQueried] = [withReason('no leader'), withReason('leader not asked')];
-  if (leaderless.length > 0)
-    throw new CliError(EXIT.failure, `no node leads ${groupsText(namesOf(leaderless))}; run "synod why" for the cause`, 'NO_LEADER');
+  if (leaderless.length > 0) throw failure(`no node leads ${groupsText(namesOf(leaderless))}; run "synod why" for the cause`, 'NO_LEADER');
   if (notQueried.length > 0) {
     const names = formatList(leaders(notQueried));
-    throw new CliError(
-      EXIT.failure,
+    throw failure(
       `only the leader can resynchronize log time: add the port of ${names} to --at, or select other groups with --group`,
       'LEADER_NOT_ASKED',
     );

@@ -91,7 +91,8 @@ export const run = async (
     const token = contactsNodes || command.options.includes('token') ? tokenFrom(values.token, env) : undefined;
     const credentials = contactsNodes && { credentials: credentialsFrom(token, env) };
     const addresses = parseAddresses(values.at, env, values.json).map((address) => ({ ...address, ...credentials }));
-    return await command.run({ values, words, places: addresses, token, env, input, print, printError, confirm: askConfirmation });
+    const exit = await command.run({ values, words, places: addresses, token, env, input, print, printError, confirm: askConfirmation });
+    return exit ?? EXIT.well;
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
     if (args.includes('--json')) print(JSON.stringify({ error: { code: error.code, message: error.message } }));

@@ -1,5 +1,5 @@
 import type { AdminAddress } from '../view/admin-address.js';
-import { CliError, EXIT, usageError } from '../view/cli-error.js';
+import { failure, usageError } from '../view/cli-error.js';
 import { viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { quarantinesOf } from '../view/quarantines.js';
@@ -34,11 +34,7 @@ them is at fault: nothing was skipped, so restart it and name that command too.
     const view = viewOf(await fetchStatuses(addresses));
     const [quarantine, another] = quarantinesOf(groupsIn(view, values.group)).filter((each) => each.slot === slot);
     if (quarantine === undefined)
-      throw new CliError(
-        EXIT.failure,
-        `none of the queried nodes has quarantined slot ${slot}; "synod why" shows what is wrong`,
-        'NOT_QUARANTINED',
-      );
+      throw failure(`none of the queried nodes has quarantined slot ${slot}; "synod why" shows what is wrong`, 'NOT_QUARANTINED');
     if (another !== undefined) throw usageError(`slot ${slot} is quarantined in several groups; select one with --group`);
     const { group, commands, batch, threw, nodes } = quarantine;
     const all = threw === undefined || batch === undefined ? commands : `those of ${commands} that throw`;
@@ -50,6 +46,5 @@ them is at fault: nothing was skipped, so restart it and name that command too.
     const body = { group, slot, commands: chosen, force: values.force === true };
     await post(address, '/skip', { body, token, within: REQUEST_TIMEOUT_MS });
     print(values.json ? JSON.stringify({ group, slot }) : `slot ${slot} of group ${group} was skipped`);
-    return EXIT.well;
   },
 };

@@ -43,7 +43,7 @@ const buildReport = (answers: readonly StatusResult[], indent?: number) => {
 };
 
 /** Polls and prints the status until interrupted. On a terminal it redraws in place; otherwise it appends each report. */
-const watch = async ({ places: addresses, values, print }: Invocation, interrupted: AbortSignal): Promise<Exit> => {
+const watch = async ({ places: addresses, values, print }: Invocation, interrupted: AbortSignal): Promise<void> => {
   const { isTTY } = process.stdout;
   while (!interrupted.aborted) {
     const { json, lines } = await fetchStatuses(addresses, interrupted).then(buildReport, (error) => {
@@ -57,7 +57,6 @@ const watch = async ({ places: addresses, values, print }: Invocation, interrupt
     else for (const line of [...lines, '']) print(line);
     await sleep(WATCH_INTERVAL_MS, undefined, { signal: interrupted }).catch(() => undefined);
   }
-  return EXIT.well;
 };
 
 const jsonOf = ({ nodes, groups, silent }: ClusterView, findings: ReturnType<typeof findingsOf>, indent?: number): string =>

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatList, groupsText } from '../text/format.js';
 import type { AdminAddress } from '../view/admin-address.js';
-import { CliError, EXIT } from '../view/cli-error.js';
+import { failure } from '../view/cli-error.js';
 import { type ClusterView, viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
 import { askEachLeader, LEADER_POLL_INTERVAL_MS } from './ask-leaders.js';
@@ -34,21 +34,18 @@ catches up first, while the old leader keeps serving. If that takes more than a 
     const responded = view.nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
     const leads = [...new Set(wanted.flatMap(({ leader }) => leader ?? []))];
     const leading = `${formatList(leads)} ${leads.length === 1 ? 'is the leader' : 'are the leaders'}`;
-    if (moved.length === 0 && to === undefined && wanted.some(({ leader }) => leader !== undefined)) {
-      print(
+    if (moved.length === 0 && to === undefined && wanted.some(({ leader }) => leader !== undefined))
+      return print(
         values.json
           ? JSON.stringify({ leaders })
           : `${formatList(responded)} ${responded.length === 1 ? 'leads' : 'lead'} no group, and can be stopped; ${leading}`,
       );
-      return EXIT.well;
-    }
     if (moved.length === 0) explainNoTransfer(view, wanted, to);
     if (values.json) print(JSON.stringify({ leaders }));
     else if (moved.length === 0) print(`${to} leads ${groupsText(wanted.map(({ name }) => name))} already`);
     else
       for (const node of new Set(Object.values(leaders)))
         print(`${node} leads ${groupsText(moved.filter((group) => leaders[group] === node))} now`);
-    return EXIT.well;
   },
 };
 
@@ -89,8 +86,7 @@ const transferAll = async (
     if (performance.now() > deadline)
       throw (
         cliError ??
-        new CliError(
-          EXIT.failure,
+        failure(
           `${to ?? 'no other node'} ${to === undefined ? 'leads' : 'does not lead'} ${groupsText([...remaining])} yet; run "synod why" for the cause`,
           'NO_LEADER',
         )
@@ -114,14 +110,12 @@ const explainNoTransfer = ({ nodes }: ClusterView, groups: ClusterView['groups']
   if (to !== undefined && groups.every(({ leader }) => leader === to)) return;
   const leaders = [...new Set(groups.flatMap(({ leader }) => leader ?? []))].filter((leader) => leader !== to);
   if (leaders.length === 0)
-    throw new CliError(
-      EXIT.failure,
+    throw failure(
       `no node leads ${groupsText(groups.map(({ name }) => name))}; run "synod why" for the cause. If the protocol is leaderless, there is nothing to transfer`,
       'NO_LEADER',
     );
   const responded = nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
-  throw new CliError(
-    EXIT.failure,
+  throw failure(
     `${formatList(leaders)} ${leaders.length === 1 ? 'leads' : 'lead'}, but only ${formatList(responded)} responded: add the port of ${formatList(leaders)} to --at`,
     'LEADER_NOT_ASKED',
   );

@@ -1,5 +1,5 @@
 import { formatList, groupsText } from '../text/format.js';
-import { CliError, EXIT } from '../view/cli-error.js';
+import { failure } from '../view/cli-error.js';
 import { type ClusterView, type GroupView, viewOf } from '../view/cluster-view.js';
 import { fetchMemberStatuses } from '../view/fetch-member-statuses.js';
 import { formatBlockersOf, formatOf, PREVIOUS_FORMAT } from '../view/format-switch.js';
@@ -27,8 +27,7 @@ This command does not wait for that, and overrides SYNOD_HOLD_FORMAT. It activat
     const pending = groups.filter((group) => formatOf(group) === PREVIOUS_FORMAT);
     const older = groups.filter((group) => formatOf(group) > 0 && formatOf(group) < PREVIOUS_FORMAT);
     if (older.length > 0)
-      throw new CliError(
-        EXIT.failure,
+      throw failure(
         `the log format of ${groupsText(namesOf(older))} is below ${PREVIOUS_FORMAT}, or not known yet. Switch an older format with upgrade() in your program, or select other groups with --group`,
         'OLDER_FORMAT',
       );
@@ -40,7 +39,6 @@ This command does not wait for that, and overrides SYNOD_HOLD_FORMAT. It activat
     );
     if (values.json) print(JSON.stringify({ switched: namesOf(pending) }));
     else print(pending.length === 0 ? 'there is nothing to switch' : `switched ${groupsText(namesOf(pending))} to the newest log format`);
-    return EXIT.well;
   },
 };
 
@@ -49,7 +47,7 @@ const requireSupport = (view: ClusterView, groups: readonly GroupView[]): void =
   const remedy =
     (withOldRelease.length > 0 && `upgrade Synod on ${formatList(withOldRelease)}`) ||
     (withFormatOption.length > 0 && `remove the "format" option on ${formatList(withFormatOption)}`);
-  if (remedy) throw new CliError(EXIT.failure, `not every member supports the newest log format: ${remedy}, and try again`, 'OLD_NODES');
+  if (remedy) throw failure(`not every member supports the newest log format: ${remedy}, and try again`, 'OLD_NODES');
 };
 
 const questionOf = ({ nodes }: ClusterView, groups: readonly GroupView[]): string => {

@@ -4,7 +4,7 @@ import { isLoopback, oneLine } from '@synod/core/internal/text';
 import type { PreSharedKey } from '../credentials.js';
 import { HANGS, NOTHING_LISTENS } from '../text/format.js';
 import type { AdminAddress } from './admin-address.js';
-import { CliError, ConnectionLostError, EXIT, type PortState } from './cli-error.js';
+import { CliError, ConnectionLostError, EXIT, failure, type PortState } from './cli-error.js';
 
 /** Max time in ms to wait for a node to start responding to a request that it can answer immediately. */
 const RESPONSE_TIMEOUT_MS = 3_000;
@@ -94,8 +94,7 @@ const tlsOptionsOf = (key: PreSharedKey) =>
     checkServerIdentity: () => new Error('the server presents a certificate, so it is not an operator port'),
   }) as const;
 
-const notAllowed = ({ text }: AdminAddress, problem: string): CliError =>
-  new CliError(EXIT.failure, `the node at ${text} ${problem}`, 'NOT_ALLOWED');
+const notAllowed = ({ text }: AdminAddress, problem: string): CliError => failure(`the node at ${text} ${problem}`, 'NOT_ALLOWED');
 
 /** The server has answered a TLS handshake in plain text, so the request was not sent. */
 class NoTlsError extends CliError {
@@ -184,8 +183,7 @@ export const jsonFrom = async <Answer>(
   try {
     value = parseResponse(adminAddress, text);
   } catch {
-    throw new CliError(
-      EXIT.failure,
+    throw failure(
       `the server at ${adminAddress.text} is not a Synod node, or runs an older version; use the port of the node's operator() part`,
       'NOT_A_NODE',
     );
@@ -197,7 +195,7 @@ export const jsonFrom = async <Answer>(
 /** Throws `CliError` if `value` is a node's error response. */
 export const throwIfError = (value: unknown): void => {
   const { error } = value as { readonly error?: { readonly code: string; readonly message: string } };
-  if (error !== undefined) throw new CliError(EXIT.failure, error.message, error.code);
+  if (error !== undefined) throw failure(error.message, error.code);
 };
 
 /**

@@ -38,3 +38,6 @@ export const isTransient = (cliError: CliError): boolean =>
 
 /** Creates a usage error (exit code 2). */
 export const usageError = (message: string): CliError => new CliError(EXIT.usage, message);
+
+/** Creates the error for a problem of the cluster, or for a refusal (exit code 1). */
+export const failure = (message: string, code?: string): CliError => new CliError(EXIT.failure, message, code);

@@ -1,4 +1,4 @@
-import { CliError, EXIT } from './cli-error.js';
+import { failure } from './cli-error.js';
 import type { StatusResult } from './status-result.js';
 
 export type StatusSuccess = Extract<StatusResult, { readonly status: unknown }>;
@@ -22,8 +22,7 @@ export const assertSingleCluster = (answers: readonly StatusResult[]): void => {
     names.size === 1
       ? "\nIf they belong together, some use another cluster's data: restart each with its own data directory."
       : '\nIf they belong together, they need the same cluster name, and data that was created under that name: they currently refuse each other.';
-  throw new CliError(
-    EXIT.failure,
+  throw failure(
     `these nodes belong to ${clusters.length} different clusters; query one at a time:\n${lines.join('\n')}${advice}`,
     'SEVERAL_CLUSTERS',
   );

@@ -2,7 +2,7 @@ import { nearest } from '@synod/core/internal/text';
 import type { OverviewReport } from '@synod/durable-actors/internal';
 import { classTable, messageTable, turnTable } from '../../text/actor-tables.js';
 import { bytesText, table } from '../../text/format.js';
-import { EXIT, usageError } from '../../view/cli-error.js';
+import { usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { actorsCancel, actorsDiscard, actorsRetry } from './amend-message.js';
 import { actorsDeadLetters } from './dead-letters.js';
@@ -56,10 +56,7 @@ Each has its own --help. Except for export, they need nodes that have a secret o
     const remote = await RemoteActors.connect(call);
     const overview = await remote.get<OverviewReport>('/actors');
     const { turns, unqueriedNodes } = await remote.runningTurns();
-    if (values.json) {
-      print(jsonLine({ group: remote.group, ...overview, turns, unqueriedNodes }));
-      return EXIT.well;
-    }
+    if (values.json) return print(jsonLine({ group: remote.group, ...overview, turns, unqueriedNodes }));
     const { bytes, maxStoredBytes, storeVersion, waiting, retrying, time } = overview;
     const oldest = (isTask: boolean): typeof turns => turns.filter((turn) => turn.isTask === isTask).slice(0, MAX_LISTED_TURNS);
     print(`Group ${remote.group} stores ${bytesText(bytes)} of at most ${bytesText(maxStoredBytes)}.`);
@@ -73,6 +70,5 @@ Each has its own --help. Except for export, they need nodes that have a secret o
       messageTable('Messages between attempts', retrying, time),
     ];
     print(`\n${tablesText(tables)}`);
-    return EXIT.well;
   },
 };

@@ -1,7 +1,7 @@
 import { oneLine } from '@synod/core/internal/text';
 import type { MessageReport } from '@synod/durable-actors/internal';
 import { addressText, kindText } from '../../text/actor-tables.js';
-import { EXIT, usageError } from '../../view/cli-error.js';
+import { usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { jsonLine } from './output.js';
 import { RemoteActors } from './remote-actors.js';
@@ -28,7 +28,6 @@ const amendCommand = (verb: keyof typeof PAST_TENSE, subject: string, summary: s
     const message = await remote.post<MessageReport>('/actors/amend', { action, ...address, id });
     const text = `${PAST_TENSE[verb]} ${kindText(message)}: method ${message.method} of ${addressText(message)}`;
     call.print(call.values.json ? jsonLine({ [PAST_TENSE[verb]]: message }) : oneLine(text));
-    return EXIT.well;
   },
 });
 

@@ -1,7 +1,7 @@
 import type { DeadLetterReport, MessageReport } from '@synod/durable-actors/internal';
 import { deadLetterTable, messageTable } from '../../text/actor-tables.js';
 import { counted, countText } from '../../text/format.js';
-import { CliError, EXIT, usageError } from '../../view/cli-error.js';
+import { CliError, failure, usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { ProgressLine } from '../sqlite/progress-line.js';
 import { caveatsOf, jsonLine, tablesText } from './output.js';
@@ -13,7 +13,7 @@ const MAX_IDS_PER_REQUEST = 100;
 const lettersText = (count: number): string => counted(count, 'dead letter');
 
 const notStored = (id: string): CliError =>
-  new CliError(EXIT.failure, `there is no dead letter ${JSON.stringify(id)}; "synod actors dead-letters" lists them`, 'NOT_STORED');
+  failure(`there is no dead letter ${JSON.stringify(id)}; "synod actors dead-letters" lists them`, 'NOT_STORED');
 
 /** Returns the dead letter with this id, or all of them. */
 const fetchLetters = async (remote: RemoteActors, id: string | undefined, className: string | undefined): Promise<DeadLetterReport> => {
@@ -34,7 +34,7 @@ const list = async (call: Invocation, id: string | undefined): Promise<void> => 
 const amend = async (call: Invocation, action: 'retry' | 'discard', id: string | undefined): Promise<void> => {
   const remote = await RemoteActors.connect(call);
   const { items, isStale } = await fetchLetters(remote, id, call.values.class);
-  if (isStale) throw new CliError(EXIT.failure, 'the node reaches no quorum, so nothing was changed; run "synod why"', 'UNAVAILABLE');
+  if (isStale) throw failure('the node reaches no quorum, so nothing was changed; run "synod why"', 'UNAVAILABLE');
   // Oldest first, so that the messages of one sender return to their inbox in order.
   const ids = items.map((letter) => letter.id).reverse();
   if (ids.length > 0 && !call.values.yes && (action === 'discard' || id === undefined))
@@ -85,6 +85,5 @@ The internal timer of a history is retried even if it is discarded, so that maxA
     } else if (second !== undefined || (first !== undefined && call.values.all))
       throw usageError(`actors dead-letters: there is no action ${JSON.stringify(first)}; use retry or discard`);
     else await list(call, first);
-    return EXIT.well;
   },
 };

@@ -1,6 +1,6 @@
 import { oneLine } from '@synod/core/internal/text';
 import { addressText } from '../../text/actor-tables.js';
-import { EXIT, usageError } from '../../view/cli-error.js';
+import { usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { jsonLine } from './output.js';
 import { RemoteActors } from './remote-actors.js';
@@ -28,6 +28,5 @@ export const actorsDelete: Command = {
       );
     const result = await remote.post('/actors/delete', address);
     call.print(call.values.json ? jsonLine(result) : oneLine(`deleted ${addressText(address)}`));
-    return EXIT.well;
   },
 };

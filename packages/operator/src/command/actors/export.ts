@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { countText } from '../../text/format.js';
-import { EXIT, usageError } from '../../view/cli-error.js';
+import { usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { decryptedBackup, KEY_HELP } from '../decrypted-backup.js';
 import { backupPath, download, transferInterrupted } from '../requests.js';
@@ -79,6 +79,5 @@ ${KEY_HELP}`,
     const { from, at } = call.values;
     if (from !== undefined && at !== undefined) throw usageError('actors export: pass either --from or --at');
     await (from === undefined ? fromCluster(call) : printRecords(call, from, decryptedBackup(fileBytes(from), from, call.env)));
-    return EXIT.well;
   },
 };

@@ -1,5 +1,5 @@
 import type { HistoryReport } from '@synod/durable-actors/internal';
-import { CliError, EXIT, usageError } from '../../view/cli-error.js';
+import { type CliError, failure, usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, printLines } from './output.js';
 import { RemoteActors } from './remote-actors.js';
@@ -7,7 +7,7 @@ import { RemoteActors } from './remote-actors.js';
 const entryLine = ({ number, time, entry }: HistoryReport['entries'][number]): string => `${number}  ${time}  ${jsonLine(entry)}`;
 
 const incomplete = (code: string, reason: string): CliError =>
-  new CliError(EXIT.failure, `the output is incomplete, because ${reason} meanwhile; try again, or use "synod actors export"`, code);
+  failure(`the output is incomplete, because ${reason} meanwhile; try again, or use "synod actors export"`, code);
 
 /** The `synod actors history` command, which prints the entries that a history has when it starts. */
 export const actorsHistory: Command = {
@@ -34,7 +34,7 @@ export const actorsHistory: Command = {
       const entries = page.entries.filter(({ number }) => number < end);
       await printLines(call, entries.map(json ? jsonLine : entryLine));
       const next = (entries.at(-1)?.number ?? end) + 1;
-      if (next >= end) return EXIT.well;
+      if (next >= end) return;
       page = await read({ from: String(next) });
       if (page.epoch !== epoch) throw incomplete('HISTORY_RESET', 'the actor was deleted');
       if (page.first > next) throw incomplete('HISTORY_TRIMMED', 'the next entries were removed');

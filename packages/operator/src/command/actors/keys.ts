@@ -1,6 +1,6 @@
 import { oneLine } from '@synod/core/internal/text';
 import type { KeyReport } from '@synod/durable-actors/internal';
-import { EXIT, usageError } from '../../view/cli-error.js';
+import { usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, printLines } from './output.js';
 import { RemoteActors } from './remote-actors.js';
@@ -25,6 +25,5 @@ export const actorsKeys: Command = {
       [after, isStale] = [page.keys.at(-1), isStale || page.isStale];
     } while (after !== undefined);
     for (const caveat of caveatsOf({ isStale })) call.printError(caveat);
-    return EXIT.well;
   },
 };

@@ -3,7 +3,7 @@ import type { ActorAddress, TurnReport } from '@synod/durable-actors/internal';
 import { actorStatusOf } from '../../view/actor-status.js';
 import type { AdminAddress } from '../../view/admin-address.js';
 import { jsonFrom, sendRequest } from '../../view/admin-http-client.js';
-import { CliError, EXIT, isTransient, usageError } from '../../view/cli-error.js';
+import { CliError, failure, isTransient, usageError } from '../../view/cli-error.js';
 import type { Invocation } from '../command-interface.js';
 import { fetchRunningNodes, noneRunning } from '../requests.js';
 
@@ -37,7 +37,7 @@ export const findActorReplicas = async ({ places, values }: Invocation): Promise
     names.length === 0
       ? 'none of the responding nodes has durable actors; pass the port of a node with a replica in --at'
       : `there are no durable actors named ${JSON.stringify(unknown)}; choose one of ${names.join(', ')}`;
-  throw new CliError(EXIT.failure, message, 'UNKNOWN_GROUP');
+  throw failure(message, 'UNKNOWN_GROUP');
 };
 
 /** The running turns and tasks, oldest first, and the members whose turns are not known. */

@@ -1,6 +1,6 @@
 import type { ActorReport } from '@synod/durable-actors/internal';
 import { actorTables } from '../../text/actor-tables.js';
-import { EXIT, usageError } from '../../view/cli-error.js';
+import { usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, tablesText } from './output.js';
 import { RemoteActors } from './remote-actors.js';
@@ -25,6 +25,5 @@ export const actorsShow: Command = {
     const { turns, unqueriedNodes } = await remote.runningTurns(address);
     if (call.values.json) call.print(jsonLine({ ...actor, turns, unqueriedNodes }));
     else call.print([tablesText(actorTables(actor, turns)), ...caveatsOf(actor, unqueriedNodes)].join('\n\n'));
-    return EXIT.well;
   },
 };

@@ -7,7 +7,7 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { fileCopy } from '@synod/storage-file';
 import { levelCopy } from '@synod/storage-level';
 import { from, lastValueFrom } from 'rxjs';
-import { CliError, EXIT } from '../../view/cli-error.js';
+import { failure } from '../../view/cli-error.js';
 
 /** A summary of the persisted data of one role in a group. */
 export interface RoleDataSummary {
@@ -40,15 +40,11 @@ export interface NodeDataSummary {
  */
 export const readNode = async (directory: string): Promise<NodeDataSummary> => {
   const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
-    throw new CliError(
-      EXIT.failure,
-      `${directory} cannot be read: ${error.code === 'ENOENT' ? 'there is no such folder' : error.message}`,
-      'NO_DATA',
-    );
+    throw failure(`${directory} cannot be read: ${error.code === 'ENOENT' ? 'there is no such folder' : error.message}`, 'NO_DATA');
   });
   const copy = names.includes('CURRENT') ? levelCopy({ directory }) : fileCopy({ directory });
   const data = await lastValueFrom(from(copy.read())).catch((error) => {
-    throw error instanceof StorageError ? new CliError(EXIT.failure, error.message, error.code) : error;
+    throw error instanceof StorageError ? failure(error.message, error.code) : error;
   });
   const { cluster, node, generation, position } = data;
   const read = [...data.roles].map(([key, recovered]) => summarizeRole(key, node, recovered));

@@ -1,4 +1,4 @@
-import { EXIT, usageError } from '../../view/cli-error.js';
+import { usageError } from '../../view/cli-error.js';
 import type { Command } from '../command-interface.js';
 import { prepare, refuseRestoreInPlace } from './prepare.js';
 import { reconcile } from './reconcile.js';
@@ -30,6 +30,5 @@ and SYNOD_RESTORE, they must not.
     if (set.replicas > 0) await action(invocation, set);
     else if (invocation.env.SYNOD_RESTORE) await refuseRestoreInPlace(invocation, set);
     else invocation.print('all pods stop, and remain members');
-    return EXIT.well;
   },
 };

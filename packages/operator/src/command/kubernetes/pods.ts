@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
 import type { AdminAddress } from '../../view/admin-address.js';
-import { CliError, EXIT } from '../../view/cli-error.js';
+import { CliError, EXIT, failure } from '../../view/cli-error.js';
 import { fetchStatus } from '../../view/fetch-statuses.js';
 import { assertSingleCluster, type StatusSuccess } from '../../view/single-cluster.js';
 
@@ -60,8 +60,7 @@ export const fetchPods = async (addresses: readonly AdminAddress[], { cluster }:
   const pods = responding.filter(({ status }) => cluster === undefined || status.cluster === cluster);
   const [other] = responding;
   if (pods.length === 0 && other !== undefined)
-    throw new CliError(
-      EXIT.failure,
+    throw failure(
       `the pods run the cluster ${JSON.stringify(other.status.cluster)}, but the values name ${JSON.stringify(cluster)}. Correct "cluster" or "restore.cluster". To switch between restored and previous data, set replicas=0 first`,
       'OTHER_CLUSTER',
     );

@@ -1,5 +1,5 @@
 import { formatList } from '../../text/format.js';
-import { CliError, EXIT } from '../../view/cli-error.js';
+import { CliError, failure } from '../../view/cli-error.js';
 import type { Invocation } from '../command-interface.js';
 import { changePods } from './change-pods.js';
 import { PodMembership } from './pod-membership.js';
@@ -14,8 +14,7 @@ const RESTART = `${REPAIR} apply it together with replicas=0, and then set the p
 export const refuseRestoreInPlace = async ({ places }: Invocation, set: StatefulSet): Promise<void> => {
   const pods = await respondingPods(await podAddresses(places));
   if (pods.some(({ status }) => status.cluster === set.cluster))
-    throw new CliError(
-      EXIT.failure,
+    throw failure(
       `the cluster ${JSON.stringify(set.cluster)} is running, and a restore creates a new one. Set restore.cluster to a name that has not been used`,
       'CLUSTER_EXISTS',
     );
@@ -34,22 +33,18 @@ export const prepare = async (invocation: Invocation, set: StatefulSet): Promise
   if (membership === undefined) {
     if (values.force) return print('the members are unknown, so none is removed');
     if (set.replicas === 1 && addresses.length === 1) return print('the only pod is down, so the update may start');
-    throw new CliError(EXIT.failure, `no pod reports the members, so the update does not start. ${RESTART}`, 'NOT_RUNNING');
+    throw failure(`no pod reports the members, so the update does not start. ${RESTART}`, 'NOT_RUNNING');
   }
   const noMajority = membership.whyNoMajority();
   const remedy = noMajority === undefined ? OVERRIDE : RESTART;
   const noSpareVoter = values.force ? undefined : membership.whyNoSpareVoter();
   if (noSpareVoter !== undefined)
-    throw new CliError(EXIT.failure, `the cluster cannot spare a voter for the update: ${noSpareVoter}. ${remedy}`, 'NO_SPARE_VOTER');
+    throw failure(`the cluster cannot spare a voter for the update: ${noSpareVoter}. ${remedy}`, 'NO_SPARE_VOTER');
   if (values.force && noMajority === undefined) await readmit(invocation, set, pods, membership);
   const { surplus } = membership;
   if (surplus.length === 0) return print('the update may start');
   if (noMajority !== undefined)
-    throw new CliError(
-      EXIT.failure,
-      `${formatList(surplus)} cannot be removed: ${noMajority}. Repair the cluster before you lower "replicas"`,
-      'NO_QUORUM',
-    );
+    throw failure(`${formatList(surplus)} cannot be removed: ${noMajority}. Repair the cluster before you lower "replicas"`, 'NO_QUORUM');
   await changePods(invocation, pods, { change: 'remove', nodes: surplus }).catch((error: unknown) => {
     if (!(error instanceof CliError) || error.code !== 'NOT_ALLOWED') throw error;
     const command = `synod members remove ${surplus.join(' ')} --yes`;

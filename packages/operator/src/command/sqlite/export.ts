@@ -4,7 +4,7 @@ import { oneLine } from '@synod/core/internal/text';
 import type { Exported } from '@synod/sqlite';
 import { bytesText } from '../../text/format.js';
 import type { AdminAddress } from '../../view/admin-address.js';
-import { CliError, EXIT, isTransient, usageError } from '../../view/cli-error.js';
+import { CliError, isTransient, usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { decryptedBackup, KEY_HELP } from '../decrypted-backup.js';
 import { interruptible } from '../interrupt.js';
@@ -59,7 +59,6 @@ ${KEY_HELP}`,
       call.print(
         values.json ? JSON.stringify({ file: path, database, bytes }) : `exported ${oneLine(database)} to ${path}: ${bytesText(bytes)}`,
       );
-      return EXIT.well;
     } catch (error) {
       throw asCliError(error, (reason) => `nothing was exported: ${reason}`);
     }

@@ -1,5 +1,5 @@
 import { oneLine } from '@synod/core/internal/text';
-import { CliError, EXIT } from '../../view/cli-error.js';
+import { CliError, EXIT, failure } from '../../view/cli-error.js';
 
 /** Converts an error with a code, from the library or from the system, into a `CliError`. Any other error is a bug, and stays as it is. */
 export const asCliError = (error: unknown, describe: (reason: string) => string): unknown => {
@@ -8,4 +8,4 @@ export const asCliError = (error: unknown, describe: (reason: string) => string)
   return new CliError(error instanceof CliError ? error.exit : EXIT.failure, oneLine(describe(message)), code);
 };
 
-export const interruptedError = (): CliError => new CliError(EXIT.failure, 'it was interrupted', 'INTERRUPTED');
+export const interruptedError = (): CliError => failure('it was interrupted', 'INTERRUPTED');

@@ -2,7 +2,7 @@ import type { AdminResult } from '@synod/sqlite/internal';
 import type { DatabaseInfo } from '../../http/sqlite.js';
 import type { AdminAddress } from '../../view/admin-address.js';
 import { type AdminRequestOptions, jsonFrom, sendRequest } from '../../view/admin-http-client.js';
-import { CliError, EXIT, isTransient, usageError } from '../../view/cli-error.js';
+import { CliError, failure, isTransient, usageError } from '../../view/cli-error.js';
 import type { Invocation } from '../command-interface.js';
 import { fetchRunningNodes } from '../requests.js';
 
@@ -21,8 +21,7 @@ export interface Replicas {
 /** Finds the database that `--database` names, or else the only one. Throws `CliError`. */
 export const findReplicas = async ({ places: addresses, values }: Invocation): Promise<Replicas> => {
   const running = await fetchRunningNodes(addresses);
-  if (running.length === 0)
-    throw new CliError(EXIT.failure, 'no node that answers is running yet; "synod status" shows them', 'NOT_RUNNING');
+  if (running.length === 0) throw failure('no node that answers is running yet; "synod status" shows them', 'NOT_RUNNING');
   const replicas = running.flatMap(({ place, status }) =>
     Object.entries(status.groups).flatMap(([name, { engine }]) => (String(engine).startsWith('SQLite') ? [{ name, place }] : [])),
   );
@@ -35,7 +34,7 @@ export const findReplicas = async ({ places: addresses, values }: Invocation): P
     names.length === 0
       ? 'no node that answers has an SQLite database; name the port of a node with a replica by --at'
       : `there is no database ${JSON.stringify(database)}; choose one of ${names.join(', ')}`;
-  throw new CliError(EXIT.failure, message, 'UNKNOWN_DATABASE');
+  throw failure(message, 'UNKNOWN_DATABASE');
 };
 
 /** The SQL routes of one node's operator port. Methods throw `CliError`, with the node's error code. */
@@ -53,8 +52,7 @@ export class RemoteDatabase {
     const { databases } = await jsonFrom<{ readonly databases: readonly DatabaseInfo[] }>(address, answer);
     const info = databases.find(({ name }) => name === database);
     if (info !== undefined) return new RemoteDatabase(info, address, call.token);
-    throw new CliError(
-      EXIT.failure,
+    throw failure(
       `database ${database} takes only named writes; start the nodes with sqliteDatabase({ from }) to run statements on it`,
       'UNKNOWN_DATABASE',
     );

@@ -1,7 +1,7 @@
 import { oneLine } from '@synod/core/internal/text';
 import type { AdminResult } from '@synod/sqlite/internal';
 import { countText } from '../../text/format.js';
-import { CliError, EXIT } from '../../view/cli-error.js';
+import { type CliError, failure } from '../../view/cli-error.js';
 import type { RemoteDatabase } from './remote-database.js';
 import { resultLines } from './result-text.js';
 import { type ScriptStatement, StatementSplitter } from './statement-splitter.js';
@@ -23,7 +23,7 @@ export interface ShellOutput {
   note(line: string): void;
 }
 
-const misuse = (message: string): CliError => new CliError(EXIT.failure, message, 'SQLITE_MISUSE');
+const misuse = (message: string): CliError => failure(message, 'SQLITE_MISUSE');
 
 /**
  * Executes the lines of a shell. It queues the statements between `BEGIN` and `COMMIT` and sends them together, because a transaction that
@@ -101,7 +101,7 @@ export class ShellSession {
   #checkSize(chars: number): void {
     const { maxBytes } = this.remote.info;
     if (chars > maxBytes)
-      throw new CliError(EXIT.failure, `a transaction may have ${maxBytes} bytes; split it, or use "synod sqlite import"`, 'SQLITE_TOOBIG');
+      throw failure(`a transaction may have ${maxBytes} bytes; split it, or use "synod sqlite import"`, 'SQLITE_TOOBIG');
   }
 
   async #execute(statements: readonly string[]): Promise<void> {
@@ -116,8 +116,7 @@ export class ShellSession {
       if (result.rowsAffected > 0) note(`rows changed: ${countText(result.rowsAffected)}`);
     }
     if (results.some(({ isTruncated }) => isTruncated))
-      throw new CliError(
-        EXIT.failure,
+      throw failure(
         'the statements succeeded, but their output was cut off at 16 MiB; add a LIMIT, or use "synod sqlite export"',
         'RESULT_TRUNCATED',
       );

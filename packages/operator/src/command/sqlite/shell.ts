@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 import { oneLine } from '@synod/core/internal/text';
-import { CliError, EXIT, usageError } from '../../view/cli-error.js';
+import { CliError, usageError } from '../../view/cli-error.js';
 import type { Command, Invocation } from '../command-interface.js';
 import { RemoteDatabase } from './remote-database.js';
 import { DOT_COMMANDS_HELP, ShellSession } from './shell-session.js';
@@ -29,7 +29,6 @@ ${DOT_COMMANDS_HELP}`,
     });
     if (isInteractive) await runTerminal(session, call);
     else await runScript(session, linesOf(sql === undefined ? call.input() : [sql]));
-    return EXIT.well;
   },
 };
 

@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip, type Gzip } from 'node:zlib';
 import { KIND, type TraceHeader } from '../../recorder/format.js';
 import { fileTimeText } from '../../text/format.js';
-import { CliError, EXIT } from '../../view/cli-error.js';
+import { type CliError, failure } from '../../view/cli-error.js';
 
 /** Traces written within this many ms of each other belong to the same incident, since some nodes notice it later than others. */
 const INCIDENT_WINDOW_MS = 60_000;
@@ -43,7 +43,7 @@ export class IncidentFiles {
     };
     await pipeline(Readable.from(gzipped), createGunzip(), linesOf, sort).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOSPC' || error.syscall === 'open') throw cannotWrite(this.folder, error);
-      throw new CliError(EXIT.failure, `node ${node} closed the connection: ${error.message}`, 'NOBODY_ANSWERS');
+      throw failure(`node ${node} closed the connection: ${error.message}`, 'NOBODY_ANSWERS');
     });
   }
 
@@ -83,11 +83,7 @@ export class IncidentFiles {
 const HEADER_PREFIX = `{"kind":"${KIND}"`;
 
 const cannotWrite = (folder: string, { code, message }: NodeJS.ErrnoException): CliError =>
-  new CliError(
-    EXIT.failure,
-    code === 'ENOSPC' ? `the disk of ${folder} is full` : `${folder} cannot be written: ${message}`,
-    'CANNOT_WRITE',
-  );
+  failure(code === 'ENOSPC' ? `the disk of ${folder} is full` : `${folder} cannot be written: ${message}`, 'CANNOT_WRITE');
 
 async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
