@@ -6,16 +6,14 @@ import { ConfigurationError, type Logger, type Node } from '@synod/core';
 import { isLoopback } from '@synod/core/internal/text';
 import type { Credentials } from './credentials.js';
 import { acceptTls } from './http/accept-tls.js';
-import type { ActorRoutes } from './http/actor-routes.js';
-import { changeMembers, resyncLogTime, switchFormat, transfer } from './http/admin-action-routes.js';
+import { changeMembers, resyncLogTime, skip, switchFormat, transfer } from './http/admin-action-routes.js';
 import { type AccessLevel, refusalOf } from './http/authorization.js';
 import { backup } from './http/backup.js';
 import { ConnectionLimiter } from './http/connection-limiter.js';
 import { events } from './http/events.js';
 import { BadRequest, errorBodyOf, json, text } from './http/http-helpers.js';
 import { repair } from './http/repair-route.js';
-import { skip } from './http/skip-slot-route.js';
-import type { SqliteRoutes } from './http/sqlite.js';
+import type { Route, Routes } from './http/route.js';
 import { traces } from './http/traces.js';
 import { page } from './live/serve-dashboard-page.js';
 import type { StatusFeed } from './live/status-feed.js';
@@ -37,16 +35,8 @@ export interface AdminServerOptions {
   readonly nodes?: Readonly<Record<string, string>>;
 }
 
-type RouteHandler = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
-
-interface Route {
-  readonly method: 'GET' | 'POST';
-  readonly access: AccessLevel;
-  readonly answer: RouteHandler;
-}
-
-const get = (access: AccessLevel, answer: RouteHandler): Route => ({ method: 'GET', access, answer });
-const post = (access: AccessLevel, answer: RouteHandler): Route => ({ method: 'POST', access, answer });
+const get = (access: AccessLevel, answer: Route['answer']): Route => ({ method: 'GET', access, answer });
+const post = (access: AccessLevel, answer: Route['answer']): Route => ({ method: 'POST', access, answer });
 
 /** Min interval in ms between two warnings about clients with another secret. */
 const MISMATCH_WARNING_INTERVAL_MS = 60_000;
@@ -56,7 +46,7 @@ const SHUTDOWN_GRACE_MS = 200;
 
 /** The admin HTTP server of a node: health checks, metrics, status, events and operator actions. */
 export class AdminServer {
-  readonly #routes: Readonly<Record<string, Route>>;
+  readonly #routes: Routes;
   readonly #connectionLimiter = new ConnectionLimiter();
   #server: Server | undefined;
   #isOnLoopback = true;
@@ -68,8 +58,7 @@ export class AdminServer {
     history: MetricsHistory,
     metrics: Registry,
     live: StatusFeed,
-    sqlite: SqliteRoutes,
-    actors: ActorRoutes,
+    dataRoutes: Routes,
     private readonly options: AdminServerOptions,
   ) {
     const readers = new Set<ServerResponse>();
@@ -95,18 +84,7 @@ export class AdminServer {
       '/repair': post('action', (request, response) => repair(node, request, response)),
       '/skip': post('action', (request, response) => skip(node, request, response)),
       '/members': post('action', (request, response) => changeMembers(node, request, response)),
-      '/sqlite': get('data', (_, response) => sqlite.list(response)),
-      '/sqlite/execute': post('data', (...call) => sqlite.execute(...call)),
-      '/sqlite/import': post('data', (...call) => sqlite.import(...call)),
-      '/actors': get('data', (...call) => actors.overview(...call)),
-      '/actors/turns': get('data', (...call) => actors.turns(...call)),
-      '/actors/show': get('data', (...call) => actors.show(...call)),
-      '/actors/keys': post('data', (...call) => actors.keys(...call)),
-      '/actors/history': get('data', (...call) => actors.history(...call)),
-      '/actors/delete': post('data', (...call) => actors.delete(...call)),
-      '/actors/dead-letters': get('data', (...call) => actors.deadLetters(...call)),
-      '/actors/amend': post('data', (...call) => actors.amend(...call)),
-      '/actors/amend-dead-letters': post('data', (...call) => actors.amendDeadLetters(...call)),
+      ...dataRoutes,
     };
   }
 

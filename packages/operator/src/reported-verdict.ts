@@ -6,8 +6,7 @@ import type { Verdict } from '@synod/core/text';
 /** Returns a node's verdict on a group. Older releases report none, so theirs is derived from the fields that they have. */
 export const reportedVerdict = (report: ClosedGroupStatus, state: NodeStatus['state']): Verdict => {
   if (report.verdict !== undefined) return report.verdict;
-  const { roles, obstacle, obstacleDiagnosis, mayLead, format, applied, quarantined, phase } = report;
-  const fullDisks = report.fullDisks;
+  const { roles, obstacle, obstacleDiagnosis, mayLead, format, applied, quarantined, phase, fullDisks } = report;
   return nodeVerdict({
     state,
     blockedThread: obstacleDiagnosis?.code === 'THREAD_BLOCKED' ? obstacle : undefined,

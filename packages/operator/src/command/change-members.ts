@@ -5,7 +5,7 @@ import { withoutStrandedGroups } from '../diagnosis/stranded-groups.js';
 import { changeDone, type MemberChange, mayLose, noMembers } from '../membership-change-text.js';
 import { formatList, withCommands } from '../text/format.js';
 import type { AdminAddress } from '../view/admin-address.js';
-import { linesOf, sendRequest, throwIfError } from '../view/admin-http-client.js';
+import { jsonLinesOf, sendRequest, throwIfError } from '../view/admin-http-client.js';
 import { CliError, failure, isTransient } from '../view/cli-error.js';
 import { type ClusterView, isBlocked, viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
@@ -201,7 +201,7 @@ const runChangeAt = async (
     );
   }, PROBE_INTERVAL_MS);
   try {
-    for await (const line of linesOf(address, await sendRequest(address, path, { method: 'POST', body, token, signal }))) {
+    for await (const line of jsonLinesOf(address, await sendRequest(address, path, { method: 'POST', body, token, signal }))) {
       throwIfError(line);
       const { group, waitsFor, done } = line as { readonly group?: string; readonly waitsFor?: string; readonly done?: true };
       const text = `${group} ${waitsFor}`;

@@ -8,7 +8,6 @@ import type { Command, Invocation } from './command-interface.js';
 import { membershipViews } from './membership-views.js';
 
 const CHANGES = ['add', 'remove', 'replace', 'change'] as const satisfies readonly MemberChange[];
-type Change = (typeof CHANGES)[number];
 
 /** The `synod members` command, which lists the members or reconfigures the cluster. */
 export const members: Command = {
@@ -43,7 +42,7 @@ command can be interrupted and run again: the change continues.
   },
 };
 
-const isChange = (word: string): word is Change => (CHANGES as readonly string[]).includes(word);
+const isChange = (word: string): word is MemberChange => (CHANGES as readonly string[]).includes(word);
 
 const list = async ({ places: addresses, values, print }: Invocation): Promise<void> => {
   const [{ list, leaving }] = membershipViews(await fetchStatuses(addresses));

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatList, groupsText } from '../text/format.js';
-import type { AdminAddress } from '../view/admin-address.js';
 import { failure } from '../view/cli-error.js';
 import { type ClusterView, viewOf } from '../view/cluster-view.js';
 import { fetchStatuses } from '../view/fetch-statuses.js';
@@ -54,12 +53,10 @@ catches up first, while the old leader keeps serving. If that takes more than a 
  * or no longer leads when asked, polls for its successor and asks that one in turn, unless it is already the target.
  */
 const transferAll = async (
-  call: Invocation,
+  { places: addresses, token, values: { to } }: Invocation,
   first: ClusterView,
   wanted: ClusterView['groups'],
 ): Promise<Readonly<Record<string, string>>> => {
-  const { places: addresses, values } = call;
-  const { to } = values;
   const before = new Map(wanted.map(({ name, leader }) => [name, leader]));
   const reachable = first.nodes.filter(({ place: address }) => address !== undefined).map(({ name }) => name);
   const remaining = new Set(
@@ -74,10 +71,9 @@ const transferAll = async (
       remaining.delete(name);
     }
     const cliError = await askEachLeader(view, remaining, 'ANOTHER_LEADS', async (address, groups) => {
-      for (const [group, leader] of Object.entries(await requestTransfer(call, address, groups))) {
-        // A node that runs an older Synod version may hand leadership to a node other than the requested one. Leave the group in
-        // `remaining`, so that its new leader is asked to transfer again.
-        if (to !== undefined && leader !== to) continue;
+      const request = { body: { to, groups }, token, within: TRANSFER_TIMEOUT_MS };
+      const moved = await post<{ readonly leaders: typeof leaders }>(address, '/transfer', request);
+      for (const [group, leader] of Object.entries(moved.leaders)) {
         leaders[group] = leader;
         remaining.delete(group);
       }
@@ -93,16 +89,6 @@ const transferAll = async (
       );
     await sleep(LEADER_POLL_INTERVAL_MS);
   }
-};
-
-const requestTransfer = async (
-  { token, values: { to } }: Invocation,
-  address: AdminAddress,
-  groups: readonly string[],
-): Promise<Record<string, string>> => {
-  const body = { ...(to !== undefined && { to }), groups };
-  return (await post<{ readonly leaders: Record<string, string> }>(address, '/transfer', { body, token, within: TRANSFER_TIMEOUT_MS }))
-    .leaders;
 };
 
 /** Throws a `CliError` that explains why nothing was transferred, unless the target already leads all the groups. */

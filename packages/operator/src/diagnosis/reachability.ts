@@ -25,25 +25,10 @@ export const unreachableMembers: Check = (view) => {
       return [name, { by, causes, hadOldData: isRefusedFor(view, name, 'old data'), divergedAt: divergenceOf(view, name) }] as const;
     });
   return groupByContent(symptoms).map(([{ by, causes, hadOldData, divergedAt }, names]) => {
-    const groups = view.groups.filter(({ members }) => names.some((name) => members.includes(name))).map(({ name }) => name);
-    const unreachableMembers = view.nodes.filter((node) => !isUp(node));
-    const isMajority = 2 * unreachableMembers.length >= view.nodes.length;
     const failures = view.nodes.filter(({ name }) => names.includes(name)).flatMap(({ missedBy }) => missedBy);
     const silent = new Set(failures.flatMap(({ diagnosis }) => (diagnosis?.code === 'NO_RESPONSE' ? diagnosis.at : [])));
     const reasons = causes.map((why) => why ?? `no response from ${formatList([...silent])}`);
-    const found = unreachableFinding(
-      names,
-      `${formatList(by)}${reasons.length > 0 ? `: ${formatList(reasons)}` : ''}`,
-      hadOldData,
-      groups,
-      isMajority && unreachableMembers.length === names.length
-        ? LOST_MAJORITY_ADVICE
-        : isMajority || view.groups.some((group) => isBlocked(group) && downListedLeadersOf(group, view) === undefined)
-          ? START_NODES_ADVICE
-          : undefined,
-      canReplace(view),
-      view.silent.some(isHanging),
-    );
+    const found = unreachableFinding(view, names, `${formatList(by)}${reasons.length > 0 ? `: ${formatList(reasons)}` : ''}`, hadOldData);
     if (awaitsBootstrap(view))
       return { ...found, advice: `Start ${names.length === 1 ? 'it' : 'them'}; if that fails, check the node's log.` };
     if (divergedAt !== null) return divergedFinding(found, divergedAt);
@@ -90,7 +75,7 @@ const ADVICE_BY_CODE: Readonly<Partial<Record<ConnectionDiagnosis['code'], strin
 };
 
 /** True if the cluster can replace members. Groups without a log keep their initial members. */
-const canReplace = ({ groups }: ClusterView): boolean =>
+const canReplace = ({ groups }: Pick<ClusterView, 'groups'>): boolean =>
   groups.some(({ told: reports }) => [...reports.values()].some(({ members }) => members !== undefined));
 
 /**
@@ -103,19 +88,16 @@ const LOST_MAJORITY_ADVICE = 'the cluster has lost its majority: see "synod reco
 
 const NON_VOTER_ADVICE = 'If its data is permanently lost, it serves requests but never votes again: these groups have fixed members.';
 
-const unreachableFinding = (
-  nodes: readonly string[],
-  by: string,
-  hadOldData: boolean,
-  groups: readonly string[],
-  /**
-   * The advice to give if the unreachable nodes have lost their data and too few nodes are running to replace them. Undefined while a
-   * majority is running.
-   */
-  withoutMajority: string | undefined,
-  mayReplace: boolean,
-  mayRun: boolean,
-): Finding => {
+/** Returns the advice for `nodes` that have lost their data, if too few nodes are running to replace them. */
+const adviceWithoutMajority = (view: ClusterView, nodes: readonly string[]): string | undefined => {
+  const unreachable = view.nodes.filter((node) => !isUp(node)).length;
+  if (2 * unreachable >= view.nodes.length) return unreachable === nodes.length ? LOST_MAJORITY_ADVICE : START_NODES_ADVICE;
+  return view.groups.some((group) => isBlocked(group) && downListedLeadersOf(group, view) === undefined) ? START_NODES_ADVICE : undefined;
+};
+
+const unreachableFinding = (view: ClusterView, nodes: readonly string[], by: string, hadOldData: boolean): Finding => {
+  const groups = view.groups.filter(({ members }) => nodes.some((node) => members.includes(node))).map(({ name }) => name);
+  const withoutMajority = adviceWithoutMajority(view, nodes);
   const isOne = nodes.length === 1;
   const text = `${isOne ? 'Node' : 'Nodes'} ${formatList(nodes)} ${isOne ? 'does' : 'do'} not answer ${by}.`;
   const replace = `"synod members replace ${nodes.join(' ')}"`;
@@ -134,7 +116,7 @@ const unreachableFinding = (
     code: 'AWAY',
     weight: 'may soon',
     text,
-    advice: `Start ${mayRun ? (isOne ? 'it, unless it is running' : 'those that are not running') : isOne ? 'it' : 'them'}; if that fails, check the node's log. ${withoutMajority ? 'If a majority of the disks is permanently lost, see "synod recover".' : mayReplace ? `If the machine is lost, start ${isOne ? 'a node of the same name' : 'nodes of the same names'} elsewhere with an empty directory, and run ${replace}. To use another name, add the new node with "synod members add NODE", and then remove ${formatList(nodes)}.` : NON_VOTER_ADVICE}`,
+    advice: `Start ${view.silent.some(isHanging) ? (isOne ? 'it, unless it is running' : 'those that are not running') : isOne ? 'it' : 'them'}; if that fails, check the node's log. ${withoutMajority ? 'If a majority of the disks is permanently lost, see "synod recover".' : canReplace(view) ? `If the machine is lost, start ${isOne ? 'a node of the same name' : 'nodes of the same names'} elsewhere with an empty directory, and run ${replace}. To use another name, add the new node with "synod members add NODE", and then remove ${formatList(nodes)}.` : NON_VOTER_ADVICE}`,
     short: 'unreachable',
     nodes,
     groups,
@@ -218,8 +200,8 @@ const replacementAdvice = (node: string, groups: ClusterView['groups']): string 
 };
 
 /** Reports running nodes that may not vote in some group: they have lost their data, lack its quorum rule, or are non-voters. */
-export const withoutVote: Check = ({ nodes, groups, ...view }) => [
-  ...groupByContent(
+export const withoutVote: Check = ({ nodes, groups }) =>
+  groupByContent(
     groups.flatMap((group) =>
       [...group.told].flatMap(([node, report]) => {
         // `lostElectionQuorums` reports this node, whose replacement could not complete.
@@ -247,11 +229,10 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
       code: 'NO_VOTE',
       weight: hasLostData ? 'may soon' : 'note',
       advice: hasLostData
-        ? `If its previous data still exists, start it with that. ${canReplace({ nodes, groups, ...view }) ? `If that data is permanently lost, ${replace}.` : NON_VOTER_ADVICE}`
+        ? `If its previous data still exists, start it with that. ${canReplace({ groups }) ? `If that data is permanently lost, ${replace}.` : NON_VOTER_ADVICE}`
         : 'If this is intended, no action is needed.',
     };
-  }),
-];
+  });
 
 /** Reports nodes whose admin port responds, but which are not serving yet or have stopped serving. */
 export const notRunning: Check = ({ nodes, groups }) =>

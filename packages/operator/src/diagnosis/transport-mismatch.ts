@@ -10,14 +10,9 @@ const soleTransportOf = (node: NodeView | undefined): string | undefined =>
 
 /** Groups the nodes that listen on one transport by that transport, largest group first. */
 const byTransport = (nodes: readonly NodeView[]): readonly (readonly [transport: string, names: readonly string[]])[] =>
-  [
-    ...groupByValue(
-      nodes.flatMap((node) => {
-        const transport = soleTransportOf(node);
-        return transport === undefined ? [] : [[node.name, transport] as const];
-      }),
-    ),
-  ].sort(([, a], [, b]) => b.length - a.length);
+  [...groupByValue(nodes.map((node) => [node.name, soleTransportOf(node)] as const))]
+    .flatMap(([transport, names]) => (transport === undefined ? [] : [[transport, names] as const]))
+    .sort(([, a], [, b]) => b.length - a.length);
 
 export const haveSeveralTransports = (nodes: readonly NodeView[]): boolean => byTransport(nodes).length > 1;
 

@@ -47,13 +47,9 @@ export const versionSkew: Check = ({ nodes }) => {
       },
     ];
   if (new Set(builds.map(({ sources }) => sources)).size < 2) return [];
-  const newest = builds
-    .map(({ made: sortKey }) => sortKey ?? '')
-    .sort()
-    .at(-1);
-  const old = builds.every(({ made: sortKey }) => sortKey !== undefined)
-    ? builds.filter(({ made: sortKey }) => sortKey !== newest).map(({ name }) => name)
-    : [];
+  const sortKeys = builds.map(({ made }) => made);
+  const newest = sortKeys.toSorted().at(-1);
+  const old = sortKeys.includes(undefined) ? [] : builds.filter(({ made }) => made !== newest).map(({ name }) => name);
   return [
     {
       code: 'SEVERAL_VERSIONS',

@@ -153,18 +153,12 @@ const certificateFindings = (nodes: readonly NodeView[], matches: (until: number
   );
 
 /** Reports membership changes that are still in progress. */
-export const pendingMemberChanges: Check = (view) => [
-  ...changesAwaitingLeaders(view.groups),
-  ...changesInProgress(
-    view.groups.filter((group) => leadersAwaitedIn(group) === undefined),
-    view,
-  ),
-];
+export const pendingMemberChanges: Check = (view) => [...changesAwaitingLeaders(view), ...changesInProgress(view)];
 
 const leadersAwaitedIn = ({ leader = '', told: reports }: GroupView): readonly string[] | undefined =>
   reports.get(leader)?.changeAwaitsLeaders;
 
-const changesAwaitingLeaders = (groups: readonly GroupView[]): readonly Finding[] =>
+const changesAwaitingLeaders: Check = ({ groups }) =>
   groupByContent(groups.map((group) => [group.name, leadersAwaitedIn(group)])).flatMap(([nodes, names]) => {
     if (nodes.length === 0) return [];
     return {
@@ -185,7 +179,9 @@ const detailOf = (change: string): string => {
 };
 
 /** Returns the most detailed description of a group's membership change, unless a newer status shows that the change is complete. */
-const changeIn = ({ told: reports }: GroupView, { nodes }: ClusterView): string | undefined => {
+const changeIn = (group: GroupView, { nodes }: ClusterView): string | undefined => {
+  if (leadersAwaitedIn(group) !== undefined) return undefined;
+  const { told: reports } = group;
   const isRemoved = (node: string): boolean => reports.get(node)?.noVoteDiagnosis?.code === 'REMOVED';
   const changes = nodes.flatMap(({ name, status }) => {
     const leaving = status?.members?.leaving ?? [];
@@ -194,8 +190,8 @@ const changeIn = ({ told: reports }: GroupView, { nodes }: ClusterView): string 
   return changes.toSorted((a, b) => detailOf(b).length - detailOf(a).length)[0];
 };
 
-const changesInProgress = (groups: readonly GroupView[], view: ClusterView): readonly Finding[] =>
-  groupByContent(groups.map((group) => [group.name, changeIn(group, view)])).map(([change, names]) => ({
+const changesInProgress: Check = (view) =>
+  groupByContent(view.groups.map((group) => [group.name, changeIn(group, view)])).map(([change, names]) => ({
     code: 'MEMBERS_CHANGING',
     weight: 'note',
     text: `A membership change is in progress in ${groupsText(names)}.${detailOf(change)}`,

@@ -1,8 +1,9 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { Node } from '@synod/core';
 import type { DatabaseAdmin } from '@synod/sqlite/internal';
 import type { ServiceIdentifier } from 'inversify';
-import { BadRequest, fieldsOf, json, stringArrayField } from './http-helpers.js';
+import { BadRequest, fieldsOf, stringArrayField } from './http-helpers.js';
+import { dataRoute, type Routes } from './route.js';
 
 export type DatabaseAdminFactory = (node: Node) => DatabaseAdmin;
 
@@ -22,51 +23,39 @@ const MAX_REQUEST_FACTOR = 4;
 export type DatabaseInfo = Pick<DatabaseAdmin, 'name' | 'maxBytes'>;
 
 /** The routes that `synod sqlite` uses to run SQL on the node's databases. */
-export class SqliteRoutes {
-  constructor(
-    private readonly node: Node,
-    private readonly factories: readonly DatabaseAdminFactory[],
-  ) {}
-
-  get #databases(): readonly DatabaseAdmin[] {
-    return this.factories.map((create) => create(this.node));
-  }
-
-  /** `GET /sqlite`: lists the databases. */
-  list(response: ServerResponse): void {
-    json(response, 200, { databases: this.#databases.map(({ name, maxBytes }): DatabaseInfo => ({ name, maxBytes })) });
-  }
-
-  /** `POST /sqlite/execute?database=NAME`: runs statements as one transaction. */
-  async execute(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const database = this.#databaseOf(request);
-    const fields = await fieldsOf(request, ['statements', 'foreignKeys'], MAX_REQUEST_FACTOR * database.maxBytes);
-    const statements = stringArrayField(fields, 'statements');
-    const { foreignKeys = true } = fields;
-    if (statements === undefined) throw new BadRequest(400, 'statements is missing; pass a list of SQL statements');
-    if (typeof foreignKeys !== 'boolean') throw new BadRequest(400, 'foreignKeys must be true or false');
-    json(response, 200, { results: await database.execute(statements, foreignKeys) });
-  }
-
-  /** `POST /sqlite/import?database=NAME`: runs one transaction of `synod sqlite import`. */
-  async import(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const database = this.#databaseOf(request);
-    const maxBytes = MAX_REQUEST_FACTOR * database.maxBytes;
-    const chunks: Buffer[] = [];
-    let bytes = 0;
-    for await (const chunk of request as AsyncIterable<Buffer>) {
-      bytes += chunk.length;
-      if (bytes > maxBytes) throw new BadRequest(413, `the body is larger than ${maxBytes} bytes`);
-      chunks.push(chunk);
-    }
-    await database.import(Buffer.concat(chunks));
-    json(response, 200, {});
-  }
-
-  #databaseOf(request: IncomingMessage): DatabaseAdmin {
+export const sqliteRoutes = (node: Node, factories: readonly DatabaseAdminFactory[]): Routes => {
+  const databases = (): readonly DatabaseAdmin[] => factories.map((create) => create(node));
+  const databaseOf = (request: IncomingMessage): DatabaseAdmin => {
     const wanted = new URL(request.url ?? '/', 'http://node').searchParams.get('database');
-    const found = this.#databases.find(({ name }) => name === wanted);
+    const found = databases().find(({ name }) => name === wanted);
     if (found === undefined) throw new BadRequest(404, `there is no database ${JSON.stringify(wanted)}; GET /sqlite lists the databases`);
     return found;
-  }
-}
+  };
+  return {
+    '/sqlite': dataRoute('GET', () => ({ databases: databases().map(({ name, maxBytes }): DatabaseInfo => ({ name, maxBytes })) })),
+    // Takes `database=NAME`, and runs the statements as one transaction.
+    '/sqlite/execute': dataRoute('POST', async (request) => {
+      const database = databaseOf(request);
+      const fields = await fieldsOf(request, ['statements', 'foreignKeys'], MAX_REQUEST_FACTOR * database.maxBytes);
+      const statements = stringArrayField(fields, 'statements');
+      const { foreignKeys = true } = fields;
+      if (statements === undefined) throw new BadRequest(400, 'statements is missing; pass a list of SQL statements');
+      if (typeof foreignKeys !== 'boolean') throw new BadRequest(400, 'foreignKeys must be true or false');
+      return { results: await database.execute(statements, foreignKeys) };
+    }),
+    // Takes `database=NAME`, and runs one transaction of `synod sqlite import`.
+    '/sqlite/import': dataRoute('POST', async (request) => {
+      const database = databaseOf(request);
+      const maxBytes = MAX_REQUEST_FACTOR * database.maxBytes;
+      const chunks: Buffer[] = [];
+      let bytes = 0;
+      for await (const chunk of request as AsyncIterable<Buffer>) {
+        bytes += chunk.length;
+        if (bytes > maxBytes) throw new BadRequest(413, `the body is larger than ${maxBytes} bytes`);
+        chunks.push(chunk);
+      }
+      await database.import(Buffer.concat(chunks));
+      return {};
+    }),
+  };
+};

@@ -156,6 +156,9 @@ const actorGauge = (name: string, help: string, field: keyof DurableActorsStatus
     return value === undefined ? undefined : value / divisor;
   });
 
+const watchGauge = (name: string, help: string, field: 'parked' | 'clients' | 'bytes' | 'load'): ScalarMetric =>
+  groupGauge(name, help, (status) => status['synod:watches']?.[field]);
+
 const jobGauge = (name: string, help: string, read: (job: JobStatus) => number): ScalarMetric =>
   gauge(name, help, JOB, (snapshot) =>
     groupsOf(snapshot).flatMap(([group, { 'synod:jobs': jobs = [] }]) =>
@@ -252,22 +255,10 @@ export const METRICS: readonly Metric[] = [
   labeledGroupGauge('synod_group_overloaded', '1 while the group is overloaded on this node; otherwise absent', 'bottleneck', (group) =>
     bottlenecksOf(group).map((bottleneck) => [bottleneck, 1]),
   ),
-  groupGauge(
-    'synod_group_watches',
-    'Watched reads that are parked on this replica; absent without watching clients',
-    (status) => status['synod:watches']?.parked,
-  ),
-  groupGauge(
-    'synod_group_watching_clients',
-    'Clients and members whose watches this replica serves',
-    (status) => status['synod:watches']?.clients,
-  ),
-  groupGauge('synod_group_watch_bytes', 'Estimated memory of the watches on this replica', (status) => status['synod:watches']?.bytes),
-  groupGauge(
-    'synod_group_watch_load_ratio',
-    'Fraction of a thread that repeating watched reads has used recently',
-    (status) => status['synod:watches']?.load,
-  ),
+  watchGauge('synod_group_watches', 'Watched reads that are parked on this replica; absent without watching clients', 'parked'),
+  watchGauge('synod_group_watching_clients', 'Clients and members whose watches this replica serves', 'clients'),
+  watchGauge('synod_group_watch_bytes', 'Estimated memory of the watches on this replica', 'bytes'),
+  watchGauge('synod_group_watch_load_ratio', 'Fraction of a thread that repeating watched reads has used recently', 'load'),
   groupGauge('synod_group_open_proposals', 'Proposals of the leader on this node that are not chosen yet', ({ open }) => number(open)),
   groupGauge(
     'synod_group_unforgettable_log_bytes',

@@ -14,15 +14,12 @@ const PROVIDER_POLL_INTERVAL_MS = 1_000;
  */
 export const openTelemetry = (meter?: Meter): ReturnType<typeof service> =>
   service((node) => {
-    let release = (): void => undefined;
+    let releases: readonly (() => void)[] = [];
+    let timer: NodeJS.Timeout | undefined;
     const attach = (): void => {
       const found = meter ?? metrics.getMeter('synod');
-      if (found !== createNoopMeter()) {
-        release = observe(found, node);
-        return;
-      }
-      const timer = setTimeout(attach, PROVIDER_POLL_INTERVAL_MS).unref();
-      release = () => clearTimeout(timer);
+      if (found === createNoopMeter()) timer = setTimeout(attach, PROVIDER_POLL_INTERVAL_MS).unref();
+      else releases = METRICS.map((metric) => observe(found, node, metric));
     };
     return {
       start: () => {
@@ -30,35 +27,31 @@ export const openTelemetry = (meter?: Meter): ReturnType<typeof service> =>
         return EMPTY;
       },
       stop: () => {
-        release();
+        clearTimeout(timer);
+        for (const release of releases) release();
         return EMPTY;
       },
     };
   });
 
-const observe = (meter: Meter, node: Node): (() => void) => {
-  const releases = METRICS.map((metric) => {
-    const instruments = instrumentsOf(meter, metric);
-    const observables = Object.values(instruments);
-    const callback: Parameters<Meter['addBatchObservableCallback']>[0] = (result) => {
-      const metricsSnapshot: MetricsSnapshot = { status: node.status(), measures: node.measures() };
-      const record = (instrument: Instrument | undefined, value: number, labels: Readonly<Record<string, string>>): void => {
-        if (instrument !== undefined) result.observe(instrument, value, labels);
-      };
-      if (metric.type !== 'histogram')
-        for (const { value, labels } of metric.read(metricsSnapshot)) record(instruments.value, value, labels);
-      else
-        for (const { labels, durations } of metric.read(metricsSnapshot)) {
-          record(instruments.count, durations.count, labels);
-          record(instruments.sum, durations.sum / (metric.unit === 'seconds' ? 1000 : 1), labels);
-        }
+/** Returns the function that ends the observation. */
+const observe = (meter: Meter, node: Node, metric: Metric): (() => void) => {
+  const instruments = instrumentsOf(meter, metric);
+  const observables = Object.values(instruments);
+  const callback: Parameters<Meter['addBatchObservableCallback']>[0] = (result) => {
+    const metricsSnapshot: MetricsSnapshot = { status: node.status(), measures: node.measures() };
+    const record = (instrument: Instrument | undefined, value: number, labels: Readonly<Record<string, string>>): void => {
+      if (instrument !== undefined) result.observe(instrument, value, labels);
     };
-    meter.addBatchObservableCallback(callback, observables);
-    return () => meter.removeBatchObservableCallback(callback, observables);
-  });
-  return () => {
-    for (const release of releases) release();
+    if (metric.type !== 'histogram') for (const { value, labels } of metric.read(metricsSnapshot)) record(instruments.value, value, labels);
+    else
+      for (const { labels, durations } of metric.read(metricsSnapshot)) {
+        record(instruments.count, durations.count, labels);
+        record(instruments.sum, durations.sum / (metric.unit === 'seconds' ? 1000 : 1), labels);
+      }
   };
+  meter.addBatchObservableCallback(callback, observables);
+  return () => meter.removeBatchObservableCallback(callback, observables);
 };
 
 type Instrument = ReturnType<Meter['createObservableGauge']>;

@@ -194,10 +194,8 @@ const syncStats = (samples: readonly Sample[]): DurationStats => {
  */
 const lagStats = (samples: readonly Sample[]): DurationStats => {
   const now = samples.at(-1) as Sample;
-  const [all, newest] = [samples[0], samples.at(-3) ?? samples[0]].map((before) => statsBetween((before as Sample).lag, now.lag)) as [
-    DurationStats,
-    DurationStats,
-  ];
+  const all = statsBetween(samples[0]!.lag, now.lag);
+  const newest = statsBetween((samples.at(-3) ?? samples[0]!).lag, now.lag);
   return newest.count >= MIN_LAG_SAMPLES && newest.mean < all.mean ? newest : all;
 };
 

@@ -154,13 +154,18 @@ export const textOf = async (response: IncomingMessage, maxChars = Number.POSITI
 };
 
 /** Parses a node's streamed HTTP response, which has one JSON value per line, and yields each value as it arrives. */
-export async function* linesOf(adminAddress: AdminAddress, response: IncomingMessage): AsyncGenerator<unknown> {
+export async function* jsonLinesOf(adminAddress: AdminAddress, response: IncomingMessage): AsyncGenerator<unknown> {
+  for await (const line of linesOf(response)) if (line !== '') yield parseResponse(adminAddress, line);
+}
+
+/** Yields the lines of a response, except an unfinished last one. */
+export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  const decoder = new TextDecoder();
   let partialLine = '';
-  response.setEncoding('utf8');
-  for await (const chunk of response) {
-    const lines = (partialLine + chunk).split('\n');
+  for await (const chunk of chunks) {
+    const lines = (partialLine + decoder.decode(chunk, { stream: true })).split('\n');
     partialLine = lines.pop() as string;
-    for (const line of lines) if (line !== '') yield parseResponse(adminAddress, line);
+    yield* lines;
   }
 }
 

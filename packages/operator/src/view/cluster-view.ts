@@ -178,12 +178,7 @@ const noCandidateReason = (members: readonly string[], statuses: readonly Closed
 };
 
 const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): GroupView => {
-  const newest = statuses
-    .flatMap(({ groups }) => groups[name] ?? [])
-    .reduce<ClosedGroupStatus | undefined>(
-      (max, each) => ((each.membersVersion ?? 0) > (max?.membersVersion ?? -1) ? each : max),
-      undefined,
-    );
+  const [newest] = statuses.flatMap(({ groups }) => groups[name] ?? []).sort((a, b) => (b.membersVersion ?? 0) - (a.membersVersion ?? 0));
   const members = newest?.members ?? [];
   const verdictOf = (report: ClosedGroupStatus, state: ClosedOperatorStatus['state']): Verdict => {
     const verdict = reportedVerdict(report, state);
@@ -205,7 +200,7 @@ const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): Group
     .filter(([, { leader }]) => leader !== undefined)
     .sort(([, a], [, b]) => (b.chosen ?? 0) - (a.chosen ?? 0));
   const [, best] = withLeader.find(([node, { leader }]) => node === leader) ?? withLeader[0] ?? [];
-  const chosen = [...reports.values()].reduce<number | undefined>((max, each) => highest(max, each.chosen), undefined);
+  const [chosen] = [...reports.values()].flatMap((report) => report.chosen ?? []).sort((a, b) => b - a);
   // The leader's record of a node that is starting describes its previous process.
   const executed = new Map(Object.entries(best?.executed ?? {}).filter(([node]) => !isNotRunning(node, statuses)));
   for (const [node, { applied }] of reports) if (applied !== undefined) executed.set(node, applied);
@@ -221,9 +216,6 @@ const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): Group
     told: reports,
   };
 };
-
-const highest = (a: number | undefined, b: number | undefined): number | undefined =>
-  a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
 
 /** Returns the replicas whose full memory makes the group refuse the writes of clients, according to any node. */
 export const clientsRefusedBy = ({ told: reports }: GroupView): readonly string[] =>

@@ -7,6 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip, type Gzip } from 'node:zlib';
 import { KIND, type TraceHeader } from '../../recorder/format.js';
 import { fileTimeText } from '../../text/format.js';
+import { linesOf } from '../../view/admin-http-client.js';
 import { type CliError, failure } from '../../view/cli-error.js';
 
 /** Traces written within this many ms of each other belong to the same incident, since some nodes notice it later than others. */
@@ -84,13 +85,3 @@ const HEADER_PREFIX = `{"kind":"${KIND}"`;
 
 const cannotWrite = (folder: string, { code, message }: NodeJS.ErrnoException): CliError =>
   failure(code === 'ENOSPC' ? `the disk of ${folder} is full` : `${folder} cannot be written: ${message}`, 'CANNOT_WRITE');
-
-async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  const decoder = new TextDecoder();
-  let partialLine = '';
-  for await (const chunk of chunks) {
-    const lines = (partialLine + decoder.decode(chunk, { stream: true })).split('\n');
-    partialLine = lines.pop() as string;
-    yield* lines;
-  }
-}
