@@ -1,4 +1,5 @@
 import { countText } from '@synod/operator/internal/browser';
+import { Term } from '../viewer/term.js';
 import { type ActorTotals, actorTotalsOf } from './actor-totals.js';
 import type { LiveView } from './live-view-builder.js';
 
@@ -17,10 +18,9 @@ export const ActorsPanel = ({ seen, group }: { readonly seen: LiveView; readonly
   return (
     <dl class="numbers" aria-label="durable actors">
       {LABELS.map(([field, label]) => (
-        <div key={field}>
-          <dt>{label}</dt>
-          <dd>{countText(totals[field])}</dd>
-        </div>
+        <Term key={field} label={label}>
+          {countText(totals[field])}
+        </Term>
       ))}
     </dl>
   );

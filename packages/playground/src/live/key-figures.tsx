@@ -1,4 +1,5 @@
 import { countText, formatList } from '@synod/operator/internal/browser';
+import { Term } from '../viewer/term.js';
 import { ballotAgeText } from './elections.js';
 import type { LiveView } from './live-view-builder.js';
 import { largestLagText } from './replication-lag.js';
@@ -21,33 +22,19 @@ export const Numbers = ({ seen, group }: Props) => {
   return (
     <dl class="numbers">
       {hasLeaders && (
-        <div>
-          <dt>leader</dt>
-          <dd>
-            {leader ?? 'none known'} {ballotAge !== undefined && <small>{ballotAge}</small>}
-          </dd>
-        </div>
+        <Term label="leader">
+          {leader ?? 'none known'} {ballotAge !== undefined && <small>{ballotAge}</small>}
+        </Term>
       )}
-      <div>
-        <dt>commands per second</dt>
-        <dd>
-          {rates.size === 0 ? '–' : countText(Math.round(commands))}{' '}
-          {rates.size > 0 && <small>of callers on {formatList([...rates.keys()].sort())}</small>}
-        </dd>
-      </div>
-      {chosen !== undefined && (
-        <div>
-          <dt>entries known to be chosen</dt>
-          <dd>{countText(chosen)}</dd>
-        </div>
-      )}
+      <Term label="commands per second">
+        {rates.size === 0 ? '–' : countText(Math.round(commands))}{' '}
+        {rates.size > 0 && <small>of callers on {formatList([...rates.keys()].sort())}</small>}
+      </Term>
+      {chosen !== undefined && <Term label="entries known to be chosen">{countText(chosen)}</Term>}
       {lag !== undefined && (
-        <div>
-          <dt>largest lag, in entries</dt>
-          <dd>
-            {lag} {lag === 'none' && <small>when each node was polled</small>}
-          </dd>
-        </div>
+        <Term label="largest lag, in entries">
+          {lag} {lag === 'none' && <small>when each node was polled</small>}
+        </Term>
       )}
     </dl>
   );

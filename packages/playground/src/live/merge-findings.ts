@@ -5,18 +5,14 @@ export interface MergedFinding extends Pick<Finding, 'weight' | 'advice'> {
   readonly texts: readonly string[];
 }
 
+const genericAdvice = ({ advice, nodes }: Finding): string => advice.replace(`replace ${nodes.join(' ')}"`, 'replace NODE"');
+
 /** Merges findings whose advice differs only in the node's name, because a phone screen is too small to repeat it for each node. */
 export const withSameAdvice = (findings: readonly Finding[]): readonly MergedFinding[] => {
-  const merged = new Map<string, MergedFinding>();
-  for (const { weight, text, advice, nodes } of findings) {
-    const genericAdvice = advice.replace(`replace ${nodes.join(' ')}"`, 'replace NODE"');
-    // Group findings by severity and advice. A finding without advice is keyed by its own text, so that it stays separate.
-    const key = JSON.stringify([weight, advice === '' ? text : genericAdvice]);
-    const existing = merged.get(key);
-    merged.set(
-      key,
-      existing === undefined ? { weight, advice, texts: [text] } : { weight, advice: genericAdvice, texts: [...existing.texts, text] },
-    );
-  }
-  return [...merged.values()];
+  // A finding without advice is keyed by its own text, so that it stays separate.
+  const merged = Map.groupBy(findings, (each) => JSON.stringify([each.weight, genericAdvice(each) || each.text]));
+  return [...merged.values()].map((same) => {
+    const first = same[0] as Finding;
+    return { weight: first.weight, advice: same.length === 1 ? first.advice : genericAdvice(first), texts: same.map(({ text }) => text) };
+  });
 };

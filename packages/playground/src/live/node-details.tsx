@@ -1,4 +1,5 @@
 import { bytesText, formatList, msText, type NodeView, readinessOf } from '@synod/operator/internal/browser';
+import { Term } from '../viewer/term.js';
 import type { LiveView } from './live-view-builder.js';
 
 interface Props {
@@ -29,10 +30,9 @@ export const NodeRows = ({ of: name, seen }: Props) => {
       {rows.map(
         ([label, text]) =>
           text !== undefined && (
-            <div key={label}>
-              <dt>{label}</dt>
-              <dd>{text}</dd>
-            </div>
+            <Term key={label} label={label}>
+              {text}
+            </Term>
           ),
       )}
     </dl>

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { CARD, type Point } from './geometry.js';
-import { onActivate } from './on-activate.js';
+import { svgButton } from './svg-button.js';
 
 interface Props {
   readonly name: string;
@@ -18,15 +18,10 @@ interface Props {
 
 /** The card that represents a node in a diagram, for any kind of content. */
 export const Card = ({ name, state, label = state, classes, place: center, choose, children }: Props) => (
-  // biome-ignore lint/a11y/useSemanticElements: a button of HTML cannot stand in a picture.
   <g
     class={['node', ...classes].filter(Boolean).join(' ')}
     transform={`translate(${center.x - CARD.width / 2} ${center.y - CARD.height / 2})`}
-    role="button"
-    tabindex={0}
-    aria-label={`node ${name}: ${label}`}
-    onClick={choose}
-    onKeyDown={onActivate(choose)}
+    {...svgButton(`node ${name}: ${label}`, choose)}
   >
     <rect width={CARD.width} height={CARD.height} rx={12} />
     <text x={14} y={26}>

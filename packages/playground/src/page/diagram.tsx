@@ -21,21 +21,21 @@ interface Props {
   readonly moment: Moment;
   readonly time: number;
   /** True in reduced-motion mode: messages are drawn at fixed positions on their paths. */
-  readonly isReducedMotion?: boolean;
+  readonly isReducedMotion: boolean;
   /** The names of the nodes to draw. They change as members join or leave the cluster. */
   readonly nodes: readonly string[];
   /** The initial topology, with the nodes' roles. */
   readonly cluster: Roles;
   /** The faulty link directions, keyed by `linkKey`. */
   readonly links: ReadonlyMap<string, LinkState>;
-  readonly isChosen?: IsChosen;
+  readonly isChosen: IsChosen;
   /** The protocol's name. */
   readonly protocol?: string | undefined;
   /** The colors of values. Without them everything has one color. */
   readonly values?: ValueColors;
   /** The latest request or reply of each node's client. */
   readonly clients?: ReadonlyMap<string, Client> | undefined;
-  readonly majorities?: readonly Majority[] | undefined;
+  readonly majorities: readonly Majority[];
   /** The selected node, or the two ends of the selected link, separated by a comma. */
   readonly selected: string | undefined;
   readonly showsRoutine: boolean;
@@ -49,9 +49,6 @@ interface Props {
   readonly children?: ComponentChildren;
 }
 
-const NOTHING_CHOSEN: IsChosen = () => false;
-const NO_MAJORITIES: readonly Majority[] = [];
-
 /** Returns the slots or keys for which two different values are chosen. That can happen only if a rule of Paxos is removed. */
 const clashesIn = (nodes: Moment['nodes'], isChosen: IsChosen): ReadonlySet<string> => {
   const chosen = nodes.flatMap(({ cells }) => cells.filter(isChosen).map(({ at, chosen, vote }) => ({ at, text: chosen ?? vote?.text })));
@@ -60,24 +57,12 @@ const clashesIn = (nodes: Moment['nodes'], isChosen: IsChosen): ReadonlySet<stri
 
 /** The SVG diagram of a cluster: its nodes, links and messages in flight. */
 export const Picture = (props: Props) => {
-  const {
-    moment,
-    time,
-    isReducedMotion = false,
-    nodes,
-    cluster,
-    links,
-    isChosen = NOTHING_CHOSEN,
-    values,
-    selected,
-    showsRoutine,
-    about,
-  } = props;
+  const { moment, time, isReducedMotion, nodes, cluster, links, isChosen, values, selected, showsRoutine, about } = props;
   // The memoized links and cards must call the current handler, which depends on more than they display.
   const latest = useRef(props);
   latest.current = props;
   const select = (what: string): void => latest.current.select(what);
-  const { clients, majorities = NO_MAJORITIES } = props;
+  const { clients, majorities } = props;
   const isNarrow = useMedia(NARROW);
   const size = sizeFor(nodes.length, isNarrow);
   const positions = useMemo(() => placesOf(inCircle(nodes, cluster), size), [nodes.join(), cluster, isNarrow]);
@@ -115,7 +100,7 @@ export const Picture = (props: Props) => {
           clashes={clashes}
           isSelected={selected === view.node}
           showsAll={showsRoutine || about !== undefined}
-          isHighlighted={about?.nodes.has(view.node)}
+          isHighlighted={about?.nodes.has(view.node) === true}
           highlightedCells={about?.cells}
           choose={() => select(view.node)}
         />

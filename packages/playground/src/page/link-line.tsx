@@ -1,7 +1,7 @@
 import { type Point, pointOnPath } from './geometry.js';
 import type { LabeledItem } from './label-layout.js';
 import { describeLink, type LinkState, linkKey } from './link-state.js';
-import { onActivate } from './on-activate.js';
+import { svgButton } from './svg-button.js';
 
 interface Props {
   readonly ends: readonly [one: string, other: string];
@@ -46,15 +46,7 @@ export const LinkLine = ({ ends, places, links, isChosen, choose }: Props) => {
   });
   const faultText = faultyDirections.map(({ from, to, words }) => `; from ${from} to ${to} ${words}`).join('');
   return (
-    // biome-ignore lint/a11y/useSemanticElements: a button of HTML cannot stand in a picture.
-    <g
-      class={isChosen ? 'link selected' : 'link'}
-      role="button"
-      tabindex={0}
-      aria-label={`link between ${one} and ${other}${faultText}`}
-      onClick={choose}
-      onKeyDown={onActivate(choose)}
-    >
+    <g class={isChosen ? 'link selected' : 'link'} {...svgButton(`link between ${one} and ${other}${faultText}`, choose)}>
       <title>{`the link between ${one} and ${other}${faultText}`}</title>
       <line class="reach" x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
       {faultyDirections.length < 2 && <line x1={a.x} y1={a.y} x2={b.x} y2={b.y} />}

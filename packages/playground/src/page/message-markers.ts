@@ -21,14 +21,6 @@ const progressOf = ({ leaves, arrives, lost }: RecordedFlight, time: number): nu
   return Math.min(1, Math.max(lost !== undefined && time >= lost.at ? MIN_LOST_FRACTION : 0, fraction));
 };
 
-/**
- * Returns a message's fixed position in reduced-motion mode: the middle of its path, or evenly spaced among other messages on that path.
- */
-const stillPosition = (flight: RecordedFlight, flights: readonly RecordedFlight[]): number => {
-  const onPath = flights.filter(({ from, to }) => from === flight.from && to === flight.to);
-  return (onPath.indexOf(flight) + 1) / (onPath.length + 1);
-};
-
 /** Min distance between the centers of two messages on the same path, in SVG units, so that both are visible. */
 const MIN_MARK_DISTANCE = 26;
 
@@ -76,19 +68,16 @@ interface Marking {
 
 /** Returns the marker of each message, positioned for the given time. */
 export const marksAt = ({ flights, waiting, time, isStill: isReducedMotion, place }: Marking): readonly Mark[] => {
-  const flightsByPath = new Map<string, RecordedFlight[]>();
-  for (const flight of flights) {
-    const pathKey = `${flight.from} ${flight.to}`;
-    flightsByPath.set(pathKey, [...(flightsByPath.get(pathKey) ?? []), flight]);
-  }
+  const flightsByPath = Map.groupBy(flights, ({ from, to }) => `${from} ${to}`);
   const flying = [...flightsByPath.values()].flatMap((onPath) => {
     const { from, to } = onPath[0] as RecordedFlight;
     const on = (fraction: number): Point => pointOnPath(place(from), place(to), fraction);
     const [begin, end] = [on(0), on(1)];
+    // In reduced-motion mode, the messages on a path have fixed, evenly spaced positions.
     const fractions = onPath.map(
-      (flight) =>
+      (flight, i) =>
         MIN_NODE_GAP_FRACTION +
-        (1 - 2 * MIN_NODE_GAP_FRACTION) * (isReducedMotion ? stillPosition(flight, flights) : progressOf(flight, time)),
+        (1 - 2 * MIN_NODE_GAP_FRACTION) * (isReducedMotion ? (i + 1) / (onPath.length + 1) : progressOf(flight, time)),
     );
     const spaced = spread(fractions, MIN_MARK_DISTANCE / Math.hypot(end.x - begin.x, end.y - begin.y), MIN_NODE_GAP_FRACTION);
     return onPath.map((flight, i) => ({

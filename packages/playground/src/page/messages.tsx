@@ -2,7 +2,7 @@ import type { HeldMessageView } from '../history/held-messages.js';
 import type { Point, Size } from './geometry.js';
 import { type Label, type LabeledItem, labelsFor } from './label-layout.js';
 import type { Form, Mark } from './message-markers.js';
-import { onActivate } from './on-activate.js';
+import { svgButton } from './svg-button.js';
 import { painted, type ValueColors } from './value-colors.js';
 
 interface Props {
@@ -63,8 +63,10 @@ const MessageMark = ({
   const { at, angle, form, title, waits, way } = mark;
   const looks = `${mark.looks} ${form}${colour === undefined ? '' : ' valued'}`;
   const [shape, sign] = SHAPES[form];
-  const content = (
-    <>
+  const button = waits && deliver && svgButton(`${waits.from} → ${waits.to}: ${waits.text}`, () => deliver(waits));
+  return (
+    <g class={looks} style={painted(colour)} transform={`translate(${at.x} ${at.y})`} {...button}>
+      {button && <circle class="reach" r={22} />}
       <title>{title}</title>
       {way && (
         <line class="way" x1={way[0].x - at.x} y1={way[0].y - at.y} x2={way[1].x - at.x} y2={way[1].y - at.y} marker-end="url(#head)" />
@@ -94,30 +96,6 @@ const MessageMark = ({
           {line}
         </text>
       ))}
-    </>
-  );
-  const transform = `translate(${at.x} ${at.y})`;
-  if (waits === undefined || deliver === undefined)
-    return (
-      <g class={looks} style={painted(colour)} transform={transform}>
-        {content}
-      </g>
-    );
-  const arrive = (): void => deliver(waits);
-  return (
-    // biome-ignore lint/a11y/useSemanticElements: a button of HTML cannot stand in a picture.
-    <g
-      class={looks}
-      style={painted(colour)}
-      transform={transform}
-      role="button"
-      tabindex={0}
-      aria-label={`${waits.from} → ${waits.to}: ${waits.text}`}
-      onClick={arrive}
-      onKeyDown={onActivate(arrive)}
-    >
-      <circle class="reach" r={22} />
-      {content}
     </g>
   );
 };

@@ -2,7 +2,6 @@ import { useState } from 'preact/hooks';
 import type { NodeView } from '../history/node-view-builder.js';
 import type { UntimedAct } from '../history/scenario.js';
 import { HOUSEKEEPING_ENTRIES } from '../history/text-patterns.js';
-import { MemberActions } from './member-actions.js';
 
 interface Props {
   readonly view: NodeView;
@@ -61,7 +60,22 @@ export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, h
             </button>
           </>
         )}
-        {canChange && <MemberActions node={node} isWiped={isWiped} hasLastDisk={hasLastDisk} act={act} />}
+        {canChange && (
+          <>
+            <button
+              type="button"
+              disabled={hasLastDisk}
+              title="replace this node with a new machine that has the same name and an empty disk"
+              onClick={() => act({ do: 'replace', node })}
+            >
+              replace
+            </button>
+            <button type="button" title="remove this node from the cluster" onClick={() => act({ do: 'remove', node })}>
+              remove
+            </button>
+            {isWiped && <span>This node lost its votes with its disk, so it cannot vote. Replace it to admit it as a new member.</span>}
+          </>
+        )}
         {hasLastDisk && !isSimple && <span>This is the last acceptor with its disk, so it cannot be wiped here.</span>}
       </p>
     </section>

@@ -7,7 +7,6 @@ import type { IsChosen } from './chosen-value-tracker.js';
 import { ClientFigure } from './client-figure.js';
 import type { Client } from './client-requests.js';
 import type { Point } from './geometry.js';
-import { Facts } from './node-status.js';
 import type { ValueColors } from './value-colors.js';
 
 /** Number of rows (slots or keys) that fit on a node's card; the newest are shown. One fewer fits if a client is shown below them. */
@@ -29,7 +28,7 @@ interface Props {
   /** True to also show the slots that hold Synod's internal log entries, such as client session records, and not only the users' values. */
   readonly showsAll: boolean;
   /** True to highlight this node's card, as when an invariant violation mentions the node. */
-  readonly isHighlighted?: boolean | undefined;
+  readonly isHighlighted: boolean;
   /** The slots or keys whose rows on the card are highlighted, such as those that an invariant violation mentions. */
   readonly highlightedCells?: ReadonlySet<string> | undefined;
   readonly choose: () => void;
@@ -37,20 +36,7 @@ interface Props {
 
 /** A node's card in the diagram: its state, its promise, its newest slots or keys, and its client. */
 export const NodeCard = (props: Props) => {
-  const {
-    view,
-    roles,
-    place,
-    isChosen,
-    values,
-    client,
-    clashes,
-    isSelected,
-    showsAll,
-    isHighlighted = false,
-    highlightedCells,
-    choose,
-  } = props;
+  const { view, roles, place, isChosen, values, client, clashes, isSelected, showsAll, isHighlighted, highlightedCells, choose } = props;
   const { node, state, leading, promised, cells, standing, facts } = view;
   const { heading, detail, label } = cardTextsOf(view, roles);
   const shown = showsAll ? cells : cells.filter((cell) => !HOUSEKEEPING_ENTRIES.includes(cell.chosen ?? cell.vote?.text ?? ''));
@@ -68,7 +54,11 @@ export const NodeCard = (props: Props) => {
           {detail}
         </text>
       ) : (
-        <Facts facts={facts} />
+        facts.map(({ text, isWrong }, i) => (
+          <text key={i} class={isWrong ? 'fact fault' : 'fact'} x={14} y={48 + i * 19}>
+            {text}
+          </text>
+        ))
       )}
       {shown.slice(client === undefined ? -ROWS : 1 - ROWS).map((cell, i) => (
         <CellRow

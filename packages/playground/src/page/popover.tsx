@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { CARD, type Point, type Size } from './geometry.js';
+import { useWindowEvent } from './use-window-event.js';
 
 interface Props {
   /** The center of a node, or the two ends of a link. */
@@ -26,12 +27,8 @@ export const Popover = ({ ends, size, isNarrow, close, children }: Props) => {
       if (box?.contains(document.activeElement)) opener?.focus();
     };
   }, []);
-  useLayoutEffect(() => {
-    // After a click, the focus is outside the panel.
-    const onKeyDown = ({ key }: KeyboardEvent): unknown => key === 'Escape' && close();
-    addEventListener('keydown', onKeyDown);
-    return () => removeEventListener('keydown', onKeyDown);
-  }, [close]);
+  // After a click, the focus is outside the panel.
+  useWindowEvent('keydown', ({ key }) => key === 'Escape' && close());
   const middle = (of: (end: Point) => number): number => ends.reduce((sum, end) => sum + of(end), 0) / ends.length;
   const [x, y] = [middle((end) => end.x), middle((end) => end.y)];
   const anchorSize = ends.length === 1 ? CARD : { width: 0, height: 0 };

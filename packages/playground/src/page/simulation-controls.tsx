@@ -13,26 +13,19 @@ interface Props {
   readonly changed: () => void;
 }
 
-const NAMES: Readonly<Record<number, string>> = { 1000: 'real time' };
-
 /** The playback controls of a simulation run. */
 export const Controls = ({ player, isLesson, showsAll, next, toggle, changed }: Props) => {
   const isOver = player.time >= player.stopsAt;
   return (
     <TimeControls
       of={player}
-      startsAt={player.startsAt}
       isOver={isOver}
       ends={[player.startsAt, Math.max(player.startsAt, player.recording.end)]}
       playing={isOver && next !== undefined ? next.title : isLesson ? 'continue' : 'play'}
       play={isOver ? next?.go : toggle}
       paces={SPEEDS}
-      speed={player.speed}
-      setSpeed={(speed) => {
-        player.speed = speed;
-      }}
       isSimple={!showsAll}
-      told={NAMES[player.speed] ?? `1/${Math.round(1000 / player.speed)}`}
+      told={player.speed === 1000 ? 'real time' : `1/${Math.round(1000 / player.speed)}`}
       changed={changed}
     />
   );

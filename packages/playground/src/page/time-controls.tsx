@@ -4,8 +4,6 @@ import type { PlaybackSource } from './use-playback-loop.js';
 
 interface Props {
   readonly of: PlaybackSource;
-  /** The earliest playback position in ms. The user cannot step back before it. */
-  readonly startsAt: number;
   readonly isOver: boolean;
   /** The playback positions in ms at the left and right ends of the time slider. */
   readonly ends: readonly [from: number, to: number];
@@ -13,11 +11,8 @@ interface Props {
   readonly playing?: string;
   /** The action of the play button; undefined if there is nothing to play. */
   readonly play: (() => void) | undefined;
-  /** The playback speeds that the user can select, in the same unit as `speed`. */
+  /** The playback speeds that the user can select, in the same unit as `of.speed`. */
   readonly paces: readonly number[];
-  /** The current playback speed. */
-  readonly speed: number;
-  readonly setSpeed: (speed: number) => void;
   /** True to simplify the playback controls by hiding the numeric speed and the clock. */
   readonly isSimple?: boolean;
   /** The label of the current time. Default: the time in ms. */
@@ -46,14 +41,11 @@ const useThrottled = <T,>(now: T, isPlaying: boolean): T => {
 /** The playback controls: play, step forward, step back, speed and time. */
 export const TimeControls = ({
   of,
-  startsAt,
   isOver,
   ends,
   playing: playLabel = 'play',
   play,
   paces: speeds,
-  speed,
-  setSpeed,
   isSimple = false,
   clock = `${of.time.toFixed(1)} ms`,
   told: speedLabel,
@@ -70,7 +62,7 @@ export const TimeControls = ({
       <button type="button" class="play" disabled={play === undefined} onClick={withRerender(() => play?.())}>
         {of.isPlaying ? 'pause' : playLabel}
       </button>
-      <button type="button" disabled={of.time <= startsAt} onClick={withRerender(() => of.back())}>
+      <button type="button" disabled={of.time <= ends[0]} onClick={withRerender(() => of.back())}>
         back
       </button>
       <button type="button" disabled={isOver} onClick={withRerender(() => of.step())}>
@@ -83,8 +75,8 @@ export const TimeControls = ({
           type="range"
           min={0}
           max={speeds.length - 1}
-          value={speeds.indexOf(speed)}
-          onInput={({ currentTarget }) => withRerender(() => setSpeed(speeds[Number(currentTarget.value)] as number))()}
+          value={speeds.indexOf(of.speed)}
+          onInput={({ currentTarget }) => withRerender(() => (of.speed = speeds[Number(currentTarget.value)] as number))()}
         />
         {speedLabel !== undefined && !isSimple && <output>{speedLabel}</output>}
       </label>

@@ -6,6 +6,7 @@ export const useMedia = (query: string): boolean => {
   useEffect(() => {
     const media = matchMedia(query);
     const update = (): void => set(media.matches);
+    update();
     media.addEventListener('change', update);
     return () => media.removeEventListener('change', update);
   }, [query]);

@@ -1,9 +1,13 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect } from 'preact/hooks';
+import { useMedia } from './use-media.js';
+import { useWindowEvent } from './use-window-event.js';
 
 /** A playback source: a running simulation or a recording. */
 export interface PlaybackSource {
   readonly time: number;
   isPlaying: boolean;
+  /** In the unit of the source. */
+  speed: number;
   /** True in reduced-motion mode: playback jumps from event to event. */
   isReducedMotion: boolean;
   /** Advances playback by `ms` of real (not simulated) time. Returns true if the page must be redrawn. */
@@ -45,31 +49,18 @@ export const usePlaying = (playback: PlaybackSource, toggle: (() => void) | unde
     return () => cancelAnimationFrame(frame);
   }, [playback]);
 
+  const isReducedMotion = useMedia('(prefers-reduced-motion: reduce)');
   useEffect(() => {
-    const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
-    const update = (): void => {
-      playback.isReducedMotion = reducedMotion.matches;
-      changed();
-    };
-    update();
-    reducedMotion.addEventListener('change', update);
-    return () => reducedMotion.removeEventListener('change', update);
-  }, [playback]);
-
-  // The ref lets the key listener be registered once and still call the latest `toggle`.
-  const latestToggle = useRef(toggle);
-  latestToggle.current = toggle;
-  useEffect(() => {
-    const onKeyDown = (event: KeyboardEvent): void => {
-      if (isMeantElsewhere(event)) return;
-      if (event.key === ' ' && latestToggle.current !== undefined) latestToggle.current();
-      else if (event.key === 'ArrowRight') playback.step();
-      else if (event.key === 'ArrowLeft') playback.back();
-      else return;
-      event.preventDefault();
-      changed();
-    };
-    addEventListener('keydown', onKeyDown);
-    return () => removeEventListener('keydown', onKeyDown);
-  }, [playback]);
+    playback.isReducedMotion = isReducedMotion;
+    changed();
+  }, [playback, isReducedMotion]);
+  useWindowEvent('keydown', (event) => {
+    if (isMeantElsewhere(event)) return;
+    if (event.key === ' ' && toggle !== undefined) toggle();
+    else if (event.key === 'ArrowRight') playback.step();
+    else if (event.key === 'ArrowLeft') playback.back();
+    else return;
+    event.preventDefault();
+    changed();
+  });
 };

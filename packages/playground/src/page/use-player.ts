@@ -1,18 +1,12 @@
-import { useEffect, useReducer, useRef } from 'preact/hooks';
+import { useEffect, useReducer, useState } from 'preact/hooks';
 import type { Bookmark } from './bookmark.js';
 import { Player } from './player.js';
 import { scriptOf } from './protocols.js';
 import { startWorker } from './start-worker.js';
 import type { Request } from './worker.js';
 
-/** A player, and a function that terminates its worker. */
-interface PlayerHandle {
-  readonly player: Player;
-  readonly end: () => void;
-}
-
-/** Creates a player. The nodes of each protocol run in a separate worker. */
-const playerOf = ({ scene, time }: Bookmark, changed: () => void): PlayerHandle => {
+/** Creates a player, and a function that terminates its worker. The nodes of each protocol run in a separate worker. */
+const playerOf = ({ scene, time }: Bookmark, changed: () => void) => {
   let [protocol, worker]: [string | undefined, Promise<Worker> | undefined] = [undefined, undefined];
   const spawnWorker = async (name: string): Promise<Worker> => {
     const nodes = await startWorker(scriptOf(name));
@@ -41,9 +35,7 @@ const playerOf = ({ scene, time }: Bookmark, changed: () => void): PlayerHandle 
 export const usePlayer = (bookmark: Bookmark): { readonly player: Player; readonly changed: () => void } => {
   const [, rerender] = useReducer((before: number, _: undefined) => before + 1, 0);
   const changed = (): void => rerender(undefined);
-  const handle = useRef<PlayerHandle>(undefined);
-  handle.current ??= playerOf(bookmark, changed);
-  const { player, end } = handle.current;
+  const [{ player, end }] = useState(() => playerOf(bookmark, changed));
   useEffect(() => end, [end]);
   return { player, changed };
 };

@@ -1,4 +1,4 @@
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useWindowEvent } from './use-window-event.js';
 
 const keyOf = (name: string): string => `synod playground ${name}`;
 
@@ -19,12 +19,5 @@ export const takeReloadState = <State>(name: string): State | undefined => {
 };
 
 /** A hook that stores the result of `current` in the tab's storage when the page is unloaded. */
-export const useSavedForReload = <State>(name: string, current: () => State): void => {
-  const latest = useRef(current);
-  latest.current = current;
-  useLayoutEffect(() => {
-    const save = (): void => sessionStorage.setItem(keyOf(name), JSON.stringify({ url: location.href, state: latest.current() }));
-    addEventListener('pagehide', save);
-    return () => removeEventListener('pagehide', save);
-  }, [name]);
-};
+export const useSavedForReload = <State>(name: string, current: () => State): void =>
+  useWindowEvent('pagehide', () => sessionStorage.setItem(keyOf(name), JSON.stringify({ url: location.href, state: current() })));

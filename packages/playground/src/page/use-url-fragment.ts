@@ -1,4 +1,5 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
+import { useWindowEvent } from './use-window-event.js';
 
 /**
  * A hook that returns the URL fragment (the part after `#`) and a function that navigates to another, adding a browser history entry. It
@@ -6,11 +7,7 @@ import { useEffect, useState } from 'preact/hooks';
  */
 export const useAddress = (): readonly [address: string, go: (address: string) => void] => {
   const [address, set] = useState(() => location.hash.slice(1));
-  useEffect(() => {
-    const update = (): void => set(location.hash.slice(1));
-    addEventListener('popstate', update);
-    return () => removeEventListener('popstate', update);
-  }, []);
+  useWindowEvent('popstate', () => set(location.hash.slice(1)));
   const navigate = (next: string): void => {
     if (next === location.hash.slice(1)) return;
     history.pushState(null, '', next === '' ? location.pathname : `#${next}`);

@@ -23,29 +23,23 @@ export interface Answer {
   readonly error?: string;
 }
 
-/**
- * The worker's global scope, cast to the members used here. This file is compiled with the DOM types, in which `globalThis` is a window.
- */
-const worker = globalThis as unknown as {
-  onmessage: (event: { readonly data: Request }) => void;
-  postMessage(answer: Answer): void;
-};
+const send = (answer: Answer): void => postMessage(answer);
 
 /** Runs the nodes in this worker, so that they never block the page. Only the worker of the rule challenges has `search`. */
 export const serveRequests = (search?: (without: string | undefined) => SearchResult): void => {
   let play: ScenarioRunner | undefined;
-  worker.onmessage = ({ data }) => {
+  self.onmessage = ({ data }: MessageEvent<Request>) => {
     const { history } = data;
     try {
       if (data.ask === 'search') {
         const { without } = data;
-        return worker.postMessage({ history, ...(search && { found: { without, way: search(without) } }) });
+        return send({ history, ...(search && { found: { without, way: search(without) } }) });
       }
       if (data.ask === 'begin') play = new ScenarioRunner(scenarioOf(data.scene, STAGES), stageOf(data.scene.protocol));
       if (play === undefined) return;
-      worker.postMessage({ history, update: play.run(data.until) });
+      send({ history, update: play.run(data.until) });
     } catch (error) {
-      worker.postMessage({ history, error: error instanceof Error ? error.message : String(error) });
+      send({ history, error: error instanceof Error ? error.message : String(error) });
     }
   };
 };

@@ -4,16 +4,13 @@ import { type Finding, findingsIn } from './measure.js';
 /** A message from the worker to the page: one result, or the end of the comparison. */
 export type WorkerMessage = { readonly finding: Finding } | { readonly ended: true; readonly problem?: string };
 
-const worker = globalThis as unknown as {
-  onmessage: (event: { readonly data: Situation }) => void;
-  postMessage(workerMessage: WorkerMessage): void;
-};
+const send = (message: WorkerMessage): void => postMessage(message);
 
-worker.onmessage = ({ data: situation }) => {
+self.onmessage = ({ data: situation }: MessageEvent<Situation>) => {
   try {
-    for (const finding of findingsIn(situation)) worker.postMessage({ finding });
-    worker.postMessage({ ended: true });
+    for (const finding of findingsIn(situation)) send({ finding });
+    send({ ended: true });
   } catch (error) {
-    worker.postMessage({ ended: true, problem: error instanceof Error ? error.message : String(error) });
+    send({ ended: true, problem: error instanceof Error ? error.message : String(error) });
   }
 };

@@ -1,5 +1,6 @@
 import type { CellView } from '../history/cell-view.js';
 import type { NodeView } from '../history/node-view-builder.js';
+import { Term } from '../viewer/term.js';
 
 /** Max number of slots or keys listed for a node. The newest are shown. */
 const MAX_LISTED_CELLS = 8;
@@ -17,32 +18,21 @@ const describeCell = ({ vote, chosen, isExecuted, takenBack, isForgotten }: Cell
  */
 export const KnownCells = ({ of }: { readonly of: NodeView | undefined }) => (
   <dl>
-    {of?.asOf !== undefined && (
-      <div>
-        <dt>last recorded</dt>
-        <dd>{of.asOf}</dd>
-      </div>
-    )}
+    {of?.asOf !== undefined && <Term label="last recorded">{of.asOf}</Term>}
     {of?.promised !== undefined && (
-      <div>
-        <dt>promised</dt>
-        <dd>
-          {of.promised.ballot}
-          {!of.promised.durable && ', not on disk yet'}
-        </dd>
-      </div>
+      <Term label="promised">
+        {of.promised.ballot}
+        {!of.promised.durable && ', not on disk yet'}
+      </Term>
     )}
     {of?.cells
       .slice(-MAX_LISTED_CELLS)
       .reverse()
       .map((cell) => (
-        <div key={cell.at}>
-          <dt>{cell.at}</dt>
-          <dd>
-            {cell.chosen ?? cell.vote?.text}{' '}
-            <small>{[describeCell(cell), cell.vote && `ballot ${cell.vote.ballot}`, cell.note].filter(Boolean).join('; ')}</small>
-          </dd>
-        </div>
+        <Term key={cell.at} label={cell.at}>
+          {cell.chosen ?? cell.vote?.text}{' '}
+          <small>{[describeCell(cell), cell.vote && `ballot ${cell.vote.ballot}`, cell.note].filter(Boolean).join('; ')}</small>
+        </Term>
       ))}
   </dl>
 );

@@ -1,6 +1,7 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { LESSONS } from '../lessons/index.js';
 import { App } from '../page/app.js';
+import { useWindowEvent } from '../page/use-window-event.js';
 import { Welcome } from '../welcome/welcome.js';
 import type { SavedRecording } from './format.js';
 import { LazyViewer, loadViewer } from './lazy-viewer.js';
@@ -21,15 +22,11 @@ export const Root = () => {
   const [isNew, setNew] = useState(() => location.hash === '');
   /** Counts navigations, including back and forward. Each one remounts the app. */
   const [visit, setVisit] = useState(0);
-  useEffect(() => {
-    const onHashChange = (): void => {
-      setNew(location.hash === '');
-      showRecording(location.hash === RECORDING);
-      setVisit((before) => before + 1);
-    };
-    addEventListener('hashchange', onHashChange);
-    return () => removeEventListener('hashchange', onHashChange);
-  }, []);
+  useWindowEvent('hashchange', () => {
+    setNew(location.hash === '');
+    showRecording(location.hash === RECORDING);
+    setVisit((before) => before + 1);
+  });
   const [isReading, setReading] = useState(false);
   const open = async (files: readonly File[]): Promise<void> => {
     setReading(true);
@@ -43,31 +40,21 @@ export const Root = () => {
     }
     setReading(false);
   };
-  useEffect(() => {
-    const onDragOver = (event: DragEvent): void => {
-      if (event.dataTransfer?.types.includes('Files') !== true) return;
-      event.preventDefault();
-      setDraggingOver(true);
-    };
-    const onDragLeave = ({ relatedTarget }: DragEvent): void => {
-      if (relatedTarget === null) setDraggingOver(false);
-    };
-    const onDrop = (event: DragEvent): void => {
-      setDraggingOver(false);
-      const files = [...(event.dataTransfer?.files ?? [])];
-      if (files.length === 0) return;
-      event.preventDefault();
-      void open(files);
-    };
-    addEventListener('dragover', onDragOver);
-    addEventListener('dragleave', onDragLeave);
-    addEventListener('drop', onDrop);
-    return () => {
-      removeEventListener('dragover', onDragOver);
-      removeEventListener('dragleave', onDragLeave);
-      removeEventListener('drop', onDrop);
-    };
-  }, []);
+  useWindowEvent('dragover', (event) => {
+    if (event.dataTransfer?.types.includes('Files') !== true) return;
+    event.preventDefault();
+    setDraggingOver(true);
+  });
+  useWindowEvent('dragleave', ({ relatedTarget }) => {
+    if (relatedTarget === null) setDraggingOver(false);
+  });
+  useWindowEvent('drop', (event) => {
+    setDraggingOver(false);
+    const files = [...(event.dataTransfer?.files ?? [])];
+    if (files.length === 0) return;
+    event.preventDefault();
+    void open(files);
+  });
   const openFiles = (files: readonly File[]): void => void open(files);
   return (
     <>

@@ -67,10 +67,7 @@ const datedViews = ({ views, from }: SavedRecording, begun: number): SavedRecord
 const groupIn = ({ traces, events }: MergedTraces): string => {
   const counts = new Map<string, number>();
   for (const { group } of events) if (group !== undefined && !group.startsWith('@')) counts.set(group, (counts.get(group) ?? 0) + 1);
-  const [busiest] = [...counts].reduce<readonly [string | undefined, number]>(
-    (max, each) => (each[1] > max[1] ? each : max),
-    [undefined, 0],
-  );
+  const [busiest] = [...counts].sort(([, a], [, b]) => b - a)[0] ?? [];
   const found = busiest ?? traces.flatMap(({ groups }) => Object.keys(groups))[0];
   if (found === undefined) throw new Error('These nodes have no group, so their traces contain nothing to display.');
   return found;
@@ -82,9 +79,7 @@ const protocolOf = ({ traces }: MergedTraces, group: string): string =>
 const nodesIn = ({ traces, events }: MergedTraces, group: string): readonly string[] => {
   const named = traces.flatMap(({ node, groups }) => [node, ...(groups[group]?.members ?? [])]);
   // EPaxos numbers its instances by member, and has one dependency for each, so their names need the exact list.
-  const { dependencies } = events.find((event) => event.group === group && Array.isArray(event.dependencies)) ?? {
-    dependencies: undefined,
-  };
+  const dependencies = events.find((event) => event.group === group && Array.isArray(event.dependencies))?.dependencies;
   const nodes = [named, traces.flatMap(({ voters = [] }) => voters)]
     .map((names) => [...new Set(names)].sort())
     .find(({ length }) => !Array.isArray(dependencies) || length === dependencies.length);

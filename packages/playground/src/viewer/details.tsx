@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { describeLink, type LinkState, linkKey } from '../page/link-state.js';
+import { Term } from './term.js';
 
 interface Props {
   /** The selected node, or the two ends of the selected link, separated by a comma. */
@@ -23,12 +24,9 @@ export const Details = ({ of, links, otherwise, children }: Props) => {
         {directions.map(([from, to]) => {
           const state = links.get(linkKey(from, to));
           return (
-            <div key={from}>
-              <dt>
-                {from} → {to}
-              </dt>
-              <dd>{state === undefined ? otherwise : [describeLink(state), state.why ?? []].flat().join(': ')}</dd>
-            </div>
+            <Term key={from} label={`${from} → ${to}`}>
+              {state === undefined ? otherwise : [describeLink(state), state.why ?? []].flat().join(': ')}
+            </Term>
           );
         })}
       </dl>

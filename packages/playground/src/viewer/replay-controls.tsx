@@ -12,15 +12,10 @@ interface Props {
 export const ReplayControls = ({ replay, clock, changed }: Props) => (
   <TimeControls
     of={replay}
-    startsAt={replay.from}
     isOver={replay.isAtEnd}
     ends={[replay.from, replay.end]}
     play={() => replay.toggle()}
     paces={REPLAY_SPEEDS}
-    speed={replay.speed}
-    setSpeed={(pace) => {
-      replay.speed = pace;
-    }}
     clock={clock}
     changed={changed}
   >

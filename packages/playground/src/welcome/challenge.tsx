@@ -49,9 +49,6 @@ export const Dare = () => {
   const [before, setBefore] = useState(initial.before);
   const { player, changed } = usePlayer(initial.place);
   useSavedForReload<Progress>('welcome', () => ({ round, before, place: { scene: player.scene, time: player.time } }));
-  const togglePause = (): void => {
-    player.isPlaying = !player.isPlaying;
-  };
   // The page is long, so the space bar scrolls it.
   usePlaying(player, undefined, changed);
   const { scene, time, recording } = player;
@@ -184,7 +181,7 @@ export const Dare = () => {
           <button
             type="button"
             onClick={() => {
-              togglePause();
+              player.isPlaying = !player.isPlaying;
               changed();
             }}
           >

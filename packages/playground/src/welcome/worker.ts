@@ -3,10 +3,7 @@ import * as core from '@synod/core';
 /** A message from the worker: a line of the program's output, or its end. */
 export type WorkerMessage = { readonly line: string } | { readonly ended: true; readonly problem?: string };
 
-const worker = globalThis as unknown as {
-  onmessage: (event: { readonly data: string }) => void;
-  postMessage(workerMessage: WorkerMessage): void;
-};
+const send = (message: WorkerMessage): void => postMessage(message);
 
 const format = (value: unknown): string => (typeof value === 'string' ? value : (JSON.stringify(value) ?? String(value)));
 
@@ -20,9 +17,9 @@ const withoutImports = (program: string): string =>
 type Run = (synod: typeof core, console: object) => Promise<void>;
 const AsyncFunction = (async () => {}).constructor as new (...parts: string[]) => Run;
 
-const write = (...values: readonly unknown[]): void => worker.postMessage({ line: values.map(format).join(' ') });
+const write = (...values: readonly unknown[]): void => send({ line: values.map(format).join(' ') });
 
-worker.onmessage = async ({ data: program }) => {
+self.onmessage = async ({ data: program }: MessageEvent<string>) => {
   try {
     await new AsyncFunction('synod', 'console', withoutImports(program))(core, {
       ...console,
@@ -31,8 +28,8 @@ worker.onmessage = async ({ data: program }) => {
       warn: write,
       info: write,
     });
-    worker.postMessage({ ended: true });
+    send({ ended: true });
   } catch (error) {
-    worker.postMessage({ ended: true, problem: error instanceof Error ? `${error.name}: ${error.message}` : String(error) });
+    send({ ended: true, problem: error instanceof Error ? `${error.name}: ${error.message}` : String(error) });
   }
 };
