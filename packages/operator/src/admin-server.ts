@@ -22,7 +22,6 @@ import type { MetricsHistory } from './status/metrics-history.js';
 import { peerPortsOf } from './status/peer-ports.js';
 import type { ClosedOperatorStatus } from './status/status.js';
 
-/** Options of the admin HTTP server. */
 export interface AdminServerOptions {
   readonly host: string;
   readonly port: number;

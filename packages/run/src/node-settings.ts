@@ -30,7 +30,6 @@ export interface NodeSettings {
 export interface Deployment {
   readonly settings: NodeSettings;
   readonly placement: Placement;
-  /** The initial nodes and their roles. */
   readonly topology: Topology;
   readonly contacts: Contacts;
   readonly operator: ListenAddress;

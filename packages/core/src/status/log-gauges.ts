@@ -18,7 +18,6 @@ interface SwitchGauge {
 
 export interface ReportedAcceptorGauges extends VoterGauges {
   promised: string;
-  /** Number of votes in the acceptor's log. */
   votes: number;
   retainedBytes: number;
   truncatedBelow: number;
@@ -116,7 +115,6 @@ export type LeaderGauges = GaugeSet<
 export type LearnerGauges = GaugeSet<ReportedLearnerGauges & InternalLearnerGauges & { digests: () => readonly Digest[] | undefined }>;
 export type ProposerGauges = GaugeSet<ReportedProposerGauges & InternalProposerGauges & SwitchGauge>;
 
-/** The gauges of the roles that a node has in a log. */
 export type LogGauges = {
   readonly acceptor?: AcceptorGauges;
   readonly leader?: LeaderGauges;

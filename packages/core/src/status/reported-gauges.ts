@@ -15,7 +15,6 @@ export const addReportedGauges = <All extends object, Internal extends keyof All
   for (const name of Object.keys(gauges) as (keyof All)[]) if (!Object.hasOwn(internal, name)) reported[name] = gauges[name];
 };
 
-/** Selects the gauges that belong in the status. */
 export const reportedGauges = <All extends object, Internal extends keyof All>(
   gauges: All,
   internal: Readonly<Record<Internal, true>>,

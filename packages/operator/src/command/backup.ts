@@ -14,7 +14,6 @@ const IDLE_TIMEOUT_MS = 30_000;
 /** Min interval in ms between progress updates. */
 const PROGRESS_INTERVAL_MS = 500;
 
-/** The `synod backup` command, which writes an online backup of a cluster to a file. */
 export const backup: Command = {
   usage: 'backup FILE|FOLDER [--keep N]',
   summary: 'writes the state of all groups to a file, while the cluster keeps serving',

@@ -21,7 +21,6 @@ const FAILOVER_TIMEOUT_MS = 15_000;
 /** Interval in ms between attempts to find another running node through which to continue a membership change. */
 const FAILOVER_RETRY_MS = 500;
 
-/** A requested membership change. */
 export interface RequestedChange {
   readonly change: MemberChange;
   readonly nodes: readonly string[];

@@ -17,13 +17,11 @@ export interface Invocation extends ParsedArgs {
   confirm(question: string): Promise<void>;
 }
 
-/** A subcommand of the `synod` CLI. */
 export interface Command {
   /** The usage line, without the leading `synod`. */
   readonly usage: string;
   /** A short phrase that says what the command does, shown in the help's list of all commands. */
   readonly summary: string;
-  /** The detailed help text, with examples. */
   readonly help: string;
   readonly options: readonly OptionName[];
   /** Options that users may expect, which are accepted but not shown in the help. */

@@ -5,7 +5,6 @@ import { credentialsFrom } from './token.js';
 
 const SECRET_BYTES = 32;
 
-/** `synod secret`: prints a new secret. */
 export const secret: Command = {
   usage: 'secret',
   summary: 'prints a new random value for SYNOD_SECRET',

@@ -8,7 +8,6 @@ import { download } from './requests.js';
 /** Idle timeout in ms while downloading a node's traces. */
 const IDLE_TIMEOUT_MS = 30_000;
 
-/** `synod record`: downloads the traces that all nodes have recorded, into files that the playground can open. */
 export const record: Command = {
   usage: 'record [FOLDER]',
   summary: 'collects the recorded traces of all nodes, for viewing in the playground',

@@ -4,7 +4,6 @@ import type { Command } from './command-interface.js';
 /** Default number of records to print. */
 const DEFAULT_RECORD_COUNT = 20;
 
-/** The `synod log` command, which inspects the data directory of a stopped node. */
 export const log: Command = {
   usage: 'log FOLDER [--last N]',
   summary: 'inspects the data directory of a stopped node, and checks it for corruption',

@@ -9,7 +9,6 @@ import { membershipViews } from './membership-views.js';
 
 const CHANGES = ['add', 'remove', 'replace', 'change'] as const satisfies readonly MemberChange[];
 
-/** The `synod members` command, which lists the members or reconfigures the cluster. */
 export const members: Command = {
   usage: 'members [add|remove|replace|change NODE…]',
   summary: 'lists the members; adds, removes or replaces nodes while the cluster keeps serving',

@@ -4,7 +4,6 @@ import type { AdminAddress } from '../view/admin-address.js';
 import { failure } from '../view/cli-error.js';
 import type { StatusResult } from '../view/status-result.js';
 
-/** One node's view of the membership. */
 export interface MembershipView {
   readonly place: AdminAddress;
   readonly node: string;

@@ -58,7 +58,6 @@ const instructionsCommand = (name: string, summary: string, instructions: string
   },
 });
 
-/** `synod restore`: explains how to restore a cluster from a backup. */
 export const restore = instructionsCommand('restore', 'explains how to restore a cluster from a backup', BACKUP_HELP);
 
 /**

@@ -45,7 +45,6 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   token: readToken,
 };
 
-/** The CLI's output streams and confirmation prompt. */
 export interface Streams {
   /** Writes a line to standard output. */
   print(line: string): void;
@@ -59,7 +58,6 @@ export interface Streams {
 
 const VARIABLES = [...['AT', 'TOKEN', 'TOKEN_FILE', 'KEY', 'KEY_FILE', 'CLUSTER'].map((name) => `SYNOD_${name}`), ...ACCESS_VARIABLES];
 
-/** Runs the `synod` CLI with the given arguments, and resolves with the exit code. */
 export const run = async (
   args: readonly string[],
   env: NodeJS.ProcessEnv,

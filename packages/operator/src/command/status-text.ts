@@ -21,7 +21,6 @@ import { unresponsiveText } from '../view/unresponsive-text.js';
 /** Max number of groups that are listed one per line. More are summarized. */
 const MAX_LISTED_GROUPS = 12;
 
-/** Formats the cluster's status as human-readable lines. */
 export const statusText = (clusterView: ClusterView, findings: readonly Finding[]): readonly string[] => {
   const responded = clusterView.nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
   const others = unqueriedNodes(clusterView);

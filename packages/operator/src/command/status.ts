@@ -11,7 +11,6 @@ import { statusText } from './status-text.js';
 /** Polling interval of `--watch`, in ms. */
 const WATCH_INTERVAL_MS = 1_000;
 
-/** `synod status`: prints the nodes, the groups and their problems. */
 export const status: Command = {
   usage: 'status [--watch]',
   summary: 'shows the nodes and groups, and their problems',

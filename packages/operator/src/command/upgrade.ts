@@ -10,7 +10,6 @@ import { groupsIn } from './select-groups.js';
 
 const namesOf = (groups: readonly GroupView[]): readonly string[] => groups.map(({ name }) => name);
 
-/** The `synod upgrade` command. */
 export const upgrade: Command = {
   usage: 'upgrade',
   summary: 'switches to the newest log format at once, which rules out a rollback',

@@ -6,7 +6,6 @@ import { groupByContent } from './group-by-content.js';
 /** Max age in ms of a duplicate-node warning that still counts. A refused node retries within seconds, which renews the warning. */
 const MAX_WARNING_AGE_MS = 15_000;
 
-/** A node name that two running processes use. */
 interface DuplicateNode {
   readonly name: string;
   /** The address of the process that the other nodes accept. */

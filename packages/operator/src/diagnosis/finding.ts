@@ -30,7 +30,6 @@ export interface Finding {
   readonly step?: AdvisedStep;
   /** A summary of a few words, printed after a node's name in the status table. */
   readonly short: string;
-  /** The names of the nodes that the diagnosed problem affects. */
   readonly nodes: readonly string[];
   readonly groups?: readonly string[];
 }

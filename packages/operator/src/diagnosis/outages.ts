@@ -180,7 +180,6 @@ const quorumAdvice = (
   return { advice: `Fix the cause that this report names; ${RESUMES}.` };
 };
 
-/** Returns advice on how to bring unreachable nodes back. */
 const restartAdvice = ({ nodes, silent }: ClusterView, unreachable: readonly string[]): string => {
   const hung = nodes.filter(({ name, hangs }) => hangs && unreachable.includes(name)).map(({ name }) => name);
   const accepting = nodes

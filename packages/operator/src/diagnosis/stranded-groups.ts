@@ -20,7 +20,6 @@ const reportOf = ({ told, chosen = 0 }: GroupView): Report | undefined => {
   return reports.find(({ isUnformed }) => isUnformed) ?? reports[0];
 };
 
-/** Reports the groups that wait for removed nodes. */
 export const strandedGroups: Check = ({ groups }) =>
   groupByContent(groups.map((group) => [group.name, reportOf(group)])).map(([report, names]) => ({
     code: 'NO_LEADER',

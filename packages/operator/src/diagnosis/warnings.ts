@@ -152,7 +152,6 @@ const certificateFindings = (nodes: readonly NodeView[], matches: (until: number
     }),
   );
 
-/** Reports membership changes that are still in progress. */
 export const pendingMemberChanges: Check = (view) => [...changesAwaitingLeaders(view), ...changesInProgress(view)];
 
 const leadersAwaitedIn = ({ leader = '', told: reports }: GroupView): readonly string[] | undefined =>

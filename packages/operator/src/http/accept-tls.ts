@@ -8,7 +8,6 @@ const TLS_HANDSHAKE_RECORD = 0x16;
 /** Max time in ms from a connection's start until its first byte, or the end of its handshake. */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 
-/** The events of `acceptTls`. */
 export interface TlsListener {
   /** From now on, `secure` carries the requests of the connection `socket`. */
   onSecure(socket: Socket, secure: TLSSocket): void;

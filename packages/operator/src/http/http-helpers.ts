@@ -15,12 +15,10 @@ export class BadRequest extends Error {
   }
 }
 
-/** Sends a plain-text response. */
 export const text = (response: ServerResponse, status: number, body: string): void => {
   response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8', 'cache-control': 'no-store' }).end(`${body}\n`);
 };
 
-/** Sends a JSON response. */
 export const json = (response: ServerResponse, status: number, value: unknown): void => {
   response.writeHead(status, { 'content-type': 'application/json', 'cache-control': 'no-store' }).end(`${line(value)}\n`);
 };
@@ -31,7 +29,6 @@ export const line = (value: unknown): string =>
     typeof each === 'number' && !Number.isFinite(each) ? String(each) : each instanceof Error ? errorBodyOf(each) : each,
   );
 
-/** The JSON form of an error. */
 export interface ErrorBody {
   readonly code: string;
   readonly message: string;

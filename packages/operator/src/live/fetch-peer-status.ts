@@ -6,7 +6,6 @@ const RESPONSE_TIMEOUT_MS = 2_000;
 /** Max length of a response, in characters. */
 const MAX_RESPONSE_CHARS = 16 * 1024 * 1024;
 
-/** A node's name and admin address. */
 export interface PeerAdminAddress extends AdminAddress {
   readonly name: string;
 }

@@ -40,7 +40,6 @@ export class StatusFeed {
   readonly #latest = new Map<string, string>();
   /** The peers that are being polled, by name. */
   readonly #peers = new Map<string, { readonly at: string; readonly polling: AbortController }>();
-  /** The latest message that lists the nodes. */
   #nodesMessage: string | undefined;
   #polling: AbortController | undefined;
   #intervalMs = MIN_SAMPLE_INTERVAL_MS;

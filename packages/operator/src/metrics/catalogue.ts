@@ -4,7 +4,6 @@ import type { DurableActorsStatus } from '@synod/durable-actors/internal';
 import { bottlenecksOf } from '../bottlenecks.js';
 import { isPlacedElsewhere } from '../group-placement.js';
 
-/** A snapshot of a node's status and measurements, from which metrics are read. */
 export interface MetricsSnapshot {
   readonly status: NodeStatus;
   readonly measures: Measures;

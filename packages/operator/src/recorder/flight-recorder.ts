@@ -134,7 +134,6 @@ export class FlightRecorder {
     return files?.names.map((name) => () => files.read(name)) ?? [];
   }
 
-  /** Streams the trace that is currently in memory. */
   currentTrace(): AsyncIterable<string> {
     return serializeTraceAsync(traceHeaderOf(this.node, this.#startedAt, undefined), this.buffer);
   }

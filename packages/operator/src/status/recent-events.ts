@@ -8,7 +8,6 @@ const MAX_EVENTS = 40;
 const MERGE_WINDOW_MS = 2_000;
 const COMPARED_FIELDS: readonly (keyof EventView)[] = ['event', 'leader', 'node', 'from'];
 
-/** A recorded node event. */
 export interface PastEvent extends NodeEvent {
   /** When the event occurred, in ms since the epoch. */
   readonly time: number;

@@ -17,7 +17,6 @@ const MIN_LAG_SAMPLES = 5;
 /** The prefix of the counts of work that a node has dropped under overload. */
 const SHED_PREFIX = 'shed.';
 
-/** Summary statistics of measured durations. */
 export interface DurationStats {
   readonly count: number;
   /** Mean duration in ms. */

@@ -7,7 +7,6 @@ export const NOTHING_LISTENS = 'nothing listens there';
 /** The reason given when an address accepts connections but does not respond. */
 export const HANGS = 'the process accepts connections, but does not respond: it is suspended or overloaded';
 
-/** Advice for a hung process. */
 export const HUNG_PROCESS_ADVICE =
   'If it stays busy, a command may never finish: kill and restart the node. After hanging three times at the same command, the node quarantines it';
 

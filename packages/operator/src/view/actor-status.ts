@@ -3,7 +3,6 @@ import type { StoreStats } from '@synod/durable-actors';
 import type { DurableActorsStatus } from '@synod/durable-actors/internal';
 import type { GroupView } from './cluster-view.js';
 
-/** The durable actors of a node. */
 export type ActorStatus = StoreStats & Partial<DurableActorsStatus>;
 
 /** Returns undefined unless the node has a replica of a group of durable actors. */

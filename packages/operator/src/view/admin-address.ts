@@ -1,7 +1,6 @@
 import type { Credentials } from '../credentials.js';
 import { usageError } from './cli-error.js';
 
-/** The address of a node's admin HTTP port. */
 export interface AdminAddress {
   readonly host: string;
   readonly port: number;

@@ -15,7 +15,6 @@ const RESPONSE_TIMEOUT_MS = 3_000;
  */
 const CONNECT_OPTIONS = { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 1_500 } as const;
 
-/** Options of an HTTP request to a node. */
 export interface AdminRequestOptions {
   readonly method?: 'GET' | 'POST';
   /** The request body. Bytes are sent unchanged, and any other value as JSON. */
@@ -23,7 +22,6 @@ export interface AdminRequestOptions {
   readonly token?: string | undefined;
   /** Max time in ms to wait for the response to start. Default: 3,000. */
   readonly within?: number;
-  /** Aborts the request. */
   readonly signal?: AbortSignal;
 }
 

@@ -1,4 +1,3 @@
-/** The exit codes of the CLI. */
 export const EXIT = {
   /** The cluster is healthy, or the requested operation succeeded. */
   well: 0,

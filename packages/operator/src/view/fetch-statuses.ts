@@ -23,7 +23,6 @@ export const fetchStatuses = async (addresses: readonly AdminAddress[], signal?:
   throw new CliError(EXIT.noResponse, `${unresponsiveText(silent).join('; ')}. ${advice}`, first.code);
 };
 
-/** Requests the status from one address. */
 export const fetchStatus = async (address: AdminAddress, signal?: AbortSignal): Promise<StatusResult> => {
   const startedAt = Date.now();
   try {

@@ -12,7 +12,6 @@ export interface LogTimeView {
   readonly leader?: string;
   /** Time in ms by which the group's replicated clock (log time) lags the wall clocks. Negative if it is ahead, and 0 if it is in sync. */
   readonly behind?: number;
-  /** The reason why the skew is unknown. */
   readonly unknown?: 'no leader' | 'leader not asked';
 }
 

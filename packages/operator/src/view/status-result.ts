@@ -2,7 +2,6 @@ import type { ClosedOperatorStatus } from '../status/status.js';
 import type { AdminAddress } from './admin-address.js';
 import type { CliError } from './cli-error.js';
 
-/** The result of a status request to one address. */
 export type StatusResult =
   | {
       readonly place: AdminAddress;

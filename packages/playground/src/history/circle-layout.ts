@@ -1,6 +1,5 @@
 import type { Topology } from '@synod/core';
 
-/** The assignment of roles to nodes. */
 export type Roles = Pick<Topology, 'nodes' | 'playing' | 'plays' | 'roles'>;
 
 /**

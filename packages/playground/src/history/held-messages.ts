@@ -9,7 +9,6 @@ export interface HeldMessageView {
   /** The message's kind and ballot, by which a user action refers to it. */
   readonly what: string;
   readonly kind: string;
-  /** A human-readable description of the held message. */
   readonly text: string;
 }
 
@@ -61,7 +60,6 @@ export class HeldMessages {
     this.#updates.push({ at, view: views });
   }
 
-  /** Delivers a held message. */
   deliver(at: number, message: MessageRef): void {
     const frame = this.network.held.find((one) => isSame(this.#viewOf(one), message));
     if (frame === undefined) return;

@@ -3,7 +3,6 @@ import type { Host, World } from '@synod/core/simulation';
 import { Subscription } from 'rxjs';
 import type { ChangeView } from './membership-view-builder.js';
 
-/** A requested membership change. */
 export interface ChangeRequest {
   /** A human-readable description, such as `d joins`. */
   readonly what: string;
@@ -54,7 +53,6 @@ export class MembershipChangeQueue {
     this.onChange(change === undefined || later.length === 0 ? change : { ...change, later });
   }
 
-  /** Cancels any queued or running membership change that would add `node` to the cluster. */
   cancelAdd(node: string): void {
     const [first] = this.#queue;
     this.#queue = this.#queue.filter(({ changes }) => !changes.add?.includes(node));

@@ -3,7 +3,6 @@ import type { ApplyEvent } from '@synod/core/consensus';
 import { MembershipTracker } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 
-/** A human-readable description of a requested membership change. */
 export interface ChangeView {
   /** A short description of the membership change, such as `d joins`. */
   readonly what: string;

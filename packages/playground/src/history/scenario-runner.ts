@@ -32,7 +32,6 @@ const SEGMENT_BYTES = 65_536;
 /** A step that a node took although Paxos forbids it, which is possible when the user has removed a rule. */
 export interface RuleViolation {
   readonly at: number;
-  /** The name of the Paxos invariant that the node's step violated. */
   readonly invariant: string;
   readonly what: string;
 }

@@ -1,6 +1,5 @@
 import { colocated, type Topology, topology } from '@synod/core';
 
-/** The fields of a `Scenario` that determine its topology. */
 interface ClusterChoice {
   readonly protocol: string;
   readonly nodes: number;

@@ -2,7 +2,6 @@ import type { SynodError } from '@synod/core';
 import { counts, grid, majority, type QuorumSystem, type Quorums } from '@synod/core';
 import { fastCounts, fastMajority, twoThirds } from '@synod/fast-paxos';
 
-/** The fields of a `Scenario` (a simulation's inputs) that determine its quorum system: the protocol, and the user's choice of quorums. */
 interface QuorumChoice {
   readonly protocol: string;
   readonly quorums?: QuorumRule | undefined;
@@ -14,7 +13,6 @@ export interface QuorumRule {
   readonly [number: string]: number | string;
 }
 
-/** A kind of quorum system that the user can choose. */
 export interface QuorumKind {
   /** The identifier of this kind of quorum system, such as `majority`. It must not change, because shared URLs contain it. */
   readonly kind: string;
@@ -81,7 +79,6 @@ const FAST: readonly QuorumKind[] = [
   },
 ];
 
-/** Returns the quorum kinds that a protocol offers. */
 export const quorumKindsOf = (protocol: string): readonly QuorumKind[] => (protocol === 'fast-paxos' ? FAST : CLASSIC);
 
 /**
@@ -129,7 +126,6 @@ const describeSets = (members: readonly string[], isQuorum: (nodes: ReadonlySet<
   return minimal.map((set) => set.join('+')).join(' or ');
 };
 
-/** Describes a quorum system in a few words. */
 export const describeQuorums = (system: QuorumSystem): string => {
   const { members } = system;
   const promises = describeSets(members, (nodes) => system.isPhase1(nodes));

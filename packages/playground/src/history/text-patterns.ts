@@ -75,7 +75,6 @@ export const DETAIL_LINES: readonly RegExp[] = [
   / learner wants /,
 ];
 
-/** The transcript lines about leadership. */
 export const LEADERSHIP_LINES: readonly RegExp[] = [
   /\b(?:campaigns|stands) with\b/,
   /\bleads with\b/,

@@ -10,7 +10,6 @@ import { type ChangeView, MembershipViewBuilder, type MembersView } from './memb
 import { type MembershipStatus, type NodeView, NodeViewBuilder } from './node-view-builder.js';
 import { FRAME_LIMIT_REASON } from './text-patterns.js';
 
-/** A frame in flight, as displayed. */
 export interface FlightView {
   readonly id: number;
   readonly from: string;
@@ -165,7 +164,6 @@ export class TraceReader {
       if (picture?.onEvent(step)) this.#updates.nodes.push({ at: event.at, view: picture.view });
   }
 
-  /** Returns a human-readable description of a sent message. */
   describeMessage(event: TracedEvent): string {
     return this.toReadableText(messageIn(event, this.#reading.phrasebook).text);
   }

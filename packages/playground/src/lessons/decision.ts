@@ -1,6 +1,5 @@
 import type { Lesson } from './lesson.js';
 
-/** Lesson: how single-decree Paxos chooses a value. */
 export const decision: Lesson = {
   id: 'decision',
   title: 'Choosing one value',

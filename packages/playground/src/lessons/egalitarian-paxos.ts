@@ -1,6 +1,5 @@
 import type { Lesson } from './lesson.js';
 
-/** Lesson: leaderless consensus in Egalitarian Paxos. */
 export const noLeader: Lesson = {
   id: 'no-leader',
   title: 'EPaxos: no leader',

@@ -1,6 +1,5 @@
 import type { Lesson } from './lesson.js';
 
-/** Lesson: a fast round and a collision in Fast Paxos. */
 export const fast: Lesson = {
   id: 'fast',
   title: 'Fast Paxos and collisions',

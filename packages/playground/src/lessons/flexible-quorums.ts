@@ -1,6 +1,5 @@
 import type { Lesson } from './lesson.js';
 
-/** Lesson: flexible quorums, and further reading. */
 export const readOn: Lesson = {
   id: 'read-on',
   title: 'Flexible quorums',

@@ -1,6 +1,5 @@
 import type { Lesson } from './lesson.js';
 
-/** Lesson: leader failover in Multi-Paxos. */
 export const leaderDies: Lesson = {
   id: 'leader-dies',
   title: 'The log and leader failover',

@@ -1,6 +1,5 @@
 import type { Lesson } from './lesson.js';
 
-/** Lesson: how phase 1 protects a chosen value. */
 export const promise: Lesson = {
   id: 'promise',
   title: 'Why a chosen value cannot change',

@@ -1,6 +1,5 @@
 import type { Lesson } from './lesson.js';
 
-/** Lesson: reconfiguration, by replacing a member. */
 export const members: Lesson = {
   id: 'members',
   title: 'Replacing a member',

@@ -1,6 +1,5 @@
 import type { Lesson } from './lesson.js';
 
-/** Lesson: proposers, acceptors and learners on separate nodes. */
 export const roles: Lesson = {
   id: 'roles',
   title: 'Proposers, acceptors and learners',

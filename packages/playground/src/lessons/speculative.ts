@@ -7,7 +7,6 @@ const KNOWS_BOTH: NodePattern = {
   ],
 };
 
-/** Lesson: speculative execution and rollback in Speculative Paxos. */
 export const speculative: Lesson = {
   id: 'speculative',
   title: 'Speculative Paxos and rollback',

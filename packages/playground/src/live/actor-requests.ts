@@ -17,7 +17,6 @@ export interface ActorAccess {
   readonly token: string;
 }
 
-/** The answer to a lookup. */
 export interface Lookup {
   readonly tables: readonly TextTable[];
   readonly warning: string | undefined;

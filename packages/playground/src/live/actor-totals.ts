@@ -1,7 +1,6 @@
 import type { ClosedGroupStatus } from '@synod/core/internal';
 import type { DurableActorsStatus } from '@synod/operator/internal/browser';
 
-/** The figures of a group of durable actors. */
 export type ActorTotals = Pick<DurableActorsStatus, 'actors' | 'turns' | 'messages' | 'timers' | 'deadLetters'>;
 
 /** Combines the nodes' reports of one group. Each node counts its own turns, and the most advanced replica provides the rest. */

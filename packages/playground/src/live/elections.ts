@@ -2,7 +2,6 @@ import type { EventView } from '@synod/core/internal/text';
 import { formatList, type PastEvent, spanText } from '@synod/operator/internal/browser';
 import type { LiveView } from './live-view-builder.js';
 
-/** An election that a node won. */
 export interface Election {
   readonly leader: string;
   readonly ballot: string;

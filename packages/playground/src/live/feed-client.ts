@@ -28,7 +28,7 @@ export interface Listener {
   readonly onNodes: (nodes: NodesMessage) => void;
   /** `receivedAt` is when the message was found to be current, in ms since the epoch. The page may have been paused since. */
   readonly onNodeMessage: (message: NodeMessage, receivedAt: number) => void;
-  /** Receives a node's metrics history. Nodes of older versions never send one. */
+  /** Receives a node's metrics history. */
   readonly onHistory: (message: HistoryMessage) => void;
   /** Called when the node that serves the page stops responding or refuses this page, with the reason if it is known. */
   readonly onLost: (why?: string) => void;

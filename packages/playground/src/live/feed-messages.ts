@@ -14,7 +14,6 @@ export interface StatusMessage {
   readonly status: ClosedOperatorStatus;
 }
 
-/** A feed message with a node's metrics history of the last hour. */
 export interface HistoryMessage {
   readonly node: string;
   readonly hour: HistoryResponse;

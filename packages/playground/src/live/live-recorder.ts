@@ -101,7 +101,6 @@ export class LiveRecorder {
     else this.#rebuild();
   }
 
-  /** Evicts the older half of the samples. */
   #evictOlderHalf(): void {
     this.#samples = this.#samples.slice(this.#samples.length >> 1);
     this.#size = this.#samples.reduce((sum, { seen }) => sum + sizeOf(seen), 0);

@@ -21,7 +21,6 @@ import { ReplicationLag } from './replication-lag.js';
 export interface LiveView {
   /** The name of the node that serves this dashboard page and streams all nodes' status to it. */
   readonly self: string;
-  /** The name of the cluster. */
   readonly name: string;
   /** The wall-clock time of the node that serves the feed, in ms since the epoch. */
   readonly now: number;
@@ -34,7 +33,7 @@ export interface LiveView {
   readonly paces: ReadonlyMap<string, NodeRates>;
   /** Each node's recent events, as of its last response. */
   readonly events: ReadonlyMap<string, readonly PastEvent[]>;
-  /** Each node's metrics history. Nodes of older versions have none. */
+  /** Each node's metrics history. */
   readonly hours: ReadonlyMap<string, ReceivedHistory>;
 }
 
@@ -66,7 +65,6 @@ const findingsIn = (view: ClusterView, justFailed: readonly string[]): readonly 
   return [...found.filter(({ weight }) => weight !== 'note'), ...unchecked, ...found.filter(({ weight }) => weight === 'note')];
 };
 
-/** Assembles a view of the cluster from the live feed of one node. */
 export class LiveViewBuilder {
   #nodes: NodesMessage | undefined;
   readonly #answers = new Map<string, StatusResult>();

@@ -18,7 +18,6 @@ export const pageUrlAt = (at: string): string => {
   return `http://${at}/${fragmentText(fragment)}`;
 };
 
-/** Moves a token from the URL's fragment to the storage. */
 export const takeTokenFromUrl = (): void => {
   const fragment = new URLSearchParams(location.hash.slice(1));
   const token = fragment.get('token');

@@ -27,7 +27,6 @@ export class ReplicationLag {
   /** The last two reports of each node. */
   readonly #reports = new Map<string, readonly StatusMessage[]>();
 
-  /** Nodes that have stopped responding. */
   readonly #unresponsive = new Set<string>();
 
   onStatus(message: StatusMessage): void {

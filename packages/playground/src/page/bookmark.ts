@@ -1,6 +1,5 @@
 import { MIN_NODES, type Scenario } from '../history/scenario.js';
 
-/** A scenario and the time at which it is shown. */
 export interface Bookmark {
   readonly scene: Scenario;
   readonly time: number;

@@ -16,7 +16,6 @@ interface Props {
   readonly children: ComponentChildren;
 }
 
-/** The card that represents a node in a diagram, for any kind of content. */
 export const Card = ({ name, state, label = state, classes, place: center, choose, children }: Props) => (
   <g
     class={['node', ...classes].filter(Boolean).join(' ')}

@@ -10,7 +10,6 @@ interface Props {
   readonly scene: Scenario;
   readonly recording: Recording;
   readonly time: number;
-  /** The values chosen up to `time`. */
   readonly choices: readonly Choice[];
   /** The result of the counterexample search; undefined while the search is running. */
   readonly way: SearchResult | undefined;

@@ -7,7 +7,6 @@ import type { QuorumAt } from './scenario-quorums.js';
 /** A predicate that is true if a node's state for a slot or key holds the value that was chosen there. */
 export type IsChosen = (cell: CellView) => boolean;
 
-/** A chosen value, and the time at which it was chosen. */
 export interface Choice {
   readonly text: string;
   readonly at: number;

@@ -2,7 +2,6 @@ import type { Act } from '../history/scenario.js';
 import type { Choice } from './chosen-value-tracker.js';
 import { formatList } from './format-list.js';
 
-/** Returns a human-readable description of a user action. */
 export const describeAct = (act: Act): string => {
   switch (act.do) {
     case 'propose':

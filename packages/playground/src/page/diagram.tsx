@@ -29,7 +29,6 @@ interface Props {
   /** The faulty link directions, keyed by `linkKey`. */
   readonly links: ReadonlyMap<string, LinkState>;
   readonly isChosen: IsChosen;
-  /** The protocol's name. */
   readonly protocol?: string | undefined;
   /** The colors of values. Without them everything has one color. */
   readonly values?: ValueColors;
@@ -43,7 +42,6 @@ interface Props {
   readonly about?: { readonly nodes: ReadonlySet<string>; readonly cells: ReadonlySet<string> };
   /** Toggles the selection of a node or link. */
   readonly select: (what: string) => void;
-  /** Delivers a held message. */
   readonly deliver?: (message: HeldMessageView) => void;
   /** The content of the popover that opens next to the selected node or link. */
   readonly children?: ComponentChildren;

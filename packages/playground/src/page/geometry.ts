@@ -20,7 +20,6 @@ const PHONE_SIZES: readonly (readonly [nodes: number, size: Size])[] = [
   [8, { width: 690, height: 1040 }],
 ];
 const PHONE_TEXT_SCALE = 1.25;
-/** The media query for phone-sized screens. */
 export const NARROW = '(max-width: 700px)';
 
 /** Returns the diagram size for a number of nodes. Few nodes get a small diagram, so that they appear large. */
@@ -31,7 +30,6 @@ export const sizeFor = (nodes: number, isNarrow: boolean): Size => {
   return nodes > 4 ? { width: WIDTH * scale, height: HEIGHT * scale } : { width: 800, height: 520 };
 };
 
-/** The size of a node's card. */
 export const CARD = { width: 196, height: 150 };
 
 export interface Point {
@@ -53,12 +51,10 @@ export const placesOf = (nodes: readonly string[], { width, height }: Size): Rea
   return new Map(nodes.map((node, i) => [node, { x: xs[i] as number, y: ys[i] as number }]));
 };
 
-/** Margin between a card and the edge of the diagram. */
 const EDGE_MARGIN = 16;
 /** Extra bottom margin on phones. The lowest nodes are close together there, so the labels of messages between them go below. */
 const PHONE_BOTTOM_MARGIN = 34;
 
-/** Rescales the values linearly to the range from `from` to `to`. */
 const rescale = (values: readonly number[], from: number, to: number): readonly number[] => {
   const [min, max] = [Math.min(...values), Math.max(...values)];
   // All values are equal: there is one node, or the nodes are in a column.

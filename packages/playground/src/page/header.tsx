@@ -19,13 +19,11 @@ interface Props {
   /** Opens the "break Paxos" challenge with the named Paxos rule removed, or with all rules in effect. */
   readonly enter: (without: string | undefined) => void;
   readonly copyLink: () => void;
-  /** Additional buttons. */
   readonly children: ComponentChildren;
 }
 
 const sizes = Array.from({ length: MAX_NODES - MIN_NODES + 1 }, (_, i) => MIN_NODES + i);
 
-/** The page header, with the selectors for the lesson, or for the protocol and its nodes. */
 export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink, children }: Props) => {
   const change = (changes: Partial<Scenario>): void => begin({ ...scene, without: undefined, byHand: undefined, ...changes, acts: [] });
   const resize = (nodes: number, roles: Scenario['roles']): void =>

@@ -25,7 +25,6 @@ const towards = (from: Point, to: Point): string => {
   return `${(from.x + (to.x - from.x) * fraction).toFixed(1)} ${(from.y + (to.y - from.y) * fraction).toFixed(1)}`;
 };
 
-/** Returns an SVG path that encloses the cards at `centers`, with the given `margin`. */
 export const hullAround = (centers: readonly Point[], margin: number): string => {
   const [dx, dy] = [CARD.width / 2 + margin, CARD.height / 2 + margin];
   const corners = convexHull(

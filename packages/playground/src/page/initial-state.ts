@@ -13,7 +13,6 @@ export interface InitialState {
 /** The state of a run that survives a reload. */
 export interface SavedRun {
   readonly place: Bookmark;
-  /** The id of the current lesson. */
   readonly lesson: string | undefined;
 }
 

@@ -1,6 +1,5 @@
 import { CARD, type Point, type Size } from './geometry.js';
 
-/** An item in the diagram that needs a label. */
 export interface LabeledItem {
   readonly id: string;
   readonly at: Point;
@@ -16,7 +15,6 @@ export interface Label {
   readonly anchor: 'start' | 'middle' | 'end';
   /** The label's text: one line, or two if horizontal space is short. */
   readonly lines: readonly string[];
-  /** The line height. */
   readonly line: number;
 }
 

@@ -43,7 +43,6 @@ export const linksAt = ({ acts }: Scenario, time: number): ReadonlyMap<string, L
   return links;
 };
 
-/** Describes the faults of a link direction in a few words. */
 export const describeLink = ({ isCut, slower, losses, isWorse, isSilent, isUnknown }: LinkState): string => {
   if (isUnknown) return '? unknown';
   if (isSilent) return '✗ silent';

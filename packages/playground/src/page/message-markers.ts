@@ -41,7 +41,6 @@ const FORMS: readonly (readonly [form: Form, kinds: readonly string[]])[] = [
 
 const formOf = (kind = ''): Form => FORMS.find(([, kinds]) => kinds.includes(kind))?.[0] ?? 'tells';
 
-/** The marker of a message in the diagram. */
 export interface Mark extends LabeledItem {
   readonly looks: 'mark' | 'mark lost' | 'mark routine' | 'mark waiting';
   readonly form: Form;

@@ -30,7 +30,6 @@ const SHAPES: Readonly<Record<Form, readonly [shape: string, sign?: string]>> = 
   tells: [ARROW],
 };
 
-/** Draws the messages in flight, with their labels. */
 export const Messages = ({ marks, nodes, size, words: linkLabels, values, deliver }: Props) => {
   const labeled = marks.filter(({ text }) => text !== '');
   const labels = new Map(labelsFor(labeled, nodes, size, linkLabels).map((label) => [label.id, label]));

@@ -21,7 +21,6 @@ const PAUSE_MS = 600;
 const MAX_VALUE_CHARACTERS = 20;
 const WORDS = ['tea', 'coffee', 'milk', 'sugar', 'lemon', 'honey', 'mint', 'ginger'];
 
-/** The action buttons for the selected node. */
 export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, hasLastDisk, proposed, act }: Props) => {
   const [text, setText] = useState('');
   const wish = text.trim() || (WORDS[proposed % WORDS.length] as string);

@@ -14,7 +14,6 @@ const ROWS = 4;
 
 interface Props {
   readonly view: NodeView;
-  /** The node's roles, as named in the topology. */
   readonly roles: readonly string[];
   readonly place: Point;
   /** Returns true for the slots or keys in which the node holds the chosen value. Their rows are drawn with a frame. */

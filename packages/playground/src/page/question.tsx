@@ -1,6 +1,5 @@
 import type { Caption } from '../lessons/index.js';
 
-/** The user's answer to a question in a lesson. */
 export interface Guess {
   /** The 1-based position, within the lesson, of the caption (lesson step) whose question the user answered. */
   readonly of: number;

@@ -4,7 +4,6 @@ import type { MembersView } from '../history/membership-view-builder.js';
 import type { Scenario } from '../history/scenario.js';
 import { describeQuorums, quorumsOf } from '../history/selectable-quorums.js';
 
-/** A quorum system and its human-readable description. */
 export interface ShownQuorum extends Pick<QuorumSystem, 'isPhase1' | 'isPhase2'> {
   readonly told: string;
 }

@@ -13,7 +13,6 @@ interface Props {
   readonly changed: () => void;
 }
 
-/** The playback controls of a simulation run. */
 export const Controls = ({ player, isLesson, showsAll, next, toggle, changed }: Props) => {
   const isOver = player.time >= player.stopsAt;
   return (

@@ -20,7 +20,6 @@ interface Props {
   /** The text that the speed control displays for the current playback speed. */
   readonly told?: string;
   readonly changed: () => void;
-  /** Additional buttons to show among the playback controls. */
   readonly children?: ComponentChildren;
 }
 
@@ -38,7 +37,6 @@ const useThrottled = <T,>(now: T, isPlaying: boolean): T => {
   return last.current.shown;
 };
 
-/** The playback controls: play, step forward, step back, speed and time. */
 export const TimeControls = ({
   of,
   isOver,

@@ -1,2 +1,1 @@
-/** Truncates a string to `maxLength` characters, ending it with an ellipsis. */
 export const truncate = (text: string, maxLength: number): string => (text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text);

@@ -67,9 +67,7 @@ export const useDiagram = (scenario: Scenario, recording: Recording, time: numbe
       links,
       protocol: scenario.protocol,
     },
-    /** All values chosen up to `time`. */
     choices: chosen.chosenUpTo(time),
-    /** The current acceptors. */
     acceptors: members.at(-1) ?? [],
     quorum: quorums.at(-1),
     canChange: protocol?.changesMembers && scenario.roles === undefined,

@@ -1,6 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
 
-/** A hook that tracks whether a CSS media query matches. */
 export const useMedia = (query: string): boolean => {
   const [isMatch, set] = useState(() => matchMedia(query).matches);
   useEffect(() => {

@@ -4,7 +4,6 @@ import type { NodeView } from '../history/node-view-builder.js';
 import { ballotLabel } from './cell-row.js';
 import { painted, type ValueColors } from './value-colors.js';
 
-/** The votes in the latest round of one slot. */
 export interface SlotTally {
   readonly slot: number;
   readonly round: Pick<Vote, 'ballot' | 'step'>;

@@ -13,11 +13,9 @@ export type Request =
   /** Asks the worker to search for steps that get two different values chosen when the Paxos rule named `without` is removed. */
   | { readonly ask: 'search'; readonly history: number; readonly without: string | undefined };
 
-/** A response from the worker to the page. */
 export interface Answer {
   readonly history: number;
   readonly update?: Update;
-  /** The result of a counterexample search. */
   readonly found?: { readonly without: string | undefined; readonly way: SearchResult };
   /** The message of an unexpected error that the worker caught while it handled the page's request. */
   readonly error?: string;

@@ -38,7 +38,6 @@ const ANOTHER = 'another region';
 
 const without = <T,>(list: readonly T[], index: number): readonly T[] => list.filter((_, i) => i !== index);
 
-/** The form for the regions, their round-trip times and their write load. */
 export const SituationForm = ({ situation, change }: Props) => {
   const { places, roundTrips, shared } = situation;
   const [isOpen, setOpen] = useState(false);

@@ -1,4 +1,3 @@
-/** A region with one node. */
 export interface Region {
   /** The region's name as shown to the user, such as `Dublin`. */
   readonly name: string;

@@ -1,7 +1,6 @@
 import { nodesOf, roundTrip, type Situation } from './comparison-input.js';
 import type { Choice } from './counter-group.js';
 
-/** A protocol configuration that takes part in the comparison. */
 export interface Contender {
   readonly title: string;
   readonly choice: Choice;
@@ -30,7 +29,6 @@ export const longestRoundTrip = ({ roundTrips }: Situation): number =>
 /** True if the regions are close enough for a broker to deliver writes to all of them in the same order, most of the time. */
 export const isNear = (situation: Situation): boolean => longestRoundTrip(situation) <= MAX_NEAR_ROUND_TRIP_MS;
 
-/** Returns the protocol configurations to compare for the regions and workload that the user entered. */
 export const contendersIn = (situation: Situation): readonly Contender[] => {
   const nodes = nodesOf(situation);
   const nodeCount = nodes.length;

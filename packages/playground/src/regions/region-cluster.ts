@@ -45,7 +45,6 @@ export type Waits = ReadonlyMap<string, readonly number[]>;
 export const quantile = (values: readonly number[], fraction: number): number =>
   values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(fraction * values.length))] as number;
 
-/** A measure of work done by the cluster: the number of network frames sent, and the number of disk syncs. */
 export interface Cost {
   readonly frames: number;
   readonly syncs: number;

@@ -1,7 +1,6 @@
 import type { Situation } from './comparison-input.js';
 import { type Finding, findingsIn } from './measure.js';
 
-/** A message from the worker to the page: one result, or the end of the comparison. */
 export type WorkerMessage = { readonly finding: Finding } | { readonly ended: true; readonly problem?: string };
 
 const send = (message: WorkerMessage): void => postMessage(message);

@@ -13,7 +13,6 @@ type Acceptor = SynodState['acceptors'][string];
 export interface SearchResult {
   /** The user actions, in order, after which two different values are learned; undefined if the search found no such sequence. */
   readonly acts: readonly Act[] | undefined;
-  /** The number of states of the Paxos specification that the search explored. */
   readonly states: number;
 }
 

@@ -4,7 +4,6 @@ export interface RemovableRule {
   readonly name: string;
   /** The challenge's title: how the nodes behave when this Paxos rule is removed, in a few words. */
   readonly title: string;
-  /** The text that states this Paxos rule to the user. */
   readonly rule: string;
   /** One sentence that explains to the user how the nodes behave when this Paxos rule is removed. */
   readonly told: string;

@@ -48,6 +48,5 @@ export const withNamed = (
     return { ...view, cells: [...named, ...others].sort((a, b) => Number(a.at) - Number(b.at)) };
   });
 
-/** Converts the active faults to the link states that the diagram takes. */
 export const linksOf = ({ cuts, worse }: ActiveFaults): ReadonlyMap<string, LinkState> =>
   new Map([...cuts, ...worse].map((link) => [link, { isCut: cuts.has(link), slower: 0, losses: 0, isWorse: worse.has(link) }]));

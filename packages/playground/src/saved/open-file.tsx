@@ -2,7 +2,6 @@ interface Props {
   readonly open: (files: readonly File[]) => void;
 }
 
-/** A file picker, as an alternative to drag and drop. */
 export const OpenFile = ({ open }: Props) => (
   <label class="button">
     open a recording

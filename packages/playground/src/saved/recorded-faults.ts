@@ -28,7 +28,6 @@ export const unfinishedFaults = (events: readonly FaultEvent[]): readonly FaultE
   return [...active.values()];
 };
 
-/** The faults that are active at one time. */
 export interface ActiveFaults {
   /** The link directions that are cut, such as `a→b`. */
   readonly cuts: ReadonlySet<string>;

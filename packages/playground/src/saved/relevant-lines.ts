@@ -1,9 +1,7 @@
 import { LEADERSHIP_LINES, NODE_FAULT_LINE, SLOT_RANGES, VIOLATION_VERBS } from '../history/text-patterns.js';
 
-/** The entities that a violation message mentions. */
 export interface MentionedEntities {
   readonly nodes: ReadonlySet<string>;
-  /** The log slots or keys that the invariant violation's message mentions. */
   readonly cells: ReadonlySet<string>;
   /** Client operations, such as `client-0:17`. */
   readonly operations: ReadonlySet<string>;

@@ -11,7 +11,6 @@ import { faultsAt } from './recorded-faults.js';
 interface Props {
   /** The recording; undefined if none has been opened yet, or the page was reloaded. */
   readonly saved: SavedRecording | undefined;
-  /** The file picker and navigation links for the header. */
   readonly children: ComponentChildren;
 }
 

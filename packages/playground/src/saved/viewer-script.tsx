@@ -10,7 +10,6 @@ import { SavedApp } from './saved-app.js';
 export interface ViewerProps {
   readonly saved: SavedRecording | undefined;
   readonly open: (files: readonly File[]) => void;
-  /** The link to the lessons. */
   readonly back: string;
 }
 

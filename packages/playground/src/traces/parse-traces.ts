@@ -1,7 +1,6 @@
 import type { TracedEvent } from '@synod/core/tracing';
 import { TRACE_KIND, TRACE_VERSION, type TraceHeader } from '@synod/operator/internal/browser';
 
-/** A node's trace, parsed from a file. */
 export interface Trace extends TraceHeader {
   /** The events. `at` is on the node's wall clock, in ms since the epoch. */
   readonly events: readonly TracedEvent[];

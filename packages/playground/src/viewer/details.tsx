@@ -12,7 +12,6 @@ interface Props {
   readonly children: ComponentChildren;
 }
 
-/** The details panel for the node or link that is selected in the diagram. */
 export const Details = ({ of, links, otherwise, children }: Props) => {
   const [one = '', other] = of.split(',');
   const directions = other === undefined ? [] : ([[one, other] as const, [other, one] as const] as const);

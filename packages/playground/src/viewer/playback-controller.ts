@@ -111,7 +111,6 @@ export class PlaybackController implements PlaybackSource {
     this.#stepTarget = this.isReducedMotion ? undefined : next;
   }
 
-  /** Steps back to the previous line. */
   back(): void {
     const { time } = this;
     this.seek(this.#stops.findLast((at) => at < time) ?? this.from);

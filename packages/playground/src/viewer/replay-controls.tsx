@@ -8,7 +8,6 @@ interface Props {
   readonly changed: () => void;
 }
 
-/** The playback controls of a recording. */
 export const ReplayControls = ({ replay, clock, changed }: Props) => (
   <TimeControls
     of={replay}

@@ -31,7 +31,6 @@ const describeProposals = (values: readonly string[]): string => {
 /** The state of the challenge that survives a reload. */
 interface Progress {
   readonly round: number;
-  /** The outcomes of the previous rounds. */
   readonly before: { readonly agreed: number; readonly disagreed: number };
   readonly place: Bookmark;
 }

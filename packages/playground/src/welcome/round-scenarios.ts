@@ -17,11 +17,9 @@ const VALUES = ['tea', 'coffee', 'milk', 'mint', 'water', 'juice'] as const;
 /** The faults that the user has injected. They carry over to the next round. */
 export interface InjectedFaults {
   readonly down: readonly string[];
-  /** The link directions that are cut. */
   readonly cut: readonly (readonly [from: string, to: string])[];
 }
 
-/** Returns the faults that are active at `time`. */
 export const injectedFaultsAt = (scenario: Scenario, time: number): InjectedFaults => {
   const links = linksAt(scenario, time);
   const lastOf = (node: string): string | undefined =>

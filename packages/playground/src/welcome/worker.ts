@@ -1,6 +1,5 @@
 import * as core from '@synod/core';
 
-/** A message from the worker: a line of the program's output, or its end. */
 export type WorkerMessage = { readonly line: string } | { readonly ended: true; readonly problem?: string };
 
 const send = (message: WorkerMessage): void => postMessage(message);

@@ -12,7 +12,6 @@ const BUILD_OUTPUTS = /^(dist|build|out|\.next|\.nuxt|\.output|\.svelte-kit)$/;
 /** How the process was started. */
 export interface Launch {
   readonly cwd: string;
-  /** The main script. */
   readonly script: string | undefined;
   /** True if the script is one of Synod's own commands, and so not part of the user's project. */
   readonly isTool?: boolean;

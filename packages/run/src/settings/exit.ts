@@ -2,9 +2,7 @@ import type { Writable } from 'node:stream';
 import { oneLine } from '@synod/core/internal/text';
 import { ConfigError } from './config-error.js';
 
-/** The exit code for a usage or configuration error. */
 export const EXIT_USAGE = 2;
-/** The exit code for a failure at run time. */
 export const EXIT_FAILURE = 1;
 
 /** Max bytes of buffered log output, which bounds the memory that a stalled log reader can cost. */
@@ -18,7 +16,6 @@ export const logLine = (line: string, log: Pick<Writable, 'write' | 'writableLen
   if (log.writableLength < MAX_UNWRITTEN_LOG_BYTES) log.write(`${line}\n`);
 };
 
-/** Prints an error and exits with the matching exit code. */
 export const exitWithError = (thrown: unknown): never => {
   console.error(lineFrom(thrown));
   process.exit(thrown instanceof ConfigError ? EXIT_USAGE : EXIT_FAILURE);

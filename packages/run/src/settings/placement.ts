@@ -8,7 +8,6 @@ interface Peer {
   readonly address: string;
 }
 
-/** A node's place in its cluster. */
 export interface Placement {
   /** The initial nodes of the cluster. */
   readonly peers: readonly Peer[];

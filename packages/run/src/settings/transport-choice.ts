@@ -31,5 +31,4 @@ export const transportsIn = (
   return from === undefined ? [to] : [to, from];
 };
 
-/** Returns the transport variables that are set. */
 export const transportVariablesIn = (env: Environment): readonly string[] => TRANSPORT_VARIABLES.filter((name) => nonEmpty(env[name]));

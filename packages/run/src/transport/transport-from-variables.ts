@@ -78,6 +78,5 @@ export const transportFromVariables = (env: Environment, place: TransportPlace, 
   });
 };
 
-/** A part that logs a warning when its node starts. */
 export const warningPart = (warning: string): ContainerModule =>
   service((_, logger) => ({ start: async () => logger.warn(warning), stop: async () => {} }));

@@ -38,7 +38,6 @@ export const groupsNamed = (
   return groups.filter(({ group }) => names?.includes(group.name) ?? true);
 };
 
-/** Returns the addresses of the group's roles on this node that match `matches`. */
 export const matchingRoles = (
   { identity, addresses }: AdminContext,
   resolved: ResolvedGroup,

@@ -42,7 +42,6 @@ export interface RecoveredGroups extends SourceCluster {
   readonly groups: ReadonlyMap<string, RecoveredGroup>;
 }
 
-/** The inputs of `recoverFromCopies`. */
 export interface Recovery {
   readonly purpose: Purpose;
   /** See `RestoreOptions`. */

@@ -9,7 +9,6 @@ import type { Protocol } from '../../wiring/protocol.js';
 /** Max time in ms to wait for the cluster to report a group's current log position. */
 const LOG_POSITION_TIMEOUT_MS = 10_000;
 
-/** A group to back up, with its client. */
 export interface BackupSource {
   readonly name: string;
   readonly protocol: Pick<Protocol, 'name' | 'givesState'>;

@@ -3,7 +3,6 @@ import type { Durations } from '../../api/measures.js';
 /** Upper bounds in ms of the buckets of duration histograms. One final bucket is unbounded. */
 export const DURATION_BOUNDS: readonly number[] = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000];
 
-/** A fixed-bucket histogram of durations. */
 export class DurationHistogram implements Durations {
   count = 0;
   sum = 0;

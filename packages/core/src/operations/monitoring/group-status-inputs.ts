@@ -6,7 +6,6 @@ import type { FrameRouter } from '../../cluster/network/frame-router.js';
 import type { PeerTable } from '../../cluster/peers/peer-table.js';
 import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 
-/** The node state from which a group's status is built. */
 export interface GroupStatusInputs {
   readonly identity: NodeIdentity;
   readonly addresses: AddressBook;

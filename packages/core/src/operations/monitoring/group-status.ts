@@ -21,7 +21,6 @@ const INTERNAL_TO_NODE: GaugeNames<NodeInternalGauges & StatusGauges<'obstacle' 
   registeredNodes: true,
 };
 
-/** Returns a group's status, built from the gauges of its roles on this node. */
 export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): ClosedGroupStatus => {
   const gauges = gaugesOf(resolved, groupStatusInputs);
   const status = reportedGauges(resolved.protocol.status(gauges), INTERNAL_TO_NODE);

@@ -65,7 +65,6 @@ const histogramOf = (histograms: Map<string, DurationHistogram>, name: string): 
  * membership gauges taken from the status.
  */
 export class MetricsRegistry {
-  /** The meter for node-wide metrics. */
   readonly node: MetricSet;
   readonly #groups = new Map<string, MetricSet>();
   readonly #gauges = new Map<string, number>();
@@ -74,7 +73,6 @@ export class MetricsRegistry {
     this.node = new MetricSet(undefined, downstream);
   }
 
-  /** Returns the meter for a group's components. */
   meterFor(group: string): Meter {
     let metricSet = this.#groups.get(group);
     if (metricSet === undefined) this.#groups.set(group, (metricSet = new MetricSet(group, this.downstream)));

@@ -34,7 +34,6 @@ const unknownSubcommand = (word: string): Error => {
   return usageError(`"synod actors" has no command ${JSON.stringify(word)}; it has ${names.join(', ')}${hint}`);
 };
 
-/** The `synod actors` command, which prints an overview of the durable actors, and groups the commands for them. */
 export const actors: Command = {
   usage: 'actors [COMMAND]',
   summary: 'inspects, repairs and exports durable actors',

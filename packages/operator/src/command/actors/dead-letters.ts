@@ -63,7 +63,6 @@ const amend = async (call: Invocation, action: 'retry' | 'discard', id: string |
   call.print(call.values.json ? jsonLine({ [verb]: changed }) : text);
 };
 
-/** The `synod actors dead-letters` command, which lists, retries and discards dead letters. */
 export const actorsDeadLetters: Command = {
   usage: 'actors dead-letters [retry|discard] [ID|--all] [--class CLASS]',
   summary: 'lists, retries or discards the messages that have used up their attempts',

@@ -5,7 +5,6 @@ import type { Command } from '../command-interface.js';
 import { jsonLine } from './output.js';
 import { RemoteActors } from './remote-actors.js';
 
-/** The `synod actors delete` command, which deletes one durable actor. */
 export const actorsDelete: Command = {
   usage: 'actors delete CLASS KEY',
   summary: 'deletes an actor, with its histories, timers, tasks and messages to itself',

@@ -62,7 +62,6 @@ async function* fileBytes(path: string): AsyncGenerator<Uint8Array> {
   yield* createReadStream(path);
 }
 
-/** The `synod actors export` command, which converts an online backup or a backup file to JSON lines. */
 export const actorsExport: Command = {
   usage: 'actors export [--from BACKUP]',
   summary: 'prints one consistent snapshot of all actors, as JSON lines',

@@ -5,7 +5,6 @@ import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, printLines } from './output.js';
 import { RemoteActors } from './remote-actors.js';
 
-/** The `synod actors keys` command, which lists the actors of a class. */
 export const actorsKeys: Command = {
   usage: 'actors keys CLASS',
   summary: 'prints the keys of the actors that have state, one per line',

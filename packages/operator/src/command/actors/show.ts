@@ -5,7 +5,6 @@ import type { Command } from '../command-interface.js';
 import { caveatsOf, jsonLine, tablesText } from './output.js';
 import { RemoteActors } from './remote-actors.js';
 
-/** The `synod actors show` command, which describes one durable actor. */
 export const actorsShow: Command = {
   usage: 'actors show CLASS KEY',
   summary: "prints an actor's state, owner, running turn, inbox, timers, tasks and last error",

@@ -9,7 +9,6 @@ import { levelCopy } from '@synod/storage-level';
 import { from, lastValueFrom } from 'rxjs';
 import { failure } from '../../view/cli-error.js';
 
-/** A summary of the persisted data of one role in a group. */
 export interface RoleDataSummary {
   readonly group: string;
   readonly role: string;
@@ -21,7 +20,6 @@ export interface RoleDataSummary {
   readonly log?: Omit<AcceptorLogDump, 'events'>;
 }
 
-/** A summary of a stopped node's data directory. */
 export interface NodeDataSummary {
   readonly directory: string;
   readonly cluster: string;

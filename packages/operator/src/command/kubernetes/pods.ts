@@ -13,7 +13,6 @@ export interface StatefulSet {
   readonly cluster?: string | undefined;
 }
 
-/** A pod that has responded. */
 export type Pod = StatusSuccess;
 
 /** Returns the names of the desired pods, by ordinal. */

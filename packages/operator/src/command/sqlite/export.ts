@@ -24,7 +24,6 @@ const IDLE_TIMEOUT_MS = 30_000;
  */
 type Write = (bytes: AsyncIterable<Uint8Array>, label: string, database: string | undefined) => Promise<Exported>;
 
-/** The `synod sqlite export` command, which extracts a database from an online backup or from a backup file. */
 export const sqliteExport: Command = {
   usage: 'sqlite export FILE [--from BACKUP]',
   summary: 'writes a database to a new, ordinary SQLite file',

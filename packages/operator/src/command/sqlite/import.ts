@@ -8,7 +8,6 @@ import { asCliError, interruptedError } from './file-errors.js';
 import { ProgressLine } from './progress-line.js';
 import { RemoteDatabase } from './remote-database.js';
 
-/** The `synod sqlite import` command, which reads a local SQLite file and sends its rows to a node. */
 export const sqliteImport: Command = {
   usage: 'sqlite import FILE',
   summary: 'copies an SQLite file into an empty database',

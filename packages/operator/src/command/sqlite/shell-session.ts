@@ -59,7 +59,6 @@ export class ShellSession {
     }
   }
 
-  /** Discards the statement that is being typed. */
   discardStatement(): void {
     this.#splitter.flush();
   }

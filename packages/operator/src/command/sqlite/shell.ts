@@ -5,7 +5,6 @@ import type { Command, Invocation } from '../command-interface.js';
 import { RemoteDatabase } from './remote-database.js';
 import { DOT_COMMANDS_HELP, ShellSession } from './shell-session.js';
 
-/** The `synod sqlite shell` command, which runs SQL from its argument, a pipe or a terminal. */
 export const sqliteShell: Command = {
   usage: 'sqlite shell [SQL]',
   summary: 'runs SQL statements on a database',

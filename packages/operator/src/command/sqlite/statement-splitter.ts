@@ -3,7 +3,6 @@ const TOKEN = /'[^']*'?|"[^"]*"?|`[^`]*`?|\[[^\]]*\]?|--.*|\/\*[\s\S]*?(?:\*\/|$
 const TRIGGER_START = /^(explain (query plan )?)?create (temp(orary)? )?trigger\b/;
 const KEPT_TOKENS = 7;
 
-/** One SQL statement of a script. */
 export interface ScriptStatement {
   readonly sql: string;
   /** The statement's first tokens, which identify its kind: in lower case, without comments, separated by single spaces. */

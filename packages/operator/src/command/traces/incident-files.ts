@@ -22,7 +22,6 @@ interface IncidentFile {
   readonly nodes: Set<string>;
   readonly text: Gzip;
   readonly written: WriteStream;
-  /** Resolves when the file is completely written. */
   readonly done: Promise<void>;
 }
 
