@@ -4,7 +4,6 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { withCells } from './cell-ordering.js';
 import type { CellView, Vote } from './cell-view.js';
 import { isHigher, isLaterRound } from './formatted-ballots.js';
-import { UNSEEN } from './initial-node-view.js';
 
 /** One line of status on a node's card in the live dashboard, such as `disk 12 ms`. */
 export interface StatusLine {
@@ -71,7 +70,8 @@ export class NodeViewBuilder {
     private readonly cellsIn: (event: TracedEvent) => readonly Cell[],
     { standing = 'member', idle, leads }: Partial<Pick<NodeView, 'standing' | 'idle' | 'leads'>> = {},
   ) {
-    this.#view = { ...UNSEEN, node, standing, ...(idle !== undefined && { idle }), ...(leads !== undefined && { leads }) };
+    const initial = { state: 'down', isWiped: false, leading: 'follows', ballot: '', promised: undefined, cells: [] } as const;
+    this.#view = { ...initial, node, standing, ...(idle !== undefined && { idle }), ...(leads !== undefined && { leads }) };
   }
 
   get view(): NodeView {
