@@ -155,6 +155,24 @@ test('a visitor runs the quickstart in the page, edits it, and starts the first 
   expect(problems).toEqual([]);
 });
 
+test('a run of the example program that is stopped while its script loads ends', async () => {
+  const { page, problems } = await open('');
+  const loading = Promise.withResolvers<void>();
+  await page.route('**/program.js', (route) => loading.promise.then(() => route.continue()));
+  await page.evaluate(`{
+    const { terminate } = Worker.prototype;
+    Worker.prototype.terminate = function () {
+      terminate.call(this);
+      document.title = 'terminated';
+    };
+  }`);
+  await page.getByLabel('client code').fill('await new Promise(() => {});');
+  for (const name of ['run', 'stop']) await page.getByRole('button', { name }).click();
+  loading.resolve();
+  await expect.poll(() => page.title(), SLOW_POLL).toBe('terminated');
+  expect(problems).toEqual([]);
+});
+
 test('a lesson needs less than 440 kB with any protocol, and the page has link preview tags', () => {
   const sizeOf = (name: string): number => gzipSync(readFileSync(join(site, name))).length;
   const common = ['index.html', 'page.css', 'page.js'].reduce((sum, name) => sum + sizeOf(name), 0);

@@ -14,10 +14,10 @@ export const Program = () => {
   useSavedForReload('program', () => ({ before, calls }));
   const [lines, setLines] = useState<readonly string[]>([]);
   const [isRunning, setRunning] = useState(false);
-  const worker = useRef<Worker>(undefined);
+  const starting = useRef<Promise<Worker>>(undefined);
   const write = (line: string): void => setLines((written) => [...written, line]);
   const stop = (): void => {
-    worker.current?.terminate();
+    starting.current?.then((worker) => worker.terminate()).catch(() => {});
     setRunning(false);
   };
   const handleMessage = (workerMessage: WorkerMessage): void => {
@@ -29,9 +29,10 @@ export const Program = () => {
     setLines([]);
     setRunning(true);
     try {
-      worker.current = await startWorker('program');
-      worker.current.onmessage = ({ data }) => handleMessage(data);
-      worker.current.postMessage([before, calls, QUICKSTART.after].join('\n'));
+      starting.current = startWorker('program');
+      const worker = await starting.current;
+      worker.onmessage = ({ data }) => handleMessage(data);
+      worker.postMessage([before, calls, QUICKSTART.after].join('\n'));
     } catch (error) {
       handleMessage({ ended: true, problem: (error as Error).message });
     }
