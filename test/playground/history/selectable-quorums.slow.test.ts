@@ -84,6 +84,7 @@ test.each([
 
 test.each([
   [{ phase1: 2, phase2: 2, fast: 4 }, 'the promises of a, b and the votes of c, d have no node in common; 2 promises and 2 votes must'],
+  [{ phase1: 1, phase2: 1, fast: 4 }, '1 promise and 1 vote must'],
   [
     { phase1: 3, phase2: 2, fast: 2 },
     'the promises of a, b, c and the fast votes of c, d and a, b have no acceptor in common; 3 promises and twice the',

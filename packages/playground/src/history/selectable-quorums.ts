@@ -101,15 +101,17 @@ export const quorumsOf = (scene: QuorumChoice, acceptors: readonly string[]): Qu
   return (ruleOf(scene) ?? defaultKind.make({}))(acceptors);
 };
 
+const counted = ({ length }: readonly string[], noun: string): string => `${length} ${noun}${length === 1 ? '' : 's'}`;
+
 /** Describes an error about invalid quorums in the terms that the playground's controls use. */
 export const describeRefusal = ({ message, diagnosis }: Pick<SynodError, 'message' | 'diagnosis'>, acceptors: number): string => {
   if (diagnosis?.code === 'QUORUMS_DISJOINT') {
     const { phase1, phase2 } = diagnosis;
-    return `the promises of ${phase1.join(', ')} and the votes of ${phase2.join(', ')} have no node in common; ${phase1.length} promises and ${phase2.length} votes must together be more than the ${acceptors} acceptors`;
+    return `the promises of ${phase1.join(', ')} and the votes of ${phase2.join(', ')} have no node in common; ${counted(phase1, 'promise')} and ${counted(phase2, 'vote')} must together be more than the ${acceptors} acceptors`;
   }
   if (diagnosis?.code === 'FAST_QUORUMS_DISJOINT') {
     const { phase1, fast } = diagnosis;
-    return `the promises of ${phase1.join(', ')} and the fast votes of ${fast.map((nodes) => nodes.join(', ')).join(' and ')} have no acceptor in common; ${phase1.length} promises and twice the fast votes, ${2 * fast[0].length}, must together be more than ${2 * acceptors}, twice the acceptors`;
+    return `the promises of ${phase1.join(', ')} and the fast votes of ${fast.map((nodes) => nodes.join(', ')).join(' and ')} have no acceptor in common; ${counted(phase1, 'promise')} and twice the fast votes, ${2 * fast[0].length}, must together be more than ${2 * acceptors}, twice the acceptors`;
   }
   return message.replace(/^\w+: /, '');
 };
