@@ -1,5 +1,5 @@
 /** The purpose of a derived key. A key for one purpose reveals neither the secret nor another key. Each text is part of the wire format. */
-export type KeyPurpose = 'tcp' | 'zmq-member' | 'zmq-client' | 'operator-tls' | 'operator-token' | 'operator-read-token';
+export type KeyPurpose = 'tcp' | 'zmq-member' | 'zmq-client' | 'operator-tls' | 'operator-read-token';
 
 const KEY_BYTES = 32;
 
