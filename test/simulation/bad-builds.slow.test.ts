@@ -239,6 +239,22 @@ test.each(['good', 'bad'] as const)(
   },
 );
 
+test.each([true, false])('a state that a failed repair might have discarded is saved later, with confirm: %s', async (confirm) => {
+  const history = await BadBuildHistory.start({ confirm });
+  history.blockSaving('c');
+  await history.deploy('c', 'bad');
+  await history.deposit();
+  await history.wait(4000);
+  history.cluster.network.sever(['a', 'b'].map((id) => ['c', id]));
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
+  expect(history.statusOf('c')?.saveFailure).toContain('EEXIST');
+  history.blockSaving('c', false);
+  history.cluster.network.heal();
+  await history.wait(20_000);
+  expect(history.statusOf('c')?.health?.state).toBe('serving');
+  expect([...(await history.saved()).values()]).toContainEqual({ deposits: 3, balance: 13 });
+});
+
 test('with confirmation, replicas that have the chosen state keep serving although they cannot save it', async () => {
   const history = await BadBuildHistory.start({ confirm: true });
   for (const id of ['b', 'c']) history.blockSaving(id);

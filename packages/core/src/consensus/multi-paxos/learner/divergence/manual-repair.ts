@@ -11,7 +11,7 @@ const TIMEOUT_MS = 10_000;
 const REQUEST_TTL_MS = 60_000;
 /** Max number of snapshots that a replica fetches and refuses for one command, because it has voted for other writes in their round. */
 const MAX_REFUSED_SNAPSHOTS = 3;
-/** Time in ms without a request after which a replica takes an unfinished command as ended. */
+/** Time in ms by which the next request may be overdue before a replica takes an unfinished command as ended. */
 const REQUEST_TIMEOUT_MS = 2000;
 
 /** Why a replica has not copied the state, by its last response. */
@@ -54,7 +54,8 @@ export class ManualRepair {
 
   /** True while another replica's command asks this one to copy its state. */
   get isCopyRequested(): boolean {
-    return this.#request?.isCopied === false && this.learner.healthContext.context.now() < this.#requestedAt + REQUEST_TIMEOUT_MS;
+    const { context, retryMs } = this.learner.healthContext;
+    return this.#request?.isCopied === false && context.now() < this.#requestedAt + REQUEST_TIMEOUT_MS + retryMs;
   }
 
   onRepairOthers(): void {

@@ -37,8 +37,8 @@ export class StateSaver {
   /** Number of steps so far, for detecting a stall. */
   progress = 0;
   #running: Attempt | undefined;
-  /** The last state that needs no further attempt. */
-  #settled: StateId | undefined;
+  /** The last state that needs no further attempt. If the operator has allowed its loss, that holds only while the repair runs. */
+  #settled: (StateId & { readonly mayDiscard?: boolean }) | undefined;
   /** True between a failed attempt and the next one. */
   isWaitingToRetry = false;
   #mayDiscard = false;
@@ -142,6 +142,7 @@ export class StateSaver {
     // No caller has seen these states, and the first ones suffice as evidence.
     if (this.#isOutvoted && this.healthContext.replica.health.current.repairs.unseen > MAX_SAVED_UNSEEN_STATES) return true;
     if (!this.#isDisputed && !(isValue && archive.isAvailable)) return true;
+    if (this.#settled?.mayDiscard && !this.host.isCopyRequested()) return false;
     return this.#settled?.next === next && (this.#settled.isDisputed || !this.#isDisputed);
   }
 
@@ -183,7 +184,7 @@ export class StateSaver {
     // Spec rule "overwrite: the state is saved, or the operator allows its loss"
     if (!state.isDisputed || mayDiscard || !replica.archive?.isAvailable) {
       if (mayDiscard) this.#discardedAt = context.now();
-      [this.#settled, this.#failure] = [state, undefined];
+      [this.#settled, this.#failure] = [{ ...state, mayDiscard }, undefined];
       return context.logger.warn(`this node cannot save its state first: ${reason}`);
     }
     if (this.#failure === undefined)
