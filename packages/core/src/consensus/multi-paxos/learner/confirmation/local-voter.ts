@@ -22,6 +22,8 @@ export class LocalVoter {
   readonly copied: CopiedWrites;
   /** True while the state has been copied or has entered a round, and is in no durable snapshot yet. A replay could not rebuild it. */
   isUnsaved = false;
+  /** The claim that has outvoted the current state. The record may still hold one against an earlier state, which can be void by now. */
+  outvotingClaim: ChecksumAt | undefined;
   /** True after a restart that may have lost the last records, until the replica has checked what the other voters remember. */
   mayHaveForgotten: boolean;
   /** The position that each voter had confirmed in its first report. */
@@ -43,9 +45,15 @@ export class LocalVoter {
 
   /** Call when another replica's snapshot has replaced the state. */
   onInstalled(): void {
-    this.isUnsaved = true;
-    this.peers.restart();
+    this.onNewState();
     this.copied.onInstalled();
+  }
+
+  /** Call when the state has been copied, or has entered a round. */
+  onNewState(): void {
+    this.isUnsaved = true;
+    this.outvotingClaim = undefined;
+    this.peers.restart();
   }
 
   /** Call when the state is in a durable snapshot. */
@@ -54,8 +62,7 @@ export class LocalVoter {
     const { chain, record } = this;
     if (chain.round <= record.round) return;
     // The state may have been outvoted while it was saved. Only the recorded claim shows that to a restore.
-    const keepsClaim = record.isOutvoted && !this.hasState && record.confirmed.next > chain.confirmed.next;
-    record.enter(chain.round, keepsClaim ? record.confirmed : chain.confirmed);
+    record.enter(chain.round, (!this.hasState && this.outvotingClaim) || chain.confirmed);
   }
 
   /** True unless the state is being replaced. */

@@ -51,6 +51,7 @@ export class OutvotedReplica {
     // A restart then finds the difference again, unless its program computes the confirmed state.
     if (claim.next > record.confirmed.next) record.setConfirmed(claim);
     record.isOutvoted = true;
+    this.voter.outvotingClaim = claim;
     record.write();
     this.disputes.onDifference([node], claim.next);
     return this.#repair(isReplay ? 'replay differs' : 'outvoted', this.disputes.difference);

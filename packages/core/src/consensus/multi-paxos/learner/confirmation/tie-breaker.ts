@@ -141,8 +141,7 @@ export class TieBreaker {
   enterRound(round = this.voter.record.promised): void {
     this.voter.record.promise(round);
     this.voter.chain.round = round;
-    this.voter.isUnsaved = true;
-    this.voter.peers.restart();
+    this.voter.onNewState();
     this.host.onRoundEntered();
   }
 
