@@ -10,7 +10,7 @@ export class DelayDetector {
 
   isDelayed(message: NodeMessage, now: number): boolean {
     const transitMs = now - message.answered;
-    this.#minTransitMs = Math.min(this.#minTransitMs, transitMs);
+    if (transitMs < this.#minTransitMs) this.#minTransitMs = transitMs;
     // A connection starts with each node's last status, however old that is.
     const isFirst = !this.#nodes.has(message.node);
     this.#nodes.add(message.node);
