@@ -64,6 +64,18 @@ describe('the leader that an election part prefers', () => {
   });
 });
 
+test('a node that an operator has drained leads no idle group for five minutes, and then gets its share again', async () => {
+  const groups = ['g0', 'g1', 'g2'];
+  const cluster = new VirtualCluster({ parts: groups.map((name) => counterOf(name)), network: calm }).startAll();
+  const groupsOfA = (afterMs: number): number => {
+    cluster.run(afterMs);
+    return groups.filter((group) => cluster.leader(group) === 'a').length;
+  };
+  expect(groupsOfA(15_000)).toBe(1);
+  await cluster.settle(cluster.node('a').transferLeadership());
+  expect([groupsOfA(10_000), groupsOfA(280_000), groupsOfA(60_000)]).toEqual([0, 0, 1]);
+});
+
 describe('two data centres and a witness', () => {
   const start = (nodes: string, protocol = multiPaxos(), order?: Election) => {
     const parts = [counterOf('g0', protocol, order), counterOf('g1', protocol, order)] as const;

@@ -98,6 +98,10 @@ export class LeaderPreference {
     return this.isEnforced && node !== other && this.order().find((each) => each === node || each === other) === node;
   }
 
+  get isSuspended(): boolean {
+    return this.context.now() < this.#suspendedUntil;
+  }
+
   /** A transfer to the most preferred node ends a suspension. */
   onSuspendPreference({ successor }: SuspendPreference): void {
     this.#suspendedUntil = this.context.now() + (successor === this.order()[0] ? 0 : SUSPENSION_MS);
@@ -107,7 +111,7 @@ export class LeaderPreference {
   /** Returns true if the leader should yield to a node that reaches it directly. */
   grants(request: LeadershipRequest, leading: LeaderTerm): boolean {
     const { node, readyMs } = request;
-    if (this.context.now() < this.#suspendedUntil || !this.outranks(node, this.context.self.node)) return false;
+    if (this.isSuspended || !this.outranks(node, this.context.self.node)) return false;
     if (this.#earlyLosses('direct', node, leading) === 0) return leading.isQuiesced || readyMs >= PROBATION_MS;
     return this.#hasPassed('direct', request, leading);
   }

@@ -118,7 +118,7 @@ export class LeadershipTransfer {
       this.#end(ELECTED_AGAIN);
       const isPreferred = pending.request === this.#preferredRequest;
       if (isPreferred) this.preference.recordGrant('direct', next, leading);
-      else if (otherwise === 'stay' && this.preference.isEnforced)
+      else if (otherwise === 'stay' && this.preference.order().length > 0)
         for (const node of this.peerTracker.membershipView.mayLead)
           this.effects.send(this.context.address('leader', node), { kind: Kind.suspendPreference, successor: next });
       this.#transferTo(next, leading, isPreferred ? `${next} is preferred as leader` : `it was asked to transfer leadership to ${next}`);
@@ -135,7 +135,7 @@ export class LeadershipTransfer {
 
   /** Transfers leadership to the preferred node while the group is idle, so that leaders are spread over the nodes. */
   transferToPreferred(leading: ActiveLeader): void {
-    if (this.preference.isEnforced) return;
+    if (this.preference.isEnforced || this.preference.isSuspended) return;
     const next = this.#preferredSuccessor(leading.commit);
     if (next !== undefined) this.#transferTo(next, leading, `it is the turn of ${next}`);
   }
