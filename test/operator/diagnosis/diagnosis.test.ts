@@ -51,6 +51,17 @@ const silence = (node: string, why: string): StatusResult => ({
 
 const foundIn = (...answers: readonly StatusResult[]) => findingsOf(viewOf(answers));
 
+test('a refused skip is no finding, because its command has reported it', () => {
+  const warnings = [{ event: 'skip ended', reason: 'slot 9 has only the commands 0 to 0', at: 990_000 }];
+  expect(foundIn(answer('a', { warnings }), answer('b'), answer('c'))).toEqual([]);
+});
+
+test('a replica that has quarantined a slot is not reported as catching up', () => {
+  const quarantined = { slot: 7, commands: 'add', executedBy: [] };
+  const groups = { counters: { ...counters, catchingUp: 'it lacks 2 slots', quarantined } };
+  expect(foundIn(answer('a'), answer('b', { groups }), answer('c')).map(({ code }) => code)).toEqual(['COMMAND_QUARANTINED']);
+});
+
 test.each(['replicas differ', 'repair ended'])('the warning "%s" is shown as a past event', (event) => {
   const warnings = [{ event, reason: 'new commands are refused. Start b', at: 990_000 }];
   expect(foundIn(answer('a', { warnings }), answer('b'), answer('c'))).toMatchObject([

@@ -165,7 +165,7 @@ export const EVENT_POLICIES = {
   'actor failed': { level: 'warn' },
   'command threw': { level: 'warn' },
   'command quarantined': { level: 'error', why: 'never' },
-  'skip ended': {},
+  'skip ended': { why: 'never' },
   'replica health': { level: 'warn', why: 'never' },
   'repair ended': {},
   'replay differs': { level: 'warn' },

@@ -1,3 +1,4 @@
+import type { ClosedGroupStatus } from '@synod/core/internal';
 import { legacyText } from '@synod/core/internal/text';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import { isPlacedElsewhere } from '../group-placement.js';
@@ -292,7 +293,8 @@ export const laggingNodes: Check = (view) => {
  */
 const catchingUpNodes = ({ nodes, groups }: ClusterView): readonly Finding[] =>
   nodes.flatMap(({ name: node, status }): Finding | [] => {
-    const laggingGroups = groups.filter(({ told: reports }) => status?.state === 'running' && reports.get(node)?.catchingUp !== undefined);
+    const isCatchingUp = (report?: ClosedGroupStatus): boolean => report?.catchingUp !== undefined && report.quarantined === undefined;
+    const laggingGroups = groups.filter(({ told: reports }) => status?.state === 'running' && isCatchingUp(reports.get(node)));
     const [first] = laggingGroups;
     if (first === undefined) return [];
     return {
