@@ -11,7 +11,7 @@ import { isMemoryFullMark } from './peer-message.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, ScriptLimitFailure } from './reply.js';
 import type { Call, Request, Requests } from './request-types.js';
 import { CHECK_KEYS } from './watch-commands.js';
-import { takeChargedSteps } from './work-counter.js';
+import { chargedSteps, takeChargedSteps } from './work-counter.js';
 
 /** The commands that may allocate far more than their arguments and one value: scripts, and commands that copy or combine keys. */
 const AMPLIFYING_COMMANDS: ReadonlySet<string> = new Set(
@@ -151,6 +151,6 @@ const execute = (call: Call, databases: Databases): Reply => {
   const { command, args, database = 0 } = call instanceof LargeValueWrite ? call.undecoded() : call;
   takeChargedSteps();
   const reply = withRules(command.rules, () => perform(command, args, databases.at(database), databases));
-  if (command.rules >= 2) databases.commandSteps += takeChargedSteps();
+  if (command.rules >= 2) databases.commandSteps += chargedSteps();
   return reply;
 };

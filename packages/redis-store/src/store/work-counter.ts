@@ -30,6 +30,9 @@ export const chargeWrite = (bytes: number): void => {
   chargeBytes(bytes);
 };
 
+/** Returns the work that commands have done since the counter was last reset by `takeChargedSteps`, in steps of about 20 ns. */
+export const chargedSteps = (): number => steps;
+
 /**
  * Returns the work that commands have done since the last call, in steps of about 20 ns, and resets the counter. Commands run
  * synchronously, so one counter serves all replicas of a process.
