@@ -47,6 +47,8 @@ export const updateAndRead = (packages: Packages, options: Pick<RunOptions, 'dir
     // A node that fails during its replay may do so before it has agreed to the upgrade.
     const failure = firstValueFrom(merge(...nodes.map((node) => node.failure$))).then((error) => Promise.reject(error));
     await Promise.race([nodes[0].of(shop.group).upgrade(LONG_DEADLINE), failure]);
+    // A node that stopped first may catch up from a snapshot, which would replace the database before the write's count is confirmed.
+    await nodes[2].of(shop).execute('SELECT 1', [], LONG_DEADLINE);
     await nodes[2].of(shop).execute('UPDATE seats SET price = coalesce(price, 0)', [], LONG_DEADLINE);
     const rows = await Promise.all(nodes.map((node) => namedRowsOf(node.of(shop))));
     expect(rows).toEqual([rows[0], rows[0], rows[0]]);
