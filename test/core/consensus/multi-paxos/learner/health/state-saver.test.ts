@@ -64,3 +64,16 @@ test.each([
   repair.isRunning = isRunning;
   expect(saver.prepare()).toBe(isRunning);
 });
+
+test('each repair tries again to save a state that an earlier one was allowed to discard', () => {
+  const { disk, health, repair, saver } = saverWith(0);
+  health.report({ kind: 'split' });
+  saver.prepare();
+  repair.isRunning = true;
+  for (const freeBytes of [0, 4 * STATE_BYTES]) {
+    disk.freeBytes = freeBytes;
+    saver.allowDiscard();
+    expect(saver.prepare()).toBe(true);
+  }
+  expect(disk.files).toBe(1);
+});

@@ -89,6 +89,8 @@ export class StateSaver {
 
   /** Lets the operator's repair continue if the last attempt has failed, and one more fails while that repair runs. */
   allowDiscard(): void {
+    // The disk may have room since an earlier repair.
+    if (this.#settled?.mayDiscard) this.#settled = undefined;
     // Without the second case, two replicas that cannot save their states would fail every repeated command in turn.
     this.#mayDiscard = this.#failure !== undefined || this.healthContext.context.now() < this.#discardedAt + DISCARD_MEMORY_MS;
     this.isWaitingToRetry = false;
