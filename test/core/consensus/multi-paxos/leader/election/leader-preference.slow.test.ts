@@ -64,7 +64,10 @@ describe('the leader that an election part prefers', () => {
   });
 });
 
-test('a node that an operator has drained leads no idle group for five minutes, and then gets its share again', async () => {
+test.each([
+  ['five minutes', (cluster: VirtualCluster) => cluster.run(60_000)],
+  ['its restart', (cluster: VirtualCluster) => cluster.stopGracefully('a').start('a')],
+])('a node that an operator has drained gets its idle groups back only after %s', async (event, end) => {
   const groups = ['g0', 'g1', 'g2'];
   const cluster = new VirtualCluster({ parts: groups.map((name) => counterOf(name)), network: calm }).startAll();
   const groupsOfA = (afterMs: number): number => {
@@ -73,7 +76,9 @@ test('a node that an operator has drained leads no idle group for five minutes, 
   };
   expect(groupsOfA(15_000)).toBe(1);
   await cluster.settle(cluster.node('a').transferLeadership());
-  expect([groupsOfA(10_000), groupsOfA(280_000), groupsOfA(60_000)]).toEqual([0, 0, 1]);
+  expect(groupsOfA(event === 'five minutes' ? 290_000 : 10_000)).toBe(0);
+  end(cluster);
+  expect(groupsOfA(15_000)).toBe(1);
 });
 
 describe('two data centres and a witness', () => {

@@ -29,6 +29,8 @@ type Route = 'direct' | 'relayed';
 /** Decides whether the leader grants the `LeadershipRequest` of a preferred node. (`RULES.md` §14) */
 export class LeaderPreference {
   #suspendedUntil = Number.NEGATIVE_INFINITY;
+  /** The incarnation of each preferred node when the suspension began. */
+  #incarnations = new Map<string, number | undefined>();
   /**
    * By route and node, the time of the last grant, and the number of grants since the node last kept its leadership. The routes count
    * separately, so that earlier restarts do not prolong the outage of a cut.
@@ -98,20 +100,22 @@ export class LeaderPreference {
     return this.isEnforced && node !== other && this.order().find((each) => each === node || each === other) === node;
   }
 
-  get isSuspended(): boolean {
-    return this.context.now() < this.#suspendedUntil;
+  /** Returns true during a suspension, unless `node` has restarted. A rolling restart would otherwise leave all leaders on one node. */
+  isDrained(node: string): boolean {
+    return this.context.now() < this.#suspendedUntil && this.#incarnations.get(node) === lastHeartbeatOf(this.context, node)?.incarnation;
   }
 
   /** A transfer to the most preferred node ends a suspension. */
   onSuspendPreference({ successor }: SuspendPreference): void {
     this.#suspendedUntil = this.context.now() + (successor === this.order()[0] ? 0 : SUSPENSION_MS);
+    this.#incarnations = new Map(this.order().map((node) => [node, lastHeartbeatOf(this.context, node)?.incarnation]));
     this.#grants.clear();
   }
 
   /** Returns true if the leader should yield to a node that reaches it directly. */
   grants(request: LeadershipRequest, leading: LeaderTerm): boolean {
     const { node, readyMs } = request;
-    if (this.isSuspended || !this.outranks(node, this.context.self.node)) return false;
+    if (this.context.now() < this.#suspendedUntil || !this.outranks(node, this.context.self.node)) return false;
     if (this.#earlyLosses('direct', node, leading) === 0) return leading.isQuiesced || readyMs >= PROBATION_MS;
     return this.#hasPassed('direct', request, leading);
   }

@@ -135,7 +135,7 @@ export class LeadershipTransfer {
 
   /** Transfers leadership to the preferred node while the group is idle, so that leaders are spread over the nodes. */
   transferToPreferred(leading: ActiveLeader): void {
-    if (this.preference.isEnforced || this.preference.isSuspended) return;
+    if (this.preference.isEnforced) return;
     const next = this.#preferredSuccessor(leading.commit);
     if (next !== undefined) this.#transferTo(next, leading, `it is the turn of ${next}`);
   }
@@ -156,7 +156,7 @@ export class LeadershipTransfer {
     const next = this.preference.order().find((node) => isNodeAlive(context, node));
     if (next === undefined || next === context.self.node || learners.executedBy(next) < commit) return undefined;
     const { at, pause: delayMs } = this.#rebalanceBackoff;
-    if (context.now() < at) return undefined;
+    if (context.now() < at || this.preference.isDrained(next)) return undefined;
     this.#rebalanceBackoff = { at: context.now() + delayMs, pause: TRANSFER_BACKOFF.times * delayMs };
     return next;
   }
