@@ -30,7 +30,8 @@ export const createCondaEnvironment = (name: string, prefix: string, ...args: re
 
 const fromCondaForge = (name: string, condaPackage: string, program = name): string =>
   cached(name, (scratch) => {
-    createCondaEnvironment(name, join(scratch, 'env'), condaPackage);
+    // Concurrent downloads of one package corrupt it in a shared cache.
+    createCondaEnvironment(name, join(scratch, 'env'), '--root-prefix', join(scratch, 'root'), condaPackage);
     return `env/bin/${program}`;
   });
 
