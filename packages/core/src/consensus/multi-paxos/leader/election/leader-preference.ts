@@ -101,7 +101,7 @@ export class LeaderPreference {
   }
 
   /** Returns true during a suspension, unless `node` has restarted. A rolling restart would otherwise leave all leaders on one node. */
-  isDrained(node: string): boolean {
+  isSuspendedFor(node: string): boolean {
     return this.context.now() < this.#suspendedUntil && this.#incarnations.get(node) === lastHeartbeatOf(this.context, node)?.incarnation;
   }
 

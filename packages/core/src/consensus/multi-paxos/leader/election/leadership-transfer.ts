@@ -156,7 +156,7 @@ export class LeadershipTransfer {
     const next = this.preference.order().find((node) => isNodeAlive(context, node));
     if (next === undefined || next === context.self.node || learners.executedBy(next) < commit) return undefined;
     const { at, pause: delayMs } = this.#rebalanceBackoff;
-    if (context.now() < at || this.preference.isDrained(next)) return undefined;
+    if (context.now() < at || this.preference.isSuspendedFor(next)) return undefined;
     this.#rebalanceBackoff = { at: context.now() + delayMs, pause: TRANSFER_BACKOFF.times * delayMs };
     return next;
   }
