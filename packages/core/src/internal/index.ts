@@ -67,7 +67,7 @@ export {
   MAX_IDEMPOTENCY_RETENTION_MS,
   withKeyedRefusals,
 } from '../replication/idempotency/key-rules.js';
-export { COMPLETE_CHECKSUM_FORMAT, CONFIRMED_FORMAT, sameEntry, sizeOfEntry } from '../replication/log/entry.js';
+export { COMPLETE_CHECKSUM_FORMAT, CONFIRMED_FORMAT, SCRIPT_REPLIES_FORMAT, sameEntry, sizeOfEntry } from '../replication/log/entry.js';
 export type { QuorumRule } from '../replication/log/membership.js';
 export { convertForDeepEqual } from '../replication/values/deep-equal-support.js';
 export { InheritedMembers } from '../replication/values/inherited-members.js';

@@ -137,7 +137,7 @@ export class FormatSwitch {
     return this.runtime.gaugesOf(group).leader?.['synod:formatSwitch'] === 'pending';
   }
 
-  /** The request stays on this node, because a leader of 0.13 would take it for `upgrade()`. */
+  /** The request stays on this node, because only the leader's node knows that the members are ready. */
   #request(groups: readonly ResolvedGroup[]): void {
     const { addresses, identity, system } = this.runtime.adminContext();
     const message: SwitchFormat = { kind: Kind.switchFormat, origin: identity.self, hops: 0, isFormatOnly: true };

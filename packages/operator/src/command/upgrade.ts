@@ -51,6 +51,6 @@ const requireSupport = (view: ClusterView, groups: readonly GroupView[]): void =
 
 const questionOf = ({ nodes }: ClusterView, groups: readonly GroupView[]): string => {
   const clients = [...new Set(nodes.flatMap(({ status }) => status?.formatSwitch?.oldClients ?? []))];
-  const effect = `After the switch of ${groupsText(namesOf(groups))}, Synod 0.13 can no longer open the data.`;
+  const effect = `After the switch of ${groupsText(namesOf(groups))}, Synod 0.14 can no longer open the data.`;
   return clients.length === 0 ? effect : `${effect} These clients still run it, and may fail: ${formatList(clients)}.`;
 };

@@ -25,13 +25,12 @@ export const pendingFormatSwitch: Check = (view) => {
     {
       code: 'FORMAT_SWITCH_PENDING',
       weight: 'note',
-      text: `The log format of ${groupsText(names)} is still ${PREVIOUS_FORMAT}, which allows a rollback to 0.13. ${
+      text: `The log format of ${groupsText(names)} is still ${PREVIOUS_FORMAT}, which allows a rollback to 0.14. ${
         waits.length > 0
           ? `The switch waits for ${waits.join('; and for ')}.`
           : 'It switches within seconds, if the other members are ready too.'
       }`,
-      advice:
-        'Until then, no majority confirms the writes of values, so edit no command without a version, and add no field to "initial". "synod upgrade" switches at once, and rules out a rollback.',
+      advice: '"synod upgrade" switches at once, and rules out a rollback.',
       short: '',
       nodes: [],
       groups: names,

@@ -1,7 +1,7 @@
 import type { ClusterView, GroupView } from './cluster-view.js';
 
 /** The log format that switches by itself. The command does not load the core, which defines it. */
-export const PREVIOUS_FORMAT = 10;
+export const PREVIOUS_FORMAT = 11;
 
 /** Returns the log format of a group, or 0 if its protocol has none. */
 export const formatOf = ({ told: reports }: GroupView): number => Math.max(0, ...[...reports.values()].map(({ format }) => format ?? 0));

@@ -138,6 +138,9 @@ export const THROWN_RESULT_FORMAT = 10;
 /** The first format in which a majority confirms each write of a value, and commands see log time and seeded randomness through the globals. */
 export const CONFIRMED_FORMAT = 11;
 
+/** The first format with the corrected replies of Lua scripts. */
+export const SCRIPT_REPLIES_FORMAT = 12;
+
 /** Returns the oldest log format that can represent the configuration. */
 export const formatOfMembers = ({ quorums }: Pick<Configuration, 'quorums'>): number =>
   quorums === undefined ? MEMBERS_FORMAT : QUORUMS_FORMAT;
@@ -166,6 +169,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 9 | 00a118bd | same encoding; the checksum of SQLite's named writes also covers virtual tables, failed statements and migrations |
  * | 10 | 74a731bc | each command of a value is its own transaction, and its error is its result; replicas compare their writes; a new log records the initial state of a value |
  * | 11 | d12655255 | a majority confirms the writes of a value; its commands see log time and seeded randomness through the globals, and take idempotency keys; a value records the keys of `initial`; the lock table records the outcomes of jobs |
+ * | 12 | the release after 0.14 | same encoding; corrected replies of Lua scripts |
  *
  * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
  * slot. A new log starts with the newest format that its nodes support (`InitialFormatNegotiation`). A log in `PREVIOUS_FORMAT` switches
@@ -174,10 +178,10 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  *
  * To change the format, give entries and snapshots an encoding that is unique to the new format, increment this number, and add a row.
  */
-export const NEWEST_FORMAT = CONFIRMED_FORMAT;
+export const NEWEST_FORMAT = SCRIPT_REPLIES_FORMAT;
 
 /** The format from which a log switches to `NEWEST_FORMAT` by itself. */
-export const PREVIOUS_FORMAT = THROWN_RESULT_FORMAT;
+export const PREVIOUS_FORMAT = CONFIRMED_FORMAT;
 
 /** Returns true if ballot `a` is lower than `b`, comparing rounds and then nodes. Both are strings, as in `Entry.firstBallot`. */
 export const isLowerBallot = (a: string, b: string): boolean => {
