@@ -52,8 +52,6 @@ const UNUSED_IN_LESSONS = {
   'managed-state': ['CustomCodecState'],
   'trace-sampler': ['TraceSampler'],
   'entries-state': ['EntriesState'],
-  'state-comparator': ['StateComparator'],
-  'state-comparison': ['compareStates'],
   'query-watcher': ['QueryWatcher'],
   'watch-sessions': ['WatchSessions'],
   // Inversify's code for `to(Class)`. Synod's own parts bind only constants and factories.

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
 const SOURCES = join(import.meta.dirname, '../../../packages/core/src');
-const EXECUTION_FORMATS = /\b((EXACT|TRACKED|COMPLETE_CHECKSUM|THROWN_RESULT)_FORMAT|isLegacyFormat|hasExactSnapshots)\b/;
+const EXECUTION_FORMATS = /\b((EXACT|TRACKED|COMPLETE_CHECKSUM|THROWN_RESULT)_FORMAT|isLegacyFormat)\b/;
 
 test('only the format rules and the legacy folders test an execution format', () => {
   const files = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' }).map((file) => file.replaceAll('\\', '/'));

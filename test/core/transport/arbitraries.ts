@@ -8,6 +8,7 @@ import {
   learnerWire,
   proposerWire,
 } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
+import { RETIRED } from '../../../packages/core/src/encoding/field-codecs.js';
 import type { GroupWire } from '../../../packages/core/src/transport/frame-codec.js';
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
@@ -90,7 +91,9 @@ const messagesOf = (codec: MessageCodec): fc.Arbitrary<Message> =>
 
 /** Every message kind on the wire, with its receiving role and a generator of all its forms. */
 export const WIRED = ROLES.flatMap((role) =>
-  [...codecsOf(FIRST[role]), ...codecsOf(laterWire[role])].map(([kind, codec]) => ({ role, kind, arbitrary: messagesOf(codec) })),
+  [...codecsOf(FIRST[role]), ...codecsOf(laterWire[role])]
+    .filter(([, { read }]) => read !== RETIRED.read)
+    .map(([kind, codec]) => ({ role, kind, arbitrary: messagesOf(codec) })),
 );
 
 export interface Addressed {

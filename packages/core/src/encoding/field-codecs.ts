@@ -230,6 +230,13 @@ export const withLater = <M extends Message, Later extends object>(
  */
 export const since = <M extends Message>(version: number, codec: MessageCodec<M>): MessageCodec<M> => ({ ...codec, since: version });
 
+const refuseRetired = (): never => {
+  throw new MalformedError('the message is of a kind that this release no longer supports');
+};
+
+/** Takes the place of a kind that no supported release sends. A kind is encoded as its position, so that position must never be reused. */
+export const RETIRED: MessageCodec<never> = { size: refuseRetired, write: refuseRetired, read: refuseRetired };
+
 /**
  * Marks a codec as a message's newer encoding, used only if one of `fields` is set in the message. Otherwise the message is sent in its
  * original encoding, which nodes of every release can decode.

@@ -9,8 +9,11 @@ import type { ManagedState } from './values/managed-state.js';
 /** Returns true for the formats that `legacy/` executes. In these, throws need an agreement, and replicas compare no writes and hash no state. */
 export const isLegacyFormat = (format: number): boolean => format < THROWN_RESULT_FORMAT;
 
-/** Returns true if a state equals what a snapshot of it would restore, so that states can be compared through snapshots. */
-export const hasExactSnapshots = (format: number): boolean => format >= EXACT_FORMAT;
+/** Returns true if a state equals what a snapshot of it would restore. */
+const hasExactSnapshots = (format: number): boolean => format >= EXACT_FORMAT;
+
+/** Returns true if a value starts from the state in its log or snapshot, and not from the program's `initial`. */
+export const recordsInitialState = (format: number): boolean => !isLegacyFormat(format);
 
 /** Returns true if a value is held as a `LegacyState`, without an undo log. */
 export const needsLegacyState = (format: number | undefined): boolean => format !== undefined && format < TRACKED_FORMAT;

@@ -7,6 +7,7 @@ import type { Envelope, Message } from '../../../../packages/core/src/actor/enve
 import { NODES_WIRE } from '../../../../packages/core/src/cluster/messages/directory.js';
 import { HEARTBEAT_WIRE } from '../../../../packages/core/src/cluster/messages/heartbeat.js';
 import { ByteReader } from '../../../../packages/core/src/encoding/byte-reader-writer.js';
+import { RETIRED } from '../../../../packages/core/src/encoding/field-codecs.js';
 import type { MessageCodec } from '../../../../packages/core/src/encoding/message-codec.js';
 import { ACTORS_WIRE, contentOf, type Delivery, deliveryOf } from '../../../../packages/core/src/node/user-actors/messages.js';
 import { FrameCodec, kindsOf } from '../../../../packages/core/src/transport/frame-codec.js';
@@ -133,7 +134,7 @@ export class MessageFuzzer {
       name,
       roles: roles.map(({ name, messages, later = {}, senders, onClients }) => ({
         name,
-        kinds: [...kindsOf(messages, senders), ...kindsOf(later, senders)],
+        kinds: [...kindsOf(messages, senders), ...kindsOf(later, senders)].filter(([, { read }]) => read !== RETIRED.read),
         onClients,
       })),
     }));

@@ -31,7 +31,7 @@ export const differenceBetween = ({ value: one }: HashedState, { value: other }:
 };
 
 /** Returns a sentence, without its full stop, about a difference between this node's state and that of `node`. Even its path is user data. */
-export const formatDifference = ({ path, one, other }: Difference, node: string, here = 'here'): string =>
+const formatDifference = ({ path, one, other }: Difference, node: string, here = 'here'): string =>
   showsData()
     ? `The states differ first at value${path}: it is ${one} ${here}, and ${other} at ${node}`
     : `The value ${here} differs from that at ${node}. ${SHOW_DATA_HINT}`;

@@ -202,10 +202,10 @@ describe('a batcher in a sustained stream', () => {
   type Arguments = ConstructorParameters<typeof ExecutionBatcher>;
 
   /** Returns a batcher on node a that has just deferred one slot. Executing a batch takes `batchMs`. */
-  const streaming = (batchMs = 0, format = 10) => {
+  const streaming = (batchMs = 0) => {
     const clock = { now: 0 };
     const sent: string[] = [];
-    const replica = { next: 0, format, changes: {}, chain: {}, isObserved: false };
+    const replica = { next: 0, changes: {}, chain: {}, isObserved: false };
     const batcher = new ExecutionBatcher(
       { self: { node: 'a' }, now: () => clock.now, address: (_: string, node: string) => ({ node }) } as Arguments[0],
       {
@@ -252,10 +252,6 @@ describe('a batcher in a sustained stream', () => {
     replica.isObserved = true;
     batcher.defers(replica.next + 1, [entryOf('x')]);
     expect(sent.at(-1)).toBe('synod:followerMustKeepUp to b');
-  });
-
-  test('sends no permit in a log that older releases may lead', () => {
-    expect(streaming(0, 9).sent).toEqual([]);
   });
 
   test('pauses after a slow batch, for 50 times its duration', () => {

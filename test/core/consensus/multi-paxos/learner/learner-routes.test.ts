@@ -2,11 +2,11 @@ import { colocated, msgpack, StorageError, type Topology, topology } from '@syno
 import { describe, expect, test, vi } from 'vitest';
 import { divergedCommandsIn } from '../../../../../packages/core/src/consensus/multi-paxos/learner/health/health-record.js';
 import { SlotDigests } from '../../../../../packages/core/src/consensus/multi-paxos/learner/replay/slot-digests.js';
-import type { MultiPaxosMessage, ProgressReport, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { MultiPaxosMessage, Reply } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/shared/report-intervals.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/shared/role-placement.js';
-import { barrierEntry, type Entry, NEWEST_FORMAT, VERSIONS_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
+import type { Entry } from '../../../../../packages/core/src/replication/log/entry.js';
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/session-table.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
@@ -149,16 +149,6 @@ describe('the progress reports of a learner', () => {
     learner.chosen({ kind: 'chosen', first: 0, entries: [], commit });
     for (let i = 0; i < 6; i++) learner['synod:progressReportTimer']();
     expect(timers.get('report')).toBe(PROGRESS_REPORT_INTERVAL_MS);
-  });
-
-  test('include result digests only if the log format supports them', () => {
-    for (const format of [VERSIONS_FORMAT - 1, VERSIONS_FORMAT]) {
-      const { learner, sent } = learning();
-      learner.chosen({ kind: 'chosen', first: 0, entries: [barrierEntry(0, '1.a', format), opened, command('x')], commit: 3 });
-      learner['synod:progressReportTimer']();
-      const { answers } = sent.findLast(({ kind }) => kind === 'progress') as ProgressReport;
-      expect([format, answers !== undefined]).toEqual([format, format === VERSIONS_FORMAT]);
-    }
   });
 });
 
@@ -403,7 +393,6 @@ describe('a learner', () => {
     { kind: 'synod:reconfigurationSnapshotRequest', below: 4 },
     { kind: 'query', origin: 'b', id: 1, index: 4, queries: [msgpack().encode(0)] },
     { kind: 'snapshotRequest', transfer: 1, fragment: 0 },
-    { kind: 'synod:comparisonStateRequest', transfer: 1, fragment: 0 },
   ])('checks its state for damage before it handles $kind', (message) => {
     const readsOfState = (error?: Error): number => {
       const machine = new RepairableMachine();
@@ -433,14 +422,13 @@ describe('a learner', () => {
         .take('synod:snapshotSizeOrGone')
         .some(({ bytes }) => bytes === 0);
 
-    test.each<[string, 'snapshotRequest' | 'synod:comparisonStateRequest', (replica: Replica) => void, (replica: Replica) => void]>([
-      ['is suspected', 'snapshotRequest', () => {}, suspect],
-      ['turns out to be wrong', 'synod:comparisonStateRequest', suspect, confirmWrong],
-    ])('aborts its transfers when its state %s', (_, kind, before, change) => {
+    test.each([
+      ['is suspected', suspect],
+      ['turns out to be wrong', confirmWrong],
+    ])('aborts its transfers when its state %s', (_, change) => {
       const replica = replicaOf(new RepairableMachine());
       const t = upToDate({ replica });
-      before(replica);
-      expect(isGone(t.receive({ kind, transfer: 1, fragment: 0 }, 'learner@c'))).toBe(false);
+      expect(isGone(t.receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c'))).toBe(false);
       change(replica);
       expect(isGone(t)).toBe(true);
     });
@@ -455,28 +443,12 @@ describe('a learner', () => {
       ]);
     });
 
-    // Below format 7, state machines without repair support compare their states through snapshot requests.
-    test.each([
-      [NEWEST_FORMAT, 'without', ListMachine, 0],
-      [7, 'without', ListMachine, 0],
-      [6, 'without', ListMachine, 1],
-      [6, 'with', RepairableMachine, 0],
-    ])(
-      'in format %i, %s repair support, refuses a snapshot of a suspected state unless comparisons need it',
-      (format, _, Machine, fragments) => {
-        const replica = replicaOf(new Machine());
-        const t = startLearner({ replica }).receive({
-          kind: 'chosen',
-          first: 0,
-          entries: [begun('1.a', format), ...LOG.slice(1)],
-          commit: 4,
-        });
-        suspect(replica);
-        expect(t.receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c').take('snapshotFragment')).toHaveLength(
-          fragments,
-        );
-      },
-    );
+    test('refuses a snapshot of a suspected state', () => {
+      const replica = replicaOf();
+      const t = upToDate({ replica });
+      suspect(replica);
+      expect(t.receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c').take('snapshotFragment')).toEqual([]);
+    });
 
     test.each([
       ['active', upToDate],

@@ -61,11 +61,6 @@ test('the learner calls the overrides of a subclass when it starts, executes and
   expect(calls).toEqual(['onRepairStart', 'afterInstall', 'proceed', 'afterExecution']);
 });
 
-test('a request of 0.13 for a write checksum is refused like a transfer that does not exist', () => {
-  const t = upToDate().receive({ kind: Kind.checksumRequest }, 'learner@b');
-  expect(t.take(Kind.snapshotSizeOrGone)).toMatchObject([{ transfer: 0, bytes: 0 }]);
-});
-
 test('a subclass can prevent snapshots', () => {
   class DisputedLearner extends Learner {
     protected override get isDisputed(): boolean {

@@ -1,7 +1,7 @@
 import { type Topology, topology } from '@synod/core';
 import { expect, test, vi } from 'vitest';
 import { ProgressReporter } from '../../../../../packages/core/src/consensus/multi-paxos/learner/progress-reporter.js';
-import { GIVEN_UP_FORMAT, NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
+import { NEWEST_FORMAT } from '../../../../../packages/core/src/replication/log/entry.js';
 import type { Membership } from '../../../../../packages/core/src/replication/log/membership.js';
 import type { Replica } from '../../../../../packages/core/src/replication/replica.js';
 import { addressOf, changingTo, membershipViewOf, settledAt } from '../../fixtures.js';
@@ -59,12 +59,6 @@ test('a snapshot counts only once the local acceptor is admitted, because its da
   expect([progress(3)?.snapshot, reportsOf(LEARNER_ONLY).progress(3)?.snapshot]).toEqual([0, 3]);
   reports.admitted();
   expect(progress(3)?.snapshot).toBe(3);
-});
-
-test('a report has only the fields that the format of the log allows', () => {
-  const { replica, progress } = reportsOf();
-  const fields = [1, GIVEN_UP_FORMAT - 1, GIVEN_UP_FORMAT].map((format) => Object.assign(replica, { format }) && progress());
-  expect(fields).toMatchObject([{ format: undefined }, { format: GIVEN_UP_FORMAT - 1, by: undefined }, { by: 'first' }]);
 });
 
 test('only every fourth repeated report is sent after three, until the position or the snapshot changes, or the learner lags', () => {

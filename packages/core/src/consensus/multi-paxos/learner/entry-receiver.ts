@@ -1,7 +1,6 @@
 import type { Address } from '../../../actor/address.js';
 import { unpinned } from '../../../encoding/unpinned.js';
 import type { Entry } from '../../../replication/log/entry.js';
-import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import { Kind } from '../messages/kinds.js';
 import type { CatchUpResponse, Chosen, Decided, MembershipUpdate, NewLeaderCommitIndex } from '../messages.js';
 import { ReplicaProbes } from '../shared/replica-probes.js';
@@ -28,9 +27,7 @@ export class EntryReceiver {
     const { context, replica } = components;
     // A leader without a replica does not know that results wait for this one.
     const votesUnprompted = (): boolean => replica.chain.isConfirming && components.membershipView.namesLearner;
-    const isAwaited = (): boolean =>
-      (replica.changes.hasWaitingReader || replica.awaitedOn !== 'no node' || votesUnprompted()) &&
-      impliesCapability(replica.format, 'lagPermits');
+    const isAwaited = (): boolean => replica.changes.hasWaitingReader || replica.awaitedOn !== 'no node' || votesUnprompted();
     const probes = context.shared?.(ReplicaProbes);
     probes?.isAwaited.set(context.self, isAwaited);
     probes?.nextSlot.set(context.self, () => replica.next);

@@ -28,10 +28,7 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
     if (!role.commitProbe.onCatchUpResponse(message, from)) role.learner.onCatchUpResponse(message, from);
   },
   [Kind.snapshotOffer]: (role, message, from) => role.installer.onSnapshotOffer(message, from),
-  [Kind.snapshotFragment]: (role, message, from) => {
-    role.legacyStateComparator?.onSnapshotFragment(message, from);
-    role.installer.onSnapshotFragment(message, from);
-  },
+  [Kind.snapshotFragment]: (role, message, from) => role.installer.onSnapshotFragment(message, from),
   [Kind.snapshotSizeOrGone]: (role, message, from) => role.catchUp.onSnapshotSizeOrGone(message, from),
   [Kind.fragmentDurable]: (role, message) => role.catchUp.fetcher.onFragmentDurable(message),
 
@@ -41,7 +38,6 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   },
   [Kind.snapshotRequest]: (role, message, from) => role.peerCatchUpRequests.onSnapshotRequest(message, from),
   [Kind.snapshotWindow]: (role, message, from) => role.peerCatchUpRequests.onSnapshotWindow(message, from),
-  [Kind.comparisonStateRequest]: (role, message, from) => role.peerCatchUpRequests.onComparisonStateRequest(message, from),
   [Kind.sendNextFragment]: (role) => role.catchUpServer.onSendNextFragment(),
 
   // Writing snapshots
@@ -75,10 +71,8 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   [Kind.digestMismatch]: (role, message) => role.auditor.onDigestMismatch(message),
   [Kind.auditTimer]: (role) => role.auditor.onAuditTimer(),
   [Kind.stateDigest]: (role, message, from) => role.auditor.onStateDigest(message, from),
-  [Kind.legacyStateDigest]: (role, message, from) => role.auditor.onLegacyStateDigest(message, from),
   [Kind.comparisonRetryTimer]: (role) => role.divergence.onComparisonRetryTimer(),
   [Kind.hashStepTimer]: (role) => role.hasher.onHashStepTimer(),
-  [Kind.legacyComparisonRetryTimer]: (role) => role.legacyStateComparator?.onLegacyComparisonRetryTimer(),
   [Kind.repairOthers]: (role) => role.manualRepair.onRepairOthers(),
   [Kind.copyRequest]: (role, message, from) => role.manualRepair.onCopyRequest(message, from),
   [Kind.copyResponse]: (role, message, from) => role.manualRepair.onCopyResponse(message, from),
@@ -93,8 +87,4 @@ export const LEARNER_ROUTES: Routes<LearnerComponents, LearnerMessage> = {
   // Confirmation of writes
   [Kind.confirmationReport]: (role, message, from) => role.confirmer.onConfirmationReport(message, from),
   [Kind.confirmationTimer]: (role) => role.confirmer.onConfirmationTimer(),
-
-  // Learners of 0.13 that run SQLite's named writes
-  [Kind.checksumRequest]: (role, _message, from) => role.peerCatchUpRequests.onChecksumRequest(from),
-  [Kind.checksumReport]: () => {},
 };

@@ -3,7 +3,6 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { ResultDigests } from '../../../replication/divergence/digest-log.js';
 import type { Membership } from '../../../replication/log/membership.js';
-import { impliesCapability } from '../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../replication/replica.js';
 import { emitEvent } from '../../../status/events.js';
 import { Kind } from '../messages/kinds.js';
@@ -114,12 +113,12 @@ export class ProgressReporter {
   /** Reports progress to all nodes that may lead. All slots below `snapshotEnd` are in a durable snapshot on this node. */
   broadcastProgress(snapshotEnd: number): void {
     const progress = this.#progress(snapshotEnd);
-    const { applied, snapshot, format = 1 } = progress;
+    const { applied, snapshot } = progress;
     const hasChanged = applied !== this.#lastReport.applied || snapshot !== this.#lastReport.snapshot;
     const repeats = hasChanged ? 0 : this.#lastReport.times + 1;
     this.#lastReport = { applied, snapshot, times: repeats };
     if (this.#mayBackOff && repeats > MAX_BACKOFF_STEPS && repeats % IDLE_REPORT_DIVISOR > 0) return;
-    const answers = hasChanged && impliesCapability(format, 'digestReports') ? this.#takeDigests(applied) : undefined;
+    const answers = hasChanged ? this.#takeDigests(applied) : undefined;
     const digests = this.replica.health.current.isCopy ? { answers: undefined, ofCopy: answers } : { answers, writes: answers?.writes };
     for (const node of this.membershipView.mayLead) {
       const leader = this.context.address('leader', node);
@@ -172,8 +171,8 @@ export class ProgressReporter {
     const snapshotEnd = this.reportableEnd(durableEnd);
     const { next: applied, format } = this.replica;
     const snapshot = this.#isAdmitted || !this.membershipView.acceptors.includes(this.context.self.node) ? snapshotEnd : 0;
-    const by = impliesCapability(format, 'generationInProgress') ? this.context.generation : undefined;
-    const untrusted = by !== undefined && snapshot < snapshotEnd && { untrustedSnapshot: snapshotEnd };
+    const by = this.context.generation;
+    const untrusted = snapshot < snapshotEnd && { untrustedSnapshot: snapshotEnd };
     const copying = this.catchUpClient.isCopying && { isCopying: true };
     return { kind: Kind.progressReport, applied, snapshot, format: format > 1 ? format : undefined, by, ...untrusted, ...copying } as const;
   }

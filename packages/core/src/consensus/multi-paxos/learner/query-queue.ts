@@ -8,7 +8,7 @@ import { RoundRobin } from '../shared/round-robin.js';
 export const MAX_QUEUED_READS = 16_384;
 /** Max total size of the queued queries. Excess reads are dropped, and proposers resend them. */
 export const MAX_QUEUED_QUERY_BYTES = 64 * 1024 * 1024;
-/** The default timeout of releases up to 0.11, which send none with a read. */
+/** The timeout of a read that states none. */
 const ASSUMED_TIMEOUT_MS = 5000;
 /** The least share of a read's timeout that an overloaded replica reserves for the network and the leader. */
 const TRANSIT_SHARE = 1 / 5;

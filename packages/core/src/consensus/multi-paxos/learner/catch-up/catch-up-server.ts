@@ -1,9 +1,9 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
+import { recordsInitialState } from '../../../../replication/format-rules.js';
 import type { Entry } from '../../../../replication/log/entry.js';
 import { initialPartOf } from '../../../../replication/log/initial-state-assembler.js';
-import { impliesCapability } from '../../../../replication/peer-capabilities.js';
 import type { Replica } from '../../../../replication/replica.js';
 import { Kind } from '../../messages/kinds.js';
 import type { CatchUpRequest, MultiPaxosMessage, SnapshotRequest, SnapshotWindow } from '../../messages.js';
@@ -61,16 +61,17 @@ export class CatchUpServer {
   /** True if the log was upgraded, and a replay from its `first` entry would start from the requester's own `initial`. */
   #dependsOnInitial(first: Entry | undefined): boolean {
     const { format, isValue } = this.replica;
-    return first !== undefined && impliesCapability(format, 'recordedInitialState') && initialPartOf(first) === undefined && isValue;
+    return first !== undefined && recordsInitialState(format) && initialPartOf(first) === undefined && isValue;
   }
 
-  /** Sends the requested snapshot fragment. `read` creates a point-in-time view of the state. */
-  send({ transfer, fragment }: Omit<SnapshotRequest, 'kind'>, requester: Address, read = () => this.replica.snapshot()): void {
+  /** Sends the requested snapshot fragment. */
+  send({ transfer, fragment }: Omit<SnapshotRequest, 'kind'>, requester: Address): void {
     if (this.replica.stallReason !== undefined) return;
     // A damaged receiver pauses while a transfer runs, so one that is likely to fail must not begin.
     if (fragment === 0 && this.replica.defect !== undefined) return this.#refuse(requester, transfer);
     const now = this.context.now();
-    const found = this.#sender.fragment(requester.node, transfer, fragment, now, () => ({ next: this.replica.next, pieces: read() }));
+    const cut = () => ({ next: this.replica.next, pieces: this.replica.snapshot() });
+    const found = this.#sender.fragment(requester.node, transfer, fragment, now, cut);
     if (found === undefined) return;
     this.tail.retainFor(requester.node, found.next, now);
     if (this.#sender.transferTo(requester.node)?.isAllowed) {

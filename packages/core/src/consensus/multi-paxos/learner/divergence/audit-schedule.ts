@@ -16,7 +16,7 @@ export class AuditSchedule {
 
   constructor(
     private readonly healthContext: HealthContext,
-    readonly compareIntervalMs = DEFAULT_COMPARE_INTERVAL_MS,
+    private readonly compareIntervalMs = DEFAULT_COMPARE_INTERVAL_MS,
   ) {}
 
   get isActive(): boolean {

@@ -24,7 +24,7 @@ const TIMEOUT_MS = 10_000;
 const MAX_HASHES_PER_LEARNER = 16;
 
 /** The outcome of a comparison: this replica has the `majority`'s state, or another (`minority`), or no state has a majority (`split`). */
-export type StateVerdict = 'majority' | 'minority' | 'split' | 'unknown';
+type StateVerdict = 'majority' | 'minority' | 'split' | 'unknown';
 
 /** The difference that is reported if the states could not be compared. */
 const DIGESTS_DIFFER = 'The digests of the results, writes or states differ';
@@ -37,7 +37,7 @@ const isOutvoted = (dispute?: DigestMismatch): boolean => dispute?.most === 'ans
  * do the digests decide. (`RULES.md` §13)
  */
 export class DivergenceHandler {
-  readonly hashes: DigestTable<string>;
+  readonly #hashes: DigestTable<string>;
   /** The last comparison in which no state had a majority. */
   split: SplitStatus | undefined;
   /** The snapshots of a small replicated value at the last marks, from which a report names the first difference. */
@@ -61,7 +61,7 @@ export class DivergenceHandler {
     private readonly mayBeOutvoted: () => boolean,
     private readonly gate: Pick<ConfirmationGate, 'whenConfirmed'>,
   ) {
-    this.hashes = new DigestTable(healthContext.membershipView, MAX_HASHES_PER_LEARNER);
+    this.#hashes = new DigestTable(healthContext.membershipView, MAX_HASHES_PER_LEARNER);
     this.#values = new DigestTable(healthContext.membershipView, 2);
   }
 
@@ -69,7 +69,7 @@ export class DivergenceHandler {
   reset(): void {
     this.#dispute = this.#comparison = this.#concede = this.split = undefined;
     this.#lastMarkAt = 0;
-    this.hashes.of(this.healthContext.self).dropFrom(0);
+    this.#hashes.of(this.healthContext.self).dropFrom(0);
     this.hasher.cancel();
   }
 
@@ -95,7 +95,7 @@ export class DivergenceHandler {
 
   /** The other learners that had this replica's state at the last mark, provided that the states differed there. */
   get allies(): readonly string[] {
-    const { groups } = this.hashes.vote(this.#lastMarkAt);
+    const { groups } = this.#hashes.vote(this.#lastMarkAt);
     return (groups.length > 1 && groups.find((nodes) => nodes.includes(this.healthContext.self))) || [];
   }
 
@@ -105,15 +105,15 @@ export class DivergenceHandler {
     const { effects, replica, retryMs } = this.healthContext;
     const at = (this.#lastMarkAt = replica.next);
     // A difference in unconfirmed writes is decided by their checksums.
-    this.hasher.hash((digest, value) => this.gate.whenConfirmed(() => this.publish(at, digest, value)));
+    this.hasher.hash((digest, value) => this.gate.whenConfirmed(() => this.#publish(at, digest, value)));
     this.#noteProgress(at);
     effects.startTimer('comparison', retryMs, { kind: Kind.comparisonRetryTimer });
-    if (this.#dispute !== undefined) this.suspendIfOutvoted(this.#dispute);
+    if (this.#dispute !== undefined) this.#suspendIfOutvoted(this.#dispute);
     this.audits.restart();
   }
 
   /** Sends this replica's hash to the other learners, and counts it. */
-  publish(at: number, digest: string, value: readonly Uint8Array[] = []): void {
+  #publish(at: number, digest: string, value: readonly Uint8Array[]): void {
     const { isCopy } = this.healthContext.replica.health.current;
     this.healthContext.sendToLearners({ kind: Kind.stateDigest, at, digest, value, wantsReply: false, isCopy });
     this.onHash({ at, digest, value, isCopy }, this.healthContext.self);
@@ -139,10 +139,10 @@ export class DivergenceHandler {
   #onTimeout(at: number): void {
     const { self, replica } = this.healthContext;
     if (this.#concede !== undefined) return this.#concede();
-    const vote = this.hashes.vote(at);
+    const vote = this.#hashes.vote(at);
     if (vote.groups.length > 1 && !vote.isDecided && replica.digestLog.isStateHashCanonical) this.#onSplit(at, vote);
-    const own = this.hashes.of(self).at(at);
-    const isContradicted = this.#dispute?.others.some((node) => (this.hashes.of(node).at(at) ?? own) !== own);
+    const own = this.#hashes.of(self).at(at);
+    const isContradicted = this.#dispute?.others.some((node) => (this.#hashes.of(node).at(at) ?? own) !== own);
     if (isContradicted || this.#dispute?.most !== 'answered otherwise' || !replica.digestLog.isStateHashCanonical)
       return this.#endComparison('unknown');
     this.#dispute = this.#comparison = undefined;
@@ -154,11 +154,11 @@ export class DivergenceHandler {
     { at, digest, value = [], wantsReply, isCopy }: Pick<StateDigest, 'at' | 'digest'> & Partial<Omit<StateDigest, 'kind'>>,
     node: string,
   ): void {
-    this.hashes.of(node).set(at, digest);
-    if (isCopy) this.hashes.markCopy(node, at);
+    this.#hashes.of(node).set(at, digest);
+    if (isCopy) this.#hashes.markCopy(node, at);
     if (value.length > 0) this.#values.of(node).set(at, value);
     if (wantsReply) this.#sendHash(at, false, [node]);
-    const vote = this.hashes.vote(at);
+    const vote = this.#hashes.vote(at);
     if (!vote.isDecided || !vote.voters.includes(this.healthContext.self)) return;
     const haveAllReported = vote.voters.length === this.healthContext.membershipView.learners.length;
     if (haveAllReported) this.audits.onAllReported();
@@ -188,7 +188,7 @@ export class DivergenceHandler {
   }
 
   #differenceAt(at: number, others: readonly string[] = [], here?: string): string {
-    const stateOf = (node: string) => ({ digest: this.hashes.of(node).at(at), value: this.#values.of(node).at(at) });
+    const stateOf = (node: string) => ({ digest: this.#hashes.of(node).at(at), value: this.#values.of(node).at(at) });
     const other = others.find((node) => stateOf(node).value !== undefined) ?? others[0];
     return other === undefined ? DIGESTS_DIFFER : describeDifference(stateOf(this.healthContext.self), stateOf(other), other, here);
   }
@@ -219,7 +219,7 @@ export class DivergenceHandler {
         `the contents of ${voters.join(', ')} differ at slot ${at}, and no majority agrees, so no node is repaired. ${difference}. Run one correct program on all nodes, and then "synod repair --from NODE" with a node that has the correct state`,
       );
     this.split = { at, states, copies, missing, difference };
-    this.reportSplit();
+    this.#reportSplit();
   }
 
   /** Serves again after a suspicion. */
@@ -230,9 +230,9 @@ export class DivergenceHandler {
   }
 
   #sendHash(at: number, wantsReply: boolean, nodes?: readonly string[]): void {
-    const digest = this.hashes.of(this.healthContext.self).at(at);
+    const digest = this.#hashes.of(this.healthContext.self).at(at);
     const value = wantsReply ? [] : (this.#values.of(this.healthContext.self).at(at) ?? []);
-    const isCopy = this.hashes.vote(at).copies.includes(this.healthContext.self);
+    const isCopy = this.#hashes.vote(at).copies.includes(this.healthContext.self);
     if (digest !== undefined) this.healthContext.sendToLearners({ kind: Kind.stateDigest, at, digest, value, wantsReply, isCopy }, nodes);
   }
 
@@ -243,7 +243,7 @@ export class DivergenceHandler {
   }
 
   /** Stops serving until the states are compared, if a majority contradicts this replica. */
-  suspendIfOutvoted(dispute: DigestMismatch): void {
+  #suspendIfOutvoted(dispute: DigestMismatch): void {
     const { health } = this.healthContext.replica;
     if (isOutvoted(dispute) && health.isTrusted) health.report({ kind: 'suspected', ...this.#outvotedFinding(dispute, dispute.others) });
   }
@@ -266,7 +266,7 @@ export class DivergenceHandler {
   }
 
   /** Records that the states differ, and that none has a majority. */
-  reportSplit(): void {
+  #reportSplit(): void {
     const { health } = this.healthContext.replica;
     const wasOpen = health.current.split.isOpen;
     health.report({ kind: 'split' });

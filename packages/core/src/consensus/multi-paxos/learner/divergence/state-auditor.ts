@@ -1,22 +1,10 @@
 import type { Address } from '../../../../actor/address.js';
-import { impliesCapability } from '../../../../replication/peer-capabilities.js';
-import type { DigestMismatch, LegacyStateDigest, StateDigest } from '../../messages.js';
+import type { DigestMismatch, StateDigest } from '../../messages.js';
 import type { LearnerCore } from '../learner-core.js';
-
-/** The comparisons that replace the hashes at marks in log formats 1 to 9, which have no marks. */
-export interface UnmarkedComparisons {
-  /** Present if the state machine is audited periodically. `onTimer` returns false in a later format. */
-  readonly audit: { afterSlot(): void; startPeriod(): void; onTimer(): boolean } | undefined;
-  compare(dispute: DigestMismatch): void;
-  cancel(): void;
-}
 
 /** Decides when the learners compare their states: after their digests have differed, after a snapshot was installed, and periodically. */
 export class StateAuditor {
-  constructor(
-    private readonly learner: LearnerCore,
-    readonly unmarked: UnmarkedComparisons,
-  ) {}
+  constructor(private readonly learner: LearnerCore) {}
 
   /** Repeats the comparisons whose outcome was open when the node stopped. */
   start(): void {
@@ -34,7 +22,6 @@ export class StateAuditor {
   /** Abandons the comparisons of the previous state, and compares the copy. Call after a snapshot was installed. */
   afterInstall(): void {
     this.cancel();
-    this.unmarked.audit?.startPeriod();
     if (this.learner.replica.digestLog.canCompareCopies) this.#compareCopy();
   }
 
@@ -51,7 +38,6 @@ export class StateAuditor {
   /** Abandons the comparisons, because the state is replaced. */
   cancel(): void {
     this.learner.divergence.reset();
-    this.unmarked.cancel();
   }
 
   /** Handles the local leader role's finding that the learners' digests differ. */
@@ -61,14 +47,13 @@ export class StateAuditor {
     if (repair.checkDamage() || status.cause === 'tied' || dispute.to < repairs.next) return;
     if (dispute.most === 'hold the same') return divergence.conclude('majority', dispute);
     if (dispute.most !== 'differed earlier' && this.learner.manualRepair.isChosen) return;
-    if (this.#hasMarks) divergence.compare(dispute);
-    else this.unmarked.compare(dispute);
+    divergence.compare(dispute);
   }
 
   onAuditTimer(): void {
     const { healthContext, replica, retention, audits, divergence, hasher } = this.learner;
     audits.onTimer();
-    if (this.unmarked.audit?.onTimer() || hasher.isBusy || retention.isDormant) return;
+    if (hasher.isBusy || retention.isDormant) return;
     const { isServing, current } = replica.health;
     const isUseful = current.split.isOpen || current.isCopy || healthContext.peers.length > 0;
     if (isServing && isUseful && audits.isActive && this.#canCompare) divergence.compare();
@@ -78,16 +63,8 @@ export class StateAuditor {
     this.learner.divergence.onHash(hash, node);
   }
 
-  onLegacyStateDigest(hash: LegacyStateDigest, { node }: Address): void {
-    this.learner.divergence.onHash({ ...hash, isCopy: false }, node);
-  }
-
   get #canCompare(): boolean {
     const { membershipView, self } = this.learner.healthContext;
-    return this.#hasMarks && membershipView.learners.includes(self);
-  }
-
-  get #hasMarks(): boolean {
-    return impliesCapability(this.learner.replica.format, 'stateHashes');
+    return membershipView.learners.includes(self);
   }
 }

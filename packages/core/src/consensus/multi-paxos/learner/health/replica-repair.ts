@@ -13,10 +13,7 @@ const CONFIRMATION_TIMEOUT_MS = 10_000;
 /** Time in ms without a message from the donor after which a replica abandons the operator's repair, and serves from its own state again. */
 const DONOR_TIMEOUT_MS = 5000;
 
-/**
- * Fetches the snapshot that a replica needs according to its health. It uses only catch-up messages, so nodes of every version can supply
- * the snapshot. (`RULES.md` §13)
- */
+/** Fetches the snapshot that a replica needs according to its health, through the messages of catch-up. (`RULES.md` §13) */
 export class ReplicaRepair {
   /** Damage that the state machine has reported, until a majority has executed every slot that this learner attempted, and so is intact. */
   #damage: { readonly error: unknown; readonly reason: string; readonly poll: Poll<'intact'> } | undefined;

@@ -1,4 +1,4 @@
-import { impliesCapability } from '../../../../replication/peer-capabilities.js';
+import { recordsInitialState } from '../../../../replication/format-rules.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { SnapshotWriter } from '../snapshots/snapshot-writer.js';
 
@@ -17,19 +17,19 @@ export class SwitchSnapshotTrigger {
     private readonly snapshots: Pick<SnapshotWriter, 'next' | 'request'>,
   ) {
     this.#version = replica.version;
-    this.#recordsInitialState = impliesCapability(replica.format, 'recordedInitialState');
+    this.#recordsInitialState = recordsInitialState(replica.format);
   }
 
   /** Call after executing entries. */
   executed(): void {
     const { replica } = this;
     const { version, initial } = replica;
-    const recordsInitialState = impliesCapability(replica.format, 'recordedInitialState');
-    if ((version === this.#version && recordsInitialState === this.#recordsInitialState) || initial.isIncomplete) return;
-    const isUpgraded = recordsInitialState && !this.#recordsInitialState && initial.version === undefined;
+    const isRecorded = recordsInitialState(replica.format);
+    if ((version === this.#version && isRecorded === this.#recordsInitialState) || initial.isIncomplete) return;
+    const isUpgraded = isRecorded && !this.#recordsInitialState && initial.version === undefined;
     const hasSwitched = version > Math.max(this.#version, initial.version ?? 1);
     this.#version = version;
-    this.#recordsInitialState = recordsInitialState;
+    this.#recordsInitialState = isRecorded;
     if (!(isUpgraded || hasSwitched) || !replica.isValue) return;
     this.#switchedBelow = replica.next;
     this.snapshots.request(replica.next);

@@ -14,7 +14,7 @@ import { type WatchedReplica, WatchSessions } from './watch-sessions.js';
 export class WatchServer implements Role<ChangePageRequest | WatchTickTimer | WatchSliceTimer> {
   #sessions: WatchSessions | undefined;
 
-  /** `feed` serves the change feed. It also answers for a learner that cannot park reads, exactly as an older release does. */
+  /** `feed` serves the change feed. It also answers for a learner that cannot park reads. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
