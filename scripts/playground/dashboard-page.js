@@ -42,7 +42,7 @@ export const makeLivePage = async (folder) => {
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
     build: {
       write: false,
-      target: 'es2022',
+      target: 'esnext',
       cssCodeSplit: false,
       modulePreload: false,
       rolldownOptions: { input: join(root, 'packages/playground/src/live/main.tsx') },

@@ -109,7 +109,7 @@ const bundle = async (input, ...plugins) => {
     define: { 'process.env.NODE_ENV': '"production"' },
     build: {
       write: false,
-      target: 'es2022',
+      target: 'esnext',
       cssCodeSplit: false,
       modulePreload: false,
       reportCompressedSize: false,

@@ -95,7 +95,7 @@ export const readExports = () => {
   const entries = entryPoints();
   const program = ts.createProgram(
     entries.map(({ file }) => file),
-    { module: ts.ModuleKind.NodeNext, lib: ['lib.es2023.d.ts'], types: [], strict: true, noEmit: true },
+    { module: ts.ModuleKind.NodeNext, lib: ['lib.esnext.d.ts'], types: [], strict: true, noEmit: true },
   );
   const checker = program.getTypeChecker();
   const exportOf = (exported) => {

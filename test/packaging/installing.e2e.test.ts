@@ -284,7 +284,7 @@ describe('npm install git+URL', () => {
       await git('commit', '--quiet', '--message', 'Work tree');
     });
     project = await createProject();
-    await project.install(`git+file://${repository}`, 'rxjs@6', 'typescript@5.2', '@types/node@20');
+    await project.install(`git+file://${repository}`, 'rxjs@6', 'typescript@7', '@types/node@26');
   });
 
   test("runs the README's program", () => expectReadmeProgramToRun(project));
@@ -305,7 +305,7 @@ describe('npm install git+URL', () => {
     await expect(project.run('with-a-page.mjs')).resolves.toBe('<!doctype html>\n');
   });
 
-  test('provides types and modules to CommonJS, with the default module resolution of TypeScript 5.2', async () => {
+  test('provides types and modules to CommonJS', async () => {
     await project.write(
       'main.ts',
       `
@@ -320,7 +320,7 @@ describe('npm install git+URL', () => {
     );
     await project.run(
       'node_modules/typescript/bin/tsc',
-      ...'--strict --target es2022 --module commonjs --moduleResolution node --skipLibCheck main.ts'.split(' '),
+      ...'--strict --target es2026 --module nodenext --types node --skipLibCheck main.ts'.split(' '),
     );
     await expect(project.run('main.js')).resolves.toBe('function object function function function\n');
   });

@@ -16,7 +16,6 @@ interface Manifest {
   readonly types: string;
   readonly engines: Record<string, string>;
   readonly exports: Record<string, { readonly types: string; readonly default: string }>;
-  readonly typesVersions?: { readonly '*': Record<string, readonly string[]> };
   readonly dependencies?: Record<string, string>;
   readonly peerDependencies?: Record<string, string>;
   readonly optionalDependencies?: Record<string, string>;
@@ -100,16 +99,8 @@ describe.each([{ name: 'synod', folder: ROOT, manifest: synod }, ...packages])('
     });
   });
 
-  test('declares its types for compilers that do not support `exports`', () => {
-    const { '.': main, ...paths } = manifest.exports;
-    expect({ default: manifest.main, types: manifest.types }).toEqual(main);
-    expect(manifest.typesVersions?.['*'] ?? {}).toEqual(
-      Object.fromEntries(
-        Object.entries(paths)
-          .filter(([path]) => isEntryPoint(path))
-          .map(([path, { types }]) => [path.slice(2), [types]]),
-      ),
-    );
+  test('declares the same main entry point in `main`, `types` and `exports`', () => {
+    expect({ default: manifest.main, types: manifest.types }).toEqual(manifest.exports['.']);
   });
 
   test('pins the exact version of each direct or indirect dependency that has a native addon', () => {

@@ -25,7 +25,7 @@ export const simulatePlatform = (platform: NodeJS.Platform): void => {
   onTestFinished(() => void Object.defineProperty(process, 'platform', { value: actual }));
 };
 
-/** Makes `stat` report the device 0, unlike `fstat`, as on Windows 11 with Node.js 22.12 to 22.16, 24.0 and 24.1. */
+/** Makes `stat` report the device 0, unlike `fstat`, as some versions of Node.js do on Windows. */
 export const simulateStatWithoutDevice = (): void =>
   intercept(fs.promises, 'stat', (original) => async (path, ...rest) => {
     const stats = (await original(path, ...rest)) as fs.Stats | fs.BigIntStats;

@@ -348,8 +348,8 @@ export class VirtualCluster {
         network === undefined ? new MemoryTransport(self, this.memoryNetwork, scheduler, id) : this.network.transport(id, scheduler),
       );
       if (!hasStorage || container.isBound(STORAGE)) return;
-      if (disk === undefined) return bind(STORAGE, () => getOrCreate(this.storages, id, () => new MemoryStorage()));
-      const device = getOrCreate(this.#disks, id, () => new SimulatedDisk(id, random.split('disk'), this.#trace, disk));
+      if (disk === undefined) return bind(STORAGE, () => this.storages.getOrInsertComputed(id, () => new MemoryStorage()));
+      const device = this.#disks.getOrInsertComputed(id, () => new SimulatedDisk(id, random.split('disk'), this.#trace, disk));
       return logStorage({ disk: device.mount(scheduler), segmentBytes: 65_536 }).load(container);
     });
   }
@@ -371,9 +371,4 @@ let singleNodes = 0;
 export const startSingleNode = (...parts: readonly Part[]): Promise<RunningNode> => {
   onTestFinished(() => void (singleNodes = 0));
   return new VirtualCluster({ topology: colocated(['a']), parts, seed: ++singleNodes, mayFail: true }).autoAdvance().startAsync('a');
-};
-
-const getOrCreate = <T>(map: Map<string, T>, key: string, create: () => T): T => {
-  if (!map.has(key)) map.set(key, create());
-  return map.get(key) as T;
 };

@@ -271,7 +271,7 @@ export class LockTable
     this.#keys.write(claim.lock);
     if (isGrant(claim)) return void this.#held.set(claim.lock, claim);
     const ticket = claim as QueuedTicket;
-    this.#waitQueues.set(ticket.lock, (this.#waitQueues.get(ticket.lock) ?? new Map<number, QueuedTicket>()).set(ticket.place, ticket));
+    this.#waitQueues.getOrInsertComputed(ticket.lock, () => new Map()).set(ticket.place, ticket);
   }
 
   #dropTicket(ticket: QueuedTicket): void {

@@ -91,8 +91,8 @@ export class StorageError extends SynodError {
   override readonly name = 'StorageError';
 }
 
-/** Also recognizes the errors of another realm, such as those of Node's modules under Jest. */
-const isError = (value: unknown): value is Error => value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
+/** `Error.isError` misses proxies and errors that only inherit from `Error`, and `instanceof` misses those of another realm, as under Jest. */
+const isError = (value: unknown): value is Error => value instanceof Error || Error.isError(value);
 
 /** Returns the message of any thrown value. Never throws. */
 export const messageOf = (thrown: unknown): string => {

@@ -148,7 +148,7 @@ export class Cipher {
 
   #deriveKey(name: string, key: Uint8Array, salt: Uint8Array): Uint8Array {
     // The cache id includes the key itself, because a different key may be supplied under the same name.
-    const id = `${name} ${Buffer.from(key).toString('base64')} ${Buffer.from(salt).toString('base64')}`;
+    const id = `${name} ${key.toBase64()} ${salt.toBase64()}`;
     let derived = this.#derivedKeys.get(id);
     if (derived !== undefined) return derived;
     if (this.#derivedKeys.size >= MAX_CACHED_KEYS) this.#derivedKeys.clear();

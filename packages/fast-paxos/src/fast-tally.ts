@@ -90,9 +90,7 @@ export class FastTallies<Value> {
   ) {}
 
   at({ step = 0 }: Pick<Step, 'step'>): FastTally<Value> {
-    let tally = this.#steps.get(step);
-    if (tally === undefined) this.#steps.set(step, (tally = new FastTally(this.quorum, this.valueEquality)));
-    return tally;
+    return this.#steps.getOrInsertComputed(step, () => new FastTally(this.quorum, this.valueEquality));
   }
 
   get last(): FastTally<Value> {

@@ -73,14 +73,12 @@ export const makeFunctionsDeterministic = (db: Connection, environment: () => Sq
   for (const [name, timeArgIndexes] of Object.entries(TIME_FUNCTIONS)) {
     const byCount = new Map<number, Statement>();
     const callBuiltIn = (args: readonly unknown[]): unknown => {
-      let statement = byCount.get(args.length);
-      if (statement === undefined) {
-        statement = plain
+      const statement = byCount.getOrInsertComputed(args.length, () =>
+        plain
           .prepare(`SELECT ${name}(${args.map(() => '?').join()})`)
           .pluck()
-          .safeIntegers();
-        byCount.set(args.length, statement);
-      }
+          .safeIntegers(),
+      );
       return statement.get(...args);
     };
     const evaluate = (now: () => number, rawArgs: readonly unknown[]): unknown => {

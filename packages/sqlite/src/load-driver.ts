@@ -56,7 +56,7 @@ const load = (module?: string): LoadedDriver => {
     const reason = (cause as Error).message.split('\n')[0];
     throw new ConfigurationError(
       'MISSING_PACKAGE',
-      `sqliteDatabase() needs the package better-sqlite3, or the node:sqlite of Node.js 26.1 or later. This runtime lacks that, and the package cannot be loaded: ${reason}. Install it: npm install better-sqlite3`,
+      `sqliteDatabase() needs the package better-sqlite3, or the module node:sqlite. This runtime lacks that, and the package cannot be loaded: ${reason}. Install it: npm install better-sqlite3`,
       { cause },
     );
   }

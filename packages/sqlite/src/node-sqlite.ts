@@ -16,8 +16,6 @@ interface NativeStatement extends Pick<StatementSync, 'sourceSQL' | 'columns' | 
   iterate(...values: unknown[]): IterableIterator<Value[]>;
 }
 
-/** The newest `node:sqlite` methods that this driver needs. Other runtimes may lack them. */
-const REQUIRED_METHODS = ['function', 'setAuthorizer', 'enableDefensive', 'serialize', 'deserialize'];
 /** The actions that SQLite reports to its authorizer callback for a read-only statement. */
 const READ_ACTIONS = ['SELECT', 'READ', 'FUNCTION', 'RECURSIVE'];
 /**
@@ -37,7 +35,7 @@ interface AuthorizerFindings {
 
 /**
  * Returns a driver that makes `node:sqlite` behave like `better-sqlite3`, since a cluster may temporarily run both. Returns undefined if
- * this runtime lacks a required feature.
+ * this runtime lacks that module.
  */
 export const nodeSqlite = (): Driver | undefined => {
   let module: Module;
@@ -47,7 +45,6 @@ export const nodeSqlite = (): Driver | undefined => {
     // This Node was built without `node:sqlite`.
     return undefined;
   }
-  if (!REQUIRED_METHODS.every((name) => name in module.DatabaseSync.prototype)) return undefined;
   const { constants } = module;
   const actions = new Map(
     Object.entries(constants)

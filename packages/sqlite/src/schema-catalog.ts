@@ -39,9 +39,7 @@ export const changedObjects = (schema: Schema, previous: Schema): Schema => {
 export const memoized = <T>(compute: (object: SchemaObject) => T): ((object: SchemaObject) => T) => {
   const results = new WeakMap<SchemaObject, T>();
   return (object) => {
-    let result = results.get(object);
-    if (result === undefined) results.set(object, (result = compute(object)));
-    return result;
+    return results.getOrInsertComputed(object, () => compute(object));
   };
 };
 

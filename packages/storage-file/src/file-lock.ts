@@ -104,7 +104,7 @@ const whyNoAddon = (): string => {
 export const lockFile = async (path: string, onLost: (error: StorageError) => void): Promise<FileLock | undefined> => {
   const locks = await loadNativeLocks();
   if (locks) return lockNatively(locks, path);
-  const sqlite = process.getBuiltinModule?.('node:sqlite') as Sqlite | undefined;
+  const sqlite = process.getBuiltinModule('node:sqlite') as Sqlite | undefined;
   if (sqlite === undefined) throw new StorageError('NO_LOCK', `${path} cannot be locked: ${whyNoAddon()}`);
   await checkWritable(path);
   const helperLock = process.platform === 'win32' ? 'impossible' : await lockByKeeper(path, onLost);

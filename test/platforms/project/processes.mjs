@@ -4,13 +4,11 @@ import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { request as httpRequest } from 'node:http';
 import { createServer } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Only a hung scenario reaches this. Under Wine on a busy machine, a process may need minutes to load its modules. */
-const WAIT_TIMEOUT_MS = 900_000;
+/** Only a hung scenario reaches this. */
+const WAIT_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 250;
 /** Below the ephemeral ports, which an outgoing connection could take while a node restarts. */
 const PORT_RANGE = [20_000, 32_000];
@@ -79,11 +77,11 @@ export const freePort = async () => {
   throw new Error('found no free port');
 };
 
-/** Resolves with the body of a successful response, and otherwise with undefined. `fetch` cannot connect under Wine 8. */
+/** Resolves with the body of a successful response, and otherwise with undefined. */
 export const request = (port, method, path = '/') =>
-  new Promise((resolve, reject) => httpRequest({ host: '127.0.0.1', port, method, path, agent: false }, resolve).on('error', reject).end())
+  fetch(`http://127.0.0.1:${port}${path}`, { method, headers: { connection: 'close' } })
     .then(async (response) => {
-      const body = await text(response);
-      return response.statusCode === 200 ? body : undefined;
+      const body = await response.text();
+      return response.status === 200 ? body : undefined;
     })
     .catch(() => undefined);

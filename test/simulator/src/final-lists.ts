@@ -9,8 +9,7 @@ export class FinalLists implements Pick<Observer, 'booted' | 'applied' | 'restor
   }
 
   applied({ node, op, position }: Applied): void {
-    const list = this.#lists.get(node) ?? [];
-    this.#lists.set(node, list);
+    const list = this.#lists.getOrInsert(node, []);
     list.length = position;
     list.push(op);
   }

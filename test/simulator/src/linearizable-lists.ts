@@ -93,8 +93,6 @@ class LinearizableLists implements Observer {
   }
 
   #of(key: string): Known {
-    let known = this.#lists.get(key);
-    if (known === undefined) this.#lists.set(key, (known = { ops: [], places: new Map(), reached: -1, by: '' }));
-    return known;
+    return this.#lists.getOrInsertComputed(key, () => ({ ops: [], places: new Map(), reached: -1, by: '' }));
   }
 }

@@ -42,8 +42,7 @@ export class Lists implements StateMachine<AddTo, number, string, number> {
   }
 
   #add(key: string, op: string): number {
-    let list = this.#lists.get(key);
-    if (list === undefined) this.#lists.set(key, (list = []));
+    const list = this.#lists.getOrInsert(key, []);
     const place = list.push(op) - 1;
     this.#count++;
     // Independent of the order in which the lists grew.

@@ -217,9 +217,7 @@ export class MachineDisks {
   readonly #disks = new Map<string, MachineDisk>();
 
   of(node: string): MachineDisk {
-    let disk = this.#disks.get(node);
-    if (disk === undefined) this.#disks.set(node, (disk = new MachineDisk()));
-    return disk;
+    return this.#disks.getOrInsertComputed(node, () => new MachineDisk());
   }
 
   readonly watched: Invariant = {

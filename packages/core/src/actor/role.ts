@@ -23,10 +23,8 @@ type Methods = Record<string, Handler>;
  */
 export const extended = <In extends Message, More extends Message>(role: Role<In>, more: Role<More>): Role<In | More> => {
   const [roleKey, extensionKey] = [ownerOfMethods(role), ownerOfMethods(more)];
-  let byExtension = classes.get(roleKey);
-  if (byExtension === undefined) classes.set(roleKey, (byExtension = new WeakMap()));
-  let Both = byExtension.get(extensionKey);
-  if (Both === undefined) byExtension.set(extensionKey, (Both = classOf(role, more)));
+  const byExtension = classes.getOrInsertComputed(roleKey, () => new WeakMap());
+  const Both = byExtension.getOrInsertComputed(extensionKey, () => classOf(role, more));
   return new Both(role, more) as unknown as Role<In | More>;
 };
 

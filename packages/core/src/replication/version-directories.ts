@@ -45,9 +45,7 @@ export class VersionDirectories {
 
   /** Returns the machine of `version`, opened on the current contents of its directory. */
   open(version: number): StateMachine {
-    let machine = this.#open.get(version);
-    if (machine === undefined) this.#open.set(version, (machine = this.#definitionOf(version).open()));
-    return machine;
+    return this.#open.getOrInsertComputed(version, () => this.#definitionOf(version).open());
   }
 
   /**

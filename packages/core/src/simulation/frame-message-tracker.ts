@@ -1,5 +1,4 @@
 import type { TracedEvent } from '../actor/tracer.js';
-import { getOrCreate } from './get-or-create.js';
 
 /**
  * Tracks which messages each frame carries, so that a lost frame can be reported as lost messages. The network sees only bytes, but a node
@@ -12,7 +11,7 @@ export class FrameMessageTracker {
   onTraced(event: TracedEvent): void {
     if (event.event !== 'send') return;
     const { node } = event.to as { readonly node: string };
-    if (node !== event.node) getOrCreate(this.#unframed, linkOf(event.node, node), () => []).push(event);
+    if (node !== event.node) this.#unframed.getOrInsert(linkOf(event.node, node), []).push(event);
   }
 
   /** Removes and returns the messages of the frame that is being sent from `from` to `to`. */

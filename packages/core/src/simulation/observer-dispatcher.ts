@@ -1,7 +1,6 @@
 import type { TraceEvent } from '../actor/effect.js';
 import type { Envelope } from '../actor/envelope.js';
 import type { Applied, Observer } from '../consensus/simulation-observer-types.js';
-import { getOrCreate } from './get-or-create.js';
 
 type Callbacks = Required<Omit<Observer, 'traces' | 'messageKinds'>>;
 type ObserversWith<Method extends keyof Observer> = readonly Required<Pick<Observer, Method>>[];
@@ -39,13 +38,15 @@ export class ObserverDispatcher implements Callbacks {
 
   traced(node: string, event: TraceEvent): void {
     const name = event.event;
-    const interested = getOrCreate(this.#traced, name, () => withMethod(subscribedTo(this.observers, 'traces', name), 'traced'));
+    const interested = this.#traced.getOrInsertComputed(name, () => withMethod(subscribedTo(this.observers, 'traces', name), 'traced'));
     for (const observer of interested) observer.traced(node, event);
   }
 
   received(envelope: Envelope): void {
     const { kind } = envelope.message;
-    const interested = getOrCreate(this.#received, kind, () => withMethod(subscribedTo(this.observers, 'messageKinds', kind), 'received'));
+    const interested = this.#received.getOrInsertComputed(kind, () =>
+      withMethod(subscribedTo(this.observers, 'messageKinds', kind), 'received'),
+    );
     for (const observer of interested) observer.received(envelope);
   }
 

@@ -11,7 +11,6 @@ import type {
   NameChange,
   Process,
 } from './disk-operation-types.js';
-import { getOrCreate } from './get-or-create.js';
 import { LayeredValue } from './layered-value.js';
 import { MountedDisk } from './mounted-disk.js';
 import type { SeededRandom } from './seeded-random.js';
@@ -149,7 +148,7 @@ export class SimulatedDisk implements DiskMedium {
   copyAfterCrash(how: Crash, random: SeededRandom): SimulatedDisk {
     const disk = new SimulatedDisk(this.node, random, undefined, this.latency);
     const forks = new Map<DiskContents, DiskContents>();
-    const forked = (contents: DiskContents): DiskContents => getOrCreate(forks, contents, () => contents.fork());
+    const forked = (contents: DiskContents): DiskContents => forks.getOrInsertComputed(contents, () => contents.fork());
     for (const [name, contents] of this.names) disk.names.set(name, forked(contents));
     for (const [name, contents] of this.#durableNames) disk.#durableNames.set(name, forked(contents));
     disk.#changes = this.#changes.map((change) => ({ ...change, contents: forked(change.contents) }));

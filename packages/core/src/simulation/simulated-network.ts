@@ -4,7 +4,6 @@ import type { TracedEvent } from '../actor/tracer.js';
 import { digestBytes } from '../encoding/digest.js';
 import { between, mostly } from './delay-distributions.js';
 import { FrameInFlight } from './frame-in-flight.js';
-import { getOrCreate } from './get-or-create.js';
 import type { HeldFrame } from './held-frame.js';
 import { LayeredValue } from './layered-value.js';
 import { type Bandwidth, LinkQueue } from './link-queue.js';
@@ -311,7 +310,7 @@ export class SimulatedNetwork {
   }
 
   #hold(frame: FrameInFlight): void {
-    getOrCreate(this.#held, frame.link, () => []).push(frame);
+    this.#held.getOrInsert(frame.link, []).push(frame);
     this.trace.holds?.(frame);
   }
 
@@ -360,8 +359,8 @@ export class SimulatedNetwork {
   }
 
   #link(from: string, to: string): Link {
-    const links = getOrCreate(this.#links, from, () => new Map());
-    return getOrCreate(links, to, () => ({
+    const links = this.#links.getOrInsertComputed(from, () => new Map());
+    return links.getOrInsertComputed(to, () => ({
       conditions: new LayeredValue(this.#conditions),
       cuts: 0,
       queued: 0,

@@ -98,8 +98,6 @@ export class MemoryStorage implements Storage {
   }
 
   #storedRole(role: string): StoredRole {
-    let stored = this.#roles.get(role);
-    if (stored === undefined) this.#roles.set(role, (stored = { covers: 0, records: [] }));
-    return stored;
+    return this.#roles.getOrInsertComputed(role, () => ({ covers: 0, records: [] }));
   }
 }

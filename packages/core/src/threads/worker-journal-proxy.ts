@@ -98,8 +98,7 @@ const packedRecords = (records: readonly JournalRecord[]): RecordsToAppend => {
   const roles = new Map<string, number>();
   const of = new Uint32Array(records.length);
   for (const [i, { role }] of records.entries()) {
-    let number = roles.get(role);
-    if (number === undefined) roles.set(role, (number = roles.size));
+    const number = roles.getOrInsertComputed(role, () => roles.size);
     of[i] = number;
   }
   return { roles: [...roles.keys()], of, bytes: pack(records.map(({ bytes }) => bytes)) };

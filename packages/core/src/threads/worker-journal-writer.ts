@@ -43,8 +43,7 @@ export class WorkerJournalWriter {
         },
       });
     for (const { role, place, bytes, isLast } of pieces) {
-      const state = this.#chunks.get(place) ?? [];
-      this.#chunks.set(place, state);
+      const state = this.#chunks.getOrInsert(place, []);
       for (const chunk of unpack(bytes)) state.push(chunk);
       this.checkpointBytes += bytes.bytes.length;
       if (!isLast) continue;

@@ -29,8 +29,7 @@ export class MetricsBuffer {
 
   #samplesFor(group: string | undefined, plugin: string | undefined, kind: MetricSamples['kind'], name: string): number[] {
     const key = plugin === undefined ? `${kind} ${name} ${group ?? ''}` : `${plugin}\0${kind} ${name} ${group}`;
-    let found = this.#samples.get(key);
-    if (found === undefined) this.#samples.set(key, (found = { group, plugin, kind, name, values: [] }));
+    const found = this.#samples.getOrInsertComputed(key, () => ({ group, plugin, kind, name, values: [] }));
     return found.values;
   }
 }

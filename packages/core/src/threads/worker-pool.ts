@@ -115,7 +115,7 @@ export class WorkerPool implements WorkerActors {
     for (const [i, wired] of groups.filter((each) => movable.has(each)).entries()) {
       const { group, protocol } = wired;
       const thread = this.#threads[i % this.#threads.length] as WorkerHandle;
-      this.#groups.set(thread, (this.#groups.get(thread) ?? new Map()).set(group.name, signatureOf(wired)));
+      this.#groups.getOrInsertComputed(thread, () => new Map()).set(group.name, signatureOf(wired));
       this.#entries.set(addresses.of(self, group.name, protocol.entry), thread);
       for (const { name } of offloadableRoles(identity, wired)) this.#threadByAddress.set(addresses.of(self, group.name, name), thread);
     }

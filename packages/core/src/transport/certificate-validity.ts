@@ -36,7 +36,7 @@ const timeIn = (bytes: Uint8Array, { tag, begin, end }: Asn1Value): number => {
  * §4.1)
  */
 const validityIn = (base64: string): Omit<Certificate, 'name'> => {
-  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+  const bytes = Uint8Array.fromBase64(base64);
   let { begin: at } = valueAt(bytes, valueAt(bytes, 0).begin);
   const first = valueAt(bytes, at);
   if (first.tag === VERSION_TAG) at = first.end;

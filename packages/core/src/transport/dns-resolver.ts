@@ -18,12 +18,7 @@ export class DnsResolver {
 
   /** Resolves a host name. Rejects with the system's error, such as `ENOTFOUND` or `EAI_AGAIN`. */
   addresses(host: string): Promise<readonly string[]> {
-    let pending = this.#inFlight.get(host);
-    if (pending === undefined) {
-      pending = this.#slowHosts.has(host) ? this.#resolveQueued(host) : this.#resolve(host);
-      this.#inFlight.set(host, pending);
-    }
-    return pending;
+    return this.#inFlight.getOrInsertComputed(host, () => (this.#slowHosts.has(host) ? this.#resolveQueued(host) : this.#resolve(host)));
   }
 
   #resolveQueued(host: string): Promise<readonly string[]> {

@@ -22,8 +22,7 @@ export class DropCounter {
 
   /** Counts frames for `node` that were dropped. */
   dropped(node: string, reason: DropReason, count = 1): void {
-    let reasons = this.#dropped.get(node);
-    if (reasons === undefined) this.#dropped.set(node, (reasons = new Map()));
+    const reasons = this.#dropped.getOrInsertComputed(node, () => new Map());
     const text = dropText(reason);
     reasons.set(text, { reason, count: (reasons.get(text)?.count ?? 0) + count });
     this.#scheduleFlush();

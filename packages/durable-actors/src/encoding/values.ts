@@ -66,7 +66,7 @@ const encodeLosslessly = (subject: keyof typeof CODECS, value: unknown): Encoded
     throw thrown instanceof RefusedError ? markPermanent(thrown) : thrown;
   }
   const problem = isData ? undefined : findFunctionOrInstance(value, new Set());
-  if (problem === undefined) return LOSSLESS_PREFIX + Buffer.from(bytes).toString('base64');
+  if (problem === undefined) return LOSSLESS_PREFIX + bytes.toBase64();
   const remedy = 'Use plain objects, arrays, Map, Set and Date';
   throw markPermanent(new RefusedError('NOT_PLAIN_DATA', `${subject}${problem}, which cannot be stored. ${remedy}`));
 };

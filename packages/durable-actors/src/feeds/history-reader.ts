@@ -39,8 +39,7 @@ const batchOf = (epoch: string, from: number, entries: readonly StoredEntry[], i
 const sharedBatches = new WeakMap<HistoryAppend, Batch<Item>>();
 
 const sharedBatchOf = (append: HistoryAppend): Batch<Item> => {
-  if (!sharedBatches.has(append)) sharedBatches.set(append, freezeShared(batchOf(append.epoch, append.from, append.entries, true)));
-  return sharedBatches.get(append) as Batch<Item>;
+  return sharedBatches.getOrInsertComputed(append, () => freezeShared(batchOf(append.epoch, append.from, append.entries, true)));
 };
 
 /**

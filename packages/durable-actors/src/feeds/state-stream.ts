@@ -9,8 +9,7 @@ import type { ActorFeeds } from './actor-feeds.js';
 const records = new WeakMap<ActorUpdate, StateRecord>();
 
 const recordOf = (update: ActorUpdate): StateRecord => {
-  if (!records.has(update)) records.set(update, { actor: update.actor, state: update.record?.state });
-  return records.get(update) as StateRecord;
+  return records.getOrInsertComputed(update, () => ({ actor: update.actor, state: update.record?.state }));
 };
 
 /** Emits an actor's record now, and whenever its state has changed. It never goes back, but may skip states. */

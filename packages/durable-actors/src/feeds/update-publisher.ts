@@ -113,8 +113,7 @@ export class UpdatePublisher {
   }
 
   #markChanged(actor: ActorId): HistoryAppend[] {
-    const appends = this.#changed.get(actor) ?? [];
-    this.#changed.set(actor, appends);
+    const appends = this.#changed.getOrInsert(actor, []);
     this.context.scheduleFlush();
     return appends;
   }

@@ -44,9 +44,7 @@ export const scanStore = async (
   const [messages, letters] = [queues.inboxes.all(), queues.deadLetters.all()];
   const classes = new Map<string, ClassCounts>();
   const countsOf = (name: string): ClassCounts => {
-    let counts = classes.get(name);
-    if (counts === undefined) classes.set(name, (counts = { actors: 0, messages: 0, timers: 0, tasks: 0, deadLetters: 0 }));
-    return counts;
+    return classes.getOrInsertComputed(name, () => ({ actors: 0, messages: 0, timers: 0, tasks: 0, deadLetters: 0 }));
   };
   const scan = async <Row>(rows: readonly Row[], visit: (row: Row) => unknown): Promise<void> => {
     for (let start = 0; start < rows.length; start += RECORDS_PER_STEP) {

@@ -31,8 +31,7 @@ export class CallOutcomeTable {
 
   set({ id, expiresAt }: CallId, record: CallRecord): void {
     const end = bucketOf(expiresAt);
-    let bucket = this.buckets.get(end);
-    if (bucket === undefined) this.buckets.set(end, (bucket = { bytes: 0, records: new Map() }));
+    const bucket = this.buckets.getOrInsertComputed(end, () => ({ bytes: 0, records: new Map() }));
     const growth = sizeOfRecord(id, record) - sizeOfRecord(id, bucket.records.get(id));
     bucket.records.set(id, record);
     bucket.bytes += growth;

@@ -24,8 +24,7 @@ export class DeadLetterTable {
     this.#byId.set(letter.id, letter);
     this.bytes += sizeOfMessage(letter);
     const actor = actorOf(letter.actor);
-    if (endsWithActor(letter) || isSelfMessage(letter))
-      this.#cancellable.set(actor, (this.#cancellable.get(actor) ?? new Set()).add(letter));
+    if (endsWithActor(letter) || isSelfMessage(letter)) this.#cancellable.getOrInsertComputed(actor, () => new Set()).add(letter);
   }
 
   /** Returns the removed letter. */

@@ -58,10 +58,8 @@ export class EntryTable {
   append(serial: number, from: number, offset: number, entries: readonly StoredEntry[]): void {
     let [number, end] = [from, offset];
     for (const entry of entries) {
-      let pages = this.#pages.get(serial);
-      if (pages === undefined) this.#pages.set(serial, (pages = new Map()));
-      let page = pages.get(pageIndexOf(number));
-      if (page === undefined) pages.set(pageIndexOf(number), (page = { first: number, offset: end, entries: [] }));
+      const pages = this.#pages.getOrInsertComputed(serial, () => new Map());
+      const page = pages.getOrInsertComputed(pageIndexOf(number), () => ({ first: number, offset: end, entries: [] }));
       page.entries.push(entry);
       number++;
       end += sizeOfEntry(entry);

@@ -58,9 +58,9 @@ export class ConflictIndex {
   }
 
   accessesOf(keyClass: number): KeyClassAccesses {
-    let accesses = this.classes.get(keyClass);
-    if (accesses === undefined)
-      this.classes.set(keyClass, (accesses = { commands: emptyPrefixes(this.members), queries: emptyPrefixes(this.members) }));
-    return accesses;
+    return this.classes.getOrInsertComputed(keyClass, () => ({
+      commands: emptyPrefixes(this.members),
+      queries: emptyPrefixes(this.members),
+    }));
   }
 }

@@ -32,11 +32,10 @@ export class RecoveryTimers {
 
   /** Returns true if the instance's timer has expired, and in that case restarts it with a longer timeout. */
   checkExpired(instance: number, now: number): boolean {
-    let timer = this.#timers.get(instance);
-    if (timer === undefined) {
-      timer = { until: this.#randomDeadline(now, this.baseTimeoutMs), wait: this.baseTimeoutMs };
-      this.#timers.set(instance, timer);
-    }
+    const timer = this.#timers.getOrInsertComputed(instance, () => ({
+      until: this.#randomDeadline(now, this.baseTimeoutMs),
+      wait: this.baseTimeoutMs,
+    }));
     if (now < timer.until) return false;
     timer.wait = Math.min(2 * timer.wait, MAX_BACKOFF_FACTOR * this.baseTimeoutMs);
     timer.until = this.#randomDeadline(now, timer.wait);

@@ -82,9 +82,7 @@ class DurableReply implements Observer {
   }
 
   #reportedBy(node: string): Map<number, InstanceProgress> {
-    let reported = this.#reported.get(node);
-    if (reported === undefined) this.#reported.set(node, (reported = new Map()));
-    return reported;
+    return this.#reported.getOrInsertComputed(node, () => new Map());
   }
 }
 

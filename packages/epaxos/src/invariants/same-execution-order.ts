@@ -33,13 +33,10 @@ class SameExecutionOrder implements Observer {
     if (event.event === 'install') return this.booted(node);
     const { instance, command } = event as Execute;
     if (command.type !== 'command') return;
-    const lastPositions = this.#lastPositions.get(node) ?? new Map<number, number>();
-    this.#lastPositions.set(node, lastPositions);
+    const lastPositions = this.#lastPositions.getOrInsertComputed(node, () => new Map<number, number>());
     for (const keyClass of command.classes) {
-      let order = this.#orders.get(keyClass);
-      if (order === undefined) this.#orders.set(keyClass, (order = new Map()));
-      const position = order.get(instance) ?? order.size;
-      order.set(instance, position);
+      const order = this.#orders.getOrInsertComputed(keyClass, () => new Map());
+      const position = order.getOrInsertComputed(instance, () => order.size);
       const last = lastPositions.get(keyClass);
       if (last !== undefined && position !== last + 1)
         this.report(`${node} executes instance ${instance}, number ${position} of its class, after number ${last}`);

@@ -207,8 +207,7 @@ export class CommandGraph {
   }
 
   #blockOnMissing(root: number, missing: number): void {
-    let blocked = this.#blocked.get(missing);
-    if (blocked === undefined) this.#blocked.set(missing, (blocked = []));
+    const blocked = this.#blocked.getOrInsert(missing, []);
     const last = blocked.at(-1);
     // If the root is in a cycle with the last blocked instance, they will be executed together, so searching from one of them is enough.
     if (last !== undefined && this.#isKnownToReach(last, root) && this.#isKnownToReach(root, last)) this.#searches.delete(root);

@@ -56,10 +56,13 @@ export class ContestedSlotTable {
 
   /** Returns the state of a slot, creating it with the start time `now` if necessary. */
   at(slot: number, now: number): ContestedSlot {
-    let contested = this.#slots.get(slot);
-    if (contested === undefined)
-      this.#slots.set(slot, (contested = { votes: new FastTallies(this.quorum, sameValue), values: [], bytes: 0, retries: 0, since: now }));
-    return contested;
+    return this.#slots.getOrInsertComputed(slot, () => ({
+      votes: new FastTallies(this.quorum, sameValue),
+      values: [],
+      bytes: 0,
+      retries: 0,
+      since: now,
+    }));
   }
 
   /** Records a proposal of an entry in a slot, and marks the entry as in flight (`isOpen`) until that slot is decided. */

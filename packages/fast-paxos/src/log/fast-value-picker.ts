@@ -44,8 +44,7 @@ export class FastValuePicker implements Picks {
     // A restore meets such a vote if the program has the wrong `startedAs`.
     const quorum = at.step === undefined ? undefined : this.quorumsOfEra(eraOf(at))?.quorum;
     if (quorum !== undefined && !isFastSystem(quorum)) refuseFastVote(node, vote);
-    let votes = this.#slots.get(slot);
-    if (votes === undefined) this.#slots.set(slot, (votes = new Map()));
+    const votes = this.#slots.getOrInsertComputed(slot, () => new Map());
     const before = votes.get(node);
     if (before === undefined || compareSteps(at, before.at) > 0) votes.set(node, { at, value });
   }

@@ -43,9 +43,7 @@ const describe = (voters: readonly string[], rule: Quorums): QuorumRule | string
 const describer = (rule: Quorums): ((configuration: VotersAndRule) => QuorumRule | string) => {
   const cache = new WeakMap<VotersAndRule['members'], QuorumRule | string>();
   return (configuration) => {
-    const described = cache.get(configuration.members) ?? describe(votersOf(configuration), rule);
-    cache.set(configuration.members, described);
-    return described;
+    return cache.getOrInsertComputed(configuration.members, () => describe(votersOf(configuration), rule));
   };
 };
 

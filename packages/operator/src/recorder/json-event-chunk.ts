@@ -48,9 +48,7 @@ export class JsonEventChunk implements TraceChunk {
  */
 const withPayloads = (value: unknown, includePayloads: boolean): unknown => {
   if (value instanceof Uint8Array)
-    return includePayloads && value.length <= MAX_PAYLOAD_BYTES
-      ? { bytes: value.length, base64: Buffer.from(value).toString('base64') }
-      : value;
+    return includePayloads && value.length <= MAX_PAYLOAD_BYTES ? { bytes: value.length, base64: value.toBase64() } : value;
   if (Array.isArray(value)) return value.map((each) => withPayloads(each, includePayloads));
   if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
   const isProtocolEntry = 'firstBallot' in value && (value as Entry).type !== EntryType.Batch;

@@ -88,9 +88,7 @@ export class TraceBuffer {
   }
 
   #kindOf(name: string): EventKindBuffer {
-    let kind = this.#kinds.get(name);
-    if (kind === undefined) this.#kinds.set(name, (kind = new EventKindBuffer()));
-    return kind;
+    return this.#kinds.getOrInsertComputed(name, () => new EventKindBuffer());
   }
 
   #appendChunk(kind: EventKindBuffer, chunk: TraceChunk): void {

@@ -171,9 +171,7 @@ export class Recording {
   }
 
   #viewsOf(node: string): TimedView<NodeView>[] {
-    const views = this.#nodes.get(node) ?? [];
-    this.#nodes.set(node, views);
-    return views;
+    return this.#nodes.getOrInsert(node, []);
   }
 
   #nodesAt(time: number): readonly NodeView[] {

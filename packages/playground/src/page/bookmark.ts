@@ -8,17 +8,14 @@ export interface Bookmark {
 /** Encodes a scenario and a time as a URL fragment (the part after `#`). */
 export const linkTo = ({ scene, time }: Bookmark): string => {
   const bytes = new TextEncoder().encode(JSON.stringify({ ...scene, time: Math.round(time * 1000) / 1000 }));
-  return btoa(String.fromCharCode(...bytes))
-    .replaceAll('+', '-')
-    .replaceAll('/', '_')
-    .replace(/=+$/, '');
+  return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 };
 
 /** Decodes a URL fragment. Throws a human-readable error if it does not contain a scenario. */
 export const bookmarkOf = (link: string): Bookmark => {
   let value: unknown;
   try {
-    const bytes = Uint8Array.from(atob(link.replaceAll('-', '+').replaceAll('_', '/')), (letter) => letter.charCodeAt(0));
+    const bytes = Uint8Array.fromBase64(link, { alphabet: 'base64url' });
     value = JSON.parse(new TextDecoder().decode(bytes));
   } catch {
     throw new Error('this link is incomplete or damaged');

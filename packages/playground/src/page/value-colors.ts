@@ -29,8 +29,7 @@ export class ValueColors {
   /** Returns the color of the value that a message's description mentions, if any. If it mentions several, the last one counts. */
   colorOfMentionedValue(description: string): string | undefined {
     if (this.#colours.size > MAX_CACHED_COLOURS) this.#colours.clear();
-    if (!this.#colours.has(description)) this.#colours.set(description, this.#find(description));
-    return this.#colours.get(description);
+    return this.#colours.getOrInsertComputed(description, () => this.#find(description));
   }
 
   #find(description: string): string | undefined {

@@ -70,9 +70,7 @@ export const isPlaceholder = (payload: Uint8Array): boolean => placeholders.get(
 const withPayload = (_: string, value: unknown): unknown => {
   const { bytes, base64 } = (value ?? {}) as { readonly bytes?: unknown; readonly base64?: string };
   if (typeof value !== 'object' || typeof bytes !== 'number') return value;
-  if (base64 !== undefined) return Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
+  if (base64 !== undefined) return Uint8Array.fromBase64(base64);
   const length = Math.min(bytes, MAX_PLACEHOLDER_BYTES);
-  let placeholder = placeholders.get(length);
-  if (placeholder === undefined) placeholders.set(length, (placeholder = new Uint8Array(length)));
-  return placeholder;
+  return placeholders.getOrInsertComputed(length, () => new Uint8Array(length));
 };

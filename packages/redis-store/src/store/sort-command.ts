@@ -85,8 +85,7 @@ const textsOf = (views: readonly (StringView | null)[]): readonly (string | null
   const assembled = new Map<StringView, string>();
   return views.map((view) => {
     if (view === null || typeof view === 'string') return view;
-    if (!assembled.has(view)) assembled.set(view, view.slice());
-    return assembled.get(view)!;
+    return assembled.getOrInsertComputed(view, () => view.slice());
   });
 };
 

@@ -16,8 +16,7 @@ export class PendingCommand {
   recordReply({ view, slot, hash, needs }: Executed, node: string, { majority, fast }: Placement): readonly string[] | undefined {
     if (needs === 'nobody else') return [node];
     const key = `${view} ${slot} ${hash}`;
-    let nodes = this.#replies.get(key);
-    if (nodes === undefined) this.#replies.set(key, (nodes = new Set()));
+    const nodes = this.#replies.getOrInsertComputed(key, () => new Set());
     nodes.add(node);
     return nodes.size >= (needs === 'majority' ? majority : fast) ? [...nodes] : undefined;
   }

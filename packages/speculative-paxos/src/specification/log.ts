@@ -17,11 +17,8 @@ const extensions = new WeakMap<Log, Map<string, Log>>();
 export const emptyLog = (): Log => Object.freeze({ length: 0 });
 
 export const append = (before: Log, last: string): Log => {
-  let byCommand = extensions.get(before);
-  if (byCommand === undefined) extensions.set(before, (byCommand = new Map()));
-  let log = byCommand.get(last);
-  if (log === undefined) byCommand.set(last, (log = Object.freeze({ length: before.length + 1, last, before })));
-  return log;
+  const byCommand = extensions.getOrInsertComputed(before, () => new Map());
+  return byCommand.getOrInsertComputed(last, () => Object.freeze({ length: before.length + 1, last, before }));
 };
 
 /** Returns the log's prefix of `length` commands, or the whole log if it is no longer than that. */

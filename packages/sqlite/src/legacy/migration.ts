@@ -1,7 +1,6 @@
 import type { SqlEnvironment } from '../deterministic-functions.js';
 import type { Connection } from '../driver-types.js';
 import { withGuardTriggers } from '../guard-triggers.js';
-import { isError } from '../is-error.js';
 import { readSchema, reloadSchema } from '../schema-catalog.js';
 import { quoteIdentifier, stripCommentsAndQuoted } from '../sql-text.js';
 
@@ -61,7 +60,7 @@ export const runMigration = (db: Connection, sql: readonly string[], option: 'sc
     db.exec('COMMIT');
   } catch (error) {
     if (db.inTransaction) db.exec('ROLLBACK');
-    if (isError(error)) error.message = `${error.message}, in "${option}" of sqlite({ … })`;
+    if (Error.isError(error)) error.message = `${error.message}, in "${option}" of sqlite({ … })`;
     throw error;
   } finally {
     if (areKeysOff) db.pragma('foreign_keys = ON');

@@ -61,8 +61,7 @@ export const onlyRemoves = ({ texts, isolation }: SqlLogEntry): boolean =>
 export const packTransactions = (all: readonly LoggedTransaction[]): Pick<SqlLogEntry, 'texts' | 'transactions'> => {
   const indexes = new Map<string, number>();
   const indexOf = (sql: string): number => {
-    if (!indexes.has(sql)) indexes.set(sql, indexes.size);
-    return indexes.get(sql) as number;
+    return indexes.getOrInsertComputed(sql, () => indexes.size);
   };
   const transactions = all.map(
     ([time, seed, defersKeys, statements]): LoggedTransaction<number> => [

@@ -3,7 +3,6 @@ import { setImmediate } from 'node:timers/promises';
 import { Database } from '../database.js';
 import { localEnvironment } from '../deterministic-functions.js';
 import type { Connection } from '../driver-types.js';
-import { isError } from '../is-error.js';
 import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
 import { classifyStatement } from './classify-statement.js';
@@ -75,7 +74,7 @@ const tryDefinitions = (source: Pick<ImportSource, 'definitionsOf'>): void => {
   const checkUses = (definition: Definition): void => {
     const objects = db.runner.schema.filter(({ type, name }) => type === definition.type && name === definition.name);
     for (const use of objects.flatMap(compileUsesOf))
-      if (isError(use) && NEEDS_OTHER_SQLITE.test(use.message)) refuseObject(definition, use);
+      if (Error.isError(use) && NEEDS_OTHER_SQLITE.test(use.message)) refuseObject(definition, use);
   };
   try {
     for (const definition of source.definitionsOf('table', 'virtual')) create(definition);

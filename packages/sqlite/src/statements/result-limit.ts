@@ -10,7 +10,7 @@ export interface ResultLimit {
 
 /** The limit that keeps one result from exhausting the process's memory. The rest is for the copies that this package and an ORM make. */
 export const RESULT_LIMIT: ResultLimit = {
-  maxBytes: Math.floor(Math.min(getHeapStatistics().heap_size_limit, process.constrainedMemory?.() || Number.POSITIVE_INFINITY) / 4),
+  maxBytes: Math.floor(Math.min(getHeapStatistics().heap_size_limit, process.constrainedMemory() || Number.POSITIVE_INFINITY) / 4),
   rowBytes: 128,
   valueBytes: 32,
 };

@@ -163,7 +163,7 @@ const startRuntime = (kind: SqlProcess['kind']): Runtime => {
 /** False in a program that embeds its runtime, where the executable would start the program again, and without the permission. */
 export const canStartProcess = (): boolean =>
   /^(node(js)?|bun|deno)[-\d.]*(\.exe)?$/.test(basename(process.execPath)) &&
-  (process.getBuiltinModule?.('node:sea') as { isSea?(): boolean } | undefined)?.isSea?.() !== true &&
+  (process.getBuiltinModule('node:sea') as { isSea?(): boolean } | undefined)?.isSea?.() !== true &&
   process.permission?.has('child') !== false &&
   (deno?.permissions.querySync({ name: 'run' }).state ?? 'granted') === 'granted';
 

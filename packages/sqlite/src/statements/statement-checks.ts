@@ -1,7 +1,6 @@
 import { forbidCurrentTime } from '../deterministic-functions.js';
 import type { Connection } from '../driver-types.js';
 import { termsAt } from '../guard-triggers.js';
-import { isError } from '../is-error.js';
 import { errorCodeOf, isLocalFailure, refuse } from '../result-codes.js';
 import { changedObjects, type Schema, type SchemaObject } from '../schema-catalog.js';
 import { blankCommentsAndQuoted, quoteIdentifier, stripComments, verbOf } from '../sql-text.js';
@@ -110,7 +109,7 @@ const orSqlError = <T>(compile: () => T): T | Error => {
 /** Compiles the uses of an object. Some may fail, because a definition can refer to a table that is created later. */
 export const compileUsesOf = (object: SchemaObject): readonly (StatementBytecode | Error)[] => {
   const uses = orSqlError(() => usesOf(object));
-  return isError(uses) ? [uses] : uses.map((sql) => orSqlError(() => new StatementBytecode(object.db, sql)));
+  return Error.isError(uses) ? [uses] : uses.map((sql) => orSqlError(() => new StatementBytecode(object.db, sql)));
 };
 
 /**

@@ -118,8 +118,7 @@ export class LogReader {
     const inMemory = new Map<RoleSummary, RecordList>();
     for (const summary of this.#roleSummaries.values()) {
       if (summary.live === 0) continue;
-      let records = this.records.get(summary.role);
-      if (!records) this.records.set(summary.role, (records = new RecoveredRecords()));
+      const records = this.records.getOrInsertComputed(summary.role, () => new RecoveredRecords());
       if (summary.live < maxBytes) inMemory.set(summary, records.memoryList);
       else records.add(() => this.#readAgain(number, salt, summary));
     }
@@ -161,9 +160,7 @@ export class LogReader {
   }
 
   #summaryOf(role: string): RoleSummary {
-    let summary = this.#roleSummaries.get(role);
-    if (!summary) this.#roleSummaries.set(role, (summary = { role, covers: this.covers.get(role) ?? 0, last: 0, live: 0 }));
-    return summary;
+    return this.#roleSummaries.getOrInsertComputed(role, () => ({ role, covers: this.covers.get(role) ?? 0, last: 0, live: 0 }));
   }
 }
 

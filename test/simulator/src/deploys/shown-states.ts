@@ -31,8 +31,7 @@ export class ShownStates {
     if (length < minLength) this.report(`${source} showed ${length} entries, but ${this.#entries.get(minLength)?.source} had shown more`);
     if (declined !== undefined) this.showAbsent(source, declined);
     this.length = Math.max(this.length, length);
-    const first = this.#entries.get(length) ?? { entry: last, source };
-    this.#entries.set(length, first);
+    const first = this.#entries.getOrInsertComputed(length, () => ({ entry: last, source }));
     if (first.entry !== last) this.report(`entry ${length} was "${first.entry}" in ${first.source}, but "${last}" in ${source}`);
   }
 

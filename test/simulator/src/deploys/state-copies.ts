@@ -26,8 +26,7 @@ export class StateCopies {
   readonly #writers = new Map<string, Execution>();
 
   #on(node: string): Machine {
-    if (!this.#machines.has(node)) this.#machines.set(node, new Machine());
-    return this.#machines.get(node) as Machine;
+    return this.#machines.getOrInsertComputed(node, () => new Machine());
   }
 
   onExecuted(node: string, execution: Execution): void {

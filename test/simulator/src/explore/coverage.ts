@@ -14,7 +14,7 @@ const ownVotes: Coverage = {
         if (event.event === 'vote')
           for (const i of (event.entries ?? []).keys()) {
             const slot = event.first + i;
-            voters.set(slot, (voters.get(slot) ?? new Set()).add(node));
+            voters.getOrInsertComputed(slot, () => new Set()).add(node);
           }
         else if (event.event === 'lead' && event.adopted > 0)
           for (let slot = event.from; slot < event.end; slot++) {

@@ -74,8 +74,7 @@ export class LogTimeSteady {
     const entry = entries.findLast(({ firstBallot }) => firstBallot === name);
     if (entry === undefined) return undefined;
     // What a proposer sends to all acceptors is not traced, so the first vote stands for it.
-    const proposedAt = this.#proposedAt.get(entry.time) ?? at;
-    this.#proposedAt.set(entry.time, proposedAt);
+    const proposedAt = this.#proposedAt.getOrInsertComputed(entry.time, () => at);
     if (event === 'vote') this.#vote(node, at, at - proposedAt, entry);
     if (event === 'choose' && this.#leaderTimes.has(entry.time)) this.#choose({ at: proposedAt, ahead: entry.time - proposedAt });
     if (event !== 'propose' || ballot.round < this.#round) return undefined;

@@ -76,9 +76,7 @@ export class StateAbstraction {
   }
 
   #of(node: string): ObservedNodeState {
-    let standing = this.#nodes.get(node);
-    if (standing === undefined) this.#nodes.set(node, (standing = { up: true, promised: '', leads: '' }));
-    return standing;
+    return this.#nodes.getOrInsertComputed(node, () => ({ up: true, promised: '', leads: '' }));
   }
 
   #traced(node: string, event: BallotEvent): void {
@@ -97,8 +95,7 @@ export class StateAbstraction {
   }
 
   #say(node: string, place: number | string, what: string): void {
-    let said = this.#statesByPosition.get(place);
-    if (said === undefined) this.#statesByPosition.set(place, (said = new Map()));
+    const said = this.#statesByPosition.getOrInsertComputed(place, () => new Map());
     said.set(node, what);
     if (said.size === this.#nodes.size && new Set(said.values()).size === 1) this.#statesByPosition.delete(place);
   }

@@ -116,9 +116,10 @@ type LockGroupClient = ReplicatedClient<QueueCommand, QueueResult, string, Held 
 const locks = (cluster: Cluster, areShared: boolean): Omit<Subject<LockGroupClient>, 'storage'> => {
   const coordinators = new Map<LockGroupClient, Coordinator>();
   const coordinatorOf = (client: LockGroupClient): Coordinator => {
-    const coordinator = coordinators.get(client) ?? new Coordinator(new LockClient(client, `holder/${coordinators.size}`), silentLogger);
-    coordinators.set(client, coordinator);
-    return coordinator;
+    return coordinators.getOrInsertComputed(
+      client,
+      () => new Coordinator(new LockClient(client, `holder/${coordinators.size}`), silentLogger),
+    );
   };
   return {
     ...common(cluster),

@@ -23,8 +23,7 @@ export const runTrial = async ({ scenario, only }: Trial): Promise<Outcome> => {
   const subject = subjectOf(scenario.protocol, scenario.nodes);
   if ('steps' in scenario) return outcomeOf(scenario, walk(subject, scenario.seed, scenario.steps));
   const key = JSON.stringify(scenario);
-  const search = searches.get(key) ?? new Search(subject, scenario.seed);
-  searches.set(key, search);
+  const search = searches.getOrInsertComputed(key, () => new Search(subject, scenario.seed));
   const walked = search.next();
   return outcomeOf({ ...scenario, seed: walked.seed, steps: walked.steps }, walked);
 };

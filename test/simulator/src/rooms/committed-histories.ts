@@ -26,8 +26,7 @@ export class CommittedHistories {
   }
 
   onCommit({ actor, deletes, histories = [] }: Commit): void {
-    const byName = this.#byActor.get(actor) ?? new Map<string, CommittedHistory[]>();
-    this.#byActor.set(actor, byName);
+    const byName = this.#byActor.getOrInsertComputed(actor, () => new Map<string, CommittedHistory[]>());
     if (deletes) for (const history of [...byName.values()].flat()) history.isDeleted = true;
     for (const change of histories) {
       let history = this.currentOf(actor, change.name);

@@ -79,7 +79,7 @@ const hostsByGroup = (catalogs: ReadonlyMap<string, Catalog>): ReadonlyMap<strin
     for (const entry of entries) {
       const unformed = unformedGroups.get(entry.name);
       const hasSeenFormed = entry.configuration !== undefined || (formation !== undefined && unformed === undefined);
-      groups.set(entry.name, (groups.get(entry.name) ?? new Map<string, Host>()).set(node, { entry, hasSeenFormed, unformed }));
+      groups.getOrInsertComputed(entry.name, () => new Map()).set(node, { entry, hasSeenFormed, unformed });
     }
   }
   return groups;

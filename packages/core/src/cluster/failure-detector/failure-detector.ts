@@ -214,20 +214,16 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
 
   #peer(node: string): PeerState | undefined {
     if (node === this.context.self.node) return undefined;
-    let peer = this.#peers.get(node);
-    if (peer === undefined) {
-      peer = {
-        heartbeat: undefined,
-        extensionMs: 0,
-        busy: 'nobody',
-        slowSyncMs: 0,
-        silent: false,
-        lastUsedAt: 0,
-        due: Number.NEGATIVE_INFINITY,
-        pause: HEARTBEAT_INTERVAL_MS,
-      };
-      this.#peers.set(node, peer);
-    }
+    const peer = this.#peers.getOrInsertComputed(node, () => ({
+      heartbeat: undefined,
+      extensionMs: 0,
+      busy: 'nobody',
+      slowSyncMs: 0,
+      silent: false,
+      lastUsedAt: 0,
+      due: Number.NEGATIVE_INFINITY,
+      pause: HEARTBEAT_INTERVAL_MS,
+    }));
     peer.lastUsedAt = this.context.now();
     return peer;
   }

@@ -125,8 +125,7 @@ export class VotingEligibility implements KnownMembers {
     const { settled } = this.membership;
     if (era < settled.era) return 'past';
     if (!this.knownEras.knows(era)) return 'a ballot of an era that is not known here';
-    let eras = this.#countingEras.get(era);
-    if (eras === undefined) this.#countingEras.set(era, (eras = this.#erasThatCount(era)));
+    const eras = this.#countingEras.getOrInsertComputed(era, () => this.#erasThatCount(era));
     if (eras.length === 0) return 'not a member';
     for (const each of eras) if (!this.admission().mayVoteIn(each)) return 'not admitted';
     if (!eras.includes(era)) return 'may promise';

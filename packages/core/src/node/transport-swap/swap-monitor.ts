@@ -134,8 +134,7 @@ export class SwapMonitor implements TransportSwap {
   }
 
   #markSeen(node: string): Peer {
-    let peer = this.#peers.get(node);
-    if (peer === undefined) this.#peers.set(node, (peer = { seen: this.#round, replied: {} }));
+    const peer = this.#peers.getOrInsertComputed(node, () => ({ seen: this.#round, replied: {} }));
     peer.seen = this.#round;
     return peer;
   }

@@ -205,7 +205,7 @@ const byGroup = ({ roles }: PersistedData): ReadonlyMap<string, ReadonlyMap<stri
   for (const [key, recovered] of roles) {
     const [group = '', role] = key.split('/');
     if (role === undefined || group === NODES || group === ACTORS) continue;
-    groups.set(group, (groups.get(group) ?? new Map<string, RecoveredRole>()).set(role, recovered));
+    groups.getOrInsertComputed(group, () => new Map()).set(role, recovered);
   }
   return groups;
 };

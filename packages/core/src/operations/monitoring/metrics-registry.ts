@@ -25,10 +25,10 @@ class MetricSet implements Meter {
 
   ofPlugin(plugin: string): Meter {
     const plugins = (this.#plugins ??= new Map<string, MetricSet>());
-    let metricSet = plugins.get(plugin);
-    if (metricSet === undefined)
-      plugins.set(plugin, (metricSet = new MetricSet(this.group, this.downstream && withPluginName(this.downstream, plugin), plugin)));
-    return metricSet;
+    return plugins.getOrInsertComputed(
+      plugin,
+      () => new MetricSet(this.group, this.downstream && withPluginName(this.downstream, plugin), plugin),
+    );
   }
 
   count(name: string, by = 1): void {
@@ -55,9 +55,7 @@ const withPluginName = (sink: Metrics, plugin: string): Metrics => ({
 });
 
 const histogramOf = (histograms: Map<string, DurationHistogram>, name: string): DurationHistogram => {
-  let histogram = histograms.get(name);
-  if (histogram === undefined) histograms.set(name, (histogram = new DurationHistogram()));
-  return histogram;
+  return histograms.getOrInsertComputed(name, () => new DurationHistogram());
 };
 
 /**
@@ -74,9 +72,7 @@ export class MetricsRegistry {
   }
 
   meterFor(group: string): Meter {
-    let metricSet = this.#groups.get(group);
-    if (metricSet === undefined) this.#groups.set(group, (metricSet = new MetricSet(group, this.downstream)));
-    return metricSet;
+    return this.#groups.getOrInsertComputed(group, () => new MetricSet(group, this.downstream));
   }
 
   count(name: string): void {

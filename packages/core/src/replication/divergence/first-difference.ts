@@ -59,8 +59,7 @@ class DeepComparison {
   }
 
   #checkAndMarkVisited(one: object, other: object): boolean {
-    let others = this.#visited.get(one);
-    if (others === undefined) this.#visited.set(one, (others = new Set()));
+    const others = this.#visited.getOrInsertComputed(one, () => new Set());
     if (others.has(other)) return true;
     others.add(other);
     return false;

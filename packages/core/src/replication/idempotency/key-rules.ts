@@ -56,9 +56,7 @@ export const canonicalText = (root: unknown, textOfBytes: (bytes: Uint8Array) =>
     if (typeof value === 'string') return JSON.stringify(value);
     if (typeof value === 'bigint') return `${value}n`;
     if (typeof value !== 'object' || value === null) return String(value);
-    let text = texts.get(value);
-    if (text === undefined) texts.set(value, (text = textOfObject(value)));
-    return text;
+    return texts.getOrInsertComputed(value, () => textOfObject(value));
   };
   const unordered = (items: Iterable<unknown>): string => Array.from(items, textOf).sort().join();
   const textOfObject = (value: object): string => {

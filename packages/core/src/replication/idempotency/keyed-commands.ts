@@ -1,5 +1,5 @@
 import { blake3 } from '@noble/hashes/blake3.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
 import { concatBytes } from '../../encoding/concat-bytes.js';
 import { ascii, f64, structure } from '../../encoding/field-codecs.js';
@@ -46,7 +46,7 @@ const DIGEST_BYTES = 16;
 
 const keyField = structure<CommandKey>({ id: ascii, argsDigest: ascii, retentionMs: f64, maxBytes: f64 });
 
-const digestOf = (text: string): string => bytesToHex(blake3(utf8ToBytes(text), { dkLen: DIGEST_BYTES }));
+const digestOf = (text: string): string => blake3(utf8ToBytes(text), { dkLen: DIGEST_BYTES }).toHex();
 
 export const isKeyed = (command: Uint8Array): boolean => command[0] === KEY_MARK[0] && command[1] === KEY_MARK[1];
 
@@ -73,7 +73,7 @@ export const keyedEncoder = (
   return (command, callerKey, maxCommandBytes, partition) => {
     const bytes = codec.encode(command, maxCommandBytes);
     const id = digestOf(JSON.stringify([partition, nameOf(command), callerKey]));
-    const key = { id, argsDigest: digestOf(canonicalText(codec.decode(bytes), bytesToHex)), retentionMs, maxBytes };
+    const key = { id, argsDigest: digestOf(canonicalText(codec.decode(bytes), (part) => part.toHex())), retentionMs, maxBytes };
     const writer = new ByteWriter(keyField.size(key));
     keyField.write(key, writer);
     return concatBytes([KEY_MARK, writer.bytes, bytes]);

@@ -1,5 +1,4 @@
 import { blake3 } from '@noble/hashes/blake3.js';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import type { CommandContext } from '../command-context.js';
 import type { LogPosition } from '../state-machine.js';
 import { type CommandSources, replaceGlobals, restoreGlobals, running } from './command-globals.js';
@@ -90,7 +89,7 @@ export class CommandEnvironment implements CommandSources {
     this.#fill(UUID, 'crypto.randomUUID()');
     UUID[6] = ((UUID[6] as number) & 0x0f) | 0x40;
     UUID[8] = ((UUID[8] as number) & 0x3f) | 0x80;
-    return bytesToHex(UUID).replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+    return UUID.toHex().replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
   }
 
   #fill(bytes: Uint8Array, caller: string): void {

@@ -1,5 +1,4 @@
 import type { Applied, Invariant, Observer, Operation, Report, Restored } from '../../consensus/simulation-observer-types.js';
-import { getOrCreate } from '../get-or-create.js';
 
 /**
  * ExactlyOnce (Ongaro, Consensus: Bridging Theory and Practice, §6.3): a client's command changes the state at most once, however often it
@@ -27,7 +26,7 @@ class ExactlyOnce implements Observer {
   }
 
   applied({ node, op, position }: Applied): void {
-    const state = getOrCreate(this.#states, node, () => new Map());
+    const state = this.#states.getOrInsertComputed(node, () => new Map());
     this.#add(node, state, op, position);
   }
 
@@ -53,7 +52,7 @@ class ExactlyOnce implements Observer {
     const before = state.get(op);
     if (before !== undefined) this.report(`${node} executed ${op} twice: as command ${before} and as command ${position}`);
     state.set(op, position);
-    if (!this.#positions.has(op)) this.#positions.set(op, position);
+    this.#positions.getOrInsert(op, position);
   }
 
   #check({ arg, result }: Operation): void {

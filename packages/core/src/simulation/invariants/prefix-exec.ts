@@ -1,5 +1,4 @@
 import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/simulation-observer-types.js';
-import { getOrCreate } from '../get-or-create.js';
 
 /**
  * PrefixExec (van Renesse and Altinbuken, Paxos Made Moderately Complex, §2: replicas execute slots in order): the commands that a replica
@@ -44,6 +43,6 @@ class PrefixExec implements Observer {
   }
 
   #replica(node: string): { done: number; slot: number } {
-    return getOrCreate(this.#replicas, node, () => ({ done: 0, slot: -1 }));
+    return this.#replicas.getOrInsertComputed(node, () => ({ done: 0, slot: -1 }));
   }
 }

@@ -1,6 +1,5 @@
 import type { ClosedNodeStatus } from '../../api/node-status.js';
 import type { ClosedGroupStatus } from '../../status/closed-status.js';
-import { getOrCreate } from '../get-or-create.js';
 
 /** The subset of a host that is needed to diagnose a lack of progress. */
 export interface ObservedHost {
@@ -68,8 +67,8 @@ export const describeDifferences = (machines: Iterable<Comparable>): readonly st
   const states = new Map<number, Map<number, string[]>>();
   for (const machine of machines) {
     if (!machine.running || machine.applied === undefined) continue;
-    const nodesByDigest = getOrCreate(states, machine.applied, () => new Map());
-    getOrCreate(nodesByDigest, machine.stateDigest(), () => []).push(machine.id);
+    const nodesByDigest = states.getOrInsertComputed(machine.applied, () => new Map());
+    nodesByDigest.getOrInsert(machine.stateDigest(), []).push(machine.id);
   }
   return [...states]
     .filter(([, nodesByDigest]) => nodesByDigest.size > 1)

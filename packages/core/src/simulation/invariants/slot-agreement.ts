@@ -1,5 +1,4 @@
 import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/simulation-observer-types.js';
-import { getOrCreate } from '../get-or-create.js';
 
 /**
  * SlotAgreement: Agreement (Lamport, The Part-Time Parliament) as observable in any replicated log, regardless of the protocol. A slot has
@@ -37,7 +36,7 @@ class SlotAgreement implements Observer {
       if (cursor !== undefined) this.#complete(node, cursor);
       this.#cursors.set(node, (cursor = { slot: index, done: 0 }));
     }
-    const slot = getOrCreate(this.#slots, index, () => ({ time, ops: [], first: node, complete: false }));
+    const slot = this.#slots.getOrInsertComputed(index, () => ({ time, ops: [], first: node, complete: false }));
     const expectedOp = slot.ops[cursor.done];
     if (slot.time !== time) this.report(`slot ${index} has log time ${slot.time} at ${slot.first} and ${time} at ${node}`);
     if (expectedOp === undefined && !slot.complete) slot.ops.push(op);

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../get-or-create.js';
 import { explainBlocked, explainUndecided } from './explanation.js';
 import { type HistoryOperation, type Invocation, requireHistory } from './history-format.js';
 import type { Model } from './model.js';
@@ -64,7 +63,7 @@ const partitionHistory = <State, I extends Invocation, Result>(
   for (const operation of operations) {
     const key = model.partition?.(invocationOf(operation));
     if (key === undefined) return [{ key: undefined, operations }];
-    getOrCreate(byKey, key, () => []).push(operation);
+    byKey.getOrInsert(key, []).push(operation);
   }
   return [...byKey].map(([key, keyOperations]) => ({ key, operations: keyOperations }));
 };

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../get-or-create.js';
 import { canonicalText } from './canonical-text.js';
 import type { Model } from './model.js';
 
@@ -10,7 +9,7 @@ export class StateInterner {
 
   of(value: unknown): { readonly value: unknown; readonly number: number } {
     const key = this.model.key === undefined ? canonicalText(value) : this.model.key(value);
-    const number = getOrCreate(this.#numbers, key, () => this.#numbers.size);
+    const number = this.#numbers.getOrInsertComputed(key, () => this.#numbers.size);
     freeze(value);
     return { value, number };
   }

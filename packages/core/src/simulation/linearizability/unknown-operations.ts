@@ -1,4 +1,3 @@
-import { getOrCreate } from '../get-or-create.js';
 import type { HistoryOperation, Invocation } from './history-format.js';
 import type { TakenIndexes } from './visited-set.js';
 
@@ -39,7 +38,7 @@ export class UnknownOperations<I extends Invocation> {
       // Put operations without a time limit (`settledAt`) into groups of their own. A group is sorted by that limit, so an unlimited
       // operation would keep all later limited ones out of its group.
       const text = `${operation.settledAt !== undefined} ${effect(invocation)}`;
-      const same = getOrCreate(kinds, text, () => []);
+      const same = kinds.getOrInsert(text, []);
       const kind = same.find((one) => settledAt(one.operations.at(-1)!) <= settledAt(operation));
       if (kind === undefined) same.push({ invocation, operations: [operation] });
       else kind.operations.push(operation);

@@ -1,5 +1,3 @@
-import { getOrCreate } from '../get-or-create.js';
-
 /**
  * Records which operations with an unknown outcome the search has linearized. They are grouped by effect; each element is the index, within
  * one group, of the operation after the last linearized one.
@@ -28,7 +26,7 @@ export class VisitedSet {
    */
   markVisited(linearized: string, state: number, taken: TakenIndexes, runLength: number): boolean {
     const key = String.fromCharCode(state % 0x10000, Math.floor(state / 0x10000)) + linearized;
-    const before = getOrCreate(this.#visits, key, () => []);
+    const before = this.#visits.getOrInsert(key, []);
     if (before.some((visit) => visit.row <= runLength && visit.taken.every((count, kind) => count <= taken[kind]!))) return false;
     before.push({ taken, row: runLength });
     return true;

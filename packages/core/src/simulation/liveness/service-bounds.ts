@@ -1,5 +1,4 @@
 import type { Operation } from '../../consensus/simulation-observer-types.js';
-import { getOrCreate } from '../get-or-create.js';
 import type { Exclusion, ObservedLease } from './liveness-types.js';
 
 /** The longest gaps that one caller may see. */
@@ -72,7 +71,7 @@ export const findBreaches = (record: ServiceRecord): { readonly checkedCalls: nu
     const { node, op, outcome, invokedAt, answeredAt = record.endMs } = call;
     if (invokedAt > record.lastStartMs) continue;
     const key = `${node} ${op} ${record.periods.findLastIndex(({ startMs }) => startMs <= invokedAt)}`;
-    const isInFirstGap = invokedAt < getOrCreate(firstGapEndsMs, key, () => gapEndMs);
+    const isInFirstGap = invokedAt < firstGapEndsMs.getOrInsertComputed(key, () => gapEndMs);
     const gapBound = boundUntil(record, call, isInFirstGap, gapEndMs, true);
     if (gapBound === undefined) continue;
     checkedCalls++;

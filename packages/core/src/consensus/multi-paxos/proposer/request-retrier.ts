@@ -104,8 +104,7 @@ export class RequestRetrier {
     this.#probedAt = now;
     const origin = this.context.self.node;
     for (const node of nodes) {
-      const id = this.#probeIds.get(node) ?? this.reserveReadId();
-      this.#probeIds.set(node, id);
+      const id = this.#probeIds.getOrInsertComputed(node, () => this.reserveReadId());
       this.effects.send(this.context.address('leader', node), { kind: Kind.readIndexRequest, origin, id, hops: 0, queries: [] });
     }
   }

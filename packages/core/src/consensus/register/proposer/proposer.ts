@@ -178,8 +178,7 @@ export class Proposer implements Role<ProposerMessage> {
     }
     if (task.operation.age !== undefined && task.operation.age !== this.#log.age)
       return task.settle({ status: 'unknown', reason: 'a key was deleted meanwhile, perhaps this one' });
-    let queue = this.#keyQueues.get(key);
-    if (queue === undefined) this.#keyQueues.set(key, (queue = new KeyQueue(key, this.#shared)));
+    const queue = this.#keyQueues.getOrInsertComputed(key, () => new KeyQueue(key, this.#shared));
     queue.add(task);
     this.#schedulePoll();
   }

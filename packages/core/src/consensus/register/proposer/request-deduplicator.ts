@@ -40,8 +40,7 @@ export class RequestDeduplicator {
     now: number,
   ): 'new' | 'too late' | CachedResponse | undefined {
     const key = keyOf(from, caller);
-    let session = this.#sessions.get(key);
-    if (session === undefined) this.#sessions.set(key, (session = { floor, answers: new Map() }));
+    const session = this.#sessions.getOrInsertComputed(key, () => ({ floor, answers: new Map() }));
     for (const settled of session.answers.keys()) if (settled < floor) session.answers.delete(settled);
     session.floor = Math.max(session.floor, floor);
     if (id < session.floor) return undefined;

@@ -1,6 +1,5 @@
 import type { Ballot, Step } from '../../../consensus/ballot.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
-import { getOrCreate } from '../../get-or-create.js';
 import { BY_NAME, type Owners } from './acceptor-identity.js';
 
 /** Max number of acceptors in a bitset, which has one bit for each. */
@@ -36,9 +35,9 @@ export class AcceptorSets {
     const { step = 0 } = ballot;
     const quorum = this.quorumAt(ballot);
     if (quorum === undefined) return false;
-    const byStep = getOrCreate(this.#phase2, quorum, () => new Map());
-    const bySet = getOrCreate(byStep, step, () => new Map());
-    return getOrCreate(bySet, set, () => quorum.isPhase2(new Set(this.members(set)), step));
+    const byStep = this.#phase2.getOrInsertComputed(quorum, () => new Map());
+    const bySet = byStep.getOrInsertComputed(step, () => new Map());
+    return bySet.getOrInsertComputed(set, () => quorum.isPhase2(new Set(this.members(set)), step));
   }
 
   /** Returns the quorum system by which votes count at a ballot. */

@@ -2,7 +2,6 @@ import type { TraceEvent } from '../../../actor/effect.js';
 import { type Ballot, formatBallot, sameBallot } from '../../../consensus/ballot.js';
 import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
-import { getOrCreate } from '../../get-or-create.js';
 
 /**
  * BallotUnique (Lamport, The Part-Time Parliament, §2.1, B1; `RULES.md` §1): only the owner of a ballot campaigns with it, and only in one
@@ -51,6 +50,6 @@ class BallotUnique implements Observer {
   }
 
   #usedBy(node: string): Set<number> {
-    return getOrCreate(this.#used, node, () => new Set());
+    return this.#used.getOrInsertComputed(node, () => new Set());
   }
 }

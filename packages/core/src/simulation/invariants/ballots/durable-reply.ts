@@ -5,7 +5,6 @@ import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, compareBallots, compareSteps, formatBallot, NO_BALLOT, type Step } from '../../../consensus/ballot.js';
 import type { Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
-import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
 import type { Owners } from './acceptor-identity.js';
 import type { VoteHistory } from './vote-history.js';
@@ -108,6 +107,6 @@ class DurableReply implements Observer {
   }
 
   #repliesOf(owner: string): ObservedReplies {
-    return getOrCreate(this.#replies, owner, () => ({ made: NO_BALLOT, promised: NO_BALLOT, votes: [], below: 0 }));
+    return this.#replies.getOrInsertComputed(owner, () => ({ made: NO_BALLOT, promised: NO_BALLOT, votes: [], below: 0 }));
   }
 }

@@ -8,7 +8,6 @@ import { EntryType } from '../../../replication/log/entry.js';
 import { membershipAfter } from '../../../replication/log/member-entries.js';
 import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership.js';
 import type { Topology } from '../../../wiring/topology.js';
-import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorReply } from './acceptor-evidence.js';
 import type { Owners } from './acceptor-identity.js';
 import { AcceptorSets } from './acceptor-sets.js';
@@ -58,7 +57,7 @@ export class MembershipTracker implements Owners {
    * lost its data is a different voter.
    */
   electorate(era: number): EraVoters {
-    return getOrCreate(this.#electorates, era, () => this.#electorateIn(era));
+    return this.#electorates.getOrInsertComputed(era, () => this.#electorateIn(era));
   }
 
   #electorateIn(era: number): EraVoters {
@@ -99,7 +98,7 @@ export class MembershipTracker implements Owners {
 
   booted(node: string, generation: string): void {
     this.#currentGenerations.set(node, generation);
-    if (!this.#firstGenerations.has(node)) this.#firstGenerations.set(node, generation);
+    this.#firstGenerations.getOrInsert(node, generation);
   }
 
   configuration(era: number): Configuration | undefined {

@@ -3,7 +3,6 @@ import type { Address } from '../../../actor/address.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, compareBallots, formatBallot, higherBallot, NO_BALLOT } from '../../../consensus/ballot.js';
 import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
-import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorEvidence, Memory } from './acceptor-evidence.js';
 import { BY_NAME, type Owners } from './acceptor-identity.js';
 import { type ChangingMembers, following, MembershipTracker } from './membership-tracker.js';
@@ -47,7 +46,7 @@ export class PromiseTracker {
   }
 
   #promisesOf(owner: string): BindingPromises {
-    return getOrCreate(this.#promises, owner, () => ({ promised: NO_BALLOT, reported: NO_BALLOT, lost: false, wiped: false }));
+    return this.#promises.getOrInsertComputed(owner, () => ({ promised: NO_BALLOT, reported: NO_BALLOT, lost: false, wiped: false }));
   }
 
   onReceived({ from, message }: Envelope): void {

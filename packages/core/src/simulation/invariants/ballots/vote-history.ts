@@ -1,7 +1,6 @@
 import { compareSteps, type Step, sameStep } from '../../../consensus/ballot.js';
 import type { VoteEvent } from '../../../consensus/trace-events.js';
 import type { Entry } from '../../../replication/log/entry.js';
-import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorReply, Memory } from './acceptor-evidence.js';
 import type { AcceptorSets } from './acceptor-sets.js';
 import { digestsOf } from './entry-digests.js';
@@ -53,7 +52,7 @@ export class VoteHistory {
   /** Records that `node` proposed `entry` for `slot` at `ballot`, and returns the new proposal, which has no votes yet. */
   add(node: string, ballot: Step, slot: number, entry: Entry, digest: number): Proposal {
     const proposal: Proposal = { ballot, entry, digest, node, votes: 0, reported: 0 };
-    if (slot >= this.#below) getOrCreate(this.#slots, slot, () => []).push(proposal);
+    if (slot >= this.#below) this.#slots.getOrInsert(slot, []).push(proposal);
     return proposal;
   }
 

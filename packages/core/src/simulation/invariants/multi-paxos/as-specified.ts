@@ -42,7 +42,6 @@ import {
 } from '../../../specification/multi-paxos/specification.js';
 import type { Specification } from '../../../specification/specification.js';
 import { TraceValidator } from '../../../specification/trace-validator.js';
-import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorEvidence, AcceptorReply } from '../ballots/acceptor-evidence.js';
 import { authors, BY_NAME, type Owners } from '../ballots/acceptor-identity.js';
 import { digestOnce, digestsOf } from '../ballots/entry-digests.js';
@@ -255,7 +254,7 @@ class AsSpecified implements Observer {
         }
         return;
       case 'vote': {
-        const unreceived = getOrCreate(this.#unreceivedVotes, at, () => []);
+        const unreceived = this.#unreceivedVotes.getOrInsert(at, []);
         for (const [slot, value] of this.#valuesIn(event)) {
           unreceived.push({ ballot: event.ballot, slot });
           this.#takeStep(node, 'vote', { at, ballot: event.ballot, slot, value });
@@ -310,7 +309,7 @@ class AsSpecified implements Observer {
 
   #startReadRound(node: string, round: number): void {
     const { state } = this.#traceValidator;
-    const rounds = getOrCreate(this.#readRounds, node, () => new Map());
+    const rounds = this.#readRounds.getOrInsertComputed(node, () => new Map());
     rounds.set(round, { ...state, acceptors: { ...state.acceptors }, slots: { ...state.slots } });
   }
 

@@ -1,5 +1,4 @@
 import type { RecordEvent } from '../../../consensus/trace-events.js';
-import { getOrCreate } from '../../get-or-create.js';
 import { membershipInvariant } from '../ballots/membership-tracker.js';
 
 /**
@@ -17,7 +16,7 @@ export const newestOnRecord = membershipInvariant({ name: 'NewestOnRecord', reca
   return {
     traces: ['record'],
     recovered: ({ node }, _role, generation) => {
-      const all = getOrCreate(machines, node, () => []);
+      const all = machines.getOrInsert(node, []);
       if (generation !== undefined && !all.includes(generation)) all.push(generation);
     },
     wiped: (node) => {

@@ -3,7 +3,6 @@ import type { Invariant } from '../../../consensus/simulation-observer-types.js'
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { settledIn } from '../../../replication/log/member-entries.js';
-import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorEvidence } from '../ballots/acceptor-evidence.js';
 import { type ChangingMembers, membershipInvariant } from '../ballots/membership-tracker.js';
 
@@ -29,7 +28,7 @@ export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence
       received: ({ from: { node }, message }) => {
         const reply = evidence.replyIn(message);
         if (reply === undefined) return;
-        getOrCreate(promised, ballotName(reply.ballot), () => new Set()).add(`${node} ${members.author(node, reply)}`);
+        promised.getOrInsertComputed(ballotName(reply.ballot), () => new Set()).add(`${node} ${members.author(node, reply)}`);
       },
       traced: (node, traced) => {
         const event = traced as ConsensusEvent;

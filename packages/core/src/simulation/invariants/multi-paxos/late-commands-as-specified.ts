@@ -14,7 +14,6 @@ import {
   type Steps,
 } from '../../../specification/multi-paxos/late-commands-specification.js';
 import { TraceValidator } from '../../../specification/trace-validator.js';
-import { getOrCreate } from '../../get-or-create.js';
 
 /**
  * LateCommandsAsSpecified: proposers and leaders handle a batch that may arrive late as the specification allows
@@ -124,7 +123,7 @@ class LateCommandsAsSpecified implements Observer {
       this.#reportIfIllegal(node, new TraceValidator(specification).violationOf('hear', { ballot, age }, state));
     }
     const at = this.clocksOf(node).steady;
-    const clocks = getOrCreate(this.#leaderClocks, node, () => new Map());
+    const clocks = this.#leaderClocks.getOrInsertComputed(node, () => new Map());
     const known = clocks.get(name);
     if (known === undefined || age - at > known.age - known.at) clocks.set(name, { ballot, age, at, isNew: false });
   }

@@ -9,7 +9,6 @@ import type { ChooseEvent, ConsensusEvent, LeadEvent, ProposeEvent, VoteEvent } 
 import { type Entry, EntryType, EXACT_FORMAT, formatOf, isSuperseded } from '../../../replication/log/entry.js';
 import { type Acceptor, logTimeSpecification, type State } from '../../../specification/multi-paxos/log-time-specification.js';
 import { TraceValidator } from '../../../specification/trace-validator.js';
-import { getOrCreate } from '../../get-or-create.js';
 import type { AcceptorEvidence } from '../ballots/acceptor-evidence.js';
 
 /**
@@ -252,7 +251,7 @@ class LogTimeAsSpecified implements Observer {
   }
 
   #acceptorOf(node: string): ObservedAcceptor {
-    return getOrCreate(this.#acceptors, node, () => new ObservedAcceptor());
+    return this.#acceptors.getOrInsertComputed(node, () => new ObservedAcceptor());
   }
 
   #vote(node: string, { ballot, first, entries }: VoteEvent): void {
@@ -280,7 +279,7 @@ class LogTimeAsSpecified implements Observer {
     const { steady, day } = this.#acceptorClocks(node);
     const log = voted === undefined ? day + ahead : voted.time + steady - voted.steady;
     const name = ballotName(ballot);
-    const promises = getOrCreate(this.#promises, name, () => new Map());
+    const promises = this.#promises.getOrInsertComputed(name, () => new Map());
     if (promises.has(node)) return;
     const leader = this.clocksOf(ballot.node).steady;
     promises.set(node, { log, acceptor: steady, leader, day: voted === undefined ? day : undefined, steps: [0] });

@@ -9,7 +9,6 @@ import type { SessionSummary } from '../../../replication/log/session-table.js';
 import type { ReplicaMetadata } from '../../../replication/replica.js';
 import { type AppliedState, after, INITIAL_STATE } from '../../../specification/multi-paxos/snapshot-specification.js';
 import { NOOP_VALUE, type Value } from '../../../specification/multi-paxos/specification.js';
-import { getOrCreate } from '../../get-or-create.js';
 
 /**
  * SnapshotSound: a snapshot that a learner installs from another node, or restores at a start, matches the chosen log
@@ -74,7 +73,7 @@ class SnapshotSound implements Observer {
     this.#commands.push(this.#commandsByNode.get(node) ?? 0);
     if (entry.type !== EntryType.Batch) return;
     const { session, seq, floor } = entry;
-    getOrCreate(this.#batches, session, () => []).push({ slot, seq, floor, isExecuted: !late && !refused && !repeated });
+    this.#batches.getOrInsert(session, []).push({ slot, seq, floor, isExecuted: !late && !refused && !repeated });
   }
 
   #valueOf(entry: Entry): Value {

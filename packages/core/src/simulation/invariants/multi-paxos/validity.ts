@@ -5,7 +5,6 @@ import { digestBytes } from '../../../encoding/digest.js';
 import { type Entry, EntryType, versionOf } from '../../../replication/log/entry.js';
 import { declarationOf, initialPartOf } from '../../../replication/log/initial-state-assembler.js';
 import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
-import { getOrCreate } from '../../get-or-create.js';
 import { describeEntry } from '../ballots/entry-digests.js';
 
 /**
@@ -65,6 +64,6 @@ class Validity implements Observer {
   }
 
   #requestsOf(session: number): Requests {
-    return getOrCreate(this.#sessions, session, () => ({ digests: new Map(), floor: 1 }));
+    return this.#sessions.getOrInsertComputed(session, () => ({ digests: new Map(), floor: 1 }));
   }
 }

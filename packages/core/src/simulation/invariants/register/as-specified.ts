@@ -19,7 +19,6 @@ import {
   type Value,
 } from '../../../specification/register/specification.js';
 import { TraceValidator } from '../../../specification/trace-validator.js';
-import { getOrCreate } from '../../get-or-create.js';
 import { authors, BY_NAME, type Owners } from '../ballots/acceptor-identity.js';
 import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../ballots/inherited-membership-observer.js';
 
@@ -159,7 +158,7 @@ class AsSpecified implements TermObserver {
   }
 
   #stateOf(name: string): Key {
-    return getOrCreate(this.#keys, name, () => {
+    return this.#keys.getOrInsertComputed(name, () => {
       const validator = new TraceValidator(registerSpecification(this.electorate));
       validator.state.term = this.#term;
       for (const [at, term] of this.#ended) validator.take('end', { at, term });

@@ -3,7 +3,6 @@ import { type Ballot, compareBallots, formatBallot } from '../../../consensus/ba
 import type { ChooseEvent, EraseEvent, ProposeEvent, RegisterEvent } from '../../../consensus/register/events.js';
 import { decodeState } from '../../../consensus/register/state.js';
 import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
-import { getOrCreate } from '../../get-or-create.js';
 
 /**
  * The Lineage invariant (Rystsov, CASPaxos, appendix A): of two chosen states of a key, the one at the higher ballot was derived from the
@@ -69,7 +68,7 @@ class Lineage implements Observer {
   }
 
   #stateOf(key: string): Key {
-    return getOrCreate(this.#keys, key, () => ({ made: new Map(), chosen: [], erased: new Set(), proposed: new Map() }));
+    return this.#keys.getOrInsertComputed(key, () => ({ made: new Map(), chosen: [], erased: new Set(), proposed: new Map() }));
   }
 }
 

@@ -19,8 +19,7 @@ export class DroppedBatches {
       this.#sessions.clear();
       this.#size = 0;
     }
-    const drops = this.#sessions.get(session) ?? { budgets: new Map<number, number>(), proposed: 0 };
-    this.#sessions.set(session, drops);
+    const drops = this.#sessions.getOrInsertComputed(session, () => ({ budgets: new Map<number, number>(), proposed: 0 }));
     if (drops.budgets.has(seq)) return;
     drops.budgets.set(seq, budgetMs);
     this.#size++;
