@@ -1,5 +1,13 @@
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { colocated, logger, MemoryNetwork, memoryStorage, memoryTransport, silentLogger, startNode } from '@synod/core';
+
+// The programs store their data under relative paths, which must not lead into the checkout when one is run by hand.
+const scratch = mkdtempDisposableSync(join(tmpdir(), 'synod-program-'));
+process.chdir(scratch.path);
+process.once('exit', () => scratch.remove());
 
 /** Call options under which a busy machine changes no result. */
 export const PATIENT = { deadline: 60_000 };
