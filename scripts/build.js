@@ -1,7 +1,11 @@
-/** `npm run build [FOLDER...]`: compiles the workspace, then generates the playground's list of protocols and the dashboard page. */
+/**
+ * `npm run build -- [--no-check] [FOLDER...]`: compiles the workspace, or the projects in the folders and those that they reference. It then
+ * generates the playground's list of protocols and the dashboard page. `--no-check` skips the type check, which a later build makes up for.
+ */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { makeLivePage } from './playground/dashboard-page.js';
 import { writeProtocolList } from './playground/protocol-list.js';
 import { compile } from './workspace/compile.js';
@@ -16,8 +20,8 @@ if (!existsSync(join(root, 'node_modules/.modules.yaml'))) {
 
 if (existsSync(join(root, 'examples'))) linkExamples();
 
-const parts = process.argv.slice(2);
-const status = compile(parts);
+const { values, positionals: parts } = parseArgs({ options: { 'no-check': { type: 'boolean' } }, allowPositionals: true });
+const status = compile(parts, values['no-check'] ? ['--noCheck'] : []);
 if (status === 0 && existsSync(join(root, 'packages/playground'))) {
   // The playground needs all protocols.
   if (parts.length === 0) await writeProtocolList(join(root, 'packages/playground/stages.js'));

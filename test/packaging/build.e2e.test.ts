@@ -15,7 +15,7 @@ describe('npm run build', () => {
     await mkdir(dirname(at(path)), { recursive: true });
     await writeFile(at(path), text);
   };
-  const build = () => promisify(execFile)(process.execPath, [at('scripts/build.js')]);
+  const build = (...args: readonly string[]) => promisify(execFile)(process.execPath, [at('scripts/build.js'), ...args]);
   const built = (path: string): Promise<string> => readFile(at(`packages/one/dist/${path}`), 'utf8');
 
   /** Creates a repository with this one's scripts and a single package. */
@@ -56,6 +56,13 @@ describe('npm run build', () => {
     await build();
     await expect(built('b.js')).rejects.toThrow('ENOENT');
     await expect(built('a.js')).resolves.toContain('a = 1');
+  });
+
+  test('with --no-check, emits a project that has a type error, which the next build still reports', async () => {
+    await write('packages/one/src/a.ts', 'export const a: string = 2;\n');
+    await build('--no-check', 'packages/one');
+    await expect(built('a.js')).resolves.toContain('a = 2');
+    await expect(build()).rejects.toMatchObject({ stdout: expect.stringContaining('TS2322') });
   });
 
   test('fails with the exit code and the message of the compiler', async () => {
