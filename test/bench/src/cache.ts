@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
@@ -25,10 +26,18 @@ export const cachedDirectory = (key: string, build: (directory: string) => void)
   return target;
 };
 
-/** Installs npm packages once per machine, without running their scripts, and returns the directory that has their `node_modules`. */
-export const cachedPackages = (key: string, ...packages: readonly string[]): string =>
-  cachedDirectory(key, (cwd) => {
-    writeFileSync(join(cwd, 'package.json'), '{ "private": true }');
-    const flags = ['--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts'];
-    execFileSync('npm', ['install', ...flags, ...packages], { cwd, stdio: 'pipe' });
+/**
+ * Installs the packages of `test/third-party/NAME` from its lockfile, once per machine and without running their scripts. Returns the
+ * directory that has their `node_modules`.
+ */
+export const lockedPackages = (name: 'miniflare' | 'orms' | 'redis-clients' | 'restate'): string => {
+  const source = new URL(`../../third-party/${name}/`, import.meta.url);
+  const digest = hash('sha256', readFileSync(new URL('package-lock.json', source)));
+  return cachedDirectory(`${name}-${digest.slice(0, 12)}`, (cwd) => {
+    cpSync(source, cwd, { recursive: true });
+    execFileSync('npm', ['ci', '--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts', '--legacy-peer-deps'], {
+      cwd,
+      stdio: 'pipe',
+    });
   });
+};

@@ -1,5 +1,4 @@
-// The oldest supported and the newest version of each ORM. They come from the registry, because each has the name of the usual one.
-import { execFileSync } from 'node:child_process';
+// The oldest supported and the newest version of each ORM. They are installed apart from the workspace, because each has the name of the usual one.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -7,23 +6,16 @@ import { drizzleClient, kyselyDialect, type SqlClient, sqliteDatabase } from '@s
 import type * as Kysely from 'kysely';
 import type { Migrator } from 'kysely/migration';
 import { beforeAll, expect, test } from 'vitest';
-import { cachedDirectory } from '../../bench/src/cache.js';
+import { lockedPackages } from '../../bench/src/cache.js';
 import { directory } from '../../support/machine.js';
 import { withRegistryAccess } from '../../support/registry-access.js';
 import { virtualClients } from '../cluster.js';
-
-const PACKAGES = { 'drizzle-oldest': 'drizzle-orm@0.30.10', 'drizzle-newest': 'drizzle-orm@1.0.0-rc.6', 'kysely-oldest': 'kysely@0.27.6' };
 
 const shop = sqliteDatabase();
 let load: NodeJS.Require;
 
 beforeAll(() => {
-  const specifiers = Object.entries(PACKAGES).map(([alias, name]) => `${alias}@npm:${name}`);
-  const installed = cachedDirectory(Object.values(PACKAGES).join('+'), (cwd) => {
-    const flags = ['--no-audit', '--no-fund', '--ignore-scripts', '--legacy-peer-deps'];
-    const install = ['install', '--prefix', cwd, ...flags, ...specifiers, '@libsql/client@0.15'];
-    withRegistryAccess(() => execFileSync('npm', install, { cwd, stdio: 'pipe' }));
-  });
+  const installed = withRegistryAccess(() => lockedPackages('orms'));
   load = createRequire(join(installed, 'package.json'));
 });
 

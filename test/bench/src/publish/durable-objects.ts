@@ -1,10 +1,8 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { cachedPackages } from '../cache.js';
+import { lockedPackages } from '../cache.js';
 import { closedLoop, KEYS, type Load, type Measured } from '../closed-loop.js';
 
-/** It is not a dependency, because its `workerd` is large and only this benchmark needs it. */
-const MINIFLARE = 'miniflare@4.20260426.0';
 const COMPATIBILITY_DATE = '2026-04-01';
 
 /** The part of miniflare's interface that is used here. */
@@ -51,7 +49,7 @@ export class DurableObjects {
 
   /** Starts `workerd`, passes it to `measure`, and stops it. */
   static async use<T>(directory: string, measure: (objects: DurableObjects) => Promise<T>): Promise<T> {
-    const load = createRequire(join(cachedPackages(MINIFLARE, MINIFLARE), 'package.json'));
+    const load = createRequire(join(lockedPackages('miniflare'), 'package.json'));
     const { Miniflare } = load('miniflare') as { readonly Miniflare: new (options: object) => Miniflare };
     const miniflare = new Miniflare({
       modules: true,

@@ -1,15 +1,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { killOnExit } from '../../../../packages/redis-store/dist/cluster/kill-on-exit.js';
-import { cachedPackages } from '../cache.js';
+import { lockedPackages } from '../cache.js';
 import type { Point } from '../publish/results.js';
 import type { Settings } from './main.js';
 
-const SERVER_VERSION = '1.7.12';
 const SERVER = `@restatedev/restate-server-linux-${process.arch}`;
-const SDK = '@restatedev/restate-sdk@1.17.2';
 
 /**
  * Measures durable actors and Restate, and passes each round to `record`. Restate's server checks for updates at startup, and has no setting
@@ -20,12 +19,13 @@ export const measureRestate = async (
   record: (point: Point) => void,
 ): Promise<void> => {
   if (process.platform !== 'linux') throw new Error("it needs Linux, whose network namespaces keep Restate's update check offline");
-  const packages = cachedPackages(`restate-${SERVER_VERSION}-${SDK.split('@').at(-1)}`, `${SERVER}@${SERVER_VERSION}`, SDK);
+  const packages = lockedPackages('restate');
+  const { version } = JSON.parse(readFileSync(`${packages}/node_modules/${SERVER}/package.json`, 'utf8')) as { version: string };
   const server = `${packages}/node_modules/${SERVER}/bin/restate-server`;
   const program = [process.execPath, fileURLToPath(new URL('main.js', import.meta.url))];
   // All processes of a PID namespace end with the first one.
   const namespaces = [...(process.getuid?.() === 0 ? [] : ['--map-root-user']), '--net', '--pid', '--kill-child', '--mount-proc'];
-  const argument = JSON.stringify({ ...settings, packages, server, version: SERVER_VERSION } satisfies Settings);
+  const argument = JSON.stringify({ ...settings, packages, server, version } satisfies Settings);
   const child = spawn('unshare', [...namespaces, 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...program, argument], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
