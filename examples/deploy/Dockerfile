@@ -3,7 +3,7 @@
 #   docker build --file examples/deploy/Dockerfile --tag synod-kv .
 
 FROM node:26-bookworm-slim AS build
-RUN npm install --global pnpm@12.31.0
+RUN npm install --global pnpm@12.32.0
 WORKDIR /synod
 # Fetching depends only on these two files, so a source change does not fetch the dependencies again.
 COPY pnpm-lock.yaml pnpm-workspace.yaml ./

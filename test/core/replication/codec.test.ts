@@ -97,3 +97,11 @@ test('modifying the decoded bytes of a command does not change the command in th
   expect([...codec.decode(logged).bits]).toEqual([1, 2, 3]);
   expect([...(codec.batch?.decodeAll(batch)[0]?.bits ?? [])]).toEqual([1, 2, 3]);
 });
+
+// msgpackr 2.1.6 writes other bytes for both values, and the string then replays with one replacement character, so it stays at 2.1.3.
+test('msgpack() encodes a lone surrogate and a date after 2106 as the logs and snapshots of 0.14 hold them', () => {
+  const { encode, decode } = msgpack();
+  expect(encode('a\ud83d').toHex()).toBe('a461eda0bd');
+  expect(decode(encode('a\ud83d'))).toBe('a\ufffd\ufffd\ufffd');
+  expect(encode(new Date('2200-01-01')).toHex()).toBe('c70cff0000000000000001b09e1900');
+});
