@@ -1,6 +1,7 @@
 import { MemoryStorage, multiPaxos, type Part, replicated } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { writeLegacyFormat } from '../../support/legacy-format.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
 
 const MINUTE_MS = 60_000;
@@ -19,7 +20,7 @@ const statusOf = (cluster: VirtualCluster, field: string): unknown[] =>
   cluster.running.map((id) => cluster.node(id).status().groups.replicated?.[field]);
 
 /** Writes to a group in an older format, and restarts all nodes with `program`. */
-const upgradedCluster = async (program: Part = counter, before = counterUnder(multiPaxos({ format: 10 }))): Promise<VirtualCluster> => {
+const upgradedCluster = async (program: Part = counter, before = counterUnder(multiPaxos({ format: 11 }))): Promise<VirtualCluster> => {
   const cluster = new VirtualCluster({ parts: [before] }).startAll();
   await cluster.settle(cluster.node('a').of(before).add(1));
   for (const id of ALL) cluster.restart(id, { parts: [program] });
@@ -31,11 +32,11 @@ afterEach(() => void vi.unstubAllEnvs());
 test.each([
   ['Multi-Paxos', multiPaxos],
   ['Fast Paxos', fastPaxos],
-])('an idle group in format 10 switches by itself after an hour, under %s', async (_, protocol) => {
+])('an idle group in format 11 switches by itself after an hour, under %s', async (_, protocol) => {
   const program = counterUnder(protocol());
-  const cluster = await upgradedCluster(program, counterUnder(protocol({ format: 10 })));
-  expect(statusOf(cluster.run(59 * MINUTE_MS), 'format')).toEqual([10, 10, 10]);
-  expect(statusOf(cluster.run(2 * MINUTE_MS), 'format')).toEqual([11, 11, 11]);
+  const cluster = await upgradedCluster(program, counterUnder(protocol({ format: 11 })));
+  expect(statusOf(cluster.run(59 * MINUTE_MS), 'format')).toEqual([11, 11, 11]);
+  expect(statusOf(cluster.run(2 * MINUTE_MS), 'format')).toEqual([12, 12, 12]);
   expect(await cluster.settle(cluster.node('b').of(program).add(1))).toBe(2);
   expect(cluster.node('a').status().formatSwitch).toBeUndefined();
 });
@@ -43,37 +44,32 @@ test.each([
 test('the switch waits for a member that is down, and then until that member has run for an hour', async () => {
   const cluster = await upgradedCluster();
   const follower = cluster.follower();
-  expect(statusOf(cluster.crash(follower).run(62 * MINUTE_MS), 'format')).toEqual([10, 10]);
+  expect(statusOf(cluster.crash(follower).run(62 * MINUTE_MS), 'format')).toEqual([11, 11]);
   cluster.start(follower);
-  expect(statusOf(cluster.run(59 * MINUTE_MS), 'format')).toEqual([10, 10, 10]);
-  expect(statusOf(cluster.run(2 * MINUTE_MS), 'format')).toEqual([11, 11, 11]);
+  expect(statusOf(cluster.run(59 * MINUTE_MS), 'format')).toEqual([11, 11, 11]);
+  expect(statusOf(cluster.run(2 * MINUTE_MS), 'format')).toEqual([12, 12, 12]);
 });
 
 test('SYNOD_HOLD_FORMAT on one follower holds the switch back, until an operator asks for it', async () => {
   const cluster = await upgradedCluster();
   vi.stubEnv('SYNOD_HOLD_FORMAT', '1');
   cluster.restart(cluster.follower());
-  expect(statusOf(cluster.run(62 * MINUTE_MS), 'format')).toEqual([10, 10, 10]);
+  expect(statusOf(cluster.run(62 * MINUTE_MS), 'format')).toEqual([11, 11, 11]);
   expect(await cluster.settle(cluster.node(cluster.leader()).switchFormat())).toEqual(['replicated']);
-  expect(statusOf(cluster.run(1000), 'format')).toEqual([11, 11, 11]);
+  expect(statusOf(cluster.run(1000), 'format')).toEqual([12, 12, 12]);
 });
 
 test('the option format on one follower also refuses the request of an operator', async () => {
   const cluster = await upgradedCluster();
-  cluster.restart(cluster.follower(), { parts: [counterUnder(multiPaxos({ format: 10 }))] });
+  cluster.restart(cluster.follower(), { parts: [counterUnder(multiPaxos({ format: 11 }))] });
   cluster.run(62 * MINUTE_MS);
   await expect(cluster.settle(cluster.node(cluster.leader()).switchFormat())).rejects.toMatchObject({ code: 'OLD_NODES' });
-  expect(statusOf(cluster, 'format')).toEqual([10, 10, 10]);
-});
-
-test('a group in format 9 does not switch by itself', async () => {
-  const cluster = await upgradedCluster(counter, counterUnder(multiPaxos({ format: 9 })));
-  expect(statusOf(cluster.run(62 * MINUTE_MS), 'format')).toEqual([9, 9, 9]);
+  expect(statusOf(cluster, 'format')).toEqual([11, 11, 11]);
 });
 
 test('the switch activates no manual version', async () => {
   const cluster = await upgradedCluster(counter.next({ version: 2, activation: 'manual' }));
-  expect(statusOf(cluster.run(62 * MINUTE_MS), 'format')).toEqual([11, 11, 11]);
+  expect(statusOf(cluster.run(62 * MINUTE_MS), 'format')).toEqual([12, 12, 12]);
   expect(statusOf(cluster, 'version')).toEqual([1, 1, 1]);
 });
 
@@ -83,14 +79,17 @@ test('only the leader switches a group on request', async () => {
   await expect(cluster.settle(refused)).rejects.toMatchObject({ code: 'NOT_LEADING' });
 });
 
-test('the storage learns of the switch, and not before it', async () => {
+test('the storage learns that a legacy log has switched, and not before', async () => {
   const open = vi.spyOn(MemoryStorage.prototype, 'open');
   onTestFinished(() => open.mockRestore());
-  const cluster = await upgradedCluster();
   const answers = () => open.mock.calls.slice(-ALL.length).map(([identity]) => identity.hasSwitchedFormat?.());
-  cluster.run(MINUTE_MS);
+  const end = writeLegacyFormat(10);
+  const cluster = new VirtualCluster({ parts: [counter] }).startAll().run(MINUTE_MS);
   expect(answers()).toEqual([false, false, false]);
-  await cluster.settle(cluster.node(cluster.leader()).switchFormat());
-  cluster.run(MINUTE_MS);
+  end();
+  cluster
+    .crash(...ALL)
+    .startAll()
+    .run(MINUTE_MS);
   expect(answers()).toEqual([true, true, true]);
 });

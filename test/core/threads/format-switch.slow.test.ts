@@ -12,9 +12,9 @@ const value = counterUnder(multiPaxos());
 
 const formatsOf = (cluster: VirtualCluster): unknown[] => ALL.map((id) => cluster.node(id).status().groups.replicated?.format);
 
-/** Writes to a group in format 10, and restarts all nodes with the group in a worker. */
+/** Writes to a group in format 11, and restarts all nodes with the group in a worker. */
 const upgradedCluster = async (): Promise<VirtualCluster> => {
-  const before = counterUnder(multiPaxos({ format: 10 }));
+  const before = counterUnder(multiPaxos({ format: 11 }));
   const cluster = new VirtualCluster({ parts: [before] }).startAll();
   await cluster.settle(cluster.node('a').of(before).add(1));
   cluster.crash(...ALL);
@@ -23,14 +23,14 @@ const upgradedCluster = async (): Promise<VirtualCluster> => {
 };
 
 const expectSwitched = async (cluster: VirtualCluster): Promise<void> => {
-  expect(formatsOf(cluster)).toEqual([11, 11, 11]);
+  expect(formatsOf(cluster)).toEqual([12, 12, 12]);
   const add = () => cluster.settle(cluster.node('b').of(value).add(1, { idempotencyKey: 'once' }));
   expect([await add(), await add()]).toEqual([2, 2]);
 };
 
-test('a group in worker threads switches to format 11 by itself', async () => {
+test('a group in worker threads switches to format 12 by itself', async () => {
   const cluster = await upgradedCluster();
-  expect(formatsOf(cluster.run(59 * MINUTE_MS))).toEqual([10, 10, 10]);
+  expect(formatsOf(cluster.run(59 * MINUTE_MS))).toEqual([11, 11, 11]);
   await expectSwitched(cluster.run(2 * MINUTE_MS));
 });
 

@@ -1,6 +1,7 @@
 import { group, MemoryStorage, memoryStorage, memoryTransport, multiPaxos } from '@synod/core';
 import { operator } from '@synod/operator';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { writeLegacyFormat } from '../../support/legacy-format.js';
 import { RealTimeNodes } from '../../support/real-time-nodes.js';
 import { called } from '../command.js';
 import { counter } from '../nodes.js';
@@ -16,7 +17,7 @@ const nodesIn = async (format: number) => {
   });
   const storages = new Map(nodes.ids.map((id) => [id, new MemoryStorage()]));
   const start = (id: string, part = group('counters', multiPaxos(), counter)) => nodes.start(id, memoryStorage(storages.get(id)), part);
-  const limited = group('counters', multiPaxos({ format }), counter);
+  const limited = group('counters', multiPaxos({ format: 11 }), counter);
   await Promise.all(nodes.ids.map((id) => start(id, limited)));
   await nodes.node('a').of(limited).submit(1, { deadline: 60_000 });
   const formats = () => nodes.ids.map((id) => nodes.node(id).status().groups.counters?.format);
@@ -28,11 +29,11 @@ const nodesIn = async (format: number) => {
     await expect.poll(formats).toEqual([format, format, format]);
   };
   await restart();
-  return { restart, formats, synod: (...words: string[]) => called(...words, '--at', urls.get('a') as string) };
+  return { nodes, start, restart, formats, synod: (...words: string[]) => called(...words, '--at', urls.get('a') as string) };
 };
 
 test('synod why says what the switch waits for, and synod upgrade switches after a confirmation', async () => {
-  const { restart, formats, synod } = await nodesIn(10);
+  const { restart, formats, synod } = await nodesIn(11);
   await restart('a');
   vi.stubEnv('SYNOD_HOLD_FORMAT', '1');
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -46,15 +47,24 @@ test('synod why says what the switch waits for, and synod upgrade switches after
   expect(await synod('upgrade', '--yes')).toMatchObject({ exit: 1, errors: expect.stringContaining('remove the "format" option on c') });
 
   await restart('c');
-  expect(await synod('upgrade')).toMatchObject({ exit: 2, errors: expect.stringContaining('Synod 0.13 can no longer open the data') });
-  expect(formats()).toEqual([10, 10, 10]);
+  expect(await synod('upgrade')).toMatchObject({ exit: 2, errors: expect.stringContaining('Synod 0.14 can no longer open the data') });
+  expect(formats()).toEqual([11, 11, 11]);
   expect(await synod('upgrade', '--yes')).toMatchObject({ exit: 0, out: 'switched group counters to the newest log format\n' });
-  await expect.poll(formats).toEqual([11, 11, 11]);
+  await expect.poll(formats).toEqual([12, 12, 12]);
   expect(await synod('upgrade')).toMatchObject({ exit: 0, out: 'there is nothing to switch\n' });
   expect(await why()).not.toContain('log format');
 });
 
-test('synod upgrade refuses a format below 10, and names the remedy', async () => {
-  const { synod } = await nodesIn(9);
-  expect(await synod('upgrade', '--yes')).toMatchObject({ exit: 1, errors: expect.stringContaining('with upgrade() in your program') });
+test('synod why names the members for which a legacy log waits, and synod upgrade refers to it', async () => {
+  const end = writeLegacyFormat(9);
+  const { nodes, start, synod } = await nodesIn(9);
+  for (const id of nodes.ids) await nodes.node(id).stop();
+  end();
+  await Promise.all([start('a'), start('b')]);
+  await expect
+    .poll(async () => (await synod('why')).out.replace(/\s+/g, ' '))
+    .toMatch(
+      /No group runs on a and b until c does.*Start every member with this release.*remove it under that release, or restore a backup/,
+    );
+  expect(await synod('upgrade', '--yes')).toMatchObject({ exit: 1, errors: expect.stringContaining('run "synod why"') });
 });

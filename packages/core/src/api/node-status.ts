@@ -32,6 +32,16 @@ export interface FormatSwitchStatus {
   readonly oldClients: readonly string[];
 }
 
+/** @internal Why a node with logs below format 11 has not started its groups yet, and the remedy. */
+export interface LegacyLogWait {
+  /** The groups with such logs. */
+  readonly groups: readonly string[];
+  /** The members that have not reported this release. */
+  readonly nodes: readonly string[];
+  readonly reason: string;
+  readonly advice: string;
+}
+
 /** The status of a node and its groups. */
 export interface NodeStatus {
   readonly node: string;
@@ -74,8 +84,10 @@ export interface NodeStatus {
   readonly transport?: string;
   /** @internal Present if the node has `swapTransport`. */
   readonly transportSwap?: TransportSwapStatus;
-  /** @internal Present while a group is in log format 10. */
+  /** @internal Present while a group is in log format 11. */
   readonly formatSwitch?: FormatSwitchStatus;
+  /** @internal */
+  readonly legacyLogWait?: LegacyLogWait;
   /** @internal Present while the node has a secret, but still admits peers without it. */
   readonly openAccess?: OpenAccess;
   /** @internal Describes a message that exceeded the frame size within the last two minutes. */

@@ -152,7 +152,7 @@ export class ComposedNode implements Node {
   repairOthers(options: RepairOptions): Promise<readonly string[]> {
     return firstValueFrom(
       defer(() =>
-        askEverywhere$(this.#runtime.adminContext(), this.#runtime.threads, 'repair', repairInThread$, repairRequestOf(options)),
+        askEverywhere$(this.#runtime.replicaAdminContext(), this.#runtime.threads, 'repair', repairInThread$, repairRequestOf(options)),
       ).pipe(
         map((copied) => copied.get(options.group) ?? []),
         takeUntil(this.#lifecycle.ended$),
@@ -163,7 +163,7 @@ export class ComposedNode implements Node {
 
   async skip(options: SkipOptions): Promise<void> {
     await firstValueFrom(
-      askEverywhere$(this.#runtime.adminContext(), this.#runtime.threads, 'skip', skipInThread$, skipRequestOf(options)),
+      askEverywhere$(this.#runtime.replicaAdminContext(), this.#runtime.threads, 'skip', skipInThread$, skipRequestOf(options)),
     );
   }
 }

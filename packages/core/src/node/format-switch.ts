@@ -15,10 +15,11 @@ import {
   leads,
   notLeadingError,
 } from '../operations/admin/admin-context.js';
-import { CONFIRMED_FORMAT } from '../replication/log/entry.js';
+import { CONFIRMED_FORMAT, OLDEST_LIVE_FORMAT } from '../replication/log/entry.js';
 import type { ObservedRoles } from '../status/log-gauges.js';
 import type { ResolvedGroup } from '../wiring/resolved-group.js';
 import type { GroupClients } from './group-clients.js';
+import type { LegacyLogGate } from './startup/legacy-log-gate.js';
 import type { NodeComponents } from './startup/node-components.js';
 
 /** The time for which every member must have run before a group switches by itself. Until then, a release can be rolled back. */
@@ -35,6 +36,8 @@ const REQUEST_INTERVAL_MS = 100;
 interface SwitchingNode {
   readonly id: string;
   readonly components: NodeComponents;
+  readonly groups: readonly ResolvedGroup[] | undefined;
+  readonly legacyLogGate: LegacyLogGate | undefined;
   readonly requiredClients: GroupClients;
   readonly contactedMembers: readonly string[];
   adminContext(): AdminContext;
@@ -59,6 +62,10 @@ export class FormatSwitch {
 
   constructor(private readonly runtime: SwitchingNode) {
     runtime.components.peers.isReadyToSwitchFormat = () => this.#isReady;
+    runtime.components.peers.isSwitchable = (name) => {
+      const group = runtime.groups?.find((each) => each.group.name === name);
+      return runtime.legacyLogGate?.isSwitchable(name) === true || (group !== undefined && this.#formatOf(group) >= OLDEST_LIVE_FORMAT);
+    };
   }
 
   /** The conditions on this node for which the automatic switch waits. */

@@ -1,8 +1,7 @@
 import type { Random } from '../actor/random.js';
-import { ConfigurationError, StorageError } from '../errors.js';
+import { StorageError } from '../errors.js';
 import { type Entry, EntryType, NEWEST_FORMAT } from './log/entry.js';
 import { type InitialSnapshot, initialPartOf } from './log/initial-state-assembler.js';
-import { impliesCapability } from './peer-capabilities.js';
 import type { StateMachine } from './state-machine.js';
 import { SECRET_BYTES } from './values/command-environment.js';
 import { unwrapManagedState } from './versioned-machine.js';
@@ -40,16 +39,6 @@ export class DeletedVersionError extends StorageError {
     );
   }
 }
-
-/** Throws `ConfigurationError` (`BAD_VERSION`) if the value has no version 1, in which every log of at most this `format` starts. */
-export const checkFormatLimit = (machine: StateMachine, format: number): void => {
-  const [oldest = 1] = machine.versions?.known ?? [];
-  if (oldest === 1 || impliesCapability(format, 'recordedInitialState') || unwrapManagedState(machine) === undefined) return;
-  throw new ConfigurationError(
-    'BAD_VERSION',
-    `this program starts at version ${oldest} of your state machine, which needs log format 10, but the option "format" is ${format}. Remove that option, or put the earlier versions back into the chain of "before"`,
-  );
-};
 
 /** Throws `DeletedVersionError` unless the machine can execute a log that starts with `entry`. */
 export const checkLogStart = (machine: StateMachine, entry: Entry): void => {

@@ -1,7 +1,7 @@
 import { ConfigurationError, majority, type Quorums } from '@synod/core';
 import { quorumsOf } from '@synod/core/consensus';
 import { nameOf, RULES, refuseUnguardedFastVotes, shown, withBuiltInRoles } from '@synod/core/internal';
-import { type LogProtocol, type LogVariant, type MultiPaxosSettings, proposerWire, VotingState } from '@synod/core/multi-paxos';
+import { type LogProtocol, type LogVariant, proposerWire, VotingState } from '@synod/core/multi-paxos';
 import { fastMajority, isFastSystem } from '../quorums.js';
 import type { FastSettings } from './options.js';
 import { programQuorums } from './program-quorums.js';
@@ -17,9 +17,6 @@ export interface SwitchSettings {
   /** The rule of the `quorums(…)` that the group first started with, if it had any. Needs `startedAs`. Never change it. */
   readonly initialQuorums?: Quorums | undefined;
 }
-
-/** The first log format that can name quorums. */
-const QUORUMS_FORMAT = 4;
 
 const refuse = (problem: string): never => {
   throw new ConfigurationError('BAD_OPTION', `fastPaxos: ${problem}`);
@@ -44,13 +41,11 @@ export const switchingLog = (
   log: LogProtocol,
   { startedAs, initialQuorums }: SwitchSettings,
   { steps = 1 }: FastSettings = {},
-  { format = QUORUMS_FORMAT }: MultiPaxosSettings = {},
 ): LogVariant => {
   if (startedAs !== 'multiPaxos' && startedAs !== 'fastPaxos')
     refuse(`startedAs is ${shown(startedAs)}; it must be "multiPaxos" or "fastPaxos", whichever the group first started with`);
   if (initialQuorums !== undefined && typeof initialQuorums !== 'function')
     refuse(`initialQuorums is ${shown(initialQuorums)}; it must be a rule such as majority, without quorums(…) around it`);
-  if (format < QUORUMS_FORMAT) refuse(`format is ${format}, but a switch needs log format ${QUORUMS_FORMAT}. Remove that option`);
   const startedFast = startedAs === 'fastPaxos';
   const initial = startedFast ? (initialQuorums ?? fastMajority) : withoutFastQuorums(initialQuorums ?? majority);
   const switching: LogProtocol = {

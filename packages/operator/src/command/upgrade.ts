@@ -27,7 +27,7 @@ This command does not wait for that, and overrides SYNOD_HOLD_FORMAT. It activat
     const older = groups.filter((group) => formatOf(group) > 0 && formatOf(group) < PREVIOUS_FORMAT);
     if (older.length > 0)
       throw failure(
-        `the log format of ${groupsText(namesOf(older))} is below ${PREVIOUS_FORMAT}, or not known yet. Switch an older format with upgrade() in your program, or select other groups with --group`,
+        `the log format of ${groupsText(namesOf(older))} is below ${PREVIOUS_FORMAT}, or not known yet. An older format switches by itself once all members run this release: run "synod why", or select other groups with --group`,
         'OLDER_FORMAT',
       );
     requireSupport(view, pending);

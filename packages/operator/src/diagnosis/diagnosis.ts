@@ -10,6 +10,7 @@ import { pendingFormatSwitch } from './format-switch.js';
 import { foundingWaits } from './founding-waits.js';
 import { hungNodes } from './hung-nodes.js';
 import { lateLogTime } from './late-log-time.js';
+import { legacyLogWaits } from './legacy-logs.js';
 import { longWriteTurns } from './long-write-locks.js';
 import { lostElectionQuorums } from './lost-election-quorums.js';
 import { lostGroups, withoutLostGroups } from './lost-groups.js';
@@ -94,8 +95,14 @@ const CHECKS: readonly Check[] = [
   blockedUpgrades,
 ];
 
+/** The checks that can explain why a member does not answer. */
+const NODE_CHECKS: readonly Check[] = [foundingWaits, duplicateNodes, transportMismatches, expiredCertificates, refusals];
+
 /** Runs all checks and returns their findings, most severe first. */
 export const findingsOf = (clusterView: ClusterView): readonly Finding[] => {
+  const legacyLogs = legacyLogWaits(clusterView);
+  // The nodes that wait run no roles, so the checks of groups would report symptoms, with remedies that cannot work yet.
+  if (legacyLogs.length > 0) return [...legacyLogs, ...NODE_CHECKS.flatMap((check) => check(clusterView))];
   const unstranded = withoutStrandedGroups(clusterView);
   const rest = withoutLostGroups(unstranded);
   const findings = [...strandedGroups(clusterView), ...lostGroups(unstranded), ...CHECKS.flatMap((check) => check(rest))];

@@ -42,9 +42,16 @@ export class NodeMetadataExchange implements Role<MetadataMessage> {
     for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), { ...wanted, kind: 'metadataRequest' });
   }
 
-  metadataRequest({ wantsAdminAddress, wantsFormatReadiness }: MetadataRequest, from: Address): void {
+  metadataRequest({ wantsAdminAddress, wantsFormatReadiness, legacyGroups }: MetadataRequest, from: Address): void {
     const response = this.#response(wantsAdminAddress ? this.peers.ownAdminAddress : undefined);
-    this.effects.send(from, wantsFormatReadiness ? { ...response, isReadyToSwitchFormat: this.peers.isReadyToSwitchFormat() } : response);
+    this.effects.send(from, {
+      ...response,
+      ...(wantsFormatReadiness && { isReadyToSwitchFormat: this.peers.isReadyToSwitchFormat() }),
+      ...(legacyGroups && { switchableGroups: legacyGroups.filter((group) => this.peers.isSwitchable(group)) }),
+    });
+    // The request shows the sender's release too, so both nodes end their waits together.
+    if (legacyGroups !== undefined)
+      this.#recordLegacyLogReport(from.node, this.peers.get(from.node).legacyLogReport?.switchableGroups ?? []);
   }
 
   reportMemory({ nodes }: ReportMemory): void {
@@ -60,6 +67,7 @@ export class NodeMetadataExchange implements Role<MetadataMessage> {
     // A reply that carries only the remark must not erase the address.
     facts.adminAddress = reply.adminAddress ?? facts.adminAddress;
     facts.isReadyToSwitchFormat = reply.isReadyToSwitchFormat ?? facts.isReadyToSwitchFormat;
+    if (reply.switchableGroups !== undefined) this.#recordLegacyLogReport(node, reply.switchableGroups);
     this.reports.record(node, reply.isMemoryFull === true);
     this.peers.replied$.next(node);
     this.#startPolling();
@@ -71,6 +79,11 @@ export class NodeMetadataExchange implements Role<MetadataMessage> {
     this.refreshMetadata({ kind: 'refreshMetadata', nodes, wantsAdminAddress: true });
     this.#isPolling = this.reports.isAnyFull;
     if (this.#isPolling) this.effects.startTimer('memory', MEMORY_POLL_INTERVAL_MS, { kind: 'memoryPollTimer' });
+  }
+
+  #recordLegacyLogReport(node: string, switchableGroups: readonly string[]): void {
+    this.peers.edit(node).legacyLogReport = { switchableGroups, at: this.context.now() };
+    this.peers.legacyLogReported$.next();
   }
 
   #startPolling(): void {

@@ -67,6 +67,11 @@ export class DirectoryTransportBridge {
       this.#sendToDirectory({ kind: 'membershipUpdate', group, membership: event.membership as Membership });
   }
 
+  /** Passes the known memberships to roles that have started later than peer discovery. */
+  repeatMemberships(): void {
+    for (const members of this.peers.directory?.groups ?? []) this.#handleOutput({ kind: 'members', ...members });
+  }
+
   #sendToDirectory(message: DirectoryMessage & Message): void {
     this.system.deliver({ from: this.#directory, to: this.#directory, message });
   }

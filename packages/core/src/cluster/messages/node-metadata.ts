@@ -1,4 +1,4 @@
-import { flag, message, since, text, withLater } from '../../encoding/field-codecs.js';
+import { flag, list, message, since, text, withLater } from '../../encoding/field-codecs.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 
 /**
@@ -13,6 +13,8 @@ export interface MetadataRequest {
   /** True to request `adminAddress` too. */
   readonly wantsAdminAddress?: boolean | undefined;
   readonly wantsFormatReadiness?: boolean | undefined;
+  /** The groups for whose legacy logs the sender waits. Requests `switchableGroups`. */
+  readonly legacyGroups?: readonly string[] | undefined;
 }
 
 /** The reply to `MetadataRequest`. It also serves as a memory report. */
@@ -25,6 +27,8 @@ export interface MetadataResponse {
   readonly isMemoryFull?: boolean | undefined;
   /** True if the sender agrees to the automatic switch of the log format. Sent only on request. */
   readonly isReadyToSwitchFormat?: boolean | undefined;
+  /** Those of the request's `legacyGroups` that have switched, or may. Releases up to 0.14 do not send it. (`RULES.md` §16) */
+  readonly switchableGroups?: readonly string[] | undefined;
 }
 
 /** A node-local message that makes the metadata role ask these nodes for their metadata (`remark`) again. */
@@ -33,6 +37,7 @@ export interface RefreshMetadata {
   readonly nodes: readonly string[];
   readonly wantsAdminAddress: true | undefined;
   readonly wantsFormatReadiness?: true;
+  readonly legacyGroups?: readonly string[];
 }
 
 /** A node-local message that makes the metadata role report this node's memory to these nodes. */
@@ -51,10 +56,11 @@ export type MetadataMessage = MetadataRequest | MetadataResponse | RefreshMetada
 const request = withLater<MetadataRequest, Omit<MetadataRequest, 'kind'>>(message<Pick<MetadataRequest, 'kind'>>('metadataRequest', {}), {
   wantsAdminAddress: flag,
   wantsFormatReadiness: flag,
+  legacyGroups: list(text, 4),
 });
 const response = withLater<MetadataResponse, Omit<MetadataResponse, 'kind' | 'text'>>(
   message<Pick<MetadataResponse, 'kind' | 'text'>>('metadataResponse', { text }),
-  { adminAddress: text, isMemoryFull: flag, isReadyToSwitchFormat: flag },
+  { adminAddress: text, isMemoryFull: flag, isReadyToSwitchFormat: flag, switchableGroups: list(text, 4) },
 );
 
 /** Codecs of the request and reply that fetch a node's metadata string (its `remark` option). */

@@ -1,6 +1,6 @@
 import type { ActorSystem } from '../../actor/actor-system.js';
 import type { AddressBook } from '../../actor/address.js';
-import type { NodeStatus } from '../../api/node-status.js';
+import type { LegacyLogWait, NodeStatus } from '../../api/node-status.js';
 import type { StrandedGroups } from '../../cluster/messages/catalog.js';
 import type { FrameRouter } from '../../cluster/network/frame-router.js';
 import type { PeerTable } from '../../cluster/peers/peer-table.js';
@@ -13,6 +13,7 @@ export interface GroupStatusInputs {
   readonly traffic: FrameRouter;
   readonly peers: PeerTable;
   readonly stranded: StrandedGroups | undefined;
+  readonly legacyLogWait?: LegacyLogWait | undefined;
   readonly state: NodeStatus['state'];
   isMemoryFull(): boolean;
   /** Returns the full replicas for which clients of the group are refused. */

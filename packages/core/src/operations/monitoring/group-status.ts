@@ -84,6 +84,7 @@ export const briefStatusOf = (
     ...reported,
     obstacle:
       stall ??
+      inputs.legacyLogWait?.reason ??
       stranded?.reason ??
       unavailableReason(
         identity,
@@ -98,6 +99,7 @@ export const briefStatusOf = (
       ({
         obstacleDiagnosis: { code: 'AWAITING_REMOVED_NODES', nodes: stranded.removed, isUnformed: stranded.isUnformed },
       } satisfies ProtocolStatus)),
+    ...(inputs.legacyLogWait && ({ obstacleDiagnosis: { code: 'UNAVAILABLE' } } satisfies ProtocolStatus)),
     ...(stall !== undefined && ({ obstacleDiagnosis: { code: 'THREAD_BLOCKED' } } satisfies ProtocolStatus)),
   };
   return { ...brief, verdict: verdictOf(resolved, Object.keys(gauges), brief, inputs) };

@@ -173,12 +173,15 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  *
  * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
  * slot. A new log starts with the newest format that its nodes support (`InitialFormatNegotiation`). A log in `PREVIOUS_FORMAT` switches
- * by itself (`FormatSwitch`), and an older one when `upgrade()` is called. Both first check every listed node, and are irreversible: older
- * versions then refuse to start on the data.
+ * by itself (`FormatSwitch`), and one below `OLDEST_LIVE_FORMAT` with the next leader's barrier. A switch is irreversible: older versions
+ * then refuse to start on the data.
  *
  * To change the format, give entries and snapshots an encoding that is unique to the new format, increment this number, and add a row.
  */
 export const NEWEST_FORMAT = SCRIPT_REPLIES_FORMAT;
+
+/** The oldest format in which a log takes commands. Older logs are only replayed. (`RULES.md` §16) */
+export const OLDEST_LIVE_FORMAT = CONFIRMED_FORMAT;
 
 /** The format from which a log switches to `NEWEST_FORMAT` by itself. */
 export const PREVIOUS_FORMAT = CONFIRMED_FORMAT;

@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
+import { OLDEST_LIVE_FORMAT } from '../../../replication/log/entry.js';
 import { emitEvent, logEvent } from '../../../status/events.js';
 import type { NodeHeartbeatTimeout, TransferLeadership } from '../../../wiring/protocol.js';
 import { type Ballot, compareBallots, eraOf, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
@@ -315,7 +316,12 @@ export class Leadership {
   }
 
   get mayCampaign(): boolean {
-    return this.ballots.rounds.canAllocate && this.peers.changes.mayLead && this.#isPreferred;
+    return this.ballots.rounds.canAllocate && this.peers.changes.mayLead && this.#isPreferred && !this.#wouldStrandLegacyNode;
+  }
+
+  /** True if this node's barrier may switch a legacy log to a format that another node cannot read. (`RULES.md` §16) */
+  get #wouldStrandLegacyNode(): boolean {
+    return this.peers.learners.format < OLDEST_LIVE_FORMAT && this.peers.nodeInfo.hasLegacyNode;
   }
 
   get #isPreferred(): boolean {
@@ -374,6 +380,8 @@ export class Leadership {
     this.peers.learners.onPhase1Progress();
     const result = phase1.onPromise(voterKey(node, message.by), message);
     if (result === undefined) return;
+    // The nodes may have reported their formats only after the pre-vote.
+    if (this.#wouldStrandLegacyNode) return void this.stepDown('another node reads only legacy logs');
     // Repeat phase 1 only once, because the next may be as slow.
     this.#isRepeatingPhase1 = !this.#isRepeatingPhase1 && phase1.mayBeOutdated(result);
     if (this.#isRepeatingPhase1) return this.#startPhase1(eraOf(message.ballot));

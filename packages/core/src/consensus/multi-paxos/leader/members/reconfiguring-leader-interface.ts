@@ -14,5 +14,4 @@ export interface ReconfiguringLeader {
   readonly reconfigurationFinalizer: ReconfigurationFinalizer;
   write(entry: (time: number) => Entry): number | undefined;
   hasReplied(node: string, since: number): boolean;
-  nodesWithoutFormat(format: number, leave: readonly string[]): readonly string[];
 }

@@ -1,20 +1,11 @@
 import { drawSecret } from '../../../../replication/initial-snapshot.js';
-import {
-  barrierEntry,
-  type Entry,
-  EntryType,
-  emptyEntry,
-  formatOf,
-  GIVEN_UP_FORMAT,
-  VERSIONS_FORMAT,
-} from '../../../../replication/log/entry.js';
+import { barrierEntry, type Entry, EntryType, OLDEST_LIVE_FORMAT } from '../../../../replication/log/entry.js';
 import {
   type InitialSnapshot,
   initialPartOf,
   initialStateEntries,
   withDeclaration,
 } from '../../../../replication/log/initial-state-assembler.js';
-import { impliesCapability } from '../../../../replication/peer-capabilities.js';
 import { ballotName } from '../../../ballot.js';
 import type { LearnerState } from '../../messages.js';
 import { MESSAGE_CHUNK_BYTES } from '../../shared/message-size-limits.js';
@@ -27,7 +18,8 @@ import type { Phase2 } from './proposals.js';
 
 /**
  * A new leader's first own entry (etcd's empty entry), placed after everything that earlier leaders may have chosen. Once it is chosen, the
- * leader knows all earlier decisions and may serve reads. From format 2 on, it also sets the log's format for the slots that follow.
+ * leader knows all earlier decisions and may serve reads. It also sets the log's format for the slots that follow, and so switches a
+ * legacy log. (`RULES.md` §16)
  */
 export class BarrierEntryProposer {
   /** The slot of this leader's first own entry (the barrier); `Infinity` until one is assigned. */
@@ -45,12 +37,10 @@ export class BarrierEntryProposer {
   readonly #foundOnlyInitialState: boolean;
   /** True while this leader's first entry waits until the recovered parts of the initial state are chosen. */
   #isDeferred = false;
-  /** True if the log has an entry of a format with declarations, which this leader's learner may not have executed yet. */
-  readonly #foundDeclarations: boolean;
   /** The slot after the last barrier with a learner's fields; 0 if there is none. */
   #fieldsEnd = 0;
 
-  /** The local learner's state, and the entries that phase 1 has `found`, determine the log format to start with. */
+  /** `found` are the entries that phase 1 has found. */
   constructor(
     private readonly leader: Phase2Context,
     private readonly phase2: Phase2,
@@ -61,11 +51,8 @@ export class BarrierEntryProposer {
     private readonly initialState: () => InitialSnapshot | undefined = () => undefined,
     private readonly newFields: () => Uint8Array | undefined = () => undefined,
   ) {
-    this.#foundDeclarations = found.some(
-      ({ type, payload }) => type === EntryType.Barrier && impliesCapability(payload[0] ?? 1, 'valueDeclarations'),
-    );
-    // Avoid spreading into `Math.max`: after a long outage there may be more entries than a call takes arguments.
-    this.#format = found.reduce((newest, entry) => Math.max(newest, formatFound(entry)), learner.format);
+    // A newer format is adopted only once its barrier is executed, or this leader could revive a switch that a deposed leader abandoned.
+    this.#format = Math.max(OLDEST_LIVE_FORMAT, learner.format);
     this.#foundOnlyInitialState = found.length > 0 && found.every((entry) => initialPartOf(entry) !== undefined);
   }
 
@@ -85,7 +72,7 @@ export class BarrierEntryProposer {
     }
     // Negotiate the format only for an empty log. Any existing entry, even in a log without commands, was written by a release that nodes
     // may be downgraded to.
-    if (end === 0 && this.#format < options.format) this.#firstFormat = new InitialFormatNegotiation(context, this.nodeInfo, options);
+    if (end === 0) this.#firstFormat = new InitialFormatNegotiation(context, this.nodeInfo, options);
     this.phase2.propose(this.isWaiting ? recovered : [...recovered, this.#entry()]);
   }
 
@@ -111,12 +98,9 @@ export class BarrierEntryProposer {
     return this.#format;
   }
 
-  /**
-   * The ballot that new entries are marked with as the one that first proposed them (`Entry.firstBallot`). Undefined in log format 1, which
-   * lacks the field.
-   */
-  get firstBallot(): string | undefined {
-    return this.#format === 1 ? undefined : ballotName(this.leader.ballot);
+  /** The ballot that new entries are marked with as the one that first proposed them (`Entry.firstBallot`). */
+  get firstBallot(): string {
+    return ballotName(this.leader.ballot);
   }
 
   /** Proposes an entry that names `format`. The log must already have that format, or all nodes must support it. */
@@ -128,7 +112,7 @@ export class BarrierEntryProposer {
 
   /** Activates a state machine version that all learners support, by proposing another barrier entry that names it. */
   activateVersion(version: number): void {
-    if (this.#format < VERSIONS_FORMAT || version <= this.#version) return;
+    if (version <= this.#version) return;
     this.#version = version;
     this.#propose();
   }
@@ -143,7 +127,7 @@ export class BarrierEntryProposer {
     const format = this.#firstFormat?.choose(placement.acceptors, placement.learners, allAgree);
     if (format === undefined) return;
     this.#format = format;
-    if (this.#format >= VERSIONS_FORMAT) this.#version = common;
+    this.#version = common;
     if (!this.proposeInitialState()) this.#propose();
   }
 
@@ -152,15 +136,14 @@ export class BarrierEntryProposer {
    * must not have executed a command.
    */
   proposeInitialState(): boolean {
-    const initial =
-      impliesCapability(this.#format, 'recordedInitialState') && this.#initialStateEnd === 0 ? this.initialState() : undefined;
+    const initial = this.#initialStateEnd === 0 ? this.initialState() : undefined;
     if (initial === undefined) return false;
     const { ballot, options } = this.leader;
     const barrier = barrierEntry(this.leader.stamp(), ballotName(ballot), this.#format, this.#version);
     const entries = initialStateEntries(barrier, initial, Math.min(MESSAGE_CHUNK_BYTES, options.commandBytes + options.batchBytes));
     this.#initialStateEnd = this.phase2.next + entries.length;
     // The initial state has its fields already. Its parts may be chosen in any order, so each needs a secret.
-    const hasSecret = this.#declares && this.newFields() !== undefined;
+    const hasSecret = this.newFields() !== undefined;
     this.#propose(hasSecret ? entries.map((entry) => this.#withDeclaration(entry, new Uint8Array(0))) : entries);
     return true;
   }
@@ -168,7 +151,7 @@ export class BarrierEntryProposer {
   /** Proposes the fields that a learner's program has added to `initial`. The learner repeats its request until it has executed them. */
   proposeFields(fields: Uint8Array): void {
     const isPending = !this.isChosen || this.isWaiting || this.phase2.commit < this.#fieldsEnd;
-    if (isPending || !this.#declares || fields.length > this.leader.options.commandBytes) return;
+    if (isPending || fields.length > this.leader.options.commandBytes) return;
     this.#fieldsEnd = this.phase2.next + 1;
     this.#propose([this.#entry(fields)]);
   }
@@ -180,24 +163,13 @@ export class BarrierEntryProposer {
     this.backlog.scheduleFlush();
   }
 
-  #entry(fields = this.#declares ? this.newFields() : undefined): Entry {
-    if (this.#format === 1) return emptyEntry(EntryType.Noop, this.leader.stamp());
+  #entry(fields = this.newFields()): Entry {
     const version = this.#version > 1 || fields !== undefined ? this.#version : undefined;
     const barrier = barrierEntry(this.leader.stamp(), ballotName(this.leader.ballot), this.#format, version);
     return fields === undefined ? barrier : this.#withDeclaration(barrier, fields);
-  }
-
-  get #declares(): boolean {
-    return this.#foundDeclarations || impliesCapability(this.#format, 'valueDeclarations');
   }
 
   #withDeclaration(barrier: Entry, fields: Uint8Array): Entry {
     return withDeclaration(barrier, { secret: drawSecret(this.leader.context.random), fields });
   }
 }
-
-/**
- * Returns the log format that a new leader adopts from an entry found in phase 1. It is capped below `GIVEN_UP_FORMAT`: newer formats are
- * adopted only once their entry is executed, or this leader could revive an upgrade that a deposed leader abandoned.
- */
-const formatFound = (entry: Entry): number => Math.min(formatOf(entry) ?? 1, GIVEN_UP_FORMAT - 1);

@@ -23,7 +23,7 @@ export class LeaderDeadlineEnforcer {
 
   constructor(
     private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'ballot'>,
-    private readonly barrier: Pick<BarrierEntryProposer, 'format' | 'firstBallot'>,
+    private readonly barrier: Pick<BarrierEntryProposer, 'format'>,
   ) {
     this.#electedAt = leader.context.now();
   }
@@ -71,9 +71,8 @@ export class LeaderDeadlineEnforcer {
     // Spec rule "propose: commands while it has led for no longer than the request says"
     // Spec rule "propose: a question once it has led for longer than the request says"
     const isExpired = until < this.#timeInOfficeMs;
-    // An empty payload asks for an earlier batch's outcome. Refuse it in the oldest log format (1), where it would be mistaken for the
-    // batch itself.
-    if (payload.length === 0) return isExpired && this.barrier.firstBallot !== undefined;
+    // An empty payload asks for an earlier batch's outcome.
+    if (payload.length === 0) return isExpired;
     if (isExpired) this.sendClockTo(origin);
     return !isExpired;
   }

@@ -1,4 +1,5 @@
 import type { ActorContext } from '../../../../actor/actor.js';
+import { OLDEST_LIVE_FORMAT } from '../../../../replication/log/entry.js';
 import type { MultiPaxosOptions } from '../../shared/options.js';
 import type { NodeInfoPoller } from '../peers/node-info-poller.js';
 
@@ -31,12 +32,12 @@ export class InitialFormatNegotiation {
     const silent = missing.filter((node) => nodeInfo.confirmedFormat(node) === 0);
     if (retries < SILENT_RETRIES && silent.length > 0) return undefined;
     const older = missing.filter((node) => !silent.includes(node));
-    const format = Math.min(options.format, ...older.map((node) => nodeInfo.confirmedFormat(node)));
+    const format = Math.max(OLDEST_LIVE_FORMAT, Math.min(options.format, ...older.map((node) => nodeInfo.confirmedFormat(node))));
     const warn = (message: string): void =>
       context.logger.warn(`the log starts in format ${format}${message}`, { group: context.self.group });
     if (older.length > 0)
       warn(
-        `, because ${older.join(', ')} did not report support for format ${options.format}. Once all nodes run this version, "upgrade" switches the format`,
+        `, because ${older.join(', ')} did not report support for format ${options.format}. It switches once all nodes run this version`,
       );
     if (silent.length > 0) warn(` without an answer from ${silent.join(', ')}: they need a version of Synod that reads this format`);
     return format;
