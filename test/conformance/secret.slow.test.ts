@@ -63,7 +63,7 @@ describe.each(['TCP', 'ZeroMQ'] as const)('%s', (kind) => {
     const [a, b, web] = [await start('a', ofNode), await start('b', ofPeers), await start('web', ofPeers)];
     await exchange(a, b);
     await exchange(web, a);
-    expect(await web.transport.whoIs(clientAddress)).toBe('a');
+    expect(await web.transport.identify(clientAddress)).toBe('a');
   });
 
   test('a rotation in three steps logs nothing', async () => {
@@ -100,7 +100,7 @@ describe.each(['TCP', 'ZeroMQ'] as const)('%s', (kind) => {
         a.transport.send(name, bytes('out'));
       };
       await resendUntil(send, Promise.all([logs(a, /refused.*SYNOD_SECRET/), logs(peer, /SYNOD_SECRET/)]));
-      if (name === 'web') await expect(peer.transport.whoIs(clientAddress)).rejects.toThrow(/SYNOD_SECRET/);
+      if (name === 'web') await expect(peer.transport.identify(clientAddress)).rejects.toThrow(/SYNOD_SECRET/);
       // With the opt-out, the peer admits anyone, but this node does not talk to it in plain text.
       expect(frames).toEqual([]);
       expect([...a.log, ...peer.log].join()).not.toMatch(new RegExp(`${OLD}|${NEW}`));

@@ -42,7 +42,7 @@ test.each(transports)('the transport $name ends its streams when it stops, and l
     const d = network.newcomer?.('d');
     if (d !== undefined) {
       await firstValueFrom(from(d.start()), { defaultValue: undefined });
-      expect(await firstValueFrom(from(d.whoIs?.(a.reachedAt as string) ?? []))).toBe('a');
+      expect(await firstValueFrom(from(d.identify?.(a.reachedAt as string) ?? []))).toBe('a');
       a.reach?.('d', d.reachedAt as string);
       a.send('d', new Uint8Array(1_000));
       await firstValueFrom(from(d.stop()), { defaultValue: undefined });

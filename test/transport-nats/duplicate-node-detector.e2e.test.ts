@@ -10,7 +10,7 @@ test('the acknowledgements of a JetStream stream are not mistaken for nodes, and
   const [a, b] = await Promise.all([started('a', { servers }), started('b', { connection })]);
   a.transport.send('b', bytes('hello'));
   await received(b, 'hello');
-  await expect(a.transport.whoIs('b')).resolves.toBe('b');
+  await expect(a.transport.identify('b')).resolves.toBe('b');
   await expect(probe('a', { servers }).transport.start()).rejects.toMatchObject({ code: 'DUPLICATE_NODE' });
-  await expect(a.transport.whoIs('c')).rejects.toMatchObject({ code: 'NOBODY_ANSWERS' });
+  await expect(a.transport.identify('c')).rejects.toMatchObject({ code: 'NOBODY_ANSWERS' });
 });

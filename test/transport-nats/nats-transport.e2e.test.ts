@@ -254,27 +254,27 @@ test('a new node needs a user of its own, and no other node’s permissions chan
     `{ user: ${node}, password: x, permissions: { publish: "synod.test.>", subscribe: ["synod.test.${node}", "synod.test.${node}.>"] } }`;
   const { url: servers } = await runningNatsServer(`authorization { users: [ ${['a', 'd'].map(user).join(', ')} ] }`);
   const [a, d] = await Promise.all([started('a', { servers, user: 'a', pass: 'x' }), started('d', { servers, user: 'd', pass: 'x' })]);
-  expect(await d.transport.whoIs('a')).toBe('a');
+  expect(await d.transport.identify('a')).toBe('a');
   await resendUntil(() => d.transport.send('a', bytes('from d')), received(a, 'from d'));
   await resendUntil(() => a.transport.send('d', bytes('to d')), received(d, 'to d'));
 });
 
-test('whoIs reports why a node does not answer', async () => {
+test('identify reports why a node does not answer', async () => {
   const server = await runningNatsServer();
   const d = await started('d', { servers: server.url });
   const stranger = await connect({ servers: server.url });
   onTestFinished(() => stranger.close());
   stranger.subscribe('synod.test.old.here');
   await stranger.flush();
-  const [absent, silent, address] = await Promise.all(['a', 'old', server.url].map((at) => d.transport.whoIs(at).catch(why)));
+  const [absent, silent, address] = await Promise.all(['a', 'old', server.url].map((at) => d.transport.identify(at).catch(why)));
   expect(absent).toMatch(/^NOBODY_ANSWERS: cannot identify the node at a: no node a of this cluster is connected to the NATS servers: /);
   expect(silent).toMatch(/^NOBODY_ANSWERS: .*the node is connected to NATS but does not answer/);
   expect(address).toMatch(/^BAD_ADDRESS: "nats:.*expected the name of a node; NATS servers belong in the option servers/);
   expect(() => d.transport.reach('a', 'b')).toThrow(/"b" is not a node address; expected "a": over NATS a node is reached by its name/);
-  const asked = d.transport.whoIs('old').catch(why);
+  const asked = d.transport.identify('old').catch(why);
   await d.transport.stop();
   expect(await asked).toMatch(/^NOBODY_ANSWERS: /);
-  expect(await d.transport.whoIs('a').catch(why)).toMatch(/^NOT_RUNNING/);
+  expect(await d.transport.identify('a').catch(why)).toMatch(/^NOT_RUNNING/);
 });
 
 test('a node answers identity probes only on the reply subjects of its cluster', async () => {
@@ -294,7 +294,7 @@ test('a node answers identity probes only on the reply subjects of its cluster',
   stranger.publish('synod.test.a.here', bytes('other.subject'), { reply: 'synod.test.d.here.other.subject' });
   await stranger.flush();
   const d = await started('d', { servers });
-  expect(await d.transport.whoIs('a')).toBe('a');
+  expect(await d.transport.identify('a')).toBe('a');
   await stranger.flush();
   expect(answered).toEqual(['synod.test.d.here']);
 });

@@ -46,7 +46,7 @@ describe.each<[string, (access: { servers: string; user: string; pass: string })
     b.transport.send('a', bytes('restored'));
     await received(a, 'restored');
     await expectBroadcast('after');
-    expect(await b.transport.whoIs('a')).toBe('a');
+    expect(await b.transport.identify('a')).toBe('a');
   });
 
   test('works without permission for broadcasts, warns once, and receives them once they are allowed', async () => {

@@ -55,7 +55,7 @@ describe.each([
     const b = await started('b', { listen: peers.b, peers, ...(await tlsOf('b')) });
     await connected(b, 'a');
     const d = await standalone('d', await tlsOf('d'));
-    expect(await d.transport.whoIs(peers.a)).toBe('a');
+    expect(await d.transport.identify(peers.a)).toBe('a');
     d.transport.reach('a', addressOf(a));
     d.transport.send('a', bytes('from the joiner'));
     await received(a, 'from the joiner');
@@ -69,7 +69,7 @@ describe.each([
     second.transport.send('a', bytes('from the second'));
     const diagnosis = { code: 'TOO_MANY_CLIENTS' };
     expect(await reported(second, 'disconnected')).toMatchObject({ reason: expect.stringMatching(LIMIT), diagnosis });
-    await expect(second.transport.whoIs(peers.a)).rejects.toMatchObject({ message: expect.stringMatching(LIMIT), diagnosis });
+    await expect(second.transport.identify(peers.a)).rejects.toMatchObject({ message: expect.stringMatching(LIMIT), diagnosis });
     await first.transport.stop();
     await received(a, 'from the second');
   });

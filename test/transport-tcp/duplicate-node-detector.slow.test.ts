@@ -83,7 +83,7 @@ test('a frame sent over a node’s inbound connection does not reach a second no
   const copy = await started('b', toA, ['a', 'b']);
   await connected(copy, 'a');
   // The listener accepts connections in order, so the second connection of b is registered after this probe.
-  await b.transport.whoIs(addressOf(a));
+  await b.transport.identify(addressOf(a));
   a.transport.send('b', bytes('for the first'));
   await received(b, 'for the first');
 });

@@ -17,8 +17,8 @@ const certificateFor = async (name: string) => {
 
 test('a node with a secret and a node with a certificate refuse each other, even with the opt-out', async () => {
   const [a, b] = [await standalone('a', { secret, insecure: true }), await standalone('b', { tls: await certificateFor('b') })];
-  await expect(a.transport.whoIs(addressOf(b))).rejects.toThrow(/uses certificates, but this node has a secret/);
-  await expect(b.transport.whoIs(addressOf(a))).rejects.toThrow(/no trust/);
+  await expect(a.transport.identify(addressOf(b))).rejects.toThrow(/uses certificates, but this node has a secret/);
+  await expect(b.transport.identify(addressOf(a))).rejects.toThrow(/no trust/);
   await reported(a, 'refused', ({ reason }) => reason.includes('or uses certificates'));
 });
 

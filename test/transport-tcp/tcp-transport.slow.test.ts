@@ -102,9 +102,10 @@ test('a client with the id of a node added by reach() is refused until forget() 
   await resendUntil(() => impostor.transport.send('a', bytes('I am a client')), received(a, 'I am a client'));
 });
 
-test('whoIs reports the reason when no node answers at the address', async () => {
+test('identify reports the reason when no node answers at the address', async () => {
   const d = await standalone('d');
-  const why = (at: string) => d.transport.whoIs(at).catch((error: { code: string; message: string }) => `${error.code}: ${error.message}`);
+  const why = (at: string) =>
+    d.transport.identify(at).catch((error: { code: string; message: string }) => `${error.code}: ${error.message}`);
   const [free = ''] = await freeAddresses(1);
   const stranger = createServer((socket) => socket.end('220 mail.example.org\r\n')).listen(0, '127.0.0.1');
   const silent = createServer((socket) => socket.end()).listen(0, '127.0.0.1');
@@ -125,21 +126,23 @@ test('whoIs reports the reason when no node answers at the address', async () =>
   expect(await why(addressOf(foreign))).toMatch(/unexpected peer: it is a member of another cluster/);
 });
 
-test('whoIs does not register the caller at the probed node, and a node can probe itself', async () => {
+test('identify does not register the caller at the probed node, and a node can probe itself', async () => {
   const [a, d] = await Promise.all([standalone('a'), standalone('d')]);
-  expect(await Promise.all([d.transport.whoIs(addressOf(a)), a.transport.whoIs(addressOf(a))])).toEqual(['a', 'a']);
+  expect(await Promise.all([d.transport.identify(addressOf(a)), a.transport.identify(addressOf(a))])).toEqual(['a', 'a']);
   expect(a.transport.send('d', bytes('hello'))).toBe(false);
   await a.transport.stop();
   expect(a.log).toEqual([]);
 });
 
-test('a pending whoIs fails when the transport stops', async () => {
+test('a pending identify fails when the transport stops', async () => {
   const d = await standalone('d');
   const silent = createServer(() => {}).listen(0, '127.0.0.1');
   onTestFinished(() => void silent.close());
   await once(silent, 'listening');
-  const asked = d.transport.whoIs(`127.0.0.1:${(silent.address() as { port: number }).port}`).catch(({ code }: { code: string }) => code);
+  const asked = d.transport
+    .identify(`127.0.0.1:${(silent.address() as { port: number }).port}`)
+    .catch(({ code }: { code: string }) => code);
   await d.transport.stop();
   expect(await asked).toBe('STOPPED');
-  await expect(d.transport.whoIs('127.0.0.1:1')).rejects.toMatchObject({ code: 'NOT_RUNNING' });
+  await expect(d.transport.identify('127.0.0.1:1')).rejects.toMatchObject({ code: 'NOT_RUNNING' });
 });

@@ -59,7 +59,7 @@ test('nodes and clients with certificates of the same authority connect over TLS
   await resendUntil(() => shop.transport.send('a', bytes('hello')), received(a, 'hello'));
   a.transport.send('shop', bytes('welcome'));
   await received(shop, 'welcome');
-  expect(await shop.transport.whoIs(peers.b)).toBe('b');
+  expect(await shop.transport.identify(peers.b)).toBe('b');
   const protocols = a.transport.unwrap().connections.map((socket) => socket instanceof TLSSocket && socket.getProtocol());
   expect(new Set(protocols.filter((protocol) => protocol !== null))).toEqual(new Set(['TLSv1.3']));
 });
@@ -88,7 +88,7 @@ test('a client does not identify itself to a node with an untrusted certificate 
   const shop = await started('shop', { peers: { a: addressOf(impostor), b: addressOf(plain) }, tls }, ['a', 'b']);
   for (const [node, reason] of Object.entries({ a: /^no trust between/, b: /does not use TLS, but this node does: .* or on none$/ }))
     expect(await reported(shop, 'disconnected', (event) => event.node === node)).toMatchObject({ reason: expect.stringMatching(reason) });
-  await expect(shop.transport.whoIs(addressOf(impostor))).rejects.toMatchObject({
+  await expect(shop.transport.identify(addressOf(impostor))).rejects.toMatchObject({
     code: 'NOBODY_ANSWERS',
     message: expect.stringContaining('no trust'),
   });
@@ -212,7 +212,7 @@ test('an aborted TLS handshake is reported with its address, and a node without 
   await refused(slowToTimeOut, /^from 127\.0\.0\.1: it closed the connection during the TLS handshake$/);
   const a = await standalone('a', { tls, heartbeat: 20 });
   const plain = await standalone('b');
-  await expect(plain.transport.whoIs(addressOf(a))).rejects.toMatchObject({
+  await expect(plain.transport.identify(addressOf(a))).rejects.toMatchObject({
     code: 'NOBODY_ANSWERS',
     message: expect.stringMatching(/It may use TLS, which this node does not: enable TLS on all nodes and clients, or on none/),
   });
@@ -315,11 +315,11 @@ test.each([
   ['bb', 'b'],
   ['b', 'b.example.org'],
   ['b', '*'],
-])('whoIs refuses a node %s whose certificate is for %s', async (id, name) => {
+])('identify refuses a node %s whose certificate is for %s', async (id, name) => {
   const { certificate: cert, key } = await ours.issue(name, 'both', [{ type: 2, value: name }]);
   const other = await standalone(id, { tls: { cert, key, ca: ours.certificate } });
   const a = await standalone('a', { tls: await signed(ours, 'a') });
-  await expect(a.transport.whoIs(addressOf(other))).rejects.toThrow(`it claims to be ${id}, but its certificate`);
+  await expect(a.transport.identify(addressOf(other))).rejects.toThrow(`it claims to be ${id}, but its certificate`);
 });
 
 test('a node cannot use the address of another node, even with a trusted certificate for its own id', async () => {
@@ -354,7 +354,7 @@ test('removing an authority from tls.ca revokes it for the next connection in ei
   let tls = { ...(await signed(ours, 'a')), ca: both };
   const a = await standalone('a', { tls: () => tls });
   const b = await standalone('b', { tls: { ...(await signed(theirs, 'b')), ca: both } });
-  const bothWays = () => Promise.allSettled([b.transport.whoIs(addressOf(a)), a.transport.whoIs(addressOf(b))]);
+  const bothWays = () => Promise.allSettled([b.transport.identify(addressOf(a)), a.transport.identify(addressOf(b))]);
   expect(await bothWays()).toMatchObject([{ value: 'a' }, { value: 'b' }]);
   tls = { ...tls, ca: ours.certificate };
   expect(await bothWays()).toMatchObject([{ status: 'rejected' }, { status: 'rejected' }]);
@@ -367,7 +367,7 @@ test.each(['key', 'cert', 'ca'] as const)(
     const a = await standalone('a', { tls: () => tls });
     const b = await standalone('b', { tls: await signed(ours, 'b') });
     tls = { ...tls, [field]: '' };
-    expect([await b.transport.whoIs(addressOf(a)), await a.transport.whoIs(addressOf(b))]).toEqual(['a', 'b']);
+    expect([await b.transport.identify(addressOf(a)), await a.transport.identify(addressOf(b))]).toEqual(['a', 'b']);
     expect(a.log).toEqual([expect.stringContaining(`tls.${field} is missing`)]);
   },
 );

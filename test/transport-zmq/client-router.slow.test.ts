@@ -185,7 +185,7 @@ test('frames in the name of a member or a joining node are refused, and a client
   const { a, door } = await echoing();
   const [bind] = (await freeEndpoints(1)) as [string];
   const joiner = await started('d', { bind }, ['d']);
-  expect(await joiner.transport.whoIs(a.transport.reachedAt as string)).toBe('a');
+  expect(await joiner.transport.identify(a.transport.reachedAt as string)).toBe('a');
   const shop = rawClient(door, 'shop');
   for (const node of ['a', 'b', 'd']) {
     await shop.send(frameFrom(node));
@@ -228,5 +228,5 @@ test('a client with another cluster name learns the name of the node’s cluster
   await shop.transport.start();
   const reason = 'it is a member of another cluster, named "test" instead of "old name"';
   expect(await reported(shop, 'disconnected')).toMatchObject({ node: 'a', reason, diagnosis: { code: 'OTHER_CLUSTER' } });
-  await expect(shop.transport.whoIs(door)).rejects.toThrow(reason);
+  await expect(shop.transport.identify(door)).rejects.toThrow(reason);
 });

@@ -184,7 +184,7 @@ test('a new node is accepted once curve.nodes lists its key, even before the top
   };
   const closed = await started('a', optionsOfA(at));
   const d = await started('d', ofD, ['d']);
-  await expect(d.transport.whoIs(at.peers.a)).rejects.toMatchObject({
+  await expect(d.transport.identify(at.peers.a)).rejects.toMatchObject({
     code: 'NOBODY_ANSWERS',
     message: expect.stringContaining('rejects the key of this node'),
   });
@@ -194,7 +194,7 @@ test('a new node is accepted once curve.nodes lists its key, even before the top
   });
   await closed.transport.stop();
   const a = await started('a', optionsOfA(at, { nodes: ofD.curve.nodes }));
-  expect(await d.transport.whoIs(at.peers.a)).toBe('a');
+  expect(await d.transport.identify(at.peers.a)).toBe('a');
   d.transport.reach('a', at.peers.a);
   await resendUntil(() => d.transport.send('a', bytes('from d')), received(a, 'from d'));
   await resendUntil(() => a.transport.send('d', bytes('to d')), received(d, 'to d'));
@@ -298,11 +298,14 @@ test('a listed node at the address of another node receives none of its frames',
   expect(await frames(c)).toEqual([]);
 });
 
-test('whoIs does not fall back to plain text for a node without CURVE', async () => {
+test('identify does not fall back to plain text for a node without CURVE', async () => {
   const at = await endpoints();
   await started('a', { bind: at.peers.a, peers: at.peers });
   const b = await started('b', optionsOfB(at));
-  await expect(b.transport.whoIs(at.peers.a)).rejects.toMatchObject({ code: 'NOBODY_ANSWERS', message: expect.stringContaining('CURVE') });
+  await expect(b.transport.identify(at.peers.a)).rejects.toMatchObject({
+    code: 'NOBODY_ANSWERS',
+    message: expect.stringContaining('CURVE'),
+  });
 });
 
 test('a frame of the default size limit fits despite the overhead of CURVE', async () => {

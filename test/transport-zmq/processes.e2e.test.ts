@@ -140,7 +140,7 @@ test('a node at the socket limit keeps its connections, and opens the missing on
   expect(await reported(a, 'disconnected', ({ node }) => node === 'd')).toMatchObject({
     reason: expect.stringMatching(/^no socket is left/),
   });
-  await expect(a.transport.whoIs(at)).rejects.toMatchObject({ code: 'NOBODY_ANSWERS' });
+  await expect(a.transport.identify(at)).rejects.toMatchObject({ code: 'NOBODY_ANSWERS' });
   // An unknown node sends an identity probe, whose reply would need a new socket.
   b.transport.send('a', new ControlFrames('e', 'test').write('*', '', `1 ${endpoint}`));
   await resendUntil(() => b.transport.send('a', bytes('still there')), received(a, 'still there'));

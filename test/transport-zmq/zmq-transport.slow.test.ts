@@ -141,7 +141,7 @@ test('a client identifies and reaches nodes through their client endpoints', asy
   const a = await standalone('a', { clientBind: door });
   const b = await standalone('b', { clientBind: 'tcp://127.0.0.1:*' });
   const shop = await started('shop', { servers: { a: door } }, ['a']);
-  expect(await Promise.all([shop.transport.whoIs(door), shop.transport.whoIs(reachedAt(b))])).toEqual(['a', 'b']);
+  expect(await Promise.all([shop.transport.identify(door), shop.transport.identify(reachedAt(b))])).toEqual(['a', 'b']);
   shop.transport.reach('b', reachedAt(b));
   await resendUntil(() => shop.transport.send('b', bytes('from the shop')), received(b, 'from the shop'));
   b.transport.send('shop', bytes('to the shop'));
@@ -165,9 +165,10 @@ test('a client with the id of a node added by reach() is refused until forget() 
   await resendUntil(() => impostor.transport.send('a', bytes('I am a client')), received(a, 'I am a client'));
 });
 
-test('whoIs reports the reason when no node answers at the address', async () => {
+test('identify reports the reason when no node answers at the address', async () => {
   const d = await standalone('d');
-  const why = (at: string) => d.transport.whoIs(at).catch((error: { code: string; message: string }) => `${error.code}: ${error.message}`);
+  const why = (at: string) =>
+    d.transport.identify(at).catch((error: { code: string; message: string }) => `${error.code}: ${error.message}`);
   const [free = ''] = await freeEndpoints(1);
   const stranger = createServer((socket) => socket.end('220 mail.example.org\r\n')).listen(0, '127.0.0.1');
   onTestFinished(() => void stranger.close());
@@ -183,13 +184,13 @@ test('whoIs reports the reason when no node answers at the address', async () =>
   expect(silent).toMatch(/the handshake got no reply\. Check that it is a node of this cluster .* it can reach this node at tcp:/);
 });
 
-test('a pending whoIs fails when the transport stops', async () => {
+test('a pending identify fails when the transport stops', async () => {
   const d = await standalone('d');
   const [free = ''] = await freeEndpoints(1);
-  const asked = d.transport.whoIs(free).catch(({ code }: { code: string }) => code);
+  const asked = d.transport.identify(free).catch(({ code }: { code: string }) => code);
   await d.transport.stop();
   expect(await asked).toBe('STOPPED');
-  await expect(d.transport.whoIs(free)).rejects.toMatchObject({ code: 'NOT_RUNNING' });
+  await expect(d.transport.identify(free)).rejects.toMatchObject({ code: 'NOT_RUNNING' });
 });
 
 test('three nodes and a client agree over CURVE, and a node of another cluster is refused though its key is listed', async () => {

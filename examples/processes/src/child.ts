@@ -63,8 +63,8 @@ export class Child<Words extends Word = Word> {
   }
 
   /** Asks the process to stop, and kills it if it does not. */
-  async stop(patience = 5_000): Promise<void> {
-    const timer = setTimeout(() => this.#process.kill('SIGKILL'), patience);
+  async stop(timeoutMs = 5_000): Promise<void> {
+    const timer = setTimeout(() => this.#process.kill('SIGKILL'), timeoutMs);
     this.#process.kill('SIGTERM');
     await this.ended;
     clearTimeout(timer);

@@ -351,5 +351,5 @@ export type LearnerMessage =
   | NextStatePart
   | CheckpointDurable
   | DigestMessage
-  | { readonly kind: 'saveState' };
+  | { readonly kind: 'synod:nodeStopping' };
 export type EPaxosMessage = AcceptorMessage | LeaderMessage | LearnerMessage | Settled;

@@ -54,27 +54,27 @@ export const writeAddressFile = (file: string): ContainerModule =>
 /** A part that makes a client's transport accept the path of `file` in place of the address in it, and follow changes of that address. */
 export const followAddressFile = (file: string): ContainerModule =>
   transportService((transport) => {
-    const [whoIs, reach] = [transport.whoIs?.bind(transport), transport.reach?.bind(transport)];
+    const [identify, reach] = [transport.identify?.bind(transport), transport.reach?.bind(transport)];
     let answered: string | undefined;
-    const identify$ = defer(() => {
+    const identifyLocal$ = defer(() => {
       const address = addressIn(file);
       if (address === undefined)
         throw new SynodError(
           'NOBODY_ANSWERS',
           `no node has written ${file}. Start the server of this project, or give both the same SYNOD_DATA, or set SYNOD_PEERS`,
         );
-      return defer(() => whoIs?.(address) ?? EMPTY).pipe(
+      return defer(() => identify?.(address) ?? EMPTY).pipe(
         tap((member) => {
           answered = address;
           reach?.(member, address);
         }),
       );
     });
-    transport.whoIs = (at) => (at === file ? identify$ : (whoIs?.(at) ?? EMPTY));
+    transport.identify = (at) => (at === file ? identifyLocal$ : (identify?.(at) ?? EMPTY));
     transport.reach = (member, at) => (at === file ? undefined : reach?.(member, at));
     const moves$ = interval(POLL_INTERVAL_MS).pipe(
       filter(() => answered !== undefined && addressIn(file) !== answered),
-      exhaustMap(() => identify$.pipe(catchError(() => EMPTY))),
+      exhaustMap(() => identifyLocal$.pipe(catchError(() => EMPTY))),
     );
     let polling: Subscription | undefined;
     return { start: async () => (polling = moves$.subscribe()), stop: async () => polling?.unsubscribe() };

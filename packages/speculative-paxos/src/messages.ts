@@ -191,7 +191,7 @@ export type AcceptorMessage =
   | SupportedFormat
   | DigestMessage
   | KindOnly<'checkpointed'>
-  | KindOnly<'saveState'>
+  | KindOnly<'synod:nodeStopping'>
   | KindOnly<'saveNow'>
   | KindOnly<'watch'>
   | KindOnly<'tell'>;

@@ -37,7 +37,7 @@ export class ConnectionManager {
     this.peers = new Peers(others, (node, reason) => report({ status: 'disconnected', node, reason }));
   }
 
-  /** Connects to the known peers. From then on, `whoIs` can probe addresses. */
+  /** Connects to the known peers. From then on, `identify` can probe addresses. */
   open(dialer: Dialer, clients: ClientRouter | undefined): void {
     this.#dialer = dialer;
     this.#clients = clients;
@@ -72,7 +72,7 @@ export class ConnectionManager {
     this.dropCounter.forget(node);
   }
 
-  async whoIs(at: string): Promise<string> {
+  async identify(at: string): Promise<string> {
     const endpoint = endpointIn(at, this.#callerKind) ?? at;
     const dialer = this.#dialer;
     if (dialer === undefined) throw new StoppedError('NOT_RUNNING', 'the transport is not running: it has not started, or has stopped');

@@ -61,7 +61,7 @@ const limited = (memory: Transport, node: string, { inbound, running, broker }: 
     reachedAt: memory.reachedAt,
     reach: (to, at) => memory.reach?.(to, at),
     forget: (to) => memory.forget?.(to),
-    whoIs: (at) => memory.whoIs?.(at) ?? EMPTY,
+    identify: (at) => memory.identify?.(at) ?? EMPTY,
   };
   return transport;
 };

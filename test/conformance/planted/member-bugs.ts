@@ -45,10 +45,10 @@ export const memberBugs: readonly TransportBug[] = [
   [
     'repeats the result of its first identity probe',
     (sound) => {
-      let first: ReturnType<NonNullable<Transport['whoIs']>> | undefined;
+      let first: ReturnType<NonNullable<Transport['identify']>> | undefined;
       return {
-        whoIs: (at) => {
-          const found = sound.whoIs?.(at) ?? EMPTY;
+        identify: (at) => {
+          const found = sound.identify?.(at) ?? EMPTY;
           return /^[ab]$/.test(at) ? (first ??= found) : found;
         },
       };
@@ -58,8 +58,10 @@ export const memberBugs: readonly TransportBug[] = [
   [
     'never times out an identity probe',
     (sound) => ({
-      whoIs: (at) =>
-        from(sound.whoIs?.(at) ?? EMPTY).pipe(catchError((error) => (error.code === 'NOBODY_ANSWERS' ? NEVER : throwError(() => error)))),
+      identify: (at) =>
+        from(sound.identify?.(at) ?? EMPTY).pipe(
+          catchError((error) => (error.code === 'NOBODY_ANSWERS' ? NEVER : throwError(() => error))),
+        ),
     }),
     ['identifies the node at an address, or reports why there is no response'],
   ],

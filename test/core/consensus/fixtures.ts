@@ -31,7 +31,7 @@ export const payloadOf = (entry: Entry): string => new TextDecoder().decode(entr
 const book = new AddressBook();
 export const addressOf = (node: string, role: string): Address => book.of(node, 'log', role);
 
-/** Returns a roster whose membership can change. Default: a, b and c, each with every role. */
+/** Returns a view whose membership can change. Default: a, b and c, each with every role. */
 export const membershipViewOf = (initial: Topology = colocated(['a', 'b', 'c'])): MembershipView =>
   new MembershipView(placementOf(initial), initial, majority);
 

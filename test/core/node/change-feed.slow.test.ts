@@ -98,7 +98,8 @@ describe('changes', () => {
   test('continue at a node that cannot reach the successor of a leader that was about to become idle', async () => {
     let isInvited = false;
     const observer = decorate('leader', (actor) => (mailbox$, context) => {
-      const isInvitation = (message: Message) => message.kind === Kind.leaderHeartbeat && 'rests' in message && message.rests === true;
+      const isInvitation = (message: Message) =>
+        message.kind === Kind.leaderHeartbeat && 'quiesces' in message && message.quiesces === true;
       return actor(mailbox$.pipe(tap(({ message }) => (isInvited ||= isInvitation(message)))), context);
     });
     const handle = texts();

@@ -29,7 +29,7 @@ test('the exported types leave the type of a built-in detail to the protocol', (
 test('the status of a log omits the internal gauges, and keeps custom ones, even if another role has the name for an internal one', () => {
   const gauges: Gauges = {
     acceptor: { saving: 'custom' },
-    leader: { whyStays: () => 'busy', hasLostData: false, constructor: 4 },
+    leader: { 'synod:transferBlockedReason': () => 'busy', hasLostData: false, constructor: 4 },
     learner: { applied: 7, saving: true, saveProgress: 3, isDormant: false, cacheHits: 12 },
     proposer: { memberRoles: [] },
   };

@@ -137,7 +137,7 @@ describe('in virtual time', () => {
     ['hangs', never],
   ])('an identify that %s fails with NOBODY_ANSWERS', async (_, identify) => {
     const { transport } = await started({ addressing: { ...NAMES, identify } });
-    const failed = expect(transport.whoIs?.('b')).rejects.toMatchObject({ code: 'NOBODY_ANSWERS' });
+    const failed = expect(transport.identify?.('b')).rejects.toMatchObject({ code: 'NOBODY_ANSWERS' });
     await vi.advanceTimersByTimeAsync(5_000);
     await failed;
   });
@@ -145,7 +145,7 @@ describe('in virtual time', () => {
   test('identify keeps the diagnosis of a node that has too many clients', async () => {
     const full = new SynodError('NOBODY_ANSWERS', 'full', { diagnosis: { code: 'TOO_MANY_CLIENTS' } as never });
     const { transport } = await started({ addressing: { ...NAMES, identify: throwing(full) } });
-    await expect(transport.whoIs?.('b')).rejects.toBe(full);
+    await expect(transport.identify?.('b')).rejects.toBe(full);
   });
 
   test('a stop does not wait for identify or subscribe', async () => {
@@ -153,7 +153,7 @@ describe('in virtual time', () => {
       addressing: { ...NAMES, identify: never },
       broadcast: { send() {}, subscribe: never },
     });
-    const failed = expect(transport.whoIs?.('b')).rejects.toMatchObject({ code: 'NOT_RUNNING' });
+    const failed = expect(transport.identify?.('b')).rejects.toMatchObject({ code: 'NOT_RUNNING' });
     transport.hearBroadcasts?.();
     await Promise.all([transport.stop(), failed]);
     expect([warnings, vi.getTimerCount()]).toEqual([[], 0]);

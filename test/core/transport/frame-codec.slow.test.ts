@@ -103,7 +103,7 @@ describe('a frame', () => {
   });
 
   test('cannot contain messages that are local to a node', () => {
-    const local = { acceptor: 'resume', leader: 'learnerState', learner: 'chosen', proposer: 'submit' } as const;
+    const local = { acceptor: 'synod:resumeLearnerFeed', leader: 'learnerState', learner: 'chosen', proposer: 'submit' } as const;
     for (const [to, kind] of Object.entries(local) as [keyof typeof local, string][])
       expect(() => framesOf([envelope({ to, from: 'leader', message: { kind } })])).toThrow(
         `${to} does not accept ${kind} from another node`,
@@ -251,7 +251,11 @@ describe('a damaged frame', () => {
 
   test('announcing more items than it has bytes is refused before anything is allocated for them', () => {
     const frame = framesOf([
-      envelope({ to: 'leader', from: 'proposer', message: { kind: 'read', origin: 'a', id: 1, hops: 0, queries: [] } as Message }),
+      envelope({
+        to: 'leader',
+        from: 'proposer',
+        message: { kind: 'synod:readIndexRequest', origin: 'a', id: 1, hops: 0, queries: [] } as Message,
+      }),
     ]).frames[0] as Uint8Array;
     new DataView(frame.buffer, frame.byteOffset).setUint32(frame.length - 4, 0xffff_ffff);
     expect(read(frame).refusals).toEqual([{ why: 'malformed', detail: 'a read from a: 4294967295 items announced, 0 bytes left' }]);

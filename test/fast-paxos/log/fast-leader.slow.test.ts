@@ -136,7 +136,7 @@ describe('a coordinator', () => {
 
   test('closes its ballot when the log is half full, because fast proposals bypass backpressure', () => {
     const t = opened(undefined, {}, undefined, { snapshot: { slots: 1000, bytes: 2000 }, logBytes: 8000 });
-    t.mute('*→A', 'progress');
+    t.mute('*→A', 'synod:progressReport');
     const reasons = (): readonly unknown[] => t.traced.filter(({ event }) => event === 'fallBack').map(({ reason }) => reason);
     t.submit('B', 'x'.repeat(3000));
     t.runFor(100);

@@ -53,7 +53,7 @@ describe('a learner', () => {
     t.lose('*→*').trigger('B', 'learner', { kind: 'decided', first: commit, entries: [], answer: false } as never);
     t.wait(280);
     // One request is for votes, and C's learner and acceptor may each have had their turn among the peers.
-    expect(t.onWire('B→C').filter((line) => line.includes('catchUp')).length).toBeLessThanOrEqual(3);
+    expect(t.onWire('B→C').filter((line) => line.includes('catchUpRequest')).length).toBeLessThanOrEqual(3);
   });
 
   test('that is far behind does not make an acceptor scan every slot up to the commit index', () => {
@@ -61,7 +61,7 @@ describe('a learner', () => {
     const ballot = { round: 1, node: 'A' };
     t.send('A→C', 'leader', 'acceptor', { kind: 'heartbeat', ballot, round: 0, commit: 2 ** 50, truncate: 0 } as never);
     // A scan of 2^50 slots would hang this test.
-    t.send('B→C', 'learner', 'acceptor', { kind: 'catchUp', next: 100 } as never);
+    t.send('B→C', 'learner', 'acceptor', { kind: 'synod:catchUpRequest', next: 100 } as never);
     expect(t.onWire('C→B').filter((line) => line.includes('fastAccepted'))).toEqual([]);
   });
 
@@ -193,7 +193,10 @@ describe('a linearizable read', () => {
     expect(t.outcome(x)).toBe(3);
     t.lose('*→*').wait(51).deliver('L→C,D', 'any').lose('*→*');
     const read = t.query('Q');
-    t.deliver('Q→L', 'read').deliver('L→C,D', 'heartbeat').deliver('C,D→L', 'synod:heartbeatAck').deliver('L→Q', 'readIndex');
+    t.deliver('Q→L', 'synod:readIndexRequest')
+      .deliver('L→C,D', 'heartbeat')
+      .deliver('C,D→L', 'synod:heartbeatAck')
+      .deliver('L→Q', 'readIndex');
     expect(t.outcome(read)).toBeUndefined();
     t.runFor(500);
     expect(t.outcome(read)).toEqual(expect.arrayContaining(['x']));

@@ -101,7 +101,7 @@ describe('in a membership change of Fast Paxos', () => {
   });
 
   test('the entry that ends the previous era is proposed again if it loses its slot to a command', () => {
-    const t = invite(opened('ABCD', 'E'), 'E').mute('*→*', 'progress');
+    const t = invite(opened('ABCD', 'E'), 'E').mute('*→*', 'synod:progressReport');
     const change = t.changeMembers('A', { add: ['E'], remove: ['D'] });
     openSessions(t.runFor(3000), 'B');
     expect([t.outcome(change), eraLed(t, 'A'), isOpen(t, 'A')]).toEqual([undefined, 1, true]);

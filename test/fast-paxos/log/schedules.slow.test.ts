@@ -39,7 +39,7 @@ describe('the fast path', () => {
     const votes = t.hold('*→*', 'fastAccepted');
     const read = t.query('C');
     for (let i = 0; i < 4; i++)
-      t.deliverPending('*→*', 'read', 'heartbeat', 'synod:heartbeatAck', 'readIndex', 'query', 'synod:queryResults');
+      t.deliverPending('*→*', 'synod:readIndexRequest', 'heartbeat', 'synod:heartbeatAck', 'readIndex', 'query', 'synod:queryResults');
     expect(t.outcome(read)).toBeUndefined();
     t.release(votes).runFor(300);
     expect(t.outcome(read)).toEqual(expect.arrayContaining(['x']));

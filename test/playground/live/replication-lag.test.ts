@@ -12,10 +12,10 @@ test.each<[members: string[], lags: Record<string, number>, text: string]>([
   [['a', 'b'], { a: 0, b: 7 }, '7 (node b)'],
   [[], { a: 0, b: 0, c: 7 }, 'up to 7 (node c)'],
 ])('with the members %j and the reported lags %j, the largest lag is "%s"', (members, lags, text) => {
-  const told = new Map(
+  const reports = new Map(
     Object.keys(lags)
       .filter((node) => node !== 'c' || lags.c === 0)
       .map((node) => [node, { verdict: { reads: true } }]),
   );
-  expect(largestLagText({ members, behind: new Map(Object.entries(lags)), told } as unknown as GroupView, view)).toBe(text);
+  expect(largestLagText({ members, behind: new Map(Object.entries(lags)), reports } as unknown as GroupView, view)).toBe(text);
 });

@@ -138,7 +138,7 @@ export function* deploymentOf(
   const isClient = !isMemberOrJoining(identity);
   if (isClient && !isGivenStorage) container.load(memoryStorage());
   yield* resolveSingleton(container, STORAGE, 'storage', 'fileStorage({ … }) or memoryStorage()');
-  if (identity.join !== undefined && transport.whoIs === undefined)
+  if (identity.join !== undefined && transport.identify === undefined)
     throw new ConfigurationError(
       'CANNOT_JOIN',
       `the transport of node ${identity.self} has a fixed set of peers, so it cannot join through an address. Instead of "join", set "cluster" to the cluster's initial topology, and add "joins: true" if the node should become a member`,

@@ -135,7 +135,7 @@ export class ComposedNode implements Node {
 
   transferLeadership(options: TransferLeadershipOptions = {}): Promise<ReadonlyMap<string, string>> {
     return firstValueFrom(
-      defer(() => askEverywhere$(this.#runtime.adminContext(), this.#runtime.threads, 'handOver', transferLeadership$, options)),
+      defer(() => askEverywhere$(this.#runtime.adminContext(), this.#runtime.threads, 'transferLeadership', transferLeadership$, options)),
     );
   }
 

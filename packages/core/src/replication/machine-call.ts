@@ -18,7 +18,7 @@ export interface MachineCall {
   readonly declaration?: Declaration;
   readonly at: LogPosition;
   /** The indexes of the batch's commands that are skipped, also in a replay, because the state machine threw on them. */
-  readonly passedOver: ReadonlySet<number> | undefined;
+  readonly skipped: ReadonlySet<number> | undefined;
   /** The rules under which a log format below 10 executed these commands. A replay must use the same ones. */
   readonly rules?: ExecutionRules;
   /** The log format at the time of the call. Absent in calls read from a snapshot. */

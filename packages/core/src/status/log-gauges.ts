@@ -56,7 +56,7 @@ export interface ReportedLeaderGauges extends StatusGauges<'change'> {
 
 export interface InternalLeaderGauges {
   /** A `TransferBlockedReason`. */
-  whyStays: (request: never) => string | undefined;
+  'synod:transferBlockedReason': (request: never) => string | undefined;
   /** The nodes that `election(…)` names, while none of them leads. */
   awaitedLeaders: readonly string[];
   hasLostData: boolean;
@@ -127,7 +127,7 @@ export type ObservedGauges = GaugeSet<
   NodeInternalGauges &
     SavingGauges &
     Pick<VoterGauges, 'lostData'> &
-    Pick<InternalLeaderGauges, 'whyStays'> &
+    Pick<InternalLeaderGauges, 'synod:transferBlockedReason'> &
     Pick<ReportedLeaderGauges, 'synod:formatSwitch'> &
     Pick<ReportedLearnerGauges, 'format' | 'isCopyingState'> &
     Pick<InternalProposerGauges, 'memberRoles'>

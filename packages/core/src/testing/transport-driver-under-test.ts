@@ -74,7 +74,7 @@ export const transportDriverUnderTest = (options: TransportDriverTestOptions): T
         container.bind(LOGGER).toConstantValue(silentLogger);
         container.load(part);
         const transport = container.get(TRANSPORT);
-        checkDeclared('addressing', addressing, transport.whoIs !== undefined);
+        checkDeclared('addressing', addressing, transport.identify !== undefined);
         checkDeclared('broadcast', broadcast, transport.broadcast !== undefined);
         return Object.assign(transport, { capabilities: { ...transport.capabilities, ...capabilities } });
       };

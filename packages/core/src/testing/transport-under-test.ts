@@ -53,7 +53,7 @@ export interface TransportUnderTest {
   /** The `capabilities` of the transport. Tests that do not apply are not registered. */
   readonly capabilities: Pick<TransportCapabilities, 'clients' | 'tellsPeers'>;
   /**
-   * True if the transport supports nodes that join and leave at run time, through `reachedAt`, `reach`, `forget` and `whoIs`. The test
+   * True if the transport supports nodes that join and leave at run time, through `reachedAt`, `reach`, `forget` and `identify`. The test
    * network must then have `newcomer`.
    */
   readonly reaches?: boolean;

@@ -96,7 +96,7 @@ export interface LivenessView {
 /** An operator's call, such as a leadership transfer, that the main thread forwards to a worker to apply to the worker's groups. */
 export interface AdminRequest {
   readonly id: number;
-  readonly what: 'handOver' | 'believeClocks' | 'skip' | 'repair' | 'leave';
+  readonly what: 'transferLeadership' | 'believeClocks' | 'skip' | 'repair' | 'leave';
   readonly options: object;
   /**
    * The time, on the node's clock, after which the worker must not run this call, because the caller has already received a timeout error.

@@ -260,7 +260,7 @@ class WorkerRuntime {
   ): Promise<void> {
     if (this.scheduler.now() >= expiresAt) return;
     const ask$ = {
-      handOver: transferLeadership$,
+      transferLeadership: transferLeadership$,
       believeClocks: resyncLogTime$,
       skip: skipInThread$,
       repair: repairInThread$,

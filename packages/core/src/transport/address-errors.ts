@@ -3,7 +3,7 @@ import { SynodError } from '../errors.js';
 /** Max number of characters of an invalid address to quote in an error. */
 const MAX_QUOTED_CHARACTERS = 200;
 
-/** For transports: creates the error that `reach` and `whoIs` throw for an invalid address. `expected` describes a valid one. */
+/** For transports: creates the error that `reach` and `identify` throw for an invalid address. `expected` describes a valid one. */
 export const badAddress = (found: unknown, expected: string): SynodError => {
   const shown = String(JSON.stringify(found));
   return new SynodError(
@@ -12,7 +12,7 @@ export const badAddress = (found: unknown, expected: string): SynodError => {
   );
 };
 
-/** For transports: creates the error that `whoIs` fails with when no node responds. `why` gives the diagnosis and what to check. */
+/** For transports: creates the error that `identify` fails with when no node responds. `why` gives the diagnosis and what to check. */
 export const noResponseError = (at: string, why: string): SynodError =>
   new SynodError('NOBODY_ANSWERS', `cannot identify the node at ${at}: ${why}`);
 

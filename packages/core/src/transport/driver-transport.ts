@@ -34,7 +34,7 @@ export class DriverTransport implements Transport {
   readonly failure$ = new Subject<Error>();
   readonly reach?: NonNullable<Transport['reach']>;
   readonly forget?: NonNullable<Transport['forget']>;
-  readonly whoIs?: NonNullable<Transport['whoIs']>;
+  readonly identify?: NonNullable<Transport['identify']>;
   readonly broadcast?: NonNullable<Transport['broadcast']>;
   readonly hearBroadcasts?: NonNullable<Transport['hearBroadcasts']>;
   readonly #driver: TransportDriver;
@@ -85,7 +85,7 @@ export class DriverTransport implements Transport {
       };
     }
     if (addressing === undefined) return;
-    this.whoIs = (at) => this.#identify(addressing, at);
+    this.identify = (at) => this.#identify(addressing, at);
     this.reach = (node, at) => {
       checkAddress(addressing, at);
       this.#forgotten.delete(node);

@@ -134,7 +134,7 @@ export class MemoryTransport implements Transport {
     for (const [key, dropped] of this.#dropped) if (dropped.node === node) this.#dropped.delete(key);
   }
 
-  whoIs(at: string): Observable<string> {
+  identify(at: string): Observable<string> {
     return defer(() => {
       const found = this.network.find(checkAddress(at));
       if (this.#state !== 'running') throw new StoppedError('NOT_RUNNING', 'this transport cannot look up an address: it is not running');

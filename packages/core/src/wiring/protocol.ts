@@ -48,7 +48,7 @@ export interface RoleDefinition {
   /** True if the role assigns the timestamps of log entries (log time) while it leads, and accepts the local message `ResyncLogTime`. */
   readonly keepsLogTime?: boolean;
   /**
-   * True if the role accepts the local message `SaveState`, which asks it to persist its state before a graceful shutdown. It should keep
+   * True if the role accepts the local message `NodeStopping`, which asks it to persist its state before a graceful shutdown. It should keep
    * its status value (gauge) `saving` true from its start until the state is durable. The node waits for that, unless the numeric gauge
    * `saveProgress` stays unchanged for 30 s.
    */
@@ -76,7 +76,7 @@ export interface RoleDefinition {
  * time of the last heartbeat (ms, as `ActorContext.now`).
  */
 export interface NodeHeartbeatTimeout {
-  readonly kind: 'nodeSilent';
+  readonly kind: 'synod:nodeHeartbeatTimeout';
   readonly node: string;
   readonly at: number;
 }
@@ -94,17 +94,17 @@ export interface NodeReturned {
  * the peer may also be alive across a network failure.
  */
 export interface ConnectionLost {
-  readonly kind: 'nodeLost';
+  readonly kind: 'synod:connectionLost';
   readonly node: string;
 }
 
 /**
  * Local message that asks a leader to transfer leadership to `to`, or to a node of its choice, once that node has caught up; it keeps
- * leading until then. The role's status value `whyStays` (a `TransferBlockedReason`) reports whether it has abandoned the transfer. A role
+ * leading until then. The role's status value `synod:transferBlockedReason` (a `TransferBlockedReason`) reports whether it has abandoned the transfer. A role
  * without one transfers immediately or not at all.
  */
 export interface TransferLeadership {
-  readonly kind: 'handOver';
+  readonly kind: 'synod:transferLeadership';
   readonly to: string | undefined;
   /** Max time in ms for the successor to catch up. */
   readonly within: number;
@@ -133,8 +133,8 @@ export interface ResyncLogTime {
  * Local message sent before a graceful shutdown: make the state durable and stop executing. The next start, possibly of a different
  * program, then has nothing to replay.
  */
-export interface SaveState {
-  readonly kind: 'saveState';
+export interface NodeStopping {
+  readonly kind: 'synod:nodeStopping';
 }
 
 /** @internal What a node knows about the replicas of a group on other nodes. */

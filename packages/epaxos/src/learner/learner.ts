@@ -156,7 +156,7 @@ export class Learner implements Role<LearnerMessage> {
    * Writes a final snapshot on graceful shutdown, so that the next start replays no commands, which changed application code might run
    * differently.
    */
-  saveState(): void {
+  'synod:nodeStopping'(): void {
     this.#isFrozen = true;
     if (this.#instancesSinceSnapshot > 0) this.#saveSnapshot();
     this.#gauges.saving = this.#saving !== undefined;

@@ -13,11 +13,11 @@ export interface BallotVoters {
  * Returns the acceptors and quorums by which votes at this ballot must be counted: those of the membership configuration that the ballot
  * belongs to. Undefined if that configuration is unknown to this node, is obsolete, or has no fast quorums. (`RULES.md` of core, §4.5)
  */
-export const votersAt = (roster: Pick<MembershipView, 'voting'>, ballot: Ballot): BallotVoters | undefined =>
-  votersIn(roster, eraOf(ballot));
+export const votersAt = (membershipView: Pick<MembershipView, 'voting'>, ballot: Ballot): BallotVoters | undefined =>
+  votersIn(membershipView, eraOf(ballot));
 
 /** Like `votersAt`, for any ballot of an era. */
-export const votersIn = (roster: Pick<MembershipView, 'voting'>, era: number): BallotVoters | undefined => {
-  const voters = roster.voting(era);
+export const votersIn = (membershipView: Pick<MembershipView, 'voting'>, era: number): BallotVoters | undefined => {
+  const voters = membershipView.voting(era);
   return voters !== undefined && isFastSystem(voters.quorum) ? (voters as BallotVoters) : undefined;
 };

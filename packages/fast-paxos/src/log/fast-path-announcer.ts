@@ -33,7 +33,7 @@ export class FastPathAnnouncer {
     private readonly context: ActorContext,
     private readonly effects: Effects<FastPaxosMessage>,
     private readonly proposers: readonly string[],
-    private readonly roster: Pick<MembershipView, 'membership'>,
+    private readonly membershipView: Pick<MembershipView, 'membership'>,
     private readonly opened: () => BallotOpened | undefined,
   ) {}
 
@@ -64,7 +64,7 @@ export class FastPathAnnouncer {
 
   /** Sends the membership to a proposer, which must know a ballot's acceptors to propose to them. */
   #sendMembers(node: string): void {
-    const { membership } = this.roster;
+    const { membership } = this.membershipView;
     if (membership.newest.version > 0) this.effects.send(this.context.address('proposer', node), { kind: 'members', membership });
   }
 }

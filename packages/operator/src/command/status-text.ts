@@ -85,7 +85,7 @@ const groupCells = (group: GroupView, view: ClusterView): readonly string[] => [
   group.name,
   group.leader ?? '-',
   group.chosen === undefined ? '-' : countText(group.chosen),
-  outageText(group, view) ?? ([...group.told.values()].some(({ change }) => change !== undefined) ? 'members change' : 'serves'),
+  outageText(group, view) ?? ([...group.reports.values()].some(({ change }) => change !== undefined) ? 'members change' : 'serves'),
 ];
 
 /** Returns a group's verdict in a few words, or undefined if it serves. */
@@ -93,7 +93,7 @@ const outageText = (group: GroupView, view: ClusterView): string | undefined => 
   const { reads, cause } = group.verdict;
   if (cause === undefined && group.quorumUnconfirmed) return 'quorum unconfirmed';
   if (cause === undefined) return clientsRefusedBy(group).length > 0 ? `not all writes (${CAUSE_LABELS.MEMORY_FULL})` : undefined;
-  const where = isGroupWide(group, view) ? '' : ` at ${formatList([...group.told.keys()])}`;
+  const where = isGroupWide(group, view) ? '' : ` at ${formatList([...group.reports.keys()])}`;
   return `${reads ? 'reads only' : 'unavailable'}${where} (${CAUSE_LABELS[cause] ?? cause})`;
 };
 

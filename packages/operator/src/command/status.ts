@@ -63,7 +63,7 @@ const jsonOf = ({ nodes, groups, silent }: ClusterView, findings: ReturnType<typ
     {
       well: !hasProblems(findings),
       nodes: nodes.map(({ place: address, clock: _, ...node }) => ({ ...node, ...(address && { at: address.text }) })),
-      groups: groups.map(({ told: _, behind, ...group }) => ({ ...group, behind: Object.fromEntries(behind) })),
+      groups: groups.map(({ reports: _, behind, ...group }) => ({ ...group, behind: Object.fromEntries(behind) })),
       silent: silent.map(({ place: address, problem }) => ({ at: address.text, code: problem.code, reason: problem.message })),
       findings,
     },

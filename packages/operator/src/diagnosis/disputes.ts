@@ -32,8 +32,8 @@ const STATES: Readonly<
 const ORDER = Object.keys(STATES);
 
 /** Returns the reports of a group's nodes about a dispute, the most severe and then the latest first. */
-const disputesOf = ({ told }: GroupView): readonly DisputeStatus[] =>
-  [...told.values()]
+const disputesOf = ({ reports }: GroupView): readonly DisputeStatus[] =>
+  [...reports.values()]
     .flatMap((report) => report['synod:dispute'] ?? [])
     .sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || b.slot - a.slot);
 
@@ -44,8 +44,8 @@ export const isDisputed = (group: GroupView): boolean => disputesOf(group).lengt
  * Returns the pairs of nodes that are reported to differ from `slot` on, such as "a and c". A report proves only that its node differs from
  * its rivals. It may not have compared the other replicas, and its rivals may differ from each other.
  */
-const differingPairs = ({ told }: GroupView, slot: number): readonly string[] => {
-  const pairs = [...told].flatMap(([reporter, { 'synod:dispute': dispute }]) =>
+const differingPairs = ({ reports }: GroupView, slot: number): readonly string[] => {
+  const pairs = [...reports].flatMap(([reporter, { 'synod:dispute': dispute }]) =>
     dispute?.slot === slot ? dispute.replicas.filter(({ agrees }) => !agrees).map(({ node }) => formatList([reporter, node].sort())) : [],
   );
   return [...new Set(pairs)].sort();

@@ -35,8 +35,8 @@ const unsavedStates: Check = ({ groups }) =>
 /** Reports the groups whose replicas have compared their states, and found no majority. */
 const splitGroups: Check = ({ groups }) =>
   groups.filter(isSplit).flatMap((group): Finding | [] => {
-    const [{ name, told }, split, unsaved] = [group, splitOf(group), saveFailuresOf(group)];
-    const nodes = [...told].flatMap(([node, { verdict }]) => (verdict.warning ? [node] : []));
+    const [{ name, reports }, split, unsaved] = [group, splitOf(group), saveFailuresOf(group)];
+    const nodes = [...reports].flatMap(([node, { verdict }]) => (verdict.warning ? [node] : []));
     if (split === undefined && nodes.every((node) => unsaved.has(node))) return [];
     return {
       code: 'REPLICAS_DIFFER',
@@ -74,7 +74,7 @@ const differingDigests: Check = ({ nodes, groups }) => {
 };
 
 /** Counts the members of a group, except those known to have no replica, such as a witness. */
-const replicaCount = ({ told: reports }: GroupView, nodes: ClusterView['nodes']): number => {
+const replicaCount = ({ reports }: GroupView, nodes: ClusterView['nodes']): number => {
   const members = [...reports.values()].find((report) => report.members !== undefined)?.members ?? nodes.map(({ name }) => name);
   return members
     .map((node) => reports.get(node))
@@ -89,7 +89,7 @@ const noMajorityAdvice = (areSomeMissing: boolean): string =>
   `${areSomeMissing ? 'Once the other nodes have caught up, this command shows which state the majority has: wait for that, and do not empty any directory before. If there is no majority, decide' : 'Do not empty any directory. Decide'} which state to keep, and restore a new cluster from its backup: see "synod restore".`;
 
 /** Partitions the nodes by state digest, largest set first. Returns undefined if all digests taken at the same position agree. */
-const partitionByDigest = ({ told: reports }: GroupView, nodes: ClusterView['nodes']): readonly (readonly string[])[] | undefined => {
+const partitionByDigest = ({ reports }: GroupView, nodes: ClusterView['nodes']): readonly (readonly string[])[] | undefined => {
   const samples = [...reports].flatMap(([node, { digests = [] }]) => {
     // State digests (hashes of a replica's state) are comparable only between nodes of one Synod version. Drop the `+build` suffix, since
     // all builds of a version compute the same digests.

@@ -12,9 +12,9 @@ export const hasGroupData = ({ lostData, formed, admitted, chosen = 0 }: Partial
  * These refuse their frames, so the empty ones never learn that they have lost data.
  */
 const votersWithoutId = (group: GroupView, nodes: readonly NodeView[]): readonly string[] => {
-  const voters = nodes.filter(({ name }) => group.members.includes(name) && group.told.get(name)?.roles.includes('acceptor'));
-  const empty = voters.filter((node) => !hasClusterId(node) && group.told.get(node.name)?.formed === false);
-  const hasSurvivor = voters.some((node) => hasClusterId(node) && hasGroupData(group.told.get(node.name)));
+  const voters = nodes.filter(({ name }) => group.members.includes(name) && group.reports.get(name)?.roles.includes('acceptor'));
+  const empty = voters.filter((node) => !hasClusterId(node) && group.reports.get(node.name)?.formed === false);
+  const hasSurvivor = voters.some((node) => hasClusterId(node) && hasGroupData(group.reports.get(node.name)));
   return isBlocked(group) && hasSurvivor && 2 * empty.length >= voters.length ? empty.map(({ name }) => name) : [];
 };
 
@@ -28,17 +28,17 @@ export const refusalsWithoutId = ({ groups, nodes }: ClusterView): ((one: string
 
 /** Returns the running members of the groups that have lost their data. */
 export const emptiedNodesIn = (groups: readonly GroupView[], { nodes }: ClusterView): readonly string[] => {
-  const replaced = groups.flatMap(({ told }) =>
-    [...told].flatMap(([node, { noVoteDiagnosis }]) => (noVoteDiagnosis?.code === 'DATA_REPLACED' ? node : [])),
+  const replaced = groups.flatMap(({ reports }) =>
+    [...reports].flatMap(([node, { noVoteDiagnosis }]) => (noVoteDiagnosis?.code === 'DATA_REPLACED' ? node : [])),
   );
   return [...new Set([...replaced, ...groups.flatMap((group) => votersWithoutId(group, nodes))])].sort();
 };
 
 /** Returns the emptied voters without which a group that still has a leader can neither elect another nor change its voters. */
 export const irreplaceableVotersOf = (group: GroupView): readonly string[] => {
-  const { leader = '', told } = group;
-  const voters = told.get(leader)?.irreplaceableVoters ?? [];
+  const { leader = '', reports } = group;
+  const voters = reports.get(leader)?.irreplaceableVoters ?? [];
   // The leader's report lags behind a node that has returned with its data.
-  const hasReturned = (node: string): boolean => told.has(node) && told.get(node)?.noVoteDiagnosis?.code !== 'DATA_REPLACED';
+  const hasReturned = (node: string): boolean => reports.has(node) && reports.get(node)?.noVoteDiagnosis?.code !== 'DATA_REPLACED';
   return isBlocked(group) || voters.some(hasReturned) ? [] : voters;
 };

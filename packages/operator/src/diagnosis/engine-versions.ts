@@ -5,7 +5,7 @@ import { groupByContent } from './group-by-content.js';
 
 /** Reports groups whose replicas run different versions of an engine that is external to the program, such as a database. */
 export const engineMismatches: Check = ({ groups }) => {
-  const found = groups.map(({ name, told: reports }) => {
+  const found = groups.map(({ name, reports }) => {
     const nodesByEngine = groupByValue(
       [...reports].flatMap(([node, { engine }]) => (typeof engine === 'string' ? [[node, engine] as const] : [])),
     );

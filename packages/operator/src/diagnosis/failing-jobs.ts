@@ -7,7 +7,7 @@ import type { Check, Finding } from './finding.js';
 const ABANDONED_AFTER_MS = 3_600_000;
 
 /** Returns the failing jobs and singletons, as reported by the replica that has executed the most log entries. */
-export const failingJobsOf = ({ told: reports }: GroupView): readonly JobStatus[] => {
+export const failingJobsOf = ({ reports }: GroupView): readonly JobStatus[] => {
   const [newest] = [...reports.values()].sort((a, b) => (b.applied ?? -1) - (a.applied ?? -1));
   return newest?.['synod:jobs']?.filter(({ consecutiveFailures }) => consecutiveFailures > 0) ?? [];
 };

@@ -5,7 +5,7 @@ import type { Finding } from './finding.js';
 /** Returns the nodes on which a group is unavailable because their peers have another `maxFrameBytes`, each with that of the peers. */
 export const peerFrameSizes = ({ groups }: Pick<ClusterView, 'groups'>): ReadonlyMap<string, number> =>
   new Map(
-    groups.flatMap(({ told: reports }) =>
+    groups.flatMap(({ reports }) =>
       [...reports].flatMap(([node, { 'synod:peerFrameBytes': bytes }]) => (bytes === undefined ? [] : [[node, bytes] as const])),
     ),
   );

@@ -10,7 +10,7 @@ const LONG_TURN_MS = 1000;
  * Returns the state of a database's write turn (its cluster-wide write lock), as reported by the replica that has executed the most log
  * entries. Returns undefined if no node holds the lock.
  */
-export const writeTurnOf = ({ told: reports }: GroupView): WriteTurnStatus | undefined => {
+export const writeTurnOf = ({ reports }: GroupView): WriteTurnStatus | undefined => {
   const [newest] = [...reports.values()].sort((a, b) => (b.applied ?? -1) - (a.applied ?? -1));
   return newest?.writeTurn;
 };

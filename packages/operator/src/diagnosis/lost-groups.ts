@@ -6,29 +6,29 @@ import { groupByContent } from './group-by-content.js';
 import { RECOVERY_STEPS } from './outages.js';
 
 /** Returns the voters that have lost their data, if the others are no majority, and no responding voter has data of the group. */
-const emptiedVotersOf = ({ told, verdict }: GroupView): readonly string[] => {
-  const emptied = [...told].flatMap(([node, { lostData }]) => (lostData === undefined ? [] : node)).sort();
-  const voters = new Set([...told.values()].flatMap(({ lostData }) => lostData?.voters ?? []));
-  const hasSurvivor = [...told].some(([node, status]) => voters.has(node) && hasGroupData(status));
+const emptiedVotersOf = ({ reports, verdict }: GroupView): readonly string[] => {
+  const emptied = [...reports].flatMap(([node, { lostData }]) => (lostData === undefined ? [] : node)).sort();
+  const voters = new Set([...reports.values()].flatMap(({ lostData }) => lostData?.voters ?? []));
+  const hasSurvivor = [...reports].some(([node, status]) => voters.has(node) && hasGroupData(status));
   return hasSurvivor || verdict.writes || 2 * emptied.length < voters.size ? [] : emptied;
 };
 
 const statusOf = (node: string, { nodes }: ClusterView): NodeView['status'] => nodes.find(({ name }) => name === node)?.status;
 
 /** Returns true if every member runs, and reports no data of the group. A silent member may have it. */
-const isEmptyEverywhere = ({ members, told }: GroupView, view: ClusterView): boolean => {
+const isEmptyEverywhere = ({ members, reports }: GroupView, view: ClusterView): boolean => {
   // A group with fixed members does not report them.
   const expected = members.length > 0 ? members : view.nodes.map(({ name }) => name);
   return (
     expected.every((node) => statusOf(node, view)?.state === 'running') &&
-    (members.length > 0 ? members.every((node) => told.has(node)) : view.silent.length === 0) &&
-    ![...told.values()].some(({ chosen, applied, membersVersion }) => chosen || applied || membersVersion)
+    (members.length > 0 ? members.every((node) => reports.has(node)) : view.silent.length === 0) &&
+    ![...reports.values()].some(({ chosen, applied, membersVersion }) => chosen || applied || membersVersion)
   );
 };
 
 /** Returns the voters of a blocked group that would found it at their next start, unless a member may have its data. */
 const firstStartVotersOf = (group: GroupView, view: ClusterView): readonly string[] => {
-  const empty = [...group.told].flatMap(([node, { noVoteDiagnosis, lostData }]) =>
+  const empty = [...group.reports].flatMap(([node, { noVoteDiagnosis, lostData }]) =>
     noVoteDiagnosis?.code === 'DATA_REPLACED' || lostData ? node : [],
   );
   const mayBeNew = (node: string): boolean => statusOf(node, view)?.possiblyNewJoiner !== undefined;

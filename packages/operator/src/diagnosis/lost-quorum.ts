@@ -10,7 +10,7 @@ export interface LostQuorum {
 /** Returns the most informative of the nodes' reasons why a group has no quorum, or undefined if it has one. */
 export const lostQuorumOf = (group: GroupView): LostQuorum | undefined => {
   if (!isBlocked(group)) return undefined;
-  const reasons = [...group.told.values()].flatMap(({ verdict: { cause, reason: text = '' }, obstacleDiagnosis }) =>
+  const reasons = [...group.reports.values()].flatMap(({ verdict: { cause, reason: text = '' }, obstacleDiagnosis }) =>
     cause === 'NO_QUORUM' ? [{ text, code: obstacleDiagnosis?.code ?? 'UNAVAILABLE' }] : [],
   );
   // A node without data assumes that the cluster is new and reports `AWAITING_BOOTSTRAP`, which may be wrong. So prefer any other node's
@@ -21,7 +21,7 @@ export const lostQuorumOf = (group: GroupView): LostQuorum | undefined => {
 /** Returns the nodes that the group's `election` part lists, if it has no leader only because they are all down. */
 export const downListedLeadersOf = (group: GroupView, { nodes }: ClusterView): readonly string[] | undefined => {
   if (!isBlocked(group) || lostQuorumOf(group)?.code === 'VOTERS_LOST_DATA') return undefined;
-  const [listed] = [...group.told.values()].flatMap(({ obstacleDiagnosis: each }) =>
+  const [listed] = [...group.reports.values()].flatMap(({ obstacleDiagnosis: each }) =>
     each?.code === 'LISTED_LEADERS_DOWN' ? [each.nodes] : [],
   );
   // A listed node that runs is cut off, and must not be emptied.

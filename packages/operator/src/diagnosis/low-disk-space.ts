@@ -11,7 +11,7 @@ const FREE_SPACE_ADVICE = `Free at least ${bytesText(LOW_DISK_SPACE_BYTES)}, or 
 
 /** Reports disks that are nearly full, except those that already block new commands: the verdict reports these. */
 export const lowDiskSpace: Check = ({ nodes, groups }) => {
-  const blocking = groups.flatMap(({ told: reports }) => [...reports.values()].flatMap(({ fullDisks = [] }) => fullDisks));
+  const blocking = groups.flatMap(({ reports }) => [...reports.values()].flatMap(({ fullDisks = [] }) => fullDisks));
   const low = nodes.filter(({ name, status }) => (status?.freeBytes ?? Infinity) < LOW_DISK_SPACE_BYTES && !blocking.includes(name));
   const nearlyFull = low.filter(({ status }) => status?.freeBytes !== 0).map(({ name }) => name);
   return [

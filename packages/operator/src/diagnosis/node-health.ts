@@ -65,7 +65,7 @@ export const slowDisks: Check = (view) => {
 };
 
 /** False if the leader would refuse a transfer to `node`, because it is no member or `election` does not list it. */
-const maySucceed = (node: string, { leader = '', told: reports }: GroupView): boolean =>
+const maySucceed = (node: string, { leader = '', reports }: GroupView): boolean =>
   [reports.get(leader)?.members, reports.get(leader)?.successors].every(
     (nodes) => !Array.isArray(nodes) || nodes.length === 0 || nodes.includes(node),
   );
@@ -143,7 +143,7 @@ export const frequentElections: Check = ({ nodes }) => {
 
 /** Reports state machines that stay at an old version because the program on some nodes does not support the newer one. */
 export const blockedUpgrades: Check = ({ groups }) =>
-  groups.flatMap(({ name, told: reports }): Finding | [] => {
+  groups.flatMap(({ name, reports }): Finding | [] => {
     const versions = [...reports].flatMap(([node, { version, newestVersion }]) =>
       typeof version === 'number' && typeof newestVersion === 'number' ? [{ node, version, newestVersion }] : [],
     );

@@ -47,7 +47,7 @@ const findingsFor = (view: ClusterView, isTotal: boolean): readonly Finding[] =>
 /** Collects the verdicts that have a cause. Nodes with the same reason in the same groups share one outage. */
 const outagesOf = (view: ClusterView): readonly Outage[] => {
   const reported = view.groups.flatMap((group) =>
-    [...group.told].flatMap(([node, { verdict }]) => {
+    [...group.reports].flatMap(([node, { verdict }]) => {
       const { cause, reason = '', reads } = verdict;
       if (cause === undefined) return [];
       // Replicas may have stopped for different causes, which all fail the same check.
@@ -198,7 +198,7 @@ const cutOffNodes: Explainer = (outages, { nodes }) => {
       (node) => node.name === name && (isWarmingUp(node) || (node.heardBy.length === 0 && peersUnableToReach(node, nodes).length > 0)),
     );
   return outages.flatMap((outage) => {
-    const lacksRule = (node: string): boolean => outage.groups.every(({ told: reports }) => lacksQuorumRule(reports.get(node)));
+    const lacksRule = (node: string): boolean => outage.groups.every(({ reports }) => lacksQuorumRule(reports.get(node)));
     const cutOff = outage.nodes.filter((node) => !isExplained(node) && !lacksRule(node));
     if (cutOff.length === 0) return [];
     const names = formatList(cutOff);
@@ -231,7 +231,7 @@ const cutOffAdvice = (cutOff: readonly string[], nodes: ClusterView['nodes']): s
 const fullDisks: Explainer = (outages, view) =>
   outages.map((outage) => {
     const [[leader], [group]] = [outage.nodes, outage.groups];
-    const nodes = group?.told.get(leader as string)?.fullDisks as readonly string[];
+    const nodes = group?.reports.get(leader as string)?.fullDisks as readonly string[];
     const advice = `Free some space or enlarge the disks; new commands are then accepted again, without a restart. ${DO_NOT_DELETE_ADVICE}`;
     const groups = groupsText(outage.groups.map(({ name }) => name));
     return {
@@ -244,7 +244,7 @@ const fullDisks: Explainer = (outages, view) =>
 /** The finding's nodes are the silent replicas, because the remedy applies to them. */
 const fullWitnesses: Explainer = (outages) =>
   outages.map((outage) => {
-    const shortage = outage.groups[0]?.told.get(outage.nodes[0] as string)?.witnessShortage;
+    const shortage = outage.groups[0]?.reports.get(outage.nodes[0] as string)?.witnessShortage;
     const nodes = shortage?.replicas ?? [];
     const advice = `Start ${formatList(nodes)}. If a machine is permanently lost, replace or remove its node. Keep the witness running: the quorum needs it, and a restart frees no memory.`;
     const groups = groupsText(outage.groups.map(({ name }) => name));
@@ -261,23 +261,23 @@ const unhealthyReplicas =
   (advice: string): Explainer =>
   (outages) =>
     outages.map((outage) => {
-      const reason = outage.groups[0]?.told.get(outage.nodes[0] as string)?.health?.reason;
+      const reason = outage.groups[0]?.reports.get(outage.nodes[0] as string)?.health?.reason;
       return findingOf(reason === undefined ? outage : { ...outage, reason: `${outage.reason}: ${reason}` }, advice);
     });
 
 /** Returns true if the responding voters have all truncated entries that every responding replica lacks. */
-const lacksState = ({ told, members }: GroupView): boolean => {
-  const reports = members.flatMap((node) => told.get(node) ?? []);
-  const logStarts = reports.flatMap(({ admitted, truncatedBelow }) =>
+const lacksState = ({ reports, members }: GroupView): boolean => {
+  const ofMembers = members.flatMap((node) => reports.get(node) ?? []);
+  const logStarts = ofMembers.flatMap(({ admitted, truncatedBelow }) =>
     admitted && typeof truncatedBelow === 'number' ? truncatedBelow : [],
   );
-  return logStarts.length > 0 && reports.every(({ applied }) => applied === undefined || applied < Math.min(...logStarts));
+  return logStarts.length > 0 && ofMembers.every(({ applied }) => applied === undefined || applied < Math.min(...logStarts));
 };
 
 const stalledReplicas: Explainer = (outages) =>
   outages.flatMap((outage): readonly Finding[] => {
     const { isTotal, nodes, groups } = outage;
-    const areBehind = nodes.every((node) => isOnlyBehind(groups[0]?.told.get(node) ?? { roles: [] }));
+    const areBehind = nodes.every((node) => isOnlyBehind(groups[0]?.reports.get(node) ?? { roles: [] }));
     // The `laggingNodes` check reports a node that catches up while others serve.
     if (areBehind && !isTotal) return [];
     if (!areBehind || !groups.some(lacksState))
@@ -306,7 +306,7 @@ export const refusedClients: Check = (view) => {
 /** Skips a node that copies a state: it holds two for that time, and the `laggingNodes` check reports it. */
 const fullMemory: Explainer = (outages, view) =>
   outages.flatMap((outage) => {
-    const nodes = outage.nodes.filter((node) => outage.isTotal || !view.groups.some(({ told }) => told.get(node)?.isCopyingState));
+    const nodes = outage.nodes.filter((node) => outage.isTotal || !view.groups.some(({ reports }) => reports.get(node)?.isCopyingState));
     if (nodes.length === 0) return [];
     const isOutnumbered = outage.groups.some((group) => group.verdict.writes && clientsRefusedBy(group).length === 0);
     const advice = isOutnumbered

@@ -91,7 +91,7 @@ export const withoutOverloadSymptoms = (findings: readonly Finding[], { nodes, g
   const sharesBacklog = ({ code, nodes: [node = ''], groups: names = [] }: Finding): boolean =>
     code === 'BEHIND' &&
     groups.every(
-      ({ name, told: reports }) =>
+      ({ name, reports }) =>
         !names.includes(name) || (reports.get(node)?.hasExecutionBacklog && [...reports.values()].some(hasGroupBacklog)),
     );
   return findings

@@ -6,21 +6,21 @@ import { groupByContent } from './group-by-content.js';
 
 const PROTOCOL_NAMES = { multiPaxos: 'Multi-Paxos', fastPaxos: 'Fast Paxos' } as const;
 
-const leaderReportOf = ({ leader = '', told }: GroupView): ClosedGroupStatus | undefined => told.get(leader);
+const leaderReportOf = ({ leader = '', reports }: GroupView): ClosedGroupStatus | undefined => reports.get(leader);
 
 /** Returns the members that a switch waits for. A leader with the previous program reports none, so the others' reports decide. */
 const awaitedMembers = (group: GroupView): readonly string[] => {
-  const { told, members } = group;
+  const { reports, members } = group;
   const { switchWaitsFor, switchProblem, change } = leaderReportOf(group) ?? {};
   if (switchWaitsFor !== undefined || switchProblem !== undefined || change !== undefined) return switchWaitsFor ?? [];
-  const asking = members.filter((node) => told.get(node)?.wantedQuorums !== undefined);
-  return asking.length === 0 ? [] : members.filter((node) => told.has(node) && !asking.includes(node));
+  const asking = members.filter((node) => reports.get(node)?.wantedQuorums !== undefined);
+  return asking.length === 0 ? [] : members.filter((node) => reports.has(node) && !asking.includes(node));
 };
 
 /** Describes the active protocol and the fast votes in a few words. Undefined if the group does not switch. */
 const activeProtocolText = (group: GroupView): string | undefined => {
-  const reports = [...group.told];
-  const { activeProtocol, activeQuorums } = [leaderReportOf(group), ...group.told.values()].find((each) => each?.activeProtocol) ?? {};
+  const reports = [...group.reports];
+  const { activeProtocol, activeQuorums } = [leaderReportOf(group), ...group.reports.values()].find((each) => each?.activeProtocol) ?? {};
   if (activeProtocol === undefined) return undefined;
   const text = `${PROTOCOL_NAMES[activeProtocol]}${activeQuorums === undefined ? '' : ` with the quorums ${activeQuorums}`}`;
   const holding = (holds: boolean) => reports.filter(([, { holdsFastVotes }]) => holdsFastVotes === holds).map(([node]) => node);

@@ -44,7 +44,7 @@ export const unreachableMembers: Check = (view) => {
  */
 const divergenceOf = ({ groups }: ClusterView, name: string): string | null => {
   for (const group of groups)
-    for (const { alone } of group.told.values()) {
+    for (const { alone } of group.reports.values()) {
       const slots = alone?.[name];
       if (slots !== undefined) return `${slots} of group ${group.name}`;
     }
@@ -77,7 +77,7 @@ const ADVICE_BY_CODE: Readonly<Partial<Record<ConnectionDiagnosis['code'], strin
 
 /** True if the cluster can replace members. Groups without a log keep their initial members. */
 const canReplace = ({ groups }: Pick<ClusterView, 'groups'>): boolean =>
-  groups.some(({ told: reports }) => [...reports.values()].some(({ members }) => members !== undefined));
+  groups.some(({ reports }) => [...reports.values()].some(({ members }) => members !== undefined));
 
 /**
  * The advice shown when a node must be replaced but no majority is running. A replacement is a membership change, which needs a majority.
@@ -129,7 +129,7 @@ const unreachableFinding = (view: ClusterView, nodes: readonly string[], by: str
  * such as `old data`.
  */
 const isRefusedFor = ({ groups }: ClusterView, name: string, why: string): boolean =>
-  groups.some(({ told: reports }) => [...reports.values()].some(({ refuses }) => refuses?.[name] === why));
+  groups.some(({ reports }) => [...reports.values()].some(({ refuses }) => refuses?.[name] === why));
 
 /** Returns the peers that cannot reach a running node, although both sides have had time to connect. */
 export const peersUnableToReach = (node: NodeView, nodes: readonly NodeView[]): NodeView['missedBy'] => {
@@ -191,7 +191,7 @@ const UNKNOWN_QUORUMS_ADVICE =
 
 /** A replacement may need the snapshot of another member that has lost its data. Separate changes then wait for each other. */
 const replacementAdvice = (node: string, groups: ClusterView['groups']): string => {
-  const lostByGroup = groups.map(({ told: reports }) =>
+  const lostByGroup = groups.map(({ reports }) =>
     [...reports].flatMap(([name, { noVoteDiagnosis }]) => (noVoteDiagnosis?.code === 'DATA_REPLACED' ? name : [])),
   );
   const lost = [...new Set(lostByGroup.filter((names) => names.includes(node)).flat())].sort();
@@ -204,7 +204,7 @@ const replacementAdvice = (node: string, groups: ClusterView['groups']): string 
 export const withoutVote: Check = ({ nodes, groups }) =>
   groupByContent(
     groups.flatMap((group) =>
-      [...group.told].flatMap(([node, report]) => {
+      [...group.reports].flatMap(([node, report]) => {
         // `lostElectionQuorums` reports this node, whose replacement could not complete.
         if (irreplaceableVotersOf(group).includes(node)) return [];
         const { noVote, noVoteDiagnosis } = report;
@@ -247,7 +247,7 @@ export const notRunning: Check = ({ nodes, groups }) =>
     const wait = { ...found, advice: 'Wait for it; its log shows what it is waiting for.', short: 'starting' };
     if (state === 'starting') return [{ ...wait, text: `Node ${name} is starting: it is loading its data or looking for its cluster.` }];
     const isDisconnected =
-      missedBy.length > 0 || groups.some(({ leader, told: reports }) => leader !== undefined && reports.get(name)?.obstacle !== undefined);
+      missedBy.length > 0 || groups.some(({ leader, reports }) => leader !== undefined && reports.get(name)?.obstacle !== undefined);
     if (hasJustResumed(node) && isDisconnected)
       return [
         {
@@ -294,13 +294,13 @@ export const laggingNodes: Check = (view) => {
 const catchingUpNodes = ({ nodes, groups }: ClusterView): readonly Finding[] =>
   nodes.flatMap(({ name: node, status }): Finding | [] => {
     const isCatchingUp = (report?: ClosedGroupStatus): boolean => report?.catchingUp !== undefined && report.quarantined === undefined;
-    const laggingGroups = groups.filter(({ told: reports }) => status?.state === 'running' && isCatchingUp(reports.get(node)));
+    const laggingGroups = groups.filter(({ reports }) => status?.state === 'running' && isCatchingUp(reports.get(node)));
     const [first] = laggingGroups;
     if (first === undefined) return [];
     return {
       code: 'BEHIND',
       weight: 'slow',
-      text: `Node ${node} is catching up in ${groupsText(laggingGroups.map(({ name }) => name))}: ${first.told.get(node)?.catchingUp}. Until it has caught up it is not ready, and should not lead.`,
+      text: `Node ${node} is catching up in ${groupsText(laggingGroups.map(({ name }) => name))}: ${first.reports.get(node)?.catchingUp}. Until it has caught up it is not ready, and should not lead.`,
       advice: `Check again in a minute. If the lag is not shrinking, ${node} may lack the CPU, disk or network capacity for the write load.`,
       short: 'catching up',
       nodes: [node],

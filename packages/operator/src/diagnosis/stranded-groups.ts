@@ -11,13 +11,13 @@ interface Report {
 }
 
 /** Returns the most conclusive report, unless a node shows that the group has formed. A node that is cut off may not know that. */
-const reportOf = ({ told, chosen = 0 }: GroupView): Report | undefined => {
-  const statuses = [...told.values()];
+const reportOf = ({ reports, chosen = 0 }: GroupView): Report | undefined => {
+  const statuses = [...reports.values()];
   if (chosen > 0 || statuses.some(({ formed, membersVersion = 0 }) => formed === true || membersVersion > 0)) return undefined;
-  const reports = statuses.flatMap(({ obstacle: reason = '', obstacleDiagnosis: diagnosis }) =>
+  const stranded = statuses.flatMap(({ obstacle: reason = '', obstacleDiagnosis: diagnosis }) =>
     diagnosis?.code === 'AWAITING_REMOVED_NODES' ? { reason, removed: diagnosis.nodes, isUnformed: diagnosis.isUnformed } : [],
   );
-  return reports.find(({ isUnformed }) => isUnformed) ?? reports[0];
+  return stranded.find(({ isUnformed }) => isUnformed) ?? stranded[0];
 };
 
 export const strandedGroups: Check = ({ groups }) =>

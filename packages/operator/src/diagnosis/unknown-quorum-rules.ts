@@ -8,11 +8,11 @@ import { groupByContent } from './group-by-content.js';
 export const lacksQuorumRule = (report: ClosedGroupStatus | undefined): boolean =>
   report?.noVoteDiagnosis?.code === 'UNKNOWN_QUORUMS' || report?.obstacleDiagnosis?.code === 'UNKNOWN_QUORUMS';
 
-const hasSwitched = ({ told }: GroupView): boolean => [...told.values()].some(({ activeProtocol }) => activeProtocol !== undefined);
+const hasSwitched = ({ reports }: GroupView): boolean => [...reports.values()].some(({ activeProtocol }) => activeProtocol !== undefined);
 
 /** Returns the remedy for groups that have no leader because members were rolled back after a switch. Undefined if none was. */
 export const rolledBackRemedy = (blocked: readonly GroupView[]): Pick<Finding, 'advice' | 'step'> | undefined => {
-  const reports = blocked.filter(hasSwitched).flatMap(({ told }) => [...told].filter(([, report]) => lacksQuorumRule(report)));
+  const reports = blocked.filter(hasSwitched).flatMap((group) => [...group.reports].filter(([, report]) => lacksQuorumRule(report)));
   if (reports.length === 0) return undefined;
   const first = reports.some(([, { activeProtocol }]) => activeProtocol === 'multiPaxos') ? 'fastMajority' : 'majority';
   return {
@@ -28,16 +28,16 @@ export const switchBackRemedy = (groups: readonly GroupView[], names: readonly s
   const advice =
     'The leader is switching the group back. Stop no other node until this one is ready. If it stays unready, restart it with startedAs again, and go back in two rolls.';
   // A node that was rolled back in the middle of a switch can still lead under the previous quorums, but cannot complete the change.
-  const isStuck = (group: GroupView): boolean => isBlocked(group) || lacksQuorumRule(group.told.get(group.leader ?? ''));
+  const isStuck = (group: GroupView): boolean => isBlocked(group) || lacksQuorumRule(group.reports.get(group.leader ?? ''));
   return rolledBackRemedy(switched.filter(isStuck)) ?? { step: 'AWAIT_ROLLBACK', advice };
 };
 
 /** Reports the nodes that lack a quorum rule, and so can neither lead nor serve. `withoutVote` reports the voters among them. */
 export const nonVotersWithoutQuorumRule: Check = ({ groups }) => {
-  const reports = groups.flatMap(({ name, told }) =>
-    [...told]
+  const reports = groups.flatMap((group) =>
+    [...group.reports]
       .filter(([, report]) => lacksQuorumRule(report) && report.noVoteDiagnosis?.code !== 'UNKNOWN_QUORUMS')
-      .map(([node, { obstacle: reason = '' }]) => [name, { node, reason }] as const),
+      .map(([node, { obstacle: reason = '' }]) => [group.name, { node, reason }] as const),
   );
   return groupByContent(reports).map(([{ node, reason }, names]) => ({
     code: 'UNKNOWN_QUORUMS',

@@ -154,8 +154,7 @@ const certificateFindings = (nodes: readonly NodeView[], matches: (until: number
 
 export const pendingMemberChanges: Check = (view) => [...changesAwaitingLeaders(view), ...changesInProgress(view)];
 
-const leadersAwaitedIn = ({ leader = '', told: reports }: GroupView): readonly string[] | undefined =>
-  reports.get(leader)?.changeAwaitsLeaders;
+const leadersAwaitedIn = ({ leader = '', reports }: GroupView): readonly string[] | undefined => reports.get(leader)?.changeAwaitsLeaders;
 
 const changesAwaitingLeaders: Check = ({ groups }) =>
   groupByContent(groups.map((group) => [group.name, leadersAwaitedIn(group)])).flatMap(([nodes, names]) => {
@@ -180,7 +179,7 @@ const detailOf = (change: string): string => {
 /** Returns the most detailed description of a group's membership change, unless a newer status shows that the change is complete. */
 const changeIn = (group: GroupView, { nodes }: ClusterView): string | undefined => {
   if (leadersAwaitedIn(group) !== undefined) return undefined;
-  const { told: reports } = group;
+  const { reports } = group;
   const isRemoved = (node: string): boolean => reports.get(node)?.noVoteDiagnosis?.code === 'REMOVED';
   const changes = nodes.flatMap(({ name, status }) => {
     const leaving = status?.members?.leaving ?? [];
@@ -202,7 +201,7 @@ const changesInProgress: Check = (view) =>
 
 /** Reports logs that cannot be truncated, because too few replicas have a recent snapshot. */
 export const longLogs: Check = ({ groups }) =>
-  groups.flatMap(({ name, told: reports }): Finding | [] => {
+  groups.flatMap(({ name, reports }): Finding | [] => {
     const bytes = Math.max(0, ...[...reports.values()].map(({ unforgettableBytes }) => Number(unforgettableBytes ?? 0)));
     if (bytes < LONG_LOG_BYTES) return [];
     return {

@@ -11,8 +11,8 @@ export const actorStatusOf = ({ durableActors }: ClosedGroupStatus): ActorStatus
 export type NodeActors = ActorStatus & { readonly node: string };
 
 /** Returns the nodes' reports, that of the most advanced replica first. */
-export const actorReportsOf = ({ told }: GroupView): readonly NodeActors[] =>
-  [...told]
+export const actorReportsOf = ({ reports }: GroupView): readonly NodeActors[] =>
+  [...reports]
     .sort(([, a], [, b]) => (b.applied ?? -1) - (a.applied ?? -1))
     .flatMap(([node, report]) => {
       const actors = actorStatusOf(report);

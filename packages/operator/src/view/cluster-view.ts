@@ -37,7 +37,7 @@ export interface GroupView {
   /** Number of chosen entries that each node has not executed yet. */
   readonly behind: ReadonlyMap<string, number>;
   /** The group's status as reported by each responding node. */
-  readonly told: ReadonlyMap<string, ClosedGroupStatus & { readonly verdict: Verdict }>;
+  readonly reports: ReadonlyMap<string, ClosedGroupStatus & { readonly verdict: Verdict }>;
 }
 
 /** A view of the whole cluster, merged from the status responses of its nodes. */
@@ -94,7 +94,7 @@ export const viewOf = (answers: readonly StatusResult[], justFailed: readonly st
 export const hasMember = ({ members }: Pick<GroupView, 'members'>, node: string): boolean => members.length === 0 || members.includes(node);
 
 /** Formats a node's lag in entries. A node without a status may have executed more than it last reported. */
-export const lagText = ({ behind, told: reports }: GroupView, node: string): string =>
+export const lagText = ({ behind, reports }: GroupView, node: string): string =>
   `${reports.has(node) ? '' : 'up to '}${countText(behind.get(node) ?? 0)}`;
 
 /** Time in ms within which a leader that has lost its quorum steps down, with a wide margin at the default election timeout. */
@@ -122,11 +122,11 @@ const isQuorumConfirmed = (
   areInContact: ContactTest,
 ): boolean => {
   const voters = allVoters.filter(({ name }) => hasMember(group, name));
-  const reportsNoQuorum = (name: string): boolean => group.told.get(name)?.verdict.checks.quorum === false;
+  const reportsNoQuorum = (name: string): boolean => group.reports.get(name)?.verdict.checks.quorum === false;
   // The followers of a leader that has stepped down may not have noticed yet.
   if (group.leader !== undefined && reportsNoQuorum(group.leader)) return false;
-  const hasLostData = (name: string): boolean => group.told.get(name)?.noVoteDiagnosis?.code === 'DATA_REPLACED';
-  return [...group.told].some(([node, { verdict }]) => {
+  const hasLostData = (name: string): boolean => group.reports.get(name)?.noVoteDiagnosis?.code === 'DATA_REPLACED';
+  return [...group.reports].some(([node, { verdict }]) => {
     if (!verdict.checks.quorum || !areInContact(node, group.leader ?? node)) return false;
     const lost = voters.filter(({ name }) => !areInContact(node, name) || hasLostData(name) || reportsNoQuorum(name));
     const leader = statuses.find((status) => status.node === node && node === group.leader);
@@ -187,7 +187,7 @@ const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): Group
     const noQuorum = isUnchecked ? noCandidateReason(members, statuses) : undefined;
     return noQuorum === undefined ? verdict : nodeVerdict({ state, noQuorum, watchesQuorum: true, hasReplica: false });
   };
-  const reports: GroupView['told'] = new Map(
+  const reports: GroupView['reports'] = new Map(
     statuses.flatMap(({ node, state, groups: { [name]: report } }) => {
       if (report === undefined) return [];
       // A node that does not watch the quorum keeps naming a leader that has restarted since.
@@ -213,12 +213,12 @@ const groupOf = (name: string, statuses: readonly ClosedOperatorStatus[]): Group
     members,
     ...(chosen !== undefined && { chosen }),
     behind: new Map([...executed].map(([node, applied]) => [node, Math.max(0, (chosen ?? 0) - applied)])),
-    told: reports,
+    reports,
   };
 };
 
 /** Returns the replicas whose full memory makes the group refuse the writes of clients, according to any node. */
-export const clientsRefusedBy = ({ told: reports }: GroupView): readonly string[] =>
+export const clientsRefusedBy = ({ reports }: GroupView): readonly string[] =>
   [...new Set([...reports.values()].flatMap((report) => report.clientsRefusedBy ?? []))].sort();
 
 /** Returns true if the group cannot decide anything, because it has no quorum. */

@@ -4,7 +4,7 @@ import type { ClusterView, GroupView } from './cluster-view.js';
 export const PREVIOUS_FORMAT = 11;
 
 /** Returns the log format of a group, or 0 if its protocol has none. */
-export const formatOf = ({ told: reports }: GroupView): number => Math.max(0, ...[...reports.values()].map(({ format }) => format ?? 0));
+export const formatOf = ({ reports }: GroupView): number => Math.max(0, ...[...reports.values()].map(({ format }) => format ?? 0));
 
 /** Returns the nodes that keep a group in its format whatever the operator asks for. */
 export const formatBlockersOf = (
@@ -14,7 +14,7 @@ export const formatBlockersOf = (
   const namesOf = (isBlocking: (node: ClusterView['nodes'][number], group: GroupView) => boolean): readonly string[] =>
     nodes.filter((node) => groups.some((group) => isBlocking(node, group))).map(({ name }) => name);
   return {
-    withOldRelease: namesOf(({ name, status }, group) => group.told.get(name)?.format === PREVIOUS_FORMAT && !status?.formatSwitch),
-    withFormatOption: namesOf(({ name }, group) => group.told.get(name)?.['synod:formatSwitch'] === 'held'),
+    withOldRelease: namesOf(({ name, status }, group) => group.reports.get(name)?.format === PREVIOUS_FORMAT && !status?.formatSwitch),
+    withFormatOption: namesOf(({ name }, group) => group.reports.get(name)?.['synod:formatSwitch'] === 'held'),
   };
 };

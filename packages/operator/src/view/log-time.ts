@@ -33,8 +33,8 @@ const notableSkew = (ms: number): number => (Math.abs(ms) < MIN_NOTABLE_SKEW_MS 
 export const logTimesOf = (clusterView: ClusterView, groups: readonly GroupView[]): readonly LogTimeView[] => {
   const clocks = clockSkewsOf(clusterView);
   return groups
-    .filter(({ told: reports }) => [...reports.values()].some(({ logTime }) => logTime !== undefined))
-    .map(({ name: group, leader, told: reports }): LogTimeView => {
+    .filter(({ reports }) => [...reports.values()].some(({ logTime }) => logTime !== undefined))
+    .map(({ name: group, leader, reports }): LogTimeView => {
       if (leader === undefined) return { group, unknown: 'no leader' };
       const status = reports.get(leader);
       if (status === undefined) return { group, leader, unknown: 'leader not asked' };

@@ -13,7 +13,7 @@ export interface NodeReadiness {
  */
 export const readinessOf = ({ node, notReady, peers }: NonNullable<NodeView['status']>, groups: readonly GroupView[]): NodeReadiness => {
   if (notReady !== undefined) return { label: 'no', reason: notReady };
-  const own = groups.filter((group) => group.told.has(node) && hasMember(group, node));
+  const own = groups.filter((group) => group.reports.has(node) && hasMember(group, node));
   const reasonFor = (affected: readonly GroupView[], problem: string): string =>
     `its probe /readyz passes, but ${problem} in ${groupsText(affected.map(({ name }) => name))}`;
   const blocked = own.filter(isBlocked);

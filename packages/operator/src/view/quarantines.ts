@@ -13,7 +13,7 @@ export interface QuarantineView extends QuarantinedBatch {
  * slot.
  */
 export const quarantinesOf = (groups: readonly GroupView[]): readonly QuarantineView[] =>
-  groups.flatMap(({ name, told: reports }) => {
+  groups.flatMap(({ name, reports }) => {
     const bySlot = new Map<number, QuarantineView>();
     for (const [node, { quarantined }] of reports) {
       if (quarantined === undefined) continue;

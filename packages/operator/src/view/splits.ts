@@ -6,16 +6,16 @@ import type { GroupView } from './cluster-view.js';
 export const isSplit = ({ verdict }: GroupView): boolean => verdict.checks.agreement === false;
 
 /** Returns true if a group refuses writes, because its replicas differ and one that is down is needed to decide. */
-export const isBlockedByDispute = ({ told }: GroupView): boolean =>
-  [...told.values()].some((report) => report['synod:dispute']?.state === 'blocked');
+export const isBlockedByDispute = ({ reports }: GroupView): boolean =>
+  [...reports.values()].some((report) => report['synod:dispute']?.state === 'blocked');
 
 /** Returns the nodes that cannot save their state of a group, each with the reason. */
-export const saveFailuresOf = ({ told }: GroupView): ReadonlyMap<string, string> =>
-  new Map([...told].flatMap(([node, { saveFailure }]) => (typeof saveFailure === 'string' ? [[node, saveFailure] as const] : [])));
+export const saveFailuresOf = ({ reports }: GroupView): ReadonlyMap<string, string> =>
+  new Map([...reports].flatMap(([node, { saveFailure }]) => (typeof saveFailure === 'string' ? [[node, saveFailure] as const] : [])));
 
 /** Returns the latest comparison without a majority that a node reports. */
-export const splitOf = ({ told }: GroupView): SplitStatus | undefined =>
-  [...told.values()].flatMap(({ split }) => split ?? []).sort((a, b) => b.at - a.at || a.missing.length - b.missing.length)[0];
+export const splitOf = ({ reports }: GroupView): SplitStatus | undefined =>
+  [...reports.values()].flatMap(({ split }) => split ?? []).sort((a, b) => b.at - a.at || a.missing.length - b.missing.length)[0];
 
 /** Describes in full sentences which nodes agree, and the first difference. */
 export const formatSplit = ({ at, states, copies, missing, difference }: SplitStatus): string =>

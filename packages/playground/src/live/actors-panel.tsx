@@ -13,7 +13,7 @@ const LABELS: readonly (readonly [keyof ActorTotals, string])[] = [
 
 /** The figures of a group of durable actors. Shows nothing for any other group. */
 export const ActorsPanel = ({ seen, group }: { readonly seen: LiveView; readonly group: string }) => {
-  const totals = actorTotalsOf([...(seen.view.groups.find(({ name }) => name === group)?.told.values() ?? [])]);
+  const totals = actorTotalsOf([...(seen.view.groups.find(({ name }) => name === group)?.reports.values() ?? [])]);
   if (totals === undefined) return null;
   return (
     <dl class="numbers" aria-label="durable actors">

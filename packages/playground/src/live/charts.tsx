@@ -8,20 +8,20 @@ interface Measure {
   /** An optional second metric on the same chart, drawn above the first, such as the p99 above the median. */
   readonly above?: keyof HistorySample;
   /** The legend, which names the statistics. */
-  readonly told?: string;
+  readonly legend?: string;
   readonly text: (value: number) => string;
 }
 
 const MEASURES: readonly Measure[] = [
-  { title: 'Commands/s', name: 'commands', told: "of each node's own callers, mean over 30 s,", text: rateText },
+  { title: 'Commands/s', name: 'commands', legend: "of each node's own callers, mean over 30 s,", text: rateText },
   {
     title: 'Write latency',
     name: 'median',
     above: 'slow',
-    told: 'estimated median / p99 per batch or call, also of internal writes,',
+    legend: 'estimated median / p99 per batch or call, also of internal writes,',
     text: msText,
   },
-  { title: 'Disk sync time', name: 'sync', above: 'slowSync', told: 'estimated median / p99,', text: msText },
+  { title: 'Disk sync time', name: 'sync', above: 'slowSync', legend: 'estimated median / p99,', text: msText },
   { title: 'Process memory', name: 'memory', text: bytesText },
   { title: 'Size of the last snapshots', name: 'state', text: bytesText },
 ];
@@ -44,7 +44,7 @@ export const Curves = ({ seen: { hours: histories, view } }: { readonly seen: Li
       <h2>
         The last hour <small>all groups, sampled every 30 s</small>
       </h2>
-      {MEASURES.map(({ title, name, above, told: legend, text }) => {
+      {MEASURES.map(({ title, name, above, legend, text }) => {
         const lines = nodes.flatMap(({ hour }, i) =>
           [name, ...(above === undefined ? [] : [above])].flatMap((each) =>
             segmentsOf(hour, each, now).map((dots) => ({ dots, looks: `${styleOf(i)} ${each === above ? 'above' : ''}` })),

@@ -50,7 +50,7 @@ const describeService = (view: ClusterView): string => {
 };
 
 /** False while a status predates the last election. A node that does not watch the quorum may name an old leader for long. */
-const hasOneLeader = ({ leader, told: reports }: GroupView): boolean =>
+const hasOneLeader = ({ leader, reports }: GroupView): boolean =>
   leader === undefined ||
   [...reports.values()].every((report) => report.verdict.checks.quorum === undefined || (report.leader ?? leader) === leader);
 

@@ -19,7 +19,7 @@ export interface Election {
  */
 export const electionsOf = ({ events, view }: Pick<LiveView, 'events' | 'view'>, group: string): readonly Election[] => {
   const byBallot = new Map<string, Election>();
-  const reports = view.groups.find(({ name }) => name === group)?.told.values() ?? [];
+  const reports = view.groups.find(({ name }) => name === group)?.reports.values() ?? [];
   const activeBallots = new Set([...reports].map(({ ballot }) => ballot));
   for (const [node, all] of events)
     for (const { event, group: eventGroup, groups = 1, ballot, leader, time: at } of all as readonly (EventView &
@@ -39,7 +39,7 @@ export const electionsOf = ({ events, view }: Pick<LiveView, 'events' | 'view'>,
  * suspended since, and it takes a new ballot at each membership change.
  */
 export const ballotAgeText = (seen: Pick<LiveView, 'events' | 'view' | 'now'>, group: string): string | undefined => {
-  const { leader, told: reports } = seen.view.groups.find(({ name }) => name === group) ?? {};
+  const { leader, reports } = seen.view.groups.find(({ name }) => name === group) ?? {};
   if (leader === undefined) return undefined;
   const own = reports?.get(leader);
   if (own?.leader !== leader) {

@@ -13,7 +13,7 @@ interface Props {
 export const Numbers = ({ seen, group }: Props) => {
   const { view, paces: rates } = seen;
   const groupView = view.groups.find(({ name }) => name === group);
-  const { leader, chosen, told: reports } = groupView ?? {};
+  const { leader, chosen, reports } = groupView ?? {};
   // Leaderless protocols report no leader ballot.
   const hasLeaders = leader !== undefined || [...(reports?.values() ?? [])].some(({ ballot }) => ballot !== undefined);
   const ballotAge = ballotAgeText(seen, group);

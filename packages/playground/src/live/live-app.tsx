@@ -102,7 +102,9 @@ export const LiveApp = () => {
     replay.toEnd();
     changed();
   };
-  const hasActors = newest.view.groups.some(({ name, told }) => name === group && [...told.values()].some((each) => each.durableActors));
+  const hasActors = newest.view.groups.some(
+    ({ name, reports }) => name === group && [...reports.values()].some((each) => each.durableActors),
+  );
   return (
     <div class={!isNow ? 'past' : isLost ? 'stale' : ''}>
       <header>

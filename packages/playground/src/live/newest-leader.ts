@@ -8,7 +8,7 @@ import { isHigher } from '../history/formatted-ballots.js';
 export const withNewestLeaders = (clusterView: ClusterView): ClusterView => ({
   ...clusterView,
   groups: clusterView.groups.map((group) => {
-    const [newest] = [...group.told.values()]
+    const [newest] = [...group.reports.values()]
       .filter(({ leader, ballot }) => leader !== undefined && ballot !== undefined)
       .sort((a, b) => (isHigher(String(a.ballot), String(b.ballot)) ? -1 : 1));
     return group.leader === undefined || newest?.leader === undefined ? group : { ...group, leader: newest.leader };

@@ -27,7 +27,7 @@ const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | unde
   if (status === undefined) {
     // Show the node as down if no peer is in contact with it, or if it hangs: peers keep their connections to a suspended process.
     if (heardBy.length === 0 || hangs) return { state: 'down', down: '✗ no response' };
-    const ballot = [...(groupView?.told.values() ?? [])].find(({ leader }) => leader === name)?.ballot;
+    const ballot = [...(groupView?.reports.values() ?? [])].find(({ leader }) => leader === name)?.ballot;
     if (groupView?.leader === name) return { leading: 'leads', ballot: ballotText(ballot) };
     return { idle: 'no status' };
   }
@@ -56,7 +56,7 @@ const factsOf = (
 ): readonly StatusLine[] => {
   const { name } = node;
   const groupView = view.groups.find((each) => each.name === group);
-  const { chosen, applied, catchingUp, verdict } = groupView?.told.get(name) ?? {};
+  const { chosen, applied, catchingUp, verdict } = groupView?.reports.get(name) ?? {};
   const behind = groupView?.behind.get(name);
   const nodeRates = rates.get(name);
   const problem = problems.get(name);

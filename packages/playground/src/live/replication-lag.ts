@@ -13,8 +13,8 @@ export const largestLagText = (group: GroupView, view: ClusterView): string | un
   if (furthest === undefined) return undefined;
   const [node, entries] = furthest;
   const members = membersOf(group, view);
-  if (entries === 0) return members.every((each) => group.told.get(each)?.verdict.reads) ? 'none' : 'unknown';
-  return members.every((each) => group.behind.has(each) || group.told.get(each)?.verdict.reads)
+  if (entries === 0) return members.every((each) => group.reports.get(each)?.verdict.reads) ? 'none' : 'unknown';
+  return members.every((each) => group.behind.has(each) || group.reports.get(each)?.verdict.reads)
     ? `${lagText(group, node)} (node ${node})`
     : 'unknown';
 };

@@ -16,7 +16,7 @@ const RECONNECT_GRACE_MS = 1_500;
 interface RecurringEvent {
   readonly event: EventView;
   /** When the recurring event, or a summary of its repeats, was last emitted, in ms on the RxJS scheduler's clock. */
-  told: number;
+  emittedAt: number;
   /** Number of occurrences since the event or its summary was last emitted. */
   count: number;
   /** True if the peer has reconnected, and the final summary is scheduled. */
@@ -37,11 +37,11 @@ export const throttleEvents =
       const emittedOnce = new Set<string>();
 
       const emitSummary = (each: RecurringEvent): void => {
-        const { event, count, told: emittedAt } = each;
+        const { event, count, emittedAt } = each;
         if (count === 0) return;
         each.count = 0;
-        each.told = scheduler.now();
-        subscriber.next({ ...event, count, seconds: Math.max(1, Math.round((each.told - emittedAt) / 1000)) });
+        each.emittedAt = scheduler.now();
+        subscriber.next({ ...event, count, seconds: Math.max(1, Math.round((each.emittedAt - emittedAt) / 1000)) });
       };
       const scheduleSummary = (key: string, each: RecurringEvent): void => {
         each.timer = scheduler.schedule(() => {
@@ -81,7 +81,7 @@ export const throttleEvents =
             existing.count += times;
             return;
           }
-          const fresh: RecurringEvent = { event: plain, told: scheduler.now(), count: 0, ending: false };
+          const fresh: RecurringEvent = { event: plain, emittedAt: scheduler.now(), count: 0, ending: false };
           ongoing.set(key, fresh);
           scheduleSummary(key, fresh);
           subscriber.next(plain);

@@ -75,10 +75,10 @@ export const natsPlan = (env: Environment, self: string, given: Partial<NatsServ
       return natsTransport({ ...given, servers, ...login, ...(tls && { tls }), ...(requireLogin && { requireLogin }) });
     },
     (transport) => {
-      const [reach, whoIs] = [transport.reach!.bind(transport), transport.whoIs!.bind(transport)];
+      const [reach, identify] = [transport.reach!.bind(transport), transport.identify!.bind(transport)];
       return {
         reach: (node) => reach(node, node),
-        whoIs: (at) => whoIs(namesByAddress.get(at) ?? at),
+        identify: (at) => identify(namesByAddress.get(at) ?? at),
         start: withHints(transport.start.bind(transport)),
       };
     },

@@ -67,8 +67,8 @@ export const zmqPlan = (
       return zmqTransport({ ...sockets, ...limits, ...(curve && { curve }) } as ZmqOptions);
     },
     (transport) => {
-      const [reach, whoIs] = [transport.reach!.bind(transport), transport.whoIs!.bind(transport)];
-      return { reach: (node, at) => reach(node, remote(at)), whoIs: (at) => whoIs(remote(at)) };
+      const [reach, identify] = [transport.reach!.bind(transport), transport.identify!.bind(transport)];
+      return { reach: (node, at) => reach(node, remote(at)), identify: (at) => identify(remote(at)) };
     },
   );
   return { part, isClosed: hasSecret || curve !== undefined };

@@ -221,7 +221,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   digestsSynced(): void {}
 
   /** Starts a graceful stop: executes no more commands, and writes a snapshot once all executed commands are known to be chosen. */
-  saveState(): void {
+  'synod:nodeStopping'(): void {
     this.#log.stop();
     this.effects.startTimer('stop', this.options.timeout + 2 * this.options.sync, { kind: 'saveNow' });
     if (this.#leadership !== undefined) this.tell();

@@ -365,8 +365,8 @@ describe('a client that joins', () => {
   test('keeps using its configured address if it cannot reach the advertised ones', () => {
     /** Simulates a client behind a gateway that reaches only b. */
     class Outside extends MemoryTransport {
-      override whoIs(at: string) {
-        return super.whoIs(at === 'gate' ? 'b' : at);
+      override identify(at: string) {
+        return super.identify(at === 'gate' ? 'b' : at);
       }
       override reach(node: string, at: string) {
         super.reach(node, at === 'gate' ? 'b' : 'nowhere');
@@ -405,7 +405,7 @@ test('a node whose join request gets no answer soon reports that it is waiting',
   const scheduler = new VirtualTimeScheduler();
   const seen: string[] = [];
   const logger = { ...silentLogger, warn: (message: string) => void seen.push(`${scheduler.now()} ms: ${message}`) };
-  const transport = { start: () => EMPTY, status$: NEVER, whoIs: () => NEVER } as unknown as Transport;
+  const transport = { start: () => EMPTY, status$: NEVER, identify: () => NEVER } as unknown as Transport;
   const identity = { self: 'd', cluster: 'shop', join: ['10.0.0.1:7101'] } as unknown as NodeIdentity;
   const asking = fetchTopology$({ identity, transport, scheduler, logger }).subscribe();
   scheduler.maxFrames = 10_000;
@@ -422,8 +422,8 @@ test.each([
 ])('after the join timeout, a client that %s', (_, isRefusedAt, expected) => {
   const scheduler = new VirtualTimeScheduler(undefined, 100_000);
   const diagnosis = () => (isRefusedAt(scheduler.now()) ? ({ code: 'TOO_MANY_CLIENTS' } as const) : undefined);
-  const whoIs = () => throwError(() => new SynodError('NOBODY_ANSWERS', 'refused', { diagnosis: diagnosis() }));
-  const transport = { start: () => EMPTY, status$: NEVER, whoIs } as unknown as Transport;
+  const identify = () => throwError(() => new SynodError('NOBODY_ANSWERS', 'refused', { diagnosis: diagnosis() }));
+  const transport = { start: () => EMPTY, status$: NEVER, identify } as unknown as Transport;
   const identity = { self: 'web', cluster: 'shop', join: ['10.0.0.1:7101'] } as unknown as NodeIdentity;
   const codes: string[] = [];
   const asking = fetchTopology$({ identity, transport, scheduler, logger: silentLogger }).subscribe({

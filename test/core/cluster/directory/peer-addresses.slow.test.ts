@@ -36,9 +36,9 @@ class MovingCluster extends VirtualCluster {
         if (inUse.get(node) === 'service') super.reach(node, route('service'));
         return super.send(node, frame);
       }
-      override whoIs(at: string) {
+      override identify(at: string) {
         probes.push(at);
-        return super.whoIs(route(at));
+        return super.identify(route(at));
       }
     }
     const transport = new Routed(self, this.memoryNetwork, this.scheduler, config.at);

@@ -24,7 +24,7 @@ const probe = { kind: 'probe', nonce: 7, silence: 0 } as never;
 describe('a restarted node', () => {
   test('does not promise, vote, confirm reads or support candidates until a majority has recorded this incarnation', () => {
     const t = ScriptedCluster.withLeader('A').crash('C').start('C');
-    const replies = (): string[] => t.onWire('C→A').filter((line) => !/(enrol|catchUp)$/.test(line));
+    const replies = (): string[] => t.onWire('C→A').filter((line) => !/(enrol|catchUpRequest)$/.test(line));
     for (const message of [prepare, accept, heartbeat, probe]) t.send('A→C', 'leader', 'acceptor', message);
     expect(replies()).toEqual([]);
     expect(t.gauges('C', 'acceptor')).toMatchObject({ formed: true, admitted: false, epoch: 2 });
@@ -32,7 +32,7 @@ describe('a restarted node', () => {
     expect(t.gauges('C', 'acceptor')).toMatchObject({ formed: true, admitted: true, epoch: 2 });
     for (const message of [prepare, accept, heartbeat, probe]) t.send('A→C', 'leader', 'acceptor', message);
     // The learner may now report its progress.
-    expect(replies()).toEqual(['C→A progress', 'C→A promise', 'C→A accepted', 'C→A synod:heartbeatAck', 'C→A probed']);
+    expect(replies()).toEqual(['C→A synod:progressReport', 'C→A promise', 'C→A accepted', 'C→A synod:heartbeatAck', 'C→A probed']);
   });
 
   test('learns the commit index before it is admitted', () => {
@@ -78,7 +78,7 @@ describe('a restarted node', () => {
     t.disk('C').stuck = true;
     t.start('C');
     // Only the learner's request for the commit index does not wait for the disk.
-    expect(t.onWire('C→*')).toEqual(['C→A catchUp', 'C→B catchUp']);
+    expect(t.onWire('C→*')).toEqual(['C→A synod:catchUpRequest', 'C→B synod:catchUpRequest']);
     t.lose('C→*').disk('C').sync();
     t.wait(0).disk('B').stuck = true;
     t.deliver('C→B', 'enrol');

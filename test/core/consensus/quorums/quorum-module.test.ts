@@ -276,10 +276,10 @@ test('a candidate on a grid needs a reply from every column before its first bal
     ['c', 'd'],
   ]);
   const effects = new Effects<MultiPaxosMessage>(() => {});
-  const roster = MembershipView.of(placementOf(colocated(nodes(4)), rule));
-  const ballots = new BallotAllocator(context, effects, roster, DEFAULTS);
+  const membershipView = MembershipView.of(placementOf(colocated(nodes(4)), rule));
+  const ballots = new BallotAllocator(context, effects, membershipView, DEFAULTS);
   const preVote = (): PreVoteRound => {
-    const asked = new PreVoteRound(context, effects, roster, ballots);
+    const asked = new PreVoteRound(context, effects, membershipView, ballots);
     asked.requestVotes(1000, 0);
     return asked;
   };

@@ -51,7 +51,7 @@ test('a proposer does not start an expired request, but starts it if the caller 
   const script = new ScriptedRegisters();
   script.now = 3000;
   const answersTo = (incarnation: number, until?: number): readonly Message[] => {
-    const request = { caller: 1, id: 1, floor: 1, patience: 5000, key: 'k', change: DELETE, query: '', argument: new Uint8Array() };
+    const request = { caller: 1, id: 1, floor: 1, timeoutMs: 5000, key: 'k', change: DELETE, query: '', argument: new Uint8Array() };
     script.send('P1', { kind: 'request', incarnation, until, ...request }, 'x');
     return script.wire.take('P1→x').map(({ message }) => message);
   };
@@ -140,7 +140,7 @@ describe('a caller without a proposer', () => {
   test('sends a relative timeout to an older proposer, even if a previous incarnation reported its clock', () => {
     const { at, call, look, rejectAsStale } = calling();
     call(1000);
-    expect(rejectAsStale()).toMatchObject({ incarnation: INCARNATION, patience: 1000, until: undefined });
+    expect(rejectAsStale()).toMatchObject({ incarnation: INCARNATION, timeoutMs: 1000, until: undefined });
     at.now += 1000;
     look();
     call(1000);
@@ -148,6 +148,6 @@ describe('a caller without a proposer', () => {
     at.now += 200;
     look();
     rejectAsStale(INCARNATION + 1);
-    expect(call(1000)).toMatchObject({ incarnation: INCARNATION + 1, patience: 1000, until: undefined });
+    expect(call(1000)).toMatchObject({ incarnation: INCARNATION + 1, timeoutMs: 1000, until: undefined });
   });
 });

@@ -13,7 +13,7 @@ import { type StartOptions, VirtualCluster, type VirtualClusterOptions } from '.
 
 const MIB = 1024 * 1024;
 const FOUNDERS = ['a', 'b', 'c'];
-const FIXED_PEERS = { reach: undefined, forget: undefined, whoIs: undefined, reachedAt: undefined };
+const FIXED_PEERS = { reach: undefined, forget: undefined, identify: undefined, reachedAt: undefined };
 /** A node's address is its name, as on NATS. */
 const BY_NAME = { reachedAt: undefined };
 const NO_BROADCASTS = { broadcast: undefined, hearBroadcasts: undefined };

@@ -19,8 +19,8 @@ export const callOutcomeMutants: readonly Mutant[] = [
     replace: 'if (false)',
     also: {
       file: 'packages/core/src/consensus/register/proposer/remote-request-handler.ts',
-      find: 'const { until: deadline = now + patience } = request;',
-      replace: 'const deadline = now + patience;',
+      find: 'const { until: deadline = now + timeoutMs } = request;',
+      replace: 'const deadline = now + timeoutMs;',
     },
     breaks: 'a proposer starts no change whose caller has timed out',
     protocol: 'register',

@@ -40,7 +40,7 @@ export class DoublingTimeout implements TimeoutPolicy {
     return this.time + randomBelow(this.random, Math.ceil(this.time / 2));
   }
 
-  answersTake(ms: number): void {
+  recordRoundTrip(ms: number): void {
     this.#minMs = Math.min(Math.max(this.bounds.min, 2 * ms), this.bounds.max);
     this.time = Math.max(this.time, this.#minMs);
   }

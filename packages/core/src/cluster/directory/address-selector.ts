@@ -19,10 +19,10 @@ export class AddressSelector {
     if (at !== undefined) this.#use(node, at);
   }
 
-  whoIs$(advertised: string): Observable<string> {
+  identify$(advertised: string): Observable<string> {
     const [first, second] = addressesFor(this.transport, advertised);
     if (first === undefined) return throwError(() => badAddress(advertised, 'an address of this transport'));
-    const probe$ = (at: string) => defer(() => this.transport.whoIs?.(at) ?? EMPTY);
+    const probe$ = (at: string) => defer(() => this.transport.identify?.(at) ?? EMPTY);
     if (second === undefined) return probe$(first);
     const select$ = (at: string) => probe$(at).pipe(tap((node) => this.#use(node, at)));
     return select$(second).pipe(catchError(() => select$(first)));

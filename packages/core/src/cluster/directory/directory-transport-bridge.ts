@@ -110,7 +110,7 @@ export class DirectoryTransportBridge {
     if (this.#probing.has(at)) return;
     this.#probing.add(at);
     this.#addressSelector
-      .whoIs$(at)
+      .identify$(at)
       .pipe(
         take(1),
         finalize(() => this.#probing.delete(at)),

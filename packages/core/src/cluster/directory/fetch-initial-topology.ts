@@ -121,7 +121,7 @@ export const fetchTopology$ = (parts: JoinComponents): Observable<JoinReply> =>
 const isClientLimit = (error: unknown): boolean => error instanceof SynodError && error.diagnosis?.code === 'TOO_MANY_CLIENTS';
 
 const requestAtAddress$ = (at: string, parts: JoinComponents): Observable<JoinReply> =>
-  defer(() => from(parts.transport.whoIs?.(at) ?? EMPTY)).pipe(
+  defer(() => from(parts.transport.identify?.(at) ?? EMPTY)).pipe(
     take(1),
     concatMap((node) => requestFromNode$(node, at, parts).pipe(map((cluster) => ({ ...cluster, by: node })))),
   );

@@ -253,6 +253,6 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   }
 
   #notifySilent(node: string, at: number): void {
-    for (const listener of this.listeners) this.effects.send(listener, { kind: 'nodeSilent', node, at });
+    for (const listener of this.listeners) this.effects.send(listener, { kind: 'synod:nodeHeartbeatTimeout', node, at });
   }
 }

@@ -160,7 +160,7 @@ export class ClusterInquiry {
   /** Probes `at` until a node answers there, and asks that node. */
   #probe$(at: string, option?: string): Observable<never> {
     const { identity, transport } = this.components;
-    const probe$ = defer(() => transport.whoIs?.(at) ?? EMPTY).pipe(
+    const probe$ = defer(() => transport.identify?.(at) ?? EMPTY).pipe(
       catchError((error) => {
         if (!(option !== undefined && error instanceof SynodError && error.code === 'BAD_ADDRESS')) return EMPTY;
         throw new ConfigurationError('BAD_ADDRESS', `${option}: ${error.message}`, { cause: error });

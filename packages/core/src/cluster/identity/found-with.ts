@@ -28,7 +28,7 @@ export const parseFoundWith = (option: unknown): NonNullable<NodeIdentity['found
 export const withAddressesFor = (transport: Transport, identity: NodeIdentity): NodeIdentity => {
   const { self, join, seeds, foundWith, namesByAddress } = identity;
   if (foundWith === undefined && namesByAddress === undefined) return identity;
-  if (foundWith !== undefined && transport.whoIs === undefined)
+  if (foundWith !== undefined && transport.identify === undefined)
     throw new ConfigurationError(
       'BAD_OPTION',
       `the transport of node ${self} has a fixed set of peers, so it cannot ask the nodes of "foundWith". Remove that option, or use a transport that supports membership changes`,

@@ -7,7 +7,7 @@ export interface TimeoutPolicy {
   /** Returns `time` plus random jitter, so that two nodes rarely campaign at once. */
   jittered(): number;
   /** Reports that a quorum takes `ms` to reply. From now on `time` must be longer than that. */
-  answersTake(ms: number): void;
+  recordRoundTrip(ms: number): void;
   /**
    * Notifies the policy that the election timeout was too short: a higher ballot overtook a candidate, or too few nodes replied in time.
    */
@@ -44,7 +44,7 @@ export class ElectionTimeout implements TimeoutPolicy {
   }
 
   /** Raises the timeout to at least twice the reply time `ms`, up to the max. */
-  answersTake(ms: number): void {
+  recordRoundTrip(ms: number): void {
     this.#time = Math.min(Math.max(this.#time, 2 * ms), this.maxMs);
   }
 

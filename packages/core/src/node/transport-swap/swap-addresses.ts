@@ -66,12 +66,12 @@ export class SwapAddresses {
     this.#inUse.delete(node);
   }
 
-  whoIs$(at: string): Observable<string> {
+  identify$(at: string): Observable<string> {
     return defer(() => {
       const errors: unknown[] = [];
       const probes = this.#candidates(at).map(([side, address], i) =>
         timer(i * SECOND_PROBE_DELAY_MS, this.scheduler).pipe(
-          concatMap(() => this.plan[side].whoIs?.(address) ?? EMPTY),
+          concatMap(() => this.plan[side].identify?.(address) ?? EMPTY),
           tap((node) => {
             this.#probed.set(at, side);
             // `reach` may have chosen the wrong transport, and is not called again for an unchanged address.

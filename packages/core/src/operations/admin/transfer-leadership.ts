@@ -20,7 +20,7 @@ import { callDeadline } from '../../consensus/call-options.js';
 import { RefusedError } from '../../errors.js';
 import type { ObservedGauges } from '../../status/log-gauges.js';
 import { oneLine } from '../../text/sanitize-line.js';
-import type { SaveState, TransferBlockedReason, TransferLeadership } from '../../wiring/protocol.js';
+import type { NodeStopping, TransferBlockedReason, TransferLeadership } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../../wiring/resolved-group.js';
 import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
 
@@ -54,7 +54,7 @@ export const transferLeadership$ = (node: AdminContext, options: TransferLeaders
     const led = ledBy(node, named);
     if (led.length === 0) return of(new Map<string, string>());
     const within = Math.max(deadline / 2, deadline - ELECTION_RESERVE_MS);
-    const request: TransferLeadership = { kind: 'handOver', to, within, otherwise: 'stay' };
+    const request: TransferLeadership = { kind: 'synod:transferLeadership', to, within, otherwise: 'stay' };
     requestTransfer(node, led, request);
     return timer(LEADER_POLL_INTERVAL_MS, LEADER_POLL_INTERVAL_MS, node.scheduler).pipe(
       // This node keeps leading while it waits for a successor, so that the successor can catch up.
@@ -101,7 +101,12 @@ export const prepareStop$ = (node: AdminContext): Observable<never> => concat(st
 const stepDown$ = (node: AdminContext): Observable<never> =>
   defer(() => {
     const led = ledBy(node, node.groups);
-    const request: TransferLeadership = { kind: 'handOver', to: undefined, within: FIND_SUCCESSOR_TIMEOUT_MS, otherwise: 'leave' };
+    const request: TransferLeadership = {
+      kind: 'synod:transferLeadership',
+      to: undefined,
+      within: FIND_SUCCESSOR_TIMEOUT_MS,
+      otherwise: 'leave',
+    };
     // Followers receive the request too, so that they stop requesting leadership.
     requestTransfer(node, node.groups, request);
     if (led.length === 0) return EMPTY;
@@ -120,7 +125,7 @@ const saveSnapshots$ = (node: AdminContext): Observable<never> =>
   defer(() => {
     const { system, scheduler } = node;
     const saving = node.groups.flatMap((group) => matchingRoles(node, group, ({ savesState }) => savesState));
-    const message: SaveState = { kind: 'saveState' };
+    const message: NodeStopping = { kind: 'synod:nodeStopping' };
     // Use `deliverLocal` because `deliver` drops the message if the queue is full.
     for (const role of saving) system.deliverLocal({ from: role, to: role, message });
     let last = { progress: 0, poll: 0 };
@@ -143,7 +148,7 @@ const ledBy = (node: AdminContext, groups: readonly ResolvedGroup[]): readonly R
 const blockedReasons = (node: AdminContext, group: ResolvedGroup, request: TransferLeadership): readonly (string | undefined)[] =>
   rolesThatLead(node, group).map((role) => {
     const gauges: ObservedGauges = node.system.gauges(role);
-    const blockedReason = gauges.whyStays as TransferBlockedReason | undefined;
+    const blockedReason = gauges['synod:transferBlockedReason'] as TransferBlockedReason | undefined;
     // Some protocols' leaders do not report why a transfer is blocked; they step down immediately or not at all. Use a default reason.
     return blockedReason === undefined ? 'no other eligible node responds' : blockedReason(request);
   });

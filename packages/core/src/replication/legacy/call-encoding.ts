@@ -8,7 +8,7 @@ interface EncodedCall {
   readonly version: number | undefined;
   readonly slot: number;
   readonly time: number;
-  readonly passedOver: readonly number[];
+  readonly skipped: readonly number[];
   readonly isExact: boolean;
 }
 
@@ -18,7 +18,7 @@ const field = list(
     version: orNone(u32),
     slot: index,
     time: index,
-    passedOver: list(u32, 4),
+    skipped: list(u32, 4),
     isExact: flag,
   }),
   22,
@@ -27,12 +27,12 @@ const field = list(
 /** Encodes state machine calls for a snapshot that consists of an earlier copy of the state plus the calls executed since. */
 export const encodeCalls = (calls: readonly MachineCall[]): Uint8Array => {
   const written = calls.map(
-    ({ payload, version, at, passedOver, rules }): EncodedCall => ({
+    ({ payload, version, at, skipped, rules }): EncodedCall => ({
       payload,
       version,
       slot: at.index,
       time: at.time,
-      passedOver: [...(passedOver ?? [])],
+      skipped: [...(skipped ?? [])],
       isExact: rules === 'exact',
     }),
   );
@@ -41,10 +41,10 @@ export const encodeCalls = (calls: readonly MachineCall[]): Uint8Array => {
 
 /** Decodes the output of `encodeCalls`. Throws `MalformedError`. */
 export const decodeCalls = (bytes: Uint8Array): readonly MachineCall[] =>
-  field.read(new ByteReader(bytes)).map(({ payload, version, slot, time, passedOver, isExact }) => ({
+  field.read(new ByteReader(bytes)).map(({ payload, version, slot, time, skipped, isExact }) => ({
     payload: payload?.slice(),
     ...(version !== undefined && { version }),
     at: { index: slot, time },
-    passedOver: passedOver.length === 0 ? undefined : new Set(passedOver),
+    skipped: skipped.length === 0 ? undefined : new Set(skipped),
     rules: isExact ? 'exact' : 'as released',
   }));

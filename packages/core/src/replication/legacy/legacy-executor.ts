@@ -74,11 +74,11 @@ export class LegacyExecutor implements Executor {
     if (nextFormat === undefined || !isLegacyFormat(nextFormat)) this.parts.history.prepareInitial();
   }
 
-  replay(payload: Uint8Array, { at, passedOver }: MachineCall): void {
+  replay(payload: Uint8Array, { at, skipped }: MachineCall): void {
     const commands = this.parts.batches.commands.decodeAll(payload);
     const managed = this.#normalized;
     managed?.track();
-    for (let i = 0; i < commands.length; i++) if (!passedOver?.has(i)) this.parts.machine.apply(commands[i], at);
+    for (let i = 0; i < commands.length; i++) if (!skipped?.has(i)) this.parts.machine.apply(commands[i], at);
     managed?.settle(at.index);
   }
 
@@ -138,7 +138,7 @@ export class LegacyExecutor implements Executor {
       if ('results' in attempt) {
         if (threw.length === 0) {
           slot?.commit();
-          this.parts.history.add({ payload, at, passedOver: overrides && new Set(overrides.keys()), rules });
+          this.parts.history.add({ payload, at, skipped: overrides && new Set(overrides.keys()), rules });
           return attempt;
         }
         this.parts.history.discardSlot();

@@ -19,7 +19,7 @@ const frameOf = (from: TransportEventRecorder, to: TransportEventRecorder, text:
   return writer.bytes;
 };
 
-const requiredMember = <Name extends 'reachedAt' | 'reach' | 'forget' | 'whoIs'>(
+const requiredMember = <Name extends 'reachedAt' | 'reach' | 'forget' | 'identify'>(
   { transport, node }: TransportEventRecorder,
   name: Name,
 ): NonNullable<Transport[Name]> => {
@@ -64,7 +64,7 @@ const checkRequestReply = async (
 const checkErrorCode = (code: string, error: unknown, what: string): void =>
   check(error instanceof SynodError && error.code === code, () => `${what} fails with SynodError ${code}: it was ${error}`);
 
-/** Registers the transport conformance tests for dynamic membership: `reachedAt`, `reach`, `forget` and `whoIs`. */
+/** Registers the transport conformance tests for dynamic membership: `reachedAt`, `reach`, `forget` and `identify`. */
 export const memberCases = (transportCases: TransportCases): void => {
   if (!transportCases.subject.reaches) return;
   const nodes = ['a', 'b'];
@@ -89,8 +89,8 @@ export const memberCases = (transportCases: TransportCases): void => {
       );
       checkErrorCode(
         'BAD_ADDRESS',
-        await fixture.waiter.failure(`whoIs of ${what}`, () => requiredMember(a, 'whoIs')(wrong)),
-        `whoIs of ${what}`,
+        await fixture.waiter.failure(`identify of ${what}`, () => requiredMember(a, 'identify')(wrong)),
+        `identify of ${what}`,
       );
     }
     await fixture.checkBothWays(a, b, 'after an address was refused, frames still use the previous one');
@@ -117,21 +117,21 @@ export const memberCases = (transportCases: TransportCases): void => {
   transportCases.addTest('identifies the node at an address, or reports why there is no response', setting, async (fixture) => {
     const [a, b] = await fixture.startNodes('a', 'b');
     const d = fixture.createUnconfiguredNode('d');
-    const whoIs = (probe: TransportEventRecorder, address: string) => () => requiredMember(probe, 'whoIs')(address);
+    const identify = (probe: TransportEventRecorder, address: string) => () => requiredMember(probe, 'identify')(address);
     check(
-      (await fixture.waiter.failure('whoIs before start fails', whoIs(d, addressOf(a)))) instanceof SynodError,
-      'whoIs before start: a SynodError',
+      (await fixture.waiter.failure('identify before start fails', identify(d, addressOf(a)))) instanceof SynodError,
+      'identify before start: a SynodError',
     );
     await fixture.start(d);
-    const found = await Promise.all([a, b, a].map((node) => fixture.waiter.result('whoIs emits a name', whoIs(d, addressOf(node)))));
-    check(found.join() === 'a,b,a', `whoIs emits the name of the node at the address: for a, b and a it emitted ${found.join()}`);
+    const found = await Promise.all([a, b, a].map((node) => fixture.waiter.result('identify emits a name', identify(d, addressOf(node)))));
+    check(found.join() === 'a,b,a', `identify emits the name of the node at the address: for a, b and a it emitted ${found.join()}`);
     const gone = await fixture.startUnconfiguredNode('e');
     const address = addressOf(gone);
     await fixture.stop(gone);
-    const what = 'whoIs of an address whose node has stopped';
-    checkErrorCode('NOBODY_ANSWERS', await fixture.waiter.failure(what, whoIs(d, address)), what);
+    const what = 'identify of an address whose node has stopped';
+    checkErrorCode('NOBODY_ANSWERS', await fixture.waiter.failure(what, identify(d, address)), what);
     giveAddresses(d, a);
-    await checkRequestReply(fixture, d, a, 'after calling whoIs, a newcomer is answered');
+    await checkRequestReply(fixture, d, a, 'after calling identify, a newcomer is answered');
   });
 
   transportCases.addTest('reaches nodes that have moved, several at once, with frames in flight', setting, async (fixture) => {

@@ -29,7 +29,7 @@ export const recordedChosen: Invariant = {
     };
     return {
       traces: ['choose', 'apply'],
-      messageKinds: ['resume'],
+      messageKinds: ['synod:resumeLearnerFeed'],
       traced: (_, traced) => {
         const event = traced as ConsensusEvent;
         if (event.event === 'apply') onChosen(event.slot, event.entry);

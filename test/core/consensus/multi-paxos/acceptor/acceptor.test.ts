@@ -184,7 +184,7 @@ describe('an acceptor feeds decided entries to the learner of its node', () => {
     acceptor.accept('1.A', 0, ['v', 'w', 'x'], { commit: 0 });
     acceptor.heartbeat('1.A', { commit: 2 });
     expect(handed()).toEqual([]);
-    acceptor.receive({ kind: 'resume', next: 0 }, addressOf('a1', 'learner'));
+    acceptor.receive({ kind: 'synod:resumeLearnerFeed', next: 0 }, addressOf('a1', 'learner'));
     expect(handed()).toEqual([[0, ['v', 'w'], 2]]);
     acceptor.heartbeat('1.A', { commit: 3 });
     expect(handed()).toEqual([[2, ['x'], 3]]);
@@ -192,7 +192,7 @@ describe('an acceptor feeds decided entries to the learner of its node', () => {
 
   test('only if it voted for them at or above the ballot that announced the commit index (S4.2)', () => {
     const { acceptor, handed } = learning();
-    acceptor.receive({ kind: 'resume', next: 0 }, addressOf('a1', 'learner'));
+    acceptor.receive({ kind: 'synod:resumeLearnerFeed', next: 0 }, addressOf('a1', 'learner'));
     acceptor.accept('1.A', 0, ['x']);
     acceptor.heartbeat('2.B', { commit: 1 });
     expect(handed()).toEqual([[0, [], 1]]);
@@ -202,7 +202,7 @@ describe('an acceptor feeds decided entries to the learner of its node', () => {
 
   test('up to the first gap, and continues when the gap is filled', () => {
     const { acceptor, handed } = learning();
-    acceptor.receive({ kind: 'resume', next: 0 }, addressOf('a1', 'learner'));
+    acceptor.receive({ kind: 'synod:resumeLearnerFeed', next: 0 }, addressOf('a1', 'learner'));
     acceptor.accept('1.A', 0, ['v']);
     acceptor.accept('1.A', 2, ['x'], { commit: 3 });
     expect(handed()[0]).toEqual([0, ['v'], 3]);
@@ -272,7 +272,7 @@ describe('an acceptor considers a leader silent', () => {
     const acceptor = new AcceptorBench('a1');
     acceptor.nodeHeartbeat = { incarnation: 1, at: 0 };
     const ballot = { round: 1, node: leader };
-    acceptor.receive({ kind: 'heartbeat', ballot, round: 1, commit: 0, truncate: 0, rests: true }, addressOf(leader, 'leader'));
+    acceptor.receive({ kind: 'heartbeat', ballot, round: 1, commit: 0, truncate: 0, quiesces: true }, addressOf(leader, 'leader'));
     Object.assign(acceptor, { now, nodeHeartbeat });
     const answers = acceptor.receive({ kind: 'probe', nonce: 1, silence: 500 });
     return answers.find(({ kind }) => kind === 'probed');
@@ -377,7 +377,7 @@ describe('an acceptor that is not admitted', () => {
   test('passes the commit index to its learner, but does not persist it under a ballot that it has not promised', () => {
     const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner');
     const startup = acceptor.start();
-    acceptor.receive({ kind: 'resume', next: 0 });
+    acceptor.receive({ kind: 'synod:resumeLearnerFeed', next: 0 });
     expect(acceptor.receive(acceptAt(ballotOf('5.B'), 3))).toEqual([{ kind: 'chosen', first: 0, entries: [], commit: 3 }]);
     acceptor.admit(startup);
     acceptor.prepare('2.A');
@@ -399,7 +399,7 @@ describe('a probe', () => {
   test('wakes a quiescent leader once', () => {
     const acceptor = new AcceptorBench('a1');
     acceptor.receive(
-      { kind: 'heartbeat', ballot: ballotOf('1.A'), round: 1, commit: 0, truncate: 0, rests: true },
+      { kind: 'heartbeat', ballot: ballotOf('1.A'), round: 1, commit: 0, truncate: 0, quiesces: true },
       addressOf('A', 'leader'),
     );
     acceptor.receive(probeOf());
@@ -452,7 +452,10 @@ test('an acceptor ignores a leap of rounds within its era', () => {
 test('an acceptor reports the end of its votes to its learner on request, and to a quorum read', () => {
   const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner');
   for (const slot of [6, 2]) acceptor.accept('1.A', slot, ['x']);
-  expect(acceptor.receive({ kind: 'resume', next: 0, wantsVotedEnd: true }).at(-1)).toEqual({ kind: 'synod:votedEndAtShutdown', end: 7 });
+  expect(acceptor.receive({ kind: 'synod:resumeLearnerFeed', next: 0, wantsVotedEnd: true }).at(-1)).toEqual({
+    kind: 'synod:votedEndAtShutdown',
+    end: 7,
+  });
   expect(acceptor.receive({ kind: 'synod:logEndRequest', id: 3, era: 0, silence: 1 })).toEqual([
     { kind: 'synod:logEndResponse', id: 3, end: 7, promised: ballotOf('1.A') },
   ]);

@@ -17,11 +17,11 @@ describe('a learner', () => {
     acceptor.accept('1.A', 2, ['x', 'y']);
     acceptor.accept('1.A', 0, ['v', 'w'], { commit: 2 });
     acceptor.restart();
-    expect(acceptor.receive({ kind: 'resume', next: 0 }, learner)).toMatchObject([
+    expect(acceptor.receive({ kind: 'synod:resumeLearnerFeed', next: 0 }, learner)).toMatchObject([
       { kind: 'synod:logRecovered', end: 4 },
       { kind: 'chosen', first: 0 },
     ]);
-    expect(acceptor.receive({ kind: 'resume', next: 1 }, learner)).toEqual([]);
+    expect(acceptor.receive({ kind: 'synod:resumeLearnerFeed', next: 1 }, learner)).toEqual([]);
     expect(acceptor.heartbeat('1.A', { round: 0, commit: 2 })).toEqual([]);
   });
 
@@ -31,7 +31,7 @@ describe('a learner', () => {
     acceptor.receive({ kind: 'accept', ballot: ballotOf('1.A'), first: 0, entries, commit: 10, truncate: 0 });
     const handed = (): number =>
       acceptor.sent.reduce((sum, { message }) => sum + (message.kind === 'chosen' ? message.entries.length : 0), 0);
-    acceptor.receive({ kind: 'resume', next: 0 }, learner);
+    acceptor.receive({ kind: 'synod:resumeLearnerFeed', next: 0 }, learner);
     const first = handed();
     expect(first).toBeGreaterThan(0);
     expect(first).toBeLessThan(10);
@@ -52,20 +52,20 @@ describe('a learner', () => {
       acceptor.receive({ kind: 'accept', ballot: ballotOf('1.A'), first: slot, entries, commit: 0, truncate: 0 });
     }
     acceptor.restart();
-    expect(acceptor.receive({ kind: 'resume', next: 0 }, learner)).toMatchObject([
+    expect(acceptor.receive({ kind: 'synod:resumeLearnerFeed', next: 0 }, learner)).toMatchObject([
       { kind: 'synod:logRecovered', end: 10, marked: new Map([[5, 9]]) },
     ]);
   });
 
   test.each(['with a learner', 'without a learner'] as const)('is notified when the local acceptor is admitted: %s', (learns) => {
     const acceptor = new AcceptorBench('a1', ['a1'], learns);
-    expect(kindsOf(acceptor.sent.map(({ message }) => message)).includes('admitted')).toBe(learns === 'with a learner');
+    expect(kindsOf(acceptor.sent.map(({ message }) => message)).includes('synod:acceptorAdmitted')).toBe(learns === 'with a learner');
   });
 
   test('on another node receives the decided entries that it lacks, if there are any', () => {
     const acceptor = new AcceptorBench('a1');
     acceptor.accept('1.A', 0, ['v', 'w'], { commit: 2 });
-    const replies = [0, 2].map((next) => acceptor.receive({ kind: 'catchUp', next }, addressOf('b', 'learner')));
+    const replies = [0, 2].map((next) => acceptor.receive({ kind: 'synod:catchUpRequest', next }, addressOf('b', 'learner')));
     expect(replies).toMatchObject([[{ kind: 'synod:catchUpResponse', first: 0, commit: 2 }], []]);
   });
 });

@@ -159,7 +159,7 @@ test.each([
   [EXACT_FORMAT, 9000],
 ])('an acceptor that missed the barrier, and whose learner reports format %i, persists the log time offset %s', (format, ahead) => {
   const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner');
-  acceptor.receive({ kind: 'resume', next: 1, format });
+  acceptor.receive({ kind: 'synod:resumeLearnerFeed', next: 1, format });
   const entries = [{ ...entryOf('x'), time: 9000, firstBallot: '1.A' }];
   acceptor.receive({ kind: 'accept', ballot: ballotOf('1.A'), first: 1, entries, commit: 0, truncate: 0 });
   expect(recoverAcceptor({ records: acceptor.records }).ahead).toBe(ahead);
@@ -169,7 +169,7 @@ describe('slots that a leader allows to truncate', () => {
   /** Returns an acceptor that may truncate 2 slots, and whose learner has no snapshot yet. */
   const retaining = ({ logBytes = DEFAULTS.logBytes, freeBytes = Number.POSITIVE_INFINITY } = {}): AcceptorBench => {
     const acceptor = Object.assign(new AcceptorBench('a1', ['a1'], 'with a learner', { ...DEFAULTS, logBytes }), { freeBytes });
-    acceptor.receive({ kind: 'saved', next: 0 });
+    acceptor.receive({ kind: 'synod:snapshotSaved', next: 0 });
     acceptor.accept('1.A', 0, ['x', 'y'], { commit: 2, truncate: 2 });
     return acceptor;
   };
@@ -177,7 +177,7 @@ describe('slots that a leader allows to truncate', () => {
   test('are retained until the local learner has them in a snapshot', () => {
     const acceptor = retaining();
     const truncatedAfter = (next: number): unknown => {
-      acceptor.receive({ kind: 'saved', next });
+      acceptor.receive({ kind: 'synod:snapshotSaved', next });
       return acceptor.gauges.truncatedBelow;
     };
     expect([0, 1, 3].map(truncatedAfter)).toEqual([0, 1, 2]);
@@ -186,7 +186,7 @@ describe('slots that a leader allows to truncate', () => {
   test('are not truncated on that permission once another ballot is promised', () => {
     const acceptor = retaining();
     acceptor.prepare('2.B');
-    acceptor.receive({ kind: 'saved', next: 2 });
+    acceptor.receive({ kind: 'synod:snapshotSaved', next: 2 });
     expect(acceptor.gauges.truncatedBelow).toBe(0);
   });
 
@@ -199,7 +199,7 @@ describe('slots that a leader allows to truncate', () => {
 
   test('are not retained for a learner that already lacks earlier slots', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2'], 'with a learner', DEFAULTS, undefined, 7);
-    acceptor.receive({ kind: 'saved', next: 0 });
+    acceptor.receive({ kind: 'synod:snapshotSaved', next: 0 });
     acceptor.accept('1.A', 7, ['x', 'y'], { commit: 9, truncate: 9 });
     expect(acceptor.gauges.truncatedBelow).toBe(9);
   });

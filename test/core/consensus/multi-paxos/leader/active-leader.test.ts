@@ -207,7 +207,7 @@ describe('an idle leader', () => {
 
   test('invites quiescence after eight heartbeats, and stops its heartbeats once the acceptors have acknowledged that', () => {
     const t = idle().beat(8).clear().fire('heartbeat');
-    expect(t.take('synod:leaderHeartbeat')).toMatchObject([{ rests: true }, { rests: true }]);
+    expect(t.take('synod:leaderHeartbeat')).toMatchObject([{ quiesces: true }, { quiesces: true }]);
     expect([t.isQuiescent, t.acknowledge().clear().fire('heartbeat').isQuiescent, t.take('heartbeat')]).toEqual([false, true, []]);
   });
 
@@ -242,7 +242,8 @@ describe('an idle leader', () => {
     const t = idle({ options: { tail: 0 } }).quiesce();
     expect([...'ab'].map((node) => t.progress(node, 11, { snapshot: 5 }).isQuiescent)).toEqual([true, false]);
     expect(t.quiesce().progress('c', 11).isQuiescent).toBe(true);
-    const afterSilence = (...alive: string[]) => Object.assign(t, { alive }).receive({ kind: 'nodeSilent', node: 'c', at: 0 }).isQuiescent;
+    const afterSilence = (...alive: string[]) =>
+      Object.assign(t, { alive }).receive({ kind: 'synod:nodeHeartbeatTimeout', node: 'c', at: 0 }).isQuiescent;
     expect([afterSilence('b'), afterSilence()]).toEqual([true, false]);
     expect(t.beat(3, '').gauges.phase).toBe('active');
   });

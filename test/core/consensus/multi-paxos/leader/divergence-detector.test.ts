@@ -26,14 +26,14 @@ const comparing = (self: string) => {
 };
 
 test.each([
-  ['a majority returned another result, and states have no digest', [1, ''], 'answered otherwise'],
-  ['a majority has another state, although the result is the same', [2, 'other'], 'hold another state'],
-  ['only its result differs, and the state digests match', [1, 'same'], 'hold the same'],
-] as const)('a learner is notified if %s', (_, ofC, most) => {
+  ['a majority returned another result, and states have no digest', [1, ''], 'results outvoted'],
+  ['a majority has another state, although the result is the same', [2, 'other'], 'state outvoted'],
+  ['only its result differs, and the state digests match', [1, 'same'], 'only results differ'],
+] as const)('a learner is notified if %s', (_, ofC, finding) => {
   const { notified, report } = comparing('c');
   const others = [2, ofC[1] === '' ? '' : 'same'] as const;
   report(0, others, others, ofC);
-  expect(notified).toMatchObject([{ kind: 'synod:digestMismatch', from: 0, to: 0, most }]);
+  expect(notified).toMatchObject([{ kind: 'synod:digestMismatch', from: 0, to: 0, finding }]);
 });
 
 test("a learner with a minority result but the majority's state is not notified", () => {
@@ -45,11 +45,11 @@ test("a learner with a minority result but the majority's state is not notified"
 test('the digests of a copy complete no majority, also if an earlier report of its node arrives late', () => {
   const { answers, notified } = comparing('c');
   const ofCopy = { first: 5, digests: [2], state: 'other' };
-  answers.onProgressReport({ kind: 'progress', applied: 6, snapshot: 0, ofCopy }, addressOf('b', 'learner'));
+  answers.onProgressReport({ kind: 'synod:progressReport', applied: 6, snapshot: 0, ofCopy }, addressOf('b', 'learner'));
   answers.onDigests('b', { first: 0, digests: [], state: 'initial' });
   answers.onDigests('a', ofCopy);
   answers.onDigests('c', { first: 5, digests: [1], state: 'own' });
-  expect(notified).toMatchObject([{ most: 'differ', copies: ['b'] }]);
+  expect(notified).toMatchObject([{ finding: 'no majority', copies: ['b'] }]);
 });
 
 test.each(['xabc', 'abxc'])('the digests of a node that is not a member raise no alarm and hide none, in the order %s', (order) => {
@@ -57,7 +57,7 @@ test.each(['xabc', 'abxc'])('the digests of a node that is not a member raise no
   for (const node of order) answers.onDigests(node, { first: 0, digests: [node === 'x' ? 1 : 2], state: node === 'x' ? '' : 's' });
   expect(notified).toEqual([]);
   report(1, [2, ''], [2, ''], [1, '']);
-  expect(notified).toMatchObject([{ from: 1, most: 'answered otherwise' }]);
+  expect(notified).toMatchObject([{ from: 1, finding: 'results outvoted' }]);
 });
 
 test('a node no longer counts as diverged once its state matches, or once it reports that it continues', () => {
@@ -78,11 +78,11 @@ test('a node no longer counts as diverged once its state matches, or once it rep
 test('results that always differ are investigated once in ten minutes, and differing states every time', () => {
   const { notified, report, clock } = comparing('c');
   for (let slot = 0; slot < 5; slot++) report(slot, [1, ''], [2, ''], [3, '']);
-  expect(notified).toMatchObject([{ from: 0, most: 'differ' }]);
+  expect(notified).toMatchObject([{ from: 0, finding: 'no majority' }]);
   report(5, [1, 's'], [2, 's'], [3, 't']);
-  expect(notified).toMatchObject([{ from: 0 }, { to: 5, most: 'hold another state' }]);
+  expect(notified).toMatchObject([{ from: 0 }, { to: 5, finding: 'state outvoted' }]);
   clock.now = 600_000;
   report(6, [1, ''], [2, ''], [3, '']);
-  expect(notified.at(-1)).toMatchObject({ most: 'differ' });
+  expect(notified.at(-1)).toMatchObject({ finding: 'no majority' });
   expect(notified).toHaveLength(3);
 });

@@ -24,7 +24,13 @@ export const requestOf = (seq: number, fields: Partial<Request> = {}): Request =
   ...fields,
 });
 
-export const readOf = (id: number, origin = 'p'): ReadIndexRequest => ({ kind: 'read', origin, hops: 0, id, queries: [] });
+export const readOf = (id: number, origin = 'p'): ReadIndexRequest => ({
+  kind: 'synod:readIndexRequest',
+  origin,
+  hops: 0,
+  id,
+  queries: [],
+});
 
 export const learnerStateOf = (fields: Partial<LearnerState> = {}): LearnerState => ({
   ...{ kind: 'learnerState', next: 10, behind: 0, fetched: 0, time: 0, format: NEWEST_FORMAT, deadline: undefined },
@@ -128,12 +134,12 @@ export class LeaderBench extends RoleBench {
   }
 
   /** Delivers a heartbeat of another leader. */
-  follow(ballot: string, commit = 0, rests?: true): this {
-    return this.receive({ kind: 'synod:leaderHeartbeat', ballot: ballotOf(ballot), commit, rests });
+  follow(ballot: string, commit = 0, quiesces?: true): this {
+    return this.receive({ kind: 'synod:leaderHeartbeat', ballot: ballotOf(ballot), commit, quiesces });
   }
 
   progress(node: string, applied: number, fields: Partial<ProgressReport> = {}): this {
-    return this.receive({ kind: 'progress', applied, snapshot: 0, ...fields }, `learner@${node}`);
+    return this.receive({ kind: 'synod:progressReport', applied, snapshot: 0, ...fields }, `learner@${node}`);
   }
 
   /** Reports the newest format that these nodes support. */

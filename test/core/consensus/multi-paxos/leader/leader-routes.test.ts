@@ -94,8 +94,11 @@ test('a removed node forwards requests to a member, and sends the proposer the m
 
 test('a follower wakes a quiescent leader whose node falls silent, and campaigns early if the connection is lost', () => {
   const t = Object.assign(new LeaderBench(), { alive: ['b'] }).follow('1.b', 0, true);
-  for (const node of 'cb') t.receive({ kind: 'nodeSilent', node, at: 0 });
-  expect([t.receiversOf('synod:endQuiescence'), t.receive({ kind: 'nodeLost', node: 'b' }).timers.election]).toEqual([['leader@b'], 50]);
+  for (const node of 'cb') t.receive({ kind: 'synod:nodeHeartbeatTimeout', node, at: 0 });
+  expect([t.receiversOf('synod:endQuiescence'), t.receive({ kind: 'synod:connectionLost', node: 'b' }).timers.election]).toEqual([
+    ['leader@b'],
+    50,
+  ]);
 });
 
 test('a node with new data enrols until it is confirmed, or until the log lists that data', () => {
@@ -116,7 +119,7 @@ test('a node with new data enrols until it is confirmed, or until the log lists 
 test('a leader ignores the obsolete messages about log time', () => {
   const t = LeaderBench.active()
     .receive({ kind: 'logTime', time: 1e9 }, 'leader@b')
-    .receive({ kind: 'timeVoted', time: 1e9 }, 'acceptor@b');
+    .receive({ kind: 'synod:votedTimeResponse', time: 1e9 }, 'acceptor@b');
   expect([t.take(), t.gauges.phase]).toEqual([[], 'active']);
 });
 

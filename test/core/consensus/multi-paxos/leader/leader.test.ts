@@ -15,9 +15,9 @@ test.each([false, true])('a subclass overrides a handler, and calls it through s
   const eras: number[] = [];
   class ObservingLeader extends Leader {
     override members(message: MembershipUpdate, from: Address): void {
-      eras.push(this.roster.membership.newest.era);
+      eras.push(this.membershipView.membership.newest.era);
       super.members(message, from);
-      eras.push(this.roster.membership.newest.era);
+      eras.push(this.membershipView.membership.newest.era);
     }
   }
   const t = new LeaderBench({ leaderClass: ObservingLeader });
@@ -29,7 +29,7 @@ test.each([false, true])('a subclass overrides a handler, and calls it through s
 test('a subclass intercepts the transfer that a repair of the local learner requests once per ballot and repair', () => {
   const requests: TransferLeadership[] = [];
   class StayingLeader extends Leader {
-    override handOver(request: TransferLeadership): void {
+    override 'synod:transferLeadership'(request: TransferLeadership): void {
       requests.push(request);
     }
   }
@@ -37,7 +37,7 @@ test('a subclass intercepts the transfer that a repair of the local learner requ
   const repairing = learnerStateOf({ isRepairing: true, behind: 1 });
   t.receive(repairing).receive(repairing);
   expect(requests).toMatchObject([{ otherwise: 'stay' }]);
-  t.receive({ kind: 'repaired' }).receive(repairing);
+  t.receive({ kind: 'synod:localReplicaRepaired' }).receive(repairing);
   expect(requests).toHaveLength(2);
 });
 
@@ -49,9 +49,9 @@ test('a subclass that hides its ballot prevents the transfer for a repair', () =
   }
   const transfersOf = (leaderClass: typeof Leader): number => {
     const t = LeaderBench.active({ leaderClass });
-    const handOver = vi.spyOn(t.role as Leader, 'handOver');
+    const transferLeadership = vi.spyOn(t.role as Leader, 'synod:transferLeadership');
     t.receive(learnerStateOf({ isRepairing: true, behind: 1 }));
-    return handOver.mock.calls.length;
+    return transferLeadership.mock.calls.length;
   };
   expect([Leader, HidingLeader].map(transfersOf)).toEqual([1, 0]);
 });
@@ -67,10 +67,10 @@ test('a message for a feature goes to the component that a subclass returns from
   expect([Leader, FeaturelessLeader].map(proposedBy)).toEqual([2, 0]);
 });
 
-describe('a subclass that overrides roster', () => {
+describe('a subclass that overrides membershipView', () => {
   const withoutThisNode = membershipViewOf(colocated(['b', 'c', 'x']));
   class OutsideLeader extends Leader {
-    protected override get roster(): MembershipView {
+    protected override get membershipView(): MembershipView {
       return withoutThisNode;
     }
   }
@@ -95,8 +95,8 @@ describe('a subclass that overrides roster', () => {
 
   test("decides whether another node's learner may request the initial state", () => {
     class LearnerlessLeader extends Leader {
-      protected override get roster(): MembershipView {
-        return MembershipView.of({ acceptors: ['a', 'b', 'c'], learners: ['b'], quorum: super.roster.quorum });
+      protected override get membershipView(): MembershipView {
+        return MembershipView.of({ acceptors: ['a', 'b', 'c'], learners: ['b'], quorum: super.membershipView.quorum });
       }
     }
     const lookupsOf = (leaderClass: typeof Leader): number => {
@@ -112,13 +112,13 @@ describe('a subclass that overrides roster', () => {
   test('is consulted by the constructor, where it may call super, and not for a command', () => {
     const views: MembershipView[] = [];
     class ObservingLeader extends Leader {
-      protected override get roster(): MembershipView {
-        views.push(super.roster);
-        return super.roster;
+      protected override get membershipView(): MembershipView {
+        views.push(super.membershipView);
+        return super.membershipView;
       }
     }
     const t = LeaderBench.active({ leaderClass: ObservingLeader });
-    expect(t.receive(requestOf(1)).receive({ kind: 'flush' }).proposed()).toHaveLength(1);
+    expect(t.receive(requestOf(1)).receive({ kind: 'synod:flushProposals' }).proposed()).toHaveLength(1);
     expect(views.map(({ learners }) => learners)).toEqual([['a', 'b', 'c']]);
   });
 });

@@ -18,7 +18,7 @@ const request = (seq: number, hops = 0): Request => ({
   learner: 'p',
   payload: new Uint8Array(1),
 });
-const read = (id: number): ReadIndexRequest => ({ kind: 'read', origin: 'p', id, hops: 0, queries: [] });
+const read = (id: number): ReadIndexRequest => ({ kind: 'synod:readIndexRequest', origin: 'p', id, hops: 0, queries: [] });
 
 /** Returns a forwarder on a node that considers `watch.freshLeader` the leader. */
 const forwarding = () => {

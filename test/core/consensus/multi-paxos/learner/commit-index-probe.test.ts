@@ -10,7 +10,7 @@ const UNANSWERED = expect.stringContaining('no other node has reported');
 /** Starts a learner that has executed two slots, and has repeated its first requests since. */
 const probing = (): { t: RoleBench; nonce: number } => {
   const t = feed(startLearner({ isProbeAnswered: false }), 0, 2).clear();
-  const requests = t.fire('commitIndexProbe').take('catchUp');
+  const requests = t.fire('commitIndexProbe').take('synod:catchUpRequest');
   expect(requests).toMatchObject([
     { next: 2, to: 'learner@b' },
     { next: 2, to: 'learner@c' },
@@ -22,7 +22,7 @@ describe('a learner that has started', () => {
   test('asks the other learners and the witnesses, unless it is the only learner', () => {
     const asked = (b: readonly string[]) => {
       const t = startLearner({ placed: topology({ a: ALL, b, c: ['acceptor'] }), isProbeAnswered: false });
-      return [t.take('catchUp').map(({ to }) => to), t.gauges.catchingUp];
+      return [t.take('synod:catchUpRequest').map(({ to }) => to), t.gauges.catchingUp];
     };
     expect([asked(ALL), asked(['acceptor'])]).toEqual([
       [['learner@b', 'acceptor@c'], UNANSWERED],
@@ -41,17 +41,19 @@ describe('a learner that has started', () => {
     t.receive({ ...answer, commit: 4, nonce }, 'learner@b').receive({ ...answer, commit: 2, nonce }, 'learner@c');
     expect(t.gauges.catchingUp).toBe('it must still execute at least 2 slots of the log');
     expect(feed(t, 2, 4).gauges.catchingUp).toBeUndefined();
-    expect([t.fire('commitIndexProbe').take('catchUp'), t.timers.commitIndexProbe]).toEqual([[], undefined]);
+    expect([t.fire('commitIndexProbe').take('synod:catchUpRequest'), t.timers.commitIndexProbe]).toEqual([[], undefined]);
   });
 
   test('asks a peer at once that has started later', () => {
     const { t, nonce } = probing();
-    expect(t.receive({ kind: 'catchUp', next: 0, nonce: 77 }, 'learner@c').take('catchUp')).toMatchObject([{ nonce, to: 'learner@c' }]);
+    expect(t.receive({ kind: 'synod:catchUpRequest', next: 0, nonce: 77 }, 'learner@c').take('synod:catchUpRequest')).toMatchObject([
+      { nonce, to: 'learner@c' },
+    ]);
   });
 });
 
 test('a learner answers a probe without entries, even if the sender is ahead', () => {
-  expect(upToDate().receive({ kind: 'catchUp', next: 9, nonce: 77 }, 'learner@b').take()).toEqual([
+  expect(upToDate().receive({ kind: 'synod:catchUpRequest', next: 9, nonce: 77 }, 'learner@b').take()).toEqual([
     { kind: 'synod:catchUpResponse', first: 9, entries: [], commit: 4, nonce: 77, to: 'learner@b' },
   ]);
 });

@@ -37,7 +37,7 @@ describe('a slot whose execution is deferred', () => {
     { kind: 'query', origin: 'b', id: 1, index: END, queries: [] },
     { kind: 'synod:progressReportRequest' },
     { kind: 'synod:reconfigurationSnapshotRequest', below: END },
-    { kind: 'saveState' },
+    { kind: 'synod:nodeStopping' },
   ])('is executed before the learner handles $kind', (message) => {
     const t = feed(startLearner(), 0, 2);
     for (let slot = 2; slot < END; slot++) t.receive({ kind: 'chosen', ...commandAt(slot), commit: slot + 1 });
@@ -78,7 +78,7 @@ describe('a catch-up response', () => {
     const requestsAfter = (first: number): number[] =>
       t
         .receive({ kind: 'synod:catchUpResponse', first, entries: [NOOP], commit: 6 }, 'learner@b')
-        .take('catchUp')
+        .take('synod:catchUpRequest')
         .map(({ next }) => next);
     expect([4, 4, 5].map(requestsAfter)).toEqual([[5], [], []]);
   });

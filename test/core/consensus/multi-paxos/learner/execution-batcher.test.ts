@@ -118,7 +118,7 @@ describe('during a sustained stream of lone commands,', () => {
     }
     expect(maxLag).toBeGreaterThan(2);
     expect(kinds).toContain('accept');
-    expect(kinds).not.toContain('catchUp');
+    expect(kinds).not.toContain('synod:catchUpRequest');
   });
 
   test.each([0, 1])('reads at follower %i take as long as without a stream', async (at) => {

@@ -25,7 +25,7 @@ export interface LearnerSetup {
 }
 
 const answerProbe = (t: RoleBench): void => {
-  for (const { next, nonce, to } of t.take('catchUp'))
+  for (const { next, nonce, to } of t.take('synod:catchUpRequest'))
     t.receive({ kind: 'synod:catchUpResponse', first: next, entries: [], commit: 0, nonce }, to);
   t.fire('commitIndexProbe').now = 0;
 };

@@ -67,7 +67,7 @@ export const learning = ({
       { kind: 'synod:catchUpResponse', first: 0, entries: [], commit: 0, nonce: 0 },
       addressOf(node, 'learner'),
     );
-  sent.splice(0, sent.length, ...sent.filter(({ kind }) => kind !== 'catchUp'));
+  sent.splice(0, sent.length, ...sent.filter(({ kind }) => kind !== 'synod:catchUpRequest'));
   return { learner, sent, timers, traced, gauges, machine, snapshots };
 };
 

@@ -158,12 +158,17 @@ test('a learner refuses to start on a record of a newer release', () => {
 
 describe('a learner', () => {
   test('writes a requested snapshot, and reports it to its acceptor and the leaders only once it is durable', () => {
-    const t = upToDate().receive({ kind: 'admitted' });
-    expect(t.take('progress')).toMatchObject(['a', 'b', 'c'].map((node) => ({ to: `leader@${node}`, applied: 4, snapshot: 0 })));
+    const t = upToDate().receive({ kind: 'synod:acceptorAdmitted' });
+    expect(t.take('synod:progressReport')).toMatchObject(
+      ['a', 'b', 'c'].map((node) => ({ to: `leader@${node}`, applied: 4, snapshot: 0 })),
+    );
     t.receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 4 }, 'leader@x');
-    expect([t.checkpoints.length, t.take('saved', 'progress')]).toMatchObject([1, [{ to: 'leader@x', snapshot: 0 }]]);
+    expect([t.checkpoints.length, t.take('synod:snapshotSaved', 'synod:progressReport')]).toMatchObject([
+      1,
+      [{ to: 'leader@x', snapshot: 0 }],
+    ]);
     t.receive({ kind: 'checkpointed' });
-    expect([t.take('saved'), t.take('progress')[0]]).toMatchObject([[{ next: 4 }], { snapshot: 4 }]);
+    expect([t.take('synod:snapshotSaved'), t.take('synod:progressReport')[0]]).toMatchObject([[{ next: 4 }], { snapshot: 4 }]);
   });
 
   test('writes a snapshot after the configured number of bytes, and the next one once that is durable', () => {
@@ -190,7 +195,7 @@ describe('a learner', () => {
     const machine = new ListMachine();
     const t = startLearner({ checkpoint, replica: replicaOf(machine) });
     expect([machine.applied, t.timers.report, t.gauges.catchingUp]).toEqual([['x', 'y'], DEFAULTS.retry, undefined]);
-    expect(t.take('resume', 'learnerState', 'saved')).toMatchObject([{ next: 4 }, { next: 4 }, { next: 4 }]);
+    expect(t.take('synod:resumeLearnerFeed', 'learnerState', 'synod:snapshotSaved')).toMatchObject([{ next: 4 }, { next: 4 }, { next: 4 }]);
   });
 
   test('whose state is lost waits for a snapshot if there are other learners, and fails on any other error', () => {
@@ -210,11 +215,13 @@ describe('a learner', () => {
   test('reports its position on request, to a remote leader with its membership, and to the local one when it falls behind', () => {
     const t = upToDate();
     expect(t.receive({ kind: 'synod:learnerStateRequest' }).take('learnerState')).toMatchObject([{ next: 4, behind: 0 }]);
-    expect(t.receive({ kind: 'synod:progressReportRequest' }, 'leader@b').take('progress')).toMatchObject([{ to: 'leader@b', applied: 4 }]);
-    const membership = changingTo(['a', 'b']);
-    expect(['leader@a', 'leader@b'].map((from) => t.receive({ kind: 'members', membership }, from).take('progress').length)).toEqual([
-      0, 3,
+    expect(t.receive({ kind: 'synod:progressReportRequest' }, 'leader@b').take('synod:progressReport')).toMatchObject([
+      { to: 'leader@b', applied: 4 },
     ]);
+    const membership = changingTo(['a', 'b']);
+    expect(
+      ['leader@a', 'leader@b'].map((from) => t.receive({ kind: 'members', membership }, from).take('synod:progressReport').length),
+    ).toEqual([0, 3]);
     expect(feed(t, 4, 4, 9).take('learnerState')).toMatchObject([{ behind: 5 }]);
   });
 
@@ -223,12 +230,14 @@ describe('a learner', () => {
     { kind: 'chosen', first: 0, entries: [], commit: 3 },
     { kind: 'query', origin: 'b', id: 1, index: 3, queries: [] },
   ])('requests the missing entries after $kind reveals a higher commit index', (message) => {
-    expect(startLearner().receive(message).fire('catchUp').take('catchUp')).toEqual([{ kind: 'catchUp', next: 0, to: 'learner@b' }]);
+    expect(startLearner().receive(message).fire('catchUp').take('synod:catchUpRequest')).toEqual([
+      { kind: 'synod:catchUpRequest', next: 0, to: 'learner@b' },
+    ]);
   });
 
   test('requests entries that did not fit in its buffer from its own acceptor', () => {
     const t = startLearner().receive({ kind: 'chosen', first: 1, entries: new Array<Entry>(8193).fill(NOOP), commit: 9000 });
-    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['acceptor@a']);
+    expect(t.fire('catchUp').receiversOf('synod:catchUpRequest')).toEqual(['acceptor@a']);
   });
 
   test('that has fetched entries resumes its acceptor, stops requesting, and saves a snapshot, since its local log has a gap', () => {
@@ -236,7 +245,9 @@ describe('a learner', () => {
       startLearner(placed && { placed })
         .clear()
         .receive({ kind: 'synod:catchUpResponse', first: 0, entries: [NOOP, NOOP], commit: 2 }, from);
-    expect(caughtUp('learner@b').take('resume', 'catchUp')).toEqual([{ kind: 'resume', next: 2, format: 1, to: 'acceptor@a' }]);
+    expect(caughtUp('learner@b').take('synod:resumeLearnerFeed', 'synod:catchUpRequest')).toEqual([
+      { kind: 'synod:resumeLearnerFeed', next: 2, format: 1, to: 'acceptor@a' },
+    ]);
     const duplicate = upToDate().receive({ kind: 'synod:catchUpResponse', first: 0, entries: LOG, commit: 4 }, 'learner@b');
     const benches = [
       caughtUp('learner@b'),
@@ -250,7 +261,7 @@ describe('a learner', () => {
   test('serves executed entries to a peer, and answers a held query once its index is executed', () => {
     const t = startLearner().receive({ kind: 'query', origin: 'b', id: 1, index: 4, queries: [msgpack().encode(0)] });
     expect([feed(t, 0, 3).take('synod:queryResults').length, feed(t, 3, 4).take('synod:queryResults').length]).toEqual([0, 1]);
-    expect(t.receive({ kind: 'catchUp', next: 2 }, 'learner@b').take('synod:catchUpResponse')).toMatchObject([
+    expect(t.receive({ kind: 'synod:catchUpRequest', next: 2 }, 'learner@b').take('synod:catchUpResponse')).toMatchObject([
       { first: 2, entries: LOG.slice(2) },
     ]);
   });
@@ -260,7 +271,7 @@ describe('a learner', () => {
     const t = feed(startLearner({ replica: replicaOf(machine) }), 3, 4).clear();
     transfer(feed(startLearner(), 0, 3), t);
     expect([machine.applied, t.notices.at(-1)]).toEqual([['x', 'y'], { event: 'snapshot installed', from: 'b', next: 3 }]);
-    expect(t.take('resume', 'catchUp')).toMatchObject([
+    expect(t.take('synod:resumeLearnerFeed', 'synod:catchUpRequest')).toMatchObject([
       { to: 'acceptor@a', next: 4 },
       { to: 'learner@b', next: 4 },
     ]);
@@ -269,7 +280,7 @@ describe('a learner', () => {
 
   test.each<[string, (t: RoleBench, replica: Replica) => unknown]>([
     ['is in doubt', (_, replica) => replica.health.report({ kind: 'suspected', cause: 'outvoted', slot: 4, reason: '' })],
-    ['is stopping', (t) => t.receive({ kind: 'saveState' })],
+    ['is stopping', (t) => t.receive({ kind: 'synod:nodeStopping' })],
   ])('that %s neither starts a transfer nor completes one', (_, change) => {
     const outcomes = [false, true].map((hasStarted) => {
       const replica = replicaOf();
@@ -287,7 +298,7 @@ describe('a learner', () => {
   });
 
   test('that is stopping executes up to the known commit index, saves its state, and then fetches no snapshot', () => {
-    const t = feed(startLearner({ placed: topology({ a: ['learner'], b: ['*'] }) }), 0, 3, 4).receive({ kind: 'saveState' });
+    const t = feed(startLearner({ placed: topology({ a: ['learner'], b: ['*'] }) }), 0, 3, 4).receive({ kind: 'synod:nodeStopping' });
     expect([t.checkpoints.length, feed(t, 3, 4).checkpoints.length, t.gauges.saving]).toEqual([0, 1, true]);
     expect(t.receive({ kind: 'checkpointed' }).gauges).toMatchObject({ saving: false, snapshot: 4 });
     expect(t.receive({ kind: 'snapshotOffer', next: 9 }, 'learner@b').take('snapshotRequest')).toEqual([]);
@@ -308,7 +319,7 @@ describe('a learner', () => {
     ],
     ['no peer while it is dormant', dormantLearner, []],
   ])('at each report polls %s', (_, learner, polled) => {
-    expect(learner().clear().fire('report').receiversOf('catchUp')).toEqual(polled);
+    expect(learner().clear().fire('report').receiversOf('synod:catchUpRequest')).toEqual(polled);
   });
 
   describe('persists replay digests', () => {
@@ -322,7 +333,7 @@ describe('a learner', () => {
         [2, 3],
       ],
       ['without a write of their own, if a local acceptor writes', { kind: 'synod:progressReportTimer' }, {}, []],
-      ['before its final snapshot is durable', { kind: 'saveState' }, {}, [2, 3]],
+      ['before its final snapshot is durable', { kind: 'synod:nodeStopping' }, {}, [2, 3]],
     ])('%s', (_, message, setup, slots) => {
       expect(slotsIn(upToDate(setup).receive(message).aside)).toEqual(slots);
     });
@@ -335,7 +346,7 @@ describe('a learner', () => {
 
     test('and discards the digests of the slots after an installed snapshot before it saves another', () => {
       const diverged = Object.assign(new ListMachine(), { applied: ['extra'] });
-      const { aside } = upToDate({ replica: replicaOf(diverged) }).receive({ kind: 'saveState' });
+      const { aside } = upToDate({ replica: replicaOf(diverged) }).receive({ kind: 'synod:nodeStopping' });
       const machine = new ListMachine();
       const t = transfer(feed(startLearner(), 0, 3), startLearner({ aside, replica: replicaOf(machine) }));
       expect(slotsIn(t.aside)).toEqual([2]);
@@ -385,8 +396,11 @@ describe('a learner', () => {
     const replica = replicaOf(new RepairableMachine());
     const t = upToDate({ replica });
     confirmWrong(replica);
-    expect([t.take('learnerState'), t.fire('repair').receiversOf('catchUp')]).toMatchObject([[{ isRepairing: true }], ['learner@b']]);
-    expect(transfer(upToDate(), t).receiversOf('repaired')).toEqual(['leader@a']);
+    expect([t.take('learnerState'), t.fire('repair').receiversOf('synod:catchUpRequest')]).toMatchObject([
+      [{ isRepairing: true }],
+      ['learner@b'],
+    ]);
+    expect(transfer(upToDate(), t).receiversOf('synod:localReplicaRepaired')).toEqual(['leader@a']);
   });
 
   test.each<MultiPaxosMessage>([
@@ -437,7 +451,7 @@ describe('a learner', () => {
       const replica = replicaOf();
       const t = upToDate({ replica }).receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c');
       replica.health.report({ kind: 'confirmed', cause: 'threw', slot: 4, reason: '', donors: ['b'], next: 5 });
-      expect([isGone(t), t.receive({ kind: 'catchUp', next: 2 }, 'learner@c').receiversOf('synod:catchUpResponse')]).toEqual([
+      expect([isGone(t), t.receive({ kind: 'synod:catchUpRequest', next: 2 }, 'learner@c').receiversOf('synod:catchUpResponse')]).toEqual([
         false,
         ['learner@c'],
       ]);
@@ -466,7 +480,10 @@ describe('a learner', () => {
       const t = upToDate({ replica });
       const served = [() => {}, suspect, confirmWrong].map((change) => {
         change(replica);
-        t.receive({ kind: 'catchUp', next: 2 }, 'learner@c').receive({ kind: 'snapshotRequest', transfer: 1, fragment: 0 }, 'learner@c');
+        t.receive({ kind: 'synod:catchUpRequest', next: 2 }, 'learner@c').receive(
+          { kind: 'snapshotRequest', transfer: 1, fragment: 0 },
+          'learner@c',
+        );
         return kindsOf(t.take('synod:catchUpResponse', 'snapshotFragment'));
       });
       expect(served).toEqual([['synod:catchUpResponse', 'snapshotFragment'], ['synod:catchUpResponse'], []]);
@@ -495,13 +512,17 @@ describe('a dormant learner', () => {
 
   test('starts to catch up, and reports early, when a leader requests a snapshot from it', () => {
     const t = dormantLearner().receive({ kind: 'synod:reconfigurationSnapshotRequest', below: 4 }, 'leader@b');
-    expect([t.gauges.isDormant, t.receiversOf('catchUp'), t.timers.report]).toEqual([false, ['learner@b'], DEFAULTS.retry / 3]);
+    expect([t.gauges.isDormant, t.receiversOf('synod:catchUpRequest'), t.timers.report]).toEqual([
+      false,
+      ['learner@b'],
+      DEFAULTS.retry / 3,
+    ]);
   });
 });
 
 describe('a stopping learner', () => {
   test('starts its final snapshot as soon as its acceptor reports that all votes are executed', () => {
-    const t = upToDate().receive({ kind: 'saveState' });
+    const t = upToDate().receive({ kind: 'synod:nodeStopping' });
     expect([t.checkpoints.length, t.receive({ kind: 'synod:votedEndAtShutdown', end: 4 }).checkpoints.length]).toEqual([0, 1]);
   });
 
@@ -510,7 +531,7 @@ describe('a stopping learner', () => {
     const t = upToDate({ replica });
     outvote(replica);
     Object.assign(t.context, { freeBytes: () => 0 });
-    expect(t.receive({ kind: 'saveState' }).gauges.saving).toBe(false);
+    expect(t.receive({ kind: 'synod:nodeStopping' }).gauges.saving).toBe(false);
   });
 
   test('waits until its health record is durable, even if it has abandoned its final snapshot', () => {
@@ -519,10 +540,10 @@ describe('a stopping learner', () => {
     outvote(replica);
     // The replica has recorded both its repair and the loss of its vote.
     t.receive({ kind: 'synod:healthRecordDurable' });
-    expect([t.receive({ kind: 'saveState' }).gauges.saving, t.receive({ kind: 'synod:healthRecordDurable' }).gauges.saving]).toEqual([
-      true,
-      false,
-    ]);
+    expect([
+      t.receive({ kind: 'synod:nodeStopping' }).gauges.saving,
+      t.receive({ kind: 'synod:healthRecordDurable' }).gauges.saving,
+    ]).toEqual([true, false]);
   });
 });
 

@@ -22,7 +22,7 @@ const reportsOf = (placed?: Topology) => {
   const reports = new ProgressReporter(t.context, t.effects, membershipViewOf(placed), replica as unknown as Replica, catchUp);
   const progress = (snapshot = 0) => {
     reports.broadcastProgress(snapshot);
-    return t.take('progress')[0];
+    return t.take('synod:progressReport')[0];
   };
   return { t, replica, catchUp, reports, progress };
 };
@@ -34,9 +34,9 @@ test('a starting learner reports its position and its snapshot to the local acce
     return t.take();
   });
   expect(full).toEqual([
-    { kind: 'resume', next: 5, format: NEWEST_FORMAT, to: 'acceptor@a' },
+    { kind: 'synod:resumeLearnerFeed', next: 5, format: NEWEST_FORMAT, to: 'acceptor@a' },
     { kind: 'learnerState', next: 5, behind: 0, fetched: 0, time: 9, format: NEWEST_FORMAT, ballot: '1.b', to: 'leader@a' },
-    { kind: 'saved', next: 3, to: 'acceptor@a' },
+    { kind: 'synod:snapshotSaved', next: 3, to: 'acceptor@a' },
   ]);
   expect(alone).toEqual([]);
 });
@@ -83,7 +83,7 @@ test('leaders without a learner receive the deadline, rounded up', () => {
 test('only a leader that is no longer a member gets a direct reply', () => {
   const { t, reports } = reportsOf();
   for (const node of 'bx') reports.replyToFormerLeader(addressOf(node, 'leader'), 0);
-  expect(t.receiversOf('progress')).toEqual(['leader@x']);
+  expect(t.receiversOf('synod:progressReport')).toEqual(['leader@x']);
 });
 
 test('an executed membership is passed once to the local roles and to leaders without a learner, also at startup', () => {
@@ -93,7 +93,7 @@ test('an executed membership is passed once to the local roles and to leaders wi
     reports[step]();
     reports.reportChanges();
     expect(t.receiversOf('members')).toEqual(['acceptor@a', 'leader@a', 'proposer@a', 'leader@c']);
-    expect([t.take('resume').length, t.notices.length]).toEqual(step === 'start' ? [2, 0] : [1, 1]);
+    expect([t.take('synod:resumeLearnerFeed').length, t.notices.length]).toEqual(step === 'start' ? [2, 0] : [1, 1]);
   }
 });
 
@@ -103,6 +103,6 @@ test('a repair is reported at its start and end, and its pending result digests 
   reports.repairing();
   reports.repaired(0);
   expect(t.take('learnerState').map(({ isRepairing }) => isRepairing)).toEqual([true, undefined]);
-  expect([t.receiversOf('repaired'), t.take('progress')[0]?.answers]).toEqual([['leader@a'], 'digests']);
+  expect([t.receiversOf('synod:localReplicaRepaired'), t.take('synod:progressReport')[0]?.answers]).toEqual([['leader@a'], 'digests']);
   expect(replica.digestLog.discard).toHaveBeenCalledOnce();
 });

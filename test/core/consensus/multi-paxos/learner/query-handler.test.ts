@@ -40,7 +40,7 @@ describe('a learner that is asked for slots that only a client reports', () => {
 
   test('asks its peers in turn, and counts them as chosen only once a peer has confirmed that', () => {
     const t = lagging().receive(query(7), 'proposer@web');
-    expect(t.fire('catchUp').fire('catchUp').receiversOf('catchUp')).toEqual(['learner@b', 'learner@c']);
+    expect(t.fire('catchUp').fire('catchUp').receiversOf('synod:catchUpRequest')).toEqual(['learner@b', 'learner@c']);
     expect(t.gauges.chosen).toBe(LOG.length - 1);
     t.receive({ kind: 'synod:catchUpResponse', first: LOG.length - 1, entries: LOG.slice(-1), commit: LOG.length }, 'learner@c');
     expect(t.gauges.chosen).toBe(LOG.length);
@@ -51,7 +51,7 @@ describe('a learner that is asked for slots that only a client reports', () => {
       .receive(query(7), 'proposer@web')
       .clear();
     t.now += 11_000;
-    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual([]);
+    expect(t.fire('catchUp').receiversOf('synod:catchUpRequest')).toEqual([]);
     expect(t.timers).not.toHaveProperty('catchUp');
     expect(answered(feed(t, LOG.length - 2, LOG.length - 1))).toEqual([]);
   });

@@ -47,7 +47,7 @@ describe('an acceptor', () => {
   const held = (options: Partial<typeof DEFAULTS> = {}, freeBytes = Number.POSITIVE_INFINITY) => {
     const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner', { ...DEFAULTS, ...options });
     acceptor.freeBytes = freeBytes;
-    acceptor.receive({ kind: 'saved', next: 2 });
+    acceptor.receive({ kind: 'synod:snapshotSaved', next: 2 });
     acceptor.accept('1.A', 0, [...'0123456789']);
     acceptor.heartbeat('1.A', { commit: 10, truncate: 8 });
     return acceptor;
@@ -56,16 +56,16 @@ describe('an acceptor', () => {
   test('truncates only as far as its learner has saved a snapshot', () => {
     const acceptor = held();
     expect(acceptor.gauges.truncatedBelow).toBe(2);
-    acceptor.receive({ kind: 'saved', next: 5 });
+    acceptor.receive({ kind: 'synod:snapshotSaved', next: 5 });
     expect(acceptor.gauges.truncatedBelow).toBe(5);
-    acceptor.receive({ kind: 'saved', next: 9 });
+    acceptor.receive({ kind: 'synod:snapshotSaved', next: 9 });
     expect(acceptor.gauges.truncatedBelow).toBe(8);
   });
 
   test('truncates only with the permission of the leader that it has promised', () => {
     const acceptor = held();
     acceptor.prepare('2.B');
-    acceptor.receive({ kind: 'saved', next: 9 });
+    acceptor.receive({ kind: 'synod:snapshotSaved', next: 9 });
     expect(acceptor.gauges.truncatedBelow).toBe(2);
     acceptor.heartbeat('2.B', { commit: 10, truncate: 7 });
     expect(acceptor.gauges.truncatedBelow).toBe(7);

@@ -94,7 +94,7 @@ describe('copies of data directories after a membership change', () => {
     );
     // Only A has promised a ballot of the new era.
     expect([of(t, 'BC').isQuorum, of(t, 'AB').isQuorum, of(t, 'ABD').isQuorum]).toEqual([true, false, true]);
-    t.heal().mute('*→*', 'progress').runFor(1000);
+    t.heal().mute('*→*', 'synod:progressReport').runFor(1000);
     submitted(t, 'x');
     expect(['AD', 'DE', 'AB', 'BC'].filter((nodes) => of(t, nodes).isQuorum)).toEqual([]);
     expect(of(t, 'BCDE')).toEqual({ isQuorum: true, isWhole: true, applied: ['begun', 'x'] });
@@ -139,7 +139,9 @@ describe('copies of data directories after a membership change', () => {
       t.deliverPending('A→C', 'members', 'synod:nodeInfoRequest').deliverPending('C→A', 'synod:nodeInfoResponse').lose('*→*');
     }
     expect(t.outcome(change)).toBe('done');
-    t.trigger('C', 'learner', { kind: 'synod:progressReportTimer' }).deliverPending('C→A', 'progress').deliverPending('A→C', 'members');
+    t.trigger('C', 'learner', { kind: 'synod:progressReportTimer' })
+      .deliverPending('C→A', 'synod:progressReport')
+      .deliverPending('A→C', 'members');
     expect(of(t, 'C')).toMatchObject({ isQuorum: false, isWhole: false });
     expect(of(t, 'C').applied.filter((command) => command.startsWith('w'))).toEqual([]);
   });

@@ -238,7 +238,7 @@ describe('a retry of a command with an unknown outcome', () => {
   const abandoned = () => {
     const unknown = command(1, 50);
     const t = ProposerBench.open().submit(unknown).runUntil(50).clear();
-    return { t, retry: () => t.receive({ kind: 'retry', unknown, call: command(2) }) };
+    return { t, retry: () => t.receive({ kind: 'synod:retryUnknownCall', unknown, call: command(2) }) };
   };
 
   test('resends the original batch and receives its result, and a second retry of the same call stays unknown', () => {
@@ -261,7 +261,7 @@ describe('a retry of a command with an unknown outcome', () => {
 
 test('a suspected leader is trusted again when it answers its own probe, but not one that another node has forwarded', () => {
   const t = ProposerBench.open().submit(command(1)).runUntil(300).reply(2, 'executed');
-  const [toA, toOther] = t.take('read').map(({ id }) => ({ kind: 'readIndex', id, index: 7 }) as const);
+  const [toA, toOther] = t.take('synod:readIndexRequest').map(({ id }) => ({ kind: 'readIndex', id, index: 7 }) as const);
   expect(t.receive(toOther!, 'leader@a').gauges.leader).toBeUndefined();
   expect(t.receive(toA!, 'leader@a').gauges.leader).toBe('a');
 });

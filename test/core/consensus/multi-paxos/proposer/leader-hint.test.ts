@@ -219,8 +219,8 @@ test('a relayed read is not relayed again, so that it cannot loop between two no
     reads.start([call()], isProxied);
     return sent.map(([node, { kind }]) => `${kind} to ${node}`);
   };
-  expect(passedOn(false)).toEqual(['read to C', 'synod:proxyReadRequest to C']);
-  expect(passedOn(true)).toEqual(['read to C']);
+  expect(passedOn(false)).toEqual(['synod:readIndexRequest to C', 'synod:proxyReadRequest to C']);
+  expect(passedOn(true)).toEqual(['synod:readIndexRequest to C']);
 });
 
 test('after a failover, a proposer resends all its batches only once it knows the new ballot', () => {

@@ -142,7 +142,7 @@ describe('a command', () => {
     expect(refused).toBeInstanceOf(UnknownOutcomeError);
     room = true;
     void refused.retry();
-    expect(last).toMatchObject({ kind: 'retry', unknown: calls[0] });
+    expect(last).toMatchObject({ kind: 'synod:retryUnknownCall', unknown: calls[0] });
   });
 
   test('is sent to the leader in the status of its proposer, which is cleared when that leader times out', () => {

@@ -94,7 +94,7 @@ export class DivergenceDetector {
     if (isStateDisputed && !states.isDecided)
       this.#recheck ??= { slot: end - 1, part: 'writes', at: this.context.now() + RECHECK_AFTER_MS };
     if (isStateDisputed && states.isDecided)
-      this.#onDispute(slot ?? Math.min(this.#equalBelow, end - 1), slot ?? end - 1, states, 'hold another state');
+      this.#onDispute(slot ?? Math.min(this.#equalBelow, end - 1), slot ?? end - 1, states, 'state outvoted');
     else if (slot !== undefined) this.#onSlotDispute(slot);
     else if (states.groups.length === 1 && states.voters.length > 1) this.#equalBelow = end;
   }
@@ -107,7 +107,7 @@ export class DivergenceDetector {
     const { voters, groups, isDecided } = this.#slots[part].vote(slot);
     this.#recheck = undefined;
     this.#cooldownUntil.recheck = this.context.now() + COOLDOWN_MS;
-    this.#notifyLearner(slot, slot, voters, 'differed earlier');
+    this.#notifyLearner(slot, slot, voters, 'recheck');
     const reason = `${voters.join(' and ')} executed ${formatSlots(slot, slot)} differently, and no majority has reported which is right, so they keep running. Start the other nodes, and check that all run the same program`;
     if (groups.length > 1 && !isDecided) this.#reportDifference(reason, 'undecided');
   }
@@ -132,15 +132,15 @@ export class DivergenceDetector {
     const correct = positions.flatMap(([at]) => this.#states.vote(at).majority ?? []);
     if (digests.voters.every((node) => correct.includes(node))) {
       this.#setDiverged(correct, undefined);
-      this.#notifyLearner(slot, slot, digests.voters, 'hold the same');
-    } else if (!correct.includes(own) || digests.groups[0]?.includes(own)) this.#onDispute(slot, slot, digests, 'answered otherwise');
+      this.#notifyLearner(slot, slot, digests.voters, 'only results differ');
+    } else if (!correct.includes(own) || digests.groups[0]?.includes(own)) this.#onDispute(slot, slot, digests, 'results outvoted');
   }
 
-  #onDispute(from: number, to: number, { groups, voters, copies, majority, isDecided }: Vote, most: DigestMismatch['most']): void {
+  #onDispute(from: number, to: number, { groups, voters, copies, majority, isDecided }: Vote, finding: DigestMismatch['finding']): void {
     const own = this.context.self.node;
     // Spec rule "outvote: a majority has another digest"
     if (majority !== undefined && voters.includes(own) && !majority.includes(own))
-      return this.#notifyLearner(from, to, majority, most, copies);
+      return this.#notifyLearner(from, to, majority, finding, copies);
     // List the nodes that differ from this one right away, because they may stop before enough reports arrive to show a majority.
     const same = groups.find((nodes) => nodes.includes(own)) ?? groups[0];
     const differing = voters.filter((node) => !same?.includes(node));
@@ -148,15 +148,15 @@ export class DivergenceDetector {
     if (majority !== undefined) {
       const reason = `${differing.join(' and ')} diverged from ${majority.join(' and ')} at ${formatSlots(from, to)}. A replica whose state differs from the majority logs the cause, and copies their state`;
       this.#reportDifference(reason, 'outvoted');
-    } else if (isDecided && !this.#isCoolingDown(this.#differing)) this.#notifyLearner(from, to, voters, 'differ', copies);
+    } else if (isDecided && !this.#isCoolingDown(this.#differing)) this.#notifyLearner(from, to, voters, 'no majority', copies);
   }
 
-  #notifyLearner(from: number, to: number, nodes: readonly string[], most: DigestMismatch['most'], copies?: readonly string[]): void {
+  #notifyLearner(from: number, to: number, nodes: readonly string[], finding: DigestMismatch['finding'], copies?: readonly string[]): void {
     const own = this.context.self.node;
-    if (most !== 'hold another state' && most !== 'differed earlier') this.#coolDown();
+    if (finding !== 'state outvoted' && finding !== 'recheck') this.#coolDown();
     const others = nodes.filter((node) => node !== own);
     if (this.membershipView.learners.includes(own))
-      this.effects.send(this.context.address('learner'), { kind: Kind.digestMismatch, from, to, others, most, copies });
+      this.effects.send(this.context.address('learner'), { kind: Kind.digestMismatch, from, to, others, finding, copies });
     else if (impliesCapability(this.#reportedFormat, 'stateHashes')) this.writeMark?.();
   }
 

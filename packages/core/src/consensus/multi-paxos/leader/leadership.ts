@@ -186,7 +186,7 @@ export class Leadership {
     return true;
   }
 
-  onLeaderHeartbeat({ ballot, commit, rests: quiesces }: LeaderHeartbeat): void {
+  onLeaderHeartbeat({ ballot, commit, quiesces }: LeaderHeartbeat): void {
     if (!this.observeBallot(ballot)) return;
     const { follower } = this;
     // Ignore the heartbeat only if its ballot is below this node's own, or below that of the node it follows. Any other ballot that this

@@ -20,7 +20,11 @@ const LOST_DATA: ProtocolStatus = {
   noVoteDiagnosis: { code: 'DATA_REPLACED' },
 };
 
-const INTERNAL_TO_LEADER: GaugeNames<InternalLeaderGauges> = { whyStays: true, awaitedLeaders: true, hasLostData: true };
+const INTERNAL_TO_LEADER: GaugeNames<InternalLeaderGauges> = {
+  'synod:transferBlockedReason': true,
+  awaitedLeaders: true,
+  hasLostData: true,
+};
 const INTERNAL_TO_LEARNER: GaugeNames<InternalLearnerGauges> = { ...SAVING_GAUGES, isDormant: true };
 const INTERNAL_TO_PROPOSER: GaugeNames<InternalProposerGauges> = { underWay: true, memberRoles: true };
 

@@ -195,7 +195,7 @@ export class RequestRouter implements Role<CallerMessage> {
     const [floor = id] = this.#pending.keys();
     const { key } = call;
     // Cap the timeout, because a call's deadline may be infinite, which a message cannot encode.
-    const patience = Math.min(Math.max(0, Math.ceil(call.deadline - now)), Number.MAX_SAFE_INTEGER);
+    const timeoutMs = Math.min(Math.max(0, Math.ceil(call.deadline - now)), Number.MAX_SAFE_INTEGER);
     const remoteClock = this.#clocks.get(pending.proposer);
     const isClockFresh = when === 'first' && remoteClock?.incarnation === pending.incarnation && isFresh(remoteClock, call.deadline, now);
     // The deadline must be sent on the proposer's clock, which needs a recent reading of that clock. Without one, omit the id of the
@@ -209,7 +209,7 @@ export class RequestRouter implements Role<CallerMessage> {
       id,
       floor,
       incarnation,
-      patience,
+      timeoutMs,
       until,
       key,
       ...work,

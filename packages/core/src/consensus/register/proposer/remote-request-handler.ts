@@ -34,7 +34,7 @@ export class RemoteRequestHandler {
   }
 
   request(request: RemoteCallRequest, from: Address): void {
-    const { incarnation, patience, key, change, query, argument } = request;
+    const { incarnation, timeoutMs, key, change, query, argument } = request;
     const now = this.context.now();
     // Run the request only if it names this incarnation (process run) of the proposer. Otherwise reply with the incarnation id, which a
     // caller that does not know it requests by sending 0.
@@ -49,7 +49,7 @@ export class RemoteRequestHandler {
     if (result === undefined) return;
     if (result === 'too late') return this.#sendIncarnation(from, request);
     if (result !== 'new') return this.#reply(from, request, result);
-    const { until: deadline = now + patience } = request;
+    const { until: deadline = now + timeoutMs } = request;
     this.run({ key, work: { change, query, argument }, deadline }, (settlement) => {
       const response = this.#responseOf(settlement, change === READ);
       this.#requestDeduplicator.cacheResponse(from, request, response);

@@ -10,7 +10,7 @@ import { RoleBench } from '../../../role-bench.js';
 import { LeaderBench, learnerStateOf, requestOf } from '../leader-bench.js';
 
 const transferTo = (to: string | undefined, otherwise: 'stay' | 'leave' = 'stay'): TransferLeadership => ({
-  kind: 'handOver',
+  kind: 'synod:transferLeadership',
   to,
   within: 200,
   otherwise,
@@ -21,7 +21,7 @@ const transferring = (request: TransferLeadership, alive = ['b', 'c'], options?:
   Object.assign(LeaderBench.active(options), { alive }).receive(request);
 
 const blockedReason = (t: LeaderBench, request: TransferLeadership): unknown =>
-  (t.gauges.whyStays as (request: TransferLeadership) => unknown)(request);
+  (t.gauges['synod:transferBlockedReason'] as (request: TransferLeadership) => unknown)(request);
 
 describe('a requested transfer', () => {
   test('polls the named node until it has caught up, and then passes on the ballot and the queued requests', () => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { PendingTransfer } from '../../../../../../packages/core/src/consensus/multi-paxos/leader/election/pending-transfer.js';
 
 describe('the target of a leadership transfer is caught up', () => {
-  const asked = { kind: 'handOver', to: 'b', within: 4000, otherwise: 'stay' } as const;
+  const asked = { kind: 'synod:transferLeadership', to: 'b', within: 4000, otherwise: 'stay' } as const;
 
   test('once it reports, after the request, that it has executed all slots chosen before the request', () => {
     const transfer = new PendingTransfer({ commit: 10 }, asked, 1000);
@@ -31,7 +31,7 @@ describe('the target of a leadership transfer is caught up', () => {
 
 test('the goal of a transfer rises only every 500 ms, to the commit index of the previous step', () => {
   const leading = { commit: 10 };
-  const transfer = new PendingTransfer(leading, { kind: 'handOver', to: 'b', within: 4000, otherwise: 'stay' }, 0);
+  const transfer = new PendingTransfer(leading, { kind: 'synod:transferLeadership', to: 'b', within: 4000, otherwise: 'stay' }, 0);
   leading.commit = 20;
   const isEnoughAt = (now: number): boolean => {
     transfer.raiseCatchUpTarget(now);

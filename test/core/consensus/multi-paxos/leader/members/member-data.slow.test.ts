@@ -60,11 +60,11 @@ describe('among the machines that have had one name', () => {
       () => lastEra(t, 'A', 'stand') === 1,
       () => t.runFor(5),
     );
-    t.heal().mute('A→B,C', 'synod:reconfigurationSnapshotRequest').mute('B,C→A', 'progress').runFor(5000);
+    t.heal().mute('A→B,C', 'synod:reconfigurationSnapshotRequest').mute('B,C→A', 'synod:progressReport').runFor(5000);
     expect(t.leads('A')).toBe(true);
     expect(t.outcome(change)).toBeUndefined();
     const last = t.crash('C').disk('C').copy();
-    t.heal().mute('A→B', 'synod:reconfigurationSnapshotRequest').mute('B→A', 'progress').restoreDisk('C', first).runFor(20_000);
+    t.heal().mute('A→B', 'synod:reconfigurationSnapshotRequest').mute('B→A', 'synod:progressReport').restoreDisk('C', first).runFor(20_000);
     expect(t.applied('C')).toEqual(t.applied('A'));
     expect(t.outcome(change)).toBeUndefined();
     t.heal().restoreDisk('C', last).runFor(20_000);
@@ -79,7 +79,7 @@ test('a node with an empty disk is not admitted before it has caught up, althoug
     t.runFor(20);
   }
   t.runFor(3000);
-  const late = t.trigger('C', 'learner', { kind: 'synod:progressReportTimer' }).hold('C→*', 'progress');
+  const late = t.trigger('C', 'learner', { kind: 'synod:progressReportTimer' }).hold('C→*', 'synod:progressReport');
   t.crash('C');
   // The operator requests the change and then starts the machine, which receives no state yet.
   const change = t.changeMembers('A', { replace: ['C'] });
@@ -125,7 +125,7 @@ test('a learner reports its durable progress to a leader that does not yet know 
   t.runFor(8000);
   expect(t.outcome(change)).toBe('done');
   t.lose('*→*').send('D→B', 'leader', 'learner', { kind: 'synod:reconfigurationSnapshotRequest', below: 1 } as Message);
-  const snapshots = t.hold('B→D', 'progress').map(({ message }) => (message as ProgressReport).snapshot);
+  const snapshots = t.hold('B→D', 'synod:progressReport').map(({ message }) => (message as ProgressReport).snapshot);
   expect(snapshots).toEqual([expect.any(Number)]);
   expect(snapshots[0]).toBeGreaterThan(0);
 });

@@ -55,7 +55,7 @@ describe('a candidate whose era ends during its phase 1', () => {
     expect(t.outcome(x)).toEqual(expect.any(Number));
     // A sends the members to D, and then the late promise arrives.
     t.trigger('D', 'learner', { kind: 'synod:progressReportTimer' })
-      .deliverPending('D→A', 'progress')
+      .deliverPending('D→A', 'synod:progressReport')
       .deliverPending('A→D', 'members')
       .release(late);
     expect(t.leads('D')).toBe(false);
@@ -94,7 +94,7 @@ describe('a node that used ballots in an era that it has since forgotten', () =>
 
   /** Starts the next era, with rows BA and DC, and leaves it unsettled. L leads with the promises of A and C; only C votes for its proposal. */
   const leadNextEra = (t: ScriptedCluster) => {
-    t.mute('*→*', 'progress').changeMembers('A', { quorums: rows('BA', 'DC') });
+    t.mute('*→*', 'synod:progressReport').changeMembers('A', { quorums: rows('BA', 'DC') });
     repeatUntil(
       () => lastEra(t, 'A', 'lead') === 2,
       () => t.runFor(5),
@@ -129,7 +129,8 @@ describe('a node that used ballots in an era that it has since forgotten', () =>
       t.deliverPending('L→B,D', 'prepare').deliverPending('B,D→L', 'nack', 'members', 'promise');
       if (others === 'B,D') break;
       t.lose('*→*').trigger('L', 'learner', { kind: 'synod:progressReportTimer' });
-      for (let i = 0; i < 20; i++) t.wait(10).deliverPending('L→B,D', 'catchUp').deliverPending('B,D→L', 'synod:catchUpResponse');
+      for (let i = 0; i < 20; i++)
+        t.wait(10).deliverPending('L→B,D', 'synod:catchUpRequest').deliverPending('B,D→L', 'synod:catchUpResponse');
     }
     t.submit('D', 'y');
     for (let i = 0; i < 80; i++) t.wait(5).deliverAll('D', 'L');

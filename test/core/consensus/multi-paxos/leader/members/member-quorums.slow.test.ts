@@ -49,7 +49,7 @@ describe('a change of quorums', () => {
   });
 
   test('requires the quorums of both eras until the newer one is settled', () => {
-    const t = clusterOf('ABCD', '').mute('*→*', 'progress');
+    const t = clusterOf('ABCD', '').mute('*→*', 'synod:progressReport');
     t.changeMembers('A', { quorums: grid(['AB', 'CD'].map((row) => [...row])) });
     t.runFor(3000);
     expect(lastEra(t, 'A', 'lead')).toBe(1);

@@ -124,7 +124,7 @@ describe('a change of roles', () => {
     t.submit('A', 'begun');
     t.runFor(3000);
     const change = t.changeMembers('A', { add: ['D'], remove: ['L'], roles: { D: ['learner'] } });
-    t.mute('D→*', 'progress').runFor(4000);
+    t.mute('D→*', 'synod:progressReport').runFor(4000);
     expect(t.outcome(change)).toBeUndefined();
     t.heal().runFor(8000);
     expect(t.outcome(change)).toBe('done');

@@ -15,7 +15,7 @@ import { ScriptedCluster } from '../../../scripted-cluster.js';
 // Schedules in which a membership change fails if a rule of `consensus/RULES.md` §4.5 is broken. All invariants are checked.
 
 /** Lets D and E catch up, and then drops all snapshot progress reports, so that no era is settled. */
-const unsettled = (t: ScriptedCluster): ScriptedCluster => invite(t, 'DE').mute('*→*', 'progress');
+const unsettled = (t: ScriptedCluster): ScriptedCluster => invite(t, 'DE').mute('*→*', 'synod:progressReport');
 
 describe('a change of members', () => {
   test('is done once the log records that the previous members may be shut down', () => {
@@ -138,7 +138,7 @@ describe('a change of members', () => {
     t.deliverAll('A', 'B');
     expect(t.outcome(written)).toBe(2);
     t.heal()
-      .mute('*→*', 'progress')
+      .mute('*→*', 'synod:progressReport')
       .mute('A→B', 'prepare')
       .mute('A→C', 'accept')
       .mute('*→A', 'promise')
@@ -277,7 +277,7 @@ describe('a change of members', () => {
     expect(t.leads('B')).toBe(true);
     // The learners of A and C report progress that they made under a later ballot.
     for (const node of ['A', 'C'])
-      t.send(`${node}→B`, 'learner', 'leader', { kind: 'progress', applied: 90_000, snapshot: 90_000 } as Message);
+      t.send(`${node}→B`, 'learner', 'leader', { kind: 'synod:progressReport', applied: 90_000, snapshot: 90_000 } as Message);
     const truncated = (): readonly number[] => t.hold('B→A', 'heartbeat').map(({ message }) => (message as Heartbeat).truncate);
     expect(t.wait(200) && Math.max(...truncated())).toBe(0);
   });
@@ -355,7 +355,7 @@ describe('a change of members', () => {
     }
     t.runFor(3000);
     if (leader === 'B') t.crash('A').wait(3000).lose('*→*').elect('B').start('A').runFor(3000);
-    t.heal().mute('D→*', 'catchUp');
+    t.heal().mute('D→*', 'synod:catchUpRequest');
     const change = t.changeMembers(leader, { add: ['D'] }, 600_000);
     t.runFor(10_000);
     expect([t.outcome(change), t.applied('D').length]).toEqual([undefined, 0]);

@@ -14,7 +14,7 @@ const trackerOf = (placed?: Topology) => {
   const t = new RoleBench('leader');
   const tracker = new LearnerTracker(t.context, t.effects, membershipViewOf(placed), new PeerTable());
   const report = (node: string, applied: number, fields: Partial<ProgressReport> = {}): void =>
-    tracker.onProgressReport(node, { kind: 'progress', applied, snapshot: 0, ...fields }, 20, false);
+    tracker.onProgressReport(node, { kind: 'synod:progressReport', applied, snapshot: 0, ...fields }, 20, false);
   return { t, tracker, report };
 };
 

@@ -15,7 +15,7 @@ import { requestOf } from '../leader-bench.js';
 import { batchRequest, entryOfBytes, Phase2Bench } from '../phase-2-bench.js';
 
 const ADMIT_ALL: Admission = { decide: () => 'propose', onProposed: () => {} };
-const localRead = (id: number, origin = 'a'): ReadIndexRequest => ({ kind: 'read', hops: 0, origin, id, queries: [] });
+const localRead = (id: number, origin = 'a'): ReadIndexRequest => ({ kind: 'synod:readIndexRequest', hops: 0, origin, id, queries: [] });
 
 describe('the backlog of a leader', () => {
   test('limits the bytes of queued requests', () => {
@@ -48,10 +48,10 @@ describe('the backlog of a leader', () => {
     expect(leader.sent).toEqual([]);
     backlog.queueRequest(batchRequest(1), 5);
     backlog.queueRead(localRead(1));
-    expect(leader.sent).toEqual(['flush → a']);
+    expect(leader.sent).toEqual(['synod:flushProposals → a']);
     backlog.onFlushStarted();
     backlog.scheduleFlush();
-    expect(leader.sent).toEqual(['flush → a']);
+    expect(leader.sent).toEqual(['synod:flushProposals → a']);
   });
 
   test('releases as many requests as fit in the window, and at least one if the window is empty', () => {

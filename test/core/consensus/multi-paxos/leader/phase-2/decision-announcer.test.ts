@@ -33,7 +33,7 @@ describe('a leader announces chosen entries', () => {
   });
 
   describe('except to a learner that copies a state', () => {
-    const REPORT = { kind: 'progress', applied: 1, snapshot: 1 } as const;
+    const REPORT = { kind: 'synod:progressReport', applied: 1, snapshot: 1 } as const;
     const pausing = (node = 'm') => {
       const { leader, decisions } = decisionsOf('a', placementOf(topology({ a: ['*'], b: ['*'], l: ['learner'], m: ['learner'] })));
       decisions.onProgressReport({ ...REPORT, isCopying: true }, node);

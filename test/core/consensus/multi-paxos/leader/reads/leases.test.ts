@@ -134,7 +134,7 @@ describe('a leader with a lease', () => {
     t.deliver('A→B', 'accept').lose('B→A');
     expect(t.outcome(x)).toBeDefined();
     const read = t.query('B');
-    t.deliver('B→A', 'read').deliver('A→B');
+    t.deliver('B→A', 'synod:readIndexRequest').deliver('A→B');
     expect(t.outcome(read)).toEqual(['hello from A', 'hello from B', 'x']);
   });
 

@@ -6,7 +6,7 @@ import type { ReadIndexRequest } from '../../../../../../packages/core/src/conse
 import type { MultiPaxosOptions } from '../../../../../../packages/core/src/consensus/multi-paxos/shared/options.js';
 import { ABC_PLACEMENT, Phase2Bench } from '../phase-2-bench.js';
 
-const localRead = (id: number, origin = 'a'): ReadIndexRequest => ({ kind: 'read', hops: 0, origin, id, queries: [] });
+const localRead = (id: number, origin = 'a'): ReadIndexRequest => ({ kind: 'synod:readIndexRequest', hops: 0, origin, id, queries: [] });
 
 describe('a leader that receives reads', () => {
   const readsOf = (options: Partial<MultiPaxosOptions> = {}) => {

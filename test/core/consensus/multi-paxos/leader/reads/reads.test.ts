@@ -51,7 +51,7 @@ describe('a linearizable read', () => {
     t.deliver('A→B', 'accept').deliver('B→A', 'accepted');
     expect(t.outcome(x)).toBe(3);
     const read = t.query('B');
-    t.deliver('B→A', 'read');
+    t.deliver('B→A', 'synod:readIndexRequest');
     const commits = t.hold('A→B', 'heartbeat');
     t.deliver('A→C', 'heartbeat').deliver('C→A', 'synod:heartbeatAck').deliver('A→B', 'readIndex');
     expect(t.applied('B')).not.toContain('x');
@@ -78,7 +78,7 @@ describe('a linearizable read', () => {
 
   test('costs one confirmation round for all reads of a turn', () => {
     const rounds = new ReadIndexRounds(majority(['a', 'b', 'c']).isPhase2);
-    const read = (id: number) => ({ kind: 'read', origin: 'a', id, hops: 0, queries: [] }) as const;
+    const read = (id: number) => ({ kind: 'synod:readIndexRequest', origin: 'a', id, hops: 0, queries: [] }) as const;
     const round = rounds.begin([read(1), read(2), read(3)], 7);
     expect(rounds.onHeartbeatAck('a', round, 9)).toEqual([]);
     expect(rounds.onHeartbeatAck('b', round, 9)).toMatchObject([{ commit: 7, end: 9, reads: [{ id: 1 }, { id: 2 }, { id: 3 }] }]);
@@ -87,7 +87,7 @@ describe('a linearizable read', () => {
 
   test('is confirmed by the answer to a later heartbeat as well, and by none that was never sent', () => {
     const rounds = new ReadIndexRounds(majority(['a', 'b', 'c']).isPhase2);
-    rounds.begin([{ kind: 'read', origin: 'a', id: 1, hops: 0, queries: [] }], 7);
+    rounds.begin([{ kind: 'synod:readIndexRequest', origin: 'a', id: 1, hops: 0, queries: [] }], 7);
     const later = rounds.begin([], 0);
     rounds.onHeartbeatAck('a', later + 1, 9);
     expect(rounds.onHeartbeatAck('b', later, 9)).toEqual([]);

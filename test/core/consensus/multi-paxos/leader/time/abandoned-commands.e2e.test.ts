@@ -49,7 +49,10 @@ test('a proposer retains nothing for readers that leave without notice after the
     const reading = new ChangeFeedCursor();
     changes.readChanges({ kind: 'readChanges', reading, slot: 3 });
     const { reader } = sent as ChangePageRequest;
-    changes.executed({ kind: 'executed', reader, slot: 3, at: 0, size: 1, first: 0, next: 4, end: 4, bytes }, learner);
+    changes['synod:changePageChunk'](
+      { kind: 'synod:changePageChunk', reader, slot: 3, at: 0, size: 1, first: 0, next: 4, end: 4, bytes },
+      learner,
+    );
     return new WeakRef(reading);
   };
   const readState = (): WeakRef<object> => {

@@ -254,10 +254,10 @@ test('log time resumes from the correct clocks after two of three nodes were dow
 
 /** The orders in which a new leader may receive the clock, the last vote time and the promise of another node after a power cut. */
 const ORDERS = [
-  ['synod:nodeInfoResponse', 'timeVoted', 'promise'],
-  ['timeVoted', 'synod:nodeInfoResponse', 'promise'],
-  ['timeVoted', 'promise', 'synod:nodeInfoResponse'],
-  ['promise', 'synod:nodeInfoResponse', 'timeVoted'],
+  ['synod:nodeInfoResponse', 'synod:votedTimeResponse', 'promise'],
+  ['synod:votedTimeResponse', 'synod:nodeInfoResponse', 'promise'],
+  ['synod:votedTimeResponse', 'promise', 'synod:nodeInfoResponse'],
+  ['promise', 'synod:nodeInfoResponse', 'synod:votedTimeResponse'],
 ] as const;
 
 test.each(ORDERS)('log time starts from the clocks after a power cut if a leader receives %s, %s and %s', (...kinds) => {
@@ -274,7 +274,7 @@ test.each(ORDERS)('log time starts from the clocks after a power cut if a leader
   t.deliverPending('C→B', 'probe').deliverPending('B→C', 'probed').deliverPending('C→B', 'prepare');
   for (const kind of kinds) {
     // Acceptors of an earlier version send this message; the promise no longer carries the time.
-    if (kind === 'timeVoted') t.send('B→C', 'acceptor', 'leader', { kind, time: last } as Message);
+    if (kind === 'synod:votedTimeResponse') t.send('B→C', 'acceptor', 'leader', { kind, time: last } as Message);
     else if (kind === 'synod:nodeInfoResponse') t.release(clock);
     else t.deliver('B→C', kind);
   }

@@ -43,9 +43,9 @@ describe('a lagging learner', () => {
     come(0);
     come(1);
     learner.catchUpTimer();
-    expect(asks('catchUp')).toBe(0);
+    expect(asks('synod:catchUpRequest')).toBe(0);
     learner.catchUpTimer();
-    expect(asks('catchUp')).toBe(1);
+    expect(asks('synod:catchUpRequest')).toBe(1);
     come(2);
     const offer = (): void => learner.snapshotOffer({ kind: 'snapshotOffer', next: 100 }, addressOf('b', 'learner'));
     offer();
@@ -61,13 +61,21 @@ describe('a lagging learner', () => {
     learner.chosen({ kind: 'chosen', first: 0, entries: [noop], commit: 10 });
     for (let i = 0; i < 2; i++)
       learner['synod:catchUpResponse']({ kind: 'synod:catchUpResponse', first: 1, entries: [noop], commit: 10 }, addressOf('b', 'learner'));
-    expect(sent.filter(({ kind }) => kind === 'catchUp')).toEqual([{ kind: 'catchUp', next: 2 }]);
+    expect(sent.filter(({ kind }) => kind === 'synod:catchUpRequest')).toEqual([{ kind: 'synod:catchUpRequest', next: 2 }]);
   });
 
   test('asks the peer that sent the last entries once more, and then every learner and acceptor in turn', () => {
     const t = startLearner().receive({ kind: 'synod:catchUpResponse', first: 0, entries: [noop], commit: 10 }, 'learner@c');
     for (let retry = 0; retry < 6; retry++) t.fire('catchUp');
-    expect(t.receiversOf('catchUp')).toEqual(['learner@c', 'learner@c', 'learner@b', 'learner@c', 'acceptor@b', 'acceptor@c', 'learner@b']);
+    expect(t.receiversOf('synod:catchUpRequest')).toEqual([
+      'learner@c',
+      'learner@c',
+      'learner@b',
+      'learner@c',
+      'acceptor@b',
+      'acceptor@c',
+      'learner@b',
+    ]);
   });
 
   describe('whose state is on disk', () => {
@@ -89,7 +97,7 @@ describe('a lagging learner', () => {
       const { disk, t } = startOnDisk();
       disk.isBusy = true;
       for (const first of [1, 2, 2]) t.receive({ kind: 'synod:catchUpResponse', first, entries: [noop], commit: 10 }, 'learner@c');
-      expect(t.take('catchUp')).toMatchObject([{ next: 2 }, { next: 3 }]);
+      expect(t.take('synod:catchUpRequest')).toMatchObject([{ next: 2 }, { next: 3 }]);
     });
 
     test('keeps asking the peer that has the entries while it can take no more', () => {
@@ -97,13 +105,13 @@ describe('a lagging learner', () => {
       disk.isBusy = true;
       for (let i = 0; i < 4; i++)
         t.receive({ kind: 'synod:catchUpResponse', first: 1, entries: [noop], commit: 10 }, 'learner@c').fire('catchUp');
-      expect(new Set(t.receiversOf('catchUp'))).toEqual(new Set(['learner@c']));
+      expect(new Set(t.receiversOf('synod:catchUpRequest'))).toEqual(new Set(['learner@c']));
     });
 
     test('keeps asking after an offer that is its only sign of a lag', () => {
       const t = startLearner({ replica: startOnDisk().replica }).clear();
       t.receive({ kind: 'snapshotOffer', next: 70 }, 'learner@b');
-      expect(t.fire('catchUp').take('catchUp')).toMatchObject([{ next: 1 }]);
+      expect(t.fire('catchUp').take('synod:catchUpRequest')).toMatchObject([{ next: 1 }]);
     });
 
     test('asks the other peers for the entries before it accepts the offer of a snapshot', () => {
@@ -111,7 +119,7 @@ describe('a lagging learner', () => {
       const offer = () => t.receive({ kind: 'snapshotOffer', next: 10 }, 'learner@b').take('snapshotRequest');
       t.fire('catchUp').fire('catchUp').clear();
       expect(offer()).toEqual([]);
-      expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['learner@c']);
+      expect(t.fire('catchUp').receiversOf('synod:catchUpRequest')).toEqual(['learner@c']);
       t.now += 4 * DEFAULTS.retry;
       expect(offer()).toHaveLength(1);
     });
@@ -174,7 +182,7 @@ describe('a lagging learner', () => {
   test('requests each snapshot fragment separately, until the donor shows that it can stream them', () => {
     const { learner, sent } = learning();
     const donor = addressOf('b', 'learner');
-    const asked = () => sent.splice(0).filter(({ kind }) => kind.includes('snapshot'));
+    const asked = () => sent.splice(0).filter(({ kind }) => kind === 'snapshotRequest' || kind === 'synod:snapshotWindow');
     learner.chosen({ kind: 'chosen', first: 0, entries: [], commit: 10 });
     learner.snapshotOffer({ kind: 'snapshotOffer', next: 2 }, donor);
     const { transfer } = sent.find(({ kind }) => kind === 'snapshotRequest') as SnapshotRequest;
@@ -288,7 +296,7 @@ describe('a catch-up client', () => {
     const { t, client } = installedClient();
     t.fire('catchUp').fire('catchUp');
     client.onSnapshotOffer(90, C);
-    expect([client.isFetching, t.clear().fire('catchUp').receiversOf('catchUp')]).toEqual([false, ['learner@b']]);
+    expect([client.isFetching, t.clear().fire('catchUp').receiversOf('synod:catchUpRequest')]).toEqual([false, ['learner@b']]);
     t.now = 10 * RETRY_MS;
     client.onSnapshotOffer(90, C);
     expect(client.isFetching).toBe(true);
@@ -301,9 +309,9 @@ describe('a catch-up client', () => {
     client.onLeaderEntries(40);
     t.clear();
     client.continueFrom(B);
-    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual([]);
+    expect(t.fire('catchUp').receiversOf('synod:catchUpRequest')).toEqual([]);
     t.now = 2 * RETRY_MS;
-    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['learner@b']);
+    expect(t.fire('catchUp').receiversOf('synod:catchUpRequest')).toEqual(['learner@b']);
   });
 
   test("requests no large response while its node's phase 1 advances", () => {
@@ -313,9 +321,9 @@ describe('a catch-up client', () => {
     client.onPhase1Progress();
     t.clear();
     client.continueFrom(B);
-    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual([]);
+    expect(t.fire('catchUp').receiversOf('synod:catchUpRequest')).toEqual([]);
     t.now = 2 * RETRY_MS;
-    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['learner@b']);
+    expect(t.fire('catchUp').receiversOf('synod:catchUpRequest')).toEqual(['learner@b']);
   });
 
   test('forgets its duplicates once a response is quick, and so repeats a lost request soon', () => {
@@ -328,12 +336,12 @@ describe('a catch-up client', () => {
     advance(20, 11);
     client.continueFrom(B);
     t.clear().now = RETRY_MS + 400;
-    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual(['learner@b']);
+    expect(t.fire('catchUp').receiversOf('synod:catchUpRequest')).toEqual(['learner@b']);
   });
 
   test('allows for a large first response after a large snapshot', () => {
     const resendsAfter = (stateBytes: number): string[] =>
-      Object.assign(installedClient(stateBytes).t.clear(), { now: RETRY_MS }).fire('catchUp').receiversOf('catchUp');
+      Object.assign(installedClient(stateBytes).t.clear(), { now: RETRY_MS }).fire('catchUp').receiversOf('synod:catchUpRequest');
     expect([3, 200_000].map(resendsAfter)).toEqual([['learner@b'], []]);
   });
 
@@ -357,13 +365,13 @@ describe('a catch-up client', () => {
       client.onLeaderEntries(0, true);
       t.now = now;
       client.poll();
-      return t.take('catchUp').length;
+      return t.take('synod:catchUpRequest').length;
     };
     expect([RETRY_MS, 3 * RETRY_MS].map(polledAt)).toEqual([0, 1]);
   });
 
   test('asks its own acceptor if there is no other node', () => {
-    expect(clientOf(9, ['a']).t.fire('catchUp').receiversOf('catchUp')).toEqual(['acceptor@a']);
+    expect(clientOf(9, ['a']).t.fire('catchUp').receiversOf('synod:catchUpRequest')).toEqual(['acceptor@a']);
   });
 
   test('waits a whole retry interval for its source, and accepts a snapshot only from that node, even while it advances', () => {
@@ -379,7 +387,7 @@ describe('a catch-up client', () => {
     const { t, client, advance } = clientOf(9);
     client.continueFrom(C);
     advance(0, 1);
-    expect(t.clear().fire('catchUp').take()).toEqual([{ kind: 'catchUp', next: 1, to: 'learner@c' }]);
+    expect(t.clear().fire('catchUp').take()).toEqual([{ kind: 'synod:catchUpRequest', next: 1, to: 'learner@c' }]);
   });
 
   test('accepts a snapshot offer if it has not advanced since the request that led to it', () => {
@@ -393,9 +401,9 @@ describe('a catch-up client', () => {
   test('requests no entries during a transfer, and resumes its requests once the donor has timed out', () => {
     const { t, client } = clientOf(9);
     client.onSnapshotOffer(9, C);
-    expect(t.fire('catchUp').receiversOf('catchUp')).toEqual([]);
+    expect(t.fire('catchUp').receiversOf('synod:catchUpRequest')).toEqual([]);
     t.now = 10 * RETRY_MS;
-    expect([t.fire('catchUp').receiversOf('catchUp'), client.isFetching]).toEqual([['learner@b'], false]);
+    expect([t.fire('catchUp').receiversOf('synod:catchUpRequest'), client.isFetching]).toEqual([['learner@b'], false]);
   });
 
   test('resumes its requests without waiting for a timeout if the donor has lost the snapshot', () => {

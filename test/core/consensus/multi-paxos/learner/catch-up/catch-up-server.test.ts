@@ -20,7 +20,8 @@ const donorOf = () => {
     replica,
     execute: (...entries: Entry[]) => t.receive({ kind: 'decided', first: replica.next, entries, answer: false }, 'leader@b'),
     /** Returns the kinds of the responses to a request for the entries from slot `next` on. */
-    catchUp: (next: number) => kindsOf(t.receive({ kind: 'catchUp', next }, 'learner@c').take('synod:catchUpResponse', 'snapshotOffer')),
+    catchUp: (next: number) =>
+      kindsOf(t.receive({ kind: 'synod:catchUpRequest', next }, 'learner@c').take('synod:catchUpResponse', 'snapshotOffer')),
     request: (fragment: number) => t.receive({ kind: 'snapshotRequest', transfer: 1, fragment }, 'learner@c'),
     allow: (from: number, end: number) => t.receive({ kind: 'synod:snapshotWindow', transfer: 1, from, end }, 'learner@c'),
     sentFragments: () => t.take('snapshotFragment').map(({ fragment }) => fragment),
@@ -37,7 +38,7 @@ describe('a catch-up request', () => {
   test('for the whole log gets a snapshot offer only if the state is a value whose initial state the log does not record', () => {
     const responseTo = (next: number, isValue: boolean): string[] => {
       const t = upToDate({ replica: Object.defineProperty(replicaOf(), 'isValue', { value: isValue }) });
-      return kindsOf(t.receive({ kind: 'catchUp', next }, 'learner@c').take());
+      return kindsOf(t.receive({ kind: 'synod:catchUpRequest', next }, 'learner@c').take());
     };
     expect([responseTo(0, true), responseTo(1, true), responseTo(0, false)]).toEqual([
       ['snapshotOffer'],

@@ -10,7 +10,7 @@ describe('a client that follows the change feed', () => {
   const following = () => {
     const sent: ChangePageChunk[] = [];
     const effects = new Effects((effect: Effect) => {
-      if (effect.effect === 'send' && effect.message.kind === 'executed') sent.push(effect.message as ChangePageChunk);
+      if (effect.effect === 'send' && effect.message.kind === 'synod:changePageChunk') sent.push(effect.message as ChangePageChunk);
     });
     const node = { now: 0, next: 0, changes: new ChangeLog(), health: new ReplicaHealth({ next: 0, time: 0 }) };
     const context = { now: () => node.now } as unknown as ActorContext;

@@ -14,7 +14,7 @@ describe('a learner that others contradict', () => {
     const bench = learning({ now: () => clock.now });
     const { learner, sent } = bench;
     learner.chosen({ kind: 'chosen', first: 0, entries: [begun('1.a'), opened, command('x')], commit: 3 });
-    learner['synod:digestMismatch']({ kind: 'synod:digestMismatch', others: ['b', 'c'], most: 'answered otherwise', from: 2, to: 2 });
+    learner['synod:digestMismatch']({ kind: 'synod:digestMismatch', others: ['b', 'c'], finding: 'results outvoted', from: 2, to: 2 });
     const request = sent.find(({ kind }) => kind === 'synod:writeSkipMark') as WriteSkipMark;
     if (isMarked) learner.chosen({ kind: 'chosen', first: 3, entries: [skippedCommandsEntry(0, '1.a', request)], commit: 4 });
     for (let step = 0; step < 3; step++) learner['synod:hashStepTimer']();

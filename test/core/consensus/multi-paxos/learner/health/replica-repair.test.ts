@@ -38,7 +38,7 @@ describe('a damaged replica', () => {
 
   test('accepts a snapshot only once a majority of distinct learners has executed as far as it has', () => {
     const { t, repair, health } = damaged();
-    expect(t.fire('repair').take('catchUp')).toMatchObject(['b', 'c'].map((node) => ({ to: `learner@${node}`, next: 3 })));
+    expect(t.fire('repair').take('synod:catchUpRequest')).toMatchObject(['b', 'c'].map((node) => ({ to: `learner@${node}`, next: 3 })));
     const acceptsAfter = (node: string, next: number): boolean => {
       repair.checkDamage();
       repair.peerReached(next, addressOf(node, 'learner'));
@@ -77,7 +77,7 @@ describe('an outvoted replica', () => {
   ])('polls %s', (_, donors, polled) => {
     const { t } = outvotedBy(...donors);
     for (let round = 0; round < 4; round++) t.fire('repair');
-    expect(t.receiversOf('catchUp')).toEqual([...polled].map((node) => `learner@${node}`));
+    expect(t.receiversOf('synod:catchUpRequest')).toEqual([...polled].map((node) => `learner@${node}`));
   });
 
   test('polls no donor during a transfer, and stops its timer once it is repaired', () => {

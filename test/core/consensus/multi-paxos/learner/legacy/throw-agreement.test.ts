@@ -102,7 +102,7 @@ describe('in format 9, a command on which the state machine throws', () => {
     t.submit('A', 'bad');
     t.deliverAll().commit().deliverAll();
     const at = t.gauges('C', 'learner').applied as number;
-    const asked = t.wait(100).hold('C→*', 'catchUp');
+    const asked = t.wait(100).hold('C→*', 'synod:catchUpRequest');
     expect(asked).not.toEqual([]);
     for (const { message } of asked) expect(message).toMatchObject({ next: at + 1 });
   });

@@ -47,12 +47,12 @@ describe('a learner that replays the log after a restart', () => {
   });
 
   test('finishes the replay before it writes its final snapshot', () => {
-    const t = replaying().receive({ kind: 'saveState' });
+    const t = replaying().receive({ kind: 'synod:nodeStopping' });
     expect([t.checkpoints.length, feed(t, 3, 4).checkpoints.length]).toEqual([0, 1]);
   });
 
   test('writes its final snapshot without the remaining slots if they do not arrive', () => {
-    const t = replaying().receive({ kind: 'saveState' }).fire('stop');
+    const t = replaying().receive({ kind: 'synod:nodeStopping' }).fire('stop');
     expect(t.receive({ kind: 'checkpointed' }).gauges).toMatchObject({ snapshot: 3, saving: false });
   });
 });
@@ -76,5 +76,5 @@ test.each([
 test('an orderly stop clears the crash record of a batch, so that the next start retries it', () => {
   const crashed = feed(startLearner().receive({ kind: 'synod:logRecovered', end: 4, marked: new Map() }), 0, 4);
   const t = startLearner({ aside: crashed.aside });
-  expect([storedAttempt(t), storedAttempt(t.receive({ kind: 'saveState' }))]).toEqual(['attempting', 'replaying']);
+  expect([storedAttempt(t), storedAttempt(t.receive({ kind: 'synod:nodeStopping' }))]).toEqual(['attempting', 'replaying']);
 });

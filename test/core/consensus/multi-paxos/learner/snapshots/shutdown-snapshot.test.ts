@@ -3,7 +3,7 @@ import { ShutdownSnapshot } from '../../../../../../packages/core/src/consensus/
 import { RoleBench } from '../../../role-bench.js';
 import { ScriptedCluster } from '../../../scripted-cluster.js';
 
-const stop = (t: ScriptedCluster, node: string): ScriptedCluster => t.trigger(node, 'learner', { kind: 'saveState' });
+const stop = (t: ScriptedCluster, node: string): ScriptedCluster => t.trigger(node, 'learner', { kind: 'synod:nodeStopping' });
 const isSaving = (t: ScriptedCluster, node: string): unknown => t.gauges(node, 'learner').saving;
 
 test('a stopping node first executes what it has voted for, and then nothing more', () => {

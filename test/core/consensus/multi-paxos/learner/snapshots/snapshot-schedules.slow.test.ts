@@ -66,10 +66,10 @@ describe('a snapshot from a peer', () => {
 
   test('includes the members if it is taken during a membership change', () => {
     const t = grow(began('D').runFor(1000), 30, 'A', 'B');
-    t.cut('*→C', 'C→*').mute('*→*', 'progress');
+    t.cut('*→C', 'C→*').mute('*→*', 'synod:progressReport');
     const change = t.changeMembers('A', { add: ['D'] });
     t.runFor(3000);
-    t.heal().mute('*→*', 'progress').runFor(2000);
+    t.heal().mute('*→*', 'synod:progressReport').runFor(2000);
     expect([t.outcome(change), donors(t, 'C').length]).toEqual([undefined, 1]);
     t.restart('C').heal().runFor(8000);
     expect(t.outcome(change)).toBe('done');

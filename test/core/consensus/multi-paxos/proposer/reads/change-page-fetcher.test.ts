@@ -16,7 +16,10 @@ describe('a proposer reads a page of changes', () => {
     const [{ reader: id }] = sent as unknown as [ChangePageRequest];
     const comes = (node: string, at: number, bytes: readonly number[], page: Partial<ChangePageChunk> = {}): void => {
       const whole = { slot: 3, size: 4, first: 0, next: 5, end: 5, ...page };
-      reader.executed({ kind: 'executed', reader: id, at, bytes: Uint8Array.from(bytes), ...whole }, addressOf(node, 'learner'));
+      reader['synod:changePageChunk'](
+        { kind: 'synod:changePageChunk', reader: id, at, bytes: Uint8Array.from(bytes), ...whole },
+        addressOf(node, 'learner'),
+      );
     };
     return { reader, ask, comes, ...rest };
   };

@@ -113,7 +113,7 @@ describe('a read by quorum', () => {
     for (const members of [{ membership: { newest: { era: 1 }, settled: { era: 0 } } }, { learners: ['A'] }]) {
       const { reads, sent, call } = readsOfB({ reads: 'quorum' }, { members });
       reads.start([call()]);
-      expect(sent.map(([node, { kind }]) => `${kind} to ${node}`)).toEqual(['read to A']);
+      expect(sent.map(([node, { kind }]) => `${kind} to ${node}`)).toEqual(['synod:readIndexRequest to A']);
     }
   });
 });

@@ -100,7 +100,7 @@ export class ElectionTimer {
    * than that.
    */
   recordPhase1Duration(ms: number): void {
-    this.timeout.answersTake(ms);
+    this.timeout.recordRoundTrip(ms);
   }
 
   /** Increases the election timeout, after an election or a quorum took longer than it allowed. */

@@ -39,7 +39,7 @@ export class LeadershipTransfer {
     private readonly stepDown: (reason: string) => void,
   ) {}
 
-  readonly whyStays: TransferBlockedReason = (transferRequest) => this.#blockedReasons.get(transferRequest);
+  readonly blockedReasonOf: TransferBlockedReason = (transferRequest) => this.#blockedReasons.get(transferRequest);
 
   /**
    * Starts a transfer, at an operator's request or because this node is about to stop. This node keeps leading until the successor has

@@ -29,7 +29,7 @@ type StateVerdict = 'majority' | 'minority' | 'split' | 'unknown';
 /** The difference that is reported if the states could not be compared. */
 const DIGESTS_DIFFER = 'The digests of the results, writes or states differ';
 
-const isOutvoted = (dispute?: DigestMismatch): boolean => dispute?.most === 'answered otherwise' || dispute?.most === 'hold another state';
+const isOutvoted = (dispute?: DigestMismatch): boolean => dispute?.finding === 'results outvoted' || dispute?.finding === 'state outvoted';
 
 /**
  * Finds out whether a replica has diverged: all learners hash their states at a slot that the log marks. The hashes decide a dispute about
@@ -79,8 +79,8 @@ export class DivergenceHandler {
     // Only hashes end a split.
     if (isOutvoted(dispute) && health.current.split.isOpen && digestLog.isStateHashCanonical) return this.#recheckSplit();
     // The digests in the reports were already those of the states, and a repair needs no explanation of the difference.
-    if (dispute?.most === 'hold another state' && this.healthContext.replica.repair) return this.conclude('minority', dispute);
-    const isUrgent = dispute !== undefined && dispute.most !== 'differed earlier';
+    if (dispute?.finding === 'state outvoted' && this.healthContext.replica.repair) return this.conclude('minority', dispute);
+    const isUrgent = dispute !== undefined && dispute.finding !== 'recheck';
     if (isOutvoted(this.#dispute) || (this.#dispute !== undefined && !isUrgent)) return;
     this.#dispute = dispute;
     this.#noteProgress(0);
@@ -143,7 +143,7 @@ export class DivergenceHandler {
     if (vote.groups.length > 1 && !vote.isDecided && replica.digestLog.isStateHashCanonical) this.#onSplit(at, vote);
     const own = this.#hashes.of(self).at(at);
     const isContradicted = this.#dispute?.others.some((node) => (this.#hashes.of(node).at(at) ?? own) !== own);
-    if (isContradicted || this.#dispute?.most !== 'answered otherwise' || !replica.digestLog.isStateHashCanonical)
+    if (isContradicted || this.#dispute?.finding !== 'results outvoted' || !replica.digestLog.isStateHashCanonical)
       return this.#endComparison('unknown');
     this.#dispute = this.#comparison = undefined;
     this.#resume();
@@ -195,7 +195,7 @@ export class DivergenceHandler {
 
   #onOutvoted(at: number, majority: readonly string[]): void {
     if (!this.mayBeOutvoted()) return;
-    const dispute = this.#dispute ?? { kind: Kind.digestMismatch, from: at - 1, to: at - 1, others: [], most: 'differed earlier' };
+    const dispute = this.#dispute ?? { kind: Kind.digestMismatch, from: at - 1, to: at - 1, others: [], finding: 'recheck' };
     const difference = this.#differenceAt(at, majority);
     const concede = (): void => {
       this.#reportAgreement(false);
@@ -239,7 +239,7 @@ export class DivergenceHandler {
   #endComparison(verdict: StateVerdict, difference?: string): void {
     const dispute = this.#dispute;
     this.#dispute = this.#comparison = undefined;
-    if (dispute !== undefined && dispute.most !== 'differed earlier') this.conclude(verdict, dispute, dispute.others, difference);
+    if (dispute !== undefined && dispute.finding !== 'recheck') this.conclude(verdict, dispute, dispute.others, difference);
   }
 
   /** Stops serving until the states are compared, if a majority contradicts this replica. */
@@ -260,7 +260,7 @@ export class DivergenceHandler {
     const nodes = [self, ...dispute.others].sort().join(', ');
     if (verdict === 'majority') this.healthContext.reportDifference(resultsDivergedMessage(nodes, where), 'results');
     else this.healthContext.reportDifference(allDivergedMessage(nodes, where, difference), 'states');
-    if (dispute.most === 'hold the same') return;
+    if (dispute.finding === 'only results differ') return;
     this.healthContext.sendToLeaders({ kind: Kind.suspectedLearnerResumed });
     this.#resume();
   }
@@ -284,9 +284,9 @@ export class DivergenceHandler {
     if (membershipView.runsRole(self, 'leader')) effects.send(context.address('leader'), { kind: Kind.localReplicaRepaired });
   }
 
-  #outvotedFinding({ from, to, most }: DigestMismatch, others: readonly string[]): Finding {
+  #outvotedFinding({ from, to, finding }: DigestMismatch, others: readonly string[]): Finding {
     const reason =
-      most === 'differed earlier'
+      finding === 'recheck'
         ? `the contents of this node diverged from those of ${others.join(' and ')} at slot ${to}`
         : `this node executed ${formatSlots(from, to, this.log.describe(from, to))} differently from ${others.join(' and ')}`;
     return { cause: 'outvoted', slot: from, reason };

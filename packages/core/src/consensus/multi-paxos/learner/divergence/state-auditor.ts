@@ -45,8 +45,8 @@ export class StateAuditor {
     const { replica, repair, divergence } = this.learner;
     const { status, repairs } = replica.health.current;
     if (repair.checkDamage() || status.cause === 'tied' || dispute.to < repairs.next) return;
-    if (dispute.most === 'hold the same') return divergence.conclude('majority', dispute);
-    if (dispute.most !== 'differed earlier' && this.learner.manualRepair.isChosen) return;
+    if (dispute.finding === 'only results differ') return divergence.conclude('majority', dispute);
+    if (dispute.finding !== 'recheck' && this.learner.manualRepair.isChosen) return;
     divergence.compare(dispute);
   }
 
