@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { coordination, type JobContext } from '@synod/coordination';
-import { multiPaxos, type Node } from '@synod/core';
+import type { Node } from '@synod/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { RETENTION_MS } from '../../packages/coordination/src/completed-runs.js';
 import { LockTable } from '../../packages/coordination/src/lock-table.js';
@@ -41,16 +41,6 @@ test("a client's failing job shows in the status and the metrics of the members,
   work = () => {};
   await eventually(() => expect(jobsOf(a)?.[0]?.consecutiveFailures).toBe(0));
   expect(jobsOf(a)?.[0]?.lastSuccessAt).toBeGreaterThan(lastSuccessAt);
-});
-
-test('a group in log format 10 runs a failing job, and records nothing', async () => {
-  const jobs = coordination({ protocol: multiPaxos({ format: 10 }) });
-  const cluster = clusterOnFakeTimers({ parts: [jobs] });
-  const [a] = await Promise.all([cluster.startAsync('a'), cluster.startAsync('b'), cluster.startAsync('c')]);
-  let runs = 0;
-  a.of(jobs).every(EVERY_SECOND, 'invoices', () => ++runs && fail());
-  await eventually(() => expect(runs).toBe(4));
-  expect(jobsOf(a)).toBeUndefined();
 });
 
 test.each([

@@ -13,7 +13,7 @@ import { TRANSPORT_PROGRAMS } from './programs/transports.js';
 import { TUTORIALS_PROGRAMS } from './programs/tutorials.js';
 import { WEB_TIER_PROGRAMS } from './programs/web-tier.js';
 
-const ROLLING_VARIANT = { excerptOf: 'test/released/rolling-variant.e2e.test.ts' };
+const ROLLING_VARIANT = { excerptOf: 'test/released/rolling-variant.test.ts' };
 
 /** The programs that run the TypeScript blocks of each page, in the order of the blocks. */
 export const PROGRAMS: Readonly<Record<string, readonly Program[]>> = {

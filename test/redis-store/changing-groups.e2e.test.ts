@@ -7,7 +7,6 @@ import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ReleasedBuild } from '../released/released-build.js';
-import { LAST_RELEASE } from '../released/releases.js';
 import { freePorts } from '../support/machine.js';
 import { WAIT_TIMEOUT_MS } from '../support/probe.js';
 
@@ -21,7 +20,7 @@ interface Parts {
   readonly fileStorage: typeof fileStorage;
 }
 
-const released = ReleasedBuild.of(LAST_RELEASE);
+const released = ReleasedBuild.last();
 
 test('groups are added and retired during rolling upgrades that start from a release', async () => {
   const [core, tcp, file] = await Promise.all(

@@ -95,6 +95,8 @@ const requests = {
   release: () => releaseLock(),
   watched: () => watched,
   isFastPathOpen: () => node.status().groups.tickets.fast === true,
+  switchFormat: () => node.switchFormat(LONG),
+  formats: () => [...new Set(Object.values(node.status().groups).map(({ format }) => format))],
   state: (key) => actors.Account.state(key, LONG),
   stats: () => actors.stats(LONG),
   stop: () => node.stop(),

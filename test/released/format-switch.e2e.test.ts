@@ -4,7 +4,7 @@ import { VirtualCluster } from '../support/virtual-cluster.js';
 import { ReleasedBuild } from './released-build.js';
 
 const MINUTE_MS = 60_000;
-const released: typeof current = await import(ReleasedBuild.of('be8dbbf7a').url('packages/core/dist/index.js').href);
+const released: typeof current = await import(ReleasedBuild.last().url('packages/core/dist/index.js').href);
 
 const programOf = ({ replicated, createNode }: typeof current) => {
   const counter = replicated({
@@ -16,7 +16,7 @@ const programOf = ({ replicated, createNode }: typeof current) => {
 };
 const [before, after] = [programOf(released), programOf(current)];
 
-test('a cluster of 0.13 can roll back until its last member has run for an hour and its last client of 0.13 has left', async () => {
+test('a cluster can roll back until its last member has run for an hour and its last client of the last release has left', async () => {
   const cluster = new VirtualCluster().startAll(undefined, before.options);
   const formats = (): unknown[] => ['a', 'b', 'c'].map((id) => cluster.node(id).status().groups.replicated?.format);
   const client = cluster.start('web', before.options).of(before.counter);
@@ -24,19 +24,30 @@ test('a cluster of 0.13 can roll back until its last member has run for an hour 
 
   for (const id of ['a', 'b']) cluster.restart(id, after.options);
   cluster.run(62 * MINUTE_MS);
-  expect(formats()).toEqual([10, 10, 10]);
+  expect(formats()).toEqual([11, 11, 11]);
 
   cluster.restart('c', after.options);
+  cluster.run(MINUTE_MS).restart('a', before.options);
+  expect(await cluster.settle(cluster.node('a').of(before.counter).add(1))).toBe(2);
+
+  cluster.restart('a', after.options);
   cluster.start('new-web', after.options);
   cluster.run(62 * MINUTE_MS);
-  expect(formats()).toEqual([10, 10, 10]);
+  expect(formats()).toEqual([11, 11, 11]);
   expect(cluster.node('a').status().formatSwitch).toEqual({ remainingMs: 0, isHeld: false, oldClients: ['web'] });
 
-  cluster.restart('a', before.options);
-  expect(await cluster.settle(cluster.node('a').of(before.counter).add(1))).toBe(2);
-  cluster.restart('a', after.options);
-  cluster.stop('web').run(62 * MINUTE_MS);
-  expect(formats()).toEqual([11, 11, 11]);
+  cluster.stop('web').run(2 * MINUTE_MS);
+  expect(formats()).toEqual([12, 12, 12]);
   expect(await cluster.settle(cluster.node('new-web').of(after.counter).add(1))).toBe(3);
   expect(cluster.log.filter((line) => /unknown|malformed/.test(line))).toEqual([]);
+});
+
+test('members, clients and joining nodes of the last release and of this one log no warning about each other', async () => {
+  const cluster = new VirtualCluster().startAll(undefined, before.options);
+  cluster.stopGracefully('a').start('a', after.options);
+  for (const [name, { counter, options }] of Object.entries({ before, after })) {
+    await cluster.settle(cluster.start(`web-${name}`, options).of(counter).add(1));
+    cluster.start(`joiner-${name}`, { ...options, joins: true });
+  }
+  expect(cluster.run(MINUTE_MS).log).toEqual([]);
 });

@@ -13,10 +13,10 @@ const CONTENTS = `
   SELECT concat_ws(' ', id, seat, big, at, hex(code), price, (SELECT body FROM notes WHERE rowid = id)) FROM seats ORDER BY id`;
 
 /** The client that release 0.13 returns for a database with named writes. */
-export type NamedClient = Record<'book' | 'copy' | 'fail', (seat: string, options: object) => Promise<unknown>>;
+type NamedClient = Record<'book' | 'copy' | 'fail', (seat: string, options: object) => Promise<unknown>>;
 
 /** Returns both versions of a database with named writes. With another `note`, a write has other rows and the same result. */
-export const namedShopOf = ({ sqlite: { sqlite } }: Pick<Packages, 'sqlite'>, note = 'booked', settings = {}) => {
+export const namedShopOf = ({ sqlite: { sqlite } }: Pick<Packages, 'sqlite'>, note = 'booked') => {
   const write = {
     book: (db: Db, seat: string, { random }: { random(): number }) => {
       const { lastInsertRowid } = db.prepare('INSERT INTO seats (seat, big) VALUES (?, ?)').run(seat, 2n ** 62n + 1n);
@@ -31,13 +31,12 @@ export const namedShopOf = ({ sqlite: { sqlite } }: Pick<Packages, 'sqlite'>, no
       throw new Error(`no ${seat}`);
     },
   };
-  const first = sqlite({ name: 'shop', schema: SCHEMA, write, read: {}, settings });
+  const first = sqlite({ name: 'shop', schema: SCHEMA, write, read: {} });
   const migrate = 'ALTER TABLE seats ADD price; UPDATE seats SET price = abs(random()) % 100';
   return [first, sqlite({ version: 2, before: first, migrate, write, read: {} })] as const;
 };
 
-export const namedRowsOf = async (db: SqlClient): Promise<readonly unknown[]> =>
-  (await db.execute(CONTENTS, [], LONG_DEADLINE)).values.flat();
+const namedRowsOf = async (db: SqlClient): Promise<readonly unknown[]> => (await db.execute(CONTENTS, [], LONG_DEADLINE)).values.flat();
 
 /** Starts the nodes, upgrades the log, and returns the rows on which all agree after a statement. */
 export const updateAndRead = (packages: Packages, options: Pick<RunOptions, 'directory' | 'keys'>, shop: SqliteDatabase) => {

@@ -9,26 +9,18 @@ import { directory } from '../support/machine.js';
 import { LONG_DEADLINE } from '../support/single-node.js';
 import { freePeers } from '../support/sockets.js';
 import { ReleasedBuild } from './released-build.js';
-import { LAST_RELEASE } from './releases.js';
 
 const CURRENT = { ...core, ...file, ...tcp };
 type Synod = typeof CURRENT;
 
-const loadRelease = async (commit: string): Promise<Synod> => {
-  const urls = ['core', 'storage-file', 'transport-tcp'].map((name) => ReleasedBuild.of(commit).url(`packages/${name}/dist/index.js`));
-  return Object.assign({}, ...(await Promise.all(urls.map(({ href }) => import(href)))));
-};
-const [RELEASE_0_10, LAST] = [await loadRelease('eec9f61d'), await loadRelease(LAST_RELEASE)];
+const load = (name: string) => import(ReleasedBuild.last().url(`packages/${name}/dist/index.js`).href);
+const LAST: Synod = Object.assign({}, ...(await Promise.all(['core', 'storage-file', 'transport-tcp'].map(load))));
 const MEMBERS = ['a', 'b', 'c'];
 
-test('data of 0.10 switches its protocol beside a member and a client of the last release, and 0.10 opens it only after the rollback', async () => {
+test('a group switches its protocol beside a member and a client of the last release, which also rolls the switch back', async () => {
   const [peers, data]: [Record<string, string>, string] = [await freePeers(), await directory()];
   const running = new Map<string, { readonly node: core.RunningNode; add(): Promise<number> }>();
-  const stopAll = async (): Promise<void> => {
-    await Promise.all([...running.values()].map(({ node }) => node.stop()));
-    running.clear();
-  };
-  onTestFinished(stopAll);
+  onTestFinished(async () => void (await Promise.all([...running.values()].map(({ node }) => node.stop()))));
 
   const start = async (self: string, synod: Synod, protocol = synod.multiPaxos()): Promise<void> => {
     await running.get(self)?.node.stop();
@@ -49,15 +41,10 @@ test('data of 0.10 switches its protocol beside a member and a client of the las
   const roll = async (ids: string, synod: Synod, protocol?: ReturnType<typeof fastPaxos>): Promise<void> => {
     for (const id of ids) await start(id, synod, protocol).then(expectServed);
   };
-  const restartAll = async (synod: Synod): Promise<void> => {
-    await stopAll();
-    await Promise.all([...MEMBERS, 'web'].map((id) => start(id, synod)));
-    await expectServed();
-  };
   const switching = fastPaxos({ startedAs: 'multiPaxos' });
 
-  await restartAll(RELEASE_0_10);
-  await restartAll(LAST);
+  await Promise.all([...MEMBERS, 'web'].map((id) => start(id, LAST)));
+  await expectServed();
 
   await roll('ab', CURRENT, switching);
   const waitsFor = async () => {
@@ -73,9 +60,7 @@ test('data of 0.10 switches its protocol beside a member and a client of the las
     return statuses().map((status) => status.holdsFastVotes);
   };
   await expect.poll(holdsFastVotes).toEqual([true, true, true]);
-  await expect(start('c', RELEASE_0_10)).rejects.toMatchObject({ code: 'CHANGED_PROTOCOL' });
 
-  await roll('cab', CURRENT);
+  await roll('cab', LAST);
   await expect.poll(holdsFastVotes).not.toContain(true);
-  await restartAll(RELEASE_0_10);
 });

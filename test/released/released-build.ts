@@ -1,27 +1,21 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { cachedDirectory } from '../bench/src/cache.js';
 import { buildOnce } from '../support/build-once.js';
 import { bundlePrograms } from '../support/bundle.js';
 import { withRegistryAccess } from '../support/registry-access.js';
+import { LAST_RELEASE } from './releases.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
-const PROJECTS = ['examples/kv', 'examples/lock-service', 'examples/orders'];
+/** With the projects that they reference, these cover every package that runs beside the current version. */
+const PROJECTS = ['packages/redis-store', 'packages/coordination'];
 /** Parallel type checkers repeat each other's work, and no test reads the maps. */
 const LOW_CPU_FLAGS = ['--singleThreaded', '--sourceMap', 'false', '--declarationMap', 'false'];
 
-/** Since 0.9, the examples import `synod`, which a script links to the packages. Up to 0.11, it has the first of these paths. */
-const LINKERS = ['./scripts/link-examples.js', './scripts/workspace/link-examples.js'];
-
-const install = (cwd: string, filters: readonly string[]): void => {
-  const linker = LINKERS.find((path) => existsSync(join(cwd, path)));
-  withRegistryAccess(() =>
-    execFileSync('npm', ['run', '--silent', 'setup', '--', '--ignore-scripts', ...(linker ? [] : filters)], { cwd, stdio: 'pipe' }),
-  );
-  if (linker) execFileSync(process.execPath, ['--eval', `import('${linker}').then((m) => m.linkExamples())`], { cwd });
-};
+const install = (cwd: string, filters: readonly string[] = []): unknown =>
+  withRegistryAccess(() => execFileSync('npm', ['run', '--silent', 'setup', '--', ...filters], { cwd, stdio: 'pipe' }));
 
 const compile = (cwd: string, args: readonly string[]): unknown =>
   execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-b', '--noCheck', ...args], { cwd });
@@ -30,20 +24,20 @@ const compile = (cwd: string, args: readonly string[]): unknown =>
 export class ReleasedBuild {
   private constructor(private readonly directory: string) {}
 
-  /** Extracts the commit from this repository's history, and builds its store, its lock service and its durable actors. */
-  static of(commit: string): ReleasedBuild {
-    return ReleasedBuild.#cached(`release-${commit}`, commit, (cwd) => {
-      const projects = PROJECTS.filter((project) => existsSync(join(cwd, project)));
-      install(cwd, ['--filter=.', ...projects.map((project) => `--filter={${project}}...`)]);
-      compile(cwd, [...LOW_CPU_FLAGS, ...projects]);
+  /** Extracts the last release from this repository's history, and builds its store with the packages that an application uses. */
+  static last(): ReleasedBuild {
+    return ReleasedBuild.#cached(`release-${LAST_RELEASE}`, LAST_RELEASE, (cwd) => {
+      install(cwd, ['--filter=.', ...PROJECTS.map((project) => `--filter={${project}}...`)]);
+      compile(cwd, [...LOW_CPU_FLAGS, ...PROJECTS]);
     });
   }
 
-  /** Like `of`, but builds every package, example and tool. */
+  /** Builds every package, example and tool of a commit. */
   static complete(commit: string): ReleasedBuild {
     return ReleasedBuild.#cached(`release-${commit}-complete`, commit, (cwd) => {
       const { references } = JSON.parse(readFileSync(join(cwd, 'tsconfig.json'), 'utf8')) as { references: { path: string }[] };
-      install(cwd, []);
+      install(cwd);
+      execFileSync(process.execPath, ['--eval', "import('./scripts/workspace/link-examples.js').then((m) => m.linkExamples())"], { cwd });
       compile(
         cwd,
         references.map(({ path }) => path).filter((path) => path !== 'test'),
@@ -65,8 +59,7 @@ export class ReleasedBuild {
 
   /** Bundles the program that runs one node of the store once per run, and resolves with its path. */
   async bundledStore(): Promise<string> {
-    const candidates = ['packages/redis-store', 'examples/kv'].map((project) => join(this.directory, project, 'dist/main.js'));
-    const main = candidates.find((path) => existsSync(path))!;
+    const main = join(this.directory, 'packages/redis-store/dist/main.js');
     return join(await buildOnce(basename(this.directory), (directory) => bundlePrograms({ main }, directory)), 'main.js');
   }
 

@@ -1,2 +1,2 @@
 /** The commit of the last release, which is the only one that runs in a cluster with this version. */
-export const LAST_RELEASE = 'be8dbbf7a';
+export const LAST_RELEASE = 'f4e3a84c1';

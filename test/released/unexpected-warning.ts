@@ -1,9 +1,10 @@
-import { availableParallelism, loadavg } from 'node:os';
-
 /** Nodes and clients of either version log this while a leader restarts. */
 const RESTART_WARNING = /leader \w does not answer this node, so requests go through/;
 
-/** These report delays of several seconds, which are real if the processes wait for a core. NATS ends a TLS handshake after 2 s. */
+/**
+ * These report delays of several seconds, which are real if the processes wait for a core. NATS ends a TLS handshake after 2 s.
+ * `format-switch.e2e.test.ts` runs in virtual time, and accepts none of them.
+ */
 const DELAY_WARNINGS = [
   /group \S+ (has been unavailable for|is available again after) \d+ s/,
   /log time is \d+ s behind the clocks/,
@@ -11,11 +12,5 @@ const DELAY_WARNINGS = [
   /waiting for a NATS server: \S+ write EPIPE/,
 ];
 
-/** The number of runnable processes per core from which a machine counts as starved. */
-const STARVED_LOAD = 3;
-
-const isStarved = (): boolean => loadavg()[0]! > STARVED_LOAD * availableParallelism();
-
-/** Returns true if an upgrade from the last release must not cause this warning. Call it soon after the warning, because it reads the load. */
-export const isUnexpected = (warning: string): boolean =>
-  !RESTART_WARNING.test(warning) && !(isStarved() && DELAY_WARNINGS.some((pattern) => pattern.test(warning)));
+/** Returns true if an upgrade from the last release must not cause this warning. */
+export const isUnexpected = (warning: string): boolean => ![RESTART_WARNING, ...DELAY_WARNINGS].some((pattern) => pattern.test(warning));

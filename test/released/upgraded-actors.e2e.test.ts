@@ -6,17 +6,15 @@ import { directory } from '../support/machine.js';
 import { byTier } from '../support/tier.js';
 import { type Network, natsWithTlsAndNkeys, tcpWithTls, zmqWithCurve } from './networks.js';
 import { ReleasedBuild } from './released-build.js';
-import { LAST_RELEASE } from './releases.js';
 import { isUnexpected } from './unexpected-warning.js';
 
 const NODES = ['a', 'b', 'c'];
 const CLIENTS = ['web', 'worker'];
 const KEYS = ['k1', 'k2', 'k3', 'k4', 'k5', 'k6'];
-/** How many payments each client makes after each step. */
-const PAYMENTS_PER_STEP = byTier(6, 60);
-/** The shorter interval occupies both cores of a small machine, which prolongs every restart. */
-const PAYMENT_INTERVAL_MS = byTier(200, 50);
-const LOCK_HOLD_MS = 500;
+/** The numbers of payments and of turns at the lock that each client has beside each step. */
+const [PAYMENTS_PER_STEP, LOCK_TURNS_PER_STEP] = byTier([4, 1], [60, 5]);
+const PAYMENT_INTERVAL_MS = 50;
+const LOCK_HOLD_MS = 100;
 const PROGRAM = new URL('actors-node.js', import.meta.url);
 const PACKAGES = [
   'core',
@@ -34,7 +32,7 @@ const CURRENT = new URL('../../', import.meta.url);
 const ascending = (values: readonly number[]): number[] => [...new Set(values)].sort((a, b) => a - b);
 
 /**
- * Starts the members of a release, and two of its clients that pay throughout each step. Each payment also draws a ticket from a group under
+ * Starts the members of a release, and two of its clients that pay beside each step. Each payment also draws a ticket from a group under
  * Fast Paxos, and inserts a receipt from a replicated value into SQLite. The clients watch the tickets and compete for a lock.
  */
 const startRelease = async (released: URL, network: Network) => {
@@ -64,11 +62,7 @@ const startRelease = async (released: URL, network: Network) => {
   await members[0]!.ask('sql', 'CREATE TABLE receipts (number INTEGER)');
   /** Only members run SQL. This is the index of one that is not being replaced. */
   let sqlMember = 0;
-  const inserts: Promise<unknown>[] = [];
-  const insert = (receipt: unknown): Promise<unknown> => {
-    inserts.push(members[sqlMember]!.ask('sql', 'INSERT INTO receipts VALUES (?)', receipt));
-    return inserts.at(-1)!;
-  };
+  const insert = (receipt: unknown): Promise<unknown> => members[sqlMember]!.ask('sql', 'INSERT INTO receipts VALUES (?)', receipt);
 
   const payments = CLIENTS.map(() => 0);
   const pay = async (client: number): Promise<void> => {
@@ -87,38 +81,28 @@ const startRelease = async (released: URL, network: Network) => {
     holders--;
     await client.ask('release');
   };
-  /** The last turn of each client's process at the lock. */
-  const lockTurns = new Map<ForkedNode, Promise<void>>();
   const verifyWatch = async (client: ForkedNode): Promise<void> => {
     await expect.poll(() => client.ask('watched')).toContain(tickets.length);
     const watched = await client.ask<number[]>('watched');
     expect(watched).toEqual(ascending(watched.filter(Number.isInteger)));
   };
-  /** No payments run between the steps, because they would take the CPU time of the process that is loading its modules. */
-  const whilePaying = async (step: () => Promise<void>): Promise<void> => {
-    let isPaying = true;
-    const paying = CLIENTS.map(async (_, client) => {
-      for (; isPaying; await sleep(PAYMENT_INTERVAL_MS)) await pay(client);
+  /** Runs a step beside a fixed amount of work of each client. */
+  const whilePaying = async (step?: () => Promise<unknown>): Promise<void> => {
+    const paying = clients.map(async (_, client) => {
+      for (let i = 0; i < PAYMENTS_PER_STEP; i++) await Promise.all([pay(client), sleep(PAYMENT_INTERVAL_MS)]);
     });
-    const locking = CLIENTS.map(async (_, i) => {
-      while (isPaying) {
-        const turn = holdLock(clients[i]!);
-        lockTurns.set(clients[i]!, turn);
-        await turn;
-      }
+    const locking = clients.map(async (client) => {
+      for (let i = 0; i < LOCK_TURNS_PER_STEP; i++) await holdLock(client);
     });
-    await Promise.all([...paying, ...locking, step().finally(() => (isPaying = false))]);
+    await Promise.all([...paying, ...locking, step?.()]);
     await Promise.all(clients.map(verifyWatch));
   };
-  const morePayments = async (count = PAYMENTS_PER_STEP): Promise<void> => {
-    const before = [...payments];
-    await expect.poll(() => Math.min(...payments.map((paid, client) => paid - before[client]!))).toBeGreaterThanOrEqual(count);
+  const askMembers = (name: string): Promise<unknown[]> => Promise.all(members.map((member) => member.ask(name)));
+  const payOnTheFastPath = async (): Promise<void> => {
+    await expect.poll(() => askMembers('isFastPathOpen')).toContain(true);
+    await whilePaying();
   };
-  const morePaymentsOnTheFastPath = async (): Promise<void> => {
-    await expect.poll(() => Promise.all(members.map((member) => member.ask('isFastPathOpen')))).toContain(true);
-    await morePayments();
-  };
-  await whilePaying(morePaymentsOnTheFastPath);
+  await payOnTheFastPath();
 
   return {
     unexpectedWarnings,
@@ -126,24 +110,24 @@ const startRelease = async (released: URL, network: Network) => {
       NODES.map((self) => readdirSync(`${data}/${self}`, { recursive: true }).filter((name) => String(name).endsWith('.lmdb')).length),
     replace: async (index: number, root: URL): Promise<void> => {
       const next = await fork(NODES[index]!, root);
-      await whilePaying(async () => {
-        sqlMember = (index + 1) % NODES.length;
-        await Promise.all(inserts);
-        await members[index]!.stop();
-        await morePayments(PAYMENTS_PER_STEP / 2);
-        members[index] = await start(next);
-        await morePaymentsOnTheFastPath();
-      });
+      sqlMember = (index + 1) % NODES.length;
+      await whilePaying(() => members[index]!.stop());
+      await whilePaying(() => start(next));
+      members[index] = next;
+      await payOnTheFastPath();
     },
     /** As in a rolling update of a web tier, the new process runs beside the old one, under the same name. */
     replaceClient: async (index: number, root: URL): Promise<void> => {
       const [old, next] = [clients[index]!, await fork(CLIENTS[index]!, root)];
-      await whilePaying(async () => {
-        clients[index] = await start(next);
-        await morePayments();
-        await lockTurns.get(old);
-        await old.stop();
-      });
+      await whilePaying(() => start(next));
+      clients[index] = next;
+      await whilePaying(() => old.stop());
+    },
+    switchFormat: async (): Promise<void> => {
+      expect(await askMembers('formats')).toEqual([[11], [11], [11]]);
+      await whilePaying(() => askMembers('switchFormat'));
+      await expect.poll(() => askMembers('formats')).toEqual([[12], [12], [12]]);
+      await payOnTheFastPath();
     },
     /** Checks that each payment has had all its effects once. */
     verify: async (): Promise<void> => {
@@ -172,18 +156,18 @@ const NETWORKS = [
   ['ZeroMQ with CURVE', zmqWithCurve],
 ] as const;
 
-// In CI, `mixed-versions` upgrades a cluster over the other transports.
 test.each(NETWORKS.slice(0, byTier(1, NETWORKS.length)))(
-  'nodes and clients of the last release are upgraded and rolled back one at a time over %s, while values, SQLite, actors on disk, Fast Paxos, locks and watches stay correct, and raise no false alarm',
+  'nodes and clients of the last release are upgraded and rolled back one at a time over %s, and switch their log format, while values, SQLite, actors on disk, Fast Paxos, locks and watches stay correct, and raise no false alarm',
   async (_, network) => {
-    const build = ReleasedBuild.of(LAST_RELEASE);
-    const released = await build.bundledPackages(PACKAGES);
-    const { unexpectedWarnings, fileCounts, replace, replaceClient, verify } = await startRelease(released, network);
+    const released = await ReleasedBuild.last().bundledPackages(PACKAGES);
+    const { unexpectedWarnings, fileCounts, replace, replaceClient, switchFormat, verify } = await startRelease(released, network);
     // A client of each version pays through every mix of members.
     await replaceClient(0, CURRENT);
     for (const index of NODES.keys()) await replace(index, CURRENT);
-    await replaceClient(0, released);
-    for (const index of byTier([0], [...NODES.keys()])) await replace(index, released);
+    const rolledBack = byTier([0], [...NODES.keys()]);
+    for (const root of [released, CURRENT]) for (const index of rolledBack) await replace(index, root);
+    await replaceClient(1, CURRENT);
+    await switchFormat();
     await verify();
     expect(fileCounts()).toEqual([1, 1, 0]);
     expect(unexpectedWarnings).toEqual([]);

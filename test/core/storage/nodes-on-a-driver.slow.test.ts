@@ -4,6 +4,7 @@ import { defineStorage, type StorageDriver } from '@synod/core/storage';
 import { decryptedCopy, encrypted } from '@synod/encryption';
 import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
+import { ChecksumFormat, hasMark } from '../../../packages/core/src/storage/checksum-format.js';
 import { MemoryDatabase } from '../../support/memory-database.js';
 import { seeds } from '../../support/tier.js';
 import { VirtualCluster } from '../../support/virtual-cluster.js';
@@ -72,6 +73,19 @@ describe.each([false, true])('a node on a new store (encrypted: %s)', (isEncrypt
     database.checkpoints[0]!.chunks.pop();
     await expect(restore(database, target)).rejects.toMatchObject(DAMAGED);
     expect(target).toEqual(new MemoryDatabase());
+  });
+
+  test('without checksums, as release 0.10 wrote it, keeps its format, and gains checksums in a restore', async () => {
+    const [{ database, texts }, restored, format] = [await written(new SeededRandom(4)), new MemoryDatabase(), new ChecksumFormat()];
+    database.records = database.records.map((record) => format.decodeRecord(record, 'store'));
+    for (const each of database.checkpoints) each.chunks = [...format.decodeCheckpoint(each, 'store').chunks];
+    const marksOf = ({ records, checkpoints }: MemoryDatabase) =>
+      new Set([...records.map(({ bytes }) => bytes), ...checkpoints.flatMap(({ chunks }) => chunks)].map(hasMark));
+
+    await withNode(database, 'shop', (node) => node.of(payments).pay('later', LONG_DEADLINE));
+    await restore(database, restored);
+    for (const all of [await read(database), await read(restored, 'restored')]) expect(all).toEqual([...texts, 'later']);
+    expect([marksOf(database), marksOf(restored)]).toEqual([new Set([false]), new Set([true])]);
   });
 
   test('is restored with checksums, after an interruption at any write', async () => {

@@ -3,7 +3,6 @@ import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ReleasedBuild } from '../../released/released-build.js';
 import { BUNDLED } from '../../support/program.js';
-import { RELEASE_0_13 } from '../support/chart.js';
 import { image } from '../support/files.js';
 import type { Image } from './container-runtime.js';
 
@@ -27,13 +26,12 @@ const storeIn = (folder: string): Image => {
   return { command, workdir: directory, env, mounts: { [directory]: folder } };
 };
 
-/** Returns a path in the build of a release. */
-export const inRelease = (commit: string, path: string): string => fileURLToPath(ReleasedBuild.of(commit).url(path));
+/** Returns a path in the build of the last release. */
+export const inRelease = (path: string): string => fileURLToPath(ReleasedBuild.last().url(path));
 
 /** Returns the images by name. The tags 1 and 2 have the same program. */
 export const imagesIn = (directory: string): Readonly<Record<string, Image>> => {
-  const released = (commit: string): Image =>
-    storeIn(install(join(directory, commit), inRelease(commit, 'packages/redis-store/dist'), inRelease(commit, SYNOD)));
+  const released = storeIn(install(join(directory, 'released'), inRelease('packages/redis-store/dist'), inRelease(SYNOD)));
   const program = (name: string, path: string): Image => ({
     command: ['node', `dist/${basename(path)}`],
     workdir: '/app',
@@ -44,7 +42,7 @@ export const imagesIn = (directory: string): Readonly<Record<string, Image>> => 
   const chat = program('chat', 'examples/chat/dist/node.js');
   const list = program('list', 'test/deploy/kubernetes/list-program.mjs');
   return {
-    'store:0.13': released(RELEASE_0_13),
+    'store:released': released,
     'store:1': store,
     'store:2': store,
     'store:broken': { ...store, command: ['node', 'missing.js'] },

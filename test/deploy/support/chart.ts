@@ -10,7 +10,6 @@ export const RELEASE_0_9 = '529466f9';
 export const RELEASE_0_10 = 'eec9f61d';
 export const RELEASE_0_11 = '43ee0f5f';
 export const RELEASE_0_12 = 'ad6dedc4';
-export const RELEASE_0_13 = 'be8dbbf7a';
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -45,9 +45,16 @@ export class WriteLoad {
     while (this.#journal.keys.length < target);
   }
 
+  /** Runs `writers` clients until `count` more writes are acknowledged. */
+  async write(writers: number, count: number): Promise<void> {
+    this.start(writers);
+    await this.progress(count);
+    await this.#stop();
+  }
+
   /** Stops the writers. Asserts that the replicas converge, and that each has every acknowledged write exactly once. */
   async verify(label?: string): Promise<void> {
-    await Promise.all(this.#writers.map((writer) => writer.stop()));
+    await this.#stop();
     const checks = [await checkConvergence(this.#addresses, CONVERGENCE_TIMEOUT_MS)];
     for (const address of this.#addresses)
       checks.push(await checkNoLostWrites(this.#journal, address), await checkNoDuplicateWrites(this.#journal, address));
@@ -55,5 +62,9 @@ export class WriteLoad {
       checks.filter(({ ok }) => !ok),
       label,
     ).toEqual([]);
+  }
+
+  async #stop(): Promise<void> {
+    await Promise.all(this.#writers.map((writer) => writer.stop()));
   }
 }

@@ -1,19 +1,18 @@
 import { expect } from 'vitest';
-import { RELEASE_0_13 } from '../../support/chart.js';
 import { inRelease } from '../images.js';
 import { storeList } from '../list-clients.js';
 import { until } from '../namespace.js';
 import { CLUSTER_SECRET, PASSWORD, SECRET, useControlPlane } from '../scenario.js';
 import { backUpAndRestore, createCertificate, podNames, scale } from '../steps.js';
 
-/** The keys that a release before the cluster's secret had. */
+/** The keys of a cluster that has certificates instead of a secret. */
 const { 'cluster-secret': _, ...SECRET_WITH_TOKEN } = SECRET;
 
 const scenario = useControlPlane('installs');
 
-scenario('from-0-13', 'an open release of 0.13 is upgraded, and adopts a secret', async (k, install) => {
+scenario('from-release', 'an open cluster of the last release is upgraded, and adopts a secret', async (k, install) => {
   await k.setSecret('synod', { 'redis-password': PASSWORD });
-  const load = await install('image=store:0.13', { chart: inRelease(RELEASE_0_13, 'examples/deploy/helm') });
+  const load = await install('image=store:released,insecure=true', { chart: inRelease('examples/deploy/helm') });
   await k.upgrade('image=store:1,insecure=true');
   await load.check('new chart and image');
   await k.setSecret('synod', { 'cluster-secret': CLUSTER_SECRET, 'redis-password': PASSWORD });
@@ -25,23 +24,27 @@ scenario('from-0-13', 'an open release of 0.13 is upgraded, and adopts a secret'
   await scale(k, load, '4 to 3', 3);
 });
 
-scenario('from-0-13-tls', 'a release of 0.13 with TLS gets the new chart and image at once, and can roll back', async (k, install) => {
-  await createCertificate(k, ['*.synod']);
-  await k.setSecret('synod', SECRET_WITH_TOKEN);
-  const chart = inRelease(RELEASE_0_13, 'examples/deploy/helm');
-  const load = await install('image=store:0.13,backup.enabled=true,tls.volume.secret.secretName=tls,tls.wildcard=true', {
-    chart,
-  });
-  await k.upgrade('image=store:1');
-  await load.check('new chart and image');
-  await k.helm('rollback synod --wait');
-  await k.settle(3);
-  expect(k.pods().map(({ spec }) => spec.containers[0].image)).toEqual(Array(3).fill('store:0.13'));
-  await load.check('rollback');
-  await k.upgrade('image=store:1');
-  await load.check('second upgrade');
-  await backUpAndRestore(k, load);
-});
+scenario(
+  'from-release-tls',
+  'a cluster of the last release with TLS gets the new chart and image at once, and can roll back',
+  async (k, install) => {
+    await createCertificate(k, ['*.synod']);
+    await k.setSecret('synod', SECRET_WITH_TOKEN);
+    const chart = inRelease('examples/deploy/helm');
+    const load = await install('image=store:released,backup.enabled=true,tls.volume.secret.secretName=tls,tls.wildcard=true', {
+      chart,
+    });
+    await k.upgrade('image=store:1');
+    await load.check('new chart and image');
+    await k.helm('rollback synod --wait');
+    await k.settle(3);
+    expect(k.pods().map(({ spec }) => spec.containers[0].image)).toEqual(Array(3).fill('store:released'));
+    await load.check('rollback');
+    await k.upgrade('image=store:1');
+    await load.check('second upgrade');
+    await backUpAndRestore(k, load);
+  },
+);
 
 for (const kind of ['host-names', 'wildcard'])
   scenario(`tls-${kind}`, 'the nodes connect with such a certificate', async (k, install) => {
