@@ -16,7 +16,7 @@ test('without maxmemory, the heap flag limits collections but not strings, and t
   });
   await cluster.node('a').prints('--max-old-space-size is set without maxmemory');
   const redis = clientOf(cluster.clientPort('a'));
-  // A new store accepts lists once it has the newest log format, and then records its limits.
+  // A new store takes writes once it has a leader, and then records its limits.
   await vi.waitFor(() => redis.lpop('none'), EVENTUALLY);
   await vi.waitFor(async () => {
     await redis.flushall();

@@ -13,7 +13,7 @@ export const launchStore = async (ids: readonly string[], maxmemory: number): Pr
       return { command: command.toSpliced(2, 0, 'node'), ready };
     },
   });
-  // A new store accepts lists once it has the newest log format.
+  // A new store takes writes once it has a leader.
   for (const id of ids) await vi.waitFor(() => cluster.call(id, 'LPOP', 'none'), EVENTUALLY);
   return cluster;
 };

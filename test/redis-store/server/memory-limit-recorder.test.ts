@@ -1,6 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { MemoryLimitRecorder } from '../../../packages/redis-store/src/server/memory-limit-recorder.js';
-import { RULES_3_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import { databasesOf } from '../memory/databases-of.js';
 import { backendOf, LocalClient, STATUS } from '../support/local-client.js';
 
@@ -8,13 +7,13 @@ import { backendOf, LocalClient, STATUS } from '../support/local-client.js';
 const cluster = () => {
   const client = new LocalClient();
   const databases = databasesOf(client.replica);
-  const state = { format: RULES_3_FORMAT, members: ['a', 'b'] };
+  const state = { hasLeader: true, members: ['a', 'b'] };
   const backend = backendOf(client);
   const create = (node: string, bytes: number) =>
     new MemoryLimitRecorder(
       {
         ...backend,
-        status: () => ({ ...STATUS, node, groups: { kv: { roles: [], leader: 'a', format: state.format } } }),
+        status: () => ({ ...STATUS, node, groups: { kv: { roles: [], ...(state.hasLeader && { leader: 'a' }) } } }),
         members: { ...backend.members, list: () => state.members.map((each) => ({ node: each, roles: ['learner'], answers: true })) },
       },
       { dataLimit: { totalBytes: bytes, heapBytes: bytes }, replica: () => databases },
@@ -57,19 +56,19 @@ test('checks are frequent until the limit is recorded, then rare, and end when t
     await vi.advanceTimersByTimeAsync(ms);
     return check.mock.calls.length;
   };
-  state.format = RULES_3_FORMAT - 1;
+  state.hasLeader = false;
   const stop = recorder.start();
   expect(await checksIn(1000)).toBe(4);
-  state.format = RULES_3_FORMAT;
+  state.hasLeader = true;
   await checksIn(1000);
   expect([recorded(), await checksIn(30_000)]).toEqual([{ a: 1 }, 10]);
   stop();
   expect(await checksIn(30_000)).toBe(0);
 });
 
-test('nothing is recorded while older releases may execute the log', async () => {
+test('nothing is recorded while the group has no leader', async () => {
   const { client, state, recorderOf } = cluster();
-  state.format = RULES_3_FORMAT - 1;
+  state.hasLeader = false;
   await recorderOf('a', 1)();
   expect(client.sent).toEqual([]);
 });

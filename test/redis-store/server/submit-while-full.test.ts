@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { submitWhileFull } from '../../../packages/redis-store/src/server/submit-while-full.js';
-import { RULES_2_FORMAT, RULES_3_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import { LocalClient } from '../support/local-client.js';
 import { call, plain } from '../support/store.js';
 
@@ -9,19 +8,19 @@ const PIPELINE = [call('SET', 'k', 1), call('DEL', 'k'), call('INCR', 'k'), call
 
 test('only the allowed commands of a pipeline reach the log, and all are answered in order', async () => {
   const client = new LocalClient();
-  expect(plain(await submitWhileFull(client, PIPELINE, RULES_3_FORMAT))).toEqual([OOM, 0, OOM, 0]);
+  expect(plain(await submitWhileFull({ client, protocol: 'multi-paxos' }, PIPELINE))).toEqual([OOM, 0, OOM, 0]);
   expect(client.sent).toEqual(['write PEER DEL EVAL']);
 });
 
-test('a log that older releases may execute gets no mark, and no script', async () => {
+test('a store under EPaxos gets no mark, and no script', async () => {
   const client = new LocalClient();
-  expect(plain(await submitWhileFull(client, PIPELINE, RULES_2_FORMAT))).toEqual([OOM, 0, OOM, OOM]);
+  expect(plain(await submitWhileFull({ client, protocol: 'epaxos' }, PIPELINE))).toEqual([OOM, 0, OOM, OOM]);
   expect(client.sent).toEqual(['write DEL']);
 });
 
 test('the replies end where the store stopped executing the batch', async () => {
   const client = new LocalClient();
   client.replica.run('SET', 'large', 'x'.repeat(4 << 20));
-  const replies = await submitWhileFull(client, [call('GETDEL', 'large'), ...PIPELINE], RULES_3_FORMAT);
+  const replies = await submitWhileFull({ client, protocol: 'multi-paxos' }, [call('GETDEL', 'large'), ...PIPELINE]);
   expect(plain(replies.slice(1))).toEqual([OOM]);
 });

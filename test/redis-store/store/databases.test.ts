@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest';
-import { STORE_COMMANDS } from '../../../packages/redis-store/src/index.js';
 import type { Databases } from '../../../packages/redis-store/src/store/databases.js';
-import { oldOp } from '../../../packages/redis-store/src/store/log-format-versions.js';
-import type { Call, Requests } from '../../../packages/redis-store/src/store/request-types.js';
+import type { Call } from '../../../packages/redis-store/src/store/request-types.js';
 import { call, plain, Replica } from '../support/store.js';
 
 const on = (database: number, name: string, ...args: readonly (string | number)[]): Call => ({ ...call(name, ...args), database });
@@ -51,48 +49,21 @@ test('a snapshot contains all databases, and the digest depends on the database 
 
 /** The first format, which has only database 0 and the first 23 commands. */
 const OLD = {
-  requests: [
-    call('SET', 'k', 'v'),
-    { transaction: [call('INCR', 'n'), call('GET', 'k')] },
-    call('SET', 'e', 'x', 'PX', '5000'),
-  ] satisfies Requests,
+  /** SET k v; MULTI; INCR n; GET k; EXEC; SET e x PX 5000 */
   command: '01030202016b017600020801016e0101016b0204016501780250580435303030',
   snapshot:
     '534b56310000000000408f4000000000000008400100000001000000000000000000f0bf6b760100000001000000000000000000f0bf6e310100000001000000000000000070b7406578',
   digest: 'd2d65e7dbaf10fca',
 };
 
-test('requests that old nodes support are encoded and decoded in the first format, byte for byte', () => {
+test('requests in the first format replay with the same snapshot', () => {
   const { machine } = new Replica();
   const { command } = machine.codecs;
-  expect(Buffer.from(command.encode(OLD.requests)).toString('hex')).toBe(OLD.command);
   machine.apply(command.decode(Buffer.from(OLD.command, 'hex')), { index: 0, time: 1000 });
   expect(Buffer.concat([...machine.snapshot()]).toString('hex')).toBe(OLD.snapshot);
   const copy = new Replica();
   copy.machine.restore([Buffer.from(OLD.snapshot, 'hex')]);
   expect(copy.digest).toBe(OLD.digest);
-});
-
-test('only another database or a newer command needs the second format', () => {
-  const { command } = new Replica().machine.codecs;
-  const formatOf = (...requests: Requests): number => command.encode(requests)[0]!;
-  for (const each of STORE_COMMANDS.values()) {
-    const args = Array.from({ length: Math.abs(each.arity) - 1 }, () => '0');
-    expect([each.name, formatOf({ command: each, args })]).toEqual([each.name, oldOp(each, args) === undefined ? 2 : 1]);
-    expect(formatOf({ transaction: [call('GET', 'k'), { command: each, args, database: 1 }] })).toBe(2);
-  }
-});
-
-test('an extended command uses the first format exactly when old nodes would execute it identically', () => {
-  const { command } = new Replica().machine.codecs;
-  const logged = (name: string, ...args: readonly (string | number)[]): string => {
-    const [format, , op] = command.encode([call(name, ...args)]);
-    return `${format}:${op}`;
-  };
-  expect([logged('SET', 'k', 'IFEQ', 'PX', 100), logged('SET', 'k', 'v', 'PXAT', 1_900_000_000_000)]).toEqual(['1:2', '1:2']);
-  expect([logged('SET', 'k', 'v', 'IFEQ', 'w'), logged('SET', 'k', 'v', 'PX', '9007199254740993')]).toEqual(['2:27', '2:27']);
-  expect([logged('EXPIRE', 'k', 100), logged('EXPIRE', 'k', '-9007199254740993')]).toEqual(['1:16', '2:28']);
-  expect([logged('UNLINK', 'k'), logged('TOUCH', 'k')]).toEqual(['1:6', '1:7']);
 });
 
 test('`runWithUndo` rolls back writes', () => {

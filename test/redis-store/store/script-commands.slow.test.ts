@@ -1,14 +1,9 @@
-import type { NodeStatus } from '@synod/core';
 import { expect, test } from 'vitest';
-import type { ProtocolName } from '../../../packages/redis-store/src/protocol-name.js';
-import { ServerState } from '../../../packages/redis-store/src/server/server-state.js';
-import { DEFAULT_SETTINGS } from '../../../packages/redis-store/src/server/settings.js';
-import { FIRST_SCRIPTS, SECOND_SCRIPTS, STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
+import { FIRST_SCRIPTS, LEADERLESS_COMMANDS, SECOND_SCRIPTS } from '../../../packages/redis-store/src/store/commands.js';
 import { FIRST_EDITION } from '../../../packages/redis-store/src/store/lua/environment-versions.js';
 import { Interpreter } from '../../../packages/redis-store/src/store/lua/interpreter.js';
 import { PRELUDE } from '../../../packages/redis-store/src/store/lua/prelude.js';
 import type { Call } from '../../../packages/redis-store/src/store/request-types.js';
-import { backendOf, LocalClient } from '../support/local-client.js';
 import { call, plain, Replica } from '../support/store.js';
 
 /** Each script with what it returns, in JSON. */
@@ -75,19 +70,9 @@ test('cjson has the settings of Redis, separately for each cjson.new(), and repo
 });
 
 /** The expected values are the replies of the second release. */
-test('scripts keep their released behavior until the log switches to a format that only new nodes execute', () => {
-  const doorAt = (format: number, protocol: ProtocolName = 'multi-paxos'): ServerState => {
-    const status = (): NodeStatus => ({ groups: { kv: { roles: [], format } } }) as unknown as NodeStatus;
-    return new ServerState({ ...backendOf(new LocalClient()), protocol, status }, DEFAULT_SETTINGS);
-  };
-  const today = STORE_COMMANDS.get('EVAL')!;
-  const released = doorAt(4).logFormat.commandVersionOf(today)!;
-  const opAt = (format: number, name: string, protocol?: ProtocolName): number | undefined =>
-    doorAt(format, protocol).logFormat.commandVersionOf(STORE_COMMANDS.get(name)!)?.op;
-  expect([opAt(4, 'EVAL'), opAt(5, 'EVAL'), opAt(7, 'EVAL'), opAt(7, 'EVAL', 'epaxos'), opAt(1, 'GET')]).toEqual([54, 78, 82, 54, 1]);
-  expect([opAt(8, 'EVAL'), opAt(9, 'EVAL'), opAt(10, 'EVAL'), opAt(10, 'EVAL', 'epaxos')]).toEqual([338, 338, today.op, 54]);
-  // Nodes that do not know the command would diverge.
-  expect([opAt(6, 'LPUSH'), opAt(7, 'LPUSH'), opAt(7, 'LPUSH', 'epaxos')]).toEqual([undefined, 100, undefined]);
+test('scripts of the first sandbox keep their released behavior, and EPaxos proposes no later command', () => {
+  const released = FIRST_SCRIPTS.get('EVAL')!;
+  expect(['EVAL', 'SET', 'SCAN', 'LPUSH'].map((name) => LEADERLESS_COMMANDS.get(name)?.op)).toEqual([54, 27, 20, undefined]);
   const replica = new Replica();
   const run = (source: string): unknown => plain(replica.runAll({ command: released, args: [source, '0'] })[0]!);
   expect(
@@ -196,7 +181,7 @@ test('a script that fails in a transaction rolls back no other call, as in Redis
   expect(plain(replies!)).toEqual([1, expect.stringContaining('no'), 3]);
 });
 
-test.each([FIRST_SCRIPTS, SECOND_SCRIPTS])(
+test.each([FIRST_SCRIPTS, LEADERLESS_COMMANDS, SECOND_SCRIPTS])(
   'scripts in old log formats share 5 million steps per transaction, and a stopped one rolls back no other call (%#)',
   (scripts) => {
     const long = { ...rounds(3e6), command: scripts.get('EVAL')! };

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { commandForFormat } from '../../../packages/redis-store/src/store/commands.js';
-import { TYPES_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import type { Call } from '../../../packages/redis-store/src/store/request-types.js';
+import { commandForFormat, TYPES_FORMAT } from '../support/old-commands.js';
 import { call, plain, Replica } from '../support/store.js';
 
 const REFUSAL = /would visit more than .* nothing happened/;
@@ -53,10 +52,10 @@ test('large keys do not count if the command does not visit their elements', () 
 
 test('a command that was logged in format 7 is exempt from the work limit', () => {
   const newest = call(...wordsOf('SDIFF set [set]…'));
-  expect(replica.runAll({ ...newest, command: commandForFormat(newest.command, TYPES_FORMAT)! })).toEqual([[]]);
+  expect(replica.runAll({ ...newest, command: commandForFormat(newest.command, TYPES_FORMAT) })).toEqual([[]]);
 });
 
-const released = (newest: Call): Call => ({ ...newest, command: commandForFormat(newest.command, TYPES_FORMAT)! });
+const released = (newest: Call): Call => ({ ...newest, command: commandForFormat(newest.command, TYPES_FORMAT) });
 
 describe('many heavy commands', () => {
   // Each copies 4 MiB, which costs half a million steps.

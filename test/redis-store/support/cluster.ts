@@ -4,7 +4,6 @@ import { onTestFinished, vi } from 'vitest';
 import { RedisServer } from '../../../packages/redis-store/src/server/redis-server.js';
 import { DEFAULT_SETTINGS, type ServerSettings } from '../../../packages/redis-store/src/server/settings.js';
 import { type StoreNode, startStoreOn } from '../../../packages/redis-store/src/start-store-node.js';
-import { TYPES_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import { RealTimeNodes } from '../../support/real-time-nodes.js';
 
 export const EVENTUALLY = { timeout: 60_000, interval: 20 } as const;
@@ -45,7 +44,7 @@ export class Cluster {
     const cluster = new Cluster(settingsOf, protocol);
     await cluster.#nodes.startAll();
     for (const { backend, server } of cluster.#stores.values()) {
-      await vi.waitUntil(() => Number(backend.status().groups.kv?.format) >= TYPES_FORMAT, EVENTUALLY);
+      await vi.waitUntil(() => backend.status().groups.kv?.leader !== undefined, EVENTUALLY);
       await vi.waitUntil(() => server.whyNotReady === undefined, EVENTUALLY);
     }
     return cluster;

@@ -57,7 +57,7 @@ export class LocalClient implements StoreClient {
 export const STATUS: NodeStatus = {
   node: 'a',
   state: 'running',
-  groups: { kv: { roles: ['proposer'], leader: 'a', ballot: '3.a', chosen: 17, applied: 16, format: 10 } },
+  groups: { kv: { roles: ['proposer'], leader: 'a', ballot: '3.a', chosen: 17, applied: 16, format: 12 } },
   handled: 0,
   queue: 0,
   unsynced: 0,

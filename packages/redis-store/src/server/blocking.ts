@@ -162,7 +162,7 @@ class BlockedCall {
     const { keys } = this.wait;
     const first = call.args.length - keys.length;
     if (!call.args.slice(first).includes('$')) return call;
-    const command = this.serverState.logFormat.commandVersionOf(STORE_COMMANDS.get('XREVRANGE')!)!;
+    const command = STORE_COMMANDS.get('XREVRANGE')!;
     const requests = keys.map((key) => ({ ...call, command, args: [key, '+', '-', 'COUNT', '1'] }));
     const last = await this.serverState.backend.client.query(requests);
     const idOf = (index: number): string => {

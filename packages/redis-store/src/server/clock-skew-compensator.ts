@@ -25,10 +25,7 @@ export class ClockSkewCompensator {
   #measuredAt = Number.NEGATIVE_INFINITY;
   #measuring: Promise<boolean> | undefined;
 
-  constructor(
-    private readonly backend: Backend,
-    private readonly supportsNewCommands: () => boolean,
-  ) {}
+  constructor(private readonly backend: Backend) {}
 
   /**
    * True if the offset between log time (the replicated clock) and the wall clock was measured recently. Always true for EPaxos, which has
@@ -39,8 +36,8 @@ export class ClockSkewCompensator {
   }
 
   /**
-   * Measures how far log time (the replicated clock) is ahead of the wall clock, by submitting TIME to the log, or by querying the local
-   * replica while the log's format predates TIME. Resolves with false if there is no reply.
+   * Measures how far log time (the replicated clock) is ahead of the wall clock, by submitting TIME to the log. Resolves with false if
+   * there is no reply.
    */
   measure(): Promise<boolean> {
     this.#measuring ??= this.#measure().finally(() => {
@@ -50,13 +47,10 @@ export class ClockSkewCompensator {
   }
 
   async #measure(): Promise<boolean> {
-    const { client } = this.backend;
-    const time = await (this.supportsNewCommands()
-      ? client.submit([{ command: STORE_COMMANDS.get('TIME')!, args: [] }]).then(([reply]) => 1_000 * Number((reply as string[])[0]))
-      : client
-          .query([{ command: STORE_COMMANDS.get('DEBUG')!, args: ['KEYSPACE'] }], { consistency: 'local' })
-          .then(([reply]) => (reply as number[])[2]!)
-    ).catch(() => undefined);
+    const time = await this.backend.client
+      .submit([{ command: STORE_COMMANDS.get('TIME')!, args: [] }])
+      .then(([reply]) => 1_000 * Number((reply as string[])[0]))
+      .catch(() => undefined);
     if (time === undefined) return false;
     const ahead = time - Date.now();
     this.#offsetMs = ahead > MIN_SKEW_MS ? ahead : 0;

@@ -1,6 +1,5 @@
 import { acceptsArgumentCount } from '../store/command-definition.js';
 import { parseDatabase } from '../store/key-commands.js';
-import { isOldRequest } from '../store/log-format-versions.js';
 import { isGrowing, OUT_OF_MEMORY } from '../store/memory/noeviction.js';
 import { Failure, wrongArity } from '../store/reply.js';
 import type { Call } from '../store/request-types.js';
@@ -22,9 +21,6 @@ import { FollowUpTask, type LocalTask, type Task } from './task-queue.js';
 import type { QueuedCall } from './transaction-state.js';
 
 const NO_PASSWORD = new Failure('NOAUTH Authentication required.');
-const UPGRADE_REQUIRED = new Failure(
-  'ERR the cluster was created by an older version that does not support this command: upgrade all nodes, then send SYNOD UPGRADE; nothing happened',
-);
 const LEADER_REQUIRED = new Failure(
   'ERR a store without a leader ("protocol": "epaxos") supports only strings and hashes; nothing happened',
 );
@@ -66,11 +62,9 @@ export const interpret = (words: Words, session: Session, serverState: ServerSta
   if (name === 'EXEC' && transaction.open) return transaction.exec();
   if (name === 'DEBUG' && transaction.open && args[0]?.toUpperCase() === 'TALLY') return fail(session, TALLY_IN_TRANSACTION);
   if ('op' in command) {
-    const supported = serverState.logFormat.commandVersionOf(command);
-    if (supported !== command && serverState.logFormat.isInDoubt) return afterFormatConfirmed(words, session, serverState);
-    if (supported === undefined) return fail(session, serverState.backend.protocol === 'epaxos' ? LEADER_REQUIRED : UPGRADE_REQUIRED);
+    const supported = serverState.storeCommands.get(command.name);
+    if (supported === undefined) return fail(session, LEADER_REQUIRED);
     const call: Call = { command: supported, args, database: transaction.database ?? session.database };
-    if (!isOldRequest(call) && !serverState.supportsNewCommands) return upgradeRequired(words, session, serverState);
     // Other commands are refused when they are submitted. These would first be queued or wait.
     if (
       (transaction.open || name === 'BLMOVE' || name === 'BRPOPLPUSH') &&
@@ -83,9 +77,7 @@ export const interpret = (words: Words, session: Session, serverState: ServerSta
     if (transaction.open) return queue(session, call);
     return blockingTask(call, session, serverState) ?? taskOf(words.chunked === undefined ? call : { ...call, chunked: words.chunked });
   }
-  if (name === 'WATCH' && !transaction.open) {
-    return serverState.supportsNewCommands ? transaction.watch(args, session.database) : upgradeRequired(words, session, serverState);
-  }
+  if (name === 'WATCH' && !transaction.open) return transaction.watch(args, session.database);
   return localTask(command, args, session, serverState);
 };
 
@@ -101,22 +93,6 @@ const disconnect = ({ connection }: Session): LocalTask => ({
 });
 
 const fail = ({ transaction }: Session, failure: Failure): LocalTask => ({ access: 'door', run: () => transaction.fail(failure) });
-
-/**
- * Returns a task that first asks the cluster for the log's format version, which determines the available commands, and then interprets the
- * command again.
- */
-const afterFormatConfirmed = (words: Words, session: Session, serverState: ServerState): LocalTask => ({
-  access: 'door',
-  run: async () => {
-    const failure = await serverState.logFormat.refreshFormat();
-    return failure === undefined ? new FollowUpTask(interpret(words, session, serverState)) : session.transaction.fail(failure);
-  },
-  forStore: !session.transaction.open,
-});
-
-const upgradeRequired = (words: Words, session: Session, serverState: ServerState): LocalTask =>
-  serverState.logFormat.isInDoubt ? afterFormatConfirmed(words, session, serverState) : fail(session, UPGRADE_REQUIRED);
 
 const queue = ({ transaction }: Session, call: QueuedCall): LocalTask => ({ access: 'door', run: () => transaction.queue(call) });
 

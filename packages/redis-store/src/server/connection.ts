@@ -223,9 +223,8 @@ export class Connection {
   }
 
   #sendWhileFull(batch: readonly StoreTask[]): Promise<readonly Reply[]> {
-    const { backend, logFormat } = this.serverState;
     const requests = batch.map(({ request }) => request);
-    return submitWhileFull(backend.client, requests, logFormat.current).catch((error) => this.#failBatch(batch, error));
+    return submitWhileFull(this.serverState.backend, requests).catch((error) => this.#failBatch(batch, error));
   }
 
   #failBatch(batch: readonly StoreTask[], error: unknown): readonly Reply[] {

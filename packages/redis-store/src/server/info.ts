@@ -3,7 +3,7 @@ import type { ClosedGroupStatus, ClosedNodeStatus } from '@synod/core/internal';
 import { oneLine } from '@synod/core/internal/text';
 import { withCliCommands } from '../operator/rewrite-api-hints.js';
 import type { ProtocolName } from '../protocol-name.js';
-import { NEW_FORMAT } from '../store/log-format-versions.js';
+import { LEADERLESS_FORMAT } from '../store/commands.js';
 import type { Reply } from '../store/reply.js';
 import type { AvailabilityCheck } from './availability-check.js';
 import type { Backend } from './backend-interface.js';
@@ -100,7 +100,7 @@ export const infoText = (server: Server, { keyspaces, traffic }: Counters, secti
       synod_members: groupStatus.members?.join(',') ?? '',
       synod_members_version: groupStatus.membersVersion ?? 0,
       synod_members_change_waits_for: groupStatus.change ?? '',
-      synod_format: groupStatus.format ?? (protocol === 'epaxos' ? NEW_FORMAT : 1),
+      synod_format: groupStatus.format ?? (protocol === 'epaxos' ? LEADERLESS_FORMAT : 1),
       synod_chosen: chosen ?? 0,
       synod_applied: applied ?? 0,
       synod_queue: status.queue,

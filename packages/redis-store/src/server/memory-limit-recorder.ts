@@ -1,6 +1,5 @@
 import type { StoreMemory } from '../memory/store-memory.js';
 import { withoutDigest } from '../store/deferred-hashing.js';
-import { RULES_3_FORMAT } from '../store/log-format-versions.js';
 import type { DataSize } from '../store/memory/memory-limits.js';
 import { memoryLimitCall } from '../store/peer-message.js';
 import type { Backend } from './backend-interface.js';
@@ -35,8 +34,8 @@ export class MemoryLimitRecorder {
     const recorded = memory.replica()?.memoryLimits.byNode;
     if (recorded === undefined || recorded === this.#corrected) return false;
     const { node, groups } = backend.status();
-    const { format = 1, leader, catchingUp } = groups[backend.group] ?? { roles: [] };
-    if (Number(format) < RULES_3_FORMAT || leader === undefined || catchingUp !== undefined) return false;
+    const { leader, catchingUp } = groups[backend.group] ?? { roles: [] };
+    if (leader === undefined || catchingUp !== undefined) return false;
     const replicas = withoutDigest(() => backend.members.list()).flatMap((member) => (member.roles.includes('learner') ? member.node : []));
     const [wanted, own] = [memory.dataLimit, recorded.get(node)];
     const isCurrent = own?.totalBytes === wanted.totalBytes && own.heapBytes === wanted.heapBytes;

@@ -1,8 +1,8 @@
 import { createHash, randomInt, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { STORE_COMMANDS } from '../store/commands.js';
+import type { StoreCommand } from '../store/command-definition.js';
+import { LEADERLESS_COMMANDS, STORE_COMMANDS } from '../store/commands.js';
 import { DATABASE_COUNT, MAX_VALUE_BYTES } from '../store/limits.js';
-import { NEW_FORMAT, TYPES_FORMAT } from '../store/log-format-versions.js';
 import { Failure, type Reply, replyWeight } from '../store/reply.js';
 import { AvailabilityCheck } from './availability-check.js';
 import type { Backend } from './backend-interface.js';
@@ -13,7 +13,6 @@ import { ClockSkewCompensator } from './clock-skew-compensator.js';
 import { FailoverAnnouncer } from './failover-announcer.js';
 import { infoText } from './info.js';
 import { LIMITS } from './limits.js';
-import { LogFormatTracker } from './log-format-tracker.js';
 import { PeerServerExchange } from './peers/peer-server-exchange.js';
 import { PubSub } from './pub-sub.js';
 import { type ConnectionHandle, DEFAULT_USER, Session } from './session.js';
@@ -49,20 +48,20 @@ export class ServerState {
   #lastId = 0;
   readonly #passwords: ReadonlyMap<string, Buffer>;
   readonly #alternatePassword: Buffer | undefined;
-  readonly logFormat: LogFormatTracker;
+  /** The replicated commands that this node may propose, by name. */
+  readonly storeCommands: ReadonlyMap<string, StoreCommand>;
 
   constructor(
     readonly backend: Backend,
     readonly settings: ServerSettings,
   ) {
-    this.logFormat = new LogFormatTracker(backend);
-    this.logTime = new ClockSkewCompensator(backend, () => this.supportsNewCommands);
+    this.storeCommands = backend.protocol === 'epaxos' ? LEADERLESS_COMMANDS : STORE_COMMANDS;
+    this.logTime = new ClockSkewCompensator(backend);
     this.availability = new AvailabilityCheck(backend);
     this.cluster =
       backend.peers &&
       new PeerServerExchange(backend, backend.peers, {
-        isEnabled: () => this.logFormat.current >= TYPES_FORMAT && this.availability.hasReplica && !this.availability.isCutOff,
-        format: () => this.logFormat.current,
+        isEnabled: () => this.availability.hasReplica && !this.availability.isCutOff,
         address: () => settings.address && { host: settings.address.host, port: settings.address.port ?? this.port },
         listClients: (args) => listLocalClients(args, this),
         onGap: () => this.pubsub.disconnectAll(),
@@ -79,14 +78,6 @@ export class ServerState {
     const latin1 = (text: string): string => Buffer.from(text).toString('latin1');
     this.#passwords = new Map(Object.entries(settings.users).map(([user, password]) => [latin1(user), digestOf(latin1(password))]));
     this.#alternatePassword = settings.alternatePassword === undefined ? undefined : digestOf(latin1(settings.alternatePassword));
-  }
-
-  /**
-   * True if the cluster has been upgraded past the first log format, so that every replica supports the commands added since. Once true, it
-   * stays true.
-   */
-  get supportsNewCommands(): boolean {
-    return this.logFormat.isAtLeast(NEW_FORMAT);
   }
 
   get requiresPassword(): boolean {
@@ -198,7 +189,7 @@ export class ServerState {
    * larger one, keys that are added or removed during the scan may or may not be included.
    */
   async keys(pattern: string, database: number): Promise<Reply> {
-    const command = this.logFormat.commandVersionOf(STORE_COMMANDS.get('SCAN')!)!;
+    const command = this.storeCommands.get('SCAN')!;
     const found: Reply[] = [];
     let bytes = 0;
     for (let cursor = '0'; ;) {

@@ -16,7 +16,6 @@ import * as introspection from './introspection-commands.js';
 import * as keys from './key-commands.js';
 import { lcs } from './lcs.js';
 import { LIST_COMMANDS } from './lists/commands.js';
-import { RULES_2_FORMAT, RULES_3_FORMAT, SCRIPTS_FORMAT, TYPES_FORMAT } from './log-format-versions.js';
 import { type Edition, FIFTH_EDITION, FIRST_EDITION, FOURTH_EDITION, SECOND_EDITION, THIRD_EDITION } from './lua/environment-versions.js';
 import { PEER_MESSAGE } from './peer-message.js';
 import { PUBLISH } from './publishing.js';
@@ -72,15 +71,9 @@ const legacyScripts = (op: number, edition: Edition): ReadonlyMap<string, StoreC
     ),
   );
 
-/**
- * Legacy opcodes that run scripts in the first version of the Lua sandbox. They are used until the log's format version shows that all
- * nodes support the second (`SCRIPTS_FORMAT`).
- */
+/** The opcodes that run scripts in the first version of the Lua sandbox: those of EPaxos, and of log formats below 5. */
 export const FIRST_SCRIPTS = legacyScripts(54, FIRST_EDITION);
-/**
- * Legacy opcodes that run scripts in the second version of the Lua sandbox. They are used until the log's format version shows that all
- * nodes support the third (`TYPES_FORMAT`).
- */
+/** The opcodes that run scripts in the second version of the Lua sandbox, in log formats 5 and 6. */
 export const SECOND_SCRIPTS = legacyScripts(78, SECOND_EDITION);
 
 /**
@@ -88,8 +81,7 @@ export const SECOND_SCRIPTS = legacyScripts(78, SECOND_EDITION);
  * COMMAND and the README all derive from this table.
  */
 const VERSION_1: readonly StoreCommand[] = [
-  // Legacy opcodes that behave as in the store's first release. A new call is still encoded with one whenever the result is the same
-  // (`oldOp`), so that nodes of that release can execute it.
+  // Opcodes of the store's first release. Releases up to 0.14 encode a call with one whenever the result is the same.
   string(2, 'SET', -3, 'write', ONE_KEY, strings.legacySet, 'sets a value and, optionally, its expiry'),
   generic(16, 'EXPIRE', -3, 'write', ONE_KEY, expiry.legacyExpire, 'sets the time to live of a key, in seconds'),
   generic(17, 'PEXPIRE', -3, 'write', ONE_KEY, expiry.legacyPexpire, 'sets the time to live of a key, in milliseconds'),
@@ -203,11 +195,11 @@ const VERSION_2 = [...NEWEST_OF_VERSION_1.values()].filter(isRevised).map(
   }),
 );
 
-/** The newest commands that all nodes support below `RULES_3_FORMAT`, by name. */
+/** The commands of log formats 8 and 9, by name. */
 const BEFORE_BITFIELD: ReadonlyMap<string, StoreCommand> = byName([...VERSION_1, ...VERSION_2]);
 
 /**
- * The commands that need `RULES_3_FORMAT`. They include the script commands, because a script in an older log entry must still get an
+ * The commands that log format 10 added. They include the script commands, because a script in an older log entry must still get an
  * error if it calls BITFIELD.
  */
 const VERSION_3 = [
@@ -221,35 +213,26 @@ const VERSION_3 = [
 /** The supported Redis commands by name, each in its newest version. */
 export const STORE_COMMANDS: ReadonlyMap<string, StoreCommand> = byName([...BEFORE_BITFIELD.values(), ...VERSION_3]);
 
-/**
- * The first opcode unknown to releases without lists, sets and streams. Commands from here on may be replicated only once the log's format
- * version (`TYPES_FORMAT`) rules out such nodes.
- */
-const FIRST_NEW_OP = 82;
+/** The first opcode of log format 7, which added lists, sets and streams. */
+const FIRST_TYPES_OP = 82;
 
-/**
- * True if releases without lists, sets and streams do not know the command, so that it may be replicated only once the log's format version
- * (`TYPES_FORMAT`) rules out such nodes.
- */
-export const needsNewFormat = ({ op }: StoreCommand): boolean => op >= FIRST_NEW_OP;
+/** True if the command's opcode is older than lists, sets and streams. */
+export const predatesTypes = ({ op }: StoreCommand): boolean => op < FIRST_TYPES_OP;
 
 /**
  * The commands that scripts can call in the first two versions of the Lua sandbox (`lua/environment-versions.ts`): those that existed
  * before lists, sets and streams were added.
  */
-const LEGACY_SCRIPT_COMMANDS: ReadonlyMap<string, StoreCommand> = byName(VERSION_1.filter((each) => !needsNewFormat(each)));
+const LEGACY_SCRIPT_COMMANDS: ReadonlyMap<string, StoreCommand> = byName(VERSION_1.filter(predatesTypes));
 
-/**
- * Returns the newest implementation of `command` that all nodes support when the log has the format version `format`. Returns undefined if
- * some node may not know the command at all.
- */
-export const commandForFormat = (command: StoreCommand, format: number): StoreCommand | undefined => {
-  if (format >= RULES_3_FORMAT) return command;
-  if (format >= RULES_2_FORMAT) return command.rules === 1 ? command : BEFORE_BITFIELD.get(command.name);
-  const older = command.rules === 1 ? command : NEWEST_OF_VERSION_1.get(command.name);
-  if (older === undefined || format >= TYPES_FORMAT || !needsNewFormat(older)) return older;
-  return (format >= SCRIPTS_FORMAT ? SECOND_SCRIPTS : FIRST_SCRIPTS).get(command.name);
-};
+/** The commands of a store under EPaxos, by name. It has no log to show when all nodes are upgraded, so they are those of its first release. */
+export const LEADERLESS_COMMANDS: ReadonlyMap<string, StoreCommand> = byName([
+  ...LEGACY_SCRIPT_COMMANDS.values(),
+  ...FIRST_SCRIPTS.values(),
+]);
+
+/** The log format that has the same commands, which such a store reports. */
+export const LEADERLESS_FORMAT = 2;
 
 /** All commands by opcode, including internal ones that clients cannot send. */
 export const COMMAND_OF_OP: readonly (StoreCommand | undefined)[] = [

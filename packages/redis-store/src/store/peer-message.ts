@@ -6,11 +6,11 @@ import type { Call, Request } from './request-types.js';
 const [LIMIT, FULL] = ['LIMIT', 'FULL'];
 
 /**
- * The internal command `PEER`, which carries messages from the nodes' Redis servers through the log. Clients cannot send it, and only
- * releases with behaviour version 2 (`behaviour-version.ts`) know it. Its forms are:
+ * The internal command `PEER`, which carries messages from the nodes' Redis servers through the log. Clients cannot send it. Its
+ * forms are:
  * - `PEER PEER header payload…`: a message to the other servers (`peer-channel.ts`).
- * - `PEER LIMIT totalBytes heapBytes node member…`: records a node's memory limit. It needs `RULES_3_FORMAT`.
- * - `PEER FULL ""`: the memory of the node that submitted this batch is full. It needs `RULES_3_FORMAT`.
+ * - `PEER LIMIT totalBytes heapBytes node member…`: records a node's memory limit.
+ * - `PEER FULL ""`: the memory of the node that submitted this batch is full.
  */
 export const PEER_MESSAGE: StoreCommand = {
   ...storeCommandsOf('pubsub')(

@@ -4,8 +4,12 @@ import { acceptsArgumentCount } from './command-definition.js';
 import { COMMAND_OF_OP } from './commands.js';
 import { LargeValueWrite, MIN_LARGE_VALUE_BYTES } from './large-value-write.js';
 import { DATABASE_COUNT } from './limits.js';
-import { type Format, formatOf, NEW_FORMAT, OLD_FORMAT, oldOp } from './log-format-versions.js';
 import type { Call, Request, Requests } from './request-types.js';
+
+/** The encoding without database numbers, in which earlier releases write the commands of the store's first release. It is only read. */
+const OLD_FORMAT = 1;
+const NEW_FORMAT = 2;
+type Format = typeof OLD_FORMAT | typeof NEW_FORMAT;
 
 const EXEC = 0;
 
@@ -34,20 +38,19 @@ const EMPTY_BYTES = new Uint8Array(0);
 
 /**
  * The codec for requests: `format, count, request…`. A request is a call, or `0, call count, call…` for a transaction. A call is `op,
- * argument count, argument…`; in the new format the database number follows the op.
+ * database, argument count, argument…`.
  */
 export const requestsCodec: Codec<Requests> = {
   encode(requests) {
-    const format = formatOf(requests);
-    const byteWriter = new ByteWriter(allocateCommand(requestsSize(requests, format)));
-    byteWriter.u8(format);
+    const byteWriter = new ByteWriter(allocateCommand(requestsSize(requests)));
+    byteWriter.u8(NEW_FORMAT);
     byteWriter.varint(requests.length);
     for (const request of requests) {
-      if ('command' in request) writeCall(byteWriter, request, format);
+      if ('command' in request) writeCall(byteWriter, request);
       else {
         byteWriter.u8(EXEC);
         byteWriter.varint(request.transaction.length);
-        for (const call of request.transaction) writeCall(byteWriter, call, format);
+        for (const call of request.transaction) writeCall(byteWriter, call);
       }
     }
     return byteWriter.bytes;
@@ -94,29 +97,29 @@ const readRequest = (reader: ByteReader, format: Format): Request => {
 const readOldRequest = (reader: ByteReader): Request => readRequest(reader, OLD_FORMAT);
 const readNewRequest = (reader: ByteReader): Request => readRequest(reader, NEW_FORMAT);
 
-const requestsSize = (requests: Requests, format: Format): number => {
+const requestsSize = (requests: Requests): number => {
   let size = 1 + varintSize(requests.length);
-  for (const request of requests) size += requestSize(request, format);
+  for (const request of requests) size += requestSize(request);
   return size;
 };
 
-/** Returns an upper bound on a request's size in bytes, on the wire and in the log. */
-export const requestSize = (request: Request, format: Format = NEW_FORMAT): number => {
-  if ('command' in request) return callSize(request, format);
+/** Returns a request's size in bytes, on the wire and in the log. */
+export const requestSize = (request: Request): number => {
+  if ('command' in request) return callSize(request);
   let size = 1 + varintSize(request.transaction.length);
-  for (const call of request.transaction) size += callSize(call, format);
+  for (const call of request.transaction) size += callSize(call);
   return size;
 };
 
-const callSize = ({ command, args }: Call, format: Format): number => {
-  let size = varintSize(command.op) + (format === NEW_FORMAT ? 1 : 0) + varintSize(args.length);
+const callSize = ({ command, args }: Call): number => {
+  let size = varintSize(command.op) + 1 + varintSize(args.length);
   for (const arg of args) size += textSize(arg);
   return size;
 };
 
-const writeCall = (byteWriter: ByteWriter, { command, args, database = 0, chunked }: Call, format: Format): void => {
-  byteWriter.varint(oldOp(command, args) ?? command.op);
-  if (format === NEW_FORMAT) byteWriter.u8(database);
+const writeCall = (byteWriter: ByteWriter, { command, args, database = 0, chunked }: Call): void => {
+  byteWriter.varint(command.op);
+  byteWriter.u8(database);
   byteWriter.varint(args.length);
   for (const arg of args) {
     if (chunked !== undefined && arg === chunked.text) byteWriter.chunkedText(chunked);

@@ -1,6 +1,6 @@
 import { withRules } from './behaviour-version.js';
 import { perform } from './command-definition.js';
-import { needsNewFormat, returnsValues } from './commands.js';
+import { predatesTypes, returnsValues } from './commands.js';
 import type { Databases } from './databases.js';
 import { LargeValueWrite } from './large-value-write.js';
 import { MAX_REPLY_BYTES, MAX_TRANSACTION_STEPS, SHORT_SCRIPT_STEPS } from './limits.js';
@@ -112,7 +112,7 @@ const run = (request: Request, databases: Databases): Reply => {
   for (let i = 0; i < transaction.length - calls.length; i++) if (execute(transaction[i]!, databases) !== 1) return null;
   // Check for a script that must roll back the whole transaction if it exceeds a limit. Scripts in the first two versions of the Lua
   // sandbox do not: there the other commands keep their effects.
-  const hasAtomicScript = calls.some(({ command }) => command.group === 'scripting' && needsNewFormat(command));
+  const hasAtomicScript = calls.some(({ command }) => command.group === 'scripting' && !predatesTypes(command));
   const mayTakeTooLong = hasManyCostlyCalls(calls);
   return hasAtomicScript || mayTakeTooLong ? databases.runWithUndo((undo) => runCalls(calls, databases, undo)) : runCalls(calls, databases);
 };

@@ -17,7 +17,7 @@ import { type ChunkDecoder, ChunkReader, ChunkWriter } from './snapshot-chunks.j
  * - SKV3: SKV2, followed by the number of nodes that have announced subscribers, and for each the length and JSON of its `Announcement`.
  *   Only logs with version 2 of the command semantics (`behaviour-version.ts`) have announcements.
  * - SKV4: SKV3, followed by the number of nodes that have recorded a memory limit, and for each its total and heap limits, the length of its
- *   name, and the name. Only logs from `RULES_3_FORMAT` on have such records.
+ *   name, and the name. Only logs from format 10 on have such records.
  *
  * An entry consists of the lengths of key and value (u32), the deadline or -1, the key, and the value. A collection has a type tag in place
  * of the value's length, and its contents in place of the value (`codecs.ts`). All other numbers are f64.

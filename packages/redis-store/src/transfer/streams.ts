@@ -116,13 +116,3 @@ export const comparableStream = ({ entries, lastId, groups }: StreamValue): unkn
     pending: pending.map(([id, consumer, , deliveries]) => [id, consumer, deliveries]),
   })),
 });
-
-/**
- * True if both parts (time and sequence number) of every id in the stream are below 2^53. Larger ids need a store that has run SYNOD
- * UPGRADE.
- */
-export const hasSafeIds = ({ entries, lastId, maxDeletedId = '0-0', groups }: StreamValue): boolean =>
-  [
-    ...[lastId, maxDeletedId, ...entries.map(([id]) => id)],
-    ...groups.flatMap(({ lastDelivered, pending }) => [lastDelivered, ...pending.map(([id]) => id)]),
-  ].every((id) => id.split('-').every((part) => Number.isSafeInteger(Number(part))));

@@ -1,9 +1,7 @@
 import { LIMITS } from '../server/limits.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../store/limits.js';
-import { RULES_2_FORMAT } from '../store/log-format-versions.js';
 import type { Endpoint } from './endpoint.js';
 import { commandsFor, type KeyData } from './key-data.js';
-import { hasSafeIds } from './streams.js';
 
 const FIELDS_PER_CALL = 1_000;
 /** Upper bound on the bytes that the store's encoding adds to each word of a command (its name or an argument). */
@@ -13,9 +11,7 @@ const WORD_OVERHEAD_BYTES = 16;
 export class TargetCompatibility {
   private constructor(
     private readonly source: Endpoint,
-    private readonly capabilities: Readonly<
-      Record<'isStore' | 'hasCollections' | 'hasWideIds' | 'hasStreamCounters' | 'hasFieldExpiry', boolean>
-    >,
+    private readonly capabilities: Readonly<Record<'isStore' | 'hasCollections' | 'hasStreamCounters' | 'hasFieldExpiry', boolean>>,
   ) {}
 
   static async of(source: Endpoint, target: Endpoint): Promise<TargetCompatibility> {
@@ -24,7 +20,6 @@ export class TargetCompatibility {
     return new TargetCompatibility(source, {
       isStore: info.has('synod_node'),
       hasCollections: (await target.tryCall('LLEN', absentKey)) !== undefined,
-      hasWideIds: !info.has('synod_node') || Number(info.get('synod_format')) >= RULES_2_FORMAT,
       hasStreamCounters: Number.parseInt(info.get('redis_version') ?? '', 10) >= 7,
       hasFieldExpiry: (await source.tryCall('HPTTL', absentKey, 'FIELDS', '1', 'field')) !== undefined,
     });
@@ -32,13 +27,11 @@ export class TargetCompatibility {
 
   /** Returns why the target server cannot store this key from the source, such as an unsupported type, or undefined if it can. */
   async unsupportedReason(key: string, data: KeyData): Promise<string | undefined> {
-    const { isStore, hasCollections, hasWideIds, hasStreamCounters } = this.capabilities;
+    const { isStore, hasCollections, hasStreamCounters } = this.capabilities;
     if (data.type === 'unknown') return `has the type ${data.value} of a Redis module`;
     if (data.type !== 'string' && data.type !== 'hash' && !hasCollections)
-      return `is a ${data.type}, and the target has only strings and hashes (it runs epaxos, or needs SYNOD UPGRADE)`;
+      return `is a ${data.type}, and the target has only strings and hashes (it runs epaxos)`;
     if (data.type === 'stream' && !hasStreamCounters) return 'is a stream, which needs Redis 7 or later as the target';
-    if (data.type === 'stream' && !hasWideIds && !hasSafeIds(data.value))
-      return 'is a stream with an id of 2^53 or more, which needs SYNOD UPGRADE';
     if (data.type === 'hash' && (await this.#hasExpiringFields(key, [...data.value.keys()]))) return 'is a hash with fields that expire';
     return isStore ? unsupportedReasonInStore(key, data) : undefined;
   }

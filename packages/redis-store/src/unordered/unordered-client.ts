@@ -1,6 +1,6 @@
 import { type QueryOptions, RefusedError, type ReplicatedClient, type SubmitOptions, UnknownOutcomeError } from '@synod/core';
 import type { StoreClient } from '../server/backend-interface.js';
-import { NEW_FORMAT } from '../store/log-format-versions.js';
+import { LEADERLESS_FORMAT } from '../store/commands.js';
 import type { Reply } from '../store/reply.js';
 import type { Requests } from '../store/request-types.js';
 
@@ -27,6 +27,6 @@ export class UnorderedClient implements StoreClient {
 
   /** A store without a totally ordered log, as with EPaxos, has only one format. */
   async upgrade(): Promise<number> {
-    return NEW_FORMAT;
+    return LEADERLESS_FORMAT;
   }
 }

@@ -13,7 +13,6 @@ import { PubSub } from '../../../../packages/redis-store/src/server/pub-sub.js';
 import { Session } from '../../../../packages/redis-store/src/server/session.js';
 import { addressesOf } from '../../../../packages/redis-store/src/settings-from-config.js';
 import { GlobMatcher } from '../../../../packages/redis-store/src/store/glob-matcher.js';
-import { RULES_2_FORMAT, TYPES_FORMAT } from '../../../../packages/redis-store/src/store/log-format-versions.js';
 import { backendOf, LocalClient, STATUS } from '../../support/local-client.js';
 import { RawClient } from '../../support/raw-client.js';
 import { startServer } from '../../support/server.js';
@@ -38,7 +37,7 @@ test('a copy of the state machine does not replace the replica as the source of 
   const replica = new ObservedMachine(undefined, channel);
   new ObservedMachine(undefined, channel);
   const message: PeerMessage = { type: 'subscriptions', node: 'b', run: 'r', sequence: 1, sync: true, payload: ['channels', 'news', '1'] };
-  replica.apply(encodePeerMessage(message, RULES_2_FORMAT), { index: 0, time: 1 });
+  replica.apply(encodePeerMessage(message), { index: 0, time: 1 });
   expect(channel.countedNodes()).toMatchObject([{ node: 'b', run: 'r' }]);
 });
 
@@ -61,17 +60,17 @@ test('the counts of a node are void while it is down, and after it has restarted
 
 test('PUBLISH in a script returns the counts of the log, also after a snapshot', () => {
   const replica = new Replica();
-  const send = (message: PeerMessage, format = RULES_2_FORMAT) => replica.runAll(...encodePeerMessage(message, format));
+  const send = (message: PeerMessage) => replica.runAll(...encodePeerMessage(message));
   const counts = (node: string, run: string, sequence: number, ...payload: readonly string[]) =>
     ({ type: 'subscriptions', node, run, sequence, sync: false, payload }) as const;
   const publish = (on = replica) => on.run('EVAL', "return redis.call('PUBLISH', ARGV[1], 'x')", 0, 'n\xe9ws');
-  send(counts('old', 'first', 1, 'patterns', '*', '100'), TYPES_FORMAT);
+  // Below log format 8, DEBUG carried the messages, and the state ignores them.
+  replica.run('DEBUG', 'PEER', JSON.stringify(counts('old', 'first', 1)), 'patterns', '*', '100');
   send(counts('a', 'first', 2, 'channels', 'n\xe9ws', '2'));
   send(counts('b', 'first', 1, 'patterns', 'n*', '3'));
   const copy = new Replica();
   copy.machine.restore([...replica.machine.snapshot()]);
-  for (const each of [replica, copy])
-    each.runAll(...encodePeerMessage(counts('a', 'first', 1, 'channels', 'n\xe9ws', '9'), RULES_2_FORMAT));
+  for (const each of [replica, copy]) each.runAll(...encodePeerMessage(counts('a', 'first', 1, 'channels', 'n\xe9ws', '9')));
   expect([publish(), publish(copy)]).toEqual([5, 5]);
   send(counts('a', 'second', 1, 'patterns', '*', '1'));
   send({ type: 'down', node: 'a', run: 'first', payload: [] });

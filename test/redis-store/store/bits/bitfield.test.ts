@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { commandForFormat } from '../../../../packages/redis-store/src/store/commands.js';
-import { RULES_2_FORMAT, RULES_3_FORMAT, TYPES_FORMAT } from '../../../../packages/redis-store/src/store/log-format-versions.js';
+import { commandForFormat, RULES_3_FORMAT, TYPES_FORMAT } from '../../support/old-commands.js';
 import { call, plain, Replica } from '../../support/store.js';
 
 test("Sidekiq's histogram of 16-bit counters saturates, and keeps its expiry time", () => {
@@ -18,13 +17,9 @@ test('a field beyond the max size of a value fails the whole command', () => {
   expect(replica.run('EXISTS', 'k')).toBe(0);
 });
 
-test.each([1, TYPES_FORMAT, RULES_2_FORMAT, RULES_3_FORMAT - 1])('BITFIELD is not proposed at log format %i', (format) => {
-  for (const name of ['BITFIELD', 'BITFIELD_RO']) expect(commandForFormat(call(name, 'k').command, format)).toBeUndefined();
-});
-
 test('a script can call BITFIELD only from log format 10 on', () => {
   const script = call('EVAL', "local reply = redis.pcall('BITFIELD', 'k', 'INCRBY', 'u8', 0, 7) return reply.err or reply", 0);
-  const replyAt = (format: number) => plain(new Replica().runAll({ ...script, command: commandForFormat(script.command, format)! })[0]!);
+  const replyAt = (format: number) => plain(new Replica().runAll({ ...script, command: commandForFormat(script.command, format) })[0]!);
   for (const format of [TYPES_FORMAT, RULES_3_FORMAT - 1]) expect(replyAt(format)).toBe('ERR Unknown Redis command called from script');
   expect(replyAt(RULES_3_FORMAT)).toEqual([7]);
 });

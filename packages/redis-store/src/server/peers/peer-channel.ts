@@ -1,11 +1,9 @@
 import type { LogPosition } from '@synod/core';
 import { Subject } from 'rxjs';
 import { z } from 'zod';
-import { STORE_COMMANDS } from '../../store/commands.js';
 import type { Databases } from '../../store/databases.js';
 import { KeyValueMachine } from '../../store/key-value-machine.js';
 import type { LocalListeners } from '../../store/local-listeners.js';
-import { RULES_2_FORMAT } from '../../store/log-format-versions.js';
 import { PEER_MESSAGE } from '../../store/peer-message.js';
 import type { Origin } from '../../store/replicated-subscriber-counts.js';
 import type { Reply } from '../../store/reply.js';
@@ -38,25 +36,19 @@ const header = z.discriminatedUnion('type', [
 export type PeerMessage = z.infer<typeof header> & { readonly payload: readonly string[] };
 export type PeerMessageOf<Type extends PeerMessage['type']> = Extract<PeerMessage, { type: Type }>;
 
-/**
- * The command that carries messages between the nodes' Redis servers through the log, in order with every PUBLISH: `DEBUG PEER header
- * payload…`. It changes no state, every release can execute it, and clients cannot forge it, because their DEBUG reaches the log only
- * within a transaction. The dedicated command `PEER_MESSAGE` is used instead once all nodes support it.
- */
-const CARRIER = STORE_COMMANDS.get('DEBUG')!;
+/** The form of `PEER_MESSAGE` that carries messages between the nodes' Redis servers, in order with every PUBLISH. */
 const SUBCOMMAND = 'PEER';
 
-export const encodePeerMessage = ({ payload, ...fields }: PeerMessage, format: number): Requests => [
+export const encodePeerMessage = ({ payload, ...fields }: PeerMessage): Requests => [
   {
-    command: format >= RULES_2_FORMAT ? PEER_MESSAGE : CARRIER,
+    command: PEER_MESSAGE,
     args: [SUBCOMMAND, Buffer.from(JSON.stringify(fields)).toString('latin1'), ...payload],
   },
 ];
 
 /** Decodes a peer message. Returns undefined for ordinary commands, and for message types of later releases. */
 const decodePeerMessage = (request: Request | undefined): PeerMessage | undefined => {
-  if (request === undefined || !('command' in request) || (request.command.op !== CARRIER.op && request.command !== PEER_MESSAGE))
-    return undefined;
+  if (request === undefined || !('command' in request) || request.command !== PEER_MESSAGE) return undefined;
   const [subcommand, fields = '', ...payload] = request.args;
   if (subcommand !== SUBCOMMAND) return undefined;
   try {

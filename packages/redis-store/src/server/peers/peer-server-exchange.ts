@@ -127,7 +127,7 @@ export class PeerServerExchange {
   }
 
   #send(message: PeerMessage): Promise<unknown> {
-    return this.backend.client.submit(encodePeerMessage(message, this.server.format()), { deadline: LIST_TIMEOUT_MS });
+    return this.backend.client.submit(encodePeerMessage(message), { deadline: LIST_TIMEOUT_MS });
   }
 
   #onGap(): void {

@@ -17,12 +17,8 @@ const DEADLINE_MS = 5_000;
 export type ConfirmCallback = (isConfirmed: boolean) => void;
 
 export interface AnnouncingServer {
-  /**
-   * Returns true if this node can write its pub/sub subscriber counts to the log now: the log's format version supports them, and the node
-   * has a replica and can reach the cluster.
-   */
+  /** Returns true if this node can write its subscriber counts to the log now: it has a replica, and can reach the cluster. */
   readonly isEnabled: () => boolean;
-  readonly format: () => number;
   readonly address: () => Omit<ClientAddress, 'id'> | undefined;
 }
 
@@ -38,11 +34,6 @@ export class SubscriberCountAnnouncer {
   #sequence = 0;
   #needsSync = true;
   #isDue = true;
-  /**
-   * The log's format version when subscriber counts were last flushed. It detects a format upgrade, after which all counts must be written
-   * to the log again.
-   */
-  #format = 0;
   #isSending = false;
   #inFlight: { readonly sequence: number; readonly settle: ConfirmCallback } | undefined;
 
@@ -72,11 +63,6 @@ export class SubscriberCountAnnouncer {
    * callbacks of earlier calls.
    */
   flush(confirm?: ConfirmCallback): void {
-    const format = this.server.format();
-    // After an upgrade of the log's format version, send all subscriber counts again, because the replicated state ignores counts that were
-    // sent before the upgrade.
-    if (format !== this.#format) this.repeatAll(false);
-    this.#format = format;
     if (confirm !== undefined) this.#waiting.push(confirm);
     if (!this.#isSending && (this.#isDue || this.#waiting.length > 0)) void this.#sendAll();
   }
@@ -108,7 +94,7 @@ export class SubscriberCountAnnouncer {
         for (const confirm of waiting) confirm(isConfirmed);
       };
       isSent = await this.#announce(() => confirmAll(true));
-      // If the subscriber counts could not be written to the log (it refuses writes or has an old format), confirm the waiting
+      // If the subscriber counts could not be written to the log, as when it refuses writes, confirm the waiting
       // subscriptions with a linearizable read. That proves that the local replica is up to date, which is all that subscribers need.
       if (!isSent && waiting.length > 0) confirmAll(await this.#read());
     }
@@ -158,7 +144,7 @@ export class SubscriberCountAnnouncer {
    * `submit` is not enough: it may come earlier, from another replica.
    */
   #send(payload: readonly string[], sync: boolean, onExecuted?: () => void): Promise<boolean> {
-    const { address, format } = this.server;
+    const { address } = this.server;
     const sequence = ++this.#sequence;
     return new Promise((resolve) => {
       const settle: ConfirmCallback = (isExecuted) => {
@@ -170,10 +156,15 @@ export class SubscriberCountAnnouncer {
       };
       const timeout = setTimeout(settle, DEADLINE_MS, false).unref();
       this.#inFlight = { sequence, settle };
-      const requests = encodePeerMessage(
-        { type: 'subscriptions', node: this.node, run: this.run, sequence, sync, address: address(), payload },
-        format(),
-      );
+      const requests = encodePeerMessage({
+        type: 'subscriptions',
+        node: this.node,
+        run: this.run,
+        sequence,
+        sync,
+        address: address(),
+        payload,
+      });
       this.client.submit(requests, { deadline: DEADLINE_MS }).catch(() => settle(false));
     });
   }

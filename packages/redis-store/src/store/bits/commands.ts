@@ -12,7 +12,7 @@ export const BIT_COMMANDS: readonly StoreCommand[] = [
   bitmap(234, 'BITOP', -4, 'write', [2, -1, 1], bits.bitop, 'combines the bits of values'),
 ];
 
-/** The bitmap commands that need `RULES_3_FORMAT`. */
+/** The bitmap commands that log format 10 added. */
 export const BITFIELD_COMMANDS: readonly StoreCommand[] = [
   bitmap(235, 'BITFIELD', -2, 'write', ONE_KEY, bitfield, 'reads, sets and increments integers of any width in a value'),
   bitmap(236, 'BITFIELD_RO', -2, 'read', ONE_KEY, bitfieldRo, 'reads integers of any width in a value'),
