@@ -56,7 +56,7 @@ class Totals implements StateMachine<number, null, null, string> {
   }
 }
 
-const start = (ids = ['a', 'b', 'c'], format = 10, compareInterval = COMPARE_INTERVAL_MS) => {
+const start = (ids = ['a', 'b', 'c'], compareInterval = COMPARE_INTERVAL_MS) => {
   const cluster = colocated(ids);
   const machines = new Map<string, Totals>();
   const biased = new Set<string>();
@@ -73,7 +73,7 @@ const start = (ids = ['a', 'b', 'c'], format = 10, compareInterval = COMPARE_INT
         if (!machines.has(id)) machines.set(id, machine);
         return machine;
       };
-      const settings = { compareInterval, snapshot: { slots: 1 }, format };
+      const settings = { compareInterval, snapshot: { slots: 1 } };
       return [id, group('totals', multiPaxos(settings), stateMachine(create))];
     }),
   );
@@ -125,15 +125,15 @@ test.each(['a', 'b', 'c'])('replica %s is repaired when its writes differ, and t
   expect(failures).toEqual([]);
 });
 
-test.each([9, 10])('a difference that no command touches is repaired in an idle log of format %i', (format) => {
-  const { world, machineOf, contents } = start(undefined, format);
+test('a difference that no command touches is repaired in an idle log', () => {
+  const { world, machineOf, contents } = start();
   machineOf('c').untouched = 7;
   world.runFor(4 * COMPARE_INTERVAL_MS);
   expect(contents()).toEqual(['1 0', '1 0', '1 0']);
 });
 
-test.each([9, 10])('a difference that no command touches is repaired in a busy log of format %i', (format) => {
-  const { world, machineOf, submit, contents } = start(undefined, format);
+test('a difference that no command touches is repaired in a busy log', () => {
+  const { world, machineOf, submit, contents } = start();
   machineOf('c').untouched = 7;
   for (let i = 0; i < 20; i++) {
     submit();
@@ -236,7 +236,7 @@ test('a leader transfers leadership while it waits for a snapshot', () => {
 });
 
 test('a majority ends a split although a scan takes longer than the interval between reports', () => {
-  const { world, nodeOf, machineOf, scan, add, contents } = start(undefined, 10, 3_600_000);
+  const { world, nodeOf, machineOf, scan, add, contents } = start(undefined, 3_600_000);
   machineOf('a').total += 100;
   machineOf('b').total += 200;
   add();

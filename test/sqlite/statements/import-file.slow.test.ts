@@ -150,12 +150,9 @@ const UNIQUE_KEYS = `
   INSERT INTO sessions (rowid, token, user) SELECT 3 * id, email, CAST(id AS TEXT) FROM users;
   INSERT INTO tags SELECT email, -score FROM users`;
 
-test.each([
-  [10, true],
-  [9, false],
-])('in log format %i, the indexes of constraints are built after the rows: %s', async (format, isStaged) => {
+test('the indexes of constraints are built after the rows', async () => {
   const path = fileWith(UNIQUE_KEYS);
-  const [a, b] = (await virtualClients(sqliteDatabase({ settings: { format } }), { onDisk: true })).clients;
+  const [a, b] = (await virtualClients(sqliteDatabase(), { onDisk: true })).clients;
   const target = importTargetOf(a as unknown as ImportClient, 1_000_000);
   const filled = new Set<string | undefined>();
   const send: typeof target.send = (request) => {
@@ -163,7 +160,7 @@ test.each([
     return target.send(request);
   };
   await importFile(path, { ...target, send });
-  expect(['users', 'sessions', 'tags'].filter((table) => filled.has(table))).toHaveLength(isStaged ? 0 : 3);
+  expect(['users', 'sessions', 'tags'].filter((table) => filled.has(table))).toEqual([]);
   const file = connect(path);
   onTestFinished(() => void file.close());
   for (const db of [a, b])

@@ -38,17 +38,10 @@ const copy = async (source: ImportSource, target: ImportTarget, onProgress?: (pr
     tables: [...tables, ...stagingTables.map(({ name }) => ({ name, isVirtual: false }))],
     steps: [...create('table', 'virtual'), ...stagingTables.map(({ sql }) => ({ sql }))],
   });
-  // Probe with a swap of nothing, which a cluster with older nodes refuses. Any other error recurs in the next request.
-  const canSwap =
-    stagingTables.length > 0 &&
-    (await target.send({ kind: 'rows', id, steps: [swapStep([['', '']])] }).then(
-      () => true,
-      () => false,
-    ));
   let rows = 0;
   for (const { name, sql: definition } of source.definitionsOf('table', 'virtual')) {
     const staging = source.stagingTables.get(name);
-    for (const batch of source.batchesOf(name, canSwap ? staging : undefined)) {
+    for (const batch of source.batchesOf(name, staging)) {
       await target.send({ kind: 'rows', id, steps: [batch] });
       rows += batch.rows.length;
       onProgress?.({ table: name, rows, totalRows });
@@ -57,7 +50,7 @@ const copy = async (source: ImportSource, target: ImportTarget, onProgress?: (pr
     for (const { sql } of staging.indexes) await target.send({ kind: 'index', id, steps: [{ sql }] });
     const swap = swapStep([[name, staging.name], ...staging.indexes.map((index) => [index.original, index.name] as const)]);
     // A swap would corrupt the database if the application had altered the table, or added an index.
-    const steps = canSwap ? [requireUnchanged(name, definition), swap] : [];
+    const steps = [requireUnchanged(name, definition), swap];
     // The DROP also makes other connections reload the schema.
     await target.send({ kind: 'index', id, steps: [...steps, { sql: `DROP TABLE ${staging.name}` }] });
   }

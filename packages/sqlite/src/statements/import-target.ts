@@ -1,9 +1,7 @@
-import { RefusedError } from '@synod/core';
 import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier } from '../sql-text.js';
 import { TransactionError } from '../transaction-error.js';
 import type { SqlClient, SqlStatement, SqlTransaction } from './api.js';
-import { SWAP_LOG_FORMAT, SWAP_SQL } from './staging-table.js';
 import type { SqlArguments } from './values.js';
 
 /**
@@ -48,7 +46,6 @@ export interface ImportTarget {
  * the whole file.
  */
 export interface ImportClient extends Pick<SqlClient, 'execute'> {
-  logFormat(): number;
   transactionUnchecked(run: (tx: SqlTransaction) => Promise<void>): Promise<void>;
   batchUnchecked(statements: readonly SqlStatement[], deadline?: number): Promise<unknown>;
 }
@@ -120,8 +117,6 @@ const isCurrent = (db: ImportClient, id: string): Promise<boolean> =>
   );
 
 const write = async (db: ImportClient, { kind, id, steps }: ImportRequest): Promise<void> => {
-  if (steps.some(({ sql }) => sql === SWAP_SQL) && db.logFormat() < SWAP_LOG_FORMAT)
-    throw new RefusedError('OLD_NODES', `staging tables need log format ${SWAP_LOG_FORMAT}. Nothing was written`);
   // Unlock the import's write-blocking triggers for this transaction. The statement fails if a later import has taken over, by replacing
   // this import's id in the marker table or by dropping that table.
   const unlock = { sql: `UPDATE ${IMPORT_MARKER_TABLE} SET is_locked = 0, id = CASE id WHEN ? THEN id END`, args: [id] };

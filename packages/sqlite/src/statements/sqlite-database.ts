@@ -10,7 +10,6 @@ import {
   type ProtocolPart,
   type ReplicatesStateMachine,
 } from '@synod/core';
-import type { ClosedGroups } from '@synod/core/internal';
 import { productParts, productProtocol, SERVICE } from '@synod/core/internal';
 import { unknownOptions } from '@synod/core/internal/text';
 import { ContainerModule } from 'inversify';
@@ -94,8 +93,7 @@ export class SqliteDatabase extends ContainerModule implements ClientProvider<Sq
   #clientOn(node: Node): StatementClient {
     let client = this.#clients.get(node);
     if (client !== undefined) return client;
-    const logFormat = (): number => Number((node.status().groups as ClosedGroups)[this.group.name]?.format ?? 1);
-    client = new StatementClient(node.id, node.of(this.group) as StatementLog, this.#optionsOn(node), logFormat);
+    client = new StatementClient(node.id, node.of(this.group) as StatementLog, this.#optionsOn(node));
     this.#clients.set(node, client);
     // This completes when the node stops. An in-memory replica is not closed then, and would leave its child processes running.
     node.failure$.subscribe({ complete: () => client.endProcesses() });

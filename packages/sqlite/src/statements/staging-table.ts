@@ -7,8 +7,6 @@ import { quoteIdentifier } from '../sql-text.js';
  */
 export const SWAP_SQL =
   'UPDATE sqlite_schema SET rootpage = (SELECT sum(rootpage) FROM sqlite_schema WHERE name IN (:a, :b)) - rootpage WHERE name IN (:a, :b)';
-/** The first log format whose replicas all run `SWAP_SQL`. */
-export const SWAP_LOG_FORMAT = 10;
 
 /** Runs `SWAP_SQL`. (https://www.sqlite.org/pragma.html#pragma_writable_schema) */
 export const swapContents = (db: Connection, values: readonly unknown[]): void => {

@@ -119,8 +119,6 @@ export class StatementClient implements SqlClient {
     node: string,
     private readonly log: StatementLog,
     private readonly options: ClientOptions,
-    /** Returns the log format of the database's group, as far as this node knows. */
-    readonly logFormat: () => number,
   ) {
     this.#barrier = new ReadBarrier(log, node);
   }
