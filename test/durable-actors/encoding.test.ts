@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { encodedSize } from '../../packages/durable-actors/src/encoding/format.js';
 import { commandCodec } from '../../packages/durable-actors/src/store/command-codec.js';
 import type { Command, Commit, Operation } from '../../packages/durable-actors/src/store/commands.js';
-import { encodePackets, jsonPacketCodec, packetCodec } from '../../packages/durable-actors/src/wire/packet-codec.js';
+import { encodePackets, packetCodec } from '../../packages/durable-actors/src/wire/packet-codec.js';
 import type { Packet, PacketHeader, PacketItem } from '../../packages/durable-actors/src/wire/packets.js';
 
 const LARGEST = Number.MAX_SAFE_INTEGER;
@@ -145,11 +145,6 @@ describe.each([
   test('of a newer version is refused', () => {
     expect(() => decode(bytes.with(0, '5'.charCodeAt(0)))).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
   });
-});
-
-test('a packet in JSON, as 0.13 sends it, is read', () => {
-  const packet = packetOf(itemsWith(STRINGS.JSON));
-  expect(packetCodec.decode(jsonPacketCodec.encode(packet))).toEqual(packet);
 });
 
 test('a packet has as many items as fit', () => {

@@ -239,7 +239,6 @@ test('stop during a reconnect closes the new connection', async () => {
     deliver: () => {},
     reportStatus: () => {},
     onBroadcastsDenied: () => {},
-    onFrameSplit: () => {},
     isolatedFrom: () => [],
     fail: () => {},
   };

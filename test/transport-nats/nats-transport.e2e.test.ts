@@ -200,17 +200,16 @@ test('frames sent just before stop arrive', async () => {
   await received(b, 'the last');
 });
 
-test('a node starts on a server whose max_payload is below maxFrameBytes, and warns once when it splits frames', async () => {
+test('a node starts on a server whose max_payload is below maxFrameBytes, and splits frames without a warning', async () => {
   const options = { servers: (await runningNatsServer('max_payload: 4096')).url, maxFrameBytes: 8192 };
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (message: string) => void (message.includes('max_payload') && warnings.push(message)) };
   const [a, b] = [await started('a', options, { logger }), await started('b', options)];
-  expect(warnings).toEqual([]);
   for (const text of ['x'.repeat(8192), 'y'.repeat(5000)]) {
     a.transport.send('b', bytes(text));
     await received(b, text);
   }
-  expect(warnings).toEqual([expect.stringContaining('4096 bytes are split')]);
+  expect(warnings).toEqual([]);
 });
 
 test('unwrap returns the NATS connection only while the transport runs', async () => {

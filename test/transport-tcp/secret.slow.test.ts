@@ -38,14 +38,12 @@ test('frames travel encrypted, with forward secrecy', async () => {
   expect(socket?.getEphemeralKeyInfo()).toHaveProperty('size');
 });
 
-test.each([
-  [true, /^.*synod-tcp\/2\na\n/s],
-  [false, /refused: it requires a secret/],
-])('with insecure: %s, the silent identity probe of 0.13 gets an answer', async (insecure, answer) => {
-  const a = await standalone('a', { secret, insecure });
+test('a connection that sends nothing is closed without an answer, even with the opt-out', async () => {
+  const a = await standalone('a', { secret, insecure: true, heartbeat: 50 });
   const socket = connect(portOf(addressOf(a)), '127.0.0.1');
   onTestFinished(() => void socket.destroy());
-  expect(String(await once(socket, 'data'))).toMatch(answer);
+  expect(await socket.toArray()).toEqual([]);
+  await reported(a, 'refused', ({ reason }) => reason.includes('it sent nothing'));
 });
 
 test('a node with certificates refuses the option secret, which it would ignore', async () => {

@@ -16,15 +16,8 @@ test('a hello is accepted only with the same cluster name, the same protocol ver
   expect(() => writeHello({ node: 'a', kind: 'node' }, 'x'.repeat(1_024))).toThrow('use a shorter one');
 });
 
-test.each([
-  ['node', 'node parts'],
-  ['client', 'client parts refusals'],
-] as const)('the hello of a %s announces the capabilities that 0.13 looks for', (kind, words) => {
-  expect(String(writeHello({ node: 'a', kind }, 'shop'))).toBe(`synod-tcp/2\na\n${words}\nshop`);
-});
-
-test('unknown words after the kind in a hello are ignored, for compatibility with later versions', () => {
-  expect(readHello(Buffer.from('synod-tcp/2\nshop\nclient of another colour\ntest'), 'test')).toEqual({ node: 'shop', kind: 'client' });
+test('unknown words after the kind in a hello are ignored, such as those of 0.14', () => {
+  expect(readHello(Buffer.from('synod-tcp/2\nshop\nclient parts refusals\ntest'), 'test')).toEqual({ node: 'shop', kind: 'client' });
 });
 
 test.each([

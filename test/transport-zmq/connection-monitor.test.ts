@@ -18,7 +18,7 @@ test('a peer that stops answering pings counts as dead after eight intervals', (
   expect(beatsOf(answering(), 1_000)).toBe(8);
 });
 
-test('a peer that has never answered a ping stays connected, because older releases do not answer pings', () => {
+test('a peer that has never answered a ping stays connected, because it may lack a connection for its answers', () => {
   const monitor = new ConnectionMonitor(1_000);
   monitor.reset(0);
   expect(beatsOf(monitor, 0)).toBe(100);

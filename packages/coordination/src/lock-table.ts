@@ -74,7 +74,7 @@ export class LockTable
   #leases = new LeasesByDuration<Claim>();
   #runs = new CompletedRuns();
   #outcomes = new JobOutcomes();
-  /** False before log format 11, while replicas of 0.13 may hold the same state. */
+  /** False while entries before log format 11 replay. */
   #recordsOutcomes = false;
   /** Keeps the watches of other locks from running again after each command. */
   readonly #keys = new KeyTracker();

@@ -6,7 +6,7 @@
 groups:
   - name: synod
     rules:
-      # Nodes that cannot notice a lost quorum, such as clients, are ignored. Older releases export no checks, and always count.
+      # Nodes that cannot notice a lost quorum, such as clients, are ignored.
       - alert: SynodNoQuorum
         expr: >-
           min by (namespace, job, group) (

@@ -1,6 +1,6 @@
 /*
  * A frame above the server's `max_payload` is sent as several messages. The reply subject of each labels it as a fragment, so ordinary frames
- * need no marker, and a node of 0.13 refuses fragments instead of decoding them.
+ * need no marker.
  */
 
 import { randomHex, systemRandom } from '@synod/core';

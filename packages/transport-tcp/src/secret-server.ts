@@ -5,12 +5,6 @@ import type { TcpTransportContext } from './tcp-transport-context.js';
 import { describeTlsError, SECRET_MISMATCH_ADVICE, startsTlsHandshake } from './tls-errors.js';
 import { writeRefusal } from './wire.js';
 
-/**
- * Silence in ms after which a new connection counts as plain text: the identity probes of 0.13 send nothing, and wait for five seconds.
- * A refusal waits longer than an admission, because a busy peer may be late with its TLS handshake.
- */
-const SILENCE_MS = { admitted: 1_000, refused: 4_000 };
-
 const MISMATCH = { code: 'SECRET_MISMATCH' } as const;
 
 /** Creates the server of a node that has a secret. The first bytes of a connection show whether it uses TLS. */
@@ -28,10 +22,10 @@ export const secretServer = (
     socket.destroy();
   });
 
-  const onPlaintext = (socket: Socket, why: string): void => {
+  const onPlaintext = (socket: Socket): void => {
     if (keys.admitsPlaintext) accept(socket);
     else {
-      recordRefusal(`from ${socket.remoteAddress}: ${why}, but this node has one: ${SECRET_MISMATCH_ADVICE}`, MISMATCH);
+      recordRefusal(`from ${socket.remoteAddress}: it has no secret, but this node has one: ${SECRET_MISMATCH_ADVICE}`, MISMATCH);
       socket.end(writeRefusal(`it requires a secret, but this node has none: ${SECRET_MISMATCH_ADVICE}`, MISMATCH));
       const timer = setTimeout(() => socket.destroy(), handshakeTimeoutMs);
       socket.once('close', () => clearTimeout(timer));
@@ -44,14 +38,15 @@ export const secretServer = (
       clearTimeout(timer);
       socket.pause().unshift(chunk);
       if (startsTlsHandshake(chunk)) secure.emit('connection', socket);
-      else onPlaintext(socket, 'it has no secret');
+      else onPlaintext(socket);
     };
     const onSilence = (): void => {
-      if (socket.bytesRead === 0 && !socket.destroyed)
-        onPlaintext(socket.off('data', onFirstBytes), 'it is silent, so it may have no secret');
+      if (socket.bytesRead > 0 || socket.destroyed) return;
+      recordRefusal(`from ${socket.remoteAddress}: it sent nothing within ${handshakeTimeoutMs} ms`);
+      socket.destroy();
     };
     // After a pause of this process, timers run before the input that has arrived meanwhile is read.
-    const timer = setTimeout(() => setImmediate(onSilence), SILENCE_MS[keys.admitsPlaintext ? 'admitted' : 'refused']);
+    const timer = setTimeout(() => setImmediate(onSilence), handshakeTimeoutMs);
     socket.once('data', onFirstBytes).once('close', () => clearTimeout(timer));
     // A `close` event follows.
     socket.on('error', () => {});

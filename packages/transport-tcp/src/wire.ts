@@ -103,19 +103,14 @@ export interface Hello {
   readonly instance?: string | undefined;
 }
 
-/** Every node and client accepts fragments. Unless it says so, a node of 0.13 sends none. */
-const FRAGMENTS_CAPABILITY = 'parts';
 const INSTANCES_CAPABILITY = 'instances';
-/** Every client understands a refusal in place of the hello. Unless it says so, a node of 0.13 sends none. */
-const REFUSALS_CAPABILITY = 'refusals';
 
 /**
  * Encodes the handshake message: one line each for the protocol version, the node name and its kind (node or client), then the cluster
  * name. Later versions may append words to the kind line.
  */
 export const writeHello = ({ node, kind, supportsInstances, instance }: Hello, cluster: string): Uint8Array => {
-  const capabilities = [FRAGMENTS_CAPABILITY, supportsInstances && INSTANCES_CAPABILITY, kind === 'client' && REFUSALS_CAPABILITY];
-  const words = [kind, ...capabilities, instance].filter(Boolean);
+  const words = [kind, supportsInstances && INSTANCES_CAPABILITY, instance].filter(Boolean);
   const hello = Buffer.from(`${VERSION}\n${node}\n${words.join(' ')}\n${cluster}`);
   if (hello.length > MAX_HELLO_BYTES)
     throw new ConfigurationError(

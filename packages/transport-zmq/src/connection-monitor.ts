@@ -9,8 +9,8 @@ const MIN_LINK_BYTES_PER_SECOND = 64 * 1024;
  * Connection monitor: detects whether the remote process is still reading. TCP only shows that the remote OS accepts data. The process may
  * have stalled, or ZeroMQ may have dropped the connection on one side, as a server does with the older of two clients with the same name.
  *
- * So the node is pinged, and replies once it has read all earlier frames. A node that has never replied is not timed out, since it may run
- * a version without pings.
+ * So the node is pinged, and replies once it has read all earlier frames. A node that has never replied is not timed out, since its reply
+ * needs its own connection to this node.
  */
 export class ConnectionMonitor {
   readonly #pingIntervalSeconds: number;

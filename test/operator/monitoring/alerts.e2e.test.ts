@@ -113,12 +113,6 @@ test('no alert fires on a healthy cluster', () => expectAfter([], []));
 
 test.each(CASES)('%s fires on its condition, and no other alert does (case %#)', (alert, changes) => expectAfter(changes, [alert]));
 
-test('nodes of older releases, which export no checks, raise the alerts about a quorum', () => {
-  const released = HEALTHY.filter((each) => !each.series.startsWith('synod_group_check'));
-  expectAfter(series('synod_group_blocked', '1x240'), ['SynodNoQuorum'], released);
-  expectAfter(series('synod_group_blocked', '0x240', '1x240'), ['SynodNodeCutOff'], released);
-});
-
 test('a Prometheus that has never seen a node raises a critical alert', () => expectAfter([], ['SynodClusterDown'], []));
 
 test('a crash loop raises a critical alert, although no state lasts', () => {

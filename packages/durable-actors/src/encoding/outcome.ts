@@ -40,7 +40,7 @@ const MAX_DESCRIBED_ERRORS = 20;
 
 export const encodeSuccess = (result: EncodedValue): EncodedOutcome => RESULT + result;
 
-/** With `isFinal`, the decoded error ends the retries of a task that throws it. Earlier releases ignore that. */
+/** With `isFinal`, the decoded error ends the retries of a task that throws it. */
 export const encodeFailure = (error: RefusedError, isFinal = false): EncodedOutcome => {
   const fields = [error.code.slice(0, MAX_CODE_CHARACTERS), error.message.slice(0, MAX_MESSAGE_CHARACTERS)];
   const [isThrown, { cause }] = [error instanceof MethodError, error];

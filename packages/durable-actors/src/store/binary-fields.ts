@@ -125,11 +125,8 @@ export const unionOf = <T extends { readonly kind: string }>(
 
 const VERSION_2_DIGIT = '2'.charCodeAt(0);
 
-/**
- * Returns a codec that writes the digit 2, followed by `field`. It also reads version 1, through `version1`. Decoding throws
- * `MalformedError`, or `StorageError` (`NEWER_FORMAT`).
- */
-export const version2Codec = <T>(field: Field<T>, version1: Codec<T>): Codec<T> => ({
+/** Returns a codec that writes the digit 2, followed by `field`. Decoding throws `MalformedError`, or `StorageError` (`NEWER_FORMAT`). */
+export const version2Codec = <T>(field: Field<T>): Codec<T> => ({
   encode(value) {
     const writer = new ByteWriter(1 + field.size(value));
     writer.u8(VERSION_2_DIGIT);
@@ -137,7 +134,7 @@ export const version2Codec = <T>(field: Field<T>, version1: Codec<T>): Codec<T> 
     return writer.bytes;
   },
   decode(bytes) {
-    if (bytes.length > 0 && versionOf(bytes) === 1) return version1.decode(bytes);
+    if (bytes.length > 0 && versionOf(bytes) === 1) throw new MalformedError('a record has version 1, where bytes are required');
     const reader = new ByteReader(bytes);
     reader.u8();
     const value = field.read(reader);

@@ -1,6 +1,5 @@
 import { fields } from '@synod/core/consensus';
 import { batchesOf } from '../encoding/batches.js';
-import { versionedJsonCodec } from '../encoding/format.js';
 import { fence, listOf, number, optionalNumber, optionalText, text, token, unionOf, version2Codec } from '../store/binary-fields.js';
 import type { HistoryBounds } from '../store/queries.js';
 import type { ActorUpdate, CallReply, CallRequest, HistoryAppend, Packet, PacketHeader, PacketItem } from './packets.js';
@@ -95,11 +94,7 @@ const itemField = unionOf<PacketItem>(
   (item) => item.kind === 'request' && item.trace !== undefined,
 );
 
-/** The encoding in which 0.13 sends its first packets to a peer. */
-export const jsonPacketCodec = versionedJsonCodec<Packet>();
-
-/** Writes bytes, and reads both encodings. */
-export const packetCodec = version2Codec(structure<Packet>({ header, items: listOf(itemField) }), jsonPacketCodec);
+export const packetCodec = version2Codec(structure<Packet>({ header, items: listOf(itemField) }));
 
 /** Returns packets whose items take at most `maxBytes`, unless a single item is larger. */
 export const encodePackets = ({ header, items }: Packet, maxBytes: number): Uint8Array[] =>

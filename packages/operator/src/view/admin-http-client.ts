@@ -99,7 +99,7 @@ class NoTlsError extends CliError {
   constructor({ text }: AdminAddress) {
     super(
       EXIT.failure,
-      `the node at ${text} does not accept TLS: it has no secret, or runs Synod 0.13 or older, or this is not its operator port. To reach it without encryption, set SYNOD_INSECURE=operator`,
+      `the node at ${text} does not accept TLS: it has no secret, or this is not its operator port. To reach it without encryption, set SYNOD_INSECURE=operator`,
       'NOT_ALLOWED',
     );
   }

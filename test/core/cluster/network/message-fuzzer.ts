@@ -12,7 +12,7 @@ import type { MessageCodec } from '../../../../packages/core/src/encoding/messag
 import { ACTORS_WIRE, contentOf, type Delivery, deliveryOf } from '../../../../packages/core/src/node/user-actors/messages.js';
 import { FrameCodec, kindsOf } from '../../../../packages/core/src/transport/frame-codec.js';
 import type { Protocol } from '../../../../packages/core/src/wiring/protocol.js';
-import { jsonPacketCodec, packetCodec } from '../../../../packages/durable-actors/src/wire/packet-codec.js';
+import { packetCodec } from '../../../../packages/durable-actors/src/wire/packet-codec.js';
 import type { Packet } from '../../../../packages/durable-actors/src/wire/packets.js';
 import { part } from '../../../support/part.js';
 
@@ -215,8 +215,7 @@ export class MessageFuzzer {
     let content = contentOf(message as Delivery);
     if (content.kind === 'packet' && this.random.chance(900)) {
       const packet = packetCodec.decode((content as Message & { bytes: Uint8Array }).bytes);
-      const isJson = this.random.chance(500);
-      const bytes = (isJson ? jsonPacketCodec : packetCodec).encode(this.#mutated(packet, isJson) as Packet);
+      const bytes = packetCodec.encode(this.#mutated(packet, false) as Packet);
       content = { ...content, bytes } as Message;
     } else content = this.#mutated(content, true) as Message;
     return deliveryOf({ node, role }, toRole, content, Number.POSITIVE_INFINITY);
