@@ -1,4 +1,4 @@
-import { type Entry, EXACT_FORMAT, isSuperseded, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from './log/entry.js';
+import { type Entry, EXACT_FORMAT, isSuperseded, SCRIPT_REPLIES_FORMAT, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from './log/entry.js';
 import type { ManagedState } from './values/managed-state.js';
 
 /*
@@ -17,6 +17,9 @@ export const recordsInitialState = (format: number): boolean => !isLegacyFormat(
 
 /** Returns true if a value is held as a `LegacyState`, without an undo log. */
 export const needsLegacyState = (format: number | undefined): boolean => format !== undefined && format < TRACKED_FORMAT;
+
+/** Returns true if values and results follow the rules that log format 12 has added. */
+export const followsFormat12 = (format = 1): boolean => format >= SCRIPT_REPLIES_FORMAT;
 
 /** Call when a value switches to a format. From format 7 on, a `LegacyState` is normalized after commands. */
 export const startLegacyRules = (state: ManagedState<unknown>, format: number): void => {

@@ -17,6 +17,10 @@ const isObject = (value: unknown): value is object => typeof value === 'object' 
 
 const isArrayKey = (key: PropertyKey): boolean => typeof key !== 'string' || key === 'length' || String(Number(key) >>> 0) === key;
 
+/** Unlike `Object.isFrozen`, it takes constant time. */
+const isFrozenProperty = (object: object, key: PropertyKey): boolean =>
+  !Object.isExtensible(object) && Reflect.getOwnPropertyDescriptor(object, key)?.writable === false;
+
 const refuseMethod = (): never => {
   const problem = 'a key such as "toString" or "hasOwnProperty" names an inherited method, which was used as data of the state';
   throw markPermanent(new RefusedError('BAD_KEY', `${problem}. Check for it with Object.hasOwn, or keep arbitrary keys in a Map`));
@@ -158,7 +162,7 @@ export class StateGuard implements ProxyHandler<Data>, EncodingHint {
     if (!isObject(value)) return value;
     if (key === '__proto__' && !Object.hasOwn(target, key)) return undefined;
     // A proxy must return the very value of a frozen property.
-    return this.#refuseChange !== undefined && Object.isFrozen(target) ? value : this.view(value);
+    return this.#refuseChange !== undefined && isFrozenProperty(target, key) ? value : this.view(value);
   }
 
   has(target: Data, key: PropertyKey): boolean {

@@ -1,5 +1,11 @@
 import type { Transaction } from './transaction.js';
 
+/** A position in a `Map` or `Set`: an entry, or undefined at the end, and the iterator over the later entries. */
+export interface Cursor {
+  entry: readonly [key: unknown, value: unknown] | undefined;
+  readonly rest: Iterator<[unknown, unknown], undefined>;
+}
+
 /**
  * A transaction's deletions from a container, and its later insertions. They are deferred until commit, because reinserting a deleted key
  * on rollback would change the key order. Rolling back the transaction discards the overlay, and rolling back a command reverts its changes.
@@ -11,6 +17,8 @@ export class Overlay {
   appended: Map<unknown, unknown>;
   /** How often iterators have skipped a key whose deletion is deferred. After too many skips, the deletions are applied early. */
   skipped = 0;
+  /** All entries of the underlying container before this one are deleted. Undefined until an iterator needs it, and after a rollback. */
+  head: Cursor | undefined;
   /** The rank of each appended key, by which a rollback restores their order. */
   readonly #ranks = new Map<unknown, number>();
   #nextRank = 0;
@@ -81,7 +89,10 @@ export class Overlay {
   deferDeletion(key: unknown): void {
     const { deleted } = this;
     deleted.add(key);
-    this.owner.onCommandRollback(() => deleted.delete(key));
+    this.owner.onCommandRollback(() => {
+      deleted.delete(key);
+      this.head = undefined;
+    });
   }
 
   /** Returns the deferred deletions, for a caller that has saved the container and applies them now. */
@@ -92,6 +103,7 @@ export class Overlay {
     this.#savedAt = this.owner.savepoints;
     this.owner.onCommandRollback(() => {
       this.deleted = deleted;
+      this.head = undefined;
     });
     return deleted;
   }

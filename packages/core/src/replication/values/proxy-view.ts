@@ -135,6 +135,10 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
   defineProperty(target: object, key: string | symbol, descriptor: PropertyDescriptor): boolean {
     if (descriptor.get !== undefined || descriptor.set !== undefined)
       throw new NotPlainError(` would have a getter or setter, ${String(key)}`);
+    if (target === this.#placeholder && typeof key === 'string' && this.#isAssignment(key, descriptor)) {
+      this.write(key, rawOf(descriptor.value));
+      return true;
+    }
     if (!Reflect.defineProperty(this.#mirror(target), key, descriptor)) return false;
     if (typeof key === 'symbol' || !('value' in descriptor || 'enumerable' in descriptor)) return true;
     const { value, enumerable } = Reflect.getOwnPropertyDescriptor(target, key) as PropertyDescriptor;
@@ -143,6 +147,14 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
     if (enumerable || this.#isLength(key)) this.write(key, rawOf(value));
     else this.remove(key);
     return true;
+  }
+
+  /** Returns true if a definition leaves an ordinary property, which needs no mirror. A mirror changes the digests of an array's methods. */
+  #isAssignment(key: string, descriptor: PropertyDescriptor): boolean {
+    if (activeTransaction()?.followsFormat12 !== true || !('value' in descriptor) || this.#isLength(key)) return false;
+    const exists = this.hasOwn(key);
+    const { writable = exists, enumerable = exists, configurable = exists } = descriptor;
+    return writable && enumerable && configurable;
   }
 
   #isLength(key: string | symbol): boolean {

@@ -32,13 +32,15 @@ const detachIfStrict = (data: unknown): unknown => (activeTransaction()?.hidesIn
 export interface ValueRules {
   /** Inherited members are hidden, and data that a copy would lose is refused. From log format 11 on. */
   isStrict: boolean;
+  /** `Object.defineProperty` of an ordinary property counts as an assignment. */
+  followsFormat12: boolean;
   /** Commands get log time through the globals. */
   replacesGlobals: boolean;
   /** The default codecs encode the results of commands and of reads, so their size and their losses are known. */
   readonly hasDefaultResults: boolean;
 }
 
-const FORMAT_8_RULES: ValueRules = { isStrict: false, replacesGlobals: false, hasDefaultResults: false };
+const FORMAT_8_RULES: ValueRules = { isStrict: false, followsFormat12: false, replacesGlobals: false, hasDefaultResults: false };
 
 /** A replicated value whose writes are tracked in an undo log, so that commands can be rolled back. Used from log format 8 on. */
 export class TrackedValue {
@@ -104,7 +106,7 @@ export class TrackedValue {
   /** Starts a transaction for the slot at this log position. Follow it with any number of `run` calls, and then `commit` or `rollback`. */
   begin(slot?: number): void {
     if (slot !== undefined && !this.#hasIds) numberObjects(this.#root);
-    this.#slot = new Transaction(this.#openSnapshots(), slot, this.rules.isStrict);
+    this.#slot = new Transaction(this.#openSnapshots(), slot, this.rules.isStrict, this.rules.followsFormat12);
     this.#outerClone = wrapClone();
     this.#hasReplacedGlobals = this.rules.replacesGlobals;
     if (this.#hasReplacedGlobals) replaceGlobals();
