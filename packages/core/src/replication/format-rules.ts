@@ -1,5 +1,6 @@
 import { type Entry, EXACT_FORMAT, isSuperseded, SCRIPT_REPLIES_FORMAT, THROWN_RESULT_FORMAT, TRACKED_FORMAT } from './log/entry.js';
 import type { ManagedState } from './values/managed-state.js';
+import { withTruncatedViews } from './values/typed-array-msgpack-extension.js';
 
 /*
  * The ways in which execution differs between log formats. Only this file and `legacy/` compare execution formats. Other code follows the newest
@@ -20,6 +21,10 @@ export const needsLegacyState = (format: number | undefined): boolean => format 
 
 /** Returns true if values and results follow the rules that log format 12 has added. */
 export const followsFormat12 = (format = 1): boolean => format >= SCRIPT_REPLIES_FORMAT;
+
+/** Executes a batch with the encoding of results that its format has. */
+export const withResultsOf = <Result>(format: number, execute: () => Result): Result =>
+  followsFormat12(format) ? execute() : withTruncatedViews(execute);
 
 /** Call when a value switches to a format. From format 7 on, a `LegacyState` is normalized after commands. */
 export const startLegacyRules = (state: ManagedState<unknown>, format: number): void => {

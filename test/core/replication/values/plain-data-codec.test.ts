@@ -34,6 +34,7 @@ test.each([
     'command.seats is a Map with keys that are not strings (send an array of keys and values instead)',
   ],
   [{ tags: new Set(['vip']) }, 'command.tags is a Set (send an array instead), which cannot be sent'],
+  [{ vectors: [new Float16Array(1)] }, 'command.vectors[0] is a Float16Array (convert it'],
   [{ like: /a/ }, 'command.like is a RegExp (send its text instead)'],
   [[new TypeError('x')], 'command[0] is an Error (send its message instead)'],
   [{ deposit: new Deposit((2n ** 64n) as never) }, 'command.deposit.amount is a bigint of more than 64 bits'],

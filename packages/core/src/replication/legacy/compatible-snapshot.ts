@@ -1,9 +1,9 @@
+import { RefusedError } from '../../errors.js';
 import { encodeData } from '../values/compatible-data-encoding.js';
 import { classify, contentsOf } from '../values/container-contents.js';
 import { detach } from '../values/detach.js';
 import { writePages } from '../values/entry-pages.js';
 import { isObject, OwnedObject } from '../values/owned-object.js';
-import { NotPlainError } from '../values/plain-data.js';
 
 /**
  * Returns a snapshot in the encoding of earlier releases, or undefined if that encoding cannot represent the value exactly. It serves
@@ -15,8 +15,8 @@ export const compatibleSnapshot = (root: unknown, isEntries: boolean): Iterable<
     if (!isEntries) return encodeData(detach(root));
     return areIndependent(root as object) ? writePages(detach(root) as Map<string, unknown>) : undefined;
   } catch (error) {
-    // `NotPlainError` here means that the value is nested too deeply for the encoding of earlier releases.
-    if (error instanceof NotPlainError) return undefined;
+    // The value is nested too deeply for the encoding of earlier releases, or has a view that it lacks.
+    if (error instanceof RefusedError) return undefined;
     throw error;
   }
 };

@@ -6,6 +6,7 @@ import { isOrdinary, treeOf } from '../values/lossless-encoding.js';
 import type { WarnOnce } from '../values/managed-state.js';
 import { NotPlainError } from '../values/plain-data.js';
 import { pathTo } from '../values/property-paths.js';
+import { withTruncatedViews } from '../values/typed-array-msgpack-extension.js';
 import { type CopyResult, deepCopy, droppedValueMessage, type SharingPolicy } from './deep-copy.js';
 import { QueryRunner } from './query-runner.js';
 import type { ReadonlyProxy } from './readonly-proxy.js';
@@ -109,7 +110,7 @@ export class DataState<State> implements LegacyState<State> {
   }
 
   snapshot(): Iterable<Uint8Array> {
-    return encodeData(this.#value);
+    return withTruncatedViews(() => encodeData(this.#value));
   }
 
   restore([portable, exact]: Iterable<Uint8Array>): void {
@@ -124,7 +125,7 @@ export class DataState<State> implements LegacyState<State> {
 
   digest(): string | undefined {
     if (!this.#hasDigest) return undefined;
-    const bytes = this.#encodeForDigest();
+    const bytes = withTruncatedViews(() => this.#encodeForDigest());
     this.#hasDigest = bytes !== undefined && bytes.length <= MAX_DIGESTED_BYTES;
     return this.#hasDigest ? extendDigest(0, digestBytes(bytes as Uint8Array)).toString(16) : undefined;
   }

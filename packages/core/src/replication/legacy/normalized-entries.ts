@@ -2,6 +2,7 @@ import { type EncodedData, encodeData } from '../values/compatible-data-encoding
 import { Entries } from '../values/entries.js';
 import { pagesOf } from '../values/entry-pages.js';
 import { isSimple, NotPlainError, simpleCopy } from '../values/plain-data.js';
+import { withTruncatedViews } from '../values/typed-array-msgpack-extension.js';
 import { deepCopy } from './deep-copy.js';
 
 /**
@@ -70,6 +71,10 @@ export class NormalizedEntries<Value> extends Entries<Value> {
   }
 
   /** Returns a point-in-time snapshot of the entries, however late it is read. The returned iterable can be read only once. */
+  #encode(key: string): EncodedData {
+    return withTruncatedViews(() => encodeData(this.#map.get(key)));
+  }
+
   override pieces(): Iterable<Uint8Array> {
     const entriesSnapshot = new EntriesSnapshot([...this.#map.keys()]);
     this.#snapshots = [...this.#snapshots.filter((each) => each.deref() !== undefined), new WeakRef(entriesSnapshot)];
@@ -123,7 +128,7 @@ export class NormalizedEntries<Value> extends Entries<Value> {
   }
 
   *#encoded({ keys, originals }: EntriesSnapshot): Generator<readonly [string, EncodedData], void, undefined> {
-    for (const key of keys) yield [key, originals.get(key) ?? encodeData(this.#map.get(key))];
+    for (const key of keys) yield [key, originals.get(key) ?? this.#encode(key)];
   }
 
   /** Saves the value of `key` for all open snapshots, because it may be about to change. */
@@ -131,7 +136,7 @@ export class NormalizedEntries<Value> extends Entries<Value> {
     if (this.#snapshots.length === 0 || !this.#map.has(key)) return;
     for (const each of this.#snapshots) {
       const originals = each.deref()?.originals;
-      if (originals !== undefined && !originals.has(key)) originals.set(key, copyOf(encodeData(this.#map.get(key))));
+      if (originals !== undefined && !originals.has(key)) originals.set(key, copyOf(this.#encode(key)));
     }
   }
 }

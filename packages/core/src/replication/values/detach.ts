@@ -8,6 +8,8 @@ import { NotPlainError } from './plain-data.js';
 import { ANY_KEY, readTracking } from './read-set.js';
 import { GUARD, refuseMethod, VALUE_MEMBERS } from './record-guard.js';
 import { OVERSIZED, resultLimit } from './result-limit.js';
+import { activeTransaction } from './transaction.js';
+import { describeUnsendable } from './typed-array-msgpack-extension.js';
 
 const PLAIN_PROTOTYPES = new Set<unknown>([Object.prototype, Array.prototype, Map.prototype, Set.prototype, GUARD, null]);
 
@@ -25,7 +27,7 @@ export const detach = (root: unknown, instances: 'keep' | 'copy' = 'keep'): unkn
 
 /**
  * Like `detach`, for a result that the default codec encodes. Returns `OVERSIZED` as soon as even its smallest encoding exceeds
- * `resultLimit`. Throws `NotPlainError` for an instance that would lose data.
+ * `resultLimit`. Throws `NotPlainError` for an instance or view that would lose data.
  */
 export const detachResult = (root: unknown): unknown => {
   if (isObject(root)) return detachObject(root, 'result', resultLimit.bytes);
@@ -53,6 +55,8 @@ const detachObject = (root: object, instances: 'keep' | 'copy' | 'result', maxBy
     if (existing !== undefined) return existing;
     if (!isOwned && value instanceof Entries) return visit(new Map(value));
     if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) {
+      const unsendable = instances === 'result' && activeTransaction()?.followsFormat12 ? describeUnsendable(value) : undefined;
+      if (unsendable !== undefined) throw new NotPlainError(`${value === root ? '' : locate(root, value)} is ${unsendable}`, 'result');
       bytes += value.byteLength;
       if (!isOwned || bytes > maxBytes) {
         copies.set(value, value);

@@ -41,7 +41,7 @@ export const isPreservedByCodec = (codec: Codec<unknown>, result: unknown): bool
  * (`source`) and what follows from that (`consequence`).
  */
 export const exactOutcome = (result: unknown, source: () => string, consequence: string, onlyExact = false): Outcome => {
-  const { copy, lost } = plainCopy(result, { omitsMethods: true });
+  const { copy, lost } = plainCopy(result, { omitsMethods: true, isSent: true });
   if (lost !== undefined) {
     const noData = utf8.encode(notDataMessage(source(), lost, consequence));
     // Produce the lossy MessagePack fallback only for a result of bounded size. MessagePack repeats a shared object for each reference,

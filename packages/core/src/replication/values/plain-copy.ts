@@ -3,6 +3,7 @@ import { imageOf, type Leaf, leafOf, typeOfLeaf } from './leaf-view.js';
 import { isObject } from './owned-object.js';
 import { kindOf, NotPlainError } from './plain-data.js';
 import { pathTo } from './property-paths.js';
+import { describeUnsendable } from './typed-array-msgpack-extension.js';
 
 /** Max nesting depth of data. Decoding needs stack space for each level, and every replica must accept the same data. */
 export const MAX_NESTING_DEPTH = 1000;
@@ -21,6 +22,8 @@ interface CopyOptions {
   readonly unshares?: boolean;
   /** Omits the functions in an object that also has data, like methods, instead of reporting them as lost. */
   readonly omitsMethods?: boolean;
+  /** Reports the views that MessagePack cannot encode as lost. */
+  readonly isSent?: boolean;
 }
 
 /** A container whose contents are being copied. */
@@ -38,7 +41,10 @@ interface Frame extends Contents {
  * data properties, or as the result of its `toJSON`, and a getter as its value. Throws `NotPlainError` if the value is nested too deeply.
  * Results are encoded from this copy, so its rules are part of every log format from 7 on.
  */
-export const plainCopy = <Value>(root: Value, { unshares = false, omitsMethods = false }: CopyOptions = {}): PlainCopy<Value> => {
+export const plainCopy = <Value>(
+  root: Value,
+  { unshares = false, omitsMethods = false, isSent = false }: CopyOptions = {},
+): PlainCopy<Value> => {
   const copies = new Map<object, object>();
   const stack: Frame[] = [];
   let lost: NotPlainError | undefined;
@@ -63,6 +69,8 @@ export const plainCopy = <Value>(root: Value, { unshares = false, omitsMethods =
       if (depth > MAX_NESTING_DEPTH) throw new NotPlainError(` is nested more than ${MAX_NESTING_DEPTH} levels deep`);
       const kind = classify(value);
       if (kind === 'leaf') {
+        const unsendable = isSent ? describeUnsendable(value) : undefined;
+        if (unsendable !== undefined) return lose(value, unsendable);
         const copy = leafOf(typeOfLeaf(value as Leaf), imageOf(value as Leaf));
         if (!unshares) copies.set(value, copy);
         return copy;

@@ -6,6 +6,7 @@ import { hiddenFieldsOf } from './hidden-fields.js';
 import { encodeFromAnyRealm, inThisRealm } from './other-realms.js';
 import { kindOf } from './plain-data.js';
 import { stepTo, stepToKey } from './property-paths.js';
+import { describeUnsendable } from './typed-array-msgpack-extension.js';
 import { VisitedSet } from './visited-set.js';
 
 const ALLOWED_TYPES_HINT =
@@ -127,6 +128,8 @@ const findLossInObject = (value: object, byteBudget: ByteBudget): string | undef
   // Treat the value as a plain object only if it is not iterable, because the `constructor` of an iterator is also `Object`.
   if ((kind === Object || kind === undefined) && !(Symbol.iterator in value)) return findLossInProperties(value, byteBudget);
   if (ArrayBuffer.isView(value)) {
+    const unsendable = describeUnsendable(value);
+    if (unsendable !== undefined) return ` is ${unsendable}`;
     byteBudget.consume(value.byteLength);
     if (!areNative(value) && kindOf(value) === 'Uint8Array') byteBudget.needsTree = true;
     return undefined;
