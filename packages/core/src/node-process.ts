@@ -6,7 +6,11 @@ export interface NodeProcess {
   readonly versions: { readonly node?: string; readonly bun?: string; readonly deno?: string };
   readonly execArgv?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
-  emitWarning: unknown;
+  emitWarning(warning: string | Error): void;
+  off(event: string, listener: (thrown: unknown) => void): NodeProcess;
+  prependListener(event: string, listener: (thrown: unknown) => void): NodeProcess;
+  listenerCount(event: string): number;
+  nextTick(callback: () => void): void;
   constrainedMemory?(): number | undefined;
   getBuiltinModule<Name extends keyof Builtins>(name: Name): Builtins[Name];
 }
@@ -39,6 +43,7 @@ export interface Builtins {
     closeSync(descriptor: number): void;
   };
   'node:crypto': object;
+  'node:worker_threads': { markAsUntransferable(object: object): void };
   'node:module': { createRequire(from: string | undefined): Require; syncBuiltinESMExports(): void };
   'node:util': { isDeepStrictEqual(a: unknown, b: unknown, ...options: unknown[]): boolean };
   'node:os': { platform(): string; tmpdir(): string; totalmem(): number; uptime(): number };

@@ -147,6 +147,11 @@ describe('reads', () => {
 
     test.each<[string, () => unknown, string]>([
       ['an async command', () => replicated({ initial, commands: { late } } as never), 'replicated({ … }): commands.late is async'],
+      [
+        'a command with an async callback',
+        () => replicated({ initial, commands: { each: (_, items: number[]) => void items.map(async (item) => await item) } }),
+        'replicated({ … }): commands.each contains an async function',
+      ],
       ['an async read', () => replicated({ initial, commands: {}, reads: { late } } as never), 'replicated({ … }): reads.late is async'],
       [
         'an async command in a later version',

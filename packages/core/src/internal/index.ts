@@ -71,8 +71,10 @@ export { COMPLETE_CHECKSUM_FORMAT, CONFIRMED_FORMAT, SCRIPT_REPLIES_FORMAT, same
 export type { QuorumRule } from '../replication/log/membership.js';
 export { convertForDeepEqual } from '../replication/values/deep-equal-support.js';
 export { InheritedMembers } from '../replication/values/inherited-members.js';
+export { ignoreUnhandledLateErrors, lateErrors } from '../replication/values/late-errors.js';
 export { inThisRealm } from '../replication/values/other-realms.js';
 export { plainData } from '../replication/values/plain-data-codec.js';
+export { mutatorsOf } from '../replication/values/read-only-methods.js';
 export { losslessData } from '../replication/values/value-codecs.js';
 export { checkKnown } from '../replication/versioned-machine.js';
 export type { GaugeSet, SavingGauges, SynodProposerGauges, VoterGauges } from '../status/built-in-gauges.js';

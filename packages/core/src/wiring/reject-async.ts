@@ -1,4 +1,5 @@
 import { ConfigurationError } from '../errors.js';
+import { codeOf } from '../replication/values/source-text.js';
 
 /** The message that the compiler shows for a command that returns a promise. */
 export type NoAsyncCommand = 'a command must not be async: await in the caller, and pass the result to the command';
@@ -34,9 +35,12 @@ const ASYNC_ADVICE = {
   read: 'it is never awaited, so its caller would get no result. Remove "async", compute the result from the value alone, and do asynchronous work in the caller',
 };
 
+/** Match the keywords, and not properties of the same names. */
+const ASYNC_KEYWORDS = [/(?<![\w$.#])async(?![\w$]|\s*:)/, /(?<![\w$.#])await(?![\w$]|\s*:)/];
+
 /**
- * Throws `ConfigurationError` (`BAD_STATE_MACHINE`) for an async function or a generator, before any replica calls it. `name` identifies
- * the function to its author, such as `replicated({ … }): commands.add`.
+ * Throws `ConfigurationError` (`BAD_STATE_MACHINE`) for an async function, a generator, or a command that contains an `await`, before any
+ * replica calls it. `name` identifies the function to its author, such as `replicated({ … }): commands.add`.
  */
 export const refuseAsync = (name: string, run: unknown, kind: 'command' | 'read'): void => {
   // Compare the string tag, because the function may come from another realm, as in Jest.
@@ -44,6 +48,9 @@ export const refuseAsync = (name: string, run: unknown, kind: 'command' | 'read'
   if (type.startsWith('[object Async')) throw new ConfigurationError('BAD_STATE_MACHINE', `${name} is async: ${ASYNC_ADVICE[kind]}`);
   if (type === '[object GeneratorFunction]')
     throw new ConfigurationError('BAD_STATE_MACHINE', `${name} is a generator, which does nothing when it is called. Write it without "*"`);
+  const code = kind === 'command' ? codeOf(run) : '';
+  if (ASYNC_KEYWORDS.every((keyword) => keyword.test(code)))
+    throw new ConfigurationError('BAD_STATE_MACHINE', `${name} contains an async function: ${ASYNC_ADVICE.command}`);
 };
 
 /**

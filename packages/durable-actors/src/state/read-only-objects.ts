@@ -1,3 +1,4 @@
+import { mutatorsOf } from '@synod/core/internal';
 import { isPlainObject } from '../encoding/plain-object.js';
 
 /** Throws the error for a change. */
@@ -9,29 +10,29 @@ function refuse(this: object): never {
   return (refusals.get(this) as RefuseChange)();
 }
 
-const overridesOf = (prototype: object, mutators: readonly string[]): { methods: PropertyDescriptorMap; prototype: object } => {
-  const methods = Object.fromEntries(mutators.map((name) => [name, { value: refuse, configurable: true }]));
+const overridesOf = (prototype: object): { methods: PropertyDescriptorMap; prototype: object } => {
+  const methods = Object.fromEntries(mutatorsOf(prototype).map((name) => [name, { value: refuse, configurable: true }]));
   return { methods, prototype: Object.create(prototype, methods) };
 };
 
-const MAP = overridesOf(Map.prototype, ['set', 'delete', 'clear']);
-const SET = overridesOf(Set.prototype, ['add', 'delete', 'clear']);
-const DATE = overridesOf(
-  Date.prototype,
-  Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith('set')),
-);
+const MAP = overridesOf(Map.prototype);
+const SET = overridesOf(Set.prototype);
+const DATE = overridesOf(Date.prototype);
 
 /** An object that keeps its contents out of reach of a proxy and of `Object.freeze`. */
 export type BuiltIn = Map<unknown, unknown> | Set<unknown> | Date;
 
 export const isBuiltIn = (object: object): object is BuiltIn => object instanceof Map || object instanceof Set || object instanceof Date;
 
-/** Makes the methods that change an object throw. Replacing its `prototype` is faster, but makes it differ in a strict comparison. */
+/**
+ * Makes the methods that change an object throw. Replacing its `prototype` is faster, but makes it differ in a strict comparison, and skips
+ * an object that the method has frozen.
+ */
 export const disableMutators = (object: BuiltIn, refuseChange: RefuseChange, by: 'methods' | 'prototype'): void => {
   const { methods, prototype } = object instanceof Map ? MAP : object instanceof Set ? SET : DATE;
   refusals.set(object, refuseChange);
   if (by === 'methods') Object.defineProperties(object, methods);
-  else Object.setPrototypeOf(object, prototype);
+  else Reflect.setPrototypeOf(object, prototype);
 };
 
 const refuseSharedChange = (): never => {

@@ -1,4 +1,5 @@
 import { RefusedError } from '@synod/core';
+import { ignoreUnhandledLateErrors, lateErrors } from '@synod/core/internal';
 import { fromEvent, race, take, timer } from 'rxjs';
 import { throwNotInTurn } from '../api/durable-actor.js';
 import type { CallResolver, NewCall } from '../context/new-call.js';
@@ -6,7 +7,6 @@ import type { RuntimeContext } from '../context/runtime-context.js';
 import { TurnScope } from '../context/turn-scope.js';
 import { MethodError } from '../encoding/outcome.js';
 import { isPermanent, markPermanent } from '../encoding/permanent-error.js';
-import { ignoreUnhandledLateErrors, lateErrors } from './late-errors.js';
 import { isAsyncMethod } from './turn-policy.js';
 
 const LOAD_CODES: readonly string[] = ['STORE_FULL', 'INBOX_FULL', 'OVERLOADED'];

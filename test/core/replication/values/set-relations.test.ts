@@ -16,7 +16,7 @@ const ARGUMENTS: readonly ((items: unknown[]) => unknown)[] = [
   () => undefined,
 ];
 
-test.each(Object.keys(SET_RELATIONS))('%s of a set with uncommitted changes gives the native result, order and error', (name) => {
+test.each(Object.keys(SET_RELATIONS))('%s of a set with uncommitted changes gives the native result, order and error', async (name) => {
   const property = fc.property(members, members, members, fc.constantFrom(...ARGUMENTS), (stored, toggled, items, argumentOf) => {
     const command = (value: unknown): unknown => {
       const set = value as Set<unknown>;
@@ -34,5 +34,5 @@ test.each(Object.keys(SET_RELATIONS))('%s of a set with uncommitted changes give
     value.commit();
     expect(result).toEqual(command(new Set(stored)));
   });
-  fc.assert(property, { seed: FIRST_SEED, numRuns: 200 });
+  await fc.assert(property, { seed: FIRST_SEED, numRuns: 200 });
 });

@@ -99,9 +99,8 @@ const COLLECTION_CALLS: Calls<Map<unknown, unknown> | Set<unknown>> = {
 };
 
 describe('in a Map', () => {
-  type Newer = Record<'getOrInsert' | 'getOrInsertComputed', (key: unknown, value: unknown) => unknown>;
-  const mapOf = (size: number) => new Map<unknown, unknown>(itemsOf(size).entries()) as Map<unknown, unknown> & Newer;
-  const calls: Calls<ReturnType<typeof mapOf>> = {
+  const mapOf = (size: number) => new Map<unknown, unknown>(itemsOf(size).entries());
+  const calls: Calls<Map<unknown, unknown>> = {
     ...COLLECTION_CALLS,
     get: (map) => map.get(1),
     getOrInsert: (map) => map.getOrInsert('new', {}),

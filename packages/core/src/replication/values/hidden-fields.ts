@@ -1,5 +1,5 @@
-/** Matches a comment, a string or a template. */
-const TEXT = /\/\/.*|\/\*[\s\S]*?\*\/|(['"`])(?:\\[\s\S]|(?!\1)[^\\])*\1/g;
+import { codeOf } from './source-text.js';
+
 /** Matches the declaration of a private field of an instance, or what compilers for older targets make of one. */
 const PRIVATE_FIELD = /(?<!\.|\bstatic\s*)#[\p{ID_Continue}$]+\s*[=;}\n]|(?:[pP]rivate(?:Add|Field\w*)\)?|\b_\w+\.set)\(this,/u;
 
@@ -15,11 +15,11 @@ const problemOf = (prototype: object | null): string | undefined => {
 const inspect = (prototype: object): string | undefined => {
   const members = Object.getOwnPropertyDescriptors(prototype);
   const type: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
-  const source = typeof type === 'function' ? Function.prototype.toString.call(type) : '';
+  const source = codeOf(type);
   if (/^function \w*\(\) \{\s*\[native code\]/.test(source)) return undefined;
   const accessor = Object.keys(members).find((name) => !('value' in (members[name] as PropertyDescriptor)));
   if (accessor !== undefined) return `the accessor "${accessor}"`;
-  return PRIVATE_FIELD.test(source.replace(TEXT, '""')) ? 'private fields' : problemOf(Object.getPrototypeOf(prototype));
+  return PRIVATE_FIELD.test(source) ? 'private fields' : problemOf(Object.getPrototypeOf(prototype));
 };
 
 /** Describes an instance whose copy would lack data, with the remedy. Returns undefined for any other object. The caller handles `toJSON`. */

@@ -32,7 +32,10 @@ const detachIfStrict = (data: unknown): unknown => (activeTransaction()?.hidesIn
 export interface ValueRules {
   /** Inherited members are hidden, and data that a copy would lose is refused. From log format 11 on. */
   isStrict: boolean;
-  /** `Object.defineProperty` of an ordinary property counts as an assignment. */
+  /**
+   * `Object.defineProperty` of an ordinary property counts as an assignment, a command whose result has a `Float16Array` is refused, and a
+   * stored proxy that was revoked fails only its own command.
+   */
   followsFormat12: boolean;
   /** Commands get log time through the globals. */
   replacesGlobals: boolean;

@@ -1,4 +1,8 @@
-/** The errors of work that has outlived its method or task. Synod has reported them, or failed their turn. */
+import { type NodeProcess, nodeProcess } from '../../node-process.js';
+
+const process = nodeProcess() as NodeProcess;
+
+/** The errors of work that has outlived its command, method or task. Synod has reported them, or failed their turn. */
 export const lateErrors = new WeakSet<object>();
 
 /** RxJS wraps the errors of a teardown, and `Promise.any` those of its promises. */
@@ -28,6 +32,8 @@ const onUncaughtException = (thrown: unknown): void => {
  * Each listener runs first, and removes itself at any other error, so that other listeners do not count on it.
  */
 export const ignoreUnhandledLateErrors = (): void => {
+  // A browser only logs such errors.
+  if (nodeProcess()?.prependListener === undefined) return;
   process.off('unhandledRejection', onUnhandledRejection).prependListener('unhandledRejection', onUnhandledRejection);
   process.off('uncaughtException', onUncaughtException).prependListener('uncaughtException', onUncaughtException);
 };
