@@ -189,7 +189,7 @@ test('the iterator of a history waits for new entries, and returns while it wait
 
 test('streams have the types of the entries, and accept only the names of histories', async () => {
   const { Room } = await start();
-  expectTypeOf(Room.history('r', 'recent')).toEqualTypeOf<AsyncIterableIterator<HistoryItem<number>>>();
+  expectTypeOf(Room.history('r', 'recent')).toEqualTypeOf<AsyncIterableIterator<HistoryItem<number>> & AsyncDisposable>();
   expectTypeOf(Room.history$).parameter(1).toEqualTypeOf<'posts' | 'recent' | 'hourly'>();
   expect(Object.keys(Object.getPrototypeOf(Room('r')))).toEqual(['post', 'postAndRead', 'postAndFail', 'postTo', 'read', 'trim']);
 });

@@ -61,3 +61,10 @@ test.each(['tcp', 'zmq', 'swap'])('over %s, a script exits after it stops a clie
   await client.prints('UNAVAILABLE');
   expect(await client.kill('SIGTERM')).toBe(0);
 });
+
+test('with `await using`, a client stops, and so does the node of runNode with its server, without hiding an error', async () => {
+  const processes = await ProcessCluster.open();
+  const main = launcherIn(processes.directory, fileURLToPath(new URL('./disposing-program.mjs', import.meta.url)));
+  const program = processes.spawn([process.execPath, main], { SYNOD_OPERATOR: '127.0.0.1:0' }, processes.directory);
+  expect(await program.ending()).toEqual([0, expect.stringContaining('total 2, listening: false, stopped,stopped')]);
+});

@@ -62,8 +62,8 @@ export interface Holder {
   readonly waiting: number;
 }
 
-/** Handle of a singleton or job that this instance is ready to run. */
-export interface Standby {
+/** Handle of a singleton or job that this instance is ready to run. With `await using`, it stops at the end of the block. */
+export interface Standby extends AsyncDisposable {
   /** Withdraws this instance, leaving the work to the others. Resolves once any work running here has ended. */
   stop(): Promise<void>;
 }
@@ -263,13 +263,12 @@ export class Coordinator {
         if (!signal.aborted) this.logger.error(`coordination: stopped on this instance: ${messageOf(errorFrom(error))}`);
       })
       .finally(end);
-    return {
-      stop: async () => {
-        stopped.abort(new StoppedError('STOPPED', 'stop() was called on this instance'));
-        end();
-        await done;
-      },
+    const stop = async (): Promise<void> => {
+      stopped.abort(new StoppedError('STOPPED', 'stop() was called on this instance'));
+      end();
+      await done;
     };
+    return { stop, [Symbol.asyncDispose]: stop };
   }
 
   #withRetries(name: string, retries: number, work: Work<unknown>): Work<unknown> {

@@ -4,6 +4,7 @@ import { callDeadline } from '../consensus/call-options.js';
 import { abortedError, checkSignal, onAbort } from '../consensus/calls/abort-signal.js';
 import { OverloadedError, RefusedError } from '../errors.js';
 import type { SubmitOptions } from '../replication/client-types-and-errors.js';
+import { closableIterator } from '../replication/closable-iterator.js';
 import { plainCopy } from '../replication/values/plain-copy.js';
 import { isOptionsObject } from '../text/typo-detector.js';
 
@@ -144,14 +145,11 @@ const sizeOf = (value: unknown, seen = new Set<object>()): number => {
 const deferredIterator = (start: (cancellation: Subscription) => Promise<unknown>): AsyncIterableIterator<unknown> => {
   const cancellation = new Subscription();
   let source: Promise<AsyncIterator<unknown> | undefined> | undefined;
-  return {
+  return closableIterator({
     next: async () => (await (source ??= start(cancellation) as NonNullable<typeof source>))?.next() ?? DONE,
     async return() {
       cancellation.unsubscribe();
       return (await source?.catch(() => undefined))?.return?.() ?? DONE;
     },
-    [Symbol.asyncIterator]() {
-      return this;
-    },
-  };
+  });
 };

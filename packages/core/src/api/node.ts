@@ -132,8 +132,8 @@ export interface Node {
   stop$(): Observable<never>;
 }
 
-/** A node that `startNode` has started. */
-export interface RunningNode extends Node {
+/** A node that `startNode` has started. With `await using`, it stops at the end of the block. */
+export interface RunningNode extends Node, AsyncDisposable {
   /**
    * Stops the node gracefully. Transfers leadership of its groups first, so that callers do not wait for an election. Resolves once all
    * resources are closed, which includes running `onDeactivation` and `@preDestroy` of the services that the node's containers created.

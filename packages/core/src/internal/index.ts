@@ -56,6 +56,7 @@ export { programStateReporter } from '../node/program-probation.js';
 export { startClient } from '../node/start-client.js';
 export { backupChunks } from '../operations/backup/stream-backup-chunks.js';
 export { DURATION_BOUNDS } from '../operations/monitoring/duration-histogram.js';
+export { closableIterator } from '../replication/closable-iterator.js';
 export { contextOf } from '../replication/command-context.js';
 export { surplusStates } from '../replication/divergence/saved-state-retention.js';
 export { IdempotencyTable, KEY_RECORD_BYTES, sizeOfKeyRecord } from '../replication/idempotency/idempotency-table.js';

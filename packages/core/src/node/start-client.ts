@@ -36,6 +36,7 @@ export const startClient = async (
   const scheduler = container.get(SCHEDULER);
   const wait = new ClusterWait(options.name ?? 'synod', scheduler);
   let stopped: Promise<void> | undefined;
+  const stop = (): Promise<void> => (stopped ??= lastValueFrom(node.stopGracefully$(), { defaultValue: undefined }));
   const statusOf = node.status.bind(node);
   const client = Object.assign(node, {
     clusterWait: wait,
@@ -44,7 +45,8 @@ export const startClient = async (
       return status.state === 'starting' && wait.reasons.length > 0 ? { ...status, joinWaitReason: wait.summary } : status;
     },
     of: clientsOf(node, wait, container.isBound(GROUP) ? container.getAll(GROUP) : []),
-    stop: (): Promise<void> => (stopped ??= lastValueFrom(node.stopGracefully$(), { defaultValue: undefined })),
+    stop,
+    [Symbol.asyncDispose]: stop,
   });
 
   node.failure$.subscribe({

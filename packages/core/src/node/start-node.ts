@@ -35,5 +35,5 @@ export const startNode = async (options: NodeOptions | JoinOptions, ...parts: Co
   // One Ctrl-C may run a signal handler twice, and a second stop would overtake the first one's wait for running work.
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopped ??= lastValueFrom(node.stopGracefully$(), { defaultValue: undefined }));
-  return Object.assign(node, { events$, stop });
+  return Object.assign(node, { events$, stop, [Symbol.asyncDispose]: stop });
 };

@@ -1,6 +1,7 @@
 import { map } from 'rxjs';
 import type { Change, ChangedState, Changes, ChangesOptions } from '../replication/change-feed-types.js';
 import type { LogClient } from '../replication/client-types-and-errors.js';
+import { closableIterator } from '../replication/closable-iterator.js';
 import { checkedConditions, READ_VERSION, WATCH, type Watchable, watchThrough$ } from '../replication/watchable.js';
 import type { NamedCall } from './value-client-types.js';
 
@@ -22,16 +23,14 @@ const withNamedReads = (item: Item): Item => {
   return state === undefined ? item : { ...item, state: { query: (query) => state.query(namedCall(query)) } };
 };
 
-const namedChanges = (changes: ReturnType<Log['changes']>): Changes<NamedCall, unknown, NamedCall, unknown> => ({
-  next: async () => {
-    const next = await changes.next();
-    return next.done ? next : { done: false, value: withNamedReads(next.value) };
-  },
-  return: () => changes.return(),
-  [Symbol.asyncIterator]() {
-    return this;
-  },
-});
+const namedChanges = (changes: ReturnType<Log['changes']>): Changes<NamedCall, unknown, NamedCall, unknown> =>
+  closableIterator({
+    next: async () => {
+      const next = await changes.next();
+      return next.done ? next : { done: false, value: withNamedReads(next.value) };
+    },
+    return: () => changes.return(),
+  });
 
 /**
  * Builds the client of a replicated value: its commands and reads by name, plus the methods and properties of the log client `log`. A

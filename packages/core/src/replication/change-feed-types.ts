@@ -59,10 +59,9 @@ export interface CommandChangesOptions extends ChangesOptions {
 
 /**
  * A change feed: the commands that a group executes, in order and exactly once each. Call `next()` when you are ready for another change;
- * `return()` ends the feed at any time.
+ * `return()` ends the feed at any time, and so does the end of an `await using` block.
  */
-// This does not extend `AsyncIterableIterator`, which has one type parameter in some TypeScript versions and three in others.
-export interface ChangeIterator<Item> {
+export interface ChangeIterator<Item> extends AsyncDisposable {
   next(): Promise<IteratorResult<Item, void>>;
   return(): Promise<IteratorResult<Item, void>>;
   [Symbol.asyncIterator](): ChangeIterator<Item>;

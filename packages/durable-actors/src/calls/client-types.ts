@@ -82,7 +82,7 @@ export interface ActorCollection<Actor> {
     key: string,
     name: Name,
     options?: HistoryStreamOptions,
-  ): AsyncIterableIterator<HistoryItem<EntryOf<Actor[Name]>>>;
+  ): AsyncIterableIterator<HistoryItem<EntryOf<Actor[Name]>>> & AsyncDisposable;
   /** Returns a page of the keys of the actors that have state. The order is stable, but not alphabetical. */
   keys(options?: PageOptions): Promise<string[]>;
   /** Deletes an actor's state, histories, timers, tasks and messages to itself, in a turn of its own. */

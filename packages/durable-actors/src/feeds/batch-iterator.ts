@@ -1,3 +1,4 @@
+import { closableIterator } from '@synod/core/internal';
 import { type Observable, type SchedulerLike, Subject, takeUntil, tap, timer } from 'rxjs';
 
 /** Consecutive items of a stream. */
@@ -17,7 +18,10 @@ const MAX_BATCH_MS = 30_000;
  * Iterates over a stream that continues after its last batch when it is subscribed to again. While the consumer keeps up with the end of
  * the stream, the subscription lasts, so that it also receives the items that are not stored for long. Otherwise it reads a batch on demand.
  */
-export const iterateBatches = <Item>(batches$: Observable<Batch<Item>>, scheduler: SchedulerLike): AsyncIterableIterator<Item> => {
+export const iterateBatches = <Item>(
+  batches$: Observable<Batch<Item>>,
+  scheduler: SchedulerLike,
+): AsyncIterableIterator<Item> & AsyncDisposable => {
   const buffer: Batch<Item>[] = [];
   const paused$ = new Subject<void>();
   let [bufferedBytes, isSubscribed] = [0, false];
@@ -62,14 +66,12 @@ export const iterateBatches = <Item>(batches$: Observable<Batch<Item>>, schedule
     }
     if ('error' in end) throw end.error;
   })();
-  const iterator: AsyncIterableIterator<Item> = {
+  return closableIterator({
     next: () => items.next(),
     // A generator alone would not return while it waits for an item.
     return: () => {
       finish({});
       return items.return();
     },
-    [Symbol.asyncIterator]: () => iterator,
-  };
-  return iterator;
+  });
 };

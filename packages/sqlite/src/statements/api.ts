@@ -41,8 +41,8 @@ export interface SqlTransaction {
   execute<Row = Record<string, unknown>>(sql: string, args?: SqlArguments, options?: SqlStatementOptions): Promise<SqlResult<Row>>;
 }
 
-/** A transaction that the caller commits or rolls back explicitly. */
-export interface ManualSqlTransaction extends SqlTransaction {
+/** A transaction that the caller commits or rolls back explicitly. With `await using`, it rolls back at the end of the block unless it has committed. */
+export interface ManualSqlTransaction extends SqlTransaction, AsyncDisposable {
   /** Commits the transaction. Resolves once it is durable on a majority. */
   commit(): Promise<void>;
   /**

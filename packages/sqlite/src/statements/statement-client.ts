@@ -1,4 +1,4 @@
-import { type LogClient, OverloadedError, type QueryOptions } from '@synod/core';
+import { errorFrom, type LogClient, OverloadedError, type QueryOptions } from '@synod/core';
 import { CHECK_OPTIONS } from '@synod/core/internal/text';
 import { firstValueFrom, race, timer } from 'rxjs';
 import type { Database } from '../database.js';
@@ -170,20 +170,29 @@ export class StatementClient implements SqlClient {
   async begin(options: SqlTransactionOptions = {}): Promise<ManualSqlTransaction> {
     const { execute, commit, rollback, outcome } = await this.#begin(options);
     let hasEnded = false;
+    let lastFailure: string | undefined;
+    const end = async (): Promise<void> => {
+      if (hasEnded) return;
+      hasEnded = true;
+      rollback(ROLLED_BACK);
+      await outcome.catch((error: unknown) => (error === ROLLED_BACK ? undefined : Promise.reject(error)));
+    };
     return {
-      execute,
+      execute: <Row>(...statement: Parameters<SqlTransaction['execute']>) =>
+        execute<Row>(...statement).catch((error: unknown) => {
+          lastFailure = errorFrom(error).message;
+          throw error;
+        }),
       commit: async () => {
         if (hasEnded) throw endedError();
         hasEnded = true;
         commit(undefined);
         await outcome;
       },
-      rollback: async () => {
-        if (hasEnded) return;
-        hasEnded = true;
-        rollback(ROLLED_BACK);
-        await outcome.catch((error: unknown) => (error === ROLLED_BACK ? undefined : Promise.reject(error)));
-      },
+      rollback: end,
+      // Repeating an error that a statement has thrown, such as a timeout, would hide its code in a `SuppressedError`.
+      [Symbol.asyncDispose]: () =>
+        end().catch((error: unknown) => (errorFrom(error).message === lastFailure ? undefined : Promise.reject(error))),
     };
   }
 

@@ -17,7 +17,7 @@ export type QueryOf<Client> = Client extends { query(query: infer Asked, ...rest
   : never;
 
 /** The state of groups as recovered from one node's data. */
-export interface ReadData extends SourceCluster {
+export interface ReadData extends SourceCluster, AsyncDisposable {
   /** Returns a report of how many of the group's log slots were recovered from the node's data, and how many are known to be missing. */
   extractOf(group: GroupLike<unknown>): SalvageReport;
   /** Returns a function that queries the group's state. That function rethrows the state machine's errors. */
@@ -57,5 +57,6 @@ export const readData = async (copy: DataCopy, ...parts: readonly Part[]): Promi
     queryOf: ((part: GroupLike<unknown>) => (query: unknown, argument?: unknown) =>
       salvagedOf(part).query('group' in part ? namedCall(query, argument) : query)) as ReadData['queryOf'],
     close: () => scope.close(),
+    [Symbol.asyncDispose]: () => scope.close(),
   };
 };

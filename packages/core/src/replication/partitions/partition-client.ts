@@ -1,6 +1,7 @@
 import { filter, map, type Observable } from 'rxjs';
 import type { Change, ChangedState, Changes, ChangesOptions } from '../change-feed-types.js';
 import type { LogClient, MemberChanges, QueryOptions, SubmitOptions } from '../client-types-and-errors.js';
+import { closableIterator } from '../closable-iterator.js';
 import { WATCH, type Watchable, watchThrough$ } from '../watchable.js';
 import type { PartitionCall } from './codecs.js';
 
@@ -61,7 +62,7 @@ export class PartitionClient implements LogClient, Watchable {
       }
     };
     let previous: Promise<unknown> = Promise.resolve();
-    const changes: Changes = {
+    return closableIterator<Change | ChangedState>({
       // Queue concurrent calls of `next`, so that the change feed's items are delivered in log order.
       next: () => {
         const next = previous.then(nextOwn);
@@ -72,9 +73,7 @@ export class PartitionClient implements LogClient, Watchable {
         await feed.return();
         return { done: true, value: undefined };
       },
-      [Symbol.asyncIterator]: () => changes,
-    };
-    return changes;
+    });
   }
 
   changes$(options?: ChangesOptions): Observable<Change | ChangedState> {

@@ -13,6 +13,7 @@ import {
   readPosition,
 } from '../../../../replication/change-feed-types.js';
 import { QueryError } from '../../../../replication/client-types-and-errors.js';
+import { closableIterator } from '../../../../replication/closable-iterator.js';
 import type { CommandBatches } from '../../../../replication/executor.js';
 import { type Outcome, readResults } from '../../../../replication/log/batch-encoding.js';
 import { decodeBatches, type ExecutedBatch, isMigrationMarker } from '../../../../replication/log/executed-batch-codec.js';
@@ -78,15 +79,13 @@ export class ChangeFeedClient {
     const from = after === undefined ? readBeginOption(begin) : readPosition(after);
     const reading = new ChangeFeedCursor(states);
     const iterator = this.#read(reading, from);
-    const changes: Changes = {
+    return closableIterator({
       next: () => iterator.next(),
       return: () => {
         this.#closeCursor(reading);
         return iterator.return();
       },
-      [Symbol.asyncIterator]: () => changes,
-    };
-    return changes;
+    });
   }
 
   /** Fails all readers because the node is stopping. */
