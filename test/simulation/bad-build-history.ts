@@ -140,10 +140,10 @@ export class BadBuildHistory {
     }
   }
 
-  async repairFrom(id: string): Promise<readonly string[]> {
+  async repairFrom(id: string, options: { readonly discardUnsaved?: boolean } = {}): Promise<readonly string[]> {
     this.#isOperatorRepairing = true;
     try {
-      return await this.cluster.settle(this.cluster.node(id).repairOthers({ group: 'ledger' }));
+      return await this.cluster.settle(this.cluster.node(id).repairOthers({ group: 'ledger', ...options }));
     } finally {
       await this.wait(6000);
       this.#isOperatorRepairing = false;

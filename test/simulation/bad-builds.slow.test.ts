@@ -40,8 +40,8 @@ test.each(seeds(5, 300).flatMap((seed) => [true, false].map((confirm) => [seed, 
     // A replica that cannot save its state may have fallen behind the log, and is then no whole copy.
     const chosen = replicas.find((id, i) => correctness[i] && history.statusOf(id)?.saveFailure === undefined);
     if (chosen === undefined) return;
-    // A node that cannot save its state needs a second command.
-    await history.repairFrom(chosen).catch(() => history.repairFrom(chosen));
+    // A node that cannot save its state needs the operator's permission.
+    await history.repairFrom(chosen).catch(() => history.repairFrom(chosen, { discardUnsaved: true }));
     await history.deposit();
     expect(await history.correctness()).toEqual(replicas.map(() => true));
   },
@@ -216,26 +216,27 @@ test.each([
 ])('after a replica has failed to save its state, the operator may choose %s', async (_, chosen, copied, isCorrect) => {
   const history = await badMajority({}, true);
   await history.rollBack();
-  const repair = history.cluster.settle(history.cluster.node(chosen).repairOthers({ group: 'ledger' }));
+  const repair = history.cluster.settle(history.cluster.node(chosen).repairOthers({ group: 'ledger', discardUnsaved: true }));
   expect(await repair).toEqual(expect.arrayContaining(copied));
   history.cluster.run(6000);
   expect([await history.correctness(), history.statusOf('c')?.isSplit]).toEqual([[isCorrect, isCorrect, isCorrect], undefined]);
 });
 
 test.each(['good', 'bad'] as const)(
-  'with a %s build, the first command discards no state that cannot be saved, and the second does',
+  'with a %s build, only a command with discardUnsaved discards a state that cannot be saved',
   async (build) => {
     const history = await BadBuildHistory.start({ topology: 'witness' });
     history.blockSaving('a');
     await history.deploy('a', build);
     await history.deposit();
     await history.rollBack();
-    await expect(history.repairFrom('b')).rejects.toMatchObject({
-      code: 'REPAIR_INCOMPLETE',
-      message: expect.stringContaining('a cannot save'),
-    });
+    for (let i = 0; i < 2; i++)
+      await expect(history.repairFrom('b')).rejects.toMatchObject({
+        code: 'REPAIR_INCOMPLETE',
+        message: expect.stringMatching(/a cannot save.*--discard-unsaved/),
+      });
     expect(await history.correctness()).toEqual([build === 'good', true]);
-    expect([await history.repairFrom('b'), await history.correctness()]).toEqual([['a'], [true, true]]);
+    expect([await history.repairFrom('b', { discardUnsaved: true }), await history.correctness()]).toEqual([['a'], [true, true]]);
   },
 );
 
@@ -246,7 +247,7 @@ test.each([true, false])('a state that a failed repair might have discarded is s
   await history.deposit();
   await history.wait(4000);
   history.cluster.network.sever(['a', 'b'].map((id) => ['c', id]));
-  await expect(history.repairFrom('a')).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
+  await expect(history.repairFrom('a', { discardUnsaved: true })).rejects.toMatchObject({ code: 'REPAIR_INCOMPLETE' });
   expect(history.statusOf('c')?.saveFailure).toContain('EEXIST');
   history.blockSaving('c', false);
   history.cluster.network.heal();
@@ -280,26 +281,14 @@ test.each([
   expect(savedByC.map(([, state]) => state)).toEqual(saved);
 });
 
-/** Neither b nor c can save its state. A first command has discarded that of c, which was outvoted, and has failed on b. */
-const halfRepaired = async (): Promise<BadBuildHistory> => {
+test('one command discards the states of two replicas that cannot save them, and the next one does not', async () => {
   const history = await BadBuildHistory.start({ confirm: true });
   for (const id of ['b', 'c']) history.blockSaving(id);
   await history.deploy('c', 'bad');
   await history.deposit();
   await history.wait(4000);
-  await expect(history.repairFrom('a')).rejects.toMatchObject({ message: expect.stringContaining('b cannot save') });
-  return history;
-};
-
-test('a repeated command succeeds although two replicas cannot save their states', async () => {
-  const history = await halfRepaired();
-  expect(await history.repairFrom('a')).toEqual(['b', 'c']);
-});
-
-test('ten minutes after a command has discarded a state, the next one keeps a state that cannot be saved', async () => {
-  const history = await halfRepaired();
-  await history.wait(600_000);
-  await expect(history.repairFrom('a')).rejects.toMatchObject({ message: expect.stringContaining('c cannot save') });
+  expect(await history.repairFrom('a', { discardUnsaved: true })).toEqual(['b', 'c']);
+  await expect(history.repairFrom('a')).rejects.toMatchObject({ message: expect.stringMatching(/b cannot save.*c cannot save/) });
 });
 
 test.each([false, true])('a later command keeps a diverged state that an earlier one had copied (confirm: %s)', async (confirm) => {

@@ -1,6 +1,6 @@
 import { memoryStorage, memoryTransport, multiPaxos, replicated } from '@synod/core';
 import { operator } from '@synod/operator';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { freePorts } from '../../support/machine.js';
 import { RealTimeNodes } from '../../support/real-time-nodes.js';
 import { showDataInMessages } from '../../support/show-data.js';
@@ -95,4 +95,17 @@ test('"synod repair" warns that overruling a majority changes acknowledged write
   await runInteractively(args, async (question) => void questions.push(question));
   expect(questions).toEqual([expect.stringContaining(warning)]);
   expect((await called(...args, '--yes')).errors.replace(/\s+/g, ' ')).toContain(`${warning} repairing group fees`);
+});
+
+test('"synod repair" allows the loss of an unsaved state only with --discard-unsaved, and says so', async () => {
+  const { nodes, at } = await startWithEditedCommand();
+  const repairOthers = vi.spyOn(nodes.node('a'), 'repairOthers');
+  const args = ['repair', ...at, '--token', TOKEN, '--from', 'a', '--group', 'fees'];
+  const questions: string[] = [];
+  for (const flags of [[], ['--discard-unsaved']]) {
+    await runInteractively([...args, ...flags], async (question) => void questions.push(question));
+    await called(...args, ...flags, '--yes');
+  }
+  expect(questions.map((question) => question.includes('lost for good'))).toEqual([false, true]);
+  expect([0, -1].map((i) => repairOthers.mock.calls.at(i)?.[0].discardUnsaved)).toEqual([false, true]);
 });

@@ -36,6 +36,8 @@ export interface SkipOptions {
 /** Options of `node.repairOthers`. */
 export interface RepairOptions {
   readonly group: string;
+  /** Replaces even a state that its replica cannot save. That state is then lost for good. Default: false. */
+  readonly discardUnsaved?: boolean;
 }
 
 /** Options of `node.transferLeadership`. */

@@ -121,8 +121,8 @@ export interface Node {
    */
   skip(options: SkipOptions): Promise<void>;
   /**
-   * Makes the other replicas of a group save their states and copy this node's, to end a tie (`docs/troubleshooting.md`). A replica that has
-   * already failed to save its state replaces it unsaved. Resolves with the nodes that have copied the state. Rejects with
+   * Makes the other replicas of a group save their states and copy this node's, to end a tie (`docs/troubleshooting.md`). A replica that
+   * cannot save its state keeps it, unless `discardUnsaved` is set. Resolves with the nodes that have copied the state. Rejects with
    * `RefusedError` (`REPAIR_REFUSED`) if this node's state cannot be copied, or with `REPAIR_INCOMPLETE` after 10 s without progress.
    */
   repairOthers(options: RepairOptions): Promise<readonly string[]>;

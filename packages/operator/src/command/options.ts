@@ -30,6 +30,7 @@ export const OPTIONS = {
     value: 'SOURCE',
     help: 'repair: the node whose state to keep; otherwise a backup file to read instead of a running cluster',
   },
+  'discard-unsaved': { type: 'boolean', help: 'replace even a state that its node cannot save; that state is lost for good' },
   class: { type: 'string', value: 'CLASS', help: 'only the dead letters of this class of actors' },
   all: { type: 'boolean', help: 'every dead letter' },
   yes: { type: 'boolean', help: 'do not ask for confirmation' },

@@ -12,21 +12,20 @@ const REQUEST_TIMEOUT_MS = 24 * 3_600_000;
 
 /** `synod repair`: makes the other replicas copy the state of one node. */
 export const repair: Command = {
-  usage: 'repair --from NODE [--group NAME]',
+  usage: 'repair --from NODE [--group NAME] [--discard-unsaved]',
   summary: "makes the other replicas copy one node's state, when no majority agrees",
   help: `If the replicas differ and no majority agrees, Synod replaces nothing, and "synod why" shows the difference. First run one correct program on
 all nodes. Then name a node that has the correct state. The replicas that differ save their states, and copy that one.
 A repair from a node that a majority contradicts changes writes that were already acknowledged.
 
-A node that cannot save its state keeps it, and the command fails. A second repair discards that state for good, if it still
-cannot be saved. So does the first, if an automatic repair has already failed to save it.
+A node that cannot save its state keeps it, and the command fails. With --discard-unsaved, that state is lost for good instead.
 Without --group, it repairs every group whose replicas are known to differ without a majority.
 
   synod repair --from b --group orders`,
-  options: ['at', 'token', 'from', 'group', 'yes', 'json', 'help'],
+  options: ['at', 'token', 'from', 'group', 'discard-unsaved', 'yes', 'json', 'help'],
   words: 0,
   run: async ({ places: addresses, values, token, print, printError, confirm }) => {
-    const { from } = values;
+    const { from, 'discard-unsaved': discardUnsaved = false } = values;
     if (from === undefined) throw usageError('repair: name the node whose state to keep, such as "synod repair --from b"');
     const view = viewOf(await fetchMemberStatuses(addresses));
     const donor = nodeIn(view, '--from', from);
@@ -45,11 +44,12 @@ Without --group, it repairs every group whose replicas are known to differ witho
     // A node can be outvoted at any moment, so no status rules this out.
     const warning = `If a majority contradicts ${from}, this repair overrules it, and changes writes that were already acknowledged.`;
     if (values.yes) printError(warning);
-    else await confirm([...groups.map((group) => consequences(group, from)), warning].join('\n'));
+    else await confirm([...groups.map((group) => consequences(group, from, discardUnsaved)), warning].join('\n'));
     const copied: Record<string, readonly string[]> = {};
     for (const { name: group } of groups) {
       if (!values.json) printError(`repairing group ${group}; "synod status" shows the progress`);
-      const request = { body: { group }, token, within: REQUEST_TIMEOUT_MS };
+      // A node of 0.14 refuses a request that has the field.
+      const request = { body: { group, ...(discardUnsaved && { discardUnsaved }) }, token, within: REQUEST_TIMEOUT_MS };
       const nodes = (copied[group] = (await post<{ readonly copied: readonly string[] }>(address, '/repair', request)).copied);
       if (!values.json) print(`${formatList(nodes) || 'no node'} copied the state of ${from} in group ${group}`);
     }
@@ -58,15 +58,15 @@ Without --group, it repairs every group whose replicas are known to differ witho
   },
 };
 
-const consequences = (group: GroupView, from: string): string => {
+const consequences = (group: GroupView, from: string, discardUnsaved: boolean): string => {
   const split = splitOf(group);
   const unsaved = [...saveFailuresOf(group).keys()].filter((node) => node !== from);
   return [
     split && formatSplit(split),
     `The other replicas of group ${group.name} will replace their states with that of ${from}.`,
-    unsaved.length > 0
-      ? `The state of ${formatList(unsaved)} could not be saved. Unless saving succeeds now, this repair discards it, and it will be lost for good.`
-      : 'On file storage, each saves its state first. If an earlier repair could not save a state, and saving fails again, this repair discards that state for good.',
+    'On file storage, each saves its state first.',
+    unsaved.length > 0 && `The state of ${formatList(unsaved)} could not be saved so far.`,
+    discardUnsaved ? 'A state that cannot be saved will be lost for good.' : 'A replica that cannot save its state keeps it.',
   ]
     .filter(Boolean)
     .join(' ');

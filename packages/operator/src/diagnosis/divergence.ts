@@ -24,7 +24,7 @@ const unsavedStates: Check = ({ groups }) =>
         code: 'STATE_NOT_SAVED',
         weight: 'may soon',
         text: `Node ${node} must replace its state of group ${group.name}, and keeps it because it cannot save it first: ${reason}.`,
-        advice: `Make room in its data directory, and it continues by itself. Only if that is not possible, run "synod repair --group ${group.name} --from NODE" with a node that has the correct state. Unless that is ${node}, the repair discards its unsaved state for good.`,
+        advice: `Make room in its data directory, and it continues by itself. Only if that is not possible, run "synod repair --group ${group.name} --from NODE --discard-unsaved" with a node that has the correct state. Unless that is ${node}, the repair discards its unsaved state for good.`,
         short: 'cannot save its state',
         nodes: [node],
         groups: [group.name],

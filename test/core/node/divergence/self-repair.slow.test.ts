@@ -102,6 +102,7 @@ describe('if no state has a majority', () => {
     expect(await codeOf('a', { group: 'fees' })).toBe('REPAIR_REFUSED');
     expect(await codeOf('b', { group: 'tolls' })).toBe('UNKNOWN_GROUP');
     expect(await codeOf('b', { groups: ['fees'] })).toBe('BAD_OPTION');
+    expect(await codeOf('b', { group: 'fees', discardUnsaved: 'no' })).toBe('BAD_OPTION');
     expect(await totals(['b', 'c'])).toEqual([2, 3]);
     expect([await codeOf('c', { group: 'fees' }), await totals(['b', 'c'])]).toEqual([['b'], [3, 3]]);
   });

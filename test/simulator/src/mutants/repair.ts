@@ -65,7 +65,7 @@ export const repairMutants: readonly Mutant[] = [
   {
     name: 'failed-save-ignored',
     file: SAVER,
-    find: '!state.isDisputed || mayDiscard',
+    find: '!state.isDisputed || !replica.archive?.isAvailable',
     replace: 'true',
     breaks: 'a disputed state is replaced only once it is saved',
   },

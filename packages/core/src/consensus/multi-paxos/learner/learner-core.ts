@@ -83,7 +83,7 @@ export abstract class LearnerCore {
   abstract readonly commitProbe: { start(): void };
   abstract readonly manualRepair: {
     readonly isChosen: boolean;
-    readonly isCopyRequested: boolean;
+    readonly mayDiscard: boolean;
     onSnapshotRefused(): void;
     afterInstall(donor: string): void;
   };
@@ -164,7 +164,7 @@ export abstract class LearnerCore {
     this.saver = new StateSaver(healthContext, this.snapshots, {
       onAttemptEnded: () => this.replicaRecovery.onSaveEnded(),
       awaitsRound: () => this.confirmer.voter.hasYielded,
-      isCopyRequested: () => this.manualRepair.isCopyRequested,
+      mayDiscard: () => this.manualRepair.mayDiscard,
     });
     this.repair = new ReplicaRepair(healthContext, this.catchUp, this.saver, {
       abandoned: () => this.replicaRecovery.resumeServing(),

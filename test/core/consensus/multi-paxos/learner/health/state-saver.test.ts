@@ -26,7 +26,7 @@ const saverWith = (freeBytes: number) => {
     logger: { info: ignore, warn: ignore, error: ignore },
   };
   const healthContext = { replica, context, effects: { startTimer: ignore } } as unknown as HealthContext;
-  const repair = { isRunning: false };
+  const repair = { mayDiscard: false };
   return {
     disk,
     repair,
@@ -34,7 +34,7 @@ const saverWith = (freeBytes: number) => {
     saver: new StateSaver(
       healthContext,
       { estimate: STATE_BYTES, next: 0, isDiskSpaceLow: false },
-      { onAttemptEnded: ignore, awaitsRound: () => false, isCopyRequested: () => repair.isRunning },
+      { onAttemptEnded: ignore, awaitsRound: () => false, mayDiscard: () => repair.mayDiscard },
     ),
   };
 };
@@ -53,26 +53,35 @@ test.each([
   expect([saver.prepare(), disk.files]).toEqual([true, saved + 1]);
 });
 
-test.each([
-  ['discards', 'while it runs', true],
-  ['keeps', 'after it has ended', false],
-])("a replica that the operator's repair has reached %s a state that it fails to save again %s", (_, __, isRunning) => {
+test('a state that cannot be saved may be replaced only while a repair allows its loss, however many repairs have failed', () => {
   const { health, repair, saver } = saverWith(0);
   health.report({ kind: 'split' });
-  expect(saver.prepare()).toBe(false);
-  saver.allowDiscard();
-  repair.isRunning = isRunning;
-  expect(saver.prepare()).toBe(isRunning);
+  const mayReplace = [false, false, true, false].map((mayDiscard) => {
+    repair.mayDiscard = mayDiscard;
+    saver.retryNow();
+    return saver.prepare();
+  });
+  expect(mayReplace).toEqual([false, false, true, false]);
+});
+
+test('the permission to discard a state ends with its repair', () => {
+  const { health, repair, saver } = saverWith(0);
+  health.report({ kind: 'split' });
+  repair.mayDiscard = true;
+  saver.prepare();
+  saver.onSaveRetryTimer();
+  expect(saver.isPending).toBe(false);
+  repair.mayDiscard = false;
+  expect(saver.isPending).toBe(true);
 });
 
 test('each repair tries again to save a state that an earlier one was allowed to discard', () => {
   const { disk, health, repair, saver } = saverWith(0);
   health.report({ kind: 'split' });
-  saver.prepare();
-  repair.isRunning = true;
+  repair.mayDiscard = true;
   for (const freeBytes of [0, 4 * STATE_BYTES]) {
     disk.freeBytes = freeBytes;
-    saver.allowDiscard();
+    saver.retryNow();
     expect(saver.prepare()).toBe(true);
   }
   expect(disk.files).toBe(1);

@@ -1,5 +1,6 @@
 import type { Address } from '../../../../actor/address.js';
 import { type BuiltInEvent, emitEvent } from '../../../../status/events.js';
+import type { RepairOthers } from '../../../../wiring/repair-others.js';
 import { Kind } from '../../messages/kinds.js';
 import type { CopyRequest, CopyResponse } from '../../messages.js';
 import type { LearnerCore } from '../learner-core.js';
@@ -18,13 +19,14 @@ const REQUEST_TIMEOUT_MS = 2000;
 const OBSTACLES: Readonly<Record<Exclude<CopyResponse['stage'], 'copied'> | 'silent', string>> = {
   silent: 'has not responded. Start it',
   copying: 'has not received the state in time',
-  unsaved: 'cannot save its own state first. Make room on its disk, because the next repair replaces that state without saving it',
+  unsaved: 'cannot save its own state first. Make room on its disk, or add --discard-unsaved if that state is not needed',
   busy: 'cannot copy a state now. See "synod why"',
 };
 
 /** An operator's command on the chosen replica. */
 interface Command {
   readonly id: number;
+  readonly discardUnsaved: boolean;
   /** The last response of each replica that must copy the state. */
   readonly responses: Map<string, CopyResponse | undefined>;
   /** The replica sends no request until it has executed the slots below this one, because a snapshot must not be older than its receiver. */
@@ -38,7 +40,9 @@ interface Command {
 export class ManualRepair {
   #command: Command | undefined;
   /** The last command of another replica. */
-  #request: { readonly id: number; readonly donor: string; isCopied: boolean; refusals: number } | undefined;
+  #request:
+    | { readonly id: number; readonly donor: string; readonly discardUnsaved: boolean; isCopied: boolean; refusals: number }
+    | undefined;
   /** When the last request of that command arrived. */
   #requestedAt = 0;
 
@@ -52,13 +56,18 @@ export class ManualRepair {
     return this.#command !== undefined;
   }
 
+  /** True while another replica's command allows the loss of this replica's state, if that cannot be saved. */
+  get mayDiscard(): boolean {
+    return this.#request?.discardUnsaved === true && this.#isCopyRequested;
+  }
+
   /** True while another replica's command asks this one to copy its state. */
-  get isCopyRequested(): boolean {
+  get #isCopyRequested(): boolean {
     const { context, retryMs } = this.learner.healthContext;
     return this.#request?.isCopied === false && context.now() < this.#requestedAt + REQUEST_TIMEOUT_MS + retryMs;
   }
 
-  onRepairOthers(): void {
+  onRepairOthers({ discardUnsaved }: RepairOthers): void {
     if (this.isChosen) return;
     const { healthContext, catchUp, saver, divergence, replicaRecovery } = this.learner;
     const { context, replica } = healthContext;
@@ -68,6 +77,7 @@ export class ManualRepair {
     const responses = new Map(healthContext.peers.filter((node) => !allies.includes(node)).map((node) => [node, undefined]));
     this.#command = {
       id: context.random.uint32(),
+      discardUnsaved,
       responses,
       commit: catchUp.commit,
       next: replica.next,
@@ -110,7 +120,8 @@ export class ManualRepair {
     command.hasBegun ||= !isBehind;
     const waiting = [...command.responses].flatMap(([node, response]) => (isFinal(response) ? [] : [node]));
     if (waiting.length === 0 || context.now() - command.progressedAt >= TIMEOUT_MS) return this.#finish(command, isBehind);
-    if (!isBehind) healthContext.sendToLearners({ kind: Kind.copyRequest, id: command.id, time: Math.floor(replica.time) }, waiting);
+    const { id, discardUnsaved } = command;
+    if (!isBehind) healthContext.sendToLearners({ kind: Kind.copyRequest, id, time: Math.floor(replica.time), discardUnsaved }, waiting);
     effects.startTimer('copyRequest', retryMs, { kind: Kind.copyRequestTimer });
   }
 
@@ -142,7 +153,7 @@ export class ManualRepair {
     if (hasRun) this.auditor.compareAgain();
   }
 
-  onCopyRequest({ id, time }: CopyRequest, { node: donor }: Address): void {
+  onCopyRequest({ id, time, discardUnsaved = false }: CopyRequest, { node: donor }: Address): void {
     const { healthContext, catchUp, saver, repair, record } = this.learner;
     const { health } = healthContext.replica;
     if (!healthContext.peers.includes(donor) || healthContext.replica.time > time + REQUEST_TTL_MS) return;
@@ -151,11 +162,10 @@ export class ManualRepair {
     if (this.isChosen) return respond('busy');
     const isNew = this.#request?.id !== id;
     // Two commands at once would otherwise cancel each other's transfers, which count as progress.
-    if (this.isCopyRequested && this.#request?.donor !== donor) return respond('busy');
+    if (this.#isCopyRequested && this.#request?.donor !== donor) return respond('busy');
     this.#requestedAt = healthContext.context.now();
-    if (isNew) this.#request = { id, donor, isCopied: false, refusals: 0 };
-    // The operator was warned only of a failure that preceded the command.
-    if (isNew) saver.allowDiscard();
+    if (isNew) this.#request = { id, donor, discardUnsaved, isCopied: false, refusals: 0 };
+    if (isNew) saver.retryNow();
     if (this.#request?.isCopied) return respond(record.isWriting ? 'copying' : 'copied');
     if (this.#request?.refusals === MAX_REFUSED_SNAPSHOTS) return respond('busy');
     if (!this.#isCopyingFrom(donor)) {

@@ -8,8 +8,6 @@ import type { HealthContext } from './health-context.js';
 const STEP_PAUSE_MS = 1;
 /** Time in ms after which a failed attempt is repeated. */
 const RETRY_MS = 5000;
-/** Time in ms for which a failed attempt still counts after the operator's repair has discarded its state. */
-const DISCARD_MEMORY_MS = 600_000;
 
 /** Number of consecutive unconfirmed states that are saved before they are replaced. */
 const MAX_SAVED_UNSEEN_STATES = 2;
@@ -25,8 +23,8 @@ interface StateSaverHost {
   onAttemptEnded(): void;
   /** Returns true if another state may have won a round. A replica that then catches up from a snapshot never learns whether it differed. */
   awaitsRound(): boolean;
-  /** Returns true while an operator's repair asks this replica to copy a state. */
-  isCopyRequested(): boolean;
+  /** Returns true while an operator's repair runs that allows the loss of a state which cannot be saved. */
+  mayDiscard(): boolean;
 }
 
 /**
@@ -37,12 +35,10 @@ export class StateSaver {
   /** Number of steps so far, for detecting a stall. */
   progress = 0;
   #running: Attempt | undefined;
-  /** The last state that needs no further attempt. If the operator has allowed its loss, that holds only while the repair runs. */
-  #settled: (StateId & { readonly mayDiscard?: boolean }) | undefined;
+  /** The last state that needs no further attempt. */
+  #settled: StateId | undefined;
   /** True between a failed attempt and the next one. */
   isWaitingToRetry = false;
-  #mayDiscard = false;
-  #discardedAt = Number.NEGATIVE_INFINITY;
   #failure: string | undefined;
 
   constructor(
@@ -87,12 +83,8 @@ export class StateSaver {
     return this.#isSettled;
   }
 
-  /** Lets the operator's repair continue if the last attempt has failed, and one more fails while that repair runs. */
-  allowDiscard(): void {
-    // The disk may have room since an earlier repair.
-    if (this.#settled?.mayDiscard) this.#settled = undefined;
-    // Without the second case, two replicas that cannot save their states would fail every repeated command in turn.
-    this.#mayDiscard = this.#failure !== undefined || this.healthContext.context.now() < this.#discardedAt + DISCARD_MEMORY_MS;
+  /** Ends the pause after a failed attempt. Call at the start of an operator's repair, because the disk may have room by now. */
+  retryNow(): void {
     this.isWaitingToRetry = false;
   }
 
@@ -112,20 +104,26 @@ export class StateSaver {
   reset(): void {
     this.#running?.steps.return('');
     this.#running = this.#settled = this.#failure = undefined;
-    this.isWaitingToRetry = this.#mayDiscard = false;
+    this.isWaitingToRetry = false;
   }
 
   onSaveStepTimer(): void {
     if (this.#running !== undefined && !this.#step()) return;
-    if (this.isWaitingToRetry) this.healthContext.effects.startTimer('saveRetry', RETRY_MS, { kind: Kind.saveRetryTimer });
+    if (this.isWaitingToRetry) this.#startRetryTimer();
     // The state may have been outvoted while it was saved as an outdated one.
     else if (this.#isOutvoted) this.prepare();
     this.host.onAttemptEnded();
   }
 
   onSaveRetryTimer(): void {
+    // Another attempt would delay the installation that the operator has allowed.
+    if (this.host.mayDiscard()) return this.#startRetryTimer();
     this.isWaitingToRetry = false;
     if (this.#isOutvoted) this.prepare();
+  }
+
+  #startRetryTimer(): void {
+    this.healthContext.effects.startTimer('saveRetry', RETRY_MS, { kind: Kind.saveRetryTimer });
   }
 
   get #isOutvoted(): boolean {
@@ -144,7 +142,8 @@ export class StateSaver {
     // No caller has seen these states, and the first ones suffice as evidence.
     if (this.#isOutvoted && this.healthContext.replica.health.current.repairs.unseen > MAX_SAVED_UNSEEN_STATES) return true;
     if (!this.#isDisputed && !(isValue && archive.isAvailable)) return true;
-    if (this.#settled?.mayDiscard && !this.host.isCopyRequested()) return false;
+    // Spec rule "overwrite: the state is saved, or the operator allows its loss"
+    if (this.isWaitingToRetry && this.host.mayDiscard()) return true;
     return this.#settled?.next === next && (this.#settled.isDisputed || !this.#isDisputed);
   }
 
@@ -171,28 +170,23 @@ export class StateSaver {
       }
       if (state.isDisputed) context.logger.warn(`this node has saved its state in ${path}`);
       else context.logger.info(`this node catches up from a snapshot, and keeps its outdated state in ${path}`);
-      [this.#settled, this.#failure, this.#discardedAt] = [state, undefined, Number.NEGATIVE_INFINITY];
+      [this.#settled, this.#failure] = [state, undefined];
     } catch (error) {
       this.#onFailure(state, errorFrom(error).message);
     }
     this.#running = undefined;
-    this.#mayDiscard = false;
     return true;
   }
 
   #onFailure(state: StateId, reason: string): void {
     const { context, replica } = this.healthContext;
-    const mayDiscard = this.#mayDiscard && this.host.isCopyRequested();
-    // Spec rule "overwrite: the state is saved, or the operator allows its loss"
-    if (!state.isDisputed || mayDiscard || !replica.archive?.isAvailable) {
-      if (mayDiscard) this.#discardedAt = context.now();
-      [this.#settled, this.#failure] = [{ ...state, mayDiscard }, undefined];
-      return context.logger.warn(`this node cannot save its state first: ${reason}`);
-    }
-    if (this.#failure === undefined)
+    const isDispensable = !state.isDisputed || !replica.archive?.isAvailable;
+    if (isDispensable || this.host.mayDiscard()) context.logger.warn(`this node cannot save its state first: ${reason}`);
+    else if (this.#failure === undefined)
       context.logger.error(
-        `this node cannot save its state, so it keeps it and copies no other: ${reason}. Make room in its data directory. Only if this state is not needed, run "synod repair --from NODE" to replace the state without saving it`,
+        `this node cannot save its state, so it keeps it and copies no other: ${reason}. Make room in its data directory. Only if this state is not needed, run "synod repair --from NODE --discard-unsaved"`,
       );
-    [this.#failure, this.isWaitingToRetry] = [reason, true];
+    if (isDispensable) [this.#settled, this.#failure] = [state, undefined];
+    else [this.#failure, this.isWaitingToRetry] = [reason, true];
   }
 }
